@@ -186,9 +186,9 @@ func (e *entry) measure() *record.Fault {
 	if e.Kind > record.Relationship {
 		return nil
 	}
-	for _, names := range [][]string{e.Names, e.Keys} {
+	for i, names := range [][]string{e.Names, e.Keys} {
 		for _, name := range names {
-			if name == "" || len(name) > graph.MaxNameBytes {
+			if name == "" && i == 0 || len(name) > graph.MaxNameBytes { // Cypher can store a property under the empty key
 				return record.Faultf(e.Line, 0, "the name %.40q must have 1 to %d bytes", name, graph.MaxNameBytes)
 			}
 		}

@@ -18,20 +18,22 @@ import (
 type column struct {
 	key string
 	typ record.Type
+	// kind is that of the entities, where nodes and relationships have their own columns.
+	kind record.Kind
 }
 
 // columns returns the columns that the items need, in order, and the position of each.
-func (w *walk) columns(typeOf func(value.Value) record.Type) ([]column, map[column]int, error) {
+func (w *walk) columns(columnOf func(record.Kind, string, value.Value) column) ([]column, map[column]int, error) {
 	positions := map[column]int{}
 	err := w.each(func(it *item) error {
 		for i := range it.properties.Len() {
 			key, v := it.properties.At(i)
-			positions[column{key, typeOf(v)}] = 0
+			positions[columnOf(it.kind, key, v)] = 0
 		}
 		return nil
 	})
 	columns := slices.SortedFunc(maps.Keys(positions), func(a, b column) int {
-		return cmp.Or(strings.Compare(a.key, b.key), strings.Compare(a.typ.String(), b.typ.String()))
+		return cmp.Or(strings.Compare(a.key, b.key), strings.Compare(a.typ.String(), b.typ.String()), cmp.Compare(a.kind, b.kind))
 	})
 	for i, c := range columns {
 		positions[c] = i
@@ -57,7 +59,7 @@ var kindColumns = [...][]string{
 var errFound = errors.New("there is an item")
 
 func beginCSV(w *walk) (encoder, []byte, error) {
-	columns, positions, err := w.columns(record.TypeOf)
+	columns, positions, err := w.columns(func(_ record.Kind, key string, v value.Value) column { return column{key: key, typ: record.TypeOf(v)} })
 	t := &table{positions: positions}
 	for kind, names := range kindColumns {
 		if t.first[kind] = len(t.cells); w.kinds[record.Kind(kind)] || record.Kind(kind) == record.Node && !w.kinds[record.Relationship] {
@@ -93,7 +95,7 @@ func (t *table) item(dst []byte, it *item) []byte {
 		if n, isNumber := v.Number(); !isNumber || math.IsInf(n, 0) {
 			cell = record.Defuse(cell)
 		}
-		t.cells[t.properties+t.positions[column{key, typ}]] = cell
+		t.cells[t.properties+t.positions[column{key: key, typ: typ}]] = cell
 	}
 	return t.appendRow(dst)
 }

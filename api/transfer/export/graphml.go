@@ -3,6 +3,7 @@ package export
 import (
 	"encoding/xml"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -11,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// graphML writes labels and types as apoc.export.graphml does. What GraphML has no type for is a string, with a nexus.type.
+// graphML writes labels, types and lists as apoc.export.graphml does. What GraphML has no type for is a string, with a nexus.type.
 type graphML struct{ positions map[column]int }
 
 const graphMLHead = xml.Header + `<graphml xmlns="http://graphml.graphdrawing.org/xmlns">
@@ -26,14 +27,18 @@ func beginGraphML(w *walk) (encoder, []byte, error) {
 			return nil, nil, refusal.New(refusal.BadRequest, "XML cannot hold the name %.60q: choose another format", name)
 		}
 	}
-	columns, positions, err := w.columns(typeInXML)
+	columns, positions, err := w.columns(columnInXML)
 	text := []byte(graphMLHead)
 	for i, c := range columns {
 		typ := c.typ.String()
-		if !slices.Contains([]string{"boolean", "long", "double", "string"}, typ) {
+		switch {
+		case isPlain(c.typ) && c.typ.List:
+			typ = `string" attr.list="` + record.Type{Kind: c.typ.Kind}.String()
+		case !isPlain(c.typ):
 			typ = `string" nexus.type="` + typ
 		}
-		text = fmt.Appendf(text, `<key id="d%d" for="all" attr.name="%s" attr.type="%s"/>`+"\n", i, escapeXML.Replace(c.key), typ)
+		owner := [...]string{record.Node: "node", record.Relationship: "edge"}[c.kind]
+		text = fmt.Appendf(text, `<key id="d%d" for="%s" attr.name="%s" attr.type="%s"/>`+"\n", i, owner, escapeXML.Replace(c.key), typ)
 	}
 	return graphML{positions}, append(text, `<graph id="G" edgedefault="directed">`+"\n"...), err
 }
@@ -51,8 +56,12 @@ func (g graphML) item(dst []byte, it *item) []byte {
 	}
 	for i := range it.properties.Len() {
 		key, v := it.properties.At(i)
-		typ := typeInXML(v)
-		dst = fmt.Appendf(dst, `<data key="d%d">%s</data>`, g.positions[column{key, typ}], escapeXML.Replace(typ.Format(v)))
+		c := columnInXML(it.kind, key, v)
+		written := c.typ
+		if written.List && isPlain(written) {
+			written = record.Type{} // JSON
+		}
+		dst = fmt.Appendf(dst, `<data key="d%d">%s</data>`, g.positions[c], escapeXML.Replace(written.Format(v)))
 	}
 	return append(dst, closing...)
 }
@@ -64,18 +73,42 @@ var escapeXML = strings.NewReplacer(
 	"&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;", "\t", "&#9;", "\n", "&#10;", "\r", "&#13;", "\ufffe", `\ufffe`, "\uffff", `\uffff`,
 )
 
+func columnInXML(kind record.Kind, key string, v value.Value) column {
+	return column{key, typeInXML(v), kind}
+}
+
 func typeInXML(v value.Value) record.Type {
-	if beyondXML(v) {
+	if v.Kind() == value.KindList {
+		list := record.Type{Kind: value.KindString, List: true}
+		if len(v.List()) > 0 {
+			list.Kind = v.List()[0].Kind()
+		}
+		if !isPlain(list) {
+			return record.TypeOf(v)
+		}
+		if !slices.ContainsFunc(v.List(), func(item value.Value) bool {
+			return item.Kind() != list.Kind || list.Kind == value.KindFloat && (math.IsNaN(item.Float()) || math.IsInf(item.Float(), 0))
+		}) {
+			return list
+		}
 		return record.Type{}
+	}
+	switch {
+	case beyondXML(v):
+		return record.Type{}
+	case v.Kind() == value.KindString:
+		return record.Type{Kind: value.KindString}
 	}
 	return record.TypeOf(v)
 }
 
+// isPlain reports whether GraphML has a type, or that of a list's items.
+func isPlain(t record.Type) bool {
+	return slices.Contains([]value.Kind{value.KindBool, value.KindInt, value.KindFloat, value.KindString}, t.Kind)
+}
+
 // beyondXML reports whether a value has a character that XML does not allow.
 func beyondXML(v value.Value) bool {
-	if v.Kind() == value.KindList {
-		return slices.ContainsFunc(v.List(), beyondXML)
-	}
 	return v.Kind() == value.KindString && strings.ContainsFunc(v.Str(), func(r rune) bool {
 		return r < ' ' && r != '\t' && r != '\n' && r != '\r' || r == 0xfffe || r == 0xffff
 	})

@@ -28,6 +28,14 @@ type graphKey struct {
 	typ      record.Type
 }
 
+// property returns the name of the property. Only an export can mean the empty one.
+func (k *graphKey) property(exported bool) string {
+	if exported {
+		return k.Name
+	}
+	return cmp.Or(k.Name, k.ID)
+}
+
 // graphML is a file that is being read.
 type graphML struct {
 	*input
@@ -207,7 +215,7 @@ func (g *graphML) takeData(e *graphElement, kind string, data graphData, cells g
 	key := cmp.Or(g.keys[kind+" "+data.Key], g.keys["all "+data.Key])
 	name, typ := data.Key, stringType
 	if key != nil {
-		name, typ = cmp.Or(key.Name, key.ID), key.typ
+		name, typ = key.property(g.keys["graph nexus.schema"] != nil), key.typ
 	}
 	// Gephi declares label for nodes too, and means a caption by it.
 	captions := g.keys["node label"] != nil && g.keys["node labels"] == nil && e.Label == ""

@@ -67,6 +67,7 @@ type column struct {
 	declared bool // typ was given, and is not to be guessed
 	spelled  bool // an option has spelled the property
 	unnamed  bool // the header has no name for it
+	emptyKey bool // an export has stored it under the key ""
 	nested   bool // a note has told of its objects
 	// asWritten is set if numbers are kept as the text that the file shows; byValue, if as keys they are still compared as numbers.
 	asWritten, byValue bool
@@ -173,10 +174,10 @@ func (t *table) readField(c *column, cell string) error {
 	}
 	typ, err := record.ParseType(parts[2] + options)
 	switch {
-	case err == nil && name == "":
+	case err == nil && name == "" && !t.exported:
 		return errors.New("the column has a type but no name")
 	case err == nil:
-		c.name, c.property, c.typ, c.declared = name, name, typ, true
+		c.name, c.property, c.typ, c.declared, c.emptyKey = name, name, typ, true, name == ""
 	case !t.plain:
 		return err
 	}
@@ -265,7 +266,7 @@ func (t *table) spell(name string) *column {
 
 // settleProperties lists the columns that are stored.
 func (t *table) settleProperties() error {
-	t.properties = slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool { return c.property == "" })
+	t.properties = slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool { return c.property == "" && !c.emptyKey })
 	if !t.exported && (t.typed == nil || t.worksheet) && !slices.ContainsFunc(t.columns, func(c *column) bool { return !c.unnamed && c.at < len(t.names) && c.name != strings.ToUpper(c.name) }) {
 		for _, c := range t.properties {
 			if lower := strings.ToLower(c.property); !c.spelled && lower != c.property {

@@ -343,3 +343,13 @@ func TestFindings_AreBounded(t *testing.T) {
 		t.Errorf("got %d findings, the last one %v", len(findings), findings[len(findings)-1])
 	}
 }
+
+func TestFetch_NamesAnEntityThatIsTooLarge(t *testing.T) {
+	f, text := withoutSchema(7), strings.Repeat("x", 800<<10)
+	f.properties = map[string]any{"a": text, "b": text + "x", "c": text, "": int64(1)}
+	d := newDownload(t)
+	if line := fetch(t, d, f)[0]; !strings.Contains(line, `{"":1,"a":"x`) || strings.Contains(line, `"b":`) || !strings.Contains(line, `"c":`) {
+		t.Errorf("the file has %.80s…", line)
+	}
+	wantEach(t, "omitted", lines(d.Omitted), `a node has more than 2 MiB, so its property "b" is left out (node 7)`)
+}

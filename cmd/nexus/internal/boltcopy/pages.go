@@ -180,8 +180,6 @@ func appendProperties(dst []byte, properties *value.Map) []byte {
 			tags.Set(key, record.Tag(v))
 		}
 	}
-	if tags.Len() == 0 {
-		return dst
-	}
+	// Also without tags, the field tells the import that texts which look like dates are texts.
 	return value.AppendJSON(append(dst, `,"types":`...), value.MapOf(tags.Map()))
 }

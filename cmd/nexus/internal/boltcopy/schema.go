@@ -98,6 +98,9 @@ func (d *Download) writeSchema(ctx context.Context, rules []rule, existing []str
 		var refused *cypher.Error
 		switch err := trial.create(ctx, r.statement("")); {
 		case errors.As(err, &refused) && refused.Condition != nil && refused.Condition.Name == ast.ConditionEquivalentRule:
+		case refused != nil && trial.hasEquivalent(ctx, r, refused.Condition):
+			d.Notes.add(fmt.Sprintf("%.300s: the database has it already as `%s`", r.statement(""), refused.Condition.Arguments[0]), "")
+			continue
 		case refused != nil:
 			d.Omitted.add(fmt.Sprintf("%.300s: %s", r.statement(""), refused.Message), "")
 			continue
@@ -134,6 +137,26 @@ func (t *trialGraph) create(ctx context.Context, statement string) error {
 	}
 	t.graph = draft.Graph()
 	return nil
+}
+
+// hasEquivalent reports whether a rule was refused only because the graph has it under another name. clash may be nil.
+func (t *trialGraph) hasEquivalent(ctx context.Context, r rule, clash *ast.Condition) bool {
+	alone := &trialGraph{graph: graph.Empty()}
+	if clash == nil || alone.create(ctx, r.statement("")) != nil {
+		return false
+	}
+	switch clash.Name {
+	case ast.ConditionAlreadyConstrained:
+		return slices.ContainsFunc(t.graph.Constraints(), func(has graph.ConstraintDefinition) bool {
+			wanted := alone.graph.Constraints()[0].Kind
+			return has.Name == clash.Arguments[0] && (has.Kind == wanted || has.Kind == graph.Key)
+		})
+	case ast.ConditionAlreadyIndexed, ast.ConditionIndexedByConstraint:
+		return r.index != "" && slices.ContainsFunc(t.graph.Indexes(), func(has graph.IndexDefinition) bool {
+			return has.Name == clash.Arguments[0] && value.Equivalent(value.MapOf(has.Settings), value.MapOf(alone.graph.Indexes()[0].Settings))
+		})
+	}
+	return false
 }
 
 // Columns implements cypher.Sink.

@@ -41,13 +41,41 @@ func (d *Download) properties(kind string, id int64, sent, vectors any) (*value.
 			find(&d.Omitted, "is left out: "+err.Error())
 		case value.EncodedLen(v) > value.MaxPropertyBytes:
 			find(&d.Omitted, fmt.Sprintf("is left out: it has more than %d bytes", value.MaxPropertyBytes))
-		case key == "" || len(key) > graph.MaxNameBytes:
-			find(&d.Omitted, fmt.Sprintf("is left out: a name has 1 to %d bytes", graph.MaxNameBytes))
+		case len(key) > graph.MaxNameBytes:
+			find(&d.Omitted, fmt.Sprintf("is left out: a name has at most %d bytes", graph.MaxNameBytes))
 		case !v.IsNull():
 			kept.Set(key, v)
 		}
 	}
-	return kept.Map(), nil
+	return d.fitted(kind, id, kept.Map()), nil
+}
+
+// fitted leaves out the largest properties of an entity that is too large for a database.
+func (d *Download) fitted(kind string, id int64, properties *value.Map) *value.Map {
+	const recordOverhead, keyOverhead = 64, 3
+	size := func(i int) int { _, v := properties.At(i); return keyOverhead + value.EncodedLen(v) }
+	total := recordOverhead
+	for i := range properties.Len() {
+		total += size(i)
+	}
+	if total <= graph.MaxRecordBytes {
+		return properties
+	}
+	order := make([]int, properties.Len())
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return size(b) - size(a) })
+	var kept value.MapBuilder
+	for _, i := range order {
+		if key, v := properties.At(i); total > graph.MaxRecordBytes {
+			total -= size(i)
+			d.Omitted.add(fmt.Sprintf("a %s has more than %d MiB, so its property %.60q is left out", kind, graph.MaxRecordBytes>>20, key), fmt.Sprintf("%s %d", kind, id))
+		} else {
+			kept.Set(key, v)
+		}
+	}
+	return kept.Map()
 }
 
 // formOf names a value that Memgraph stores and Nexus does not; "" for any other.
