@@ -42,7 +42,7 @@ func (s *Service) addOperations() {
 		Plans: planAdmin,
 		Tenants: tenants.NewAdmin(tenants.Config{
 			Machine: s.machine, Leader: s.leader, Gate: s.gate, Meter: s.ledger.Meter, Control: s.control,
-			Catalog: s.catalog, Plans: planAdmin, Placer: s.cells.Placer, Router: s.cells.Router, Logger: s.logger, Cypher: s.cypher,
+			Catalog: s.catalog, Plans: planAdmin, Placer: s.cells.Placer, Router: s.cells.Router, Logger: s.logger, Settings: s.settings,
 		}, t),
 		Keys: keys.NewAdmin(keys.Config{
 			Machine: s.machine, Node: s.node, Leader: s.leader, Gate: s.gate,

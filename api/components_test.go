@@ -17,7 +17,7 @@ func TestComponents_HaveEveryDependency(t *testing.T) {
 		network := &apitest.Network{}
 		c := apitest.StartWith(t, 1, apitest.Options{
 			Network: network, Control: apitest.StartHubOn(t, network).Settings(nil),
-			Configure: func(_ string, c *api.Config) { c.Cypher = tenancy.CypherNeo4j }, // the default is the zero value
+			Configure: func(_ string, c *api.Config) { c.TenantSettings.Cypher = new(tenancy.CypherNeo4j) }, // the default is the zero value
 		})
 		for _, component := range reflect.ValueOf(c.Nodes[0].Service.Components()).Fields() {
 			wantFieldsSet(t, component.Elem())

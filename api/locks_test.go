@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/size"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // locking is a client of a follower, in virtual time.
@@ -32,12 +33,16 @@ const (
 )
 
 func withLocks(t *testing.T, options apitest.Options, tests map[string]func(locking)) {
+	withIsolation(t, options, tenancy.Serializable, tests)
+}
+
+func withIsolation(t *testing.T, options apitest.Options, isolation tenancy.Isolation, tests map[string]func(locking)) {
 	bubble.Test(t, func(t *testing.T) {
 		options.Network = &apitest.Network{}
 		c := apitest.StartWith(t, 3, options)
 		for name, test := range tests {
 			t.Log(name) // a bubble has no subtests
-			_, key := c.Tenant(t, name)
+			_, key := c.TenantWith(t, api.TenantSpec{Name: name, Settings: tenancy.Settings{Isolation: &isolation}})
 			for _, n := range c.Nodes { // a transaction over HTTP uses them all
 				apitest.Authenticate(t, n, key)
 			}
@@ -122,16 +127,17 @@ func (l locking) within(most time.Duration) func() {
 func TestLocks_WritersTakeTurns(t *testing.T) {
 	tests := map[string]func(locking){}
 	for name, one := range map[string]struct{ text, first, second, check, want string }{
-		"a property":         {raiseFirst, "[1]", "[2]", counters, "[2][0]"},
-		"a relationship":     {"MATCH ()-[r:R]->() SET r.n = r.n + 1 RETURN r.n", "[1]", "[2]", "MATCH ()-[r]->() RETURN r.n", "[2]"},
-		"a label":            {"MATCH (t:Tag) WHERE NOT t:Taken SET t:Taken RETURN count(t)", "[1]", "[0]", "MATCH (t:Taken) RETURN count(t)", "[1]"},
-		"a deletion":         {"MATCH (t:Tag) DELETE t RETURN count(*)", "[1]", "[0]", "MATCH (t:Tag) RETURN count(t)", "[0]"},
-		"a merged key":       {"MERGE (t:Tag {name: 'new'}) ON CREATE SET t.n = 1 ON MATCH SET t.n = t.n + 1 RETURN t.n", "[1]", "[2]", "MATCH (t:Tag) RETURN count(t)", "[2]"},
-		"a merge by APOC":    {"CALL apoc.merge.node(['Tag'], {name: 'new'}, {n: 1}, {n: 2}) YIELD node RETURN node.n", "[1]", "[2]", "MATCH (t:Tag) RETURN count(t)", "[2]"},
-		"a new label":        {"MERGE (t:Fresh {id: randomUUID() + ''}) RETURN 1", "[1]", "[1]", "MATCH (t:Fresh) RETURN count(t)", "[2]"},
-		"a merged link":      {"MATCH (a:Tag), (b:Counter {id: 1}) MERGE (a)-[:R]-(b) RETURN 1", "[1]", "[1]", "MATCH ()-[r]->() RETURN count(r)", "[2]"},
-		"apoc.lock":          {"MATCH (t:Tag) CALL apoc.lock.nodes([t]) RETURN 1", "[1]", "[1]", "MATCH (t:Tag) RETURN t.name", `["old"]`},
-		"a write of nothing": {"MATCH (t:Tag) SET t.name = t.name RETURN 1", "[1]", "[1]", "MATCH (t:Tag) RETURN t.name", `["old"]`},
+		"a property":          {raiseFirst, "[1]", "[2]", counters, "[2][0]"},
+		"a relationship":      {"MATCH ()-[r:R]->() SET r.n = r.n + 1 RETURN r.n", "[1]", "[2]", "MATCH ()-[r]->() RETURN r.n", "[2]"},
+		"a label":             {"MATCH (t:Tag) WHERE NOT t:Taken SET t:Taken RETURN count(t)", "[1]", "[0]", "MATCH (t:Taken) RETURN count(t)", "[1]"},
+		"a deletion":          {"MATCH (t:Tag) DELETE t RETURN count(*)", "[1]", "[0]", "MATCH (t:Tag) RETURN count(t)", "[0]"},
+		"a merged key":        {"MERGE (t:Tag {name: 'new'}) ON CREATE SET t.n = 1 ON MATCH SET t.n = t.n + 1 RETURN t.n", "[1]", "[2]", "MATCH (t:Tag) RETURN count(t)", "[2]"},
+		"a merge by APOC":     {"CALL apoc.merge.node(['Tag'], {name: 'new'}, {n: 1}, {n: 2}) YIELD node RETURN node.n", "[1]", "[2]", "MATCH (t:Tag) RETURN count(t)", "[2]"},
+		"a new dynamic label": {"MERGE (t:$('Fresh') {id: randomUUID() + ''}) RETURN 1", "[1]", "[1]", "MATCH (t:Fresh) RETURN count(t)", "[2]"},
+		"an index":            {"CREATE INDEX IF NOT EXISTS FOR (t:Tag) ON t.name", "", "", "SHOW INDEXES YIELD type WHERE type = 'RANGE' RETURN count(*)", "[2]"},
+		"a merged link":       {"MATCH (a:Tag), (b:Counter {id: 1}) MERGE (a)-[:R]-(b) RETURN 1", "[1]", "[1]", "MATCH ()-[r]->() RETURN count(r)", "[2]"},
+		"apoc.lock":           {"MATCH (t:Tag) CALL apoc.lock.nodes([t]) RETURN 1", "[1]", "[1]", "MATCH (t:Tag) RETURN t.name", `["old"]`},
+		"a write of nothing":  {"MATCH (t:Tag) SET t.name = t.name RETURN 1", "[1]", "[1]", "MATCH (t:Tag) RETURN t.name", `["old"]`},
 	} {
 		tests[name] = func(l locking) {
 			first, second := l.begin(one.text, one.first), l.hold(query.TxSpec{})
@@ -210,10 +216,24 @@ func TestLocks_MoveWithoutWaiting(t *testing.T) {
 			wantCode(l.T, "the statement", waiting.ends(), refusal.Conflict)
 			l.single("MATCH (c:Copy) RETURN count(c)", "[0]")
 		},
-		"without changes there is no conflict": func(l locking) {
+		"a write of nothing after an outdated read": func(l locking) {
 			h := l.begin("MATCH (c:Counter {id: 1}) WHERE rand() < 2 RETURN c.n", "[0]")
 			l.single(raiseFirst, "[1]")
-			h.mustRun("MATCH (c:Counter {id: 1}) SET c.id = 1 RETURN c.n", "[0]")
+			_, err := h.run("MATCH (c:Counter {id: 1}) SET c.id = 1 RETURN c.n")
+			wantCode(l.T, "the statement", err, refusal.Conflict)
+		},
+		"a node was created before the first change": func(l locking) {
+			for id, before := range []string{"MATCH (c:Counter {id: 99}) SET c.n = 1", "UNWIND [rand()] AS r WITH r WHERE r > 1 RETURN r"} {
+				h := l.begin(before, "")
+				l.single(fmt.Sprintf("CREATE (:Counter {id: %d, n: 0})", 7+id), "")
+				h.mustRun(fmt.Sprintf("MATCH (c:Counter {id: %d}) SET c.n = 5 RETURN c.n", 7+id), "[5]")
+				h.mustCommit()
+			}
+		},
+		"a unique key was given up": func(l locking) {
+			h := l.begin("CREATE (:Note)", "")
+			l.single("MATCH (c:Counter {id: 1}) SET c.id = 3", "")
+			h.mustRun("CREATE (:Counter {id: 1})", "")
 			h.mustCommit()
 		},
 	})

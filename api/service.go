@@ -50,8 +50,8 @@ type Config struct {
 	// MaxStaleness is auth.max_staleness: how long a node without contact to the leader keeps authorizing and serving local
 	// reads (R5).
 	MaxStaleness time.Duration
-	// Cypher is compatibility.cypher: the setting of tenants that are created without one.
-	Cypher tenancy.Cypher
+	// TenantSettings are those of [compatibility], for tenants that are created without them.
+	TenantSettings tenancy.Settings
 	// DigestEvery and ScrubEvery are the intervals of digest comparisons and of the scrub (R18); 0 = the defaults of
 	// api/digest.
 	DigestEvery, ScrubEvery time.Duration
@@ -108,7 +108,7 @@ type Service struct {
 	audit     *audit.Log // nil if nothing is recorded
 	version   string
 	logger    *slog.Logger
-	cypher    tenancy.Cypher
+	settings  tenancy.Settings
 	frontends []func() []Figure // the metrics of each frontend
 
 	cells           *cells.Service
@@ -133,7 +133,7 @@ func New(c Config) (*Service, error) {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	s := &Service{
-		Explainer: refusal.NewExplainer(c.Logger), machine: c.Machine, node: c.Node, version: c.Version, logger: c.Logger, cypher: c.Cypher,
+		Explainer: refusal.NewExplainer(c.Logger), machine: c.Machine, node: c.Node, version: c.Version, logger: c.Logger, settings: c.TenantSettings,
 		audit: c.Audit, auditHeadsEvery: cmp.Or(c.AuditHeadsEvery, headsEvery),
 		txs: tx.NewTable(), reads: tx.NewTable(), running: running.NewTable(c.Queries), recent: new(recent.Recorder),
 	}
@@ -184,7 +184,7 @@ func (s *Service) openParts(c Config) (err error) {
 	if c.Control != nil {
 		s.control, err = control.New(control.Config{
 			Settings: *c.Control, Machine: c.Machine, Node: c.Node, Placer: s.cells.Placer, Logger: c.Logger,
-			Command: tenants.WithCypher(s.leader.Command, c.Cypher, c.Machine, c.Logger),
+			Command: tenants.WithSettings(s.leader.Command, c.TenantSettings, c.Machine, c.Logger),
 		})
 		if err != nil {
 			return err

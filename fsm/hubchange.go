@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -14,14 +13,14 @@ import (
 type hubBatch struct {
 	*batch
 	changed bool
-	// cypher is the setting for the tenants that the current command creates.
-	cypher tenancy.Cypher
+	// settings are for the tenants that the current command creates.
+	settings tenancy.Settings
 }
 
 // applyChange applies what the hub reported: first users, then keys, since a key may belong to a user of the same change.
 func (b *hubBatch) applyChange(c *HubChange) Result {
 	out := &HubOutcome{}
-	b.cypher = command.CypherOr(c.Cypher)
+	b.settings = c.Settings
 	for i := range c.Change.Users {
 		b.applyUser(&c.Change.Users[i], out)
 	}
@@ -108,10 +107,10 @@ func (b *hubBatch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) e
 	case u.row.Status == tenancy.StatusDeleted, u.droppedPeriod != "" && u.row.Period <= u.droppedPeriod:
 		return nil // the user is deleted, or its tenant was dropped in this billing period and still holds the period's usage
 	}
-	made, err := b.tenants.add(&tenancy.Account{
+	made, err := b.tenants.add(new(b.settings.Apply(tenancy.Account{
 		Name: b.freeName(u.row.UserID), UserID: u.row.UserID, Plan: u.row.Plan, Status: u.row.Status,
-		Explicit: u.row.Explicit, Limits: u.row.Limits, LimitVersion: max(1, u.row.LimitVersion), Cypher: b.cypher,
-	})
+		Explicit: u.row.Explicit, Limits: u.row.Limits, LimitVersion: max(1, u.row.LimitVersion),
+	})))
 	if err != nil {
 		return err
 	}

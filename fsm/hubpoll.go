@@ -49,7 +49,7 @@ func (p pollState) snapshot() pollState {
 // same command.
 func (b *hubBatch) applyPoll(c *HubPoll) Result {
 	poll, out := &c.Poll, &HubOutcome{}
-	b.cypher = command.CypherOr(c.Cypher)
+	b.settings = c.Settings
 	var changed []hivehub.UserRow
 	for _, row := range poll.Users {
 		changed = append(changed, b.applyPolledUser(row, out))

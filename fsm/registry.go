@@ -57,6 +57,12 @@ func (r *Registry) Account(id tenancy.ID) (*tenancy.Account, bool) {
 	return t.account, true
 }
 
+// ReadCommitted reports whether a tenant has the isolation read-committed.
+func (r *Registry) ReadCommitted(id tenancy.ID) bool {
+	account, ok := r.Account(id)
+	return ok && account.Isolation == tenancy.ReadCommitted
+}
+
 // AccountNamed returns the account with a name. A deleted tenant is not found, nor is a copy that has diverged, or of whose
 // departure the directory knows: the tenant may have another name by now.
 func (r *Registry) AccountNamed(name string) (*tenancy.Account, bool) {

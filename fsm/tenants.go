@@ -6,7 +6,6 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -45,10 +44,10 @@ func (b *tenantBatch) create(c *CreateTenant) Result {
 	if b.userTaken(c.UserID) {
 		return Result{Err: ErrUserTaken}
 	}
-	account, err := b.add(&tenancy.Account{
+	account, err := b.add(new(c.Settings.Apply(tenancy.Account{
 		Name: c.Name, UserID: c.UserID, Plan: c.Plan, Status: tenancy.StatusActive,
-		Explicit: c.Explicit, Limits: c.Limits, LimitVersion: 1, Cypher: command.CypherOr(c.Cypher),
-	})
+		Explicit: c.Explicit, Limits: c.Limits, LimitVersion: 1,
+	})))
 	if err != nil {
 		return Result{Err: err}
 	}

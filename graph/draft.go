@@ -63,6 +63,10 @@ type Draft struct {
 	parts  *parts    // nil if all changes are kept for Changes
 	// namesAdjusted means that the ids of new names are not those that Apply would give (adjustNames).
 	namesAdjusted bool
+	rebases       bool // see AllowRebase
+	// mixed means that the version was not made by the operations alone, and absorbed is the cost of that, in operations (Rebase).
+	mixed    bool
+	absorbed int
 
 	op      op      // scratch
 	values  []byte  // scratch: the encoded properties of op

@@ -11,15 +11,16 @@ type Frozen struct {
 	suspects suspects
 	cost     indexCost
 	bytes    int
+	guarded  bool // see replayFrom
 }
 
 // Freeze returns the draft's result, for another draft's Continue. The draft must not hand out parts.
 func (d *Draft) Freeze() *Frozen {
 	m := d.m
-	f := &Frozen{Changes: d.Changes(), base: d.origin, suspects: m.suspects, cost: m.cost, bytes: d.Bytes()}
+	f := &Frozen{Changes: d.Changes(), base: d.origin, suspects: m.suspects, cost: m.cost, bytes: d.Bytes(), guarded: d.rebases && m.g.reads == nil}
 	f.suspects.list, f.cost.reserver = slices.Clone(f.suspects.list), nil
 	version := *d.Graph()
-	if len(m.incomplete.nodes)+len(m.incomplete.relationships) > 0 || version.meta.SchemaVersion != d.origin.meta.SchemaVersion {
+	if d.mixed || len(m.incomplete.nodes)+len(m.incomplete.relationships) > 0 || version.meta.SchemaVersion != d.origin.meta.SchemaVersion {
 		return f
 	}
 	if d.namesAdjusted {
@@ -50,7 +51,7 @@ func (d *Draft) usesNewName() bool {
 // this one's. If both have the same base and the changes fit into one part, it adopts the version instead of building it again.
 func (d *Draft) Continue(f *Frozen) error {
 	if !d.canAdopt(f) {
-		return d.Replay(f.Changes)
+		return replayFrom(d, f.base, f.Changes, f.guarded)
 	}
 	m, g := d.m, *f.version
 	g.token, g.meta.Stamp, g.namesUsed = max(g.token, m.g.token)+1, m.g.meta.Stamp, false

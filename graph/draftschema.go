@@ -40,7 +40,7 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 	if err := checkNameBytes(definition.Name, definition.LabelsOrTypes, definition.Properties); err != nil {
 		return IndexDefinition{}, err
 	}
-	if err := cmp.Or(d.m.g.checkIndex(&definition), d.checkSchemaLevel()); err != nil {
+	if err := cmp.Or(d.m.g.readExisting(d.m.g.checkIndex(&definition)), d.checkSchemaLevel()); err != nil {
 		return IndexDefinition{}, err
 	}
 	bytes := uint64(0)
@@ -56,6 +56,7 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 	if err := d.defineIndex(&definition, bytes); err != nil {
 		return IndexDefinition{}, err
 	}
+	d.m.locking.lockDefinition(&definition)
 	x := d.m.g.schema.at(d.m.g.schema.index(definition.Name))
 	definition = x.definition
 	definition.State, definition.Percent = x.state()
@@ -75,7 +76,7 @@ func (d *Draft) CreateConstraint(definition ConstraintDefinition) (ConstraintDef
 	if err := checkNameBytes(definition.Name, []string{definition.LabelOrType}, definition.Properties); err != nil {
 		return ConstraintDefinition{}, err
 	}
-	if err := cmp.Or(d.m.g.checkConstraint(&definition), d.checkSchemaLevel()); err != nil {
+	if err := cmp.Or(d.m.g.readExisting(d.m.g.checkConstraint(&definition)), d.checkSchemaLevel()); err != nil {
 		return ConstraintDefinition{}, err
 	}
 	if err := d.m.validate(&definition); err != nil {
@@ -92,6 +93,8 @@ func (d *Draft) CreateConstraint(definition ConstraintDefinition) (ConstraintDef
 	if err := d.define(opCreateConstraint, &definition, &index, built.storageBytes()); err != nil {
 		return ConstraintDefinition{}, err
 	}
+	d.m.locking.lockDefinition(&index)
+	d.m.locking.lockConstrained(definition.Entity, definition.LabelOrType)
 	s := &d.m.g.schema
 	if built != nil {
 		s.complete(s.index(index.Name), built, d.m.g.token)
@@ -194,7 +197,11 @@ func (d *Draft) drop(code byte, name, index string) error {
 		o.bytes = d.m.g.schema.at(i).bytes
 	}
 	d.nameLabels([]string{name})
+	d.m.g.readDefinition(name)
 	_, err := d.run(o, strings)
+	if err == nil {
+		d.m.locking.lockDefinition(&IndexDefinition{Name: name})
+	}
 	return err
 }
 

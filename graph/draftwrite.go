@@ -30,6 +30,8 @@ func (d *Draft) CreateRelationship(typ string, from, to NodeID, props *value.Map
 	if err != nil {
 		return 0, err
 	}
+	d.m.locking.lockEnd(d.origin, from, false)
+	d.m.locking.lockEnd(d.origin, to, false)
 	strings := len(d.table.strings)
 	o := d.begin(opCreateRelationship, id)
 	o.names = append(o.names, d.table.ref(typ))
@@ -125,6 +127,7 @@ func (d *Draft) DeleteRelationship(id RelationshipID) error {
 // DeleteNode deletes a node. If it still has relationships, the error is a *ConnectedError.
 func (d *Draft) DeleteNode(id NodeID) error {
 	d.Lock(NodeEntity, uint64(id))
+	d.m.locking.lockEnd(d.origin, id, true)
 	_, err := d.run(d.begin(opDeleteNode, uint64(id)), len(d.table.strings))
 	return err
 }

@@ -130,6 +130,17 @@ func (g *Graph) NodeProperty(id NodeID, key PropertyKey) value.Value {
 	return decodeFound(g.findProperty(NodeEntity, uint64(id), key))
 }
 
+// PropertyNamed returns a property of a node or relationship by its name, or null.
+func (g *Graph) PropertyNamed(entity EntityKind, id uint64, name string) value.Value {
+	if r := g.reads; r != nil {
+		r.setProperty([...]*entityReads{NodeEntity: &r.nodes, RelationshipEntity: &r.relationships}[entity], int(entity), id, name)
+	}
+	if key, known := g.names[keyNames].id(name); known {
+		return decodeFound(g.findProperty(entity, id, PropertyKey(key)))
+	}
+	return value.Null
+}
+
 // NodeProperties returns all properties of a node. The map is empty if the node does not exist.
 func (g *Graph) NodeProperties(id NodeID) *value.Map {
 	if g.reads != nil {

@@ -2,22 +2,28 @@ package graph
 
 import (
 	"bytes"
-	"encoding/binary"
+	"fmt"
 	"slices"
 
 	"github.com/cespare/xxhash/v2"
-
-	"github.com/hivellm/nexus/graph/value"
 )
 
 // LockKey names what two writers of a database should not write at the same time: a node, a relationship, or a value (a key of a
-// uniqueness constraint, or a pattern that MERGE creates). Values are hashed; a collision only causes a needless wait.
+// uniqueness constraint, a pattern that MERGE creates, or an index or constraint). Values are hashed; a collision only causes a
+// needless wait.
+//
+// Some keys come in pairs. Many may hold one key of a pair, while nobody else holds its rival: those who give a node relationships
+// against one who deletes it, and those who write under a label or type against one who creates a constraint on it.
 type LockKey uint64
 
 // The two highest bits of a LockKey are its kind. That of an entity is its EntityKind.
 const (
 	lockKindShift = 62
 	valueLock     = LockKey(2) << lockKindShift
+	pairedLock    = LockKey(3) << lockKindShift
+	// The next two bits of a paired key say which of the two it is, and that it is about a name.
+	rivalBit = LockKey(1) << (lockKindShift - 1)
+	nameBit  = LockKey(1) << (lockKindShift - 2)
 )
 
 func entityLock(kind EntityKind, id uint64) LockKey {
@@ -26,31 +32,59 @@ func entityLock(kind EntityKind, id uint64) LockKey {
 
 func hashLock(hash uint64) LockKey { return valueLock | LockKey(hash>>(64-lockKindShift)) }
 
+// endLock is the key for adding relationships to a node, and nameLock that for writing under a label or type.
+func endLock(id uint64) LockKey { return pairedLock | LockKey(id) }
+
+func nameLock(kind EntityKind, name string) LockKey {
+	return pairedLock | nameBit | LockKey(xxhash.Sum64String(name)+uint64(kind))&(nameBit-1)
+}
+
+// Paired reports whether the key is one of a pair.
+func (k LockKey) Paired() bool { return k >= pairedLock }
+
+// Rival returns the key whose holders exclude those of this one: the other of a pair, or else the key itself.
+func (k LockKey) Rival() LockKey {
+	if k.Paired() {
+		return k ^ rivalBit
+	}
+	return k
+}
+
 // Entity returns the node or relationship that the key names; false if it names a value.
 func (k LockKey) Entity() (kind EntityKind, id uint64, ok bool) {
+	if k.Paired() {
+		return NodeEntity, uint64(k & (nameBit - 1)), k&nameBit == 0
+	}
 	return EntityKind(k >> lockKindShift), uint64(k) & (1<<lockKindShift - 1), k < valueLock
 }
 
 // Locker is told the keys that a draft's writes need, also those of writes that change nothing. A key may be told repeatedly.
-// Entities that the draft has created need none, and neither do the ends of a new relationship.
+// Entities that the draft has created need none.
 type Locker interface{ Want(LockKey) }
 
 // locking is the state of a draft that reports lock keys.
 type locking struct {
 	locker Locker // nil for none
-	// recent are the first writes of a tracked draft since ReportLocks, for Outdated.
-	recent []lockedWrite
+	all    bool   // see ReportAllLocks
+	names  distinct[nameID]
+
+	// The rest is for Outdated, and kept only with remembers.
+	remembers bool
+	recent    []lockedWrite // the first writes since ReportLocks
+	patterns  patterns      // unless a read set has them
+	// defines means that the schema was written, and constrains that a constraint was created.
+	defines, constrains bool
 }
 
-// lockedWrite is a write of an entity, or of an entry of a uniqueness constraint's index.
+// lockedWrite is a write of an entity or of its relationships, or of an entry of a uniqueness constraint's index.
 type lockedWrite struct {
 	key   LockKey
 	index uint64 // the definition's id
 	entry []byte // nil for an entity
 }
 
-// maxRecentWrites bounds the writes that Outdated looks at.
-const maxRecentWrites = 1024
+// Bounds of the writes that Outdated looks at. The second, for ReportAllLocks, is that of a transaction's locks.
+const maxRecentWrites, maxAllRecentWrites = 1024, 1 << 18
 
 // keptRecentWrites is the room for them that an open transaction keeps between statements, without a charge.
 const keptRecentWrites = 16
@@ -61,19 +95,98 @@ func (d *Draft) ReportLocks(locker Locker) {
 	if clear(recent); cap(recent) > keptRecentWrites {
 		recent = nil
 	}
-	d.m.locking = locking{locker, recent[:0]}
+	d.m.locking = locking{locker: locker, remembers: d.rebases && locker != nil, recent: recent[:0]}
+}
+
+// ReportAllLocks is ReportLocks with all keys that make the writes valid on any later version, as long as everybody takes them: also
+// the paired ones, and the unique values that a write gives up.
+func (d *Draft) ReportAllLocks(locker Locker) {
+	d.ReportLocks(locker)
+	d.m.locking.all = true
 }
 
 // Lock reports the key of a node or relationship, as a write to it would.
 func (d *Draft) Lock(kind EntityKind, id uint64) {
-	l := &d.m.locking
-	if l.locker == nil || !d.origin.hasEntity(kind, id) {
+	if l := &d.m.locking; l.locker != nil && d.origin.hasEntity(kind, id) {
+		l.want(lockedWrite{key: entityLock(kind, id)})
+	}
+}
+
+// lockEnd reports a paired key of a node, if the draft's base has it.
+func (l *locking) lockEnd(base *Graph, id NodeID, deletes bool) {
+	key := endLock(uint64(id))
+	if deletes {
+		key = key.Rival()
+	}
+	if l.all && base.hasNode(id) {
+		l.want(lockedWrite{key: key})
+	}
+}
+
+func (l *locking) want(w lockedWrite) {
+	l.locker.Want(w.key)
+	n := len(l.recent)
+	room := n < maxRecentWrites && len(w.entry) <= maxRecentEntryBytes || l.all && n < maxAllRecentWrites
+	if l.remembers && room && (n == 0 || l.recent[n-1].key != w.key) {
+		w.entry = bytes.Clone(w.entry)
+		l.recent = append(l.recent, w)
+	}
+}
+
+// lockName reports that an entity with a label or type is written.
+func (m *mutation) lockName(kind EntityKind, id uint32) {
+	if l, name := &m.locking, (nameID{kind.names(), id}); !hasDistinct(&l.names, name) {
+		addDistinct(&l.names, name)
+		l.locker.Want(nameLock(kind, m.g.names[name.kind].name(id)))
+	}
+}
+
+// lockConstrained reports that a constraint is created for a label or type.
+func (l *locking) lockConstrained(kind EntityKind, name string) {
+	if l.all {
+		l.locker.Want(nameLock(kind, name).Rival())
+		l.constrains = true
+	}
+}
+
+// lockDefinition reports the name of an index or constraint that is created or dropped, and what a new one covers.
+func (l *locking) lockDefinition(x *IndexDefinition) {
+	if l.locker == nil {
 		return
 	}
-	key := entityLock(kind, id)
-	l.locker.Want(key)
-	if n := len(l.recent); d.m.g.reads != nil && n < maxRecentWrites && (n == 0 || l.recent[n-1].key != key) {
-		l.recent = append(l.recent, lockedWrite{key: key})
+	l.defines = true
+	if l.locker.Want(hashLock(xxhash.Sum64String("name " + x.Name))); len(x.Properties) > 0 {
+		l.locker.Want(hashLock(xxhash.Sum64(fmt.Append(nil, x.Kind, x.Entity, x.LabelsOrTypes, x.Properties))))
+	}
+}
+
+// lockNode reports the further keys of ReportAllLocks for a change of a node's record. Either record may be nil.
+func (m *mutation) lockNode(old, record []byte) {
+	labels := scanLabels(record)
+	for l, ok := labels.next(); ok; l, ok = labels.next() {
+		m.lockName(NodeEntity, uint32(l))
+	}
+	if old == nil {
+		return
+	}
+	for _, i := range m.g.schema.onNode(old, nil) {
+		if x := m.g.schema.at(i); x.constraint != "" && x.coversNode(old) {
+			var has []byte
+			if x.coversNode(record) {
+				has = nodeProperties(record)
+			}
+			m.lockEntry(x, has, nodeProperties(old))
+		}
+	}
+}
+
+// lockRelationship is lockNode for a relationship. has is nil for one that is deleted.
+func (m *mutation) lockRelationship(t Type, had, has []byte) {
+	m.lockName(RelationshipEntity, uint32(t))
+	for _, i := range m.g.schema.onRelationship(t, had, nil) {
+		if x := m.g.schema.at(i); x.constraint != "" && had != nil {
+			m.lockEntry(x, has, had)
+		}
 	}
 }
 
@@ -95,11 +208,7 @@ func (m *mutation) lockEntry(x *Index, had, has []byte) {
 	if m.values = entry; !ok {
 		return
 	}
-	key := hashLock(xxhash.Sum64(entry) ^ x.definition.ID*oddMultiplier)
-	l.locker.Want(key)
-	if m.g.reads != nil && len(l.recent) < maxRecentWrites && len(entry) <= maxRecentEntryBytes {
-		l.recent = append(l.recent, lockedWrite{key, x.definition.ID, bytes.Clone(entry)})
-	}
+	l.want(lockedWrite{hashLock(xxhash.Sum64(entry) ^ x.definition.ID*oddMultiplier), x.definition.ID, entry})
 }
 
 const (
@@ -118,23 +227,26 @@ func (x *Index) sameValues(had, has []byte) bool {
 	return true
 }
 
-// Outdated reports whether a later version has changed an entity that the tracked draft has written since ReportLocks, or the
-// relationships of such a node, or has an entity with a unique value that it has written.
+// Outdated reports whether a later version has changed what the draft of a transaction has reported keys for since ReportLocks: an
+// entity or the relationships of such a node, a unique value, or the schema. After ReportAllLocks, it also reports a new constraint,
+// and an entity that MERGE might have found.
 func (d *Draft) Outdated(later *Graph) bool {
-	for _, w := range d.m.locking.recent {
-		kind, id, isEntity := w.key.Entity()
-		if isEntity && !sameEntity(d.origin, later, kind, id) || !isEntity && later.hasEntry(w) && !d.origin.hasEntry(w) {
+	l, base := &d.m.locking, d.origin
+	if l.constrains || (l.all || l.defines) && base.meta.SchemaVersion != later.meta.SchemaVersion {
+		return true
+	}
+	return slices.ContainsFunc(l.recent, func(w lockedWrite) bool {
+		switch kind, id, isEntity := w.key.Entity(); {
+		case !isEntity:
+			return later.hasEntry(w) != base.hasEntry(w)
+		case w.key.Paired():
+			return !later.hasNode(NodeID(id))
+		case kind == NodeEntity && !base.adjacencyOf(NodeID(id)).same(later.adjacencyOf(NodeID(id))):
 			return true
+		default:
+			return !sameEntity(base, later, kind, id)
 		}
-	}
-	return false
-}
-
-func sameEntity(a, b *Graph, kind EntityKind, id uint64) bool {
-	if kind == NodeEntity {
-		return bytes.Equal(a.nodeRecord(NodeID(id)), b.nodeRecord(NodeID(id))) && a.adjacencyOf(NodeID(id)).same(b.adjacencyOf(NodeID(id)))
-	}
-	return b.hasEntity(kind, id) && bytes.Equal(a.relationshipProperties(RelationshipID(id)), b.relationshipProperties(RelationshipID(id)))
+	}) || l.patterns.cameToFit(base, later, true)
 }
 
 func (g *Graph) hasEntry(w lockedWrite) bool {
@@ -144,62 +256,4 @@ func (g *Graph) hasEntry(w lockedWrite) bool {
 	}
 	_, found := x.holder(w.entry, maxID)
 	return found
-}
-
-// MergeLock computes the key of a pattern that MERGE has created, from its new nodes and relationships. The key does not depend on
-// the order of the parts, on the ids of the new ones, or on directions.
-type MergeLock struct {
-	draft *Draft
-	sum   uint64
-}
-
-// LockMerge begins a MergeLock; false if the draft reports no keys.
-func (d *Draft) LockMerge() (MergeLock, bool) { return MergeLock{draft: d}, d.m.locking.locker != nil }
-
-// NewNode adds a node that was created.
-func (l *MergeLock) NewNode(id NodeID) {
-	record := l.draft.m.g.nodeRecord(id)
-	text := l.draft.m.others[:0]
-	labels := scanLabels(record)
-	for label, ok := labels.next(); ok; label, ok = labels.next() {
-		text = l.appendName(text, labelNames, uint32(label))
-	}
-	l.add(text, nodeProperties(record))
-}
-
-// KnownNode adds a node that was bound before.
-func (l *MergeLock) KnownNode(id NodeID) {
-	var text [8]byte
-	binary.BigEndian.PutUint64(text[:], uint64(id))
-	l.sum += xxhash.Sum64(text[:])
-}
-
-// NewRelationship adds a relationship that was created.
-func (l *MergeLock) NewRelationship(id RelationshipID) {
-	g := l.draft.m.g
-	r, _ := g.relationshipAt(id)
-	l.add(l.appendName(l.draft.m.others[:0], typeNames, uint32(r.Type)), g.relationshipProperties(id))
-}
-
-// Report reports the key.
-func (l *MergeLock) Report() { l.draft.m.locking.locker.Want(hashLock(l.sum)) }
-
-func (l *MergeLock) add(text, properties []byte) {
-	s := scanProperties(properties)
-	for p, ok := s.next(); ok; p, ok = s.next() {
-		text = value.AppendOrdered(l.appendName(text, keyNames, uint32(p.key)), decodeProperty(p.value))
-	}
-	l.sum += xxhash.Sum64(text)
-	l.draft.m.others = text
-}
-
-// appendName appends a name. One that is new to the database gets a key of its own, because looking for it has read that nothing
-// has it.
-func (l *MergeLock) appendName(text []byte, kind nameKind, id uint32) []byte {
-	d, start := l.draft, len(text)
-	text = append(append(append(text, byte(kind)), d.m.g.names[kind].name(id)...), 0)
-	if old, now := &d.origin.names[kind], &d.m.g.names[kind]; !old.agree(now, id) && !slices.Contains(old.recent(), now.name(id)) {
-		d.m.locking.locker.Want(hashLock(^xxhash.Sum64(text[start:])))
-	}
-	return text
 }

@@ -73,36 +73,35 @@ type oneLook struct {
 func (r *ReadSet) look(g *Graph, l Label, k PropertyKey, s Span) {
 	label, _ := r.ref(g, labelNames, uint32(l))
 	key, _ := r.ref(g, keyNames, uint32(k))
-	r.addLook(oneLook{label, key, s})
+	r.addLook(r.searches(), oneLook{label, key, s})
 }
 
-func (r *ReadSet) addLook(one oneLook) {
-	label, key, s := one.label, one.key, one.span
-	if _, seen := r.seenLooks[one]; seen {
+// addLook records a look. Beyond maxReadSpans it records a look for all values of the property.
+func (r *ReadSet) addLook(to *searchReads, one oneLook) {
+	if _, seen := to.seenLooks[one]; !seen && len(to.seenLooks) >= maxReadSpans {
+		one.span = Span{"", "\xff"}
+	}
+	if _, seen := to.seenLooks[one]; seen {
 		return
 	}
-	if len(r.seenLooks) >= maxReadSpans {
-		r.noteName(&r.scans[labelNames], label)
-		return
+	if to.seenLooks == nil {
+		to.seenLooks = map[oneLook]struct{}{}
 	}
-	if r.seenLooks == nil {
-		r.seenLooks = map[oneLook]struct{}{}
-	}
-	r.seenLooks[one] = struct{}{}
-	r.bytes += lookBytes + len(s.low) + len(s.high)
-	i := slices.IndexFunc(r.looks, func(of looks) bool { return of.label == label && of.key == key })
+	to.seenLooks[one] = struct{}{}
+	r.bytes += lookBytes + len(one.span.low) + len(one.span.high)
+	i := slices.IndexFunc(to.looks, func(of looks) bool { return of.label == one.label && of.key == one.key })
 	if i < 0 {
-		i = len(r.looks)
-		r.looks = append(r.looks, looks{label: label, key: key})
+		i = len(to.looks)
+		to.looks = append(to.looks, looks{label: one.label, key: one.key})
 	}
-	r.looks[i].spans = append(r.looks[i].spans, s)
+	to.looks[i].spans = append(to.looks[i].spans, one.span)
 }
 
 // lookBytes is the memory of a look in its list and in the map, without its values.
 const lookBytes = 144
 
 // looked compares what looks could have found: a node counts if its property was or is in one of the spans, and has changed.
-func (c *comparison) looked(r *ReadSet) bool {
+func (c *comparison) looked(r *searchReads) bool {
 	for i := range r.looks {
 		if !c.sameFound(&r.looks[i]) {
 			return c.differs("the nodes with the label %s by their property %s", c.text(labelNames, r.looks[i].label), c.text(keyNames, r.looks[i].key))
@@ -122,7 +121,7 @@ func (c *comparison) sameFound(of *looks) bool {
 			return true
 		}
 		a, b = was.value(a), is.value(b)
-		return bytes.Equal(a, b) || !among(spans, a) && !among(spans, b)
+		return bytes.Equal(a, b) || !among(spans, a) && !among(spans, b) || c.ignoresNode(id)
 	})
 }
 

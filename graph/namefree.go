@@ -141,3 +141,37 @@ func (d *Draft) adjustNames() {
 		}
 	}
 }
+
+// Bounds of Introduce: the names that a draft may have beyond those of its base, of each kind, and their length.
+const maxIntroducedNames, maxIntroducedNameBytes = 1024, 256
+
+// Introduce gives ids to the labels, types and property keys of a statement that a tracked draft does not know. What the statement
+// reads under such a name is then recorded like any other read, and not as the absence of the name from the whole database. It
+// reports whether the draft has a new version.
+func (d *Draft) Introduce(labels, types, keys []string) (added bool) {
+	g := d.m.g
+	if g.reads == nil {
+		return false
+	}
+	for kind, list := range [nameKinds][]string{labelNames: labels, typeNames: types, keyNames: keys} {
+		n, most := &g.names[kind], min(btree.Len(&d.origin.names[kind].byName)+maxIntroducedNames, MaxNames/2)
+		for _, name := range list {
+			if _, known := n.id(name); !known && name != "" && len(name) <= maxIntroducedNameBytes && btree.Len(&n.byName) < most {
+				n.add(name, g.token)
+				added, d.namesAdjusted, d.frozen = true, true, nil
+			}
+		}
+	}
+	return added
+}
+
+// Introduced reports whether the draft knows a name only because Introduce gave it an id.
+func (d *Draft) Introduced(name string) bool {
+	for kind := range nameKinds {
+		_, old := d.origin.names[kind].id(name)
+		if id, known := d.m.g.names[kind].id(name); old || known && d.m.g.usesName(kind, id) {
+			return false
+		}
+	}
+	return d.namesAdjusted
+}

@@ -5,7 +5,7 @@ import (
 )
 
 // ReadSet is everything that was read from the versions of one tracked draft (R15): entities, their labels and
-// properties, relationships of nodes, scans, index ranges, counts, names that were not found, and the schema version.
+// properties, relationships of nodes, scans, index ranges, counts, names that were not found, and parts of the schema.
 // Ids are stored as bits, and names by their ids in the base, so the size depends on the graph and not on the number of
 // reads. Only the goroutine of the draft may use it; once that has stopped, any goroutine may compare it.
 type ReadSet struct {
@@ -15,9 +15,6 @@ type ReadSet struct {
 	nodes         entityReads
 	relationships entityReads
 	labels        idReads // nodes whose labels were read
-	expanded      [2]idReads
-	expandedTypes [2]keyedReads
-	scans         [2]nameReads // of labels, of types
 	counts        [2]nameReads
 	absent        [nameKinds]nameReads
 	listed        [nameKinds]bool
@@ -26,15 +23,38 @@ type ReadSet struct {
 	// beyond is the lowest id read that is far above every id that the base has used.
 	beyond [2]uint64
 
-	spans     distinct[indexSpan]
-	pairs     distinct[pairRead]
-	looks     []looks
-	seenLooks map[oneLook]struct{} // looked up only
+	searchReads
+	merges  *mergeReads // nil before the first MERGE
+	merging bool        // the search of a MERGE runs
+
+	schema schemaReads
+	// indexes has the definitions to which spans refer. It is looked up only, and shared with the sealed part.
+	indexes map[indexName]*IndexDefinition
+
 	// everything means that too much was read to record it. Then only the same version counts as unchanged.
 	everything bool
 	bytes      int
 
 	sealed *ReadSet // what was read before Seal; nil for nothing
+}
+
+// searchReads are the reads whose answer is a set of entities, which a new one can join.
+type searchReads struct {
+	expanded      [2]idReads
+	expandedTypes [2]keyedReads
+	scans         [2]nameReads // of labels, of types
+	spans         distinct[indexSpan]
+	pairs         distinct[pairRead]
+	looks         []looks
+	seenLooks     map[oneLook]struct{} // looked up only
+}
+
+// searches returns where a search is recorded now.
+func (r *ReadSet) searches() *searchReads {
+	if r.merging {
+		return &r.merges.searchReads
+	}
+	return &r.searchReads
 }
 
 // noIDs is ReadSet.beyond when no such id was read.
@@ -62,7 +82,7 @@ type entityReads struct {
 
 // indexSpan is a half-open range of entry keys in an index.
 type indexSpan struct {
-	index    uint64 // the definition's id
+	index    *IndexDefinition // in ReadSet.indexes
 	from, to string
 }
 
@@ -71,8 +91,8 @@ type indexSpan struct {
 func (d *Draft) Track() *ReadSet {
 	g := d.m.g
 	r := &ReadSet{names: &d.origin.names, next: [2]uint64{g.meta.NextNode, g.meta.NextRelationship}, beyond: noIDs}
-	d.adjustNames()
-	g.reads, d.frozen = r, nil
+	d.AllowRebase()
+	g.reads = r
 	return r
 }
 
@@ -86,8 +106,11 @@ func (g *Graph) Untracked() *Graph {
 	return &untracked
 }
 
-// Bytes estimates the memory that the set takes.
+// Bytes estimates the memory that the set takes; 0 for nil.
 func (r *ReadSet) Bytes() int {
+	if r == nil {
+		return 0
+	}
 	if r.sealed != nil {
 		return r.bytes + r.sealed.bytes
 	}
@@ -155,12 +178,12 @@ func (r *ReadSet) expand(g *Graph, id NodeID, d Direction, types []Type) {
 		return
 	}
 	if types == nil {
-		r.mark(&r.expanded[d], ofNodes, uint64(id))
+		r.mark(&r.searches().expanded[d], ofNodes, uint64(id))
 		return
 	}
 	for _, t := range types {
 		if name, ok := r.ref(g, typeNames, uint32(t)); ok {
-			r.mark(r.expandedTypes[d].set(name), ofNodes, uint64(id))
+			r.mark(r.searches().expandedTypes[d].set(name), ofNodes, uint64(id))
 		}
 	}
 }
@@ -168,7 +191,7 @@ func (r *ReadSet) expand(g *Graph, id NodeID, d Direction, types []Type) {
 // scan records that all entities with a label or type were visited, count that they were counted.
 func (r *ReadSet) scan(g *Graph, kind nameKind, id uint32) {
 	if name, ok := r.ref(g, kind, id); ok {
-		r.noteName(&r.scans[kind], name)
+		r.noteName(&r.searches().scans[kind], name)
 	}
 }
 
@@ -189,14 +212,16 @@ func (r *ReadSet) noteName(set *nameReads, name nameRef) {
 }
 
 // span records that a range of an index was read, even if it was empty.
-func (r *ReadSet) span(x *Index, from, to string) { r.addSpan(indexSpan{x.definition.ID, from, to}) }
+func (r *ReadSet) span(x *Index, from, to string) {
+	r.addSpan(r.searches(), indexSpan{r.definitionOf(x), from, to})
+}
 
-func (r *ReadSet) addSpan(s indexSpan) {
-	if len(r.spans.list) >= maxReadSpans {
+func (r *ReadSet) addSpan(to *searchReads, s indexSpan) {
+	if len(to.spans.list) >= maxReadSpans {
 		s.from, s.to = "", "\xff"
 	}
-	if !hasDistinct(&r.spans, s) {
-		addDistinct(&r.spans, s)
+	if !hasDistinct(&to.spans, s) {
+		addDistinct(&to.spans, s)
 		r.bytes += spanBytes + len(s.from) + len(s.to)
 	}
 }

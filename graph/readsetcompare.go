@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-
-	"github.com/hivellm/nexus/graph/internal/btree"
 )
 
 // Difference compares everything in the set in current with base, the version on which the draft began, and names the first
@@ -26,13 +24,10 @@ func (r *ReadSet) RecentDifference(base, current *Graph) string {
 		return ""
 	}
 	c := &comparison{base: base, current: current, recorded: r.names}
-	schema := base.meta.SchemaVersion == current.meta.SchemaVersion
 	switch {
-	case !schema:
-		return "the schema"
 	case r.everything:
 		return "the database (the transaction read too much to track the details)"
-	case c.figures(r) && c.names(r) && c.entities(r) && c.expansions(r) && c.paired(r) && c.members(r) && c.looked(r) && c.spans(r):
+	case c.definitions(&r.schema) && c.figures(r) && c.names(r) && c.entities(r) && c.members(r) && c.searched(&r.searchReads) && c.merged(r.merges):
 		return ""
 	}
 	return c.difference
@@ -43,6 +38,7 @@ func (r *ReadSet) RecentDifference(base, current *Graph) string {
 type comparison struct {
 	base, current *Graph
 	recorded      *[nameKinds]names // what the ids of the read set stand for
+	patterns      *patterns         // while the searches of MERGE are compared
 	difference    string            // the first that was found
 }
 
@@ -177,8 +173,13 @@ func (c *comparison) eachRelationship(what string, ids *idReads, same func(id Re
 		func(id uint64) bool { return same(RelationshipID(id)) || c.differs(what, id) })
 }
 
+// searched compares what searches could have found.
+func (c *comparison) searched(r *searchReads) bool {
+	return c.expansions(r) && c.paired(r) && c.scanned(r, labelNames) && c.scanned(r, typeNames) && c.looked(r) && c.spans(r)
+}
+
 // expansions compares the relationships of nodes.
-func (c *comparison) expansions(r *ReadSet) bool {
+func (c *comparison) expansions(r *searchReads) bool {
 	for _, d := range []Direction{Outgoing, Incoming} {
 		all := c.eachExpansion(&r.expanded[d], d, unknownName, unknownName)
 		if !all || !r.expandedTypes[d].each(func(name nameRef, ids *idReads) bool {
@@ -199,7 +200,8 @@ func (c *comparison) eachExpansion(ids *idReads, d Direction, inBase, inCurrent 
 	return eachUnshared(ids, func(page uint64) bool { return pageAt(&c.base.edges, page) == pageAt(&c.current.edges, page) },
 		func(id uint64) bool {
 			a, b := c.base.adjacencyOf(NodeID(id)), c.current.adjacencyOf(NodeID(id))
-			return a.same(b) || sameExpansion(a, b, d, inBase, inCurrent) || c.differs("the relationships of node %d", id)
+			return a.same(b) || sameExpansion(a, b, d, inBase, inCurrent) || c.gainedOnlyIgnored(a, b, d, inBase, inCurrent) ||
+				c.differs("the relationships of node %d", id)
 		})
 }
 
@@ -213,7 +215,7 @@ func sameExpansion(a, b adjacency, d Direction, inBase, inCurrent uint32) bool {
 	return sameEdges(a, b, d, []Type{Type(inCurrent)})
 }
 
-// members compares scans and counts.
+// members compares scans of all entities, and counts.
 func (c *comparison) members(r *ReadSet) bool {
 	if r.allNodes && !eachUnsharedNode(c.base, c.current, func(id NodeID) bool { return c.base.hasNode(id) == c.current.hasNode(id) }) {
 		return c.differs("the set of all nodes")
@@ -222,49 +224,30 @@ func (c *comparison) members(r *ReadSet) bool {
 		func(id RelationshipID) bool { return c.base.hasRelationship(id) == c.current.hasRelationship(id) }) {
 		return c.differs("the set of all relationships")
 	}
-	return c.named("nodes with the label", r, labelNames, &c.base.labelSets, &c.current.labelSets) &&
-		c.named("relationships of the type", r, typeNames, &c.base.typeSets, &c.current.typeSets)
+	return c.counted(r, labelNames) && c.counted(r, typeNames)
 }
 
-// named compares scans and counts of labels or types.
-func (c *comparison) named(what string, r *ReadSet, kind nameKind, base, current *table[idSet]) bool {
+// memberWords name the entities of a label or type in messages.
+var memberWords = [...]string{labelNames: "nodes with the label", typeNames: "relationships of the type"}
+
+// sets returns the entities of a label or type in both versions; nil for none.
+func (c *comparison) sets(kind nameKind, name nameRef) (inBase, inCurrent *idSet) {
+	was, is := c.resolve(kind, name)
+	return itemAt(c.base.covered(EntityKind(kind)), uint64(was)), itemAt(c.current.covered(EntityKind(kind)), uint64(is))
+}
+
+func (c *comparison) scanned(r *searchReads, kind nameKind) bool {
 	return r.scans[kind].each(func(name nameRef) bool {
-		inBase, inCurrent := c.resolve(kind, name)
-		return sameSet(itemAt(base, uint64(inBase)), itemAt(current, uint64(inCurrent))) || c.differs("the set of %s %s", what, c.text(kind, name))
-	}) && r.counts[kind].each(func(name nameRef) bool {
-		inBase, inCurrent := c.resolve(kind, name)
-		return setCount(base, uint64(inBase)) == setCount(current, uint64(inCurrent)) || c.differs("the number of %s %s", what, c.text(kind, name))
+		a, b := c.sets(kind, name)
+		return sameSet(a, b) || c.setGainedOnlyIgnored(EntityKind(kind), a, b) || c.differs("the set of %s %s", memberWords[kind], c.text(kind, name))
 	})
 }
 
-// spans compares ranges of indexes. The schema is the same, so both versions have each index. Those that were complete
-// when they were read are made complete in current too.
-func (c *comparison) spans(r *ReadSet) bool {
-	if len(r.spans.list) == 0 {
-		return true
-	}
-	current := CarryIndexes(c.base, c.current)
-	for _, s := range r.spans.list {
-		a, b := c.base.indexOf(s.index), current.indexOf(s.index)
-		if a == nil || b == nil || !a.whole() || !b.whole() {
-			return c.differs("an index")
-		}
-		if a != b && !sameContent(a, b, s.from, s.to) {
-			if a.searched != nil {
-				return c.differs("the entries of the index `%s`", a.definition.Name)
-			}
-			return c.differs("a range of the index `%s`", a.definition.Name)
-		}
-	}
-	return true
-}
-
-// sameContent compares what two versions of an index have between two keys, all of it for a vector or full-text index.
-func sameContent(a, b *Index, from, to string) bool {
-	if a.searched != nil {
-		return a.searched.same(b.searched)
-	}
-	return btree.SameSpan(&a.entries, &b.entries, from, to)
+func (c *comparison) counted(r *ReadSet, kind nameKind) bool {
+	return r.counts[kind].each(func(name nameRef) bool {
+		a, b := c.sets(kind, name)
+		return orEmpty(a).count == orEmpty(b).count || c.differs("the number of %s %s", memberWords[kind], c.text(kind, name))
+	})
 }
 
 func (g *Graph) indexOf(id uint64) *Index {

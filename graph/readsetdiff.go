@@ -15,16 +15,15 @@ func eachUnshared(ids *idReads, shared func(page uint64) bool, same func(id uint
 
 // sameSet compares two sets of ids. Nil is an empty set.
 func sameSet(a, b *idSet) bool {
-	if a == nil {
-		a = &idSet{}
+	a, b = orEmpty(a), orEmpty(b)
+	return a.count == b.count && eachIDBeyond(&a.pages, &b.pages, b.has)
+}
+
+func orEmpty(s *idSet) *idSet {
+	if s == nil {
+		return &idSet{}
 	}
-	if b == nil {
-		b = &idSet{}
-	}
-	if a.count != b.count {
-		return false
-	}
-	return eachIDBeyond(&a.pages, &b.pages, b.has)
+	return s
 }
 
 // sameEdges compares the relationships of a node in two versions, in one direction, of some types or, for nil, of all.

@@ -33,11 +33,11 @@ const pairBytes = 128
 
 func (r *ReadSet) pair(g *Graph, start, end NodeID, types []Type) {
 	if types == nil {
-		r.addPair(pairRead{start: start, end: end, anyType: true})
+		r.addPair(r.searches(), pairRead{start: start, end: end, anyType: true})
 	}
 	for _, t := range types {
 		if name, ok := r.ref(g, typeNames, uint32(t)); ok {
-			r.addPair(pairRead{start: start, end: end, typ: name})
+			r.addPair(r.searches(), pairRead{start: start, end: end, typ: name})
 		}
 	}
 }
@@ -45,21 +45,21 @@ func (r *ReadSet) pair(g *Graph, start, end NodeID, types []Type) {
 // maxReadPairs bounds the pairs that are recorded; above it, all outgoing relationships of the start are.
 const maxReadPairs = 1 << 12
 
-func (r *ReadSet) addPair(p pairRead) {
+func (r *ReadSet) addPair(to *searchReads, p pairRead) {
 	switch {
-	case hasDistinct(&r.pairs, p):
-	case len(r.pairs.list) < maxReadPairs:
-		addDistinct(&r.pairs, p)
+	case hasDistinct(&to.pairs, p):
+	case len(to.pairs.list) < maxReadPairs:
+		addDistinct(&to.pairs, p)
 		r.bytes += pairBytes
 	case p.anyType:
-		r.bytes += r.expanded[Outgoing].mark(uint64(p.start))
+		r.bytes += to.expanded[Outgoing].mark(uint64(p.start))
 	default:
-		r.bytes += r.expandedTypes[Outgoing].set(p.typ).mark(uint64(p.start))
+		r.bytes += to.expandedTypes[Outgoing].set(p.typ).mark(uint64(p.start))
 	}
 }
 
 // paired compares the relationships between pairs of nodes.
-func (c *comparison) paired(r *ReadSet) bool {
+func (c *comparison) paired(r *searchReads) bool {
 	for _, p := range r.pairs.list {
 		if c.base.adjacencyOf(p.start).same(c.current.adjacencyOf(p.start)) || c.base.adjacencyOf(p.end).same(c.current.adjacencyOf(p.end)) {
 			continue
@@ -69,7 +69,7 @@ func (c *comparison) paired(r *ReadSet) bool {
 			was, is := c.resolve(typeNames, p.typ)
 			inBase, inCurrent = typeList(was), typeList(is)
 		}
-		if !slices.Equal(c.base.between(p, inBase), c.current.between(p, inCurrent)) {
+		if !slices.Equal(c.base.between(p, inBase), slices.DeleteFunc(c.current.between(p, inCurrent), c.ignoresRelationship)) {
 			return c.differs("the relationships from node %d to node %d", p.start, p.end)
 		}
 	}

@@ -16,7 +16,7 @@ func (r *ReadSet) Seal() {
 
 // Forget drops what was read since Seal.
 func (r *ReadSet) Forget() {
-	*r = ReadSet{names: r.names, next: r.next, beyond: noIDs, sealed: r.sealed}
+	*r = ReadSet{names: r.names, next: r.next, beyond: noIDs, indexes: r.indexes, sealed: r.sealed}
 }
 
 // SealedDifference is Difference for what was read before Seal.
@@ -33,9 +33,6 @@ func (r *ReadSet) add(more *ReadSet) {
 	r.addEntities(&r.relationships, &more.relationships)
 	r.addIDs(&r.labels, &more.labels)
 	for i := range 2 {
-		r.addIDs(&r.expanded[i], &more.expanded[i])
-		r.addKeyed(&r.expandedTypes[i], &more.expandedTypes[i])
-		r.addNames(&r.scans[i], &more.scans[i])
 		r.addNames(&r.counts[i], &more.counts[i])
 		r.beyond[i] = min(r.beyond[i], more.beyond[i])
 	}
@@ -43,21 +40,50 @@ func (r *ReadSet) add(more *ReadSet) {
 		r.addNames(&r.absent[kind], &more.absent[kind])
 		r.listed[kind] = r.listed[kind] || more.listed[kind]
 	}
-	for _, s := range more.spans.list {
-		r.addSpan(s)
-	}
-	for _, of := range more.looks {
-		for _, s := range of.spans {
-			r.addLook(oneLook{of.label, of.key, s})
-		}
-	}
-	for _, p := range more.pairs.list {
-		r.addPair(p)
-	}
+	r.addSearches(&r.searchReads, &more.searchReads)
+	r.addMerges(more.merges)
+	r.addNames(&r.schema.named, &more.schema.named)
+	r.schema.all = r.schema.all || more.schema.all
 	r.allNodes = r.allNodes || more.allNodes
 	r.allRelationships = r.allRelationships || more.allRelationships
 	r.totals = r.totals || more.totals
 	r.everything = r.everything || more.everything
+}
+
+func (r *ReadSet) addSearches(to, from *searchReads) {
+	for i := range 2 {
+		r.addIDs(&to.expanded[i], &from.expanded[i])
+		r.addKeyed(&to.expandedTypes[i], &from.expandedTypes[i])
+		r.addNames(&to.scans[i], &from.scans[i])
+	}
+	for _, s := range from.spans.list {
+		r.addSpan(to, s)
+	}
+	for _, of := range from.looks {
+		for _, s := range of.spans {
+			r.addLook(to, oneLook{of.label, of.key, s})
+		}
+	}
+	for _, p := range from.pairs.list {
+		r.addPair(to, p)
+	}
+}
+
+func (r *ReadSet) addMerges(from *mergeReads) {
+	if from == nil {
+		return
+	}
+	if r.merges == nil {
+		r.merges = new(mergeReads)
+	}
+	to := &r.merges.patterns
+	r.addSearches(&r.merges.searchReads, &from.searchReads)
+	to.any = to.any || from.patterns.any
+	for _, s := range from.patterns.shapes {
+		for _, hash := range s.values.list {
+			r.bytes += to.add(s.entity, s.name, s.keys, hash)
+		}
+	}
 }
 
 func (r *ReadSet) addEntities(to, from *entityReads) {
@@ -87,22 +113,13 @@ func (r *ReadSet) addNames(to, from *nameReads) {
 	})
 }
 
-// Rebase returns a draft with the same changes, limits, unused ids and read set on a later version of its base. The draft must be
-// tracked, and nothing that it has read may differ in that version. What was read since Seal is dropped. The errors are those of
-// Replay; the old draft stays valid then, and must not be used otherwise.
-func (d *Draft) Rebase(later *Graph) (*Draft, error) {
-	moved := NewDraft(later, later.meta.Stamp, d.limits)
-	if moved.adjustNames(); !d.Empty() {
-		if err := moved.Replay(d.Changes()); err != nil {
-			return nil, err
-		}
-	}
-	r := d.m.g.reads
+// rebase prepares the set for a later base, and drops what was read since Seal.
+func (r *ReadSet) rebase(later *Graph) {
 	if r.names = new(*r.names); r.sealed != nil { // a copy does not keep the old base in memory
-		r.sealed.names = r.names
+		if r.sealed.names = r.names; r.sealed.merges != nil {
+			r.sealed.merges.rebased = true
+		}
 	}
 	r.next = [2]uint64{later.meta.NextNode, later.meta.NextRelationship}
 	r.Forget()
-	moved.blocks, moved.m.g.reads, moved.frozen = d.blocks, r, nil
-	return moved, nil
 }

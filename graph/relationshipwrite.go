@@ -42,6 +42,9 @@ func (m *mutation) deleteRelationship(id RelationshipID) error {
 
 // writeRelationship creates or deletes a relationship, or replaces its properties.
 func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has []byte, existed, exists bool) error {
+	if m.locking.all {
+		m.lockRelationship(r.Type, had, has)
+	}
 	if exists {
 		m.record = appendRelationshipRecord(m.record[:0], r, has)
 		if err := m.checkRecordSize(len(m.record)); err != nil {

@@ -128,6 +128,7 @@ func (g *Graph) requirementsOn(entity EntityKind, id uint64) []int {
 // missing returns the error for a missing property. It also adds what the error reveals to the read set.
 func (m *mutation) missing(d *requirement, at int, id uint64) error {
 	if r := m.g.reads; r != nil {
+		m.g.readDefinition(d.constraint)
 		if d.entity == NodeEntity {
 			r.nodeLabels(NodeID(id))
 			r.setProperty(&r.nodes, ofNodes, id, d.properties[at])

@@ -126,6 +126,7 @@ func (x *Index) described() IndexDefinition {
 
 // Indexes returns the definitions of all indexes, sorted by id, with their current state on this node.
 func (g *Graph) Indexes() []IndexDefinition {
+	g.readSchema()
 	list := make([]IndexDefinition, g.schema.len())
 	for i, x := range g.schema.indexes {
 		list[i] = x.described()
@@ -164,6 +165,7 @@ func (g *Graph) VectorIndexes() iter.Seq[*IndexDefinition] {
 
 // Constraints returns all constraints, sorted by id.
 func (g *Graph) Constraints() (list []ConstraintDefinition) {
+	g.readSchema()
 	for i, c := range g.schema.defined().constraints {
 		list = append(list, *c)
 		list[i].Properties = slices.Clone(c.Properties)

@@ -93,3 +93,11 @@ func eachUnsharedRelationship(a, b *Graph, visit func(id RelationshipID) bool) b
 			return a.hasRelationship(RelationshipID(id)) || visit(RelationshipID(id))
 		})
 }
+
+// eachUnsharedEntity is eachUnsharedNode or eachUnsharedRelationship.
+func eachUnsharedEntity(a, b *Graph, kind EntityKind, visit func(id uint64) bool) bool {
+	if kind == NodeEntity {
+		return eachUnsharedNode(a, b, func(id NodeID) bool { return visit(uint64(id)) })
+	}
+	return eachUnsharedRelationship(a, b, func(id RelationshipID) bool { return visit(uint64(id)) })
+}

@@ -44,6 +44,8 @@ type Account struct {
 	Explicit Limits `msgpack:"explicit"`
 	// ID identifies the tenant.
 	ID ID `msgpack:"id"`
+	// Isolation is that of the tenant's transactions. Any but the default needs feature level 22.
+	Isolation Isolation `msgpack:"isolation,omitempty"`
 	// LimitVersion only increases.
 	LimitVersion uint64 `msgpack:"limit_version"`
 	// Limits are the effective limits; none is absent.
@@ -87,6 +89,9 @@ func (a *Account) Check() error {
 	}
 	if a.Cypher != CypherNexus && a.Cypher != CypherNeo4j {
 		return fmt.Errorf("tenant %s: unknown cypher %q", a.ID, clip(string(a.Cypher)))
+	}
+	if a.Isolation != Serializable && a.Isolation != ReadCommitted {
+		return fmt.Errorf("tenant %s: unknown isolation %q", a.ID, clip(string(a.Isolation)))
 	}
 	if a.CreatedAtMs < 0 {
 		return fmt.Errorf("tenant %s: a time is negative", a.ID)

@@ -5,8 +5,8 @@ import (
 	"github.com/vmihailenco/msgpack/v5/msgpcode"
 )
 
-// Between nodes a struct is an array of its fields, and a release refuses an array of another length. So an account has the field
-// Cypher only if that is set, which needs feature level 22.
+// Between nodes a struct is an array of its fields, and a release refuses an array of another length. So an account has the fields
+// of its settings only if one is set, which needs feature level 22.
 
 // wholeAccount is Account without its methods.
 type wholeAccount Account
@@ -17,6 +17,7 @@ type shortAccount struct {
 	Cypher           Cypher        `msgpack:"-"`
 	Explicit         Limits        `msgpack:"explicit"`
 	ID               ID            `msgpack:"id"`
+	Isolation        Isolation     `msgpack:"-"`
 	LimitVersion     uint64        `msgpack:"limit_version"`
 	Limits           Limits        `msgpack:"limits"`
 	MaxDatabaseBytes Limit         `msgpack:"max_database_bytes"`
@@ -30,7 +31,7 @@ const shortAccountFields = 10
 
 // EncodeMsgpack implements msgpack.CustomEncoder.
 func (a Account) EncodeMsgpack(encoder *msgpack.Encoder) error {
-	if a.Cypher == CypherNexus {
+	if a.Settings().IsZero() {
 		return encoder.Encode((*shortAccount)(&a))
 	}
 	return encoder.Encode((*wholeAccount)(&a))
@@ -42,7 +43,7 @@ func (a *Account) DecodeMsgpack(decoder *msgpack.Decoder) error {
 	if err != nil {
 		return err
 	}
-	if a.Cypher = CypherNexus; code == msgpcode.FixedArrayLow|shortAccountFields {
+	if a.Cypher, a.Isolation = CypherNexus, Serializable; code == msgpcode.FixedArrayLow|shortAccountFields {
 		return decoder.Decode((*shortAccount)(a))
 	}
 	return decoder.Decode((*wholeAccount)(a))

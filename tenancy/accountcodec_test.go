@@ -7,9 +7,9 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 )
 
-func TestAccount_HasItsEarlierFieldsBetweenNodesUnlessCypherIsSet(t *testing.T) {
-	for cypher, fields := range map[Cypher]int{CypherNexus: 10, CypherNeo4j: 11} {
-		sent := Account{ID: IDFromNumber(7), Name: "shop", Status: StatusActive, Cypher: cypher}
+func TestAccount_HasItsEarlierFieldsBetweenNodesUnlessASettingIsSet(t *testing.T) {
+	for settings, fields := range map[Settings]int{{}: 10, {Cypher: new(CypherNeo4j)}: 12, {Isolation: new(ReadCommitted)}: 12} {
+		sent := settings.Apply(Account{ID: IDFromNumber(7), Name: "shop", Status: StatusActive})
 		var wire bytes.Buffer
 		encoder := msgpack.NewEncoder(&wire)
 		encoder.UseArrayEncodedStructs(true)
@@ -17,11 +17,11 @@ func TestAccount_HasItsEarlierFieldsBetweenNodesUnlessCypherIsSet(t *testing.T) 
 			t.Fatal(err)
 		}
 		if got, err := msgpack.NewDecoder(bytes.NewReader(wire.Bytes())).DecodeArrayLen(); got != fields {
-			t.Errorf("%s: %d fields (%v), want %d", cypher, got, err, fields)
+			t.Errorf("%+v: %d fields (%v), want %d", sent, got, err, fields)
 		}
 		var received Account
 		if err := msgpack.Unmarshal(wire.Bytes(), &received); err != nil || received != sent {
-			t.Errorf("%s: received %+v, %v", cypher, received, err)
+			t.Errorf("%+v: received %+v, %v", sent, received, err)
 		}
 	}
 }

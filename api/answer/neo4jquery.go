@@ -75,7 +75,11 @@ func (w *queryWriter) content(v value.Value) {
 	case value.KindVector:
 		w.vector(v)
 	case value.KindTime, value.KindLocalTime, value.KindDateTime, value.KindLocalDateTime:
-		w.text(trimFraction(value.FormatTemporal(v)))
+		text := value.FormatTemporal(v)
+		if !w.typed { // only the form with types has the name of a zone
+			text, _, _ = strings.Cut(text, "[")
+		}
+		w.text(trimFraction(text))
 	default:
 		w.writer.value(v)
 	}

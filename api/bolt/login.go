@@ -25,7 +25,7 @@ func (s *session) hello(f []value.Value) error {
 	e := extraOf(f[0])
 	s.filter = notificationFilterOf(&e)
 	for _, patch := range e.texts("patch_bolt") {
-		s.utc = s.utc || patch == "utc"
+		s.utc = s.utc || patch == "utc" && s.version.atLeast(4, 3)
 	}
 	if e.err != nil {
 		return e.err

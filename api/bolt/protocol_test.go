@@ -152,7 +152,8 @@ func TestHandshake_ChoosesAVersion(t *testing.T) {
 		{[]byte{0, 0, 9, 6, 0, 0, 0, 5}, []byte{0, 0, 0, 5}},
 		{[]byte{0, 2, 4, 4}, []byte{0, 0, 4, 4}},
 		{[]byte{0, 3, 3, 4, 0, 0, 0, 3}, []byte{0, 0, 3, 4}},
-		{[]byte{0, 0, 2, 4, 0, 0, 0, 3}, []byte{0, 0, 0, 0}},
+		{[]byte{0, 0, 1, 4, 0, 0, 0, 4}, []byte{0, 0, 1, 4}},
+		{[]byte{0, 0, 0, 3}, []byte{0, 0, 0, 0}},
 	} {
 		if _, got := w.dial(c.offers...); !bytes.Equal(got, c.want) {
 			t.Errorf("offered %v: got %v, want %v", c.offers, got, c.want)

@@ -51,15 +51,15 @@ var requests map[byte]request
 
 func init() { // the handlers refer to the table
 	requests = map[byte]request{
-		tagHello:     {"HELLO", 1, opened, version{4, 3}, (*session).hello},
+		tagHello:     {"HELLO", 1, opened, version{4, 0}, (*session).hello},
 		tagLogon:     {"LOGON", 1, greeted, version{5, 1}, (*session).logon},
 		tagLogoff:    {"LOGOFF", 0, ready, version{5, 1}, (*session).logoff},
-		tagRun:       {"RUN", 3, ready | inTx, version{4, 3}, (*session).run},
-		tagPull:      {"PULL", 1, ready | inTx, version{4, 3}, (*session).pull},
-		tagDiscard:   {"DISCARD", 1, ready | inTx, version{4, 3}, (*session).discard},
-		tagBegin:     {"BEGIN", 1, ready, version{4, 3}, recordingDenials((*session).begin)},
-		tagCommit:    {"COMMIT", 0, inTx, version{4, 3}, recordingDenials((*session).commit)},
-		tagRollback:  {"ROLLBACK", 0, inTx, version{4, 3}, (*session).rollback},
+		tagRun:       {"RUN", 3, ready | inTx, version{4, 0}, (*session).run},
+		tagPull:      {"PULL", 1, ready | inTx, version{4, 0}, (*session).pull},
+		tagDiscard:   {"DISCARD", 1, ready | inTx, version{4, 0}, (*session).discard},
+		tagBegin:     {"BEGIN", 1, ready, version{4, 0}, recordingDenials((*session).begin)},
+		tagCommit:    {"COMMIT", 0, inTx, version{4, 0}, recordingDenials((*session).commit)},
+		tagRollback:  {"ROLLBACK", 0, inTx, version{4, 0}, (*session).rollback},
 		tagRoute:     {"ROUTE", 3, ready, version{4, 3}, recordingDenials((*session).route)},
 		tagTelemetry: {"TELEMETRY", 1, ready | inTx, version{5, 4}, (*session).telemetry},
 	}

@@ -130,7 +130,7 @@ func (r *result) pass(row []byte) error {
 	if !r.discard {
 		return r.session.out.add(row)
 	}
-	if r.credit == everything && !r.inTx && r.session.current.Permission == tenancy.FunctionCypherRead {
+	if r.credit == everything && r.session.current.Permission == tenancy.FunctionCypherRead {
 		return &query.EnoughError{Rows: r.count}
 	}
 	return nil

@@ -83,6 +83,9 @@ func (s *session) admit(timeout time.Duration) (leave func(), err error) {
 func (s *session) evaluate(ctx context.Context, r *result, request query.Request, bookmarks []string) (query.Summary, error) {
 	service := s.server.config.Service
 	if r.inTx {
+		if s.tx.timedOut() {
+			return query.Summary{}, errTimedOut
+		}
 		return s.tx.held.Cypher(ctx, request, r)
 	}
 	newest, err := service.NewestBookmark(s.principal.Tenant(), bookmarks)

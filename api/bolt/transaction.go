@@ -42,6 +42,13 @@ func (t *transaction) left() time.Duration {
 	return max(time.Millisecond, time.Until(t.ends))
 }
 
+// errTimedOut ends a transaction whose client's own limit has passed.
+var errTimedOut = &failure{codeTimedOut, "The transaction took longer than its tx_timeout and was rolled back"}
+
+func (t *transaction) timedOut() bool {
+	return !t.ends.IsZero() && time.Now().After(t.ends) && !t.held.Committed()
+}
+
 func (s *session) begin(f []value.Value) error {
 	options, err := statementOptionsOf(f[0])
 	if err != nil {
@@ -63,12 +70,13 @@ func (s *session) begin(f []value.Value) error {
 		return err
 	}
 	opened := &transaction{database: s.named(options.database), metadata: options.metadata, filter: options.filter.over(s.filter), prepaid: true, epoch: s.epoch}
-	if options.timeout > 0 {
-		opened.ends = s.current.Started.Add(options.timeout)
+	idle := tx.MaxIdle
+	if options.timeout > 0 { // the locks of a silent client end with that time
+		opened.ends, idle = s.current.Started.Add(options.timeout), min(idle, options.timeout)
 	}
 	err = s.during(func(ctx context.Context) (err error) {
 		opened.held, err = service.Transactions().Hold(ctx, s.principal, query.TxSpec{
-			Database: options.database, ReadOnly: options.readOnly, Bookmark: newest, Idle: tx.MaxIdle,
+			Database: options.database, ReadOnly: options.readOnly, Bookmark: newest, Idle: idle,
 		})
 		return err
 	})
@@ -86,8 +94,8 @@ func (s *session) begin(f []value.Value) error {
 func (s *session) commit([]value.Value) error {
 	s.results.drop()
 	ending := s.tx
-	if !ending.ends.IsZero() && time.Now().After(ending.ends) && !ending.held.Committed() {
-		return &failure{codeTimedOut, "The transaction took longer than its tx_timeout and was rolled back"}
+	if ending.timedOut() {
+		return errTimedOut
 	}
 	s.tx, s.stage = nil, ready
 	var done query.TxCommit

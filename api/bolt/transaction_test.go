@@ -3,6 +3,8 @@ package bolt_test
 import (
 	"testing"
 
+	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
+
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/api/query"
@@ -26,6 +28,23 @@ func TestCommit_AfterTheTimeoutFailsOnlyIfItRollsBack(t *testing.T) {
 		}
 		if err := bolt.CommitAfterTimeout(w.context, held); (err != nil) != rolledBack {
 			t.Errorf("%s: got %v, want a failure = %v", text, err, rolledBack)
+		}
+	}
+}
+
+// The read has 10¹⁰ rows. With rand() it runs on the leader.
+func TestDiscard_StopsAReadInATransaction(t *testing.T) {
+	w := newWorld(t, 3)
+	for _, n := range []*apitest.Node{w.cluster.Leader(t), w.cluster.Follower(t)} {
+		for _, c := range []struct{ before, column string }{{"RETURN 1", "i"}, {"RETURN 1", "rand()"}, {"CREATE ()", "i"}} {
+			tx := w.begin(w.session(w.driver("bolt", n), neo4j.SessionConfig{}), c.before)
+			result, err := tx.Run(w.context, "UNWIND range(1, 100000) AS i UNWIND range(1, 100000) AS j RETURN "+c.column, nil)
+			w.must(err)
+			_, err = result.Consume(w.context)
+			w.must(err)
+			_, err = tx.Run(w.context, "CREATE ()", nil)
+			w.must(err)
+			w.must(tx.Commit(w.context))
 		}
 	}
 }

@@ -3,6 +3,7 @@ package bolt
 import (
 	"context"
 	"errors"
+	"math"
 	"sync"
 	"time"
 )
@@ -91,8 +92,11 @@ func (s *session) watch() context.Context {
 // set and stopped would cost more than a short query.
 func (s *session) lookAround() {
 	busy := s.in.ahead()
-	if busy {
-		s.out.live(quietTime)
+	if quiet := quietTime; busy {
+		if !s.version.atLeast(4, 1) { // Bolt 4.0 has no empty chunks
+			quiet = math.MaxInt64
+		}
+		s.out.live(quiet)
 	}
 	s.looking.Store(false)
 	if (busy || s.in.working()) && s.looking.CompareAndSwap(false, true) {

@@ -1,6 +1,7 @@
 package lane
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"time"
@@ -178,12 +179,13 @@ func (l *lane) runLocking(m *member, current *graph.Graph, draft *graph.Draft) e
 		return l.run(m, current, draft)
 	}
 	job.locked = false
-	job.locks.Begin()
-	draft.ReportLocks(job.locks)
+	job.locks.BeginOn(draft)
 	err := l.run(m, current, draft)
 	switch {
 	case job.locked: // a part of a large write hit a lock; the query may have wrapped or replaced that error
 		return errLocked
+	case job.locks.IsStrict() && isViolation(err): // a transaction may be giving the value up
+		return cmp.Or(job.tryLocks(), err)
 	case err != nil:
 		return err
 	}

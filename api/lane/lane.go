@@ -21,7 +21,7 @@ type lane struct {
 	// alive is cancelled when the lane is closed.
 	alive context.Context
 	end   context.CancelFunc
-	locks *lock.Table // nil if locking is disabled
+	locks *lock.Table
 
 	mu      sync.Mutex // guards queue, working and closed
 	queue   []*ticket
@@ -51,9 +51,7 @@ type lane struct {
 func newLane(set *Lanes, place fsm.Place, term uint64) *lane {
 	alive, end := context.WithCancel(context.Background())
 	l := &lane{set: set, place: place, term: term, alive: alive, end: end, batchJobs: maxBatchJobs, batchTime: minBatchTime}
-	if set.locks.Wait > 0 {
-		l.locks = lock.NewTable(&set.locks)
-	}
+	l.locks = lock.NewTable(&set.locks)
 	return l
 }
 
@@ -132,9 +130,7 @@ func (l *lane) close() {
 	l.queue = nil
 	l.mu.Unlock()
 	l.end()
-	if l.locks != nil {
-		l.locks.Close(leader.ErrNotTaken)
-	}
+	l.locks.Close(leader.ErrNotTaken)
 	failAll(queued, leader.ErrNotTaken)
 }
 

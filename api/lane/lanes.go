@@ -35,7 +35,7 @@ type Config struct {
 	// (R29).
 	NowMs func() int64
 	// LockWait limits how long a statement waits for locks. Zero selects lock.DefaultWait, and a negative value
-	// disables locking.
+	// disables locking. Neither applies at read committed.
 	LockWait time.Duration
 }
 
@@ -163,8 +163,8 @@ func (l *Lanes) enqueue(ctx context.Context, term uint64, place fsm.Place, job *
 	}
 	t = newTicket(ctx, job)
 	one := l.lane(place)
-	if job.Waiter != nil && job.locks == nil && one.locks != nil {
-		job.locks = one.locks.Statement()
+	if job.Waiter != nil && job.locks == nil {
+		job.locks = l.statementLocks(one)
 	}
 	if err := one.push(t); err != nil {
 		return nil, false, err

@@ -15,12 +15,31 @@ var errLocked = errors.New("a transaction has locked what the write changes")
 // Locks returns a database's lock table for a term. It returns nil if locking is disabled or the lanes are not open for
 // that term.
 func (l *Lanes) Locks(term uint64, place fsm.Place) *lock.Table {
+	if l.locks.Wait < 0 {
+		return nil
+	}
+	return l.StrictLocks(term, place)
+}
+
+// StrictLocks is Locks for read committed, where locking cannot be disabled.
+func (l *Lanes) StrictLocks(term uint64, place fsm.Place) *lock.Table {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if term == 0 || l.term != term {
 		return nil
 	}
 	return l.lane(place).locks
+}
+
+// statementLocks returns the owner of a job's locks, or nil if it takes none.
+func (l *Lanes) statementLocks(one *lane) *lock.Owner {
+	switch {
+	case l.config.Machine.Registry().ReadCommitted(one.place.Tenant):
+		return one.locks.Statement().Strict()
+	case l.locks.Wait > 0:
+		return one.locks.Statement()
+	}
+	return nil
 }
 
 // LockSettings returns the wait limit and the counters that all lock tables share.

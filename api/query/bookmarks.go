@@ -1,14 +1,21 @@
 package query
 
 import (
+	"encoding/base64"
+	"strings"
+
 	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// NewestBookmark returns the newest of a tenant's bookmarks, "" for none. Errors are *refusal.Error.
+// NewestBookmark returns the newest of a tenant's bookmarks, "" for none. It passes over those that Neo4j has given. Errors
+// are *refusal.Error.
 func (e *Engine) NewestBookmark(tenant tenancy.ID, texts []string) (string, error) {
 	newest, at := "", bookmark.Position{}
 	for _, text := range texts {
+		if isOfNeo4j(text) {
+			continue
+		}
 		position, err := e.consistency.OpenBookmark(tenant, text)
 		if err != nil {
 			return "", e.Explain(err)
@@ -18,4 +25,14 @@ func (e *Engine) NewestBookmark(tenant tenancy.ID, texts []string) (string, erro
 		}
 	}
 	return newest, nil
+}
+
+// isOfNeo4j reports whether a text has the form of Neo4j's bookmarks: "FB:" and base64.
+func isOfNeo4j(text string) bool {
+	encoded, found := strings.CutPrefix(text, "FB:")
+	if !found || encoded == "" {
+		return false
+	}
+	_, err := base64.StdEncoding.DecodeString(encoded)
+	return err == nil
 }

@@ -57,7 +57,7 @@ func TestLimits_EachDoorIsChargedOnce(t *testing.T) {
 		requests, writes   int
 	}{
 		{"POST", "/cypher", `{"query":"RETURN 1"}`, 200, 1, 0},
-		{"POST", "/cypher", `{"query":"CREATE (:A)"}`, 200, 1, 1},
+		{"POST", "/cypher", `{"query":"CREATE (:A:B)"}`, 200, 1, 1},
 		{"POST", "/cypher", `{"query":"MATCH (n:None) SET n.x = 1"}`, 200, 1, 1},
 		{"POST", "/cypher", `{"query":"SHOW INDEXES"}`, 200, 1, 0},
 		{"POST", "/cypher", `{"query":"CREATE INDEX FOR (a:A) ON (a.x)"}`, 200, 1, 1},

@@ -54,3 +54,16 @@ func refuseAsNeo4j(w http.ResponseWriter, refused *refusal.Error) error {
 	}
 	return writeJSON(w, status, echo.MIMEApplicationJSON, neo4jhttp.ErrorsOf(refused))
 }
+
+// withoutFinalSlash removes a slash at the end of the paths of Neo4j's interfaces, as Neo4j does.
+func withoutFinalSlash(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if path, cut := strings.CutSuffix(r.URL.Path, "/"); cut && strings.HasPrefix(path, pathNeo4j) {
+			trimmed := *r
+			trimmed.URL = new(*r.URL)
+			trimmed.URL.Path, trimmed.URL.RawPath = path, strings.TrimSuffix(r.URL.RawPath, "/")
+			r = &trimmed
+		}
+		next.ServeHTTP(w, r)
+	})
+}

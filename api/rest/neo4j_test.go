@@ -193,7 +193,7 @@ func testNeo4jValues(t *testing.T, w *neo4jWorld) {
 		{"LocalTime", `"12:50:00.5"`, "", "localtime('12:50:00.5')", `["12:50:00.500"]`},
 		{"LocalDateTime", `"2015-07-04T19:32:20"`, "", "localdatetime('2015-07-04T19:32')", `["2015-07-04T19:32"]`},
 		{"OffsetDateTime", `"2024-01-01T21:40:30.12-01:00"`, "", "", ""},
-		{"ZonedDateTime", `"2015-11-21T21:40:32+01:00[Europe/Berlin]"`, "", "", ""},
+		{"ZonedDateTime", `"2015-11-21T21:40:32+01:00[Europe/Berlin]"`, `"2015-11-21T21:40:32+01:00"`, "", ""},
 		{"Duration", `"P14DT16H12M"`, "", "duration('P1D')", `["P1D"],"meta":[{"type":"duration"}]`},
 		{"Point", `"SRID=9157;POINT Z (1.0 2.5 3.0)"`, "", "point({longitude: 1.5, latitude: 2})", `[` + point + `],"meta":[{"type":"point"}]`},
 		{"Vector", `{"coordinatesType":"FLOAT32","coordinates":["0.1","2.0"]}`, `[0.1,2.0]`, "", ""},

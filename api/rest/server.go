@@ -167,7 +167,7 @@ func (s *Server) router() *echo.Echo {
 }
 
 // Handler returns the server's handler, for tests.
-func (s *Server) Handler() http.Handler { return serveHead(s.echo) }
+func (s *Server) Handler() http.Handler { return serveHead(withoutFinalSlash(s.echo)) }
 
 // Listen opens the port, so that a configuration error shows before the node joins a cluster.
 func (s *Server) Listen() error {

@@ -26,7 +26,8 @@ func (h tenantHandlers) rowOf(a tenancy.Account) types.Tenant {
 	return types.Tenant{
 		ID: a.ID.String(), Name: a.Name, UserID: orNull(a.UserID), Status: string(a.Status), Plan: a.Plan,
 		Limits: limitsToWire(h.plans.LimitsOf(&a)), Overrides: limitsToWire(a.Explicit),
-		LimitVersion: a.LimitVersion, CreatedAt: timestamp(a.CreatedAtMs), Cell: cellName(h.router), Cypher: a.Cypher.String(),
+		LimitVersion: a.LimitVersion, CreatedAt: timestamp(a.CreatedAtMs), Cell: cellName(h.router),
+		Cypher: a.Cypher.String(), Isolation: a.Isolation.String(),
 	}
 }
 
@@ -59,19 +60,26 @@ func (h tenantHandlers) list(c *call) error {
 }
 
 func tenantSpecOf(r types.TenantRequest) (tenants.Spec, error) {
-	cypher, err := cypherFromWire(orNull(r.Cypher))
-	return tenants.Spec{Name: r.Name, UserID: r.UserID, Plan: r.Plan, Limits: limitsFromWire(r.Limits), Cypher: cypher}, err
+	settings, err := settingsFromWire(orNull(r.Cypher), orNull(r.Isolation))
+	return tenants.Spec{Name: r.Name, UserID: r.UserID, Plan: r.Plan, Limits: limitsFromWire(r.Limits), Settings: settings}, err
 }
 
-func cypherFromWire(text *string) (*tenancy.Cypher, error) {
+func settingsFromWire(cypher, isolation *string) (s tenancy.Settings, err error) {
+	if s.Cypher, err = settingFromWire(cypher, tenancy.ParseCypher); err == nil {
+		s.Isolation, err = settingFromWire(isolation, tenancy.ParseIsolation)
+	}
+	return s, err
+}
+
+func settingFromWire[T any](text *string, parse func(string) (T, error)) (*T, error) {
 	if text == nil {
 		return nil, nil
 	}
-	cypher, err := tenancy.ParseCypher(*text)
+	setting, err := parse(*text)
 	if err != nil {
 		return nil, refusal.New(refusal.BadRequest, "%s", err)
 	}
-	return &cypher, nil
+	return &setting, nil
 }
 
 func (h tenantHandlers) create(c *call) error {
@@ -108,12 +116,12 @@ func (h tenantHandlers) update(c *call) error {
 	if err := c.decode(&request); err != nil {
 		return err
 	}
-	cypher, err := cypherFromWire(request.Cypher)
+	settings, err := settingsFromWire(request.Cypher, request.Isolation)
 	if err != nil {
 		return err
 	}
 	change := tenants.Change{
-		ID: c.parameter("id"), Name: request.Name, Plan: request.Plan, Status: (*tenancy.AccountStatus)(request.Status), ResetLimits: request.ResetLimits, Cypher: cypher,
+		ID: c.parameter("id"), Name: request.Name, Plan: request.Plan, Status: (*tenancy.AccountStatus)(request.Status), ResetLimits: request.ResetLimits, Settings: settings,
 	}
 	if request.Limits != nil {
 		change.Limits = new(limitsFromWire(*request.Limits))

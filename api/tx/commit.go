@@ -51,7 +51,7 @@ func (t *Table) Reopen(transaction *Transaction) {
 // commit is the lane's copy of a transaction. It is immutable.
 type commit struct {
 	base    *graph.Graph
-	reads   *graph.ReadSet
+	reads   *graph.ReadSet // nil at read committed
 	written *graph.Frozen
 	stats   cypher.Stats
 }
@@ -63,8 +63,10 @@ func (c *commit) draft(on *graph.Graph, draft *graph.Draft) (cypher.Summary, err
 	if c.written.Changes.Count == 0 {
 		return summary, nil
 	}
-	if changed := c.reads.Difference(c.base, on); changed != "" {
-		return cypher.Summary{}, &lane.ConflictError{About: changed}
+	if c.reads != nil {
+		if changed := c.reads.Difference(c.base, on); changed != "" {
+			return cypher.Summary{}, &lane.ConflictError{About: changed}
+		}
 	}
 	var throttle exec.Throttle // a new constraint looks at all data of its label
 	draft.OnLongWork(func() error { throttle.Offer(); return nil })
@@ -81,8 +83,14 @@ func conflicting(err error) error {
 		connected *graph.ConnectedError
 		doubled   *graph.UniqueViolation
 		lacking   *graph.MissingPropertyError
+		defined   *graph.AlreadyExistsError
+		written   *graph.OverwriteError
 	)
 	switch {
+	case errors.As(err, &written):
+		return &lane.ConflictError{About: written.Error()}
+	case errors.As(err, &defined):
+		return &lane.ConflictError{About: "the " + defined.What + " `" + defined.Name + "`"}
 	case errors.As(err, &missing):
 		return &lane.ConflictError{About: "a node or relationship that it modifies, which was deleted"}
 	case errors.As(err, &connected):

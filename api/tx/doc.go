@@ -3,6 +3,7 @@
 //	Table.Begin        a private draft of the applied version, with a read set, and an id that only its tenant can use
 //	Table.Take         begins a step, one at a time; the idle timer stops during it
 //	 ├ Run             runs a statement behind a savepoint; the graph records what it reads
+//	 │  ├ catchUp      at read committed, where there is no read set, first moves the transaction to the newest version
 //	 │  └ runLocking   takes its locks, or undoes it, waits, moves the transaction to a later version, and runs it again
 //	 ├ Commit          freezes the transaction and turns it into a job of the lane
 //	 │  └ draft        checks on the lane's newest version that nothing read has changed, and adopts or replays the draft

@@ -17,7 +17,7 @@ type client struct {
 // SetClient must precede each Run of a transaction that takes locks, with the key, the metadata and the query of the statement. For
 // other transactions it does nothing.
 func (t *Transaction) SetClient(keyID string, metadata *value.Map, query lock.Waiter) {
-	if t.locks != nil {
+	if t.shared {
 		t.locks.Identify(query.Number())
 		t.waiter = query
 		t.client.Store(&client{keyID, value.MapOf(metadata).Detach().Map(), query.Number()})
@@ -25,7 +25,7 @@ func (t *Transaction) SetClient(keyID string, metadata *value.Map, query lock.Wa
 }
 
 // TakesLocks reports whether its statements take locks.
-func (t *Transaction) TakesLocks() bool { return t.locks != nil }
+func (t *Transaction) TakesLocks() bool { return t.shared }
 
 // Waited returns how long its statements have waited for locks.
 func (t *Transaction) Waited() time.Duration { return t.waited }

@@ -28,6 +28,7 @@ type lockingStatement struct {
 	ctx         context.Context
 	sink        cypher.Sink
 	moves       int
+	moved       bool // the transaction has moved to a version that was the newest during the statement
 
 	attempt
 }
@@ -45,15 +46,17 @@ type attempt struct {
 
 // runLocking runs a statement until an attempt has its locks and has read a recent version.
 func (t *Transaction) runLocking(ctx context.Context, q *cypher.Query, opts cypher.Options, sink cypher.Sink) (summary cypher.Summary, err error) {
-	if t.hasRead {
+	if t.hasRead && t.reads != nil {
 		t.reads.Seal()
 	}
 	s := &lockingStatement{transaction: t, ctx: ctx, sink: sink}
 	for err == nil {
 		s.attempt = attempt{began: time.Now()}
-		t.locks.Begin()
-		t.draft.ReportLocks(t.locks)
+		t.locks.BeginOn(t.draft)
 		summary, err = t.write(ctx, q, opts, s, s.check)
+		if t.confirm != nil && !s.checked && errors.As(err, new(*cypher.Error)) { // it may not fail on the newest data
+			s.verdict = s.decide()
+		}
 		t.draft.ReportLocks(nil)
 		if err == nil {
 			t.locks.Keep()
@@ -104,8 +107,16 @@ func (s *lockingStatement) decide() error {
 	if err != nil {
 		return err
 	}
-	if !s.blocked && !s.outdated(newest) {
+	if t.readCommitted {
+		if s.blocked || !t.locks.Covered() && newest.Stamp() != t.base.Stamp() && t.draft.Outdated(newest) {
+			return errAgain
+		}
 		return nil
+	}
+	if !s.blocked {
+		if again, err := s.outdated(newest); !again {
+			return err
+		}
 	}
 	if about := t.reads.SealedDifference(t.base, newest); about != "" {
 		return s.conflict(about)
@@ -113,33 +124,45 @@ func (s *lockingStatement) decide() error {
 	return errAgain
 }
 
-// conflict returns the error for an earlier read that no longer holds. A transaction without changes goes on with its version.
+// mustHold reports whether the statement's reads must hold in the newest version. If not, the transaction may go on with its own.
+func (s *lockingStatement) mustHold() bool { return s.changed || s.transaction.confirm != nil }
+
+// conflict returns the error for an earlier read that no longer holds, or nil if that does not matter.
 func (s *lockingStatement) conflict(about string) error {
-	if !s.changed {
+	if !s.mustHold() {
 		return nil
 	}
 	return &lane.ConflictError{About: about}
 }
 
-// outdated reports whether the attempt should run again on a later version: it has read or written what has changed since.
-func (s *lockingStatement) outdated(newest *graph.Graph) bool {
+// outdated reports whether the attempt should run again on a later version: it has read or written what has changed since. The error
+// is a conflict, if there is no time for that and no commit would notice.
+func (s *lockingStatement) outdated(newest *graph.Graph) (bool, error) {
 	t := s.transaction
 	if newest.Stamp() == t.base.Stamp() || s.moves >= maxMoves {
-		return false
+		return false, nil
 	}
-	if deadline, limited := s.ctx.Deadline(); limited && time.Until(deadline) < 2*time.Since(s.began) {
-		return false // a driver repeats a transaction after a conflict, but not after a timeout
+	deadline, limited := s.ctx.Deadline()
+	late := limited && time.Until(deadline) < 2*time.Since(s.began) // a driver repeats a transaction after a conflict, but not after a timeout
+	switch {
+	case !late && s.moves == 0 && t.draft.Operations() <= cheapReplay && t.draft.Outdated(newest):
+		return true, nil
+	case !s.mustHold(), late && s.changed, s.moved && !s.changed:
+		return false, nil
 	}
-	if s.moves == 0 && t.draft.Operations() <= cheapReplay && t.draft.Outdated(newest) {
-		return true
+	about := t.reads.RecentDifference(t.base, newest)
+	if about != "" && late {
+		return false, s.conflict(about)
 	}
-	return s.changed && t.reads.RecentDifference(t.base, newest) != ""
+	return about != "", nil
 }
 
 // prepareNext follows an attempt that was undone: it waits for the locks, and moves the transaction to the newest applied version.
 func (s *lockingStatement) prepareNext() error {
 	t := s.transaction
-	t.reads.Forget()
+	if t.reads != nil {
+		t.reads.Forget()
+	}
 	if s.blocked {
 		began := time.Now()
 		err := t.locks.Wait(s.ctx, t.waiter)
@@ -153,15 +176,41 @@ func (s *lockingStatement) prepareNext() error {
 	if err != nil || newest.Stamp() == t.base.Stamp() {
 		return err
 	}
-	if about := t.reads.SealedDifference(t.base, newest); about != "" {
-		return s.conflict(about)
+	if t.reads != nil {
+		if about := t.reads.SealedDifference(t.base, newest); about != "" {
+			return s.conflict(about)
+		}
 	}
-	moved, err := t.draft.Rebase(newest)
-	if err != nil {
-		return conflicting(err)
+	s.moved = true
+	return t.moveTo(newest, index)
+}
+
+// catchUp precedes a statement. At read committed it moves the transaction to the newest committed version. A serializable one only
+// makes sure that the version with which a write is compared has all that was committed.
+func (t *Transaction) catchUp(ctx context.Context, q *cypher.Query) error {
+	if t.confirm == nil || !t.readCommitted && !q.Writes() {
+		return nil
+	}
+	if err := t.confirm(ctx); err != nil || !t.readCommitted {
+		return err
+	}
+	newest, index, err := t.newest(ctx)
+	if err != nil || newest.Stamp() == t.base.Stamp() {
+		return err
+	}
+	return t.moveTo(newest, index)
+}
+
+// moveTo makes a later version the transaction's base.
+func (t *Transaction) moveTo(later *graph.Graph, index uint64) (err error) {
+	moved := t.draft
+	if moved != nil {
+		if moved, err = moved.Rebase(later); err != nil {
+			return conflicting(err)
+		}
 	}
 	t.table.mu.Lock()
 	defer t.table.mu.Unlock()
-	t.draft, t.base, t.index = moved, newest, max(t.index, index)
+	t.draft, t.base, t.index = moved, later, max(t.index, index)
 	return nil
 }

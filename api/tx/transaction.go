@@ -68,6 +68,11 @@ type Spec struct {
 	// with its log index.
 	Locks  *lock.Table
 	Newest func(ctx context.Context) (*graph.Graph, uint64, error)
+	// Confirm, if not nil, waits until all that was committed is applied. A statement that writes then runs on the newest data, or has
+	// a conflict. It needs Newest.
+	Confirm func(ctx context.Context) error
+	// ReadCommitted makes every statement run on the newest data, whatever earlier ones have read. It needs Locks and Confirm.
+	ReadCommitted bool
 }
 
 // Transaction is an open transaction. Between Table.Take and Release or End it belongs to the caller of Take.
@@ -81,7 +86,10 @@ type Transaction struct {
 	began    value.Instant
 	locks    *lock.Owner // nil if it takes none
 	newest   func(ctx context.Context) (*graph.Graph, uint64, error)
-	client   atomic.Pointer[client] // nil before the first statement, and without locks
+	confirm  func(ctx context.Context) error // may be nil
+	// readCommitted is the isolation, and shared means that others see its locks.
+	readCommitted, shared bool
+	client                atomic.Pointer[client] // nil before the first statement, and without locks
 
 	turn chan struct{} // full while a step runs
 
@@ -106,7 +114,7 @@ type Transaction struct {
 	waiter     lock.Waiter // the running statement's query
 	waited     time.Duration
 	draft      *graph.Draft   // nil for a read-only transaction
-	reads      *graph.ReadSet // the draft's
+	reads      *graph.ReadSet // the draft's; nil at read committed
 	reserve    func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error)
 	giveBack   func(unused [2]graph.Block)
 	reserved   [2]uint64       // size of the last block, by kind
@@ -127,6 +135,7 @@ func New(s Spec) *Transaction {
 		id: s.ID, place: s.Place, database: s.Database, readOnly: s.ReadOnly, idleFor: min(s.Idle, MaxIdle),
 		base: s.Base, index: s.Index, release: s.Release, began: value.Instant{EpochSeconds: s.Now.Unix(), Nano: int32(s.Now.Nanosecond())},
 		turn: make(chan struct{}, 1), reserve: s.Reserve, giveBack: s.GiveBack,
+		newest: s.Newest, confirm: s.Confirm, readCommitted: s.ReadCommitted,
 	}
 	if t.release == nil {
 		t.release = func() {}
@@ -142,12 +151,22 @@ func New(s Spec) *Transaction {
 		limits.NoLargeSchema, limits.NoPartitions = s.NoLargeSchema, s.NoPartitions
 		t.draft = graph.NewDraft(s.Base, s.Base.Stamp(), limits)
 		t.draft.UseBlocks(t.block)
-		t.reads = t.draft.Track()
-		if s.Locks != nil {
-			t.locks, t.newest = s.Locks.Transaction(), s.Newest
-		}
+		t.isolate(s.Locks)
 	}
 	return t
+}
+
+// isolate prepares the draft and the locks of a transaction that may write. table may be nil.
+func (t *Transaction) isolate(table *lock.Table) {
+	if t.shared = table != nil; !t.shared && t.confirm != nil {
+		table = lock.NewTable(new(lock.Settings)) // its statements need their attempts, but wait for nobody
+	}
+	if t.readCommitted {
+		t.draft.AllowRebase()
+		t.locks = table.Transaction().Strict()
+	} else if t.reads = t.draft.Track(); table != nil {
+		t.locks = table.Transaction()
+	}
 }
 
 // ID returns the transaction's id.
@@ -204,6 +223,9 @@ func (t *Transaction) Run(ctx context.Context, q *cypher.Query, opts cypher.Opti
 		return cypher.Summary{}, ErrEnding
 	}
 	opts.Clock.Transaction = t.began
+	if err := t.catchUp(ctx, q); err != nil {
+		return cypher.Summary{}, err
+	}
 	if t.readOnly {
 		return recovered(func() (cypher.Summary, error) { return cypher.Read(ctx, q, t.base, opts, sink) })
 	}
@@ -211,7 +233,7 @@ func (t *Transaction) Run(ctx context.Context, q *cypher.Query, opts cypher.Opti
 		return cypher.Summary{}, err
 	}
 	defer func() { t.draft.Trim() }()
-	if t.locks != nil && q.Kind() == cypher.KindWrite && q.Writes() {
+	if t.locks != nil && q.Writes() {
 		return t.runLocking(ctx, q, opts, sink)
 	}
 	return t.write(ctx, q, opts, sink, nil)

@@ -2,12 +2,13 @@ package types
 
 // TenantRequest is the body of POST /admin/tenants.
 type TenantRequest struct {
-	Name   string `json:"name"`
-	UserID string `json:"user_id,omitempty"`
-	Plan   string `json:"plan,omitempty" doc:"The name of a plan, by default unlimited."`
-	Limits Limits `json:"limits,omitzero" doc:"Those that are given replace the plan's."`
-	Cell   string `json:"cell,omitempty" doc:"The name or a label of a cell. By default the cell with the most room."`
-	Cypher string `json:"cypher,omitempty" enum:"nexus,neo4j" doc:"Whose rules the tenant's queries follow where the two differ. By default the node's compatibility.cypher."`
+	Name      string `json:"name"`
+	UserID    string `json:"user_id,omitempty"`
+	Plan      string `json:"plan,omitempty" doc:"The name of a plan, by default unlimited."`
+	Limits    Limits `json:"limits,omitzero" doc:"Those that are given replace the plan's."`
+	Cell      string `json:"cell,omitempty" doc:"The name or a label of a cell. By default the cell with the most room."`
+	Cypher    string `json:"cypher,omitempty" enum:"nexus,neo4j" doc:"Whose rules the tenant's queries follow where the two differ. By default the node's compatibility.cypher."`
+	Isolation string `json:"isolation,omitempty" enum:"serializable,read-committed" doc:"What the tenant's transactions see of each other. By default the node's compatibility.isolation."`
 }
 
 // TenantChange is the body of PATCH /admin/tenants/{id}. Nil fields stay unchanged.
@@ -18,6 +19,7 @@ type TenantChange struct {
 	Limits      *Limits   `json:"limits,omitzero"`
 	ResetLimits *[]string `json:"reset_limits,omitempty" doc:"The names of limits whose overrides end, such as max_nodes."`
 	Cypher      *string   `json:"cypher,omitempty" enum:"nexus,neo4j" doc:"Whose rules the tenant's queries follow where the two differ."`
+	Isolation   *string   `json:"isolation,omitempty" enum:"serializable,read-committed" doc:"What the tenant's transactions see of each other."`
 }
 
 // Tenant is an account with its effective limits. UserID is its user at HiveHub.
@@ -33,6 +35,7 @@ type Tenant struct {
 	Cell         string  `json:"cell,omitempty"` // "" in a single cluster
 	Overrides    Limits  `json:"overrides,omitzero" doc:"The limits that an operator or HiveHub has set apart from the plan."`
 	Cypher       string  `json:"cypher,omitempty" enum:"nexus,neo4j" doc:"Whose rules the tenant's queries follow where the two differ."`
+	Isolation    string  `json:"isolation,omitempty" enum:"serializable,read-committed" doc:"What the tenant's transactions see of each other."`
 }
 
 // TenantList is the response to GET /admin/tenants.

@@ -17,15 +17,15 @@ type HubChange struct {
 	// dropped. At most MaxHubDrops; a tenant that does not qualify is left alone.
 	Drops       []tenancy.ID
 	RetentionMs int64
-	// Cypher is the setting of the tenants that the command creates; nil for the default.
-	Cypher *tenancy.Cypher
+	// Settings are those of the tenants that the command creates.
+	Settings tenancy.Settings
 }
 
 // maxHubRows bounds the rows of each kind in one command. Proposers use fewer.
 const maxHubRows = 2 * hivehub.MaxChangeRows
 
 func (c *HubChange) kind() kind {
-	return kindWithCypher(c.Cypher, kindHubChange, kindHubChangeWithCypher)
+	return kindWithSettings(c.Settings, kindHubChange, kindHubChangeWithSettings)
 }
 
 func (c *HubChange) fields(f *fields.Codec) {
@@ -42,7 +42,7 @@ func (c *HubChange) fields(f *fields.Codec) {
 	})
 	fields.List(f, &c.Drops, MaxHubDrops, TenantNumber)
 	f.Int(&c.RetentionMs)
-	cypherField(f, c.Cypher)
+	settingsField(f, &c.Settings)
 }
 
 // pulledAt encodes or decodes a time in Unix milliseconds; 0 means none.

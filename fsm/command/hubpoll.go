@@ -11,11 +11,13 @@ import (
 type HubPoll struct {
 	Header
 	Poll hivehub.Poll
-	// Cypher is the setting of the tenants that the command creates; nil for the default.
-	Cypher *tenancy.Cypher
+	// Settings are those of the tenants that the command creates.
+	Settings tenancy.Settings
 }
 
-func (c *HubPoll) kind() kind { return kindWithCypher(c.Cypher, kindHubPoll, kindHubPollWithCypher) }
+func (c *HubPoll) kind() kind {
+	return kindWithSettings(c.Settings, kindHubPoll, kindHubPollWithSettings)
+}
 
 func (c *HubPoll) fields(f *fields.Codec) {
 	text := func(f *fields.Codec, s *string) { fields.Text(f, s, MaxTextBytes) }
@@ -29,7 +31,7 @@ func (c *HubPoll) fields(f *fields.Codec) {
 	fields.List(f, &c.Poll.RejectedKeys, maxHubRows, text)
 	f.Int(&c.Poll.ForgetKeysBeforeMs)
 	f.Int(&c.Poll.ContactMs)
-	cypherField(f, c.Cypher)
+	settingsField(f, &c.Settings)
 }
 
 // ValidatedKey encodes or decodes an API key that HiveHub accepted. Commands and the store use the same encoding.

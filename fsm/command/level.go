@@ -56,7 +56,7 @@ const (
 	LevelPlans = 21
 	// LevelRestores lets the directory remember names and revoked keys, and a copy's records be a little larger than their source's.
 	LevelRestores = 22
-	// LevelCypher adds the setting cypher of tenants, and the third version of the analysers.
+	// LevelCypher adds the settings cypher and isolation of tenants, and the third version of the analysers.
 	LevelCypher = 22
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.

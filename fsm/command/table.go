@@ -1,59 +1,57 @@
 package command
 
-import (
-	"github.com/hivellm/nexus/tenancy"
-)
+import ()
 
 // kind is a command's second byte. Log entries contain it, so a number is never changed or reused.
 type kind byte
 
 const (
-	kindTermStart           kind = 1
-	kindClusterInit         kind = 2
-	kindCreateTenant        kind = 3
-	kindUpdateTenant        kind = 4
-	kindDeleteTenant        kind = 5
-	kindCreateKey           kind = 6
-	kindRevokeKey           kind = 7
-	kindCreateDatabase      kind = 8
-	kindDropDatabase        kind = 9
-	kindGraphWrite          kind = 10
-	kindRaiseFeatureLevel   kind = 11
-	kindDigestMark          kind = 12
-	kindSetClock            kind = 13
-	kindRemoveMember        kind = 14
-	kindMarkMember          kind = 15
-	kindLedgerTick          kind = 16
-	kindHubChange           kind = 17
-	kindAuditHeads          kind = 18
-	kindChangeTenant        kind = 19
-	kindSizedWrite          kind = 20
-	kindWritePart           kind = 21
-	kindGiveUpWrite         kind = 22
-	kindAdoptTenant         kind = 23
-	kindSetDatabaseLimit    kind = 24
-	kindHubPoll             kind = 25
-	kindPrepareRestore      kind = 26
-	kindSwapRestore         kind = 27
-	kindDiscardRestore      kind = 28
-	kindSetCells            kind = 29
-	kindPlaceTenants        kind = 30
-	kindPublishTenants      kind = 31
-	kindGrantMove           kind = 32
-	kindNoteDirectory       kind = 33
-	kindMoveTenant          kind = 34
-	kindBeginArrival        kind = 35
-	kindAddArrivingRecords  kind = 36
-	kindSealArrival         kind = 37
-	kindAddArrivingHistory  kind = 38
-	kindSetPlans            kind = 39
-	kindApplyPlans          kind = 40
-	kindResetLimits         kind = 41
-	kindPublishFacts        kind = 42
-	kindCreateWithCypher    kind = 43
-	kindChangeWithCypher    kind = 44
-	kindHubChangeWithCypher kind = 45
-	kindHubPollWithCypher   kind = 46
+	kindTermStart             kind = 1
+	kindClusterInit           kind = 2
+	kindCreateTenant          kind = 3
+	kindUpdateTenant          kind = 4
+	kindDeleteTenant          kind = 5
+	kindCreateKey             kind = 6
+	kindRevokeKey             kind = 7
+	kindCreateDatabase        kind = 8
+	kindDropDatabase          kind = 9
+	kindGraphWrite            kind = 10
+	kindRaiseFeatureLevel     kind = 11
+	kindDigestMark            kind = 12
+	kindSetClock              kind = 13
+	kindRemoveMember          kind = 14
+	kindMarkMember            kind = 15
+	kindLedgerTick            kind = 16
+	kindHubChange             kind = 17
+	kindAuditHeads            kind = 18
+	kindChangeTenant          kind = 19
+	kindSizedWrite            kind = 20
+	kindWritePart             kind = 21
+	kindGiveUpWrite           kind = 22
+	kindAdoptTenant           kind = 23
+	kindSetDatabaseLimit      kind = 24
+	kindHubPoll               kind = 25
+	kindPrepareRestore        kind = 26
+	kindSwapRestore           kind = 27
+	kindDiscardRestore        kind = 28
+	kindSetCells              kind = 29
+	kindPlaceTenants          kind = 30
+	kindPublishTenants        kind = 31
+	kindGrantMove             kind = 32
+	kindNoteDirectory         kind = 33
+	kindMoveTenant            kind = 34
+	kindBeginArrival          kind = 35
+	kindAddArrivingRecords    kind = 36
+	kindSealArrival           kind = 37
+	kindAddArrivingHistory    kind = 38
+	kindSetPlans              kind = 39
+	kindApplyPlans            kind = 40
+	kindResetLimits           kind = 41
+	kindPublishFacts          kind = 42
+	kindCreateWithSettings    kind = 43
+	kindChangeWithSettings    kind = 44
+	kindHubChangeWithSettings kind = 45
+	kindHubPollWithSettings   kind = 46
 )
 
 // row holds the properties of one kind of command.
@@ -67,52 +65,52 @@ type row struct {
 
 // table has a row for each kind.
 var table = [...]row{
-	kindTermStart:           {make: func() Command { return &TermStart{} }, level: LevelFirst},
-	kindClusterInit:         {make: func() Command { return &ClusterInit{} }, level: LevelFirst, administrative: true},
-	kindCreateTenant:        {make: func() Command { return &CreateTenant{} }, level: LevelFirst, administrative: true},
-	kindUpdateTenant:        {make: func() Command { return &UpdateTenant{} }, level: LevelFirst, administrative: true},
-	kindDeleteTenant:        {make: func() Command { return &DeleteTenant{} }, level: LevelFirst, administrative: true},
-	kindCreateKey:           {make: func() Command { return &CreateKey{} }, level: LevelFirst, administrative: true},
-	kindRevokeKey:           {make: func() Command { return &RevokeKey{} }, level: LevelFirst, administrative: true},
-	kindCreateDatabase:      {make: func() Command { return &CreateDatabase{} }, level: LevelFirst, administrative: true},
-	kindDropDatabase:        {make: func() Command { return &DropDatabase{} }, level: LevelFirst, administrative: true},
-	kindGraphWrite:          {make: func() Command { return &GraphWrite{} }, level: LevelFirst},
-	kindRaiseFeatureLevel:   {make: func() Command { return &RaiseFeatureLevel{} }, level: LevelFirst, administrative: true},
-	kindDigestMark:          {make: func() Command { return &DigestMark{} }, level: LevelFirst},
-	kindSetClock:            {make: func() Command { return &SetClock{} }, level: LevelFirst, administrative: true},
-	kindRemoveMember:        {make: func() Command { return &RemoveMember{} }, level: LevelFirst, administrative: true},
-	kindMarkMember:          {make: func() Command { return &MarkMember{} }, level: LevelFirst, administrative: true},
-	kindLedgerTick:          {make: func() Command { return &LedgerTick{} }, level: LevelFirst},
-	kindHubChange:           {make: func() Command { return &HubChange{} }, level: LevelFirst, administrative: true},
-	kindAuditHeads:          {make: func() Command { return &AuditHeads{} }, level: LevelFirst},
-	kindChangeTenant:        {make: func() Command { return &ChangeTenant{} }, level: LevelSizedWrites, administrative: true},
-	kindSizedWrite:          {make: func() Command { return &GraphWrite{Size: &Size{}} }, level: LevelSizedWrites},
-	kindWritePart:           {make: func() Command { return &GraphWrite{Size: &Size{}, Part: &Part{}} }, level: LevelLargeWrites},
-	kindGiveUpWrite:         {make: func() Command { return &GiveUpWrite{} }, level: LevelLargeWrites},
-	kindAdoptTenant:         {make: func() Command { return &AdoptTenant{} }, level: LevelOperations, administrative: true},
-	kindSetDatabaseLimit:    {make: func() Command { return &SetDatabaseLimit{} }, level: LevelBounds, administrative: true},
-	kindHubPoll:             {make: func() Command { return &HubPoll{} }, level: LevelPublishedHub, administrative: true},
-	kindPrepareRestore:      {make: func() Command { return &PrepareRestore{} }, level: LevelRestoreInPlace, administrative: true},
-	kindSwapRestore:         {make: func() Command { return &SwapRestore{} }, level: LevelRestoreInPlace, administrative: true},
-	kindDiscardRestore:      {make: func() Command { return &DiscardRestore{} }, level: LevelRestoreInPlace, administrative: true},
-	kindSetCells:            {make: func() Command { return &SetCells{} }, level: LevelCells, administrative: true},
-	kindPlaceTenants:        {make: func() Command { return &PlaceTenants{} }, level: LevelCells},
-	kindPublishTenants:      {make: func() Command { return &PublishTenants{} }, level: LevelCells},
-	kindGrantMove:           {make: func() Command { return &GrantMove{} }, level: LevelCells},
-	kindNoteDirectory:       {make: func() Command { return &NoteDirectory{} }, level: LevelCells},
-	kindMoveTenant:          {make: func() Command { return &MoveTenant{} }, level: LevelCells, administrative: true},
-	kindBeginArrival:        {make: func() Command { return &BeginArrival{} }, level: LevelCells, administrative: true},
-	kindAddArrivingRecords:  {make: func() Command { return &AddArrivingRecords{} }, level: LevelCells},
-	kindSealArrival:         {make: func() Command { return &SealArrival{} }, level: LevelCells, administrative: true},
-	kindAddArrivingHistory:  {make: func() Command { return &AddArrivingHistory{} }, level: LevelOneService},
-	kindSetPlans:            {make: func() Command { return &SetPlans{} }, level: LevelPlans, administrative: true},
-	kindApplyPlans:          {make: func() Command { return &ApplyPlans{} }, level: LevelPlans},
-	kindResetLimits:         {make: func() Command { return &ChangeTenant{Reset: &LimitReset{}} }, level: LevelPlans, administrative: true},
-	kindPublishFacts:        {make: func() Command { return &PublishTenants{Facts: &Facts{}} }, level: LevelRestores},
-	kindCreateWithCypher:    {make: func() Command { return &CreateTenant{Cypher: new(tenancy.Cypher)} }, level: LevelCypher, administrative: true},
-	kindChangeWithCypher:    {make: func() Command { return &ChangeTenant{Cypher: new(tenancy.Cypher)} }, level: LevelCypher, administrative: true},
-	kindHubChangeWithCypher: {make: func() Command { return &HubChange{Cypher: new(tenancy.Cypher)} }, level: LevelCypher, administrative: true},
-	kindHubPollWithCypher:   {make: func() Command { return &HubPoll{Cypher: new(tenancy.Cypher)} }, level: LevelCypher, administrative: true},
+	kindTermStart:             {make: func() Command { return &TermStart{} }, level: LevelFirst},
+	kindClusterInit:           {make: func() Command { return &ClusterInit{} }, level: LevelFirst, administrative: true},
+	kindCreateTenant:          {make: func() Command { return &CreateTenant{} }, level: LevelFirst, administrative: true},
+	kindUpdateTenant:          {make: func() Command { return &UpdateTenant{} }, level: LevelFirst, administrative: true},
+	kindDeleteTenant:          {make: func() Command { return &DeleteTenant{} }, level: LevelFirst, administrative: true},
+	kindCreateKey:             {make: func() Command { return &CreateKey{} }, level: LevelFirst, administrative: true},
+	kindRevokeKey:             {make: func() Command { return &RevokeKey{} }, level: LevelFirst, administrative: true},
+	kindCreateDatabase:        {make: func() Command { return &CreateDatabase{} }, level: LevelFirst, administrative: true},
+	kindDropDatabase:          {make: func() Command { return &DropDatabase{} }, level: LevelFirst, administrative: true},
+	kindGraphWrite:            {make: func() Command { return &GraphWrite{} }, level: LevelFirst},
+	kindRaiseFeatureLevel:     {make: func() Command { return &RaiseFeatureLevel{} }, level: LevelFirst, administrative: true},
+	kindDigestMark:            {make: func() Command { return &DigestMark{} }, level: LevelFirst},
+	kindSetClock:              {make: func() Command { return &SetClock{} }, level: LevelFirst, administrative: true},
+	kindRemoveMember:          {make: func() Command { return &RemoveMember{} }, level: LevelFirst, administrative: true},
+	kindMarkMember:            {make: func() Command { return &MarkMember{} }, level: LevelFirst, administrative: true},
+	kindLedgerTick:            {make: func() Command { return &LedgerTick{} }, level: LevelFirst},
+	kindHubChange:             {make: func() Command { return &HubChange{} }, level: LevelFirst, administrative: true},
+	kindAuditHeads:            {make: func() Command { return &AuditHeads{} }, level: LevelFirst},
+	kindChangeTenant:          {make: func() Command { return &ChangeTenant{} }, level: LevelSizedWrites, administrative: true},
+	kindSizedWrite:            {make: func() Command { return &GraphWrite{Size: &Size{}} }, level: LevelSizedWrites},
+	kindWritePart:             {make: func() Command { return &GraphWrite{Size: &Size{}, Part: &Part{}} }, level: LevelLargeWrites},
+	kindGiveUpWrite:           {make: func() Command { return &GiveUpWrite{} }, level: LevelLargeWrites},
+	kindAdoptTenant:           {make: func() Command { return &AdoptTenant{} }, level: LevelOperations, administrative: true},
+	kindSetDatabaseLimit:      {make: func() Command { return &SetDatabaseLimit{} }, level: LevelBounds, administrative: true},
+	kindHubPoll:               {make: func() Command { return &HubPoll{} }, level: LevelPublishedHub, administrative: true},
+	kindPrepareRestore:        {make: func() Command { return &PrepareRestore{} }, level: LevelRestoreInPlace, administrative: true},
+	kindSwapRestore:           {make: func() Command { return &SwapRestore{} }, level: LevelRestoreInPlace, administrative: true},
+	kindDiscardRestore:        {make: func() Command { return &DiscardRestore{} }, level: LevelRestoreInPlace, administrative: true},
+	kindSetCells:              {make: func() Command { return &SetCells{} }, level: LevelCells, administrative: true},
+	kindPlaceTenants:          {make: func() Command { return &PlaceTenants{} }, level: LevelCells},
+	kindPublishTenants:        {make: func() Command { return &PublishTenants{} }, level: LevelCells},
+	kindGrantMove:             {make: func() Command { return &GrantMove{} }, level: LevelCells},
+	kindNoteDirectory:         {make: func() Command { return &NoteDirectory{} }, level: LevelCells},
+	kindMoveTenant:            {make: func() Command { return &MoveTenant{} }, level: LevelCells, administrative: true},
+	kindBeginArrival:          {make: func() Command { return &BeginArrival{} }, level: LevelCells, administrative: true},
+	kindAddArrivingRecords:    {make: func() Command { return &AddArrivingRecords{} }, level: LevelCells},
+	kindSealArrival:           {make: func() Command { return &SealArrival{} }, level: LevelCells, administrative: true},
+	kindAddArrivingHistory:    {make: func() Command { return &AddArrivingHistory{} }, level: LevelOneService},
+	kindSetPlans:              {make: func() Command { return &SetPlans{} }, level: LevelPlans, administrative: true},
+	kindApplyPlans:            {make: func() Command { return &ApplyPlans{} }, level: LevelPlans},
+	kindResetLimits:           {make: func() Command { return &ChangeTenant{Reset: &LimitReset{}} }, level: LevelPlans, administrative: true},
+	kindPublishFacts:          {make: func() Command { return &PublishTenants{Facts: &Facts{}} }, level: LevelRestores},
+	kindCreateWithSettings:    {make: func() Command { return &CreateTenant{Settings: someSettings()} }, level: LevelCypher, administrative: true},
+	kindChangeWithSettings:    {make: func() Command { return &ChangeTenant{Settings: someSettings()} }, level: LevelCypher, administrative: true},
+	kindHubChangeWithSettings: {make: func() Command { return &HubChange{Settings: someSettings()} }, level: LevelCypher, administrative: true},
+	kindHubPollWithSettings:   {make: func() Command { return &HubPoll{Settings: someSettings()} }, level: LevelCypher, administrative: true},
 }
 
 // known returns the row of a kind.
@@ -139,7 +137,7 @@ func Level(c Command) uint32 {
 	if key, ok := c.(*CreateKey); ok && !key.Record.Narrowing.IsZero() {
 		return LevelNarrowKeys
 	}
-	if hasAccountWithCypher(c) {
+	if hasAccountWithSettings(c) {
 		return LevelCypher
 	}
 	if limitsDerivedKeys(c) {

@@ -12,12 +12,11 @@ type CreateTenant struct {
 	Name, UserID, Plan string
 	// Explicit has only the limits that were requested; Limits is complete, with the plan's values for the rest.
 	Explicit, Limits tenancy.Limits
-	// Cypher is nil for the default.
-	Cypher *tenancy.Cypher
+	Settings         tenancy.Settings
 }
 
 func (c *CreateTenant) kind() kind {
-	return kindWithCypher(c.Cypher, kindCreateTenant, kindCreateWithCypher)
+	return kindWithSettings(c.Settings, kindCreateTenant, kindCreateWithSettings)
 }
 
 func (c *CreateTenant) fields(f *fields.Codec) {
@@ -26,7 +25,7 @@ func (c *CreateTenant) fields(f *fields.Codec) {
 	fields.Text(f, &c.Plan, MaxTextBytes)
 	fields.Value(f, &c.Explicit)
 	fields.Value(f, &c.Limits)
-	cypherField(f, c.Cypher)
+	settingsField(f, &c.Settings)
 }
 
 // AdoptTenant creates an active tenant without a hub user from the account in a backup. It keeps the account's number unless
@@ -68,8 +67,8 @@ type ChangeTenant struct {
 	// Limits are merged into the explicit ones. Absent limits stay unchanged.
 	Limits *tenancy.Limits
 	// Reset hands explicit limits back to the plan, after the other changes.
-	Reset  *LimitReset
-	Cypher *tenancy.Cypher
+	Reset    *LimitReset
+	Settings tenancy.Settings
 }
 
 // LimitReset names limits, and the plan that the tenant is expected to have.
@@ -86,9 +85,7 @@ func (c *ChangeTenant) Apply(account tenancy.Account) tenancy.Account {
 	if c.Name != nil {
 		account.Name = *c.Name
 	}
-	if c.Cypher != nil {
-		account.Cypher = *c.Cypher
-	}
+	account = c.Settings.Apply(account)
 	if c.Status != nil {
 		account.Status = *c.Status
 	}
@@ -117,9 +114,9 @@ type PlanLimits struct {
 
 func (c *ChangeTenant) kind() kind {
 	if c.Reset != nil {
-		return kindWithCypher(c.Cypher, kindResetLimits, kindChangeWithCypher)
+		return kindWithSettings(c.Settings, kindResetLimits, kindChangeWithSettings)
 	}
-	return kindWithCypher(c.Cypher, kindChangeTenant, kindChangeWithCypher)
+	return kindWithSettings(c.Settings, kindChangeTenant, kindChangeWithSettings)
 }
 
 func (c *ChangeTenant) fields(f *fields.Codec) {
@@ -129,9 +126,9 @@ func (c *ChangeTenant) fields(f *fields.Codec) {
 	fields.Optional(f, &c.Plan, planLimits)
 	fields.Optional(f, &c.Limits, fields.Value[tenancy.Limits])
 	switch {
-	case c.Cypher != nil:
+	case !c.Settings.IsZero():
 		fields.Optional(f, &c.Reset, limitReset)
-		cypherField(f, c.Cypher)
+		settingsField(f, &c.Settings)
 	case c.Reset != nil:
 		limitReset(f, c.Reset)
 	}

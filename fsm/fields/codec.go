@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/vmihailenco/msgpack/v5"
+	"github.com/vmihailenco/msgpack/v5/msgpcode"
 )
 
 // ErrMalformed is wrapped by every error of a record that cannot be read.
@@ -192,6 +193,15 @@ func Value[T any](f *Codec, v *T) {
 	default:
 		f.Fail(f.encoder.Encode(v))
 	}
+}
+
+// Array reports whether an array follows, in a field that has two forms. While writing it returns is.
+func (f *Codec) Array(is bool) bool {
+	if !f.Reading() {
+		return is
+	}
+	code, err := f.decoder.PeekCode()
+	return err == nil && msgpcode.IsFixedArray(code)
 }
 
 // Length encodes or decodes the length of an array whose elements follow, at most limit.

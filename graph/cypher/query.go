@@ -164,7 +164,7 @@ func Write(ctx context.Context, q *Query, d *graph.Draft, opts Options, sink Sin
 func run(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, opts Options, sink Sink) (Summary, error) {
 	summary, err := runWith(ctx, q, g, d, opts.inputs(q.Dialect()), sink)
 	if err == nil && opts.WarnOfUnknownNames && !q.bound.Updates && !q.bound.ReadsSchema {
-		summary.Notifications = appendUnknownNames(summary.Notifications, q.bound, g)
+		summary.Notifications = appendUnknownNames(summary.Notifications, q.bound, g, d)
 	}
 	return summary, err
 }

@@ -37,22 +37,23 @@ const (
 	maxPositionBytes = 16 << 10
 )
 
-// appendUnknownNames appends a warning for each name in a query that a graph does not have, and has not had recently.
-func appendUnknownNames(list []Notification, q *bind.Query, g *graph.Graph) []Notification {
+// appendUnknownNames appends a warning for each name in a query that a graph does not have, and has not had recently. d is
+// the graph's draft, or nil.
+func appendUnknownNames(list []Notification, q *bind.Query, g *graph.Graph, d *graph.Draft) []Notification {
 	if len(q.Names) == 0 {
 		return list
 	}
 	g = g.Untracked() // a warning is no reason for a conflict
 	most, steps := len(list)+maxUnknownNames, maxNearestSteps
 	for _, use := range q.Names {
-		if len(list) < most && !knows(g, use) {
+		if len(list) < most && !knows(g, d, use) {
 			list = append(list, unknownName(q.Text, use, nearestName(g, use, &steps)))
 		}
 	}
 	return list
 }
 
-func knows(g *graph.Graph, use bind.NameUse) (known bool) {
+func knows(g *graph.Graph, d *graph.Draft, use bind.NameUse) (known bool) {
 	switch use.Kind {
 	case bind.LabelName:
 		_, known = g.Label(use.Name.Text)
@@ -61,7 +62,7 @@ func knows(g *graph.Graph, use bind.NameUse) (known bool) {
 	case bind.KeyName:
 		_, known = g.PropertyKey(use.Name.Text)
 	}
-	return known || g.RecentlyFreed(use.Name.Text)
+	return known && (d == nil || !d.Introduced(use.Name.Text)) || g.RecentlyFreed(use.Name.Text)
 }
 
 func unknownName(text string, use bind.NameUse, nearest string) Notification {

@@ -3,6 +3,8 @@ package lock
 import (
 	"slices"
 	"time"
+
+	"github.com/hivellm/nexus/graph"
 )
 
 const (
@@ -18,12 +20,14 @@ const (
 type Owner struct {
 	table     *Table
 	exclusive bool
+	strict    bool
 
 	wanted []Key
 	// compacted is the length of wanted after its duplicates were last removed.
 	compacted int
 	// replaces means that the next Try gives up the locks of the statement's earlier attempts.
 	replaces bool
+	covered  bool      // see Covered
 	deadline time.Time // of the statement's waits; zero before the first
 	expired  bool
 	few      [2][2]Key // the first room of wanted and held
@@ -49,8 +53,33 @@ func (t *Table) owner(exclusive bool) *Owner {
 	return o
 }
 
+// Strict makes a new owner one of read committed, and returns it. It takes all kinds of locks, never loses them, and waits for as
+// long as its context allows.
+func (o *Owner) Strict() *Owner {
+	o.strict = true
+	return o
+}
+
+// IsStrict reports whether Strict was called.
+func (o *Owner) IsStrict() bool { return o.strict }
+
+// excludes reports whether two owners cannot hold rival keys at the same time.
+func (o *Owner) excludes(other *Owner) bool { return o != other && (o.exclusive || other.exclusive) }
+
 // Begin begins an attempt of a statement.
 func (o *Owner) Begin() { o.wanted, o.compacted, o.replaces = o.wanted[:0], 0, true }
+
+// BeginOn is Begin, and makes a draft report its keys to the owner.
+func (o *Owner) BeginOn(draft *graph.Draft) {
+	if o.Begin(); o.strict {
+		draft.ReportAllLocks(o)
+	} else {
+		draft.ReportLocks(o)
+	}
+}
+
+// Covered reports whether a strict transaction held all the locks of its last Try already, so that the attempt ran under them.
+func (o *Owner) Covered() bool { return o.covered }
 
 // Want implements graph.Locker.
 func (o *Owner) Want(key Key) {
@@ -75,18 +104,20 @@ func (o *Owner) compact() {
 // Try takes the locks that were wanted since the last call, and reports whether the statement may go on. If not, it has taken none,
 // and Wait may follow. A statement that has waited for the whole bound always goes on.
 func (o *Owner) Try() bool {
+	o.covered = o.strict
 	if len(o.wanted) == 0 && o.deadline.IsZero() {
 		return true
 	}
 	t := o.table
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	o.covered = o.strict && o.exclusive && !slices.ContainsFunc(o.wanted, func(key Key) bool { return !t.holds(o, key) })
 	var waiting []*request
 	if o.replaces {
 		waiting, o.replaces = t.drop(o, o.kept, nil), false
 	}
 	defer t.wake(waiting)
-	free := !slices.ContainsFunc(o.wanted, func(key Key) bool { return !t.available(o, o.ticket, key) })
+	free := o.covered || !slices.ContainsFunc(o.wanted, func(key Key) bool { return !t.available(o, o.ticket, key) })
 	if !free && !o.expired {
 		if o.ticket == 0 {
 			t.tickets++

@@ -33,6 +33,7 @@ type Table struct {
 	mu        sync.Mutex // guards all below, and the marked fields of its owners
 	exclusive map[Key]*Owner
 	shared    map[Key]int // how often each is held
+	paired    map[Key][]*Owner
 	queues    map[Key][]*request
 	peak      int    // the most entries since the maps were made; a map never shrinks by itself
 	tickets   uint64 // the last one given
@@ -77,6 +78,10 @@ func (t *Table) Close(err error) {
 // available reports whether an owner with a ticket may take a lock. Ticket 0 is behind all others.
 func (t *Table) available(o *Owner, ticket uint64, key Key) bool {
 	switch holder := t.exclusive[key]; {
+	case key.Paired():
+		if slices.ContainsFunc(t.paired[key.Rival()], o.excludes) {
+			return false
+		}
 	case holder != nil:
 		return holder == o
 	case o.exclusive && t.shared[key] > 0:
@@ -85,13 +90,18 @@ func (t *Table) available(o *Owner, ticket uint64, key Key) bool {
 	return len(o.held) > 0 || t.ahead(o, ticket, key) == nil
 }
 
+// holds reports whether a transaction has a lock.
+func (t *Table) holds(o *Owner, key Key) bool {
+	return t.exclusive[key] == o || key.Paired() && slices.Contains(t.paired[key], o)
+}
+
 // ahead returns the first earlier request for a key that excludes the owner's; nil if there is none.
 func (t *Table) ahead(o *Owner, ticket uint64, key Key) *request {
-	for _, r := range t.queues[key] {
+	for _, r := range t.queues[key.Rival()] {
 		if ticket != 0 && r.ticket >= ticket {
 			break
 		}
-		if o.exclusive || r.owner.exclusive {
+		if o.excludes(r.owner) {
 			return r
 		}
 	}
@@ -102,15 +112,18 @@ func (t *Table) ahead(o *Owner, ticket uint64, key Key) *request {
 func (t *Table) take(o *Owner, keys []Key) {
 	for _, key := range keys {
 		switch {
-		case len(o.held) >= MaxHeld:
+		case len(o.held) >= MaxHeld || t.holds(o, key):
 			continue
+		case key.Paired():
+			if t.paired == nil {
+				t.paired = map[Key][]*Owner{}
+			}
+			t.paired[key] = append(t.paired[key], o)
 		case !o.exclusive:
 			if t.shared == nil {
 				t.shared = map[Key]int{}
 			}
 			t.shared[key]++
-		case t.exclusive[key] == o:
-			continue
 		default:
 			if t.exclusive == nil {
 				t.exclusive = map[Key]*Owner{}
@@ -127,6 +140,10 @@ func (t *Table) drop(o *Owner, from int, waiting []*request) []*request {
 	keys := o.held[from:]
 	for _, key := range keys {
 		switch {
+		case key.Paired():
+			if t.paired[key] = slices.DeleteFunc(t.paired[key], func(holder *Owner) bool { return holder == o }); len(t.paired[key]) == 0 {
+				delete(t.paired, key)
+			}
 		case o.exclusive:
 			delete(t.exclusive, key)
 		case t.shared[key] > 1:
@@ -142,13 +159,13 @@ func (t *Table) drop(o *Owner, from int, waiting []*request) []*request {
 	return t.queuedFor(keys, waiting)
 }
 
-// queuedFor adds the requests for some keys to a list for wake.
+// queuedFor adds the requests that some keys exclude to a list for wake.
 func (t *Table) queuedFor(keys []Key, list []*request) []*request {
 	if len(t.queues) == 0 {
 		return list
 	}
 	for _, key := range keys {
-		for _, r := range t.queues[key] {
+		for _, r := range t.queues[key.Rival()] {
 			if !r.woken {
 				r.woken, list = true, append(list, r)
 			}
@@ -169,11 +186,13 @@ func (t *Table) wake(list []*request) {
 		}
 	}
 	if t.peak > largeMap && t.entries() <= t.peak/4 {
-		t.exclusive, t.shared, t.queues, t.peak = fitted(t.exclusive), fitted(t.shared), fitted(t.queues), t.entries()
+		t.exclusive, t.shared, t.paired, t.queues, t.peak = fitted(t.exclusive), fitted(t.shared), fitted(t.paired), fitted(t.queues), t.entries()
 	}
 }
 
-func (t *Table) entries() int { return len(t.exclusive) + len(t.shared) + len(t.queues) }
+func (t *Table) entries() int {
+	return len(t.exclusive) + len(t.shared) + len(t.paired) + len(t.queues)
+}
 
 // fitted returns a copy of a map without the room of removed entries, which maps.Clone would keep.
 func fitted[V any](m map[Key]V) map[Key]V {
@@ -228,9 +247,15 @@ func position(queue []*request, r *request) int {
 
 // holders returns the other transactions that hold keys of a request, each once.
 func (t *Table) holders(r *request) (list []*Owner) {
-	for _, key := range r.keys {
-		if holder := t.exclusive[key]; holder != nil && holder != r.owner && !slices.Contains(list, holder) {
+	add := func(holder *Owner) {
+		if holder != nil && holder != r.owner && holder.exclusive && !slices.Contains(list, holder) {
 			list = append(list, holder)
+		}
+	}
+	for _, key := range r.keys {
+		add(t.exclusive[key])
+		for _, holder := range t.paired[key.Rival()] {
+			add(holder)
 		}
 	}
 	return list

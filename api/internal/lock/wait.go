@@ -33,8 +33,8 @@ type Waiter interface {
 }
 
 // Wait waits for the locks that Try could not take. It returns nil once it has them, and also when the bound has passed: then the
-// transactions that were in its way all the time lose their locks, so that the next statement need not wait for them again. Errors
-// are ErrDeadlock, ErrReleased, a *StoppedError, and those of Table.Close and the waiter.
+// transactions that were in its way all the time lose their locks, so that the next statement need not wait for them again. A strict
+// owner has no such bound, and loses nothing. Errors are ErrDeadlock, ErrReleased, a *StoppedError, and those of Table.Close and the waiter.
 func (o *Owner) Wait(ctx context.Context, waiter Waiter) error {
 	settings := o.table.settings
 	o.compact()
@@ -57,6 +57,9 @@ func (o *Owner) Wait(ctx context.Context, waiter Waiter) error {
 	whole := time.Until(o.deadline) > settings.Wait/2 // a later wait of the statement may be too short to blame anybody
 	bound := time.NewTimer(time.Until(o.deadline))
 	defer bound.Stop()
+	if o.strict {
+		bound.Stop()
+	}
 	select {
 	case err := <-r.done:
 		return err
@@ -111,7 +114,7 @@ func (t *Table) withdraw(r *request, overdue []*Owner) {
 	}
 	var waiting []*request
 	for _, holder := range t.holders(r) {
-		if slices.Contains(overdue, holder) {
+		if !holder.strict && slices.Contains(overdue, holder) {
 			waiting = t.drop(holder, 0, waiting)
 		}
 	}

@@ -28,8 +28,8 @@ type Config struct {
 	Placer  *cells.Placer
 	Router  *cells.Router
 	Logger  *slog.Logger
-	// Cypher is compatibility.cypher.
-	Cypher tenancy.Cypher
+	// Settings are those of [compatibility].
+	Settings tenancy.Settings
 }
 
 // Admin serves requests about tenants on any node. It is safe for concurrent use, and its errors are *refusal.Error.

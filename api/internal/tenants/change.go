@@ -21,8 +21,8 @@ type Change struct {
 	Status *tenancy.AccountStatus
 	Limits *tenancy.Limits
 	// ResetLimits names the limits that go back to the plan.
-	ResetLimits *[]string       `msgpack:"-"`
-	Cypher      *tenancy.Cypher `msgpack:"-"`
+	ResetLimits *[]string        `msgpack:"-"`
+	Settings    tenancy.Settings `msgpack:"-"`
 }
 
 // Extension implements wire.Extended.
@@ -35,18 +35,18 @@ type changeExtension struct {
 	Status      *tenancy.AccountStatus `msgpack:"-"`
 	Limits      *tenancy.Limits        `msgpack:"-"`
 	ResetLimits *[]string
-	Cypher      *tenancy.Cypher `msgpack:",omitempty"`
+	Settings    tenancy.Settings `msgpack:",omitempty"`
 }
 
-// Update changes a tenant: its name, plan, limits, status or setting cypher.
+// Update changes a tenant: its name, plan, limits, status or settings.
 func (a *Admin) Update(ctx context.Context, p tenancy.Principal, change Change) (tenancy.Account, error) {
 	if change.ResetLimits != nil || change.Limits != nil && !change.Limits.MaxDerivedKeys.Absent() {
 		if err := a.config.Plans.CheckLevel(ctx, p); err != nil {
 			return tenancy.Account{}, err
 		}
 	}
-	if change.Cypher != nil {
-		if err := a.checkCypherLevel(ctx, p); err != nil {
+	if !change.Settings.IsZero() {
+		if err := a.checkSettingsLevel(ctx, p); err != nil {
 			return tenancy.Account{}, err
 		}
 	}
@@ -90,7 +90,7 @@ func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Ch
 
 // command resolves the plan that a change needs.
 func (c *Change) command(account *tenancy.Account, table tenancy.PlanTable) (*fsm.ChangeTenant, error) {
-	change := &fsm.ChangeTenant{Tenant: account.ID, Name: c.Name, Status: c.Status, Limits: c.Limits, Cypher: c.Cypher}
+	change := &fsm.ChangeTenant{Tenant: account.ID, Name: c.Name, Status: c.Status, Limits: c.Limits, Settings: c.Settings}
 	if c.Plan == nil && c.ResetLimits == nil {
 		return change, nil
 	}

@@ -1,7 +1,6 @@
 package tenants
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/hivellm/nexus/api/internal/cells"
@@ -15,8 +14,8 @@ import (
 type Spec struct {
 	Name, UserID, Plan string
 	Limits             tenancy.Limits
-	// Cypher is nil for the node's setting compatibility.cypher.
-	Cypher *tenancy.Cypher `msgpack:"-"`
+	// Settings without a value are those of the node's [compatibility].
+	Settings tenancy.Settings `msgpack:"-"`
 }
 
 // Extension implements wire.Extended.
@@ -25,7 +24,7 @@ func (s *Spec) Extension() any { return (*specExtension)(s) }
 type specExtension struct {
 	Name, UserID, Plan string         `msgpack:"-"`
 	Limits             tenancy.Limits `msgpack:"-"`
-	Cypher             *tenancy.Cypher
+	Settings           tenancy.Settings
 }
 
 // Place returns the cell in which a tenant is to be created, and whether that cell is a remote one. label may be "".
@@ -69,8 +68,8 @@ func (a *Admin) Create(ctx context.Context, p tenancy.Principal, spec Spec) (ten
 			return tenancy.Account{}, err
 		}
 	}
-	if spec.Cypher = unlessDefault(*cmp.Or(spec.Cypher, &a.config.Cypher)); spec.Cypher != nil {
-		if err := a.checkCypherLevel(ctx, p); err != nil {
+	if spec.Settings = spec.Settings.Or(a.config.Settings).WithoutDefaults(); !spec.Settings.IsZero() {
+		if err := a.checkSettingsLevel(ctx, p); err != nil {
 			return tenancy.Account{}, err
 		}
 	}
@@ -92,7 +91,7 @@ func (a *Admin) createTenant(ctx context.Context, _ tenancy.Principal, spec Spec
 		return tenancy.Account{}, 0, err
 	}
 	return operation.Made[tenancy.Account](a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.CreateTenant{Header: h, Name: spec.Name, UserID: spec.UserID, Plan: plan.Name, Explicit: spec.Limits, Limits: plan.Limits, Cypher: spec.Cypher}
+		return &fsm.CreateTenant{Header: h, Name: spec.Name, UserID: spec.UserID, Plan: plan.Name, Explicit: spec.Limits, Limits: plan.Limits, Settings: spec.Settings}
 	}))
 }
 

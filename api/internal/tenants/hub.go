@@ -53,7 +53,7 @@ func (a *Admin) createHubTenant(ctx context.Context, spec Spec) (none tenancy.Ac
 		return none, 0, refusal.New(refusal.Conflict, "User %s is not active at HiveHub", spec.UserID)
 	}
 	account, _, err := operation.Made[tenancy.Account](a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.CreateTenant{Header: h, Name: spec.Name, UserID: spec.UserID, Plan: row.Plan, Explicit: row.Explicit, Limits: row.Limits, Cypher: spec.Cypher}
+		return &fsm.CreateTenant{Header: h, Name: spec.Name, UserID: spec.UserID, Plan: row.Plan, Explicit: row.Explicit, Limits: row.Limits, Settings: spec.Settings}
 	}))
 	if err != nil {
 		return none, 0, err

@@ -52,6 +52,8 @@ type Config struct {
 	MaxStaleness time.Duration
 	// Cypher is compatibility.cypher; "" = nexus.
 	Cypher string
+	// Isolation is compatibility.isolation; "" = serializable.
+	Isolation string
 	// LockWait is how long a statement waits for locks; 0 = the default, negative = no locks are taken.
 	LockWait time.Duration
 	// AuthRequired reports whether a request requires a key. It is always true in a cluster.
@@ -232,6 +234,7 @@ func defaults() *Config {
 		Backup:          Backup{Retention: 7 * 24 * time.Hour, Archive: true, ArchiveRetention: 7 * 24 * time.Hour},
 		ReadLease:       true,
 		Cypher:          tenancy.CypherNexus.String(),
+		Isolation:       tenancy.Serializable.String(),
 		LoadCSV:         query.FileSettings{MaxBytes: query.DefaultFileBytes, Timeout: query.DefaultFileTimeout},
 		MaxStaleness:    DefaultMaxStaleness,
 		ErasureDeadline: DefaultErasureDeadline,

@@ -15,12 +15,11 @@ import (
 // sharedFile, in the data directory, has the settings of an invitation. Package provision writes it.
 const sharedFile = "cluster.toml"
 
-// TenantCypher returns compatibility.cypher as a tenant has it.
-func (c *Config) TenantCypher() tenancy.Cypher {
-	if c.Cypher == string(tenancy.CypherNeo4j) {
-		return tenancy.CypherNeo4j
-	}
-	return tenancy.CypherNexus
+// TenantSettings returns [compatibility] as a tenant has it, with a value for each setting.
+func (c *Config) TenantSettings() tenancy.Settings {
+	cypher, _ := tenancy.ParseCypher(c.Cypher) // the values were checked, and "" gives the default
+	isolation, _ := tenancy.ParseIsolation(c.Isolation)
+	return tenancy.Settings{Cypher: &cypher, Isolation: &isolation}
 }
 
 // Shared returns the effective values of the settings that must be equal on all nodes, by key: each a string, a bool or a
@@ -37,8 +36,12 @@ func (c *Config) Shared() map[string]any {
 		"hivehub.url":         strings.TrimRight(hub.URL, "/"),
 		"oauth.issuer":        c.OAuth.Issuer,
 	}
-	if c.TenantCypher() != tenancy.CypherNexus { // earlier releases do not know the key
+	tenants := c.TenantSettings().WithoutDefaults() // earlier releases do not know the keys
+	if tenants.Cypher != nil {
 		values["compatibility.cypher"] = c.Cypher
+	}
+	if tenants.Isolation != nil {
+		values["compatibility.isolation"] = c.Isolation
 	}
 	if c.OAuth.Issuer != "" {
 		maps.Copy(values, c.sharedOAuth())

@@ -144,10 +144,10 @@ func (l Level) CheckPlans() error {
 	return nil
 }
 
-// CheckCypher returns an error if tenants cannot have the setting cypher yet.
-func (l Level) CheckCypher() error {
+// CheckSettings returns an error if tenants cannot have the settings cypher and isolation yet.
+func (l Level) CheckSettings() error {
 	if has := uint32(l); has < command.LevelCypher {
-		return &LevelError{What: "tenants with the setting cypher", Needs: command.LevelCypher, Has: has}
+		return &LevelError{What: "tenants with the settings cypher or isolation", Needs: command.LevelCypher, Has: has}
 	}
 	return nil
 }

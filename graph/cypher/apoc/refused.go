@@ -17,7 +17,7 @@ var refused = []struct{ prefix, instead string }{
 	{"apoc.spatial.geocode", "look up coordinates in your program"},
 	{"apoc.spatial.reversegeocode", "look up places in your program"},
 	{"apoc.log.", "read the log of the server"},
-	{"apoc.lock.read.", "leave it out, since transactions are serializable; or use apoc.lock.nodes"},
+	{"apoc.lock.read.", "use apoc.lock.nodes, or leave it out if the tenant's transactions are serializable"},
 	{"apoc.create.v", "return maps: there are no virtual nodes and relationships"},
 	{"apoc.create.clonepath", "return maps: there are no virtual nodes and relationships"},
 	{"apoc.graph.fromdocument", "use UNWIND and MERGE: there are no virtual nodes and relationships"},

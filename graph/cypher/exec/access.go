@@ -141,23 +141,16 @@ func entry(r *run, x *ast.Index, v, i value.Value) (value.Value, error) {
 		return found, nil
 	}
 	g := r.graph()
-	key, known := g.PropertyKey(i.Str())
 	if v.Kind() == value.KindNode {
 		if r.program.deletes && !g.HasNode(v.NodeID()) {
 			return value.Null, deleted(x, "node")
 		}
-		if !known {
-			return value.Null, nil
-		}
-		return g.NodeProperty(v.NodeID(), key), nil
+		return g.PropertyNamed(graph.NodeEntity, uint64(v.NodeID()), i.Str()), nil
 	}
 	if r.program.deletes && !hasRelationship(g, v) {
 		return value.Null, deleted(x, "relationship")
 	}
-	if !known {
-		return value.Null, nil
-	}
-	return g.RelationshipProperty(v.RelationshipID(), key), nil
+	return g.PropertyNamed(graph.RelationshipEntity, uint64(v.RelationshipID()), i.Str()), nil
 }
 
 // slice compiles target[from..to]. Bounds outside the list are moved to its ends.

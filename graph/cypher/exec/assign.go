@@ -95,11 +95,8 @@ func (a *assignment) writeTogether(r *run) (bool, error) {
 }
 
 func hasProperty(g *graph.Graph, entity value.Value, name string) bool {
-	key, known := g.PropertyKey(name)
-	if entity.Kind() == value.KindNode {
-		return known && !g.NodeProperty(entity.NodeID(), key).IsNull()
-	}
-	return known && !g.RelationshipProperty(entity.RelationshipID(), key).IsNull()
+	kind, id, _ := kindAndID(entity)
+	return !g.PropertyNamed(kind, id, name).IsNull()
 }
 
 func kindAndID(v value.Value) (kind graph.EntityKind, id uint64, ok bool) {

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -71,7 +72,7 @@ func (o *merge) push(r *run) error {
 				return matches.add(r)
 			}
 		}
-		err = m.match.run(r, tailFunc(tail))
+		err = o.search(r, tail)
 	}
 	r.setGraph(began)
 	if err != nil {
@@ -95,6 +96,31 @@ func (o *merge) evaluate(r *run) (err error) {
 	}
 	o.buf, err = m.evaluate(r, o.buf)
 	return err
+}
+
+// search looks for the pattern. A transaction learns what is looked for, so that other entities are no reason for a conflict.
+func (o *merge) search(r *run, tail tailFunc) error {
+	m := o.shared
+	switch s, wanted := r.draft.BeginMerge(); {
+	case !wanted:
+	case m.maker.ordered || m.searches:
+		s.Undescribed()
+	default:
+		defer s.End()
+		first := func(names []string) string {
+			if len(names) == 0 {
+				return ""
+			}
+			return names[0]
+		}
+		for i := range m.maker.nodes {
+			s.Part(graph.NodeEntity, first(m.maker.nodes[i].labels.all(r)), o.buf[i])
+		}
+		for i := range m.maker.rels {
+			s.Part(graph.RelationshipEntity, first(m.maker.rels[i].typ.all(r)), o.buf[len(m.maker.nodes)+i])
+		}
+	}
+	return m.match.run(r, tail)
 }
 
 func (o *merge) matched(r *run, matches *buffer) error {

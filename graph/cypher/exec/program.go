@@ -100,6 +100,9 @@ func RunWith(
 	if q.Mode == ast.ModeExplain {
 		return explainPlan(compiled.plan, g, &s.inputs, sink)
 	}
+	if d != nil && d.Introduce(compiled.labels, compiled.types, compiled.keys) {
+		g = d.View()
+	}
 	if err := r.begin(ctx, compiled, g, d, &s.inputs); err != nil {
 		return Result{}, withPosition(q.Text, err)
 	}

@@ -12,6 +12,6 @@ import (
 func StartNexus(t testing.TB, cypher tenancy.Cypher) *Server {
 	t.Helper()
 	cluster := apitest.StartWith(t, 1, apitest.Options{MaxBodyBytes: 1 << 20})
-	_, key := cluster.TenantWith(t, api.TenantSpec{Name: "acme", Cypher: &cypher})
+	_, key := cluster.TenantWith(t, api.TenantSpec{Name: "acme", Settings: tenancy.Settings{Cypher: &cypher}})
 	return Connect(t, "bolt://"+cluster.Nodes[0].BoltAddress, key)
 }

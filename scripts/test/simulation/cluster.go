@@ -51,7 +51,7 @@ func createCluster(s step, name string, nodes int, command ...string) *cell {
 		c.settings["backup.target"] = c.dir + "-target"
 	}
 	if s.neo4j {
-		c.settings["compatibility.cypher"] = "neo4j"
+		c.settings["compatibility.cypher"], c.settings["compatibility.isolation"] = "neo4j", "read-committed"
 	}
 	if s.pruning {
 		c.settings["backup.schedule"], c.settings["backup.retention"] = "30s", "2m"

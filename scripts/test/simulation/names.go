@@ -42,12 +42,16 @@ func (w *world) freedNames() []string {
 
 func canBeRenamed(t *tenant) bool { return t.hasName() && t.movingTo == nil }
 
-// rename gives a tenant a new name, or one that another has had. It also sets its dialect of Cypher.
+// rename gives a tenant a new name, or one that another has had. It also sets its dialect of Cypher and its isolation.
 func rename(s step) {
 	t, name := s.working(canBeRenamed), choose(s, "to", append(s.freedNames(), s.name("r"))...)
 	arguments := []string{"tenant", "set", t.argument(), "--name", name}
 	if s.level >= command.LevelCypher { // the model holds with either value
-		arguments = append(arguments, "--cypher", choose(s, "cypher", "neo4j", "neo4j", "nexus"))
+		cypher, isolation := choose(s, "cypher", "neo4j", "neo4j", "nexus"), "serializable"
+		if cypher == "neo4j" {
+			isolation = "read-committed"
+		}
+		arguments = append(arguments, "--cypher", cypher, "--isolation", isolation)
 	}
 	s.must(arguments...)
 	s.setName(t, name)

@@ -31,7 +31,7 @@ type world struct {
 	latency   time.Duration
 	scheduled bool // each cell has a backup.target
 	pruning   bool // its backups are frequent, and kept for minutes
-	neo4j     bool // its compatibility.cypher; the model holds with either value
+	neo4j     bool // its [compatibility] has the values for programs of Neo4j; the model holds with either
 	hub       *hub // nil for none
 
 	level        uint32

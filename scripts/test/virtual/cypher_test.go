@@ -1,6 +1,7 @@
 package virtual
 
 import (
+	"encoding/json"
 	"net/http"
 	"strings"
 	"testing"
@@ -60,7 +61,7 @@ func TestCypher_TheSettingFollowsItsTenant(t *testing.T) {
 func TestCypher_NewTenantsTakeTheNodesSetting(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newService(t, 1, func(o *apitest.Options) {
-			o.Configure = func(_ string, c *api.Config) { c.Cypher = tenancy.CypherNeo4j }
+			o.Configure = func(_ string, c *api.Config) { c.TenantSettings.Cypher = new(tenancy.CypherNeo4j) }
 		})
 		home := s.cells[0]
 		s.addCell("east")
@@ -75,6 +76,54 @@ func TestCypher_NewTenantsTakeTheNodesSetting(t *testing.T) {
 		var old types.Tenant
 		if s.operate(home, http.MethodPost, "/admin/tenants", map[string]any{"name": "old", "cypher": "nexus"}).into(t, &old); old.Cypher != "nexus" {
 			t.Errorf("a tenant that asks for nexus has %q", old.Cypher)
+		}
+	})
+}
+
+// readsAgain reports whether a transaction of a key sees what was committed between two of its statements.
+func (c *cell) readsAgain(t *testing.T, key string) bool {
+	t.Helper()
+	time.Sleep(time.Second)
+	const count = `{"query": "MATCH (n) RETURN count(n)"}`
+	var begun types.Transaction
+	var seen [2]struct{ Rows [][]int }
+	n := c.Nodes[0]
+	decode := func(into any, path, body string) {
+		if got := n.Do(http.MethodPost, path, key, body); got.Code >= 300 || json.Unmarshal(got.Body.Bytes(), into) != nil {
+			t.Fatalf("%s: %d %s", path, got.Code, got.Body)
+		}
+	}
+	decode(&begun, "/tx", `{"access_mode": "read"}`)
+	decode(&seen[0], "/tx/"+begun.ID, count)
+	c.must(t, key, "CREATE ()")
+	decode(&seen[1], "/tx/"+begun.ID, count)
+	decode(new(any), "/tx/"+begun.ID+"/commit", "")
+	return seen[0].Rows[0][0] != seen[1].Rows[0][0]
+}
+
+func TestIsolation_TheSettingFollowsItsTenant(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1, func(o *apitest.Options) {
+			o.Configure = func(_ string, c *api.Config) { c.TenantSettings.Isolation = new(tenancy.ReadCommitted) }
+		})
+		home := s.cells[0]
+		customer := s.register("ada", "pro")
+		home.must(t, customer.key, "CREATE ()")
+		east := s.addCell("east")
+		shop, key := s.createIn(home, "shop")
+		s.move(shop.ID, east)
+		east.recoverFrom(t, east.copyOf(t))
+		set := func(change map[string]any) response {
+			return s.operate(home, http.MethodPatch, "/admin/tenants/"+shop.ID, change)
+		}
+		if set(map[string]any{"cypher": "neo4j"}).into(t, &shop); shop.Isolation != "read-committed" || !east.readsAgain(t, key.Key) || !home.readsAgain(t, customer.key) {
+			t.Errorf("the tenant shows %q, or a transaction has kept its version", shop.Isolation)
+		}
+		if got := set(map[string]any{"isolation": "snapshot"}); got.code != refusal.BadRequest {
+			t.Errorf("an unknown value: %s", got)
+		}
+		if set(map[string]any{"isolation": "serializable"}).into(t, &shop); shop.Cypher != "neo4j" || east.readsAgain(t, key.Key) {
+			t.Errorf("the tenant shows %+v, or a transaction has left its version", shop)
 		}
 	})
 }

@@ -75,6 +75,9 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 	}
 	key := IdempotencyKey(r, w.machine.Registry().Origin(r.Place()))
 	job := &lane.Job{Options: r.Options, Request: id, Idempotency: key, NewIDs: true, FreeIDs: &in.Free, Patience: relay.OutcomeWait}
+	if w.machine.Registry().ReadCommitted(r.Place().Tenant) {
+		job.Waiter = r.Running
+	}
 	job.Wrote = func(operations int) {
 		sent++
 		r.Running.Wrote(operations)

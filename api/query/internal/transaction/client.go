@@ -53,7 +53,7 @@ func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Pr
 
 // begin starts a transaction on the leader. If the response is lost, a transaction that did start is left to expire.
 func (c *client) begin(ctx context.Context, node string, term uint64, p tenancy.Principal, spec TxSpec) (TxInfo, error) {
-	response, err := c.send(ctx, node, TxHop{Step: StepBegin, Term: term, Spec: spec, More: TxHopMore{Locks: spec.Locks}}, p, noRows{})
+	response, err := c.send(ctx, node, TxHop{Step: StepBegin, Term: term, Spec: spec, More: TxHopMore{Locks: spec.Locks, Current: spec.Current}}, p, noRows{})
 	response.Info.Locks = response.More.Locks
 	var refused *refusal.Error
 	if err == nil || errors.As(err, &refused) || errors.Is(err, leader.ErrNotTaken) || ctx.Err() != nil {
@@ -133,14 +133,21 @@ func (c *client) runFirst(ctx context.Context, node string, term uint64, first f
 		return stepResponse{}, err
 	}
 	step.Step, step.Term, step.Spec = StepFirst, term, first.start.TxSpec
-	step.More.BeganNs, step.More.Reads = first.start.at.UnixNano(), first.reads
+	step.More.BeganNs, step.More.Reads, step.More.ReadCommitted = first.start.at.UnixNano(), first.reads, first.start.readCommitted
 	for _, read := range first.reads {
 		step.More.Bases = append(step.More.Bases, read.Basis)
 	}
-	draining := &drainingSink{Sink: sink}
+	step.More.Stoppable = first.stoppable
+	draining := &drainingSink{Sink: sink, stoppable: first.stoppable}
 	guarded := &relay.GuardedSink{Sink: draining}
 	response, err := c.send(ctx, node, step, first.request.Principal, guarded)
 	var refused *refusal.Error
+	if err != nil && draining.id != "" && !errors.As(err, &refused) {
+		if draining.enough != nil {
+			return stepResponse{Info: TxInfo{ID: draining.id}, Summary: statement.Summary{Rows: draining.enough.Rows, Bookmark: draining.bookmark}}, nil
+		}
+		c.rollBackAnnounced(ctx, node, first.request.Principal, draining.id)
+	}
 	switch {
 	case err == nil && draining.enough != nil:
 		response.Summary.Rows = draining.enough.Rows
@@ -151,24 +158,6 @@ func (c *client) runFirst(ctx context.Context, node string, term uint64, first f
 		return stepResponse{}, refusal.New(refusal.NoLeader, "The leader's response was interrupted, and nothing was applied: begin again").Because(err)
 	}
 	return stepResponse{}, leader.ErrNotTaken
-}
-
-// drainingSink discards the rows that the client no longer needs, instead of stopping the response, because the end of the
-// response carries the transaction's id.
-type drainingSink struct {
-	statement.Sink
-	enough *statement.EnoughError
-}
-
-// Row implements Sink.
-func (s *drainingSink) Row(encoded []byte) error {
-	if s.enough != nil {
-		return nil
-	}
-	if err := s.Sink.Row(encoded); !errors.As(err, &s.enough) {
-		return err
-	}
-	return nil
 }
 
 // noRows is the sink for a step that returns no rows.

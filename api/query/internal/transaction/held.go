@@ -1,6 +1,7 @@
 package transaction
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -15,8 +16,8 @@ import (
 // HeldTx is a transaction that belongs to one client connection, which must end it. It is not safe for concurrent use. Errors of
 // its methods are *refusal.Error.
 //
-// While its statements only read, it lives on this node: they all read one version, and the leader does not know of it. The first
-// statement that writes moves it to the leader.
+// While its statements only read, it lives on this node: they all read one version, or at read committed each the newest,
+// and the leader does not know of it. The first statement that writes moves it to the leader.
 type HeldTx struct {
 	coordinator *Coordinator
 	principal   tenancy.Principal
@@ -24,6 +25,8 @@ type HeldTx struct {
 	began       time.Time // zero before the first statement
 	ended       bool
 	used        bool // Cypher has been called
+	// readCommitted is the isolation that its tenant had when it began.
+	readCommitted bool
 
 	reading  *readPhase // set while it lives on this node
 	leaderID tx.ID      // set while it lives on the leader
@@ -40,7 +43,7 @@ func (c *Coordinator) Hold(_ context.Context, p tenancy.Principal, spec TxSpec) 
 	if err := c.validator.checkHold(p, &spec); err != nil {
 		return nil, c.explainer.Explain(err)
 	}
-	return &HeldTx{coordinator: c, principal: p, spec: spec}, nil
+	return &HeldTx{coordinator: c, principal: p, spec: spec, readCommitted: c.host.machine.Registry().ReadCommitted(p.Tenant())}, nil
 }
 
 // Cypher runs a statement as the transaction's principal. The request must have no consistency, bookmark or idempotency key. A
@@ -157,7 +160,7 @@ func (t *HeldTx) run(ctx context.Context, query *cypher.Query, request statement
 		summary, err = t.read(ctx, request, sink)
 	}
 	if err == errMoveToLeader {
-		summary, err = t.move(ctx, request, sink)
+		summary, err = t.move(ctx, query, request, sink)
 	}
 	summary.Bookmark = t.bookmark
 	return summary, err
@@ -182,7 +185,7 @@ func (t *HeldTx) Commit(ctx context.Context) (TxCommit, error) {
 	defer t.end(ctx)
 	if !t.onLeader() || !t.writes { // it has read one version, which was the newest
 		t.abandon()
-		return TxCommit{Bookmark: t.bookmark}, nil
+		return TxCommit{Bookmark: t.lastBookmark()}, nil
 	}
 	if err := t.authorize(); err != nil {
 		t.abandon()
@@ -195,6 +198,14 @@ func (t *HeldTx) Commit(ctx context.Context) (TxCommit, error) {
 		return TxCommit{}, t.coordinator.explainCommit(t.leaderID, err)
 	}
 	return commit, nil
+}
+
+// lastBookmark returns the bookmark of a transaction without changes. One without a statement has seen nothing beyond its client's.
+func (t *HeldTx) lastBookmark() string {
+	if known := cmp.Or(t.bookmark, t.spec.Bookmark); known != "" {
+		return known
+	}
+	return t.coordinator.host.consistency.Bookmark(t.principal.Tenant(), 0)
 }
 
 // Rollback ends the transaction and undoes its changes, except those that Committed reports. It does

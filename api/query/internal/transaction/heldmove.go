@@ -23,11 +23,13 @@ type firstStep struct {
 	start   txStart
 	reads   []Read
 	request statement.Input
+	// stoppable means that the statement only reads, and that its client may want only the first rows (announce.go).
+	stoppable bool
 }
 
 // move begins the transaction on the leader and runs a statement there. If that fails, the transaction is unchanged.
-func (t *HeldTx) move(ctx context.Context, request statement.Input, sink statement.Sink) (statement.Summary, error) {
-	first := firstStep{start: txStart{TxSpec: t.spec, at: t.began, held: true}, request: request}
+func (t *HeldTx) move(ctx context.Context, query *cypher.Query, request statement.Input, sink statement.Sink) (statement.Summary, error) {
+	first := firstStep{start: txStart{TxSpec: t.spec, at: t.began, held: true, readCommitted: t.readCommitted}, request: request}
 	if t.reading != nil {
 		first.reads = t.reading.reads
 	}
@@ -35,7 +37,9 @@ func (t *HeldTx) move(ctx context.Context, request statement.Input, sink stateme
 	begun, err := leader.Do(ctx, c.leader, func(term uint64) (stepResponse, error) {
 		return c.host.runFirst(ctx, term, first, sink)
 	}, func(node string, term uint64) (stepResponse, error) {
-		return c.client.runFirst(ctx, node, term, first, sink)
+		remote := first
+		remote.stoppable = !query.Writes()
+		return c.client.runFirst(ctx, node, term, remote, sink)
 	})
 	if err != nil {
 		return statement.Summary{}, err
@@ -69,16 +73,26 @@ func (h *host) runFirst(ctx context.Context, term uint64, first firstStep, sink 
 	if err != nil {
 		return response, err
 	}
+	bookmark := func() string { return h.consistency.Bookmark(first.request.Principal.Tenant(), begun.Index()) }
+	var announcing *announcingSink
+	if first.stoppable {
+		announcing = &announcingSink{Sink: sink, id: begun.ID().Text, bookmark: bookmark}
+		sink = announcing
+	}
 	if err = h.replayReads(ctx, transaction, first); err == nil {
 		response.Summary, err = h.runStatement(ctx, transaction, first.request, sink)
+	}
+	if err != nil && announcing.stopped(ctx) {
+		h.txs.Release(transaction)
+		return stepResponse{}, err
 	}
 	if err != nil {
 		h.txs.End(transaction, tx.End{Kind: tx.RolledBack})
 		h.countConflict(err)
 		return stepResponse{}, err
 	}
+	response.Info.ID, response.Summary.Bookmark = begun.ID().Text, bookmark()
 	h.txs.Release(transaction)
-	response.Info.ID, response.Summary.Bookmark = begun.ID().Text, h.consistency.Bookmark(first.request.Principal.Tenant(), begun.Index())
 	return response, nil
 }
 

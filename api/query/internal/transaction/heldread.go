@@ -73,11 +73,16 @@ func readBytes(request statement.Input) int {
 	return len(request.Query) + int(value.MapOf(request.Parameters).Spread())
 }
 
-// read runs a statement on this node, on the version that the transaction's first statement pinned.
+// read runs a statement on this node, on the version that the transaction's first statement pinned. At read committed each
+// statement is a first one, and none is recorded.
 func (t *HeldTx) read(ctx context.Context, request statement.Input, sink statement.Sink) (statement.Summary, error) {
 	h := t.coordinator.host
+	if t.readCommitted {
+		defer t.endReading()
+	}
+	recorded := !t.spec.ReadOnly && !t.readCommitted
 	switch {
-	case t.spec.ReadOnly:
+	case !recorded:
 	case h.machine.FeatureLevel() < command.LevelAnalyzers:
 		request.Basis = writtenOrder
 	default:
@@ -95,10 +100,10 @@ func (t *HeldTx) read(ctx context.Context, request statement.Input, sink stateme
 	defer h.reads.Release(transaction)
 	rows := statement.NewRowSink(sink, r.Encoder())
 	var result *readResult
-	if !t.spec.ReadOnly {
-		recorded := &readResult{RowDigest: *statement.NewRowDigest()}
-		r.Options.Planned = func(basis *cypher.PlanBasis) { recorded.basis = basis }
-		result, rows.Digest = recorded, &recorded.RowDigest
+	if recorded {
+		seen := &readResult{RowDigest: *statement.NewRowDigest()}
+		r.Options.Planned = func(basis *cypher.PlanBasis) { seen.basis = basis }
+		result, rows.Digest = seen, &seen.RowDigest
 	}
 	summary, err := h.runPrepared(ctx, r, transaction, rows)
 	if err != nil {

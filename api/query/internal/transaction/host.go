@@ -47,11 +47,8 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 	if h.group.Draining() { // leadership is about to move: the next leader begins it
 		return nil, leader.ErrNotTaken
 	}
-	index, err := h.leader.Confirm(ctx, term)
+	index, err := h.confirm(ctx, term)
 	if err != nil {
-		return nil, err
-	}
-	if err := h.node.WaitApplied(ctx, index); err != nil {
 		return nil, err
 	}
 	database, err := admission.FindDatabaseFor(h.machine.Registry(), p, start.Database)
@@ -80,14 +77,7 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 		},
 		GiveBack: func(unused [2]graph.Block) { h.lanes.ReleaseIDs(term, place, unused) },
 	}
-	if start.Locks || start.held {
-		spec.Locks = h.lanes.Locks(term, place)
-		spec.Newest = func(ctx context.Context) (*graph.Graph, uint64, error) {
-			newest, err := h.machine.Writable(ctx, place.Tenant, place.Database, graph.NeedConstraints)
-			defer newest.Release() // the transaction's own pin keeps the tenant in memory
-			return newest.Graph, newest.Index, err
-		}
-	}
+	h.isolate(&spec, term, start)
 	begun := tx.New(spec)
 	err = h.txs.Begin(begun)
 	if err != nil {
@@ -97,6 +87,38 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 		return nil, leader.ErrNotTaken
 	}
 	return begun, err
+}
+
+// confirm waits until this node, which must lead term, has applied all that was committed, and returns the log index of that.
+func (h *host) confirm(ctx context.Context, term uint64) (uint64, error) {
+	index, err := h.leader.Confirm(ctx, term)
+	if err != nil {
+		return 0, err
+	}
+	return index, h.node.WaitApplied(ctx, index)
+}
+
+// isolate chooses how a new transaction meets other writers.
+func (h *host) isolate(spec *tx.Spec, term uint64, start txStart) {
+	place := spec.Place
+	spec.ReadCommitted = start.readCommitted || !start.held && h.machine.Registry().ReadCommitted(place.Tenant)
+	switch {
+	case spec.ReadCommitted:
+		spec.Locks = h.lanes.StrictLocks(term, place)
+	case start.Locks || start.held:
+		spec.Locks = h.lanes.Locks(term, place)
+	}
+	spec.Newest = func(ctx context.Context) (*graph.Graph, uint64, error) {
+		newest, err := h.machine.Writable(ctx, place.Tenant, place.Database, graph.NeedConstraints)
+		defer newest.Release() // the transaction's own pin keeps the tenant in memory
+		return newest.Graph, newest.Index, err
+	}
+	if spec.ReadCommitted || start.Current || start.held {
+		spec.Confirm = func(ctx context.Context) error {
+			_, err := h.confirm(ctx, term)
+			return err
+		}
+	}
 }
 
 // execute runs a statement in a transaction that should live on this node. A conflict, a deadlock, a termination or the end of

@@ -62,7 +62,7 @@ func (s *server) dispatch(ctx context.Context, step TxHop, sink statement.Sink) 
 	}
 	switch step.Step {
 	case StepBegin:
-		step.Spec.Locks = step.More.Locks
+		step.Spec.Locks, step.Spec.Current = step.More.Locks, step.More.Current
 		response.Info, err = s.begin(ctx, p, step)
 		response.More.Locks = response.Info.Locks
 		return response, err
@@ -130,8 +130,8 @@ func (s *server) runFirst(ctx context.Context, p tenancy.Principal, step TxHop, 
 	for i := range min(len(step.More.Reads), len(step.More.Bases)) {
 		step.More.Reads[i].Basis = step.More.Bases[i]
 	}
-	start := txStart{TxSpec: step.Spec, at: time.Unix(0, step.More.BeganNs), held: true}
-	return s.host.runFirst(ctx, step.Term, firstStep{start: start, reads: step.More.Reads, request: request}, sink)
+	start := txStart{TxSpec: step.Spec, at: time.Unix(0, step.More.BeganNs), held: true, readCommitted: step.More.ReadCommitted}
+	return s.host.runFirst(ctx, step.Term, firstStep{start: start, reads: step.More.Reads, request: request, stoppable: step.More.Stoppable}, sink)
 }
 
 // decodeStatement decodes and authorizes the statement of a step. Unless it fails, the caller must close its files.

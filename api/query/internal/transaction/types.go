@@ -19,6 +19,8 @@ type TxSpec struct {
 	Idle time.Duration
 	// Locks makes its statements wait for other writers, instead of conflicting with them. Held transactions always do.
 	Locks bool `msgpack:"-"`
+	// Current makes a statement that writes run on the newest data, or else have a conflict. Held transactions always do.
+	Current bool `msgpack:"-"`
 }
 
 // TxInfo identifies an open transaction.
@@ -50,4 +52,6 @@ type txStart struct {
 	TxSpec
 	at   time.Time // for Cypher's transaction clock
 	held bool      // it belongs to a client connection
+	// readCommitted is the isolation of a held transaction, which its own node has chosen.
+	readCommitted bool
 }

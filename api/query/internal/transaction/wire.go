@@ -56,6 +56,8 @@ type TxHopMore struct {
 	// Locks is Spec.Locks.
 	Locks bool
 	Files loadcsv.Origin
+	// Current is Spec.Current, and the others are those of StepFirst.
+	Current, ReadCommitted, Stoppable bool `msgpack:",omitempty"`
 }
 
 // Extension implements wire.Extended.

@@ -64,7 +64,9 @@ func (x *Exchange) open(ctx context.Context, in input) error {
 	if err != nil {
 		return err
 	}
-	t.options, t.spec = in.options, query.TxSpec{Database: x.Database, ReadOnly: in.options.readOnly, Bookmark: newest, Idle: in.options.idle, Locks: true}
+	t.options, t.spec = in.options, query.TxSpec{
+		Database: x.Database, ReadOnly: in.options.readOnly, Bookmark: newest, Idle: in.options.idle, Locks: true, Current: true,
+	}
 	if t.timeout > 0 {
 		t.ends = time.Now().Add(t.timeout)
 	}

@@ -88,14 +88,17 @@ func (f overrideFlag) Set(text string) error {
 	return nil
 }
 
-const cypherHelp = `"nexus" or "neo4j": whose rules queries follow where the two differ`
+const (
+	cypherHelp    = `"nexus" or "neo4j": whose rules queries follow where the two differ`
+	isolationHelp = `"serializable" or "read-committed": what transactions see of each other`
+)
 
 func (p *program) tenantSetCommand() *cobra.Command {
-	var name, plan, cypher string
+	var name, plan, cypher, isolation string
 	var limits types.Limits
 	var reset []string
 	command := &cobra.Command{
-		Use: "set TENANT", Short: "Change a tenant's plan, limits, name or dialect of Cypher", Args: cobra.ExactArgs(1),
+		Use: "set TENANT", Short: "Change a tenant's plan, limits, name or settings", Args: cobra.ExactArgs(1),
 		Long: "A limit is a number, or none. It overrides the plan's, also after a change of plan, until it is given as the word plan.\n" +
 			"The change applies on all nodes at once. A tenant above a lowered limit keeps its data and stops growing. The plan and limits\n" +
 			"of a HiveHub user are set at the hub.",
@@ -110,6 +113,9 @@ func (p *program) tenantSetCommand() *cobra.Command {
 			if c.Flags().Changed("cypher") {
 				change.Cypher = &cypher
 			}
+			if c.Flags().Changed("isolation") {
+				change.Isolation = &isolation
+			}
 			if limits != (types.Limits{}) {
 				change.Limits = &limits
 			}
@@ -118,7 +124,7 @@ func (p *program) tenantSetCommand() *cobra.Command {
 			}
 			switch {
 			case change == types.TenantChange{}:
-				return usage("name what to change: --plan, --name, --cypher, or a limit such as --max-nodes")
+				return usage("name what to change: --plan, --name, --cypher, --isolation, or a limit such as --max-nodes")
 			case change.Plan != nil && plan == "": // the route would take it for unlimited
 				return usage("--plan must not be empty")
 			}
@@ -137,6 +143,7 @@ func (p *program) tenantSetCommand() *cobra.Command {
 	flags.StringVar(&plan, "plan", "", `name of a plan (see "nexus plan ls")`)
 	flags.StringVar(&name, "name", "", "new name of the tenant")
 	flags.StringVar(&cypher, "cypher", "", cypherHelp)
+	flags.StringVar(&isolation, "isolation", "", isolationHelp)
 	for _, f := range limitFlags(&limits) {
 		flags.Var(overrideFlag{f, &reset}, f.name, f.help)
 	}
@@ -151,6 +158,7 @@ func tenantSettingsTable(answer []byte) (output.Table, error) {
 	for _, f := range limitFlags(&tenant.Limits) {
 		table.Rows = append(table.Rows, []string{f.field(), f.String()})
 	}
-	table.Rows = append(table.Rows, []string{"cypher", cmp.Or(tenant.Cypher, "nexus")}) // an earlier release sends none
+	table.Rows = append(table.Rows, // an earlier release sends neither
+		[]string{"cypher", cmp.Or(tenant.Cypher, "nexus")}, []string{"isolation", cmp.Or(tenant.Isolation, "serializable")})
 	return table, err
 }

@@ -71,8 +71,8 @@ func prepareStandalone(ctx context.Context, c *config.Config, service *api.Servi
 		return rest.Open{}, err
 	}
 	account, err := standaloneAccount(ctx, service, operator)
-	if cypher := c.TenantCypher(); err == nil && account.Cypher != cypher {
-		account, err = service.UpdateTenant(ctx, operator, api.TenantChange{ID: account.ID.String(), Cypher: &cypher})
+	if settings := c.TenantSettings(); err == nil && settings.Apply(account) != account {
+		account, err = service.UpdateTenant(ctx, operator, api.TenantChange{ID: account.ID.String(), Settings: settings})
 	}
 	if err != nil {
 		return rest.Open{}, err

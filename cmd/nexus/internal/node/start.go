@@ -152,7 +152,7 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 		},
 		Machine: n.machine, Node: n.raft, Secret: files.secret, ClusterID: files.identity.ClusterID,
 		Queries: queryLimits(budget, n.env.Processors(), n.slowLog(c)), Audit: n.audit, Host: hostOf(c, files, budget),
-		Cypher: c.TenantCypher(), LockWait: c.LockWait, MaxStaleness: c.MaxStaleness, SpendingDir: filepath.Join(c.DataDir, provision.FolderSpending), Version: n.release.Version, Logger: n.logger,
+		TenantSettings: c.TenantSettings(), LockWait: c.LockWait, MaxStaleness: c.MaxStaleness, SpendingDir: filepath.Join(c.DataDir, provision.FolderSpending), Version: n.release.Version, Logger: n.logger,
 	}, n.env.Overrides.Service))
 	n.peerService.Store(n.service)
 	return err

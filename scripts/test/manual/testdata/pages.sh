@@ -25,7 +25,7 @@ before_page() {
 	case $page in
 	README | BENCHMARKS | NEO4J | CELLS | CLUSTER | CLUSTER_MODE | CONSOLE | CYPHER | HIVEHUB_INTEGRATION | KUBERNETES | CONTRIBUTING | TUTORIAL) ;;
 	CONFIGURATION) awk '/^```$/ { exit } inside; /^```toml/ { inside = 1 }' "$repository/docs/$page.md" >nexus.toml ;;
-	AUTHENTICATION | PLANS | observability/*) dev && as_operator ;;
+	AUTHENTICATION | PLANS | TRANSACTIONS | observability/*) dev && as_operator ;;
 	MCP)
 		dev && as_operator
 		ln -s "$NEXUS_MANUAL/node_modules" .
@@ -56,6 +56,13 @@ before_command() {
 	CELLS:*"count(o)"*) await curl -H "Authorization: Bearer $NEXUS_API_KEY" "http://$NEXUS_ADDR/ready" ;;
 	CLUSTER:*--skip-entry*) stop "${nodes[n2]}" && ln -s acme/n2 . && typed="skip entry 81734" ;;
 	CLUSTER:*"remove n3"*) stop "${nodes[n3]}" && await members 'any(.members[]; .name == "n3" and .state == "dead")' ;;
+	NEO4J:*"tenant create shop"*) # a standalone node stands for Neo4j
+		start "nexus serve --mode standalone --data_dir source --http.listen 127.0.0.1:7683"
+		nodes[source]=$server
+		await nexus query --addr 127.0.0.1:7683 'MERGE (:Order)'
+		dev && as_operator
+		;;
+	NEO4J:*"nexus dev"*) stop $server && stop "${nodes[source]}" ;;
 	CONSOLE:"nexus console"*) nexus cluster init --data acme --node n1=10.0.0.1:15476 && cp acme/ca.crt . && echo "$key" >app.key ;;
 	COMMANDS:*schema.cypher*) echo 'CREATE INDEX IF NOT EXISTS FOR (o:Order) ON (o.id);' >schema.cypher ;;
 	COMMANDS:*"bench --addr 127"*)

@@ -93,6 +93,9 @@ var table = []row{
 	// A transaction with locks moves to a later version whatever changed in what it read. Trigger: transfers through all nodes.
 	{"moved-unchecked", "R15", "./api", "TestTransactions_HistoryIsSerializable"},
 	// No lock is ever taken. The histories stay serializable with it. Trigger: clients update one counter, and none may fail.
+	{"merge-forgets-ignored", "R15", "./api/tx", "TestCommit_SeesWhatAnIgnoredNodeBecomes"},
+	{"ends-unlocked", "R15", "./api", "TestReadCommitted_History"},
+	{"statements-stay-behind", "R15", "./api", "TestReadCommitted_History"},
 	{"locks-off", "R15", "./api", "TestLocks_NobodyFails"},
 	// A rebase takes the numbers that the draft gave new labels. Trigger: another write has given the same number to another label
 	// meanwhile.

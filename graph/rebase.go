@@ -1,0 +1,210 @@
+package graph
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// AllowRebase makes the draft one of a transaction, whose changes may move to later versions. It must be called before the draft is
+// used; Track does so. Without a read set, the changes move only if nobody else has written the same entities.
+func (d *Draft) AllowRebase() {
+	d.adjustNames()
+	d.rebases, d.frozen = true, nil
+}
+
+// OverwriteError means that another write has changed an entity that a draft without a read set has written.
+type OverwriteError struct {
+	Entity EntityKind
+	ID     uint64
+}
+
+// Error implements error.
+func (e *OverwriteError) Error() string {
+	return fmt.Sprintf("%s %d, which another write has changed too", [...]string{"node", "relationship"}[e.Entity], e.ID)
+}
+
+// Rebase returns a draft with the same changes, limits, unused ids and read set on a later version of its base. Nothing that the draft
+// has read may differ in that version. What was read since Seal is dropped. The errors are those of Replay and *OverwriteError; the
+// old draft stays valid then, and must not be used otherwise.
+//
+// It either replays its own operations on the later version, or copies what others have changed into its own. It copies until that
+// has cost as much as a replay, so all calls together take time in proportion to the others' changes, and each at most to its own.
+func (d *Draft) Rebase(later *Graph) (*Draft, error) {
+	moved, r := d, d.m.g.reads
+	if !d.absorb(later) {
+		moved = NewDraft(later, later.meta.Stamp, d.limits)
+		if moved.AllowRebase(); !d.Empty() {
+			if err := replayFrom(moved, d.origin, d.Changes(), r == nil); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if r != nil {
+		r.rebase(later)
+	}
+	moved.blocks, moved.m.g.reads, moved.frozen = d.blocks, r, nil
+	return moved, nil
+}
+
+// replayFrom is Replay for changes that were made on an earlier version. With guarded, no entity that they write may have changed since.
+func replayFrom(d *Draft, earlier *Graph, c Changes, guarded bool) error {
+	if guarded && earlier.meta.Stamp != d.origin.meta.Stamp {
+		if err := checkUnchanged(c, earlier, d.origin); err != nil {
+			return err
+		}
+	}
+	return d.Replay(c)
+}
+
+func checkUnchanged(changes Changes, earlier, later *Graph) error {
+	r, err := readOps(changes)
+	for err == nil {
+		var o *op
+		if o, err = r.next(); o == nil {
+			break
+		}
+		kind := NodeEntity
+		switch o.code {
+		case opSetNodeProperty, opSetNodeProperties, opAddLabels, opRemoveLabels, opDeleteNode:
+		case opSetRelationshipProperty, opSetRelationshipProperties, opDeleteRelationship:
+			kind = RelationshipEntity
+		default:
+			continue
+		}
+		if !sameEntity(earlier, later, kind, o.id) {
+			return &OverwriteError{kind, o.id}
+		}
+	}
+	return err
+}
+
+// sameEntity reports whether an entity has the same labels and properties in a version and a later one, or is missing in both.
+func sameEntity(a, b *Graph, kind EntityKind, id uint64) bool {
+	if a.hasEntity(kind, id) != b.hasEntity(kind, id) {
+		return false
+	}
+	was, is := a.relationshipProperties(RelationshipID(id)), b.relationshipProperties(RelationshipID(id))
+	if kind == NodeEntity {
+		was, is = a.nodeRecord(NodeID(id)), b.nodeRecord(NodeID(id))
+	}
+	if a.names[labelNames].freed == b.names[labelNames].freed && a.names[keyNames].freed == b.names[keyNames].freed {
+		return bytes.Equal(was, is)
+	}
+	c := comparison{base: a, current: b} // an id may stand for another name
+	if kind == NodeEntity {
+		return c.sameLabels(was, is) && c.sameProperties(nodeProperties(was), nodeProperties(is))
+	}
+	return c.sameProperties(was, is)
+}
+
+// visitsPerChange is how many unchanged entities absorb may look at for the cost of one operation.
+const visitsPerChange = 2 * pageSize
+
+// absorb copies what others have changed into the draft's version, and makes later its base. It changes nothing and returns false if
+// a replay is due, or if the changes meet the draft's own.
+func (d *Draft) absorb(later *Graph) bool {
+	base, own := d.origin, d.Graph().Untracked()
+	if d.absorbed >= d.count || base.meta.SchemaVersion != later.meta.SchemaVersion || base.meta.SchemaVersion != own.meta.SchemaVersion ||
+		base.UnbuiltMark() != later.UnbuiltMark() {
+		return false
+	}
+	var changed [2][]uint64
+	left := (d.count - d.absorbed) * visitsPerChange
+	for _, kind := range [...]EntityKind{NodeEntity, RelationshipEntity} {
+		if !eachUnsharedEntity(base, later, kind, func(id uint64) bool {
+			if left--; sameEntity(base, later, kind, id) {
+				return left >= 0
+			}
+			changed[kind], left = append(changed[kind], id), left-visitsPerChange
+			return left >= 0 && sameEntity(base, own, kind, id)
+		}) {
+			return false
+		}
+		slices.Sort(changed[kind])
+	}
+	copier := entityCopier{NewDraft(own, later.meta.Stamp, DraftLimits{MaxOperations: math.MaxInt, MaxBytes: math.MaxInt})}
+	copier.m.g.token = d.m.g.token + 1
+	if copier.copyEntities(later, changed) != nil {
+		return false
+	}
+	g := *copier.Graph().Advanced(later.meta.Stamp, later.meta.NextNode, later.meta.NextRelationship)
+	g.token++
+	*d.m.g = g
+	d.m.touched.nodes.reset(g.meta.NextNode)
+	d.m.touched.relationships.reset(g.meta.NextRelationship)
+	d.origin, d.base, d.absorbed = later, later.meta.Stamp, d.count-left/visitsPerChange
+	d.mixed = true
+	return true
+}
+
+// entityCopier is a draft whose operations are thrown away.
+type entityCopier struct{ *Draft }
+
+// copyEntities gives some nodes and relationships the state that they have in another version.
+func (d entityCopier) copyEntities(from *Graph, ids [2][]uint64) error {
+	for _, step := range [...]struct {
+		kind   EntityKind
+		exists bool
+	}{{RelationshipEntity, false}, {NodeEntity, false}, {NodeEntity, true}, {RelationshipEntity, true}} {
+		for _, id := range ids[step.kind] {
+			if from.hasEntity(step.kind, id) != step.exists {
+				continue
+			}
+			if err := d.copyEntity(from, step.kind, id); err != nil {
+				return err
+			}
+		}
+	}
+	return d.Check()
+}
+
+func (d entityCopier) copyEntity(from *Graph, kind EntityKind, id uint64) (err error) {
+	d.UseIDs(id, id)
+	switch exists, existed := from.hasEntity(kind, id), d.m.g.hasEntity(kind, id); {
+	case exists && existed:
+		return d.copyContent(from, kind, id)
+	case exists && kind == NodeEntity:
+		_, err = d.CreateNode(from.LabelStrings(NodeID(id)), from.propertyMap(kind, id))
+	case exists:
+		r, _ := from.relationshipAt(RelationshipID(id))
+		_, err = d.CreateRelationship(from.TypeName(r.Type), r.Start, r.End, from.propertyMap(kind, id))
+	case kind == NodeEntity:
+		err = d.DeleteNode(NodeID(id))
+	default:
+		err = d.DeleteRelationship(RelationshipID(id))
+	}
+	return err
+}
+
+// copyContent is copyEntity for one that both versions have.
+func (d entityCopier) copyContent(from *Graph, kind EntityKind, id uint64) error {
+	var labels []string
+	if kind == NodeEntity {
+		labels = from.LabelStrings(NodeID(id))
+		lost := slices.DeleteFunc(d.m.g.LabelStrings(NodeID(id)), func(l string) bool { _, has := slices.BinarySearch(labels, l); return has })
+		if _, err := d.RemoveLabels(NodeID(id), lost); err != nil {
+			return err
+		}
+	}
+	var writes []PropertyWrite
+	d.m.g.visitProperties(kind, id, d.m.g.propertiesOf(kind, id), func(key PropertyKey, _ value.Value) bool {
+		writes = append(writes, PropertyWrite{d.m.g.PropertyKeyName(key), value.Null})
+		return true
+	})
+	from.visitProperties(kind, id, from.propertiesOf(kind, id), func(key PropertyKey, v value.Value) bool {
+		writes = append(writes, PropertyWrite{from.PropertyKeyName(key), v})
+		return true
+	})
+	if _, done, _ := d.TrySetProperties(kind, id, writes); !done { // only a draft with parts has an error
+		return malformed("the properties of another version cannot be set")
+	}
+	if len(labels) == 0 {
+		return nil
+	}
+	_, err := d.AddLabels(NodeID(id), labels)
+	return err
+}
