@@ -10,5 +10,7 @@
 //
 //	NEXUS_NEO4J=bolt://127.0.0.1:PORT go test -tags system ./scripts/test/neo4j -rewrite
 //
+// The programs in testdata/programs, in Java and Rust, run on both servers and must print the same (programs_test.go).
+//
 // Neo4j is only run. No code comes from it.
 package neo4j

@@ -112,7 +112,9 @@ func counters(c driver.Counters) map[string]int {
 	return all
 }
 
-func (s *Server) empty() {
+// Empty removes all data, indexes and constraints.
+func (s *Server) Empty() {
+	s.intact = false
 	s.Records("MATCH (n) DETACH DELETE n", nil)
 	for _, kind := range [][2]string{
 		{"CONSTRAINT", "SHOW CONSTRAINTS YIELD name"},
@@ -129,8 +131,7 @@ func (s *Server) prepare(c *Case) (failed []Answer) {
 	if s.intact && slices.Equal(s.setup, c.Setup) {
 		return nil
 	}
-	s.intact = false
-	s.empty()
+	s.Empty()
 	for _, statement := range c.Setup {
 		if a := s.ask(s.alone, statement, nil, false); a.Error != "" {
 			return []Answer{{Error: "setup: " + a.Error, Message: a.Message}}
