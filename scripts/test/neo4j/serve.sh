@@ -24,6 +24,7 @@ download lib "org.neo4j:neo4j:$neo4j"
 download apoc "org.neo4j.procedure:apoc-core:$apoc" "org.neo4j.procedure:apoc-common:$apoc"
 
 cp "$jars"/apoc/apoc-*.jar "$home/plugins"
+echo apoc.import.file.enabled=true >"$home/conf/apoc.conf" # apoc.import.graphml needs it, also for bytes
 cat >"$home/conf/neo4j.conf" <<END
 dbms.usage_report.enabled=false
 dbms.security.auth_enabled=false
