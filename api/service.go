@@ -34,6 +34,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -81,8 +82,10 @@ type Config struct {
 	Renew func(certificatePEM, authorityPEM []byte) error
 	// SpendingDir is the directory of the spending files (api/meter). It contains nothing else.
 	SpendingDir string
-	Version     string
-	Logger      *slog.Logger
+	// Disk is the file system of SpendingDir.
+	Disk    files.System
+	Version string
+	Logger  *slog.Logger
 }
 
 // Service implements everything that callers can ask for. It is safe for concurrent use. Close stops it.
@@ -170,7 +173,7 @@ func (s *Service) openParts(c Config) (err error) {
 		}
 	}
 	s.ledger, err = meter.Connect(meter.LinkConfig{
-		Dir: c.SpendingDir, Cluster: c.ClusterID, Machine: c.Machine, Node: c.Node, Leader: s.leader, MaxStaleness: c.MaxStaleness, Logger: c.Logger,
+		Dir: c.SpendingDir, Files: c.Disk, Cluster: c.ClusterID, Machine: c.Machine, Node: c.Node, Leader: s.leader, MaxStaleness: c.MaxStaleness, Logger: c.Logger,
 		Draining: func() bool { return members.Draining(c.Node, c.Machine) }, Resident: s.changedResidents,
 	})
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/internal/cachedir"
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/raft/files"
 )
 
 const (
@@ -26,7 +27,8 @@ const (
 // CacheOptions configure the Cache. The zero value turns it off.
 type CacheOptions struct {
 	// Dir is a directory that holds nothing else.
-	Dir string
+	Dir   string
+	Files files.System
 	// MinBytes is the storage size from which a database is cached; 0 = the default.
 	MinBytes uint64
 	// SpareBytes returns how much more disk space the cache may take. Below zero, it gives that much back. nil means no limit.
@@ -93,7 +95,7 @@ func (c *Cache) signal() {
 }
 
 func (c *Cache) covers(meta graph.Meta) bool {
-	return c.dir != "" && meta.Bytes >= cmp.Or(c.options.MinBytes, defaultCacheMinBytes)
+	return c.dir.Path != "" && meta.Bytes >= cmp.Or(c.options.MinBytes, defaultCacheMinBytes)
 }
 
 // track notes that a version of a database is in memory. The caller holds apply.
@@ -131,7 +133,7 @@ func (c *Cache) SaveAll(pause func() error) {
 }
 
 func (c *Cache) step(now time.Time, pause func() error, due func(*cacheEntry) bool) (again bool) {
-	if c.dir == "" {
+	if c.dir.Path == "" {
 		return false
 	}
 	c.stepping.Lock()

@@ -214,3 +214,17 @@ func decodeRestores(raw []byte) (*restores, error) {
 	r := &restores{}
 	return r, sysrecord.Decode(raw, restoresFields, r.fields)
 }
+
+// SetsOfDeletedUser is DatabaseSets for the retained data of a deleted user. It returns false for any other tenant.
+func (r *Registry) SetsOfDeletedUser(id tenancy.ID) ([]DatabaseSet, bool) {
+	t, ok := r.tenants.Get(id.Number())
+	if !ok || !t.retained() {
+		return nil, false
+	}
+	return t.sets(), true
+}
+
+// retained reports whether this cell keeps the tenant's data although its user was deleted.
+func (t *tenant) retained() bool {
+	return t.account.Status == tenancy.StatusDeleted && !t.dropped() && t.phase().Owns()
+}

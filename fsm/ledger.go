@@ -152,9 +152,24 @@ func (b *ledgerBatch) tick(tick *ledger.Tick) []*ledger.RefusedError {
 	b.must(err)
 	b.setCluster(change.Cluster)
 	for _, book := range change.Books {
+		if t, found := b.state.tenants.Get(book.Tenant.Number()); found && b.atLevel(command.LevelRestores) {
+			book = book.CapLost(t.account.Limits, t.account.Limits)
+		}
 		b.setBook(book)
 	}
 	return change.Refused
+}
+
+// changeLimits must be called before an account takes the place of the tenant's current one.
+func (b *ledgerBatch) changeLimits(next *tenancy.Account) {
+	old, exists := b.state.tenants.Get(next.ID.Number())
+	book, used := b.state.ledger.books.Get(next.ID.Number())
+	if !exists || !used || !b.atLevel(command.LevelRestores) {
+		return
+	}
+	if capped := book.CapLost(old.account.Limits, next.Limits); capped != book {
+		b.putBook(capped)
+	}
 }
 
 func (b *ledgerBatch) setCluster(c *ledger.Cluster) {

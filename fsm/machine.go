@@ -72,6 +72,8 @@ type Machine struct {
 
 	published atomic.Pointer[published]
 
+	// restoring is held while a snapshot is installed or the store is discarded. It is acquired before handles.
+	restoring sync.Mutex
 	// handles guards store. Readers of the store hold it shared; replacing or closing the store holds it exclusively.
 	// It is acquired before apply.
 	handles sync.RWMutex

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
@@ -221,7 +222,8 @@ func (b *restoreBatch) makeLive(d *database, replaced graph.Meta) {
 
 func (b *restoreBatch) discard(c *DiscardRestore) Result {
 	t, ok := b.tenants.find(c.Tenant)
-	if !ok {
+	ofDeletedUser := t != nil && t.retained() && b.atLevel(command.LevelRestores)
+	if !ok && !ofDeletedUser {
 		return Result{Err: ErrTenantUnknown}
 	}
 	set := t.setByID(c.Set)

@@ -95,6 +95,8 @@ func (*machineSnapshot) Release() {}
 // CURRENT file is switched to it (R23, R25). In-memory versions, watches and cached dry runs are discarded with the old
 // store.
 func (m *Machine) Restore(source io.ReadCloser) error {
+	m.restoring.Lock()
+	defer m.restoring.Unlock()
 	dir, err := m.live.Next()
 	if err != nil {
 		return fmt.Errorf("restore a snapshot: %w", err)

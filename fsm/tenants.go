@@ -30,6 +30,7 @@ func (b *tenantBatch) set(t *tenant) error {
 	if err != nil {
 		return &InvalidError{Err: err}
 	}
+	b.ledger.changeLimits(t.account)
 	b.records.System().Set(store.Tenants, sysrecord.TenantSuffix(t.account.ID), encoded)
 	b.state.putTenant(t)
 	b.markChanged(t.account.ID)

@@ -11,10 +11,10 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/raft/gossip"
 	"github.com/hivellm/nexus/raft/internal/knobs"
 	"github.com/hivellm/nexus/raft/peer"
-	"github.com/hivellm/nexus/raft/reserve"
 )
 
 // Machine is the replicated state machine, as this package needs it. Apply and ApplyBatch return a []any for every command
@@ -101,6 +101,15 @@ type Config struct {
 
 	// Disk watches the disk of DataDir. Nil: this node's disk never blocks writes.
 	Disk Disk
+	// Files is the file system of DataDir. Watchdog times the writes of the log, and tells of the other calls that it intercepts.
+	// Nil: one with StallLimit.
+	Files    files.System
+	Watchdog *files.Watchdog
+	// DiscardStore is called when this node needs a snapshot that its disk has no room for, and the other voters are a healthy
+	// majority. It frees the missing space if it can, and reports whether it did. May be nil.
+	DiscardStore func(missingBytes uint64) (bool, error)
+	// DiscardAlone lets DiscardStore be called without that majority.
+	DiscardAlone bool
 	// StallLimit is how long a write to the log may take before Fatal is called; 0 = five minutes.
 	StallLimit time.Duration
 	// Archives returns, by name, the last entry that each archive has; 0 if that is unknown. The log after it is kept (R26). May be nil.
@@ -131,7 +140,8 @@ func (c Config) normalize(machine Machine) (Config, error) {
 		c.TimeoutFactor = 1
 	}
 	if c.Disk == nil {
-		c.Disk = unwatchedDisk{}
+		free, total, _ := c.Files.Space(c.DataDir) // opening the log reports a missing directory
+		c.Disk = unwatchedDisk{free, total}
 	}
 	if c.Clock == nil {
 		c.Clock = time.Now
@@ -142,6 +152,9 @@ func (c Config) normalize(machine Machine) (Config, error) {
 			logger.Error("fatal error, stopping the node", "reason", reason)
 			os.Exit(1)
 		}
+	}
+	if c.Watchdog == nil {
+		c.Watchdog = &files.Watchdog{Limit: c.StallLimit, Fatal: c.Fatal, Logger: c.Logger}
 	}
 	switch {
 	case c.NodeID == "" || c.ClusterID == "" || c.DataDir == "":
@@ -176,34 +189,3 @@ func (c Config) checkIdentity() error {
 	}
 	return nil
 }
-
-// Disk reports the free space of the data directory's disk. *reserve.Reserve implements it.
-type Disk interface {
-	State() reserve.State
-	// Await blocks until there is free space, and returns false if the node stops first.
-	Await() bool
-}
-
-// spareDisk returns the room for log that is kept for readers, and whether the disk is short. A Disk that does not measure that room
-// has none.
-func (c Config) spareDisk() (spareBytes int64, short bool) {
-	if disk, measured := c.Disk.(interface{ SpareBytes() int64 }); measured {
-		spareBytes = disk.SpareBytes()
-	}
-	return spareBytes, c.Disk.State().Short()
-}
-
-// claimDisk is reserve.Reserve.Claim. A Disk without that method accepts every snapshot.
-func (c Config) claimDisk(sizeBytes uint64) (missingBytes uint64) {
-	if disk, measured := c.Disk.(interface{ Claim(uint64) uint64 }); measured {
-		return disk.Claim(sizeBytes)
-	}
-	return 0
-}
-
-// unwatchedDisk is the disk of a node without a reserve.
-type unwatchedDisk struct{}
-
-func (unwatchedDisk) State() reserve.State { return "" }
-
-func (unwatchedDisk) Await() bool { return false }

@@ -5,7 +5,6 @@
 // delegates to them. Each component owns its state, states its invariants in its doc.go, and uses only those listed above it:
 //
 //	protocol, lifetime   shared names, errors and timeouts; the node's context and goroutines
-//	stall                times the writes of the log (R28)
 //	retention            keeps the log for members and archives that are behind (R26)
 //	replication          the leader's record of each member's progress
 //	transport            Raft's RPCs over the peer port

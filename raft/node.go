@@ -24,7 +24,6 @@ import (
 	"github.com/hivellm/nexus/raft/internal/repair"
 	"github.com/hivellm/nexus/raft/internal/replication"
 	"github.com/hivellm/nexus/raft/internal/retention"
-	"github.com/hivellm/nexus/raft/internal/stall"
 	"github.com/hivellm/nexus/raft/internal/survey"
 	"github.com/hivellm/nexus/raft/internal/transport"
 	"github.com/hivellm/nexus/raft/proposer"
@@ -70,8 +69,7 @@ func Open(ctx context.Context, config Config, machine Machine) (*Node, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	watchdog := &stall.Watchdog{Limit: config.StallLimit, Fatal: config.Fatal, Logger: config.Logger, Delay: config.Knobs.DelayWrite}
-	store, err := disk.OpenOn(config.Knobs.Files, config.DataDir, watchdog)
+	store, err := disk.OpenThrough(config.Files, config.DataDir, config.Watchdog, config.Knobs)
 	if err != nil {
 		return nil, err
 	}
@@ -124,6 +122,7 @@ func (n *Node) start() error {
 	if err := n.peers.StartGossip(); err != nil {
 		return err
 	}
+	n.life.Go(n.transferer.ResignWhenStalled)
 	n.life.Go(n.discovery.Run)
 	n.life.Go(n.greeter.Run)
 	return nil

@@ -44,7 +44,7 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 		Dial: c.Dial, Listen: c.Listen, GossipTransport: c.GossipTransport, Logger: c.Logger,
 	}, machine, n.engine)
 	n.monitor = survey.New(survey.Config{
-		NodeID: c.NodeID, Name: c.Name, ClusterID: c.ClusterID, DataDir: c.DataDir, HTTPAddress: c.HTTPAddress, BoltAddress: c.BoltAddress,
+		NodeID: c.NodeID, Name: c.Name, ClusterID: c.ClusterID, Space: c.measuredDisk, HTTPAddress: c.HTTPAddress, BoltAddress: c.BoltAddress,
 		Version: c.Version, Revision: c.Revision, Level: c.Level, Factor: factor, TLS: c.TLS, Clock: c.Clock, Disk: c.Disk,
 		ResidentBytes: c.ResidentBytes, Holds: n.holds,
 	}, n.life, machine, n.engine, n.peers, n.progress)
@@ -74,7 +74,7 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 		NodeID: c.NodeID, DataDir: c.DataDir, Peers: c.Peers, Join: c.Join, Factor: factor, Snapshots: c.Snapshots, Logger: c.Logger,
 	}, n.life, machine, store, n.engine, n.peers)
 	n.compactor = compaction.New(compaction.Config{
-		DataDir: c.DataDir, Disk: c.Disk, AllowsStableConversion: c.AllowsStableConversion, SnapshotEntries: c.Knobs.SnapshotEntries, Logger: c.Logger,
+		Space: c.measuredDisk, Disk: c.Disk, AllowsStableConversion: c.AllowsStableConversion, SnapshotEntries: c.Knobs.SnapshotEntries, Logger: c.Logger,
 		SlowestApplied: n.monitor.SlowestApplied, Holds: n.holds,
 	}, n.life, machine, store, n.engine)
 	return n
@@ -89,6 +89,6 @@ func (n *Node) registerMethods() {
 	n.peers.HandleCall(protocol.MethodProbe, tenancy.FunctionPeerBootstrap, n.discovery.ServeProbe)
 	n.peers.HandleCall(protocol.MethodJoin, tenancy.FunctionPeerBootstrap, n.roster.ServeJoin)
 	// A node that joins knows no members before it has its snapshot.
-	n.peers.HandleCall(protocol.MethodRoom, tenancy.FunctionPeerBootstrap, transport.ClaimRoom(n.config.claimDisk).Serve)
+	n.peers.HandleCall(protocol.MethodRoom, tenancy.FunctionPeerBootstrap, transport.ClaimRoom(roomMaker{n}.makeRoom).Serve)
 	n.peers.HandleCall(protocol.MethodEntry, tenancy.FunctionPeerRaft, n.repairer.ServeEntry)
 }

@@ -93,6 +93,16 @@ func (l Limits) Without(names []string) (Limits, error) {
 	return l, nil
 }
 
+// Besides returns the limits that differ from those of a plan.
+func (l Limits) Besides(plan Limits) Limits {
+	for _, field := range limitFields {
+		if *field.of(&l) == *field.of(&plan) {
+			*field.of(&l) = Limit{}
+		}
+	}
+	return l
+}
+
 // taggedLimits is encoded by its tags, as every release reads it.
 type taggedLimits Limits
 

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: [run, long race, long system, long models, long planted, long upgrade, long neo4j, long platforms]
+        command: [run, long race, long system, long models, long thresholds, long planted, long upgrade, long neo4j, long platforms]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:

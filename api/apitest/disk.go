@@ -3,6 +3,7 @@ package apitest
 import (
 	"testing"
 
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/raft/reserve"
 )
 
@@ -15,11 +16,16 @@ const (
 // freeBytes is the free space that puts a disk into each state.
 var freeBytes = map[reserve.State]uint64{reserve.OK: diskBytes / 2, reserve.Low: reserveBytes / 4, reserve.Full: 0}
 
-func (n *Node) diskSpace(string) (free, total uint64, err error) {
-	if n.FreeBytes != nil {
-		return n.FreeBytes(), diskBytes, nil
+// measureDisk is an interceptor that replaces the measurement of free space.
+func (n *Node) measureDisk(call files.Call, run func() error) error {
+	if call.Op != files.Measure {
+		return run()
 	}
-	return n.freeBytes.Load(), diskBytes, nil
+	*call.Space = files.Space{FreeBytes: n.freeBytes.Load(), TotalBytes: diskBytes}
+	if n.FreeBytes != nil {
+		call.Space.FreeBytes = n.FreeBytes()
+	}
+	return nil
 }
 
 // SetDisk changes the free space that the node measures, and waits until it has noticed. Its writes still succeed.

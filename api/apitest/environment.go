@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fsmtest"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // defaultBudgetBytes stands in for half of the machine's memory, so that tests do not depend on the machine.
@@ -58,8 +59,8 @@ func (n *Node) environment(faults *Logged) nodetest.Environment {
 	o, links := n.cluster.options, n.cluster.Links
 	env := nodetest.Environment{
 		Listen: o.Network.listen(), Dial: links.dial(n.Name),
-		Now:       func() time.Time { return time.Now().Add(time.Duration(n.Ahead.Load())) },
-		DiskSpace: n.diskSpace, Store: n.Store,
+		Now:   func() time.Time { return time.Now().Add(time.Duration(n.Ahead.Load())) },
+		Files: files.System{}.With(n.measureDisk), Store: n.Store,
 		Processors: func() int { return runtime.GOMAXPROCS(0) }, LimitMemory: func(uint64, *slog.Logger) {},
 		Hangups: n.hangups, Reloading: nodetest.Reloading{Load: n.loadSettings, Level: new(slog.LevelVar)},
 		Exit: func(code int) { panic(fmt.Sprintf("%s exits with %d:\n%s", n.Name, code, faults)) },

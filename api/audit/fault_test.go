@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
@@ -45,7 +46,7 @@ func TestLog_MissingDirectory(t *testing.T) {
 		away := dir + ".away"
 		var once sync.Once
 		l := open(t, Config{Dir: dir, SegmentBytes: 2000, injectFault: func() (err error) {
-			if list, _ := segments(dir); len(list) > 1 {
+			if list, _ := segments(files.System{}, dir); len(list) > 1 {
 				once.Do(func() { err = os.Rename(dir, away) })
 			}
 			return err
@@ -95,7 +96,7 @@ func TestLog_OverwritesNoFile(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		l := open(t, Config{Dir: t.TempDir(), SegmentBytes: 1}) // one record per file
 		l.must(t, 1)
-		path := segmentAt(l.config.Dir, 2).path
+		path := segmentAt(files.System{}, l.config.Dir, 2).path
 		if err := os.WriteFile(path, []byte("mine\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -124,7 +125,7 @@ func TestLog_ContinuesWithASmallerSegmentSize(t *testing.T) {
 	dir := t.TempDir()
 	const before = marginBytes/300 + 1
 	fill(t, Config{Dir: dir}, before)
-	if info, err := os.Stat(segmentAt(dir, 1).path); err != nil || info.Size() <= marginBytes+1000 {
+	if info, err := os.Stat(segmentAt(files.System{}, dir, 1).path); err != nil || info.Size() <= marginBytes+1000 {
 		t.Fatalf("the test's file is too short: %v", err)
 	}
 	l := open(t, Config{Dir: dir, SegmentBytes: 1000})
@@ -135,7 +136,7 @@ func TestLog_ContinuesWithASmallerSegmentSize(t *testing.T) {
 // TestCreateMapped_RemovesAFileWithoutSpace, so that it can be created when there is space.
 func TestCreateMapped_RemovesAFileWithoutSpace(t *testing.T) {
 	dir := t.TempDir()
-	if _, err := createMapped(segmentAt(dir, 1), 0); err == nil {
+	if _, err := createMapped(segmentAt(files.System{}, dir, 1), 0); err == nil {
 		t.Error("a file without space was created")
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
@@ -147,7 +148,7 @@ func TestCreateMapped_RemovesAFileWithoutSpace(t *testing.T) {
 func TestOpen_RefusesADamagedLog(t *testing.T) {
 	written := t.TempDir()
 	fill(t, Config{Dir: written}, 3)
-	whole, err := os.ReadFile(segmentAt(written, 1).path)
+	whole, err := os.ReadFile(segmentAt(files.System{}, written, 1).path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,7 +156,7 @@ func TestOpen_RefusesADamagedLog(t *testing.T) {
 		"a last line that was changed":   bytes.Replace(whole, []byte(`"request_id":"2"`), []byte(`"request_id":"7"`), 1),
 		"a last line longer than any is": append(bytes.Repeat([]byte{' '}, maxLine), whole...),
 	} {
-		path := segmentAt(t.TempDir(), 1).path
+		path := segmentAt(files.System{}, t.TempDir(), 1).path
 		if err := os.WriteFile(path, text, 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -166,12 +167,12 @@ func TestOpen_RefusesADamagedLog(t *testing.T) {
 			t.Errorf("%s: the file was changed, error %v", name, err)
 		}
 	}
-	file := segmentAt(written, 1).path
+	file := segmentAt(files.System{}, written, 1).path
 	if _, err := Open(Config{Dir: file, NodeID: "id-1"}); err == nil {
 		t.Error("a log was opened in a file instead of a directory")
 	}
 	folder := t.TempDir()
-	if err := os.Mkdir(segmentAt(folder, 1).path, 0o700); err != nil {
+	if err := os.Mkdir(segmentAt(files.System{}, folder, 1).path, 0o700); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Open(Config{Dir: folder, NodeID: "id-1"}); err == nil {

@@ -2,9 +2,6 @@ package audit
 
 import (
 	"errors"
-	"fmt"
-	"io/fs"
-	"os"
 	"time"
 )
 
@@ -66,6 +63,9 @@ func (k *keeper) run() {
 // runOnce does whatever is due. If nothing fails, the log is healthy again.
 func (k *keeper) runOnce() error {
 	l := k.log
+	if err := l.shareDisk(); err != nil {
+		return err
+	}
 	l.mu.Lock()
 	l.rotate()
 	sheet, used, stuck := l.file, l.file.used, l.isFull()
@@ -102,32 +102,9 @@ func (k *keeper) finish() error {
 		if err := oldest.finish(); err != nil {
 			return err
 		}
-		if err := errors.Join(k.removeOldest(), syncDir(k.log.config.Dir)); err != nil {
+		if err := errors.Join(k.log.prune(), k.log.config.Files.SyncDirectory(k.log.config.Dir)); err != nil {
 			return err
 		}
 		k.log.finished()
 	}
-}
-
-// removeOldest removes the oldest files if there are too many.
-func (k *keeper) removeOldest() error {
-	list, err := segments(k.log.config.Dir)
-	if err != nil {
-		return err
-	}
-	for ; len(list) > k.log.config.Segments; list = list[1:] {
-		if err := os.Remove(list[0].path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("remove the oldest audit file: %w", err)
-		}
-	}
-	return nil
-}
-
-// syncDir makes the names of new files durable.
-func syncDir(dir string) error {
-	handle, err := os.Open(dir)
-	if err != nil {
-		return fmt.Errorf("open the audit directory: %w", err)
-	}
-	return errors.Join(handle.Sync(), handle.Close())
 }

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 const (
@@ -34,7 +36,12 @@ type Config struct {
 	// SegmentBytes and Segments bound what is kept; 0 = the defaults. The oldest files are removed first.
 	SegmentBytes int64
 	Segments     int
-	Logger       *slog.Logger
+	// MaxBytes bounds what is kept in the place of both, unless it is 0.
+	MaxBytes int64
+	// Disk is what the log shares with the node's data; nil if it has a disk to itself. It needs MaxBytes.
+	Disk   Disk
+	Files  files.System
+	Logger *slog.Logger
 
 	injectFault func() error // lets tests simulate a full disk
 }
@@ -44,8 +51,9 @@ var ErrUnavailable = errors.New("the audit log cannot be written")
 
 // Log is a node's audit log. It is safe for concurrent use.
 type Log struct {
-	config Config
-	keeper keeper
+	config      Config
+	marginBytes int64
+	keeper      keeper
 
 	mu      sync.Mutex // guards all below
 	room    sync.Cond  // signalled when there may be space again, and on Close
@@ -57,12 +65,18 @@ type Log struct {
 	retry   time.Time // when the next attempt to create a file is due
 	closed  bool
 
+	kept []segment // as of the last prune; only the keeper uses it after Open
+
 	failing  atomic.Pointer[error]
 	failures atomic.Uint64
 }
 
 // Open opens the log in a directory. An incomplete last line, left by a crash, is removed and logged.
 func Open(c Config) (*Log, error) {
+	margin := int64(marginBytes)
+	if c.MaxBytes > 0 {
+		c.SegmentBytes, margin = fileSizes(c.allowance())
+	}
 	if c.SegmentBytes <= 0 {
 		c.SegmentBytes = DefaultSegmentBytes
 	}
@@ -72,7 +86,7 @@ func Open(c Config) (*Log, error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	l := &Log{config: c}
+	l := &Log{config: c, marginBytes: margin}
 	l.room.L = &l.mu
 	if err := l.resume(); err != nil {
 		return nil, err
@@ -118,7 +132,7 @@ func (l *Log) rotate() {
 	if now.Before(l.retry) {
 		return
 	}
-	next, err := l.createFile(segmentAt(l.config.Dir, l.head.Seq+1))
+	next, err := l.createFile(segmentAt(l.config.Files, l.config.Dir, l.head.Seq+1))
 	if err != nil {
 		l.retry = now.Add(retryEvery)
 		l.noteFailure(err)
@@ -153,7 +167,7 @@ func (l *Log) createFile(s segment) (*mappedFile, error) {
 	if err := l.injectedFault(); err != nil {
 		return nil, err
 	}
-	return createMapped(s, l.config.SegmentBytes+marginBytes)
+	return createMapped(s, l.config.SegmentBytes+l.marginBytes)
 }
 
 func (l *Log) injectedFault() error {

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -118,7 +120,7 @@ func TestLog_ContinuesAfterATornLine(t *testing.T) {
 	dir := t.TempDir()
 	c := Config{Dir: dir}
 	fill(t, c, 10)
-	path := segmentAt(dir, 1).path
+	path := segmentAt(files.System{}, dir, 1).path
 	whole, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -234,7 +236,7 @@ func TestLog_AKilledProcessLosesNothing(t *testing.T) {
 	if report, err := Verify(left, "id-1", l.Head()); err != nil || report.Records != 55 {
 		t.Fatalf("after a restart: got %d records and error %v, want 55 records", report.Records, err)
 	}
-	list, err := segments(left)
+	list, err := segments(files.System{}, left)
 	if err != nil || len(list) < 3 {
 		t.Fatalf("got %d files and error %v, want at least 3 files", len(list), err)
 	}
@@ -269,7 +271,7 @@ func TestLog_Read(t *testing.T) {
 	if len(seen) != 33 || seen[0] != "1" || seen[32] != "97" {
 		t.Fatalf("got %d entries %v, want 33 from 1 to 97", len(seen), seen)
 	}
-	list, err := segments(dir)
+	list, err := segments(files.System{}, dir)
 	if err != nil {
 		t.Fatal(err)
 	}

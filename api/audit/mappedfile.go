@@ -8,52 +8,52 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/hivellm/nexus/raft/reserve"
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // mappedFile is a memory-mapped file that is being written. What is written survives a killed process, and writing takes no
 // system call. Disk space is allocated when the file is created, so that a full disk is an error then and not a fault later.
 // The unused space holds zeros until finish cuts it off.
 type mappedFile struct {
-	file   *os.File
+	file   *files.File
 	memory []byte
 	used   int
 }
 
 // createMapped creates the file of a segment.
 func createMapped(s segment, sizeBytes int64) (*mappedFile, error) {
-	file, err := os.OpenFile(s.path, os.O_CREATE|os.O_RDWR, 0o600)
+	file, err := s.files.Open(s.path, os.O_CREATE|os.O_RDWR)
 	if err != nil {
 		return nil, fmt.Errorf("create an audit file: %w", err)
 	}
-	if info, err := file.Stat(); err != nil || info.Size() > 0 {
+	if found, err := file.Size(); err != nil || found > 0 {
 		return nil, errors.Join(fmt.Errorf("%s already exists", filepath.Base(s.path)), err, file.Close())
 	}
 	made, err := mapFile(file, 0, sizeBytes)
 	if err != nil { // removed, so that it can be created again
-		return nil, errors.Join(err, os.Remove(s.path))
+		return nil, errors.Join(err, s.files.Remove(s.path))
 	}
 	return made, nil
 }
 
 // reopenMapped maps an existing segment, to append after its text.
 func reopenMapped(s segment, textBytes, sizeBytes int64) (*mappedFile, error) {
-	file, err := os.OpenFile(s.path, os.O_RDWR, 0o600)
+	file, err := s.files.Open(s.path, os.O_RDWR)
 	if err != nil {
 		return nil, fmt.Errorf("open the audit log: %w", err)
 	}
 	if err := file.Truncate(textBytes); err != nil { // what follows the text becomes zeros
 		return nil, errors.Join(fmt.Errorf("open the audit log: %w", err), file.Close())
 	}
-	return mapFile(file, textBytes, max(sizeBytes, textBytes))
+	return mapFile(file, textBytes, sizeBytes)
 }
 
 // mapFile allocates space in a file and maps it. On an error it closes the file.
-func mapFile(file *os.File, textBytes, sizeBytes int64) (*mappedFile, error) {
-	err := reserve.Allocate(file, textBytes, sizeBytes)
+func mapFile(file *files.File, textBytes, sizeBytes int64) (*mappedFile, error) {
+	err := file.Allocate(textBytes, sizeBytes)
 	if err == nil {
 		var memory []byte
-		memory, err = unix.Mmap(int(file.Fd()), 0, int(sizeBytes), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+		memory, err = file.Map(0, int(sizeBytes))
 		if err == nil {
 			return &mappedFile{file: file, memory: memory, used: int(textBytes)}, nil
 		}
@@ -76,7 +76,10 @@ func (s *mappedFile) write(line []byte) bool {
 
 // sync writes the file to the disk. It may run concurrently with write.
 func (s *mappedFile) sync() error {
-	if err := unix.Msync(s.memory, unix.MS_SYNC); err != nil {
+	if s.memory == nil { // it became full and was finished meanwhile
+		return nil
+	}
+	if err := s.file.SyncMapping(s.memory); err != nil {
 		return fmt.Errorf("sync the audit log: %w", err)
 	}
 	return nil

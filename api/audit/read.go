@@ -40,7 +40,7 @@ func (l *Log) Read(from uint64, filter Filter, limit int) (Page, error) {
 	head := l.Head()
 	page := Page{Next: max(from, 1)}
 	limit = min(max(limit, 1), MaxPage)
-	list, err := segments(l.config.Dir)
+	list, err := segments(l.config.Files, l.config.Dir)
 	if err != nil {
 		return Page{}, err
 	}

@@ -1,26 +1,26 @@
 package audit
 
 import (
+	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 )
 
 // resume finds the end of the chain and opens the log there.
 func (l *Log) resume() error {
-	if err := os.MkdirAll(l.config.Dir, 0o700); err != nil {
+	if err := l.config.Files.MkdirAll(l.config.Dir); err != nil {
 		return fmt.Errorf("create the audit directory: %w", err)
 	}
-	kept, err := segments(l.config.Dir)
+	kept, err := segments(l.config.Files, l.config.Dir)
 	if err != nil {
 		return err
 	}
 	l.head = Head{Hash: genesis(l.config.NodeID)}
 	if len(kept) == 0 {
-		if l.file, err = l.createFile(segmentAt(l.config.Dir, 1)); err != nil {
+		if l.file, err = l.createFile(segmentAt(l.config.Files, l.config.Dir, 1)); err != nil {
 			return err
 		}
-		return syncDir(l.config.Dir)
+		return errors.Join(l.prune(), l.config.Files.SyncDirectory(l.config.Dir))
 	}
 	textBytes, torn := int64(0), 0
 	for i := len(kept) - 1; i >= 0 && l.head.Seq == 0; i-- { // the last file may still be empty
@@ -38,7 +38,11 @@ func (l *Log) resume() error {
 	if torn > 0 {
 		l.config.Logger.Warn("removed an incomplete line at the end of the audit log", "bytes", torn)
 	}
-	l.file, err = reopenMapped(kept[len(kept)-1], textBytes, l.config.SegmentBytes+marginBytes)
+	// Before the last file gets its space again, which a short disk may not have otherwise.
+	if err := l.prune(); err != nil {
+		return err
+	}
+	l.file, err = reopenMapped(kept[len(kept)-1], textBytes, max(l.config.SegmentBytes, textBytes)+l.marginBytes)
 	return err
 }
 
@@ -70,7 +74,7 @@ func trim(ended []segment) error {
 		}
 		textBytes, _, err := s.lines(func([]byte) error { return nil })
 		if err == nil {
-			err = os.Truncate(s.path, textBytes)
+			err = s.files.Truncate(s.path, textBytes)
 		}
 		if err != nil {
 			return err

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 const (
@@ -24,15 +26,18 @@ const (
 type segment struct {
 	first uint64
 	path  string
+	files files.System
+	// sizeBytes is set by segments, and includes the unused space.
+	sizeBytes int64
 }
 
-func segmentAt(dir string, first uint64) segment {
-	return segment{first, filepath.Join(dir, fmt.Sprintf("%s%0*d%s", segmentPrefix, segmentDigits, first, segmentSuffix))}
+func segmentAt(system files.System, dir string, first uint64) segment {
+	return segment{first: first, path: filepath.Join(dir, fmt.Sprintf("%s%0*d%s", segmentPrefix, segmentDigits, first, segmentSuffix)), files: system}
 }
 
 // segments lists the files of a directory in order. Files with other names are ignored.
-func segments(dir string) ([]segment, error) {
-	entries, err := os.ReadDir(dir)
+func segments(system files.System, dir string) ([]segment, error) {
+	entries, err := system.List(dir)
 	if err != nil {
 		return nil, fmt.Errorf("list audit files: %w", err)
 	}
@@ -47,7 +52,9 @@ func segments(dir string) ([]segment, error) {
 		if err != nil {
 			continue
 		}
-		list = append(list, segmentAt(dir, first))
+		s := segmentAt(system, dir, first)
+		s.sizeBytes = entry.Size()
+		list = append(list, s)
 	}
 	slices.SortFunc(list, func(a, b segment) int { return cmp.Compare(a.first, b.first) })
 	return list, nil
@@ -57,7 +64,7 @@ func segments(dir string) ([]segment, error) {
 // ends at the first zero byte, where unused space begins. textBytes is the length of all whole lines, torn that of an
 // incomplete one that a crash left. An error of visit stops the scan.
 func (s segment) lines(visit func(line []byte) error) (textBytes int64, torn int, err error) {
-	file, err := os.Open(s.path)
+	file, err := s.files.Open(s.path, os.O_RDONLY)
 	if err != nil {
 		return 0, 0, fmt.Errorf("open audit file: %w", err)
 	}
@@ -83,16 +90,16 @@ func (s segment) lines(visit func(line []byte) error) (textBytes int64, torn int
 
 // finished reports whether the file ends with its text, without unused space.
 func (s segment) finished() (bool, error) {
-	file, err := os.Open(s.path)
+	file, err := s.files.Open(s.path, os.O_RDONLY)
 	if err != nil {
 		return false, fmt.Errorf("open audit file: %w", err)
 	}
 	defer file.Close()
 	var last [1]byte
-	if _, err := file.Seek(-1, io.SeekEnd); err != nil { // it is empty
+	if s.sizeBytes == 0 {
 		return true, nil
 	}
-	if _, err := io.ReadFull(file, last[:]); err != nil {
+	if _, err := file.ReadAt(last[:], s.sizeBytes-1); err != nil {
 		return false, fmt.Errorf("read audit file: %w", err)
 	}
 	return last[0] != 0, nil

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // Report describes a chain that Verify found intact.
@@ -30,7 +32,7 @@ func (e *BrokenError) Error() string {
 // before one, it was truncated. nodeID is the node that the log must belong to, "" for any. If the chain is broken, the
 // error is a *BrokenError.
 func Verify(dir, nodeID string, known ...Head) (Report, error) {
-	list, err := segments(dir)
+	list, err := segments(files.System{}, dir)
 	if err != nil {
 		return Report{}, err
 	}

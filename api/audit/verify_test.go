@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // tampered creates a chain of three files and applies a change to it.
@@ -16,7 +18,7 @@ func tampered(t *testing.T, change func(t *testing.T, dir string, list []segment
 	t.Helper()
 	dir = t.TempDir()
 	head = fill(t, Config{Dir: dir, SegmentBytes: 3000}, 30)
-	list, err := segments(dir)
+	list, err := segments(files.System{}, dir)
 	if err != nil || len(list) < 3 {
 		t.Fatalf("got %d files and error %v, want at least 3 files", len(list), err)
 	}
@@ -154,7 +156,7 @@ func FuzzVerify(f *testing.F) {
 	f.Add([]byte(fmt.Sprintf("{%0*d%s}\n", 10, 0, hashKey)))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		dir := t.TempDir()
-		if err := os.WriteFile(segmentAt(dir, 1).path, data, 0o600); err != nil {
+		if err := os.WriteFile(segmentAt(files.System{}, dir, 1).path, data, 0o600); err != nil {
 			t.Fatal(err)
 		}
 		report, err := Verify(dir, "id-1")

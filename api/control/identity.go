@@ -81,7 +81,8 @@ func (p *Plane) validatedKey(key hivehub.AccessKey) (*hivehub.ValidatedKey, tena
 	return record, principal, err
 }
 
-// Principal returns what a hub identity is allowed now, without asking anybody. The error is tenancy.ErrInvalidToken.
+// Principal returns what a hub identity is allowed now, without asking anybody. The error is tenancy.ErrInvalidToken, or ErrNotAsked
+// for a key whose last validation is too old: it does not work, but nobody has said that it is invalid.
 func (p *Plane) Principal(registry *fsm.Registry, keyID string, version uint64) (tenancy.Principal, error) {
 	tenant := tenancy.IDFromNumber(version)
 	account, ok := registry.Account(tenant)
@@ -89,6 +90,7 @@ func (p *Plane) Principal(registry *fsm.Registry, keyID string, version uint64) 
 		return tenancy.Principal{}, tenancy.ErrInvalidToken
 	}
 	record := tenancy.KeyRecord{ID: keyID, Role: tenancy.RoleTenant, Tenant: tenant, AuthVersion: version, AllowedFunctions: tenancy.EveryFunction()}
+	nowMs := time.Now().UnixMilli()
 	accessKeyID, byGateway := strings.CutPrefix(keyID, GatewayKeyID(tenant, ""))
 	if !byGateway || !p.config.Published.Gateway {
 		key, ok := p.hub.ValidatedKey(keyID)
@@ -97,7 +99,10 @@ func (p *Plane) Principal(registry *fsm.Registry, keyID string, version uint64) 
 		}
 		accessKeyID, record.AllowedFunctions = key.HubID, key.Functions
 		record.ExpiresAtMs = key.EndsAtMs(p.poller.KeyLifetime)
+		if expired := key.ExpiresAtMs != 0 && nowMs >= key.ExpiresAtMs; nowMs >= record.ExpiresAtMs && !expired {
+			return tenancy.Principal{}, ErrNotAsked
+		}
 	}
-	principal, err := tenancy.PrincipalOf(&record, account, time.Now().UnixMilli())
+	principal, err := tenancy.PrincipalOf(&record, account, nowMs)
 	return principal.Within(p.config.Published.Allowed.of(accessKeyID)), err
 }

@@ -71,6 +71,9 @@ func (k *Keeper) replace(ctx context.Context) error {
 		defer cancel()
 		return errors.Join(errors.New("this node must transfer leadership first"), k.config.Node.TransferLeadership(ctx, ""))
 	}
+	if err := k.awaitLog(ctx); err != nil {
+		return err
+	}
 	nodes, err := k.askSources(ctx, leader.ID)
 	if err != nil {
 		return fmt.Errorf("ask node %s for a store to copy: %w", leader.ID, err)
@@ -82,6 +85,17 @@ func (k *Keeper) replace(ctx context.Context) error {
 		}
 	}
 	return err
+}
+
+// awaitLog waits until this node has the log, from which a copy catches up. A node that is too far behind gets a snapshot instead,
+// and may not have room for both.
+func (k *Keeper) awaitLog(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, tellTimeout)
+	defer cancel()
+	if k.config.Machine.WaitApplied(ctx, k.config.Node.Status(ctx).CommitIndex) != nil {
+		return errors.New("this node must catch up with the log first")
+	}
+	return nil
 }
 
 func (k *Keeper) copyFrom(ctx context.Context, node string) error {

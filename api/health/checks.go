@@ -93,10 +93,24 @@ func checkDisk(f *facts, m raft.Member) Finding {
 		return Failure.Because("%s: the disk is %s, and data must not grow", free, m.Disk).Next(remedyDisk)
 	case f.examined[m.ID].AuditFails:
 		return Failure.Because("%s, but the audit log cannot be written, and requests are refused", free).Next("read the cause in its log")
+	case lacksRoomForSnapshot(f, m) > 0:
+		return Warning.Because("%s: after a long absence it would have no room for a snapshot, even without its store; %s are missing", free, Size(lacksRoomForSnapshot(f, m))).
+			Next("enlarge its disk, or make the others' stores smaller: nexus cluster erase")
 	case m.DiskFree < m.DiskTotal/100*leastFreePercent:
 		return Warning.Because("%s, less than %d %%", free, leastFreePercent).Next("free space on its disk or enlarge it")
 	}
 	return OK.Because("%s", free)
+}
+
+// lacksRoomForSnapshot returns how many bytes a member lacks for the largest snapshot that another one might send.
+func lacksRoomForSnapshot(f *facts, m raft.Member) (missingBytes uint64) {
+	room := f.examined[m.ID].SnapshotRoomBytes
+	for id, other := range f.examined {
+		if id != m.ID && room > 0 && other.StoreBytes > room {
+			missingBytes = max(missingBytes, other.StoreBytes-room)
+		}
+	}
+	return missingBytes
 }
 
 // clockOffset returns how far a member's clock is ahead of the median of those that answer.

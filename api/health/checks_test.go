@@ -61,6 +61,11 @@ func TestChecks_NameEachFault(t *testing.T) {
 		change func(*world)
 	}{
 		{"warning quorum: 2 of 3: another loss stops writes\nfailure lag n1: does not answer", func(w *world) { w.m.State = raft.StateDead }},
+		{"warning disks n1: 500 B free of 1000 B: after a long absence it would have no room for a snapshot", func(w *world) {
+			other := w.examined["n2"]
+			other.StoreBytes, w.e.SnapshotRoomBytes = 900, 800
+			w.examined["n2"] = other
+		}},
 		{"failure quorum: 3 of 3 voters, but this node knows no leader", func(w *world) { w.Leader = "" }},
 		{"failure quorum: this node is not in a cluster yet", func(w *world) { w.Members = nil }},
 		{"warning backups n1: no backup is known in b/", func(w *world) { w.e.Backups = Backups{Target: "b/", Due: now}.at(now) }},

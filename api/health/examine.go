@@ -45,6 +45,9 @@ type examination struct {
 	SnapshotError   string
 	LogBytes        uint64 // since the snapshot
 	SnapshotOverdue bool
+	// StoreBytes is the size of a snapshot of this node, and SnapshotRoomBytes that of the largest one that it can receive, if need
+	// be without its store. 0 means unknown.
+	StoreBytes, SnapshotRoomBytes uint64
 
 	Archives      bool // backup.archive_dir is set
 	ArchiveError  string
@@ -140,6 +143,10 @@ func (m *Monitor) examineData(ctx context.Context, e *examination) {
 	done, err := m.config.Digests.Recount(ctx)
 	if e.Recounting = !done; err != nil {
 		e.RecountError = err.Error()
+	}
+	e.StoreBytes = m.config.Machine.DiskUsage()
+	if room, known := m.config.Node.SnapshotRoomBytes(); known {
+		e.SnapshotRoomBytes = room + m.config.Machine.Reclaimer().DiscardableBytes()
 	}
 	e.StoreDamaged = m.config.Machine.StoreDamage() != nil
 	_, databases := m.config.Machine.Digests()

@@ -77,6 +77,9 @@ func trouble(m raft.Member, quorum bool) (fault, remedy string) {
 	}
 	network := "check the network to and from " + m.Peer
 	switch {
+	case m.Progress != nil && m.Progress.MissingBytes > 0 && !quorum:
+		return "needs " + Size(m.Progress.MissingBytes) + " more disk space to receive a snapshot",
+			"start the other voters, enlarge its disk, or restart it with: nexus serve --discard-store"
 	case m.Progress != nil && m.Progress.MissingBytes > 0:
 		return "needs " + Size(m.Progress.MissingBytes) + " more disk space to receive a snapshot", remedyDisk
 	case m.State != raft.StateAlive && quorum:
@@ -100,7 +103,7 @@ const remedyDisk = "free space on its disk or enlarge it; it resumes automatical
 const remedyStall = "check its storage; it resumes automatically, or exits at disk.stall_limit"
 
 func diskStall(m raft.Member) string {
-	return fmt.Sprintf("has waited %v for a write to its disk", m.DiskStall.Round(time.Second))
+	return fmt.Sprintf("has waited %v for its disk", m.DiskStall.Round(time.Second))
 }
 
 // Note describes a member that is in trouble or catches up, to follow its name; "" for others.

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -217,7 +218,7 @@ func TestMeter_MoreTenantsThanAReportHolds(t *testing.T) {
 // On a full disk, tenants that have a slot in the spending file are still counted, in the old period, and new tenants
 // are rejected. Once there is space, the new period starts, with no usage lost or counted twice.
 func TestMeter_KeepsCountingOnAFullDisk(t *testing.T) {
-	full, err := os.OpenFile("/dev/full", os.O_RDWR, 0)
+	full, err := files.System{}.Open("/dev/full", os.O_RDWR)
 	if err != nil {
 		t.Skipf("needs the /dev/full of Linux: %v", err)
 	}
@@ -379,7 +380,7 @@ func TestFile_FailedCreateLeavesNoFile(t *testing.T) {
 		if err := unix.Setrlimit(unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: space, Max: before.Max}); err != nil {
 			t.Fatal(err)
 		}
-		_, err := create(filepath.Join(dir, filePrefix+"7"), ownHeader())
+		_, err := create(files.System{}, filepath.Join(dir, filePrefix+"7"), ownHeader())
 		if err := unix.Setrlimit(unix.RLIMIT_FSIZE, &before); err != nil {
 			t.Fatal(err)
 		}

@@ -11,6 +11,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // The spending file records this process's usage counters. It consists of a header and segments of slots, which are
@@ -85,40 +87,35 @@ func decodeHeader(raw []byte) (h header, err error) {
 // for concurrent use, but its slots are.
 type file struct {
 	path     string
-	handle   *os.File
+	handle   *files.File
 	header   header
 	segments [][]byte
 	free     []*slot
-	sync     syncer
 	// segmentLimit is the maximum number of segments. Tests lower it.
 	segmentLimit int
 	granted      bool
 }
 
-// syncer flushes a file to disk. Only the first call after a write can be trusted: after a failure, the kernel may drop
-// the data and report success from then on.
-type syncer func(*os.File) error
-
 // create creates the spending file of a process with one segment, and syncs the file and its directory.
-func create(path string, h header) (*file, error) {
+func create(system files.System, path string, h header) (*file, error) {
 	for _, name := range []string{h.node, h.cluster, h.boot} {
 		if len(name) > maxIDBytes {
 			return nil, fmt.Errorf("spending file %s: an id has %d bytes, at most %d are allowed", path, len(name), maxIDBytes)
 		}
 	}
-	handle, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
+	handle, err := system.Open(path, os.O_RDWR|os.O_CREATE|os.O_EXCL)
 	if err != nil {
 		return nil, fmt.Errorf("create the spending file: %w", err)
 	}
-	f := &file{path: path, handle: handle, header: h, sync: (*os.File).Sync, segmentLimit: maxSegments}
-	if err := f.initialize(); err != nil {
-		return nil, errors.Join(fmt.Errorf("create the spending file %s: %w", path, err), f.unmap(), handle.Close(), os.Remove(path))
+	f := &file{path: path, handle: handle, header: h, segmentLimit: maxSegments}
+	if err := f.initialize(system); err != nil {
+		return nil, errors.Join(fmt.Errorf("create the spending file %s: %w", path, err), f.unmap(), handle.Close(), system.Remove(path))
 	}
 	return f, nil
 }
 
 // initialize writes the header and the first segment, and syncs the file and its directory.
-func (f *file) initialize() error {
+func (f *file) initialize(system files.System) error {
 	block := make([]byte, headerBytes)
 	copy(block, f.header.encode())
 	if _, err := f.handle.Write(block); err != nil {
@@ -127,7 +124,7 @@ func (f *file) initialize() error {
 	if err := f.extend(); err != nil {
 		return err
 	}
-	return errors.Join(f.sync(f.handle), syncDir(filepath.Dir(f.path)))
+	return errors.Join(f.handle.Sync(), system.SyncDirectory(filepath.Dir(f.path)))
 }
 
 // extend appends a segment of free slots to the spending file and maps it into memory.
@@ -136,7 +133,7 @@ func (f *file) extend() error {
 	if _, err := f.handle.WriteAt(make([]byte, segmentBytes), at); err != nil {
 		return fmt.Errorf("extend the spending file %s: %w", f.path, err)
 	}
-	memory, err := unix.Mmap(int(f.handle.Fd()), at, segmentBytes, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+	memory, err := f.handle.Map(at, segmentBytes)
 	if err != nil {
 		return fmt.Errorf("map the spending file %s: %w", f.path, err)
 	}
@@ -182,14 +179,14 @@ func (f *file) release(s *slot) {
 func (f *file) close() error {
 	var errs []error
 	for _, memory := range f.segments {
-		errs = append(errs, unix.Msync(memory, unix.MS_SYNC))
+		errs = append(errs, f.handle.SyncMapping(memory))
 	}
-	errs = append(errs, f.unmap(), f.sync(f.handle))
+	errs = append(errs, f.unmap(), f.handle.Sync())
 	if errors.Join(errs...) == nil {
-		errs = append(errs, f.markClean(), f.sync(f.handle))
+		errs = append(errs, f.markClean(), f.handle.Sync())
 	}
 	if errors.Join(errs...) != nil {
-		errs = append(errs, os.Truncate(f.path, 0))
+		errs = append(errs, f.handle.Truncate(0))
 	}
 	if err := errors.Join(append(errs, f.handle.Close())...); err != nil {
 		return fmt.Errorf("close the spending file %s: %w", f.path, err)
@@ -199,14 +196,14 @@ func (f *file) close() error {
 
 // syncedToDisk syncs the spending file of a killed process and reports whether all of its counters reached the disk.
 // The kernel writes mapped pages back in the background, and reports a write error only to the first caller of sync.
-func syncedToDisk(path string, sync syncer) (bool, error) {
-	handle, err := os.OpenFile(path, os.O_RDWR, 0)
+func syncedToDisk(system files.System, path string) (bool, error) {
+	handle, err := system.Open(path, os.O_RDWR)
 	if err != nil {
 		return false, fmt.Errorf("open a spending file: %w", err)
 	}
-	synced := sync(handle) == nil
+	synced := handle.Sync() == nil
 	if !synced {
-		err = os.Truncate(path, 0) // discard the data, because a second sync would falsely succeed
+		err = handle.Truncate(0) // discard the data, because a second sync would falsely succeed
 	}
 	return synced, errors.Join(err, handle.Close())
 }
@@ -237,12 +234,4 @@ func (f *file) unmap() error {
 	}
 	f.segments, f.free = nil, nil
 	return errors.Join(errs...)
-}
-
-func syncDir(path string) error {
-	d, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }

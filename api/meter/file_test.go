@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -23,7 +24,12 @@ func ownHeader() header { return header{incarnation: 7, node: "n1", cluster: "c"
 // would.
 func writeTestFile(t *testing.T, dir string) *file {
 	t.Helper()
-	f, err := create(filepath.Join(dir, filePrefix+"7"), ownHeader())
+	return writeTestFileOn(t, files.System{}, dir)
+}
+
+func writeTestFileOn(t *testing.T, system files.System, dir string) *file {
+	t.Helper()
+	f, err := create(system, filepath.Join(dir, filePrefix+"7"), ownHeader())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +46,7 @@ func writeTestFile(t *testing.T, dir string) *file {
 }
 
 func read(dir string, self header) ([]oldFile, error) {
-	return readOldFiles(dir, self, (*os.File).Sync, slog.New(slog.DiscardHandler))
+	return readOldFiles(files.System{}, dir, self, slog.New(slog.DiscardHandler))
 }
 
 func TestFile_KillLosesNothing(t *testing.T) {
@@ -82,28 +88,24 @@ func TestFile_AFailedCloseIsNotClean(t *testing.T) {
 	}
 }
 
-// failsOnce returns a sync function that fails on the first call and succeeds afterwards, as fsync does after losing
-// data.
-func failsOnce() syncer {
-	asked := false
-	return func(*os.File) error {
-		if asked {
-			return nil
+// failsOnce returns a file system whose first sync after arm fails and whose later ones succeed, as after losing data.
+func failsOnce() (system files.System, arm func()) {
+	armed := false
+	return system.With(func(call files.Call, run func() error) error {
+		if armed && call.Op == files.Sync {
+			armed = false
+			return unix.EIO
 		}
-		asked = true
-		return unix.EIO
-	}
+		return run()
+	}), func() { armed = true }
 }
 
 // After a failed sync, a spending file must stay untrusted, in this process and in the next.
 func TestFile_AFailedSyncIsFinal(t *testing.T) {
-	for name, end := range map[string]func(f *file, dir string) error{
-		"at its end": func(f *file, _ string) error {
-			f.sync = failsOnce()
-			return f.close()
-		},
-		"after a kill": func(_ *file, dir string) error {
-			list, err := readOldFiles(dir, ownHeader(), failsOnce(), slog.New(slog.DiscardHandler))
+	for name, end := range map[string]func(f *file, system files.System, dir string) error{
+		"at its end": func(f *file, _ files.System, _ string) error { return f.close() },
+		"after a kill": func(_ *file, system files.System, dir string) error {
+			list, err := readOldFiles(system, dir, ownHeader(), slog.New(slog.DiscardHandler))
 			if err != nil || len(list) != 1 || list[0].trusted {
 				t.Errorf("got %+v and error %v, want one file that is not trusted", list, err)
 			}
@@ -111,7 +113,10 @@ func TestFile_AFailedSyncIsFinal(t *testing.T) {
 		},
 	} {
 		dir := t.TempDir()
-		if err := end(writeTestFile(t, dir), dir); !errors.Is(err, unix.EIO) {
+		system, arm := failsOnce()
+		f := writeTestFileOn(t, system, dir)
+		arm()
+		if err := end(f, system, dir); !errors.Is(err, unix.EIO) {
 			t.Errorf("%s: got %v, want EIO", name, err)
 		}
 		if list, err := read(dir, ownHeader()); err != nil || len(list) != 1 || list[0].trusted || list[0].spent != nil {
@@ -193,10 +198,10 @@ func TestFile_RejectsUnexpectedFiles(t *testing.T) {
 	}
 	long := ownHeader()
 	long.node = strings.Repeat("n", maxIDBytes+1)
-	if _, err := create(filepath.Join(dir, "x"), long); err == nil {
+	if _, err := create(files.System{}, filepath.Join(dir, "x"), long); err == nil {
 		t.Error("a file was created with an id that is too long")
 	}
-	if _, err := create(filepath.Join(dir, filePrefix+"1"), ownHeader()); err == nil {
+	if _, err := create(files.System{}, filepath.Join(dir, filePrefix+"1"), ownHeader()); err == nil {
 		t.Error("an existing file was overwritten")
 	}
 }
@@ -205,7 +210,7 @@ func TestFile_RejectsUnexpectedFiles(t *testing.T) {
 // not accumulate files.
 func TestFile_UnusedFilesAreRemoved(t *testing.T) {
 	dir := t.TempDir()
-	if _, err := create(filepath.Join(dir, filePrefix+"7"), ownHeader()); err != nil {
+	if _, err := create(files.System{}, filepath.Join(dir, filePrefix+"7"), ownHeader()); err != nil {
 		t.Fatal(err)
 	}
 	list, err := read(dir, ownHeader())
@@ -216,7 +221,7 @@ func TestFile_UnusedFilesAreRemoved(t *testing.T) {
 }
 
 func TestFile_IsFullAtItsBound(t *testing.T) {
-	f, err := create(filepath.Join(t.TempDir(), filePrefix+"7"), ownHeader())
+	f, err := create(files.System{}, filepath.Join(t.TempDir(), filePrefix+"7"), ownHeader())
 	if err != nil {
 		t.Fatal(err)
 	}

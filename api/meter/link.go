@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -35,6 +36,7 @@ type consentRequest struct{ To, Former ledger.Lender }
 type LinkConfig struct {
 	// Dir is the directory of the spending files, and Cluster is the cluster's id.
 	Dir, Cluster string
+	Files        files.System
 	Machine      *fsm.Machine
 	Node         *raft.Node
 	Leader       *leader.Leader
@@ -68,7 +70,7 @@ func Connect(c LinkConfig) (l *Link, err error) {
 		MaxStaleness: c.MaxStaleness, Logger: c.Logger,
 	})
 	l.Meter, err = Open(Config{
-		Dir: c.Dir, Node: c.Node.Self().ID, Cluster: c.Cluster, View: view, News: l.changed, Report: l.report, Borrow: l.borrow,
+		Dir: c.Dir, Files: c.Files, Node: c.Node.Self().ID, Cluster: c.Cluster, View: view, News: l.changed, Report: l.report, Borrow: l.borrow,
 		Changes:   func() (View, []tenancy.ID, bool) { return c.Machine.LedgerFeed().Changes() },
 		Standby:   StandbyConfig{Allowed: allowsStandby, Renew: l.renewLocal},
 		HasLeader: c.Leader.Known, Draining: c.Draining, NowMs: c.Node.NowMs, Logger: c.Logger,

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -26,7 +26,8 @@ type View interface {
 // Config holds the dependencies of a Meter. All fields are required except Changes, Borrow, Standby and Logger.
 type Config struct {
 	// Dir is the directory of this node's spending files. It must contain nothing else.
-	Dir string
+	Dir   string
+	Files files.System
 	// Node and Cluster are the ids of this node and of its cluster.
 	Node, Cluster string
 	// View returns the latest ledger state. News signals that the state may have changed.
@@ -120,17 +121,17 @@ func Open(c Config) (*Meter, error) {
 	if c.Standby.Allowed != nil && c.Changes == nil {
 		return nil, errors.New("meter: Config.Standby requires Config.Changes")
 	}
-	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
+	if err := c.Files.MkdirAll(c.Dir); err != nil {
 		return nil, fmt.Errorf("create the directory of the spending files: %w", err)
 	}
 	m := &Meter{config: c, began: time.Now(), wakeup: make(chan struct{}, 1), header: header{node: c.Node, cluster: c.Cluster, boot: bootID()}}
 	var err error
-	if m.oldFiles, err = readOldFiles(c.Dir, m.header, (*os.File).Sync, c.Logger); err != nil {
+	if m.oldFiles, err = readOldFiles(c.Files, c.Dir, m.header, c.Logger); err != nil {
 		return nil, err
 	}
 	m.header.incarnation = m.nextIncarnation()
 	name := filePrefix + strconv.FormatUint(m.header.incarnation, 10)
-	if m.file, err = create(filepath.Join(c.Dir, name), m.header); err != nil {
+	if m.file, err = create(c.Files, filepath.Join(c.Dir, name), m.header); err != nil {
 		return nil, err
 	}
 	m.watched, m.awaitingSlot, m.unsettled = map[*Tenant]struct{}{}, map[tenancy.ID]struct{}{}, map[tenancy.ID]struct{}{}

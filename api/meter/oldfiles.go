@@ -7,12 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -54,8 +54,8 @@ func (p oldFile) counts(id tenancy.ID, period ledger.Period) periodCounts {
 // readOldFiles reads the spending files of earlier processes, sorted by incarnation. A file that is incomplete, or may
 // have lost data in a power failure, is kept but not trusted: the quota that its process held counts as used and is
 // never billed (R30). A file of another node or cluster is an error.
-func readOldFiles(dir string, self header, sync syncer, logger *slog.Logger) ([]oldFile, error) {
-	entries, err := os.ReadDir(dir)
+func readOldFiles(system files.System, dir string, self header, logger *slog.Logger) ([]oldFile, error) {
+	entries, err := system.List(dir)
 	if err != nil {
 		return nil, fmt.Errorf("read the spending files: %w", err)
 	}
@@ -66,7 +66,7 @@ func readOldFiles(dir string, self header, sync syncer, logger *slog.Logger) ([]
 		if !found || err != nil || incarnation == 0 {
 			return nil, fmt.Errorf("%s is not a spending file: remove it from this directory", filepath.Join(dir, e.Name()))
 		}
-		p, err := readFile(filepath.Join(dir, e.Name()), incarnation, self, sync)
+		p, err := readFile(system, filepath.Join(dir, e.Name()), incarnation, self)
 		switch {
 		case errors.Is(err, errTorn):
 			logger.Warn("spending file is incomplete, counting all units granted to it as spent", "file", p.path, "reason", err)
@@ -76,7 +76,7 @@ func readOldFiles(dir string, self header, sync syncer, logger *slog.Logger) ([]
 			logger.Warn("spending file may have lost counts in a power loss or on a failing disk, counting all units granted to it as spent", "file", p.path)
 		}
 		if p.trusted && len(p.spent) == 0 && !p.granted { // the process held no quota and has no usage to report
-			if err := os.Remove(p.path); err != nil {
+			if err := system.Remove(p.path); err != nil {
 				return nil, fmt.Errorf("remove an empty spending file: %w", err)
 			}
 			continue
@@ -90,9 +90,9 @@ func readOldFiles(dir string, self header, sync syncer, logger *slog.Logger) ([]
 	return list, nil
 }
 
-func readFile(path string, incarnation uint64, self header, sync syncer) (oldFile, error) {
+func readFile(system files.System, path string, incarnation uint64, self header) (oldFile, error) {
 	p := oldFile{incarnation: incarnation, path: path}
-	raw, err := os.ReadFile(path)
+	raw, err := system.ReadFile(path)
 	if err != nil {
 		return p, fmt.Errorf("read a spending file: %w", err)
 	}
@@ -111,7 +111,7 @@ func readFile(path string, incarnation uint64, self header, sync syncer) (oldFil
 		return p, nil
 	}
 	if !clean {
-		if synced, err := syncedToDisk(path, sync); err != nil || !synced {
+		if synced, err := syncedToDisk(system, path); err != nil || !synced {
 			return p, err
 		}
 	}

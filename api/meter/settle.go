@@ -60,7 +60,7 @@ func (m *Meter) removeSettledFiles() {
 		return
 	}
 	for _, p := range m.oldFiles {
-		if err := os.Remove(p.path); err != nil && !errors.Is(err, os.ErrNotExist) {
+		if err := m.config.Files.Remove(p.path); err != nil && !errors.Is(err, os.ErrNotExist) {
 			m.config.Logger.Warn("removing a settled spending file failed", "file", p.path, "error", err)
 		}
 	}

@@ -15,8 +15,10 @@ import (
 // Sequence changes whenever there is a new snapshot.
 func (s *Store) Sequence() uint64 { return s.finished.Load() }
 
-// PinnedBytes returns the disk space that Renew would free beside the store in liveDir. It is the largest number for a snapshot
-// that lacks tables, as after Release.
+// LacksTables is the result of PinnedBytes for a snapshot that must be renewed in any case, as after Release.
+const LacksTables = math.MaxUint64
+
+// PinnedBytes returns the disk space that Renew would free beside the store in liveDir, or LacksTables.
 func (s *Store) PinnedBytes(liveDir string) (sizeBytes uint64, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -26,7 +28,7 @@ func (s *Store) PinnedBytes(liveDir string) (sizeBytes uint64, err error) {
 	}
 	for _, table := range s.pinned(&list[0], liveDir) {
 		if !s.files.Exists(table.Name) {
-			return math.MaxUint64, nil
+			return LacksTables, nil
 		}
 		sizeBytes += uint64(table.SizeBytes)
 	}
@@ -84,6 +86,23 @@ func (s *Store) Release(liveDir string, applied uint64) error {
 	}
 	s.finished.Add(1)
 	return err
+}
+
+// DropTables deletes all tables of the newest snapshot, which then only says where the log begins.
+func (s *Store) DropTables() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	list, err := s.metas()
+	if err != nil || len(list) == 0 {
+		return err
+	}
+	for _, file := range list[0].Header.Files {
+		if store.IsTable(file.Name) {
+			err = errors.Join(err, s.files.Remove(s.files.Join(s.path(list[0].Raft.ID), checkpointName, file.Name)))
+		}
+	}
+	s.finished.Add(1)
+	return errors.Join(err, s.reapDamaged())
 }
 
 // InUse names the checkpoints beside the newest snapshot, which are being written or streamed.

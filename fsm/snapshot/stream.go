@@ -80,10 +80,7 @@ func (s *stream) show(piece []byte) {
 func (s *stream) openFile() (err error) {
 	info := s.header.Files[s.at]
 	path := s.files.Join(s.dir, info.Name)
-	if size, err := s.files.Size(path); err != nil || size != info.SizeBytes {
-		return fmt.Errorf("snapshot file %s has %d bytes instead of %d: %w", path, size, info.SizeBytes, errors.Join(ErrCorrupt, err))
-	}
-	if err := checkFile(s.files, path, s.sums); err != nil { // the stream's own checksums cannot reveal earlier damage
+	if err := s.check(info, path); err != nil {
 		if s.damaged != nil && errors.Is(err, ErrCorrupt) {
 			s.damaged(info.Name)
 		}
@@ -92,6 +89,15 @@ func (s *stream) openFile() (err error) {
 	s.left = info.SizeBytes
 	s.file, err = s.files.Open(path)
 	return err
+}
+
+// check reads a file before it is sent: the stream's own checksums cannot reveal earlier damage.
+func (s *stream) check(info FileInfo, path string) error {
+	size, err := s.files.Size(path)
+	if err != nil || size != info.SizeBytes {
+		return fmt.Errorf("snapshot file %s has %d bytes instead of %d: %w", path, size, info.SizeBytes, errors.Join(ErrCorrupt, err))
+	}
+	return checkFile(s.files, path, s.sums)
 }
 
 func (s *stream) closeFile() error {

@@ -9,6 +9,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // A compaction frees its inputs only after it has written all of its output, and Pebble does not bound that by the free space.
@@ -37,6 +39,21 @@ var errNoRoom = errors.New("the disk has no room for a compaction")
 type waitingFS struct {
 	vfs.FS
 	plain vfs.FS
+}
+
+// AwaitRoom returns options with which a write that finds the disk full is repeated for as long as await returns true. Room that
+// was free a moment ago may be too little for it, or a compaction may have taken it.
+func (o Options) AwaitRoom(await func() bool) Options {
+	patient := files.System{}.With(func(call files.Call, run func() error) error {
+		for {
+			err := run()
+			final := call.Op == files.Sync || call.Op == files.WriteBack || call.Op == files.Close // the kernel may have dropped the data
+			if final || !errors.Is(err, syscall.ENOSPC) && !errors.Is(err, syscall.EDQUOT) || !await() {
+				return err
+			}
+		}
+	})
+	return o.WithFS(waitingFS{interceptedFS{o.fileSystem(), patient}, o.fileSystem()})
 }
 
 // Remove implements vfs.FS.

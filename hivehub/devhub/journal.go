@@ -14,6 +14,8 @@ import (
 	"sync/atomic"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 const (
@@ -218,7 +220,7 @@ func (j *journal) rewrite(lines func(write func(text []byte) error) error) error
 	}
 	old := j.file // already replaced, even if something fails below
 	j.file, j.size, j.base, j.synced = made, size, size, j.written.Load()
-	err = syncFolder(j.dir)
+	err = (files.System{}).SyncDirectory(j.dir)
 	if err != nil {
 		err = fmt.Errorf("replace the hub's journal: %w", err)
 	}
@@ -252,14 +254,6 @@ func writeJournal(path, instance string, lines func(func([]byte) error) error) (
 		return nil, 0, errors.Join(fmt.Errorf("write the hub's journal: %w", err), made.Close())
 	}
 	return made, size, nil
-}
-
-func syncFolder(dir string) error {
-	folder, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(folder.Sync(), folder.Close())
 }
 
 func (j *journal) close() error {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 )
@@ -52,15 +51,15 @@ func (l *Log) ConvertStable() error {
 // replaceByStable puts a stable store with the values in the place of a file. After an error the file is unchanged.
 func replaceByStable(system fileSystem, path string, values map[string][]byte) (*stableStore, error) {
 	beside := path + convertingSuffix
-	if err := errors.Join(os.RemoveAll(beside), createStable(system, beside, values)); err != nil {
-		return nil, errors.Join(err, os.RemoveAll(beside))
+	if err := errors.Join(system.layer().RemoveAll(beside), createStable(system, beside, values)); err != nil {
+		return nil, errors.Join(err, system.layer().RemoveAll(beside))
 	}
 	created, err := openStable(system, beside)
 	if err != nil {
-		return nil, errors.Join(err, os.RemoveAll(beside))
+		return nil, errors.Join(err, system.layer().RemoveAll(beside))
 	}
 	if err := system.rename(beside, path); err != nil {
-		return nil, errors.Join(err, created.Close(), os.RemoveAll(beside))
+		return nil, errors.Join(err, created.Close(), system.layer().RemoveAll(beside))
 	}
 	return created, nil
 }

@@ -3,7 +3,6 @@ package disk
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 
 	"github.com/hashicorp/raft-wal/segment"
@@ -72,7 +71,7 @@ func (s *segments) rewriteFirst() error {
 	}
 	copied, err := s.copyListed(old, list.NextSegmentID-1)
 	if err != nil {
-		return errors.Join(err, os.RemoveAll(segmentPath(s.directory, copied)))
+		return errors.Join(err, s.system.layer().RemoveAll(segmentPath(s.directory, copied)))
 	}
 	list.Segments = slices.Concat([]types.SegmentInfo{copied}, list.Segments[1:])
 	if err := s.list.CommitState(list); err != nil {

@@ -3,16 +3,18 @@ package disk
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
 
-	"github.com/hivellm/nexus/raft/internal/knobs"
+	"github.com/hivellm/nexus/raft/files"
 )
 
-// fileSystem has every call of this package that may need room on the disk, so that a test can fail each in turn.
+// fileSystem has the calls of this package. A test of it can fail each in turn, down to the single writes of bbolt.
 type fileSystem interface {
+	layer() files.System
 	open(path string, flag int) (writableFile, error)
 	mkdir(path string) error
 	rename(from, to string) error
@@ -21,59 +23,52 @@ type fileSystem interface {
 	openBoltStore(path string, noSync bool) (*raftboltdb.BoltStore, error)
 }
 
-type writableFile = knobs.File
+// writableFile is an open file. The error of a failed Sync is never harmless.
+type writableFile interface {
+	io.ReaderAt
+	io.WriterAt
+	io.Closer
+	Truncate(size int64) error
+	Sync() error
+}
 
-// osFiles is the operating system's file system. Its files are private to the user.
-type osFiles struct{}
+// osFiles is the node's file system.
+type osFiles struct{ system files.System }
 
-func (osFiles) open(path string, flag int) (writableFile, error) {
-	handle, err := os.OpenFile(path, flag, 0o600)
+func (o osFiles) layer() files.System { return o.system }
+
+func (o osFiles) open(path string, flag int) (writableFile, error) {
+	handle, err := o.system.Open(path, flag)
 	if err != nil {
 		return nil, err
 	}
 	return osFile{handle}, nil
 }
 
-func (osFiles) mkdir(path string) error { return os.Mkdir(path, 0o700) }
+func (o osFiles) mkdir(path string) error { return o.system.MkdirAll(path) }
 
-func (osFiles) rename(from, to string) error { return os.Rename(from, to) }
+func (o osFiles) rename(from, to string) error { return o.system.Rename(from, to) }
 
-func (osFiles) syncDirectory(path string) error {
-	handle, err := os.Open(path)
-	if err != nil {
-		return fmt.Errorf("sync directory: %w", err)
-	}
-	return final(errors.Join(handle.Sync(), handle.Close()))
+func (o osFiles) syncDirectory(path string) error { return final(o.system.SyncDirectory(path)) }
+
+func (o osFiles) openBolt(path string) (*bbolt.DB, error) {
+	return files.Get(o.system, files.Call{Op: files.Update, Path: path}, func() (*bbolt.DB, error) { return bbolt.Open(path, 0o600, boltOptions()) })
 }
 
-func (osFiles) openBolt(path string) (*bbolt.DB, error) {
-	return bbolt.Open(path, 0o600, boltOptions())
-}
-
-func (osFiles) openBoltStore(path string, noSync bool) (*raftboltdb.BoltStore, error) {
-	return raftboltdb.New(raftboltdb.Options{Path: path, BoltOptions: boltOptions(), NoSync: noSync})
+func (o osFiles) openBoltStore(path string, noSync bool) (*raftboltdb.BoltStore, error) {
+	return files.Get(o.system, files.Call{Op: files.Update, Path: path}, func() (*raftboltdb.BoltStore, error) {
+		return raftboltdb.New(raftboltdb.Options{Path: path, BoltOptions: boltOptions(), NoSync: noSync})
+	})
 }
 
 func boltOptions() *bbolt.Options {
 	return &bbolt.Options{Timeout: lockTimeout, FreelistType: bbolt.FreelistMapType, NoFreelistSync: true}
 }
 
-// simulatedFiles leaves the segments to a simulation.
-type simulatedFiles struct {
-	osFiles
-	files knobs.Files
-}
-
-func (s simulatedFiles) open(path string, flag int) (writableFile, error) {
-	return s.files.OpenFile(path, flag)
-}
-
-func (s simulatedFiles) syncDirectory(path string) error { return s.files.SyncDirectory(path) }
-
-type osFile struct{ *os.File }
+type osFile struct{ *files.File }
 
 // Sync makes the content and the length durable.
-func (f osFile) Sync() error { return syncData(f.File) }
+func (f osFile) Sync() error { return f.SyncData() }
 
 // final hides the kind of an error, so that it never counts as harmless.
 func final(err error) error {

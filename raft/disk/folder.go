@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	hraft "github.com/hashicorp/raft"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // entryStore holds the entries: raft.db or segments.
@@ -131,7 +133,10 @@ func (f *folder) StoreLog(entry *hraft.Log) error { return f.StoreLogs([]*hraft.
 func (f *folder) StoreLogs(entries []*hraft.Log) error {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
-	return f.entries().StoreLogs(entries)
+	if f.segments == nil {
+		return f.update(sizeOf(entries), func() error { return f.bolt.StoreLogs(entries) })
+	}
+	return f.segments.StoreLogs(entries)
 }
 
 // DeleteRange implements hraft.LogStore.
@@ -153,7 +158,12 @@ func (f *folder) replace(entry *hraft.Log) error {
 func (f *folder) Set(key, value []byte) error {
 	f.converting.RLock()
 	defer f.converting.RUnlock()
-	return f.stable.Set(key, value)
+	return f.update(len(value), func() error { return f.stable.Set(key, value) })
+}
+
+// update runs a transaction of raft.db.
+func (f *folder) update(sizeBytes int, run func() error) error {
+	return f.options.system.layer().Do(files.Call{Op: files.Update, Path: f.path, SizeBytes: int64(sizeBytes)}, run)
 }
 
 // Get implements hraft.StableStore.

@@ -17,6 +17,7 @@ import (
 // fullDisk is a file system that counts the calls that need room, and fails from one of them on. It skips syncs, since no
 // test loses the page cache.
 type fullDisk struct {
+	osFiles
 	mu      sync.Mutex
 	calls   int
 	fullAt  int      // the first call that fails, counted from 1; 0 for none

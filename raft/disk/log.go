@@ -13,12 +13,12 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 	berrors "go.etcd.io/bbolt/errors"
 
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/raft/internal/knobs"
-	"github.com/hivellm/nexus/raft/internal/stall"
 )
 
 // HangLimit is how long a log write may take before it counts as stalled. Large writes get extra time for a slow disk.
-const HangLimit = stall.After
+const HangLimit = files.StallAfter
 
 // lockTimeout bounds the wait for another process to release raft.db.
 const lockTimeout = time.Second
@@ -41,7 +41,8 @@ type Log struct {
 	repair atomic.Pointer[Repair] // nil: there are no copies
 	room   func() bool            // nil: nobody waits for room
 
-	watchdog  *stall.Watchdog
+	watchdog  *files.Watchdog
+	delay     func()      // knobs.Knobs.DelayWrite
 	truncated atomic.Bool // entries at the end were deleted, and none has been appended since
 
 	scanning atomic.Bool // count the entries that are read
@@ -54,18 +55,15 @@ type Log struct {
 
 // Open opens the log in a directory. It calls fatal, at most once per write, for a write that fails or hangs for minutes.
 func Open(directory string, fatal func(reason string)) (*Log, error) {
-	return OpenOn(nil, directory, &stall.Watchdog{Fatal: fatal})
+	return OpenThrough(files.System{}, directory, &files.Watchdog{Fatal: fatal}, knobs.Knobs{})
 }
 
-// OpenOn is Open with a watchdog, and with the files of a simulation, unless they are nil.
-func OpenOn(files knobs.Files, directory string, watchdog *stall.Watchdog) (*Log, error) {
-	var system fileSystem = osFiles{}
-	if files != nil {
-		system = simulatedFiles{files: files}
-	}
+// OpenThrough is Open with the files and the watchdog of a node.
+func OpenThrough(on files.System, directory string, watchdog *files.Watchdog, tests knobs.Knobs) (*Log, error) {
+	system := osFiles{on}
 	log, err := openWith(directory, segmentOptions{system: system, files: segmentFiles{system}, sizeBytes: segmentBytes}, watchdog.Fatal)
 	if err == nil {
-		log.watchdog = watchdog
+		log.watchdog, log.delay = watchdog, tests.DelayWrite
 	}
 	return log, err
 }
@@ -75,7 +73,7 @@ func openWith(directory string, options segmentOptions, fatal func(reason string
 	if err != nil {
 		return nil, err
 	}
-	log := Watch(opened, stall.DefaultLimit, fatal)
+	log := Watch(opened, files.DefaultStallLimit, fatal)
 	log.folder = opened
 	return log, nil
 }
@@ -108,7 +106,7 @@ func openError(path string, err error) error {
 
 // Watch wraps a store, such as a test's store that hangs.
 func Watch(store Store, limit time.Duration, fatal func(reason string)) *Log {
-	return &Log{store: store, fatal: fatal, watchdog: &stall.Watchdog{Limit: limit, Fatal: fatal}}
+	return &Log{store: store, fatal: fatal, watchdog: &files.Watchdog{Limit: limit, Fatal: fatal}}
 }
 
 // Close closes the files.
@@ -184,15 +182,11 @@ func (l *Log) StoreLog(entry *hraft.Log) error { return l.StoreLogs([]*hraft.Log
 // StoreLogs implements hraft.LogStore under the watchdog. The append after a truncation waits out a full disk: if it fails,
 // the library believes that the log still has the deleted entries, and refuses every append in their place.
 func (l *Log) StoreLogs(entries []*hraft.Log) error {
-	size := 0
-	for _, entry := range entries {
-		size += len(entry.Data)
-	}
 	write := l.write
 	if l.truncated.Load() {
 		write = l.writePatiently
 	}
-	if err := write("StoreLogs", size, func() error { return l.store.StoreLogs(entries) }); err != nil {
+	if err := write("StoreLogs", sizeOf(entries), func() error { return l.store.StoreLogs(entries) }); err != nil {
 		return err
 	}
 	l.truncated.Store(false)
@@ -201,6 +195,13 @@ func (l *Log) StoreLogs(entries []*hraft.Log) error {
 	}
 	l.stored.Add(uint64(len(entries)))
 	return nil
+}
+
+func sizeOf(entries []*hraft.Log) (sizeBytes int) {
+	for _, entry := range entries {
+		sizeBytes += len(entry.Data)
+	}
+	return sizeBytes
 }
 
 // Stored returns the number of entries written since the start.
@@ -245,9 +246,15 @@ func (l *Log) awaitRoom(write func() error) error {
 	}
 }
 
-// write runs one write under the watchdog.
+// write runs one write under the watchdog, which so also sees the wait for the log's locks.
 func (l *Log) write(name string, sizeBytes int, write func() error) error {
-	return l.watchdog.Watch(name, sizeBytes, func() error { return l.once(name, write) })
+	call := files.Call{Op: files.Op(name), Path: "the raft log", SizeBytes: int64(sizeBytes)}
+	return l.watchdog.Intercept(call, func() error {
+		if l.delay != nil {
+			l.delay()
+		}
+		return l.once(name, write)
+	})
 }
 
 // once runs one write, unless an earlier one failed. After a failed sync the kernel may have dropped the data and
@@ -328,5 +335,5 @@ func (l *Log) count(entry *hraft.Log) {
 	}
 }
 
-// Stall returns how long a stalled write has taken so far, or 0.
+// Stall returns how long a stalled call to the disk has taken so far, or 0.
 func (l *Log) Stall() time.Duration { return l.watchdog.Stall() }

@@ -3,7 +3,6 @@ package disk
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 
 	hraft "github.com/hashicorp/raft"
@@ -45,7 +44,7 @@ func (l *Log) MoveToSegments() error {
 	}
 	err = errors.Join(err, target.Close())
 	if l.broken.Load() == nil { // else the transaction may be on the disk
-		err = errors.Join(err, os.RemoveAll(f.options.directory))
+		err = errors.Join(err, f.options.system.layer().RemoveAll(f.options.directory))
 	}
 	return fmt.Errorf("move the raft log into %s: %w", f.options.directory, err)
 }
@@ -76,7 +75,7 @@ func (l *Log) moveInto(target *segments) error {
 
 // createSegments creates an empty log in the place of whatever an earlier move left.
 func createSegments(options segmentOptions) (*segments, error) {
-	if err := os.RemoveAll(options.directory); err != nil {
+	if err := options.system.layer().RemoveAll(options.directory); err != nil {
 		return nil, err
 	}
 	if err := options.system.mkdir(options.directory); err != nil {

@@ -22,8 +22,8 @@ var zeros [aheadBytes]byte
 type segmentFiles struct{ system fileSystem }
 
 // ListDir implements types.VFS.
-func (segmentFiles) ListDir(directory string) (names []string, err error) {
-	found, err := os.ReadDir(directory)
+func (f segmentFiles) ListDir(directory string) (names []string, err error) {
+	found, err := f.system.layer().List(directory)
 	for _, entry := range found {
 		names = append(names, entry.Name())
 	}
@@ -43,13 +43,13 @@ func (f segmentFiles) Create(directory, name string, _ uint64) (types.WritableFi
 }
 
 // Delete implements types.VFS. A file that a crash brings back is not listed, and is deleted again.
-func (segmentFiles) Delete(directory, name string) error {
-	return os.Remove(filepath.Join(directory, name))
+func (f segmentFiles) Delete(directory, name string) error {
+	return f.system.layer().Remove(filepath.Join(directory, name))
 }
 
 // OpenReader implements types.VFS.
-func (segmentFiles) OpenReader(directory, name string) (types.ReadableFile, error) {
-	return os.Open(filepath.Join(directory, name))
+func (f segmentFiles) OpenReader(directory, name string) (types.ReadableFile, error) {
+	return f.system.open(filepath.Join(directory, name), os.O_RDONLY)
 }
 
 // OpenWriter implements types.VFS.

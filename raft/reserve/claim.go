@@ -15,17 +15,21 @@ type claim struct {
 // SpareBytes, so that files which can be deleted make way.
 func (r *Reserve) Claim(sizeBytes uint64) (missingBytes uint64) {
 	r.claim.Store(&claim{sizeBytes, time.Now().Add(claimLifetime)})
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	free, _, err := r.config.Space(r.config.Dir)
-	if err != nil || sizeBytes == 0 {
+	room, err := r.SnapshotRoomBytes()
+	if err != nil {
 		return 0 // a disk that is gone fails the write
 	}
-	if r.held {
+	return sizeBytes - min(sizeBytes, room)
+}
+
+// SnapshotRoomBytes returns the largest size for which Claim finds room.
+func (r *Reserve) SnapshotRoomBytes() (uint64, error) {
+	held := r.held.Load()
+	free, _, err := r.config.Space(r.config.Dir)
+	if held {
 		free += r.config.SizeBytes
 	}
-	needed := sizeBytes + r.config.SizeBytes/4
-	return needed - min(needed, free)
+	return free - min(free, r.config.SizeBytes/4), err
 }
 
 func (r *Reserve) claimedBytes() uint64 {

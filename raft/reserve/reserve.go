@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // State says how much room a disk has. It is empty if that is unknown.
@@ -41,7 +43,8 @@ type Config struct {
 	Dir string
 	// SizeBytes is the reserve; 0 = the default.
 	SizeBytes uint64
-	// Space measures the disk of a directory.
+	Files     files.System
+	// Space measures the disk of a directory; nil = that of Files.
 	Space  func(dir string) (freeBytes, totalBytes uint64, err error)
 	Logger *slog.Logger
 }
@@ -56,19 +59,26 @@ type Reserve struct {
 	compactionBytes atomic.Uint64
 	tight           atomic.Bool
 	claim           atomic.Pointer[claim]
+	pledgedBytes    atomic.Uint64
+	measured        atomic.Pointer[files.Space]
+	held            atomic.Bool // the ballast exists; changed only while checking is held
 
-	mu   sync.Mutex
-	held bool // guarded by mu: the ballast exists
+	// checking is a lock, held during calls to the disk. As a channel it lets virtual time pass while one of them hangs.
+	checking chan struct{}
 }
 
 // Keep watches a disk until ctx ends or Close is called. The caller must own the directory.
 func Keep(ctx context.Context, c Config) (*Reserve, error) {
-	_, total, err := c.Space(c.Dir)
+	if c.Space == nil {
+		c.Space = c.Files.Space
+	}
+	free, total, err := c.Space(c.Dir)
 	if err != nil {
 		return nil, err
 	}
 	c.SizeBytes = cmp.Or(c.SizeBytes, min(defaultBytes, total/smallDiskShare))
-	r := &Reserve{config: c}
+	r := &Reserve{config: c, checking: make(chan struct{}, 1)}
+	r.measured.Store(&files.Space{FreeBytes: free, TotalBytes: total})
 	if err := r.release(); err != nil { // that of a killed process
 		return nil, err
 	}
@@ -86,14 +96,24 @@ func Keep(ctx context.Context, c Config) (*Reserve, error) {
 // State returns the result of the last measurement.
 func (r *Reserve) State() State { return r.state.Load().(State) }
 
+// Measured returns the sizes of the last measurement. Like State and Tight, it never waits for the disk.
+func (r *Reserve) Measured() (freeBytes, totalBytes uint64) {
+	space := r.measured.Load()
+	return space.FreeBytes, space.TotalBytes
+}
+
+// Pledge sets how much of the free space is promised to files that will grow even while the disk is short. It counts as used where
+// data or spare files could take it. It does not make the disk Full, and a compaction or a snapshot may borrow it.
+func (r *Reserve) Pledge(sizeBytes uint64) { r.pledgedBytes.Store(sizeBytes) }
+
 // SpareBytes returns the room for files that can be deleted at any time: what is free beyond three times the reserve, so that
-// they never make the disk Low. A Claim is deducted. It is negative if some should be deleted.
+// they never make the disk Low. A Claim and the Pledge are deducted. It is negative if some should be deleted.
 func (r *Reserve) SpareBytes() int64 {
 	free, _, err := r.config.Space(r.config.Dir)
 	if err != nil {
 		return 0
 	}
-	return int64(min(free, 1<<62)) - int64(r.claimedBytes()+2*r.config.SizeBytes+max(r.config.SizeBytes, r.compactionBytes.Load()))
+	return int64(min(free, 1<<62)) - int64(r.claimedBytes()+r.pledgedBytes.Load()+2*r.config.SizeBytes+max(r.config.SizeBytes, r.compactionBytes.Load()))
 }
 
 // RoomBytes returns how much data can be added while the disk stays half a reserve away from Low.
@@ -102,8 +122,6 @@ func (r *Reserve) RoomBytes() uint64 {
 	if err != nil {
 		return 0
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
 	return free - min(free, r.mark(r.State())+r.config.SizeBytes/2)
 }
 
@@ -138,9 +156,13 @@ func (r *Reserve) Await() bool {
 func (r *Reserve) Close() error {
 	r.stop()
 	r.watching.Wait()
-	r.mu.Lock()
-	defer r.mu.Unlock()
+	defer r.lock()()
 	return r.release()
+}
+
+func (r *Reserve) lock() (unlock func()) {
+	r.checking <- struct{}{}
+	return func() { <-r.checking }
 }
 
 func (r *Reserve) pause() bool {
@@ -154,13 +176,13 @@ func (r *Reserve) pause() bool {
 
 // check measures the disk and logs a change of its state.
 func (r *Reserve) check() State {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+	defer r.lock()()
 	before := r.State()
-	free, _, err := r.config.Space(r.config.Dir)
+	free, total, err := r.config.Space(r.config.Dir)
 	if err != nil || r.ctx.Err() != nil {
 		return before // a disk that is gone fails the next write
 	}
+	r.measured.Store(&files.Space{FreeBytes: free, TotalBytes: total})
 	r.tight.Store(free < r.mark(OK)-r.config.SizeBytes/2)
 	now, err := r.adjust(free, before)
 	r.state.Store(now)
@@ -175,13 +197,13 @@ func (r *Reserve) adjust(free uint64, before State) (State, error) {
 	size := r.config.SizeBytes
 	mark := r.mark(before)
 	switch {
-	case r.held && free < size/2:
+	case r.held.Load() && free < size/2:
 		return Low, r.release()
 	case free < size/16:
 		return Full, nil
 	case free < mark:
 		return Low, nil
-	case r.held:
+	case r.held.Load():
 		return OK, nil
 	}
 	if err := r.take(); err != nil {
@@ -192,8 +214,8 @@ func (r *Reserve) adjust(free uint64, before State) (State, error) {
 
 // mark is how much must be free for a disk in a state to count as ok.
 func (r *Reserve) mark(state State) uint64 {
-	mark := max(r.config.SizeBytes, r.compactionBytes.Load())
-	if !r.held {
+	mark := max(r.config.SizeBytes, r.compactionBytes.Load()) + r.pledgedBytes.Load()
+	if !r.held.Load() {
 		mark += r.config.SizeBytes
 	}
 	if state.Short() {
@@ -218,18 +240,18 @@ func (r *Reserve) log(state State, free uint64, err error) {
 }
 
 func (r *Reserve) take() error {
-	file, err := os.OpenFile(filepath.Join(r.config.Dir, FileName), os.O_CREATE|os.O_WRONLY, 0o600)
+	file, err := r.config.Files.Open(filepath.Join(r.config.Dir, FileName), os.O_CREATE|os.O_WRONLY)
 	if err != nil {
 		return err
 	}
-	r.held = true
-	return errors.Join(Allocate(file, 0, int64(r.config.SizeBytes)), file.Close())
+	r.held.Store(true)
+	return errors.Join(file.Allocate(0, int64(r.config.SizeBytes)), file.Close())
 }
 
 func (r *Reserve) release() error {
-	if err := os.Remove(filepath.Join(r.config.Dir, FileName)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := r.config.Files.Remove(filepath.Join(r.config.Dir, FileName)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	r.held = false
+	r.held.Store(false)
 	return nil
 }

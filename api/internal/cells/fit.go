@@ -28,8 +28,9 @@ func (c *Config) movable(id tenancy.ID) (fsm.Holding, error) {
 	case retained && c.Machine.FeatureLevel() < command.LevelOneService:
 		return h, refusal.New(refusal.BadRequest, `Tenant %s has the retained data of a deleted user, which moves from feature level %d on: `+
 			`run "nexus upgrade finalize" in its cell, or wait for the end of tenant.retention`, id, command.LevelOneService)
-	case retained && h.Restores:
-		return h, refusal.New(refusal.BadRequest, "Tenant %s of a deleted user has databases of a restore in place, which do not move: wait until they expire", id)
+	case retained && h.Restores && c.Machine.FeatureLevel() < command.LevelRestores:
+		return h, refusal.New(refusal.BadRequest, `Tenant %s of a deleted user has databases of a restore in place, which do not move: `+
+			`run "nexus upgrade finalize" in its cell and discard them, or wait until they expire`, id)
 	case h.Restores:
 		return h, refusal.New(refusal.BadRequest, `Tenant %s has databases of a restore in place, which do not move: discard them with "nexus tenant restores discard"`, id)
 	}

@@ -68,19 +68,25 @@ func (p *Placer) Locate(ctx context.Context, n Newcomer) (at tenancy.Location, e
 
 // Reserve lets this cell create a tenant, on its leader. Errors are *refusal.Error.
 func (p *Placer) Reserve(ctx context.Context, n Newcomer) error {
+	_, err := p.ReserveImport(ctx, n)
+	return err
+}
+
+// ReserveImport is Reserve, and reports whether the newcomer takes the place of a lost tenant, which needs no reservation.
+func (p *Placer) ReserveImport(ctx context.Context, n Newcomer) (wasLost bool, err error) {
 	p.Publish(ctx) // the name may be that of a tenant that was just deleted
 	at, elsewhere, err := p.Locate(ctx, n)
 	if err != nil || at.Cell == 0 {
-		return err
+		return p.cells().LostAt(n.Tenant) != 0, err
 	}
 	if elsewhere {
-		return refusal.New(refusal.AlreadyExists, "Tenant %s in cell %s has that name or user", at.Tenant, p.nameOf(at.Cell))
+		return false, refusal.New(refusal.AlreadyExists, "Tenant %s in cell %s has that name or user", at.Tenant, p.nameOf(at.Cell))
 	}
 	if p.cells().LostAt(at.Tenant) != 0 {
-		return refusal.New(refusal.AlreadyExists, `The lost tenant %s has that name or user: see "nexus doctor"`, at.Tenant)
+		return false, refusal.New(refusal.AlreadyExists, `The lost tenant %s has that name or user: see "nexus doctor"`, at.Tenant)
 	}
 	_, err = p.propose(ctx, &fsm.NoteDirectory{Reservations: []fsm.Reservation{{Route: n.reservedAs(), Location: at}}})
-	return err
+	return false, err
 }
 
 // Publish tells the home of new keys, names and revocations now, on the leader, so that they work through every cell at once. If the home is

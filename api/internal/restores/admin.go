@@ -139,13 +139,13 @@ func (a *Admin) List(ctx context.Context, p tenancy.Principal, tenant string) ([
 	if err != nil {
 		return nil, err
 	}
-	account, err := admission.FindTenant(registry, tenant)
+	id, sets, err := setsOf(registry, tenant)
 	if err != nil {
 		return nil, a.config.Gate.Explain(err)
 	}
 	var list []Info
-	for _, set := range registry.DatabaseSets(account.ID) {
-		list = append(list, a.describeSet(account.ID, set))
+	for _, set := range sets {
+		list = append(list, a.describeSet(id, set))
 	}
 	return list, nil
 }

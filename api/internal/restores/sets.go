@@ -24,6 +24,20 @@ func (a *Admin) describeSet(tenant tenancy.ID, set fsm.DatabaseSet) Info {
 	return info
 }
 
+// setsOf returns a tenant's sets, even if its user was deleted: they would keep its retained data from moving.
+func setsOf(registry *fsm.Registry, tenant string) (tenancy.ID, []fsm.DatabaseSet, error) {
+	if id, err := tenancy.ParseID(tenant); err == nil {
+		if sets, deleted := registry.SetsOfDeletedUser(id); deleted {
+			return id, sets, nil
+		}
+	}
+	account, err := admission.FindTenant(registry, tenant)
+	if err != nil {
+		return tenancy.ID{}, nil, err
+	}
+	return account.ID, registry.DatabaseSets(account.ID), nil
+}
+
 // findSet returns a tenant and one of its sets, or nil if it has no such set.
 func (a *Admin) findSet(id ID) (tenancy.ID, *fsm.DatabaseSet, error) {
 	registry := a.config.Machine.Registry()
@@ -160,12 +174,12 @@ func (a *Admin) verifySet(ctx context.Context, tenant tenancy.ID, set *fsm.Datab
 }
 
 func (a *Admin) discardRestore(ctx context.Context, _ tenancy.Principal, id ID) (struct{}, uint64, error) {
-	account, err := admission.FindTenant(a.config.Machine.Registry(), id.Tenant)
+	tenant, _, err := setsOf(a.config.Machine.Registry(), id.Tenant)
 	if err != nil {
 		return struct{}{}, 0, err
 	}
 	result, err := a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.DiscardRestore{Header: h, Tenant: account.ID, Set: id.Set}
+		return &fsm.DiscardRestore{Header: h, Tenant: tenant, Set: id.Set}
 	})
 	return struct{}{}, result.Index, err
 }

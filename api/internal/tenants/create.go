@@ -105,13 +105,32 @@ func (a *Admin) adoptTenant(ctx context.Context, _ tenancy.Principal, encoded []
 	if err != nil {
 		return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "The body is not a valid tenant record: %s", err)
 	}
-	if plan, err := a.config.Catalog.Table().Resolve(account.Plan, account.Explicit); err == nil { // the plan may have other limits here
-		account.Limits = plan.Limits
-	}
-	if err := a.config.Placer.Reserve(ctx, cells.Newcomer{Name: account.Name, Plan: account.Plan, Tenant: account.ID}); err != nil {
+	wasLost, err := a.config.Placer.ReserveImport(ctx, cells.Newcomer{Name: account.Name, Plan: account.Plan, Tenant: account.ID})
+	if err != nil {
 		return tenancy.Account{}, 0, err
+	}
+	plans := a.config.Catalog.Table()
+	if account.UserID != "" && !wasLost {
+		account.Explicit = overridesOfCopy(plans, account)
+	}
+	if plan, err := plans.Resolve(account.Plan, account.Explicit); err == nil { // the plan may have other limits here
+		account.Limits = plan.Limits
 	}
 	return operation.Made[tenancy.Account](a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
 		return &fsm.AdoptTenant{Header: h, Account: *account}
 	}))
+}
+
+// overridesOfCopy returns the overrides of a HiveHub user's tenant for a copy, which the hub does not manage. The hub sends every
+// limit, so only those that differ from the plan were meant as overrides. Without such a plan here, the copy just keeps its limits.
+func overridesOfCopy(plans tenancy.PlanTable, account *tenancy.Account) tenancy.Limits {
+	current, err := plans.Lookup(account.Plan)
+	if err != nil {
+		return tenancy.Limits{}
+	}
+	overrides := account.Explicit.Besides(current.Limits)
+	if standard, err := (tenancy.PlanTable{}).Lookup(account.Plan); err == nil { // an operator may have changed it here
+		overrides = overrides.Besides(standard.Limits)
+	}
+	return overrides
 }

@@ -79,6 +79,8 @@ type Config struct {
 	LoadCSV query.FileSettings
 	// SkipEntries are the indexes of log entries to skip at this start (--skip-entry); they cannot be set in a file.
 	SkipEntries []uint64
+	// DiscardStore lets the node delete its store for a snapshot even if the other voters are no majority (--discard-store).
+	DiscardStore bool
 
 	authRequired *bool             // the explicit auth.required, nil if unset
 	given        map[string]source // the settings that are not left to their defaults, by key

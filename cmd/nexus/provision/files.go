@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -142,15 +143,7 @@ func operatorRecord(id string, hash tenancy.SecretHash, name string, allowed ten
 
 // ReplaceFile replaces the content of a file, or creates it, at one moment and durably.
 func ReplaceFile(path string, content []byte, mode fs.FileMode) error {
-	temporary := path + "." + rand.Text()
-	defer os.Remove(temporary)
-	if err := writeNew(temporary, content); err != nil {
-		return err
-	}
-	if err := os.Chmod(temporary, mode); err != nil {
-		return err
-	}
-	return Move(temporary, path)
+	return files.System{}.Replace(path, content, mode)
 }
 
 // Move renames a file or folder durably.
@@ -158,9 +151,5 @@ func Move(from, to string) error {
 	if err := os.Rename(from, to); err != nil {
 		return err
 	}
-	dir, err := os.Open(filepath.Dir(to))
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return files.System{}.SyncDirectory(filepath.Dir(to))
 }

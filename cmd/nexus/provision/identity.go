@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -81,15 +82,11 @@ func discard(dir string) error {
 
 // unmark removes the mark of MarkObsolete, durably and after all earlier changes to the directory.
 func unmark(dir string) error {
-	opened, err := os.Open(dir)
-	if err != nil {
+	var host files.System
+	if err := host.SyncDirectory(dir); err != nil {
 		return err
 	}
-	defer opened.Close()
-	if err := opened.Sync(); err != nil {
-		return err
-	}
-	return cmp.Or(os.Remove(filepath.Join(dir, fileObsolete)), opened.Sync())
+	return cmp.Or(os.Remove(filepath.Join(dir, fileObsolete)), host.SyncDirectory(dir))
 }
 
 // CertificateFiles are the paths of a node's certificate, its key, and its copy of the CA's certificate.

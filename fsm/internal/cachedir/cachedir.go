@@ -11,13 +11,17 @@ import (
 	"path/filepath"
 
 	"github.com/hivellm/nexus/fsm/internal/checked"
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // unfinished is the name of the file that is being written.
 const unfinished = "unfinished"
 
-// Dir is the path of a directory, which need not exist.
-type Dir string
+// Dir is a directory, which need not exist.
+type Dir struct {
+	Path  string
+	Files files.System
+}
 
 // File is an entry of a Dir.
 type File struct {
@@ -25,28 +29,26 @@ type File struct {
 	Bytes int64
 }
 
-func (dir Dir) path(name string) string { return filepath.Join(string(dir), name) }
+func (dir Dir) path(name string) string { return filepath.Join(dir.Path, name) }
 
 // List returns the files. A directory that cannot be read has none, and Write then reports why.
-func (dir Dir) List() (files []File) {
-	entries, _ := os.ReadDir(string(dir))
+func (dir Dir) List() (list []File) {
+	entries, _ := dir.Files.List(dir.Path)
 	for _, entry := range entries {
-		if info, err := entry.Info(); err == nil {
-			files = append(files, File{entry.Name(), info.Size()})
-		}
+		list = append(list, File{entry.Name(), entry.Size()})
 	}
-	return files
+	return list
 }
 
 // Has reports whether a file exists.
 func (dir Dir) Has(name string) bool {
-	_, err := os.Stat(dir.path(name))
+	_, err := dir.Files.Stat(dir.path(name))
 	return err == nil
 }
 
 // Remove removes a file if it exists.
 func (dir Dir) Remove(name string) error {
-	if err := os.Remove(dir.path(name)); !errors.Is(err, fs.ErrNotExist) {
+	if err := dir.Files.Remove(dir.path(name)); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil
@@ -54,7 +56,7 @@ func (dir Dir) Remove(name string) error {
 
 // Open opens a file. Reading fails before it would return a byte that differs from what Write stored.
 func (dir Dir) Open(name string) (io.ReadCloser, error) {
-	file, err := os.Open(dir.path(name))
+	file, err := dir.Files.Open(dir.path(name), os.O_RDONLY)
 	if err != nil {
 		return nil, err
 	}
@@ -67,10 +69,10 @@ func (dir Dir) Open(name string) (io.ReadCloser, error) {
 // Write stores what content writes, whole or not at all, and returns the size of the file. It calls pause between blocks, and ends
 // if that fails. Calls must not overlap.
 func (dir Dir) Write(name string, content func(io.Writer) error, pause func() error) (int64, error) {
-	if err := os.MkdirAll(string(dir), 0o700); err != nil { // an operator may remove it at any time
+	if err := dir.Files.MkdirAll(dir.Path); err != nil { // an operator may remove it at any time
 		return 0, err
 	}
-	file, err := os.OpenFile(dir.path(unfinished), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	file, err := dir.Files.Open(dir.path(unfinished), os.O_WRONLY|os.O_CREATE|os.O_TRUNC)
 	if err != nil {
 		return 0, err
 	}
@@ -80,7 +82,7 @@ func (dir Dir) Write(name string, content func(io.Writer) error, pause func() er
 		err = stream.Close()
 	}
 	if err = errors.Join(err, file.Close()); err == nil {
-		err = os.Rename(dir.path(unfinished), dir.path(name))
+		err = dir.Files.Rename(dir.path(unfinished), dir.path(name))
 	}
 	if err != nil {
 		return 0, errors.Join(err, dir.Remove(unfinished))

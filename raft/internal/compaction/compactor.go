@@ -40,7 +40,7 @@ const (
 
 // Config holds the settings of a Compactor. The fields are documented in raft.Config.
 type Config struct {
-	DataDir                string
+	Space                  func() (freeBytes, totalBytes uint64) // as last measured
 	Disk                   interface{ State() reserve.State }
 	AllowsStableConversion func() bool
 	SnapshotEntries        uint64

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/lifetime"
 )
 
@@ -28,8 +27,8 @@ func (c *Compactor) crowded() bool {
 		return false
 	}
 	_, sizeBytes := c.store.Since()
-	free, _, err := disk.Space(c.config.DataDir)
-	return err == nil && sizeBytes >= max(free/freeShare, leastCrowdingBytes)
+	free, _ := c.config.Space()
+	return sizeBytes >= max(free/freeShare, leastCrowdingBytes)
 }
 
 // AwaitRoom delays large proposals until the next snapshot if the log has used up its share of the disk, and any

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/reserve"
 )
 
@@ -55,7 +54,7 @@ func (c *Compactor) reclaim(last time.Time) time.Time {
 		return time.Now()
 	}
 	_, unflushed := c.store.Since()
-	if free, _, err := disk.Space(c.config.DataDir); err != nil || free < min(unflushed, flushBytes) || time.Since(last) < reclaimEvery {
+	if free, _ := c.config.Space(); free < min(unflushed, flushBytes) || time.Since(last) < reclaimEvery {
 		return last
 	}
 	c.Request()

@@ -13,5 +13,5 @@ func (e *Engine) Resign(term uint64) { e.resigned.Store(term) }
 // Resigned reports whether this node must no longer act as the leader of a term.
 func (e *Engine) Resigned(term uint64) bool { return term <= e.resigned.Load() }
 
-// DiskStall returns how long a stalled write to the log has taken so far, or 0.
+// DiskStall returns how long a stalled call to the disk has taken so far, or 0.
 func (e *Engine) DiskStall() time.Duration { return e.store.Stall() }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/raft/internal/protocol"
-	"github.com/hivellm/nexus/raft/internal/stall"
 	"github.com/hivellm/nexus/raft/internal/survey"
 	"github.com/hivellm/nexus/raft/reserve"
 )
@@ -35,13 +34,8 @@ func (t *Transferer) unfitReason() string {
 }
 
 // CheckDisk transfers leadership to a healthy voter if this node's disk is full, because its state machine may then be blocked.
-// It resigns if the disk is stalled. status is a survey in which this node leads.
+// status is a survey in which this node leads.
 func (t *Transferer) CheckDisk(status survey.Status) {
-	if stalled := t.engine.DiskStall(); stalled >= t.config.Factor.Scale(stall.After) && t.othersCanElect(status) {
-		t.engine.Resign(status.Term)
-		t.config.Logger.Warn("giving up leadership: this node's disk is stalled", "elapsed_ms", stalled.Milliseconds())
-		return
-	}
 	if t.config.Disk.State() != reserve.Full {
 		return
 	}
@@ -49,18 +43,6 @@ func (t *Transferer) CheckDisk(status survey.Status) {
 	if i >= 0 {
 		t.stepDown(status.Members[i].ID, "this node's disk is full")
 	}
-}
-
-// othersCanElect reports whether the other voters that can write are a majority. If not, a stalled leader at least serves reads.
-// Their acknowledgements do not matter, since the stall may keep this node from reading its log too.
-func (t *Transferer) othersCanElect(status survey.Status) bool {
-	able := 0
-	for _, m := range status.Members {
-		if m.Voter && m.ID != t.config.NodeID && m.State == survey.StateAlive && m.DiskStall == 0 && m.Disk != reserve.Full {
-			able++
-		}
-	}
-	return able >= status.Voters().Majority()
 }
 
 // stepDown makes one attempt to transfer leadership, and logs the reason and any failure.

@@ -28,16 +28,17 @@ const (
 
 // Config holds the settings of a Monitor. The fields are documented in raft.Config.
 type Config struct {
-	NodeID, Name, ClusterID, DataDir string
-	HTTPAddress, BoltAddress         string
-	Version, Revision                string
-	Level                            uint32
-	Factor                           protocol.Factor
-	TLS                              peer.Identity
-	Clock                            func() time.Time
-	Disk                             interface{ State() reserve.State }
-	ResidentBytes                    func() uint64
-	Holds                            *retention.Holds
+	NodeID, Name, ClusterID  string
+	HTTPAddress, BoltAddress string
+	Version, Revision        string
+	Level                    uint32
+	Factor                   protocol.Factor
+	TLS                      peer.Identity
+	Clock                    func() time.Time
+	Disk                     interface{ State() reserve.State }
+	Space                    func() (freeBytes, totalBytes uint64) // as last measured
+	ResidentBytes            func() uint64
+	Holds                    *retention.Holds
 }
 
 // Machine is the part of the replicated state that a survey reports.

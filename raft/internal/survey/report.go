@@ -8,7 +8,6 @@ import (
 	hraft "github.com/hashicorp/raft"
 	"github.com/vmihailenco/msgpack/v5"
 
-	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/protocol"
 	"github.com/hivellm/nexus/raft/internal/replication"
 	"github.com/hivellm/nexus/raft/reserve"
@@ -88,6 +87,7 @@ func (m *Monitor) ServeStatus(context.Context, string, []byte) ([]byte, error) {
 	return msgpack.Marshal(m.ownReport())
 }
 
+// ownReport makes no call to the disk: it is needed most when that hangs.
 func (m *Monitor) ownReport() Report {
 	status := Report{Name: m.config.Name, Peer: m.peers.Advertise(), HTTP: m.config.HTTPAddress, Version: m.config.Version,
 		Applied: m.machine.Applied(), Commit: m.engine.Raft().CommitIndex(),
@@ -96,9 +96,7 @@ func (m *Monitor) ownReport() Report {
 	status.DiskTight, status.DiskStall = m.tight(), m.engine.DiskStall()
 	status.Term, status.Followers = m.engine.Raft().CurrentTerm(), m.followers()
 	status.CertificateExpiry, status.AuthorityExpiry = m.config.TLS.Expiry()
-	if free, total, err := disk.Space(m.config.DataDir); err == nil {
-		status.DiskFree, status.DiskTotal = free, total
-	}
+	status.DiskFree, status.DiskTotal = m.config.Space()
 	if m.config.ResidentBytes != nil {
 		status.Resident = m.config.ResidentBytes()
 	}

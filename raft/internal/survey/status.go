@@ -44,7 +44,7 @@ type Member struct {
 
 	Progress *replication.Progress // nil for the leader, and if the leader did not report it
 	Stalled  bool                  // it does not replicate the log, even if it answers
-	// DiskStall is how long a stalled write to its log has taken so far; 0 if there is none.
+	// DiskStall is how long a stalled call to its disk has taken so far; 0 if there is none.
 	DiskStall time.Duration
 }
 

@@ -18,8 +18,8 @@ import (
 // that is still writing the stream.
 
 const (
-	// askRoomTimeout bounds that question.
-	askRoomTimeout = time.Second
+	// askRoomTimeout bounds that question. The member may first have to delete its store.
+	askRoomTimeout = 5 * time.Second
 	// recheckBytes is how much of a snapshot arrives between two checks of the room.
 	recheckBytes = 1 << 20
 )

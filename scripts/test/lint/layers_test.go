@@ -33,6 +33,7 @@ var layers = map[string]int{
 	"tenancy":      0,
 
 	"graph/editdistance": 0,
+	"raft/files":         0,
 }
 
 // free lists folders outside the layers: tools that use the product. The product never imports them.

@@ -132,7 +132,7 @@ func deactivate(s step) {
 	if t.user != "" && s.hub.published {
 		// The hub's 404 counts only while it answers about another user.
 		confirms := func(other *tenant) bool { return other != t && other.user != "" && other.works() }
-		s.need(slices.ContainsFunc(s.tenants, confirms))
+		s.omit(onlyUser, !slices.ContainsFunc(s.tenants, confirms))
 		status = model.Suspended // nothing deletes data in this contract
 	}
 	setStatus(s.world, t, status)
@@ -141,7 +141,7 @@ func deactivate(s step) {
 func setStatus(w *world, t *tenant, status string) {
 	if t.user != "" {
 		if t.Status == model.Deleted && time.Since(t.deletedAt)+time.Hour > w.hub.retention {
-			w.forget(t) // it gets a new tenant, but only with the next month
+			w.forget(droppedUser, t) // it gets a new tenant, but only with the next month
 			w.hub.call(serviceKey, "PATCH /dev/users/"+t.user, object{"status": status})
 			return
 		}
@@ -162,14 +162,12 @@ func changePlan(s step) {
 		plan = choose(s, "plan", model.Free, model.Pro, model.Pro)
 	}
 	plan.Nodes = choose(s, "nodes", 10, 50, 5000)
-	s.need(plan.Name != model.Free.Name || !lostFreeQuota(s.world, t))
 	t.slowed = t.slowed || plan.Rate < t.Plan.Rate
 	if t.user != "" {
 		t.Plan = plan
 		s.hub.change(t, object{"plan": plan.Name, "quota": object{"max_nodes": plan.Nodes}})
 		return
 	}
-	s.need(!t.copied || plan.Name == t.Plan.Name)
 	s.must("tenant", "set", t.argument(), "--plan", plan.Name, "--max-nodes", strconv.Itoa(plan.Nodes))
 	if t.Plan, t.announced = plan, true; !s.disturbed() {
 		awaitAccount(s.world, t)

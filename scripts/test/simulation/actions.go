@@ -104,6 +104,11 @@ var actions = []action{
 	{"repair-time", "time", 1, command.LevelClusterTime, repairTime},
 	{"doctor", "", 2, 0, askDoctor},
 	{"repair", "", 4, 0, func(s step) { s.need(s.disturbed()); s.repair() }},
+
+	{"hang", "disks", 4, 0, hangDisk},
+	{"fill", "disks", 4, 0, fillDisks},
+	{"reads", "disks", 6, 0, readOften},
+	{"concurrent", "transactions", 8, command.LevelBoltRows, runConcurrently},
 }
 
 // Actions returns the names of the actions that are drawn.
@@ -145,4 +150,18 @@ func draw(seed uint64) []history.Step {
 		steps = append(steps, history.Step{Number: len(steps), Action: "cell-drain"})
 	}
 	return steps
+}
+
+// clockActions need neither virtual time nor a crash.
+var clockActions = []string{"hang", "hang", "hang", "disk", "fill", "reads", "write", "writes", "read", "churn", "large-write", "concurrent", "schema", "leader"}
+
+// OnTheClock returns the history of a seed that runs on the real clock. There, any call to a disk can hang or find it full.
+func OnTheClock(seed uint64) history.History {
+	choices := map[string]string{"clock": "real", "nodes": "3", "hub": "none", "level": "0", "budget": "0", "scheduled": "false"}
+	steps := []history.Step{{Action: "start", Choices: choices}, {Number: 1, Action: "tenant-create"}}
+	random := steps[0].Random(seed, "actions")
+	for range 10 {
+		steps = append(steps, history.Step{Number: len(steps), Action: clockActions[random.IntN(len(clockActions))]})
+	}
+	return history.History{Seed: seed, Steps: steps}
 }

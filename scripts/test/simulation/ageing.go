@@ -61,17 +61,17 @@ func checkAgeing(s step, c *cell) {
 	fresh := openBeside(s, b, false)
 	freshMemory, freshDisk := costs(s.world, fresh)
 	fresh.destroy()
-	if memory > 2*freshMemory+memorySlack {
+	if s.exceedsAged(memory, freshMemory, memorySlack) {
 		s.fail("ageing", "the memory of %s is %d bytes, and that of a fresh copy %d", c, memory, freshMemory)
 	}
-	if disk > 2*freshDisk+diskSlack {
+	if s.exceedsAged(disk, freshDisk, diskSlack) {
 		s.fail("erasure", "the store of %s has %d bytes, and that of a fresh copy %d", c, disk, freshDisk)
 	}
 	charged := func(t *tenant) uint64 {
 		return decode[types.Usage](s.world, s.must("tenant", "usage", t.argument())).Storage.Used
 	}
 	for _, t := range b.copyable(s.world) {
-		if aged, copied := charged(t), charged(copyTenant(s, b, t, s.unique("copy"))); aged > 2*copied+quotaSlack {
+		if aged, copied := charged(t), charged(copyTenant(s, b, t, s.unique("copy"))); s.exceedsAged(int(aged), int(copied), quotaSlack) {
 			s.fail("ageing", "the quota of %s counts %d bytes, and that of a fresh copy %d", t, aged, copied)
 		}
 	}
@@ -98,7 +98,7 @@ func erase(s step) {
 func checkErased(w *world) {
 	for _, h := range w.hosts() {
 		eachFile(w, h.Dir, func(path string, content []byte) {
-			kept := strings.Contains(path, "/before-recovery-") // for the operator to delete (docs/SECURITY.md)
+			kept := w.allow(setAside, strings.Contains(path, "/before-recovery-"))
 			if !kept && slices.ContainsFunc(w.erased, func(text string) bool { return bytes.Contains(content, []byte(text[:32])) }) {
 				w.fail("erasure", "%s has data that should be erased", path)
 			}

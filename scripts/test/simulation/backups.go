@@ -92,8 +92,7 @@ func takeMoment(s step, b *backup) {
 	if s.stepIsUnmeasured() {
 		s.repair()
 	}
-	// An archive cannot show that a clock was wrong by less than the pause after its correction (docs/specs/backup.md).
-	s.need(!s.unmeasuredStep || time.Since(s.wrongUntil) > slightlyAhead)
+	s.omit(smallClockStep, s.unmeasuredStep && time.Since(s.wrongUntil) <= slightlyAhead)
 	markTime(s.world, b.cell)
 	time.Sleep(5 * time.Millisecond)
 	b.time = time.Now()
@@ -133,7 +132,7 @@ func (b *backup) advertised(w *world) bool {
 	}
 	list := decode[struct{ Backups []listed }](w, w.offline("", "backup", "list", b.source[0]))
 	return slices.ContainsFunc(list.Backups, func(l listed) bool { return l.Time.Before(b.time) && l.Until.After(b.time) }) &&
-		!(w.unmeasuredStep && strings.Contains(terminal{w: w}.try(append([]string{"backup", "verify"}, b.source...)...).String(), "is ambiguous"))
+		!w.allow(ambiguousMoment, w.unmeasuredStep && strings.Contains(terminal{w: w}.try(append([]string{"backup", "verify"}, b.source...)...).String(), "is ambiguous"))
 }
 
 func (b *backup) restoreCommand(arguments ...string) []string {

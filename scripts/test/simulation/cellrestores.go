@@ -83,7 +83,8 @@ func restoreBoth(s step) {
 
 func restore(s step, r restoration) {
 	for _, b := range r.backups() {
-		s.need(b.advertised(s.world) && hubCanConfirm(s.world, r, b))
+		s.need(b.advertised(s.world))
+		s.omit(onlyUser, !hubCanConfirm(s.world, r, b))
 	}
 	checkUsage(s.world)
 	checkPlans(s.world)
@@ -149,7 +150,7 @@ func reconcile(w *world, r restoration) {
 // rejoinHome connects the cells with a restored home, and removes those that have gone since its backup.
 func rejoinHome(w *world, b *backup) {
 	home := w.at(w.cells[0].hosts...)
-	if w.level < newest && (len(w.cells) > 1 || w.hub != nil) { // as docs/UPGRADE.md says
+	if w.allow(oldClusterID, w.level < newest && (len(w.cells) > 1 || w.hub != nil)) {
 		home.must("upgrade", "finalize")
 		w.level = newest
 	}
@@ -178,7 +179,7 @@ func rollBack(w *world, r restoration, b *backup, t *tenant) {
 		// It stays deleted.
 	case t.cell != b.cell && !(held && (t.Status == model.Deleted || t.ID != then.ID)):
 	case !held || t.ID != then.ID || t.Status == model.Deleted || then.Status == model.Deleted || t.user != "" && w.hub.published && t.Status != model.Active:
-		w.forget(t)
+		w.forget(afterBackup, t)
 	default:
 		rollBackTo(w, t, then, newest)
 	}
@@ -189,7 +190,8 @@ func rollBackTo(w *world, t *tenant, then model.Account, newest facts) {
 		t.Status, t.Plan = then.Status, w.current(then.Plan)
 	}
 	t.Content, t.Keys = then.Content, unchanged(t.Keys, slices.Concat(then.Keys, newest.ended))
-	t.announced, t.unmetered, t.open, t.importing, t.undo = true, t.user == "" || w.hub.published, nil, nil, nil
+	t.announced, t.open, t.importing, t.undo = true, nil, nil, nil
+	t.unmetered = w.allow(usageOfBackup, t.user == "" || w.hub.published)
 	clear(t.months)
 	t.restores = len(decode[types.RestoreList](w, w.must("tenant", "restores", "ls", t.argument())).Restores)
 }

@@ -108,7 +108,9 @@ func awaitMove(w *world, t *tenant, metFaults bool) {
 	if locate(w, t, t.argument()); t.cell != t.movingTo && !metFaults {
 		w.fail("move", "%s has not moved to %s: %s", t, t.movingTo, r)
 	}
-	t.movingTo, t.unmetered = nil, t.unmetered || metFaults // the units of a node that is down are not billed
+	if t.movingTo = nil; metFaults {
+		w.loseUsage(unitsAtMove, t)
+	}
 }
 
 // drainCell empties a cell, and removes it or opens it again.
@@ -119,8 +121,6 @@ func drainCell(s step) {
 	removes := c != s.cells[0] && choose(s, "remove", true, true, false)
 	s.repair()
 	tenants := s.tenantsIn(c)
-	// Nobody can discard the restores of a deleted user, so the drain would wait for days.
-	s.need(!slices.ContainsFunc(tenants, func(t *tenant) bool { return t.user != "" && t.Status == model.Deleted && t.restores > 0 }))
 	if slices.ContainsFunc(tenants, func(t *tenant) bool { return t.undo != nil && t.works() }) {
 		s.must("cell", "drain", c.name)
 		s.eventually("drain", moveTime, func() string {
@@ -133,6 +133,12 @@ func drainCell(s step) {
 	for _, listed := range decode[types.TenantList](s.world, s.must("tenant", "ls")).Tenants {
 		if listed.Cell == c.name && listed.Status != model.Deleted {
 			discardRestores(s.world, "id:"+listed.ID)
+		}
+	}
+	for _, t := range tenants {
+		if t.Status == model.Deleted && t.restores > 0 && s.call(s.next(c.hosts), s.operator, "GET /admin/tenants/"+t.ID+"/move", nil).OK() {
+			discardRestores(s.world, t.argument()) // of a deleted user, whose data is retained
+			t.restores, t.undo = 0, nil
 		}
 	}
 	s.must("cell", "drain", c.name, "--wait")
@@ -188,7 +194,7 @@ func loseCell(s step) {
 	time.Sleep(spreadTime)
 	users := filter(s.tenantsIn(c), func(t *tenant) bool { return t.user != "" && t.works() })
 	for _, t := range s.tenantsIn(c) {
-		s.forget(t)
+		s.forget(lostCell, t)
 	}
 	for _, t := range users {
 		next := newTenant(t.name)

@@ -15,23 +15,14 @@ import (
 // recoveryTime is how long a service may take to become sound after its faults have ended.
 const recoveryTime = 2 * time.Minute
 
-// longestJump is the lag beyond which cluster time needs the operator's repair (docs/specs/time.md).
-const longestJump = 366 * 24 * time.Hour
-
 // complaints returns what the doctor at a node finds, but for warnings that are true of a sound simulation.
 func complaints(w *world, c *cell, h *site.Host) (found []string) {
 	r := w.call(h, w.operator, "GET /cluster/doctor", nil)
 	if !r.OK() {
 		return []string{r.String()}
 	}
-	// Limits and the share of free space are those of the real machine.
-	expected := map[string]bool{"limits": true, "disks": true, "quorum": len(c.hosts) == 2, "versions": w.level < newest}
 	for _, f := range decode[types.Diagnosis](w, r.Body).Findings {
-		// A clock that was behind at a start seems to jump when it is corrected. Below its level, log time stays ahead.
-		if f.Check == "time" && w.wrongClock && (strings.Contains(f.Why, "have jumped") || strings.HasPrefix(f.Why, "log time")) {
-			continue
-		}
-		if f.Result == "failure" || f.Result == "warning" && !expected[f.Check] {
+		if f.Result != "ok" && !w.expected(c, f) {
 			found = append(found, fmt.Sprintf("%s %s: %s", f.Check, f.Node, f.Why))
 		}
 	}
@@ -53,12 +44,7 @@ func awaitSound(w *world) {
 			}
 			found := strings.Join(complaints(w, c, w.next(c.hosts)), "; ")
 			w.logf("the doctor of %s finds %q", c, found)
-			if w.report.Stopped > longestJump && strings.Contains(found, "does not follow so far by itself") {
-				w.at(c.hosts...).try("cluster", "repair-time", "--yes")
-				loseUsage(w, c) // of the months that are not kept
-			} else if w.wrongStart && strings.Contains(found, "it slows down if they stay behind") {
-				w.at(c.hosts...).try("cluster", "repair-time", "--yes")
-			}
+			w.repairTimeIfAdvised(c, found)
 			return found
 		})
 	}
@@ -145,6 +131,8 @@ func end(s step) {
 		}
 	}
 	for _, c := range s.cells {
-		checkAgeing(s, c)
+		if !s.onTheClock { // files can be compared only while all goroutines wait
+			checkAgeing(s, c)
+		}
 	}
 }

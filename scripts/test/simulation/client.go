@@ -63,13 +63,6 @@ func (o outcome) temporary() bool {
 	return o.Status == http.StatusServiceUnavailable || o.is(site.Unsent, types.CodeRateLimitExceeded)
 }
 
-// excused reports whether faults explain the error.
-func (o outcome) excused(w *world) bool {
-	// After an outage, log time follows a clock back. The hub's answers then look old to time.Now, which no step of a clock moves.
-	aged := o.is(types.CodeControlPlaneExpired) || o.is(types.CodeInvalidToken) && w.hub != nil && w.hub.published && w.report.Stopped > 0
-	return w.disturbed() && (o.unknown || o.temporary() || o.is(types.CodeQueryLimitExceeded) || aged && w.faults["clock"])
-}
-
 // call sends a request once.
 func (w *world) call(h *site.Host, key, route string, body any, headers ...string) site.Response {
 	r := w.site.Call(h.Address(), key, route, body, headers...)
@@ -86,15 +79,8 @@ func (w *world) call(h *site.Host, key, route string, body any, headers ...strin
 
 // send sends a tenant's request, and repeats it as docs/HTTP.md advises.
 func (w *world) send(t *tenant, r request) (o outcome) {
-	for began, lapsed := time.Now(), false; ; time.Sleep(300 * time.Millisecond) {
-		sent := time.Now()
+	for began := time.Now(); ; time.Sleep(300 * time.Millisecond) {
 		o.Response = w.call(cmp.Or(r.at, w.next(w.hosts())), cmp.Or(r.key, t.Keys[0].Text), r.route, r.body, r.headers...)
-		// A request that waits during a fault ends with hivehub.key_lifetime. The next one must not be told that the key is invalid.
-		if !lapsed && o.is(types.CodeInvalidToken) && w.hub != nil && w.hub.published && w.disturbed() && time.Since(sent) > time.Second {
-			t.meter.Count(r.cost, false)
-			lapsed = true
-			continue
-		}
 		unadmitted := o.is(site.Unsent, types.CodeRateLimitExceeded, types.CodeQuotaExceeded, types.CodeInvalidToken, types.CodeTenantSuspended, types.CodeFunctionNotAllowed)
 		if !unadmitted {
 			t.meter.Count(r.cost, o.OK() && !o.unknown)
@@ -131,7 +117,11 @@ func apply(w *world, t *tenant, database string, st model.Statement, keyed bool)
 	if keyed {
 		r.headers, r.repeatable = []string{"Idempotency-Key", w.unique("write")}, true
 	}
-	return conclude(w, t, w.send(t, r), t.Content.With(database, st.Apply))
+	o := w.send(t, r)
+	if w.onlyFilled() && !o.OK() && (st.Deletes() || !o.refusedForSpace() && !o.is(types.CodeStorageQuotaExceeded)) && t.movingTo == nil {
+		w.fail("disk", "only Nexus has filled the disks, and %q of %s gets %s", st.Query, t, o)
+	}
+	return conclude(w, t, o, t.Content.With(database, st.Apply))
 }
 
 // readLines reads all data of a tenant at one node, in the form of model.Content.Lines. The outcome is that of the last request.
@@ -182,7 +172,7 @@ func read(s step) {
 	lines, o := readLines(s.world, t, h)
 	if _, matches := t.Match(lines); o.OK() && !matches {
 		s.fail("data", "%s differs at %s: %s", t, h, t.Content.Difference(lines))
-	} else if !o.OK() && !o.excused(s.world) {
+	} else if !o.OK() && (!o.excused(s.world) || s.onlyFilled()) {
 		s.fail("data", "%s cannot read at %s: %s", t, h, o)
 	}
 }

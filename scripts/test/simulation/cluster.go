@@ -20,8 +20,9 @@ const smallBudget = 768 << 10
 // start chooses the kind of service, and starts its first cluster.
 func start(s step) {
 	s.check(os.Mkdir(s.path(""), 0o700))
-	// Virtual time begins on 1 January.
-	time.Sleep(31*24*time.Hour - choose(s, "month_left", 20*time.Second, time.Minute, 240*time.Hour))
+	if !s.onTheClock { // virtual time begins on 1 January
+		time.Sleep(31*24*time.Hour - choose(s, "month_left", 20*time.Second, time.Minute, 240*time.Hour))
+	}
 	s.began, s.faults, s.bearers = time.Now(), map[string]bool{}, map[string][]*tenant{}
 	s.latency = choose(s, "latency", time.Millisecond, 4*time.Millisecond)
 	s.site.SetLatency(s.latency)
@@ -147,7 +148,7 @@ func removeNode(s step) {
 	c.hosts = without(c.hosts, h)
 	time.Sleep(5 * time.Second)
 	s.at(c.hosts...).must("cluster", "remove", h.Name)
-	loseUsage(s.world, c)
+	s.loseUsage(unitsOfLostNode, s.tenantsIn(c)...)
 	s.faults["leader"] = true
 }
 
@@ -181,8 +182,8 @@ func recoverCell(s step) {
 	c.destroy()
 	c.hosts = []*site.Host{survivor}
 	s.offline(id+"\n", "cluster", "recover", "--data", survivor.Dir)
-	loseUsage(s.world, c)
-	if s.hub != nil && s.level < command.LevelBounds { // the hub may refuse its reports otherwise (docs/UPGRADE.md)
+	s.loseUsage(unitsOfLostNode, s.tenantsIn(c)...)
+	if s.allow(oldClusterID, s.hub != nil && s.level < command.LevelBounds) {
 		startCluster(s.world, c)
 		finalize(s)
 	}

@@ -71,26 +71,12 @@ func slowLinks(s step) {
 	s.faults["slow"] = true
 }
 
-// disturbDisk fills a disk, or stalls those of some nodes for a while.
-func disturbDisk(s step) {
-	if choose(s, "fault", "full", "stall") == "stall" {
-		length := choose(s, "for", 4*time.Second, 8*time.Second, 20*time.Second)
-		for _, h := range victims(s) {
-			h.StallDisk(length)
-		}
-		s.faults["stall"] = true
-		return
-	}
-	choose(s, "node", s.hosts()...).SetFreeBytes(choose[uint64](s, "free", 0, site.ReserveBytes/4))
-	s.faults["disk"] = true
-}
-
 const slightlyAhead = 3 * time.Second
 
 func stepClock(s step) {
 	const decade = 3650 * 24 * time.Hour
 	hosts, ahead := victims(s), choose(s, "by", -decade, -24*time.Hour, -time.Minute, slightlyAhead, time.Minute, time.Hour, 24*time.Hour, decade)
-	s.need(ahead.Abs() < time.Hour || s.level >= command.LevelClusterTime)
+	s.omit(earlyLevelClock, ahead.Abs() >= time.Hour && s.level < command.LevelClusterTime)
 	for _, h := range hosts {
 		h.SetClock(ahead)
 	}
@@ -184,11 +170,11 @@ func (w *world) repair() {
 			w.hub.call(serviceKey, "POST /dev/faults", object{})
 		}
 		for _, h := range w.hosts() {
-			h.StallDisk(0)
+			h.ResumeDisk()
 			h.Freeze(false)
 			h.Partition(0)
 			h.SetClock(0)
-			h.SetFreeBytes(site.DiskBytes)
+			h.FreeDisk()
 		}
 		for _, h := range w.hosts() {
 			w.check(h.Start())

@@ -98,7 +98,7 @@ func endKey(s step) {
 }
 
 func rotate(s step, operator terminal, keys model.Keys, old model.Key) model.Keys {
-	s.need(!s.wrongClock && s.report.Stopped == 0 || s.level >= command.LevelClusterTime)
+	s.omit(earlyLevelClock, (s.wrongClock || s.report.Stopped > 0) && s.level < command.LevelClusterTime)
 	s.repair()
 	grace, began := choose(s, "grace", 0, 20*time.Second), time.Now()
 	next := issuedKey(s.world, s.name("k"), operator.must("key", "rotate", old.ID, "--grace-seconds", fmt.Sprint(grace.Seconds())))
@@ -129,7 +129,7 @@ func endOperatorKey(s step) {
 
 // probeEndedKey tries a key that has ended at every node, also under faults.
 func probeEndedKey(s step) {
-	s.need(!s.faults["clock"] || s.level >= command.LevelClusterTime)
+	s.omit(earlyLevelClock, s.faults["clock"] && s.level < command.LevelClusterTime)
 	ended := func(k model.Key) bool { return k.Ended(time.Now()) }
 	t := s.working(func(t *tenant) bool { return slices.ContainsFunc(t.Keys, ended) })
 	key, r := choose(s, "key", filter(t.Keys, ended)...), query(model.DefaultDatabase, "RETURN 1")

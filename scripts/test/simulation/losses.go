@@ -66,7 +66,7 @@ func resolveLosses(w *world, r restoration, restored *backup) (others []*tenant)
 		} else if t.works() && restoreLost(w, t, newest) {
 			lost = without(lost, t.ID)
 		} else {
-			w.forget(t)
+			w.forget(lostTenant, t)
 		}
 	}
 	if len(lost) > 0 {

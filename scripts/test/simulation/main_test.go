@@ -25,7 +25,7 @@ var (
 	first   = flag.Uint64("seed", uint64(time.Now().Unix())*1000, "the first of these seeds")
 	with    = flag.String("with", "", "only those of them that draw all these actions, with commas")
 	workers = flag.Int("workers", runtime.NumCPU(), "how many of them run at once")
-	replay  = flag.String("replay", "", "run only this seed, or the history in this file")
+	replay  = flag.String("replay", "", "run only this seed, clock-SEED, or the history in this file")
 	reduce  = flag.String("reduce", "", "shorten this seed, or the history in this file, instead of running the tests")
 	shorten = flag.Duration("shorten", time.Minute, "the time for shortening a failure")
 	out     = flag.String("out", "", "the directory for steps and logs (default: a new temporary one)")
@@ -92,8 +92,12 @@ func listOf(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' })
 }
 
-// load returns the history of a seed or a file.
+// load returns the history of a seed, of "clock-SEED", or of a file.
 func load(source string) (history.History, error) {
+	if number, onTheClock := strings.CutPrefix(source, "clock-"); onTheClock {
+		seed, err := strconv.ParseUint(number, 10, 64)
+		return simulation.OnTheClock(seed), err
+	}
 	if seed, err := strconv.ParseUint(source, 10, 64); err == nil {
 		return history.History{Seed: seed}, nil
 	}

@@ -49,7 +49,7 @@ func rename(s step) {
 	if s.level >= command.LevelCypher { // the model holds with either value
 		cypher, isolation := choose(s, "cypher", "neo4j", "neo4j", "nexus"), "serializable"
 		if cypher == "neo4j" {
-			isolation = "read-committed"
+			isolation, t.readCommitted = "read-committed", true
 		}
 		arguments = append(arguments, "--cypher", cypher, "--isolation", isolation)
 	}

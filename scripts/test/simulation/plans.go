@@ -46,7 +46,7 @@ func removePlan(s step) {
 // takePlan gives a tenant the operator's plan, and ends its override.
 func takePlan(s step) {
 	s.need(s.ownNodes != 0)
-	t := s.working(func(t *tenant) bool { return t.user == "" && !t.copied })
+	t := s.working(func(t *tenant) bool { return t.user == "" })
 	s.repair()
 	checkPlans(s.world)
 	s.must("tenant", "set", t.argument(), "--plan", ownPlan, "--max-nodes", "plan")

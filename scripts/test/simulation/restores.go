@@ -18,7 +18,7 @@ func copyTenant(s step, b *backup, t *tenant, name string) *tenant {
 	}
 	b.checkMoment(s.world, s.must(arguments...))
 	copied.Plan, copied.Content, copied.Possible = s.current(then.Plan), then.Content, then.Possible
-	copied.copied = t.copied || t.user != ""
+	copied.readCommitted = t.readCommitted
 	adopt(s.world, copied)
 	if t.cell == b.cell && t.cell.dedicated && !copied.cell.dedicated {
 		s.fail("placement", "%s is in the dedicated cell %s, and its copy in %s", t, t.cell, copied.cell)

@@ -24,19 +24,22 @@ type Options struct {
 	Dir string
 }
 
-// Run runs one history, up to its first failure. It must be called in a synctest bubble. An error is one of the host.
+// Run runs one history, up to its first failure. It must be called in a synctest bubble, unless the history is on the clock.
+// An error is one of the host.
 func Run(o Options) (history.Report, error) {
 	log, err := os.Create(filepath.Join(o.Dir, history.LogFile))
 	if err != nil {
 		return history.Report{}, err
 	}
-	w := &world{options: o, log: log, site: site.New(log)}
+	w := &world{options: o, log: log, site: site.New(log), onTheClock: o.History.OnTheClock()}
 	w.report.History.Seed = o.History.Seed
 	w.runSteps()
 	w.report.Running, w.report.Seen = time.Since(w.began)-w.report.Stopped, w.site.Seen()
 	err = w.report.Save(o.Dir)
 	w.crashes.Wait()
-	w.site.Close()
+	if w.site.Close(); !w.onTheClock {
+		w.site.AwaitGoroutines()
+	}
 	return w.report, errors.Join(err, w.hub.close(), log.Close(), os.RemoveAll(w.path("")))
 }
 
@@ -88,6 +91,7 @@ func (w *world) runStep(s history.Step) {
 		case nil:
 			w.report.Completed = append(w.report.Completed, s.Action)
 		case inapplicable:
+			w.report.Skipped = append(w.report.Skipped, s.String())
 			if w.logf("DOES NOT APPLY %s", s); time.Since(began) == 0 {
 				w.report.History.Steps = before
 			}

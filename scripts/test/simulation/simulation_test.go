@@ -38,6 +38,10 @@ func run(t *testing.T, source string) history.Report {
 	check(t, err)
 	r, err := search.Run(h, dir)
 	if check(t, err); r.Failure == "" {
+		if strings.HasSuffix(source, ".txt") && len(r.Skipped) > 0 {
+			t.Errorf("steps of a saved history do not apply, so it may test nothing: %q", r.Skipped)
+		}
+		t.Logf("%d steps ran, and %d did not apply", len(r.Completed), len(r.Skipped))
 		check(t, os.RemoveAll(dir))
 		return r
 	}
@@ -56,12 +60,17 @@ func runHere(t *testing.T) {
 	check(t, err)
 	dir, err := outputDir()
 	check(t, err)
-	bubble.Test(t, func(t *testing.T) {
+	run := func(t *testing.T) {
 		r, err := simulation.Run(simulation.Options{History: h, Dir: dir})
 		if check(t, err); r.Failure != "" {
 			t.Error(r.Failure)
 		}
-	})
+	}
+	if h.OnTheClock() {
+		run(t)
+	} else {
+		bubble.Test(t, run)
+	}
 	t.Logf("The steps and the log are in %s.", dir)
 }
 

@@ -45,7 +45,7 @@ func runStatements(w *world, t *tenant, database string, statements ...model.Sta
 // commit commits. If mayHaveEnded, the transaction need not exist any more.
 func (tx *openTransaction) commit(w *world, t *tenant, mayHaveEnded bool) {
 	o := w.send(t, request{route: "POST " + tx.path + "/commit", repeatable: true})
-	forgotten := o.is(types.CodeUnknownOutcome) && time.Since(tx.began) > 10*time.Minute
+	forgotten := w.allow(forgottenCommit, o.is(types.CodeUnknownOutcome) && time.Since(tx.began) > 10*time.Minute)
 	if forgotten || mayHaveEnded && o.is(types.CodeConflict, types.CodeNotFound) {
 		return
 	}

@@ -14,25 +14,6 @@ import (
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 )
 
-// loseUsage notes that a cell may have lost usage that it had not reported, as the manual allows for a lost node.
-func loseUsage(w *world, c *cell) {
-	for _, t := range w.tenantsIn(c) {
-		t.unmetered = true
-	}
-}
-
-// lostFreeQuota reports whether a tenant's lost units alone would use up a month of the free plan. They count against any
-// limit (docs/specs/ledger.md), and one grant of a larger plan can be that large.
-func lostFreeQuota(w *world, t *tenant) bool {
-	const freeRequests, freeWrites = 100_000, 20_000
-	result := w.at().try("tenant", "usage", t.argument())
-	if result.Exit != 0 {
-		return false
-	}
-	totals := decode[types.Usage](w, result.Out).Totals
-	return totals.UnknownUnits >= freeRequests || totals.UnknownWrites >= freeWrites
-}
-
 // shownUsage returns the sum of all months that "tenant usage" has shown. The month before the current one must be kept.
 func shownUsage(w *world, t *tenant) (total model.Usage) {
 	shown := map[string]model.Usage{}
@@ -85,9 +66,14 @@ func exhaustQuota(s step) {
 	s.repair()
 	time.Sleep(2 * spreadTime)
 	usage := func() types.Usage { return decode[types.Usage](s.world, s.must("tenant", "usage", t.argument())) }
-	before, admitted, st := usage(), 0, model.Update(1)
-	s.must("tenant", "set", t.argument(), "--writes-per-month", strconv.Itoa(int(before.Period.WritesUsed)+left))
+	admitted, st, limit := 0, model.Update(1), int(usage().Totals.Writes)+left
+	s.must("tenant", "set", t.argument(), "--writes-per-month", strconv.Itoa(limit))
 	time.Sleep(spreadTime)
+	before := usage()
+	if lost := int(before.Totals.UnknownWrites); s.level == newest && lost > limit/100 {
+		s.fail("limits", "the limit of %s was lowered to %d writes, and %d lost ones count against it", t, limit, lost)
+	}
+	left = max(0, limit-int(before.Period.WritesUsed))
 	for range left + len(s.hosts()) {
 		if o := s.send(t, statement(model.DefaultDatabase, st)); !o.is(types.CodeQuotaExceeded) {
 			conclude(s.world, t, o, t.Content.With(model.DefaultDatabase, st.Apply))
@@ -106,7 +92,7 @@ func exhaustQuota(s step) {
 // exceedRate sends twice a tenant's burst at once, to all nodes.
 func exceedRate(s step) {
 	t := s.working(func(t *tenant) bool { return t.movingTo == nil })
-	if t.slowed { // tokens that were lent at the old rate last for a lease (docs/specs/ledger.md)
+	if s.allow(lentTokens, t.slowed) {
 		time.Sleep(10 * time.Second)
 		t.slowed = false
 	}

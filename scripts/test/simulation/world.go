@@ -25,6 +25,8 @@ type world struct {
 	log     io.Writer
 	site    *site.Site
 	began   time.Time
+	// onTheClock says that time is real.
+	onTheClock bool
 
 	// These are chosen at the start.
 	scale     site.Scale
@@ -79,8 +81,8 @@ type tenant struct {
 	// cell is where it was last seen, and movingTo where it may be instead. moves counts its changes of cell.
 	cell, movingTo *cell
 	moves          int
-	// copied says that it is a copy of a user's tenant, which has all its limits as overrides.
-	copied bool
+	// readCommitted says that it has had that isolation level, which a restore may bring back.
+	readCommitted bool
 	// announced says that the hub has a change which the service may not know yet.
 	announced bool
 	deletedAt time.Time
@@ -122,9 +124,6 @@ func (s step) working(conditions ...func(*tenant) bool) *tenant {
 func (w *world) tenantsIn(c *cell) []*tenant {
 	return filter(w.tenants, func(t *tenant) bool { return t.cell == c })
 }
-
-// forget ends the checks of a tenant about which the manual promises nothing more.
-func (w *world) forget(t *tenant) { w.tenants = without(w.tenants, t) }
 
 func (w *world) hosts() (all []*site.Host) {
 	for _, c := range w.cells {

@@ -32,6 +32,8 @@ type lagging struct {
 	*replicas
 	late *apitest.Node
 	logs apitest.Logged
+	// discardAlone is --discard-store for the next start.
+	discardAlone atomic.Bool
 }
 
 // slowConn delays all but small messages, such as heartbeats.
@@ -45,11 +47,17 @@ func (c slowConn) Write(data []byte) (int, error) {
 }
 
 func startLagging(t *testing.T, missedWrites int) *lagging {
+	return startLaggingAfter(t, 0, missedWrites)
+}
+
+func startLaggingAfter(t *testing.T, seenWrites, missedWrites int) *lagging {
 	l := &lagging{}
 	var slowAddress atomic.Value
 	l.replicas = startReplicas(t, 3, apitest.Options{
-		Logger: slog.New(slog.NewTextHandler(&l.logs, &slog.HandlerOptions{Level: slog.LevelDebug})),
+		Logger:    slog.New(slog.NewTextHandler(&l.logs, &slog.HandlerOptions{Level: slog.LevelDebug})),
+		Unaudited: true, // its allowance would fill the small disks
 		Raft: func(_ string, c *raft.Config) {
+			c.DiscardAlone = l.discardAlone.Load()
 			dial := c.Dial
 			c.Knobs.SnapshotEntries = trailingEntries
 			c.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -61,6 +69,10 @@ func startLagging(t *testing.T, missedWrites int) *lagging {
 			}
 		},
 	})
+	for range seenWrites {
+		l.write(l.Leader(t), orderBytes)
+	}
+	time.Sleep(time.Second)
 	l.late = l.Follower(t)
 	slowAddress.Store(l.late.Raft.Self().Peer)
 	l.late.Stop(t)

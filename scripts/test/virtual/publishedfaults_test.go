@@ -137,8 +137,8 @@ func TestPublished_ARunningQueryEndsWithItsKey(t *testing.T) {
 			request.Header.Set("Authorization", "Bearer "+hub.newUsers(t, 1)[0].key)
 			request.Header.Set("Accept", "application/x-ndjson")
 			newEndpoint(t, n).ServeHTTP(got, request)
-			if text := got.Body.String(); got.Code != http.StatusOK || !strings.Contains(text, string(refusal.InvalidToken)) {
-				t.Errorf("got status %d and an answer that ends with %s, want rows and then %s", got.Code, text[max(0, len(text)-300):], refusal.InvalidToken)
+			if text := got.Body.String(); got.Code != http.StatusOK || !strings.Contains(text, string(refusal.NotReady)) { // the key is valid
+				t.Errorf("got status %d and an answer that ends with %s, want rows and then %s", got.Code, text[max(0, len(text)-300):], refusal.NotReady)
 			}
 		})
 }

@@ -1,7 +1,12 @@
 package virtual
 
 import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -38,5 +43,79 @@ func TestCatchUp_WaitsForRoomForOneCopyOfTheSnapshot(t *testing.T) {
 		if l.late.Reserve.SpareBytes() < 2<<20 {
 			t.Error("the claim outlasts the transfer")
 		}
+	})
+}
+
+// startCrowded returns a cluster whose stopped node needs a snapshot of 3 MiB. Its disk has room for that, but not beside its store.
+func startCrowded(t *testing.T) *lagging {
+	l := startLaggingAfter(t, 140, 60)
+	l.late.FreeBytes = func() uint64 {
+		if l.installs() > 0 {
+			return 1 << 30 // a healthy node also has room for compactions
+		}
+		tables := map[uint64]uint64{} // a snapshot has links to them
+		_ = filepath.WalkDir(l.late.MachineDir(), func(path string, _ fs.DirEntry, _ error) error {
+			if info, err := os.Stat(path); err == nil && filepath.Ext(path) == ".sst" { // files come and go
+				tables[info.Sys().(*syscall.Stat_t).Ino] = uint64(info.Size())
+			}
+			return nil
+		})
+		free := uint64(4 << 20)
+		for _, size := range tables {
+			free -= min(free, size)
+		}
+		return free
+	}
+	return l
+}
+
+func (l *lagging) discards() int { return l.logs.Count("deleted this node's outdated store") }
+
+func TestCatchUp_DiscardsTheStoreThatIsInTheWay(t *testing.T) {
+	for name, restarts := range map[string]bool{"at once": false, "with a restart during the transfer": true} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				l := startCrowded(t)
+				l.late.Reopen()
+				apitest.WaitFor(t, "the store to be discarded", func() bool { return l.discards() == 1 })
+				if restarts {
+					time.Sleep(2 * time.Second)
+					l.late.Stop(t)
+					l.late.Reopen()
+				}
+				l.awaitInstall()
+			})
+		})
+	}
+}
+
+func (l *lagging) awaitInstall() {
+	l.t.Helper()
+	if time.Sleep(time.Minute); l.installs() != 1 {
+		l.t.Fatalf("%d snapshots were installed, want one", l.installs())
+	}
+	l.wantEqual()
+}
+
+func TestCatchUp_KeepsTheSecondCopyUnlessTheOperatorDecides(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		l := startCrowded(t)
+		leader := l.Leader(t)
+		other := l.Nodes[slices.IndexFunc(l.Nodes, func(n *apitest.Node) bool { return n != leader && n != l.late })]
+		other.Stop(t)
+		l.late.Reopen()
+		if time.Sleep(time.Minute); l.discards()+l.installs() > 0 {
+			t.Fatal("the store was discarded while only one other node had the data")
+		}
+		l.wantReported(leader, "more disk space to receive a snapshot", "nexus serve --discard-store")
+
+		l.late.Stop(t)
+		l.discardAlone.Store(true)
+		l.late.Reopen()
+		if time.Sleep(time.Minute); l.discards() != 1 || l.installs() != 1 {
+			t.Fatalf("the store was discarded %d times, and %d snapshots were installed; want one each", l.discards(), l.installs())
+		}
+		other.Reopen()
+		l.awaitInstall()
 	})
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
-const stallReport = "for a write to its disk"
+const stallReport = "for its disk"
 
 // stalls holds, by the name of a node, the time until which the writes of its log wait.
 type stalls struct{ until sync.Map }
@@ -99,7 +99,7 @@ func TestStall_EndsTheNodeAtItsLimit(t *testing.T) {
 			Settings: func(_ string, c *config.Config) { c.DiskStallLimit = 10 * time.Second },
 			Raft: func(node string, c *raft.Config) {
 				disks.attach(node, c)
-				c.Fatal = func(reason string) { reasons <- reason }
+				c.Watchdog.Fatal = func(reason string) { reasons <- reason }
 			},
 		})
 		disks.begin(9*time.Second, r.Nodes...)

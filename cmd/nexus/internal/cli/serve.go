@@ -16,7 +16,7 @@ func (p *program) serveCommand() *cobra.Command {
 	var file string
 	var join []string
 	var skip []uint
-	var stopWithInput bool
+	var stopWithInput, discardStore bool
 	command := &cobra.Command{
 		Use:   "serve --config FILE",
 		Short: "Run a node",
@@ -39,6 +39,7 @@ func (p *program) serveCommand() *cobra.Command {
 				settings.Cluster.Join, settings.Cluster.Bootstrap = join, false
 			}
 			settings.SkipEntries = indexesOf(skip)
+			settings.DiscardStore = discardStore
 			if len(skip) > 0 {
 				if stopWithInput {
 					return usage("--skip-entry and --stop-with-input both use standard input and cannot be combined")
@@ -61,6 +62,7 @@ func (p *program) serveCommand() *cobra.Command {
 	flags.StringVar(&file, "config", "", "the node's configuration file")
 	flags.StringSliceVar(&join, "join", nil, "peer addresses of a running cluster to join")
 	flags.UintSliceVar(&skip, "skip-entry", nil, "skip this log entry, which no node can apply; needed on all nodes, asks for confirmation")
+	flags.BoolVar(&discardStore, "discard-store", false, "delete the outdated store if a snapshot does not fit beside it, even if the other voters are no majority")
 	flags.BoolVar(&stopWithInput, "stop-with-input", false, "stop when standard input ends")
 	_ = flags.MarkHidden("stop-with-input")
 	optionalConfig(command, &file)

@@ -3,7 +3,6 @@ package node
 import (
 	"errors"
 	"fmt"
-	"log/slog"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -14,15 +13,14 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
-// openAudit opens the node's audit log, which exists only in cluster mode.
-func openAudit(c *config.Config, nodeID string, logger *slog.Logger) (*audit.Log, error) {
+// openAudit opens the node's audit log, which exists only in cluster mode. It adds the settings to those of the caller.
+func openAudit(c *config.Config, own audit.Config, override func(*audit.Config)) (*audit.Log, error) {
 	if !c.Audit.Enabled || c.Mode != config.ModeCluster {
 		return nil, nil
 	}
-	opened, err := audit.Open(audit.Config{
-		Dir: filepath.Join(c.DataDir, provision.FolderAudit), NodeID: nodeID, Node: c.Node.Name,
-		Segments: int(max(1, c.Audit.MaxBytes/audit.DefaultSegmentBytes)), Logger: logger,
-	})
+	own.Dir, own.Node = filepath.Join(c.DataDir, provision.FolderAudit), c.Node.Name
+	own.MaxBytes = max(c.Audit.MaxBytes, audit.DefaultSegmentBytes)
+	opened, err := audit.Open(overridden(own, override))
 	if err != nil {
 		return nil, fmt.Errorf("open the audit log: %w", err)
 	}
@@ -46,7 +44,7 @@ func (n *Node) recordSkip(entries []uint64) error {
 
 // RecordRecovery writes a recovery to the audit log of a stopped node.
 func RecordRecovery(c *config.Config, nodeID, from string) error {
-	log, err := openAudit(c, nodeID, slog.New(slog.DiscardHandler))
+	log, err := openAudit(c, audit.Config{NodeID: nodeID}, nil)
 	if log == nil {
 		return err
 	}

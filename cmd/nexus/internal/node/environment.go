@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/api/rpc"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/mcp"
 	"github.com/hivellm/nexus/raft"
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/raft/gossip"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/tcp"
@@ -34,10 +35,9 @@ type Environment struct {
 	// Durations, schedules, audit records, the arrival of requests, OAuth and the polls of HiveHub use package time.
 	Now func() time.Time
 
-	// DiskSpace measures the disk of the data directory for the reserve. The sizes in a node's status are the host's.
-	DiskSpace func(dir string) (freeBytes, totalBytes uint64, err error)
-	// Store has the file system of the store and its snapshots; the zero value is the host's, which all other files
-	// use. Overrides.Raft can give the log another one.
+	// Files is the file system of the data directory, with a test's interceptors; the zero value is the host's.
+	Files files.System
+	// Store tunes the store; the zero value is the default.
 	Store fsm.StoreOptions
 
 	// Processors returns how many queries may compute at once.
@@ -57,6 +57,7 @@ type Environment struct {
 // Overrides let tests change what no setting reaches, such as an interval. Each is called with what the node has assembled,
 // just before it is used, and may be nil.
 type Overrides struct {
+	Audit   func(*audit.Config)
 	Machine func(*fsm.Config)
 	Raft    func(*raft.Config)
 	// Applier wraps the state machine that Raft calls.
@@ -77,5 +78,5 @@ func overridden[T any](config T, override func(*T)) T {
 
 // processEnvironment is the environment of a node that has the process to itself.
 func processEnvironment() Environment {
-	return Environment{Listen: tcp.Listen, Now: time.Now, DiskSpace: disk.Space, Processors: setProcs, LimitMemory: limitMemory, Exit: os.Exit}
+	return Environment{Listen: tcp.Listen, Now: time.Now, Processors: setProcs, LimitMemory: limitMemory, Exit: os.Exit}
 }

@@ -28,6 +28,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/raft/reserve"
 )
 
@@ -67,8 +68,11 @@ type Node struct {
 	archiver atomic.Pointer[backup.Archiver]
 	keeper   atomic.Pointer[autobackup.Keeper]
 
-	space  *reclaim.Space
-	eraser *reclaim.Eraser // nil in a command that has opened a stopped node
+	space *reclaim.Space
+	// disk is the file system of the data directory, whose calls watchdog times.
+	disk     files.System
+	watchdog *files.Watchdog
+	eraser   *reclaim.Eraser // nil in a command that has opened a stopped node
 
 	reserve       *reserve.Reserve
 	journal       inspect.Journal

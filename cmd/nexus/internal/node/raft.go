@@ -7,7 +7,6 @@ import (
 	"net"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -65,12 +64,8 @@ func (n *Node) raftConfig(c *config.Config, files nodeFiles) raft.Config {
 		MaxRequestBytes: maxPeerRequest(c), ReserveRequest: n.reservePeerRequest,
 		Logger: n.logger, Level: fsm.FeatureLevel,
 		Listen: n.env.Listen, Dial: n.env.Dial, GossipTransport: n.env.Gossip, Clock: n.env.Now, Time: timekeeper{machine},
-		Fatal: func(reason string) {
-			n.logger.Error("fatal error, stopping the node", "reason", reason)
-			n.env.Exit(refusal.ExitFailure)
-		},
-
-		StallLimit: c.DiskStallLimit, Archives: n.archives,
+		Fatal: n.fatal, Files: n.disk, Watchdog: n.watchdog, Archives: n.archives,
+		DiscardStore: machine.Reclaimer().DiscardStore, DiscardAlone: c.DiscardStore,
 		AllowsStableConversion: func() bool { return machine.FeatureLevel() >= command.LevelBounds },
 	}
 	if files.operator != nil {

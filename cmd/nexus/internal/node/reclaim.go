@@ -12,12 +12,13 @@ import (
 
 // prepareStore makes room for the start on a full disk, and returns the options of the store.
 func (n *Node) prepareStore(c *config.Config, waiter diskWaiter) fsm.StoreOptions {
-	options := n.env.Store.OnDiskFull(func() { waiter.Await() })
+	plain := n.env.Store.Through(n.disk)
+	options := plain.AwaitRoom(waiter.Await)
 	if waiter.command != nil {
 		return options
 	}
 	if n.reserve.State().Short() {
-		if err := fsm.MakeRoom(filepath.Join(c.DataDir, provision.FolderMachine), n.env.Store); err != nil {
+		if err := fsm.MakeRoom(filepath.Join(c.DataDir, provision.FolderMachine), plain); err != nil {
 			n.logger.Warn("could not free disk space before the start", "error", err)
 		}
 	}
@@ -30,7 +31,7 @@ func (n *Node) openEraser(c *config.Config) {
 	n.space.Attach(n.machine)
 	n.eraser = reclaim.NewEraser(reclaim.Config{
 		Dir: filepath.Join(c.DataDir, provision.FolderMachine), Deadline: cmp.Or(c.ErasureDeadline, config.DefaultErasureDeadline),
-		Machine: n.machine, Unarchived: n.unarchived, Logger: n.logger,
+		Files: n.disk, Machine: n.machine, Unarchived: n.unarchived, Logger: n.logger,
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/refusal"
@@ -68,7 +69,8 @@ func (n *Node) openFolder(ctx context.Context, c *config.Config) (files nodeFile
 	if err := restore.FinishRecovery(c.DataDir); err != nil {
 		return files, err
 	}
-	n.reserve, err = reserve.Keep(ctx, reserve.Config{Dir: c.DataDir, SizeBytes: uint64(c.DiskReserve), Space: n.env.DiskSpace, Logger: n.logger})
+	n.watchDisk(c)
+	n.reserve, err = reserve.Keep(ctx, reserve.Config{Dir: c.DataDir, SizeBytes: uint64(c.DiskReserve), Files: n.disk, Logger: n.logger})
 	return files, err
 }
 
@@ -90,7 +92,8 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 	}
 	budget := memoryBudget(c)
 	n.env.LimitMemory(budget, n.logger)
-	if n.audit, err = openAudit(c, files.identity.NodeID, n.logger); err != nil {
+	records := audit.Config{NodeID: files.identity.NodeID, Files: n.disk, Disk: n.reserve, Logger: n.logger}
+	if n.audit, err = openAudit(c, records, n.env.Overrides.Audit); err != nil {
 		return err
 	}
 	if err := n.recordSkip(c.SkipEntries); err != nil {
@@ -98,7 +101,7 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 	}
 	var cache fsm.CacheOptions
 	if waiter.command == nil { // a command that opens a stopped node checks its records, and leaves no images behind
-		cache = fsm.CacheOptions{Dir: filepath.Join(c.DataDir, provision.FolderCache), SpareBytes: n.reserve.SpareBytes}
+		cache = fsm.CacheOptions{Dir: filepath.Join(c.DataDir, provision.FolderCache), Files: n.disk, SpareBytes: n.reserve.SpareBytes}
 	}
 	n.machine, err = fsm.Open(overridden(fsm.Config{
 		Dir: filepath.Join(c.DataDir, provision.FolderMachine), ClusterID: files.identity.ClusterID, Logger: n.logger, Fatal: fatal,
@@ -152,7 +155,8 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 		},
 		Machine: n.machine, Node: n.raft, Secret: files.secret, ClusterID: files.identity.ClusterID,
 		Queries: queryLimits(budget, n.env.Processors(), n.slowLog(c)), Audit: n.audit, Host: hostOf(c, files, budget),
-		TenantSettings: c.TenantSettings(), LockWait: c.LockWait, MaxStaleness: c.MaxStaleness, SpendingDir: filepath.Join(c.DataDir, provision.FolderSpending), Version: n.release.Version, Logger: n.logger,
+		TenantSettings: c.TenantSettings(), LockWait: c.LockWait, MaxStaleness: c.MaxStaleness, SpendingDir: filepath.Join(c.DataDir, provision.FolderSpending), Disk: n.disk,
+		Version: n.release.Version, Logger: n.logger,
 	}, n.env.Overrides.Service))
 	n.peerService.Store(n.service)
 	return err

@@ -141,7 +141,7 @@ const offlineKeyTimeout = 10 * time.Second
 // takeOfflineKey adds the key that waits in the node's folder, if there is one.
 func (n *Node) takeOfflineKey(ctx context.Context, dir string) error {
 	path := filepath.Join(dir, provision.FilePendingKey)
-	encoded, err := os.ReadFile(path)
+	encoded, err := n.disk.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -158,5 +158,5 @@ func (n *Node) takeOfflineKey(ctx context.Context, dir string) error {
 		return err
 	}
 	n.logger.Warn("an operator key was added from this node's directory", "key_id", record.ID, "name", record.Name)
-	return os.Remove(path)
+	return n.disk.Remove(path)
 }

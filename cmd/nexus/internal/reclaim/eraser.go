@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/files"
 )
 
 const (
@@ -25,6 +26,7 @@ const (
 type Config struct {
 	// Dir is the machine's directory, so that the record is replaced with the data.
 	Dir      string
+	Files    files.System
 	Deadline time.Duration
 	Machine  *fsm.Machine
 	// Unarchived names the setting of an archive that lacks entries up to an index, or returns "".

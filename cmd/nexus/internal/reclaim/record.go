@@ -4,11 +4,8 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"time"
-
-	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
 const (
@@ -29,7 +26,7 @@ type record struct {
 // load finds out what earlier runs have left in a store with an applied index.
 func (e *Eraser) load(applied uint64) {
 	var saved record
-	raw, err := os.ReadFile(filepath.Join(e.config.Dir, recordName))
+	raw, err := e.config.Files.ReadFile(filepath.Join(e.config.Dir, recordName))
 	if err == nil {
 		err = json.Unmarshal(raw, &saved)
 	}
@@ -59,7 +56,7 @@ func (e *Eraser) save(stopping bool) error {
 	}
 	raw, err := json.Marshal(now)
 	if err == nil {
-		err = provision.ReplaceFile(filepath.Join(e.config.Dir, recordName), raw, 0o600)
+		err = e.config.Files.Replace(filepath.Join(e.config.Dir, recordName), raw, 0o600)
 	}
 	if err == nil {
 		e.saved = now

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // directory is a Store in the file system.
@@ -63,7 +65,7 @@ func (d directory) Put(ctx context.Context, name string, write func(io.Writer) e
 	if err := os.Rename(file.Name(), path); err != nil {
 		return err
 	}
-	return syncDir(dir)
+	return files.System{}.SyncDirectory(dir)
 }
 
 // makeDir is os.MkdirAll with the syncs that make new directories durable.
@@ -78,15 +80,7 @@ func makeDir(dir string) error {
 	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
-	return syncDir(parent)
-}
-
-func syncDir(path string) error {
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return files.System{}.SyncDirectory(parent)
 }
 
 func (d directory) Delete(_ context.Context, name string) error {

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/test/planted/patch"
+	"github.com/hivellm/nexus/scripts/test/thresholds"
 )
 
 // testTimeout bounds one run of one test.
@@ -79,17 +80,34 @@ func run(ctx context.Context, out io.Writer, rows []row) error {
 	if err != nil {
 		return err
 	}
+	small := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return r.rule != smallRule })
+	verdicts, err := judgeAll(ctx, root, bin, replace, slices.DeleteFunc(rows, func(r row) bool { return r.rule == smallRule }))
+	if err == nil {
+		err = thresholds.Overlay(root, bin, replace, thresholds.Table)
+	}
+	if err != nil {
+		return err
+	}
+	more, err := judgeAll(ctx, root, bin, replace, small)
+	if err != nil {
+		return err
+	}
+	verdicts = append(verdicts, more...)
+	return conclude(out, verdicts, missing)
+}
+
+// judgeAll builds the tests of some rows with replaced files, and runs them.
+func judgeAll(ctx context.Context, root, bin string, replace map[string]string, rows []row) (verdicts []verdict, err error) {
 	overlay := filepath.Join(bin, "overlay.json")
 	if err := patch.WriteOverlay(overlay, replace); err != nil {
-		return err
+		return nil, err
 	}
 	b := newBench(ctx, root, bin, overlay, rows)
 	defer b.building.Wait()
-	var verdicts []verdict
 	for _, r := range rows {
 		verdicts = append(verdicts, b.judge(ctx, r))
 	}
-	return conclude(out, verdicts, missing)
+	return verdicts, nil
 }
 
 // conclude prints the table; an error says what was not caught.

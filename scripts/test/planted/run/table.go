@@ -12,6 +12,9 @@ type row struct {
 	test string
 }
 
+// smallRule is the rule of the bugs whose tests are built with small thresholds (scripts/test/thresholds).
+const smallRule = "thresholds"
+
 // table is ordered by rule. Each comment describes the bug, and the situation in which it does harm.
 //
 // Two likely mistakes have no row. A lane cannot refuse by an outdated quota, because lanes never refuse by quota (decision 3).
@@ -331,6 +334,12 @@ var table = []row{
 	{"snapshot-not-synced", "durability", "./scripts/test/simulation", "TestSimulation/power_loss_after_snapshots"},
 	// The files of a received snapshot are not synced. Trigger: a node loses power after it has joined.
 	{"received-snapshot-not-synced", "durability", "./scripts/test/simulation", "TestSimulation/power_loss_after_snapshots"},
+	// The goroutine that resigns first asks for the free space. Trigger: the leader's mount hangs, statfs too.
+	{"resigner-asks-disk", "R28", "./scripts/test/simulation", "TestSimulation/hung_mount_keeps_leader"},
+	// The audit log's allowance counts as free. Trigger: clients read on a disk that a tenant has filled.
+	{"audit-log-not-counted", "R28", "./scripts/test/simulation", "TestSimulation/audit_log_fills_disk"},
+	// Beyond its threshold, a read set keeps only the label of a look-up. Trigger: another write changes the property.
+	{"coarse-look-forgets-property", smallRule, "./api/tx", "TestCommit_IsTheSerialRun"},
 	// A restored cell publishes its tenants as if it knew them best. Trigger: a tenant was deleted or renamed since the backup.
 	{"restored-cell-taken-for-current", "restores", "./scripts/test/simulation", "TestSimulation/restored_cell_revives_names"},
 	// A rename only asks whether the name is free. Trigger: two cells ask at once.

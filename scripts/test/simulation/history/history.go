@@ -121,3 +121,6 @@ func Shorten(h History, fails func(History) (ran History, failed bool)) History 
 	}
 	return h
 }
+
+// OnTheClock reports whether the history runs on the real clock, and not in virtual time.
+func (h History) OnTheClock() bool { return len(h.Steps) > 0 && h.Steps[0].Choices["clock"] == "real" }

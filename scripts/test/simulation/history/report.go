@@ -21,6 +21,8 @@ type Report struct {
 	Failure string
 	// Completed has the actions of the steps that ran to their end, in order.
 	Completed []string
+	// Skipped has the steps that did not apply.
+	Skipped []string
 	// Seen has the log commands and routes that were used.
 	Seen []string
 	// Running and Stopped are the virtual time that has passed with and without running nodes.

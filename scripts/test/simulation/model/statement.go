@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"strings"
 )
 
 // Statement is a query that writes, with its effect. Only deletes are idempotent, so a write that is applied twice shows.
@@ -12,6 +13,9 @@ type Statement struct {
 	Parameters map[string]any
 	Apply      func(Database)
 }
+
+// Deletes reports whether the statement only deletes.
+func (s Statement) Deletes() bool { return strings.HasSuffix(s.Query, "DETACH DELETE n") }
 
 // Text returns letters that belong to a number, and hardly compress. length is at least 8.
 func Text(number, length int) string {

@@ -15,8 +15,8 @@ import (
 	"github.com/hivellm/nexus/scripts/test/simulation/history"
 )
 
-// runTimeout bounds the real time of one run.
-const runTimeout = 3 * time.Minute
+// runTimeout bounds the real time of one run, and clockTimeout that of a run on the clock.
+const runTimeout, clockTimeout = 3 * time.Minute, 15 * time.Minute
 
 // Run runs a history in another process of this test binary. The directory is replaced by the files of package history.
 func Run(h history.History, dir string) (history.Report, error) {
@@ -24,7 +24,11 @@ func Run(h history.History, dir string) (history.Report, error) {
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700), os.WriteFile(input, []byte(h.String()), 0o600)); err != nil {
 		return history.Report{}, err
 	}
-	process := exec.Command(os.Args[0], "-test.run=^TestSimulation$", "-test.timeout="+runTimeout.String(), "-replay="+input, "-out="+dir)
+	timeout := runTimeout
+	if h.OnTheClock() {
+		timeout = clockTimeout
+	}
+	process := exec.Command(os.Args[0], "-test.run=^TestSimulation$", "-test.timeout="+timeout.String(), "-replay="+input, "-out="+dir)
 	if coverage := flag.Lookup("test.gocoverdir").Value.String(); coverage != "" {
 		process.Args = append(process.Args, "-test.gocoverdir="+coverage)
 	}

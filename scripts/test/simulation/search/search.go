@@ -36,6 +36,7 @@ type search struct {
 	mu          sync.Mutex // guards all below and Out
 	next        uint64
 	runs, steps int
+	skipped     int
 	running     time.Duration
 	stoppedDays float64
 	met         map[[2]string]bool
@@ -62,8 +63,8 @@ func Search(o Options) error {
 	}
 	workers.Wait()
 	actions := len(s.Actions)
-	fmt.Fprintf(o.Out, "\n%d seeds from %d: %d steps, %.1f hours with running nodes and %.0f days without; %d of %d ordered pairs of actions met\n",
-		s.runs, o.FirstSeed, s.steps, s.running.Hours(), s.stoppedDays, len(s.met), actions*actions)
+	fmt.Fprintf(o.Out, "\n%d seeds from %d: %d steps and %d that did not apply, %.1f hours with running nodes and %.0f days without; %d of %d ordered pairs of actions met\n",
+		s.runs, o.FirstSeed, s.steps, s.skipped, s.running.Hours(), s.stoppedDays, len(s.met), actions*actions)
 	if s.failed > 0 {
 		errs = append(errs, fmt.Errorf("%d runs failed; their steps and logs are in %s", s.failed, o.Dir))
 	}
@@ -100,6 +101,7 @@ func (s *search) count(r history.Report) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.runs++
+	s.skipped += len(r.Skipped)
 	drawn := slices.DeleteFunc(slices.Clone(r.Completed), func(name string) bool { return !slices.Contains(s.Actions, name) })
 	s.steps, s.running, s.stoppedDays = s.steps+len(drawn), s.running+r.Running, s.stoppedDays+r.Stopped.Hours()/24
 	for i, earlier := range drawn {

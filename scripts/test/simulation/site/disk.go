@@ -2,19 +2,21 @@ package site
 
 import (
 	"errors"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"sync"
 	"syscall"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // disk knows how to undo what one run of a node has written and not synced. The files are the host's, so that commands can read
 // them, but no sync reaches the host. Files and directories are known by their inodes, as they may be renamed or linked.
 //
-// Deletions, renames across directories, and the names in the data directory itself are durable at once.
+// Deletions, renames across directories, the names in the data directory itself, and the files of a library or a mapping are
+// durable at once.
 type disk struct {
 	root string
 
@@ -27,6 +29,7 @@ type unsyncedFile struct {
 	handle      *os.File // also keeps the inode from being reused
 	size        int64    // at the last sync
 	overwritten []extent
+	mapped      bool
 }
 
 type extent struct {
@@ -62,30 +65,38 @@ func inodeOf(path string) uint64 {
 	return info.Sys().(*syscall.Stat_t).Ino
 }
 
-// watch begins to follow a file that was opened for writing.
-func (d *disk) watch(path string) (inode uint64, err error) {
+// overwriting keeps the synced part of a range, from the call's offset on, that is about to change.
+func (d *disk) overwriting(call files.Call, to int64) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if inode = inodeOf(path); d.files[inode] != nil {
-		return inode, nil
+	stat := statOf(call.Descriptor)
+	f := d.files[stat.Ino]
+	if f == nil {
+		handle, err := os.Open(call.Path)
+		if err != nil { // it was renamed or removed, and the node has opened it for reading too
+			descriptor, err := syscall.Dup(int(call.Descriptor))
+			if err != nil {
+				return err
+			}
+			handle = os.NewFile(uintptr(descriptor), call.Path)
+		}
+		f = &unsyncedFile{handle: handle, size: stat.Size}
+		d.files[stat.Ino] = f
 	}
-	f := &unsyncedFile{}
-	if f.handle, err = os.Open(path); err != nil {
-		return 0, err
-	}
-	d.files[inode] = f
-	f.size, err = f.handle.Seek(0, io.SeekEnd)
-	return inode, err
-}
-
-// overwriting keeps the synced part of a range that is about to change.
-func (d *disk) overwriting(inode uint64, from, to int64) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if f := d.files[inode]; f != nil && from < f.size {
+	if from := call.Offset; from < f.size && !f.mapped {
 		data := make([]byte, min(to, f.size)-from)
 		n, _ := f.handle.ReadAt(data, from) // the rest was kept when it was truncated
 		f.overwritten = append(f.overwritten, extent{from, data[:n]})
+	}
+	return nil
+}
+
+// keepAll exempts a mapped file from a loss of power, as the writes to its memory are not seen.
+func (d *disk) keepAll(inode uint64) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if f := d.files[inode]; f != nil {
+		f.mapped = true
 	}
 }
 
@@ -100,15 +111,13 @@ func (d *disk) named(path string, change unsyncedName) {
 }
 
 // sync makes a file's content or a directory's names durable.
-func (d *disk) sync(inode uint64) (err error) {
+func (d *disk) sync(inode uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	delete(d.names, inode)
 	if f := d.files[inode]; f != nil {
-		f.overwritten = nil
-		f.size, err = f.handle.Seek(0, io.SeekEnd)
+		f.overwritten, f.size = nil, statOf(f.handle.Fd()).Size
 	}
-	return err
 }
 
 // copyTree copies a file or a directory, as it is or with only what is synced. Nothing may write meanwhile.
@@ -145,7 +154,7 @@ func (c unsyncedName) undo(dir string) error {
 
 func (d *disk) copyFile(from, to string, onlySynced bool) error {
 	content, err := os.ReadFile(from)
-	if f := d.files[inodeOf(from)]; f != nil && onlySynced {
+	if f := d.files[inodeOf(from)]; f != nil && onlySynced && !f.mapped {
 		synced := make([]byte, f.size)
 		copy(synced, content)
 		for _, old := range slices.Backward(f.overwritten) {

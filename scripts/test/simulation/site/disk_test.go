@@ -10,6 +10,9 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/raft/files"
 )
 
 func must[T any](value T, err error) T {
@@ -20,28 +23,22 @@ func must[T any](value T, err error) T {
 }
 
 // scribble creates, appends, syncs and renames at random.
-func scribble(seed uint64, files vfs.FS, dir string) {
+func scribble(seed uint64, on store.Files, dir string) {
 	random := rand.New(rand.NewPCG(seed, 0))
-	syncDirectory := func(path string) {
-		opened := must(files.OpenDir(path))
-		defer opened.Close()
-		must(0, opened.Sync())
-	}
-	must(0, files.MkdirAll(dir, 0o700))
-	syncDirectory(filepath.Dir(dir))
-	var open []vfs.File
+	must(0, on.MakeDir(dir))
+	var open []store.File
 	var paths []string
 	for step := range 30 {
 		path, at := filepath.Join(dir, fmt.Sprint(step)), random.IntN(max(1, len(open)))
 		switch kind := random.IntN(6); {
 		case kind == 0 || len(open) == 0:
-			open, paths = append(open, must(files.Create(path, ""))), append(paths, path)
+			open, paths = append(open, must(on.Create(path))), append(paths, path)
 		case kind == 1:
 			must(0, open[at].Sync())
 		case kind == 2:
-			syncDirectory(dir)
+			must(0, on.SyncDir(dir))
 		case kind == 3:
-			must(0, files.Rename(paths[at], path))
+			must(0, on.Rename(paths[at], path))
 			paths[at] = path
 		default:
 			must(fmt.Fprint(open[at], step))
@@ -52,10 +49,10 @@ func scribble(seed uint64, files vfs.FS, dir string) {
 	}
 }
 
-func contents(files vfs.FS, dir string) map[string]string {
+func contents(on vfs.FS, dir string) map[string]string {
 	all := map[string]string{}
-	for _, name := range must(files.List(dir)) {
-		file := must(files.Open(filepath.Join(dir, name)))
+	for _, name := range must(on.List(dir)) {
+		file := must(on.Open(filepath.Join(dir, name)))
 		all[name] = string(must(io.ReadAll(file)))
 		must(0, file.Close())
 	}
@@ -65,8 +62,8 @@ func contents(files vfs.FS, dir string) map[string]string {
 func TestDisk_LosesWhatPebblesCrashableFileSystemLoses(t *testing.T) {
 	for seed := range uint64(100) {
 		d, reference, crashed := newDisk(t.TempDir()), vfs.NewCrashableMem(), filepath.Join(t.TempDir(), "crashed")
-		scribble(seed, newStoreFiles(d), filepath.Join(d.root, "store"))
-		scribble(seed, reference, "/store")
+		scribble(seed, store.Options{}.Through(files.System{}.With(d.intercept)).Files(), filepath.Join(d.root, "store"))
+		scribble(seed, store.Options{}.WithFS(reference).Files(), "/store")
 		must(0, d.copyTree(d.root, crashed, true))
 		d.close()
 		got, want := contents(vfs.Default, filepath.Join(crashed, "store")), contents(reference.CrashClone(vfs.CrashCloneCfg{}), "/store")
@@ -79,7 +76,7 @@ func TestDisk_LosesWhatPebblesCrashableFileSystemLoses(t *testing.T) {
 func TestDisk_UndoesOverwritesOnlyWithoutPower(t *testing.T) {
 	d := newDisk(t.TempDir())
 	defer d.close()
-	file := must(d.OpenFile(filepath.Join(d.root, "log"), os.O_CREATE|os.O_RDWR))
+	file := must(files.System{}.With(d.intercept).Open(filepath.Join(d.root, "log"), os.O_CREATE|os.O_RDWR))
 	defer file.Close()
 	must(file.WriteAt([]byte("synced"), 0))
 	must(0, file.Sync())

@@ -19,19 +19,21 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/nodetest"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/files"
 )
 
 const (
 	firstPort, portsOfHost = 1014, 10
 
-	// DiskBytes is the size of a disk, and ReserveBytes its disk.reserve.
-	DiskBytes, ReserveBytes = 1 << 40, 64 << 10
+	// DiskBytes is the size of a disk, ReserveBytes its disk.reserve, and AuditBytes its audit.max_bytes.
+	DiskBytes, ReserveBytes, AuditBytes = 1 << 40, 1 << 20, 3 << 20
 )
 
 // Scale makes rare events frequent. Zero fields keep the product's values.
@@ -52,11 +54,11 @@ type Host struct {
 	Settings map[string]string
 	Scale    Scale
 
-	site      *Site
-	port      int
-	ahead     atomic.Int64
-	freeBytes atomic.Uint64
-	stallEnd  atomic.Int64 // Unix nanoseconds
+	site  *Site
+	port  int
+	ahead atomic.Int64
+	space space
+	hang  atomic.Pointer[timedHang]
 
 	node   *nodetest.Node     // guarded by site.switching; nil while stopped
 	cancel context.CancelFunc // guarded by site.switching
@@ -71,7 +73,6 @@ func (s *Site) NewHost(name, parent string) *Host {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	h := &Host{Name: name, Dir: filepath.Join(parent, name), site: s, port: firstPort + portsOfHost*len(s.hosts)}
-	h.SetFreeBytes(DiskBytes)
 	s.hosts = append(s.hosts, h)
 	return h
 }
@@ -81,23 +82,14 @@ func (h *Host) String() string { return h.Name }
 // Address is where the node serves HTTP.
 func (h *Host) Address() string { return fmt.Sprintf("127.0.0.1:%d", h.port) }
 
+// BoltAddress is where it serves Bolt.
+func (h *Host) BoltAddress() string { return fmt.Sprintf("127.0.0.1:%d", h.port+4) }
+
 // Spec is the node as "nexus cluster init" takes it.
 func (h *Host) Spec() string { return fmt.Sprintf("%s=127.0.0.1:%d", h.Name, h.port+2) }
 
 // SetClock sets how far the wall clock is ahead.
 func (h *Host) SetClock(ahead time.Duration) { h.ahead.Store(int64(ahead)) }
-
-// SetFreeBytes sets the free space that the node measures. Its writes succeed regardless.
-func (h *Host) SetFreeBytes(free uint64) { h.freeBytes.Store(free) }
-
-// StallDisk makes the writes of the node's log wait, for a time from now.
-func (h *Host) StallDisk(length time.Duration) { h.stallEnd.Store(time.Now().Add(length).UnixNano()) }
-
-func (h *Host) awaitDisk() {
-	for time.Now().UnixNano() < h.stallEnd.Load() {
-		time.Sleep(100 * time.Millisecond)
-	}
-}
 
 // Start starts the node unless it runs. It does not wait for a leader.
 func (h *Host) Start() error {
@@ -154,11 +146,12 @@ func (h *Host) environment(errorLog fmt.Stringer) nodetest.Environment {
 	return nodetest.Environment{
 		Listen: h.listen, Dial: h.dial, Hub: &http.Transport{DialContext: h.dial},
 		Now:        func() time.Time { return time.Now().Add(time.Duration(h.ahead.Load())) },
-		DiskSpace:  func(string) (uint64, uint64, error) { return h.freeBytes.Load(), DiskBytes, nil },
-		Store:      fsm.StoreOptions{CacheBytes: 1 << 20, MemTableBytes: 256 << 10}.WithFS(newStoreFiles(h.disk)),
+		Files:      files.System{}.With(h.disk.intercept).With(h.limitSpace).With(h.delayCall),
+		Store:      fsm.StoreOptions{CacheBytes: 1 << 20, MemTableBytes: 256 << 10},
 		Processors: func() int { return 2 }, LimitMemory: func(uint64, *slog.Logger) {},
 		Exit: func(code int) { panic(fmt.Sprintf("%s exits with %d: %s", h.Name, code, errorLog)) },
 		Overrides: nodetest.Overrides{
+			Audit: func(c *audit.Config) { c.MaxBytes = AuditBytes },
 			Machine: func(c *fsm.Config) {
 				c.Cache.MinBytes, c.MemoryBudgetBytes = 4<<10, cmp.Or(h.Scale.BudgetBytes, c.MemoryBudgetBytes)
 			},
@@ -172,8 +165,8 @@ func (h *Host) environment(errorLog fmt.Stringer) nodetest.Environment {
 }
 
 func (h *Host) overrideRaft(c *raft.Config) {
-	c.Knobs.Files, c.Knobs.SnapshotEntries = h.disk, h.Scale.SnapshotEntries
-	c.Knobs.DelayWrite = h.awaitDisk
+	c.Knobs.SnapshotEntries = h.Scale.SnapshotEntries
+	c.Knobs.DelayWrite = h.delayLog
 	if encode, level := c.ClusterInit, h.Scale.Level; encode != nil && level != 0 {
 		c.ClusterInit = func(term uint64, _ uint32) []byte { return encode(term, level) }
 	}
@@ -220,7 +213,7 @@ func (h *Host) Destroy() {
 
 // abandon ends the goroutines of a node that is cut off.
 func (h *Host) abandon() {
-	h.StallDisk(0)
+	h.ResumeDisk()
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
 	h.cancel()

@@ -1,5 +1,5 @@
 // Package site is what a service runs on in the simulation: hosts that run the shipped node, their disks and clocks, the network
-// between them, and a terminal for the shipped commands. It works only inside a synctest bubble, and opens no socket.
+// between them, and a terminal for the shipped commands. It opens no socket. Crash works only inside a synctest bubble.
 //
 // It knows nothing of tenants or cells, and judges nothing.
 package site
@@ -56,7 +56,7 @@ func (s *Site) Serve(address string, handler http.Handler) error {
 	return nil
 }
 
-// Close stops everything, and waits for the goroutines that libraries leave behind.
+// Close stops everything.
 func (s *Site) Close() {
 	for _, h := range s.hosts {
 		h.Destroy()
@@ -65,8 +65,10 @@ func (s *Site) Close() {
 		_ = server.Close()
 	}
 	s.closeLinks(func(*link) bool { return true })
-	time.Sleep(gossiptest.Linger + time.Minute)
 }
+
+// AwaitGoroutines waits for those that libraries leave behind after Close, as a bubble demands.
+func (*Site) AwaitGoroutines() { time.Sleep(gossiptest.Linger + time.Minute) }
 
 // Seen lists what has happened: "command KIND" for each kind that a node has applied, and "METHOD PATH" for each request other
 // than a GET that has succeeded.

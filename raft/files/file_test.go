@@ -1,4 +1,4 @@
-package reserve
+package files
 
 import (
 	"os"

@@ -1,0 +1,130 @@
+package simulation
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hivellm/nexus/api/types"
+)
+
+// Allowance is a case in which the simulation checks less than usual, or leaves a step out, because the manual promises less. There
+// is no other: a condition elsewhere only says whether a step is possible at all. A test finds each sentence on its page.
+type Allowance struct{ Page, Sentence string }
+
+// Allowances lists them all.
+var Allowances []Allowance
+
+func granted(page, sentence string) Allowance {
+	Allowances = append(Allowances, Allowance{page, sentence})
+	return Allowance{page, sentence}
+}
+
+// Under faults, a request may fail with these errors.
+var (
+	unknownOutcome = granted("HTTP.md", "| 409 `UNKNOWN_OUTCOME`, 500, a broken connection | unknown |")
+	unavailable    = granted("HTTP.md", "| 503 | this attempt was not applied |")
+	timedOut       = granted("HTTP.md", "A query that reaches a limit ends at once with 422 `QUERY_LIMIT_EXCEEDED`, and its write is not applied.")
+	// After an outage, log time follows a clock back. The hub's answers then look old.
+	hubExpired = granted("HIVEHUB_INTEGRATION.md", "By default reads continue and writes get 403 `CONTROL_PLANE_EXPIRED`.")
+)
+
+// The lower bound of a tenant's usage starts again.
+var (
+	unitsOfLostNode = granted("specs/ledger.md", "After a power loss, and when a node is removed, the outstanding units are *lost*")
+	unitsAtMove     = granted("CELLS.md", "The monthly units that it held count as used, and are not billed.")
+	usageOfBackup   = granted("BACKUP.md", "| tenants, limits, keys, usage, feature level | as they were")
+	skippedMonths   = granted("specs/ledger.md", "An outage can skip months. Late reports for the old month are then dropped")
+)
+
+// A tenant is not checked any more.
+var (
+	droppedUser = granted("HIVEHUB_INTEGRATION.md", "The data is dropped after `tenant.retention`")
+	lostCell    = granted("CELLS.md", "`nexus cell remove --force` gives up a cell that is lost")
+	afterBackup = granted("CELLS.md", "No other cell knows of a tenant that was created at the home after its backup, so such a tenant is lost")
+	lostTenant  = granted("CELLS.md", "| **lost**: it came to the cell after the backup | get 503, which says so |")
+)
+
+// A step is left out, or does something first.
+var (
+	earlyLevelClock = granted("UPGRADE.md", "below it, a wrong clock can push the time ahead for good")
+	smallClockStep  = granted("specs/backup.md", "Nor can an unmeasured step that is smaller than the pause in which it happened.")
+	onlyUser        = granted("HIVEHUB_INTEGRATION.md", "A cluster's only active user is therefore never suspended by a 404.")
+	oldClusterID    = granted("UPGRADE.md", "Below level 9 it reports usage to HiveHub under the old cluster id.")
+	lentTokens      = granted("specs/ledger.md", "Tokens that were lent in advance stay valid for their lease when the tenant's rate or burst is lowered.")
+	timeNeedsRepair = granted("CLUSTER.md", "Once the clocks are right, `nexus cluster repair-time --yes` sets the cluster's time to theirs.")
+)
+
+// A check accepts another result.
+var (
+	forgottenCommit = granted("TRANSACTIONS.md", "transaction began more than ten minutes ago, the response stays `UNKNOWN_OUTCOME`.")
+	ambiguousMoment = granted("specs/backup.md", "the moments that the clock has passed twice, the pauses next to them")
+	setAside        = granted("SECURITY.md", "has moved aside | everything | you delete them |")
+	agedCosts       = granted("BENCHMARKS.md", "aged databases, which can take almost twice the memory and scan time of a fresh copy")
+	clocksJumped    = granted("HEALTH.md", "no majority of clocks agrees; they have jumped while the node ran")
+)
+
+// allow returns the condition, and logs the allowance if that holds.
+func (w *world) allow(a Allowance, condition bool) bool {
+	if condition {
+		w.logf("ALLOWED by %s: %s", a.Page, a.Sentence)
+	}
+	return condition
+}
+
+// omit leaves the step out if the condition holds.
+func (s step) omit(a Allowance, condition bool) { s.need(!s.allow(a, condition)) }
+
+// excused reports whether faults explain the error.
+func (o outcome) excused(w *world) bool {
+	return w.disturbed() && (w.allow(unknownOutcome, o.unknown) || w.allow(unavailable, o.temporary()) ||
+		w.allow(timedOut, o.is(types.CodeQueryLimitExceeded)) || w.allow(hubExpired, o.is(types.CodeControlPlaneExpired) && w.faults["clock"]))
+}
+
+// loseUsage notes that usage which was admitted may never be billed.
+func (w *world) loseUsage(a Allowance, tenants ...*tenant) {
+	for _, t := range tenants {
+		t.unmetered = w.allow(a, true)
+	}
+}
+
+// forget ends the checks of a tenant.
+func (w *world) forget(a Allowance, t *tenant) {
+	w.allow(a, true)
+	w.tenants = without(w.tenants, t)
+}
+
+// exceedsAged reports whether a cost is above twice that of a fresh copy, and a slack for the fixed costs of small sizes.
+func (w *world) exceedsAged(aged, fresh, slack int) bool {
+	return aged > fresh && !w.allow(agedCosts, aged <= 2*fresh+slack)
+}
+
+// expected reports whether a finding of the doctor is true of a sound simulation.
+func (w *world) expected(c *cell, f types.Finding) bool {
+	if f.Check == "time" && w.wrongClock {
+		// A clock that was behind at a start seems to jump when it is corrected.
+		return w.allow(clocksJumped, strings.Contains(f.Why, "have jumped")) || w.allow(earlyLevelClock, strings.HasPrefix(f.Why, "log time"))
+	}
+	warns := []string{"limits"} // those of the real machine
+	if len(c.hosts) == 2 {
+		warns = append(warns, "quorum")
+	}
+	if w.level < newest {
+		warns = append(warns, "versions")
+	}
+	return f.Result == "warning" && slices.Contains(warns, f.Check)
+}
+
+// longestJump is the lag beyond which cluster time needs the operator's repair (docs/specs/time.md).
+const longestJump = 366 * 24 * time.Hour
+
+// repairTimeIfAdvised does what the doctor advises after years without nodes, or a start with a wrong clock.
+func (w *world) repairTimeIfAdvised(c *cell, found string) {
+	afterYears := w.report.Stopped > longestJump && strings.Contains(found, "does not follow so far by itself")
+	if w.allow(timeNeedsRepair, afterYears || w.wrongStart && strings.Contains(found, "it slows down if they stay behind")) {
+		w.at(c.hosts...).try("cluster", "repair-time", "--yes")
+	}
+	if afterYears {
+		w.loseUsage(skippedMonths, w.tenantsIn(c)...)
+	}
+}
