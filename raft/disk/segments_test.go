@@ -22,10 +22,7 @@ import (
 var plainFiles = segmentFiles{osFiles{}}
 
 // watchedFiles calls a function around each change of a segment. Its error prevents a write.
-type watchedFiles struct {
-	segmentFiles
-	step func() error
-}
+type watchedFiles struct{ step func() error }
 
 type watchedFile struct {
 	types.WritableFile
@@ -36,6 +33,12 @@ func (w watchedFiles) Create(directory, name string, size uint64) (types.Writabl
 	_ = w.step()
 	created, err := plainFiles.Create(directory, name, size)
 	return watchedFile{created, w.step}, err
+}
+
+func (watchedFiles) ListDir(directory string) ([]string, error) { return plainFiles.ListDir(directory) }
+
+func (watchedFiles) OpenReader(directory, name string) (types.ReadableFile, error) {
+	return plainFiles.OpenReader(directory, name)
 }
 
 func (watchedFiles) OpenWriter(directory, name string) (types.WritableFile, error) {

@@ -59,6 +59,9 @@ func checkAgeing(s step, c *cell) {
 	_, disk := costs(s.world, c)
 	b := createBackup(s, c, "full")
 	fresh := openBeside(s, b, false)
+	for _, t := range s.copies { // they are in the cell's memory too
+		readLines(s.world, &tenant{Account: t.Account}, fresh.hosts[0])
+	}
 	freshMemory, freshDisk := costs(s.world, fresh)
 	fresh.destroy()
 	if s.exceedsAged(memory, freshMemory, memorySlack) {

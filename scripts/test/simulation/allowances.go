@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
 // Allowance is a case in which the simulation checks less than usual, or leaves a step out, because the manual promises less. There
@@ -61,6 +62,7 @@ var (
 	ambiguousMoment = granted("specs/backup.md", "the moments that the clock has passed twice, the pauses next to them")
 	setAside        = granted("SECURITY.md", "has moved aside | everything | you delete them |")
 	agedCosts       = granted("BENCHMARKS.md", "aged databases, which can take almost twice the memory and scan time of a fresh copy")
+	settledAhead    = granted("specs/time.md", "Nodes check the expiry of keys by the agreed time, or by settled time if that is over 2 s later.")
 	clocksJumped    = granted("HEALTH.md", "no majority of clocks agrees; they have jumped while the node ran")
 )
 
@@ -97,6 +99,12 @@ func (w *world) forget(a Allowance, t *tenant) {
 // exceedsAged reports whether a cost is above twice that of a fresh copy, and a slack for the fixed costs of small sizes.
 func (w *world) exceedsAged(aged, fresh, slack int) bool {
 	return aged > fresh && !w.allow(agedCosts, aged <= 2*fresh+slack)
+}
+
+// endsEarly reports whether a key is refused shortly before its end, since a wrong clock has left settled time ahead. Beyond 15 s
+// the doctor would complain.
+func (w *world) endsEarly(key model.Key, o outcome) bool {
+	return w.allow(settledAhead, o.is(types.CodeInvalidToken) && w.wrongClock && !key.Works(time.Now().Add(15*time.Second)))
 }
 
 // expected reports whether a finding of the doctor is true of a sound simulation.

@@ -46,6 +46,7 @@ func moveTenant(s step) {
 		s.repair()
 	}
 	to := choose(s, "to", without(s.cells, t.cell)...)
+	rememberMonths(s.world, t)
 	arguments, meanwhile := []string{"tenant", "move", t.argument(), "--to", to.name}, choose(s, "meanwhile", "wait", "wait", "write", "go-on")
 	if meanwhile != "wait" {
 		arguments = append(arguments, "--no-wait")
@@ -121,6 +122,9 @@ func drainCell(s step) {
 	removes := c != s.cells[0] && choose(s, "remove", true, true, false)
 	s.repair()
 	tenants := s.tenantsIn(c)
+	for _, t := range tenants {
+		rememberMonths(s.world, t)
+	}
 	if slices.ContainsFunc(tenants, func(t *tenant) bool { return t.undo != nil && t.works() }) {
 		s.must("cell", "drain", c.name)
 		s.eventually("drain", moveTime, func() string {

@@ -173,7 +173,7 @@ func judgeKey(w *world, what string, key model.Key, valid []types.Code, send fun
 		valid = nil
 	}
 	o := send()
-	if !key.Works(time.Now()) {
+	if !key.Works(time.Now()) || w.endsEarly(key, o) {
 		valid = append(valid, types.CodeInvalidToken)
 	}
 	if !o.is(valid...) {

@@ -20,6 +20,7 @@ func copyTenant(s step, b *backup, t *tenant, name string) *tenant {
 	copied.Plan, copied.Content, copied.Possible = s.current(then.Plan), then.Content, then.Possible
 	copied.readCommitted = t.readCommitted
 	adopt(s.world, copied)
+	s.copies = append(s.copies, copied)
 	if t.cell == b.cell && t.cell.dedicated && !copied.cell.dedicated {
 		s.fail("placement", "%s is in the dedicated cell %s, and its copy in %s", t, t.cell, copied.cell)
 	}

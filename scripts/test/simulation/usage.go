@@ -33,6 +33,15 @@ func shownUsage(w *world, t *tenant) (total model.Usage) {
 	return total
 }
 
+// rememberMonths notes a tenant's usage before a move. After an outage a restored cell may be months behind the target, which then
+// keeps only the last of the months that it gets.
+func rememberMonths(w *world, t *tenant) {
+	if w.report.Stopped > 0 && !w.disturbed() && t.Status != model.Deleted && (t.user == "" || w.hub.published) {
+		time.Sleep(spreadTime)
+		shownUsage(w, t)
+	}
+}
+
 // checkUsage compares what is billed with what was admitted. There must be no faults.
 func checkUsage(w *world) {
 	time.Sleep(2 * hubPoll)

@@ -40,6 +40,7 @@ type world struct {
 	operator     string  // a key that never ends
 	cells        []*cell // the home is the first
 	tenants      []*tenant
+	copies       []*tenant // all that were made, also only to check a backup
 	operatorKeys model.Keys
 	backups      []*backup
 	bearers      map[string][]*tenant // those that have ever had a name

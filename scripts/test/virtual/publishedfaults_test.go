@@ -114,10 +114,13 @@ func TestPublished_ARevokedKeyEndsWithItsLifetime(t *testing.T) {
 			time.Sleep(time.Second)
 			hub.revoke(who.hubUser)
 			time.Sleep(lifetime)
-			if _, err := n.Service.OwnKeys(t.Context(), earlier); refusal.CodeOf(err) != refusal.InvalidToken {
-				t.Errorf("a principal from before: got %v, want %s", err, refusal.InvalidToken)
+			for _, want := range []refusal.Code{refusal.NotReady, refusal.InvalidToken} { // before and after the hub is asked
+				if _, err := n.Service.OwnKeys(t.Context(), earlier); refusal.CodeOf(err) != want {
+					t.Errorf("a principal from before: got %v, want %s", err, want)
+				}
+				c.want(n, who, "RETURN 1", refusal.InvalidToken)
+				time.Sleep(5 * time.Second)
 			}
-			c.want(n, who, "RETURN 1", refusal.InvalidToken)
 		})
 }
 
