@@ -33,4 +33,8 @@ func TestAwaitRoom_RepeatsAWriteUntilItFitsButNeverASync(t *testing.T) {
 	if err := file.Sync(); !errors.Is(err, syscall.ENOSPC) {
 		t.Errorf("a sync that has failed gives %v", err)
 	}
+	refusals[files.Write] = 1000
+	if _, err := file.Write([]byte("block")); !errors.Is(err, syscall.ENOSPC) {
+		t.Errorf("a write that never fits gives %v", err)
+	}
 }

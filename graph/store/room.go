@@ -41,14 +41,17 @@ type waitingFS struct {
 	plain vfs.FS
 }
 
-// AwaitRoom returns options with which a write that finds the disk full is repeated for as long as await returns true. Room that
+// maxRoomWaits bounds the waits of one write. A disk that has free space and still refuses it lacks something else, such as inodes.
+const maxRoomWaits = 20
+
+// AwaitRoom returns options with which a write that finds the disk full is repeated each time that await returns true. Room that
 // was free a moment ago may be too little for it, or a compaction may have taken it.
 func (o Options) AwaitRoom(await func() bool) Options {
 	patient := files.System{}.With(func(call files.Call, run func() error) error {
-		for {
+		for waits := 0; ; waits++ {
 			err := run()
 			final := call.Op == files.Sync || call.Op == files.WriteBack || call.Op == files.Close // the kernel may have dropped the data
-			if final || !errors.Is(err, syscall.ENOSPC) && !errors.Is(err, syscall.EDQUOT) || !await() {
+			if final || waits == maxRoomWaits || !errors.Is(err, syscall.ENOSPC) && !errors.Is(err, syscall.EDQUOT) || !await() {
 				return err
 			}
 		}
