@@ -53,6 +53,7 @@ var (
 	onlyUser        = granted("HIVEHUB_INTEGRATION.md", "A cluster's only active user is therefore never suspended by a 404.")
 	oldClusterID    = granted("UPGRADE.md", "Below level 9 it reports usage to HiveHub under the old cluster id.")
 	lentTokens      = granted("specs/ledger.md", "Tokens that were lent in advance stay valid for their lease when the tenant's rate or burst is lowered.")
+	constraintWaits = granted("TRANSACTIONS.md", "| creates a constraint | has written under its label or type, and the other way round |")
 	timeNeedsRepair = granted("CLUSTER.md", "Once the clocks are right, `nexus cluster repair-time --yes` sets the cluster's time to theirs.")
 )
 

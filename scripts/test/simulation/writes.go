@@ -150,6 +150,11 @@ func toggleDatabase(s step) {
 // changeSchema creates and drops some indexes and constraints.
 func changeSchema(s step) {
 	t, database := inDatabase(s)
+	if s.allow(constraintWaits, t.open != nil && (s.neo4j || t.readCommitted)) {
+		t.open.commit(s.world, t, true)
+		t.open = nil
+		s.repair() // the outcome may be unknown
+	}
 	for i := range choose(s, "count", 1, 3, 6) {
 		d, has := choose(s, fmt.Sprint("d", i+1), model.Definitions...), t.Content[database]
 		if !apply(s.world, t, database, d.Toggle(has), false) {
