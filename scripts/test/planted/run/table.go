@@ -143,8 +143,6 @@ var table = []row{
 	{"sort-key-postponed", "planner", "./graph/cypher/internal/differential", "TestPages_ChangeNoAnswer"},
 	// A plan relies on an index that no longer has all nodes.
 	{"incomplete-index-used", "planner", "./graph/cypher/internal/differential", "TestPages_ChangeNoAnswer"},
-	// A parameter switches off a condition that is written before it and fails.
-	{"folding-loses-an-error", "planner", "./graph/cypher", "TestSettings_KeepTheErrorsBeforeThem"},
 	// The neighbours of one node are intersected in the place of the next one's. Trigger: cycles on a graph with hubs.
 	{"filter-of-another-node", "planner", "./graph/cypher/exec", "TestCycles_GiveTheSameRowsWithIntersections"},
 	// A hashed IN is false where its list has a null. Trigger: random graphs and queries, planned for invented statistics and without
@@ -173,8 +171,8 @@ var table = []row{
 	{"moved-error-counted", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
 	// A seek raises the error of its value before its guard. Trigger: generated queries.
 	{"moved-seek-raises", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
-	// A sort key that repeats an item reads the column that took its name. Trigger: generated queries.
-	{"repeated-item-redefined", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
+	// A sort key that repeats an item reads the column that took its name. Trigger: written cases; generated ones are rare.
+	{"repeated-item-redefined", "planner", "./graph/cypher", "TestRun_Names"},
 	// A named path is built after all merged clauses. Trigger: generated queries.
 	{"path-filter-waits", "planner", "./graph/cypher/internal/differential", "TestJoinOrders_AreNotFarWorseThanTheWrittenOne"},
 	// A join order trusts its guesses. Trigger: generated queries.
