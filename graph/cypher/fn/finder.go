@@ -45,7 +45,7 @@ func (c *Context) Pattern(expression string) (*regex.Pattern, error) {
 
 // Regex returns a regular expression with the flags that a dialect implies.
 func Regex(d dialect.Dialect, expression string) string {
-	if d.Has(dialect.CaseFolding) {
+	if d.Has(dialect.CaseFolding) || len(expression) > regex.MaxExpression { // one that will be refused is not copied
 		return expression
 	}
 	return regex.UnicodeCase + expression
