@@ -20,6 +20,11 @@ func (r *Reclaimer) DiscardableBytes() uint64 {
 	return r.live.Load().DiskUsage() + uint64(max(0, r.machine.cache.diskBytes.Load()))
 }
 
+// Damaged reports whether this node's copy of some data is known to be damaged. It makes no call to the disk.
+func (r *Reclaimer) Damaged() bool {
+	return r.machine.StoreUnreadable() != nil || r.live.Load().Damage() != nil || len(r.machine.Integrity().Impaired()) > 0
+}
+
 // DiscardStore deletes the store, if that frees the space which a snapshot lacks and nothing else does. It reports whether it did.
 // The caller must know that other nodes have everything that this one has applied.
 func (r *Reclaimer) DiscardStore(missingBytes uint64) (bool, error) {

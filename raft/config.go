@@ -110,6 +110,8 @@ type Config struct {
 	DiscardStore func(missingBytes uint64) (bool, error)
 	// DiscardAlone lets DiscardStore be called without that majority.
 	DiscardAlone bool
+	// Damaged reports whether this node's copy of the data is damaged, so that it does not count for another's majority. May be nil.
+	Damaged func() bool
 	// StallLimit is how long a write to the log may take before Fatal is called; 0 = five minutes.
 	StallLimit time.Duration
 	// Archives returns, by name, the last entry that each archive has; 0 if that is unknown. The log after it is kept (R26). May be nil.

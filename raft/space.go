@@ -49,11 +49,11 @@ func (n roomMaker) makeRoom(sizeBytes uint64) (missingBytes uint64) {
 	return c.claimDisk(sizeBytes)
 }
 
-// othersHoldTheData reports whether a majority of the voters, without this node, is healthy and has applied more than it.
+// othersHoldTheData reports whether a majority of the voters, without this node, is healthy, undamaged, and has applied more than it.
 func (n roomMaker) othersHoldTheData() bool {
 	status, holders := n.monitor.Status(n.life.Context()), 0
 	for _, m := range status.Members {
-		if m.Voter && m.ID != n.config.NodeID && m.Healthy() && m.AppliedIndex > n.machine.Applied() {
+		if m.Voter && m.ID != n.config.NodeID && m.Healthy() && !m.Damaged && m.AppliedIndex > n.machine.Applied() {
 			holders++
 		}
 	}

@@ -46,7 +46,7 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 	n.monitor = survey.New(survey.Config{
 		NodeID: c.NodeID, Name: c.Name, ClusterID: c.ClusterID, Space: c.measuredDisk, HTTPAddress: c.HTTPAddress, BoltAddress: c.BoltAddress,
 		Version: c.Version, Revision: c.Revision, Level: c.Level, Factor: factor, TLS: c.TLS, Clock: c.Clock, Disk: c.Disk,
-		ResidentBytes: c.ResidentBytes, Holds: n.holds,
+		ResidentBytes: c.ResidentBytes, Damaged: c.Damaged, Holds: n.holds,
 	}, n.life, machine, n.engine, n.peers, n.progress)
 
 	n.leadership = leadership.NewTracker(leadership.TrackerConfig{

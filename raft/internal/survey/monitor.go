@@ -38,6 +38,7 @@ type Config struct {
 	Disk                     interface{ State() reserve.State }
 	Space                    func() (freeBytes, totalBytes uint64) // as last measured
 	ResidentBytes            func() uint64
+	Damaged                  func() bool
 	Holds                    *retention.Holds
 }
 
@@ -148,7 +149,7 @@ func (m *Monitor) describe(server hraft.Server, answer *Report, status Status) M
 		member.Peer, member.AppliedIndex, member.DiskFree = answer.Peer, answer.Applied, answer.DiskFree
 		member.ResidentBytes, member.Level = answer.Resident, max(firstLevel, answer.Level)
 		member.Behind = status.CommitIndex - min(status.CommitIndex, answer.Applied)
-		member.DiskStall = answer.DiskStall
+		member.DiskStall, member.Damaged = answer.DiskStall, answer.Damaged
 	}
 	return member
 }

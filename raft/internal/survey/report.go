@@ -36,6 +36,7 @@ type Report struct {
 	DiskTotal         uint64                          `msgpack:"disk_total"`
 	DiskTight         bool                            `msgpack:"disk_tight,omitempty"`
 	DiskStall         time.Duration                   `msgpack:"disk_stall,omitempty"`
+	Damaged           bool                            `msgpack:"damaged,omitempty"`
 	CertificateExpiry time.Time                       `msgpack:"certificate_expiry,omitempty"`
 	AuthorityExpiry   time.Time                       `msgpack:"authority_expiry,omitempty"`
 	Term              uint64                          `msgpack:"term"`
@@ -97,6 +98,7 @@ func (m *Monitor) ownReport() Report {
 	status.Term, status.Followers = m.engine.Raft().CurrentTerm(), m.followers()
 	status.CertificateExpiry, status.AuthorityExpiry = m.config.TLS.Expiry()
 	status.DiskFree, status.DiskTotal = m.config.Space()
+	status.Damaged = m.config.Damaged != nil && m.config.Damaged()
 	if m.config.ResidentBytes != nil {
 		status.Resident = m.config.ResidentBytes()
 	}

@@ -46,6 +46,8 @@ type Member struct {
 	Stalled  bool                  // it does not replicate the log, even if it answers
 	// DiskStall is how long a stalled call to its disk has taken so far; 0 if there is none.
 	DiskStall time.Duration
+	// Damaged means that some of its data cannot be read, or differs from that of the others.
+	Damaged bool
 }
 
 // Healthy reports whether the member answers and replicates the log.

@@ -34,6 +34,8 @@ type lagging struct {
 	logs apitest.Logged
 	// discardAlone is --discard-store for the next start.
 	discardAlone atomic.Bool
+	// damaged names a node that reports damage to its store.
+	damaged atomic.Value
 }
 
 // slowConn delays all but small messages, such as heartbeats.
@@ -56,8 +58,10 @@ func startLaggingAfter(t *testing.T, seenWrites, missedWrites int) *lagging {
 	l.replicas = startReplicas(t, 3, apitest.Options{
 		Logger:    slog.New(slog.NewTextHandler(&l.logs, &slog.HandlerOptions{Level: slog.LevelDebug})),
 		Unaudited: true, // its allowance would fill the small disks
-		Raft: func(_ string, c *raft.Config) {
+		Raft: func(name string, c *raft.Config) {
 			c.DiscardAlone = l.discardAlone.Load()
+			damaged := c.Damaged
+			c.Damaged = func() bool { return damaged() || l.damaged.Load() == name }
 			dial := c.Dial
 			c.Knobs.SnapshotEntries = trailingEntries
 			c.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {

@@ -119,3 +119,17 @@ func TestCatchUp_KeepsTheSecondCopyUnlessTheOperatorDecides(t *testing.T) {
 		l.awaitInstall()
 	})
 }
+
+func TestCatchUp_DoesNotCountADamagedCopy(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		l := startCrowded(t)
+		leader := l.Leader(t)
+		l.damaged.Store(l.Nodes[slices.IndexFunc(l.Nodes, func(n *apitest.Node) bool { return n != leader && n != l.late })].Name)
+		l.late.Reopen()
+		if time.Sleep(time.Minute); l.discards() > 0 {
+			t.Fatal("the store was discarded while only one other node had an undamaged copy")
+		}
+		l.damaged.Store("")
+		l.awaitInstall()
+	})
+}

@@ -65,7 +65,7 @@ func (n *Node) raftConfig(c *config.Config, files nodeFiles) raft.Config {
 		Logger: n.logger, Level: fsm.FeatureLevel,
 		Listen: n.env.Listen, Dial: n.env.Dial, GossipTransport: n.env.Gossip, Clock: n.env.Now, Time: timekeeper{machine},
 		Fatal: n.fatal, Files: n.disk, Watchdog: n.watchdog, Archives: n.archives,
-		DiscardStore: machine.Reclaimer().DiscardStore, DiscardAlone: c.DiscardStore,
+		DiscardStore: machine.Reclaimer().DiscardStore, DiscardAlone: c.DiscardStore, Damaged: machine.Reclaimer().Damaged,
 		AllowsStableConversion: func() bool { return machine.FeatureLevel() >= command.LevelBounds },
 	}
 	if files.operator != nil {
