@@ -35,6 +35,8 @@ type TokenRequest struct {
 	// DebtNs measures the requests that the node has admitted locally since it last told the leader, as the time that
 	// the tenant's bucket needs to refill their tokens.
 	DebtNs int64 `msgpack:"-"`
+	// Queued are those of the waiting requests that keep their place in the tenant's queue. It is sent in the extension too.
+	Queued Turns `msgpack:"-"`
 }
 
 // Loan is the leader's answer to a TokenRequest.
@@ -58,6 +60,10 @@ type Loan struct {
 	// Retry means that the leader expects recalled tokens shortly, so all waiting requests should ask again after
 	// NextNs.
 	Retry bool `msgpack:"-"`
+	// Served are the tokens of Now that are for queued statements. Queue are the statements that still wait, on all nodes. If there
+	// are any, TurnNs is the least time until the node's next one has a token.
+	Served, Queue Turns `msgpack:"-"`
+	TurnNs        int64 `msgpack:"-"`
 }
 
 // advance is the leader's record of the tokens that it has lent to one node in advance.
@@ -149,16 +155,17 @@ func (x *rateState) lend(l *advance, ask TokenRequest, bucket Rate, most uint64,
 	spent := minus(ask.Spent, l.spent)
 	l.spent, l.ahead, l.until = max(l.spent, ask.Spent), max(l.ahead, ask.Spent), now+int64(LeaseWait)
 	x.resize(now)
-	x.pool, answer.Now = x.pace.Take(x.pool, now, ask.Waiting)
+	x.pool, answer.Now = x.pace.Take(x.pool, now, x.divide(l.node, ask, &answer, now))
 	x.lent = plus(x.lent, spent+answer.Now)
 	surplus := minus(x.pace.level(x.pool, now)/Micro, min(bucket.Burst/2, advanceThreshold))
-	if wanted := minus(min(most, 4*(spent+answer.Now)), l.ahead-l.spent); wanted > 0 && surplus > 0 {
+	if wanted := minus(min(most, 4*(spent+answer.Now)), l.ahead-l.spent); wanted > 0 && surplus > 0 && answer.Queue.Total() == 0 {
 		var more uint64
 		x.pool, more = x.pace.Take(x.pool, now, min(wanted, surplus))
 		l.ahead += more
 		x.resize(now)
 	}
 	answer.Ahead, answer.Left, answer.NextNs = l.ahead, x.pace.level(x.pool, now)/Micro, x.pace.Wait(x.pool, now)
+	x.schedule(l.node, &answer, now)
 	return answer
 }
 

@@ -55,6 +55,8 @@ type rateState struct {
 	// reference is a full-size token bucket that is charged only for requests known to have happened. It decides
 	// whether a request that finds the pool empty may wait.
 	reference Bucket
+	// queue orders the statements that wait for tokens; nil if none has for a while.
+	queue *tokenQueue
 }
 
 // nodeDemand is the request rate that a node last reported for a tenant.
