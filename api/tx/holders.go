@@ -27,7 +27,7 @@ func (t *Transaction) SetClient(keyID string, metadata *value.Map, query lock.Wa
 // TakesLocks reports whether its statements take locks.
 func (t *Transaction) TakesLocks() bool { return t.shared }
 
-// Waited returns how long its statements have waited for locks.
+// Waited returns how long its statements have waited for locks, and for the log.
 func (t *Transaction) Waited() time.Duration { return t.waited }
 
 // Locking describes an open transaction that takes locks. Its number is that of its first statement's query.

@@ -191,7 +191,9 @@ func (t *Transaction) catchUp(ctx context.Context, q *cypher.Query) error {
 	if t.confirm == nil || !t.readCommitted && !q.Writes() {
 		return nil
 	}
-	if err := t.confirm(ctx); err != nil || !t.readCommitted {
+	began := time.Now()
+	err := t.confirm(ctx)
+	if t.waited += time.Since(began); err != nil || !t.readCommitted {
 		return err
 	}
 	newest, index, err := t.newest(ctx)

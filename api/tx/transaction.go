@@ -203,7 +203,9 @@ const (
 // block reserves the draft's next ids.
 func (t *Transaction) block(kind graph.EntityKind) (graph.Block, error) {
 	size := min(max(2*t.reserved[kind], firstBlock), lastBlock)
+	began := time.Now()
 	block, err := t.reserve(t.statement, kind, size)
+	t.waited += time.Since(began)
 	if expired := t.statement.Err(); err != nil && expired != nil {
 		err = expired // whether ids were reserved makes no difference then
 	}
