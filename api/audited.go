@@ -97,8 +97,8 @@ func (s *Service) Record(r audit.Record) {
 	}
 }
 
-// keepAuthFailures records, until ctx ends, the failed authentications that got no record of their own.
-func (s *Service) keepAuthFailures(ctx context.Context) {
+// keepRefusals calls recordRefusals every second, until ctx ends.
+func (s *Service) keepRefusals(ctx context.Context) {
 	if s.audit == nil {
 		return
 	}
@@ -108,17 +108,20 @@ func (s *Service) keepAuthFailures(ctx context.Context) {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
-			s.recordAuthFailures()
+			s.recordRefusals()
 			return
 		}
-		s.recordAuthFailures()
+		s.recordRefusals()
 	}
 }
 
-// recordAuthFailures records the number of failed authentications that got no record of their own.
-func (s *Service) recordAuthFailures() {
+// recordRefusals records the numbers of failed authentications and of refused requests that got no record of their own.
+func (s *Service) recordRefusals() {
 	if n := s.authFailures.take(); n > 0 {
-		s.recordEvent(audit.Record{Function: actAuthenticate, Outcome: audit.Denied, Code: string(refusal.InvalidToken), Object: "more of the same", Rows: n})
+		s.recordEvent(audit.Record{Function: actAuthenticate, Outcome: audit.Denied, Code: string(refusal.InvalidToken), Object: lifecycle.MoreOfTheSame, Rows: n})
+	}
+	for _, r := range s.pipeline.TakeRefusals() {
+		s.recordEvent(r)
 	}
 }
 

@@ -83,7 +83,7 @@ func (s *Service) followLeadership() {
 	s.owned.Go(func() { s.Transactions().EndAbandoned(ctx) })
 	s.owned.Go(func() { s.warm(ctx) })
 	s.owned.Go(func() { s.ledger.Follow(ctx) })
-	s.owned.Go(func() { s.keepAuthFailures(ctx) })
+	s.owned.Go(func() { s.keepRefusals(ctx) })
 	s.owned.Go(func() { s.cells.Follow(ctx) })
 	s.owned.Go(func() {
 		for awaitNoLeader(ctx, s.node, outcomeTimeout) {

@@ -205,7 +205,7 @@ func (s *Service) openParts(c Config) (err error) {
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Transactions: s.openTransactions, Unsettled: s.ledger.Meter.Unsettled, Logger: c.Logger,
 		Renew: c.Renew, Record: s.recordEvent, Settings: c.Settings, Hub: c.Control != nil,
 	})
-	s.pipeline = lifecycle.New(s.gate, s.Group, s, s.recent, cmp.Or(c.LockWait, DefaultLockWait))
+	s.pipeline = lifecycle.New(s.gate, s.Group, s, s.recent)
 	s.top = top.New(c.Machine, c.Node, s.gate, s.recent)
 	s.txNumbers, err = txnumber.New(txnumber.Config{Node: c.Node, Leader: s.leader, Gate: s.gate, Txs: s.txs, Secret: c.Secret, ClusterID: c.ClusterID})
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
 // RateQuery is Rate for a query whose time limit has been running since a given time: a wait for a token ends when the time is up.
@@ -21,8 +22,8 @@ func (g *Gate) RateQuery(ctx context.Context, p tenancy.Principal, since time.Ti
 	return g.standing(t, t.AdmitWithin(func() (context.Context, context.CancelFunc) { return g.WithTimeLimit(ctx, p, since, timeout()) }))
 }
 
-// RatePaced is RateQuery with meter.Tenant.AdmitPaced. waiting is called only if the request has to wait.
-func (g *Gate) RatePaced(p tenancy.Principal, since time.Time, timeout time.Duration, urgent bool, waiting func() context.Context) error {
+// RateInTurn is Rate with meter.Tenant.AdmitInTurn. within is called only if the statement has to wait, and bounds that.
+func (g *Gate) RateInTurn(p tenancy.Principal, turn ledger.TurnKind, within func() (context.Context, context.CancelFunc)) error {
 	if p.Tenant().IsZero() {
 		return nil
 	}
@@ -30,7 +31,7 @@ func (g *Gate) RatePaced(p tenancy.Principal, since time.Time, timeout time.Dura
 	if err != nil {
 		return g.Explain(err)
 	}
-	if err = t.AdmitPaced(urgent, func() (context.Context, context.CancelFunc) { return g.WithTimeLimit(waiting(), p, since, timeout) }); err != nil {
+	if err = t.AdmitInTurn(turn, within); err != nil {
 		_, err = g.standing(t, err)
 	}
 	return err

@@ -52,6 +52,8 @@ type Options struct {
 	QueriesAtOnce, QueriesQueued int
 	// QueryMemoryBytes is the memory of all queries of a node; 0 = the default.
 	QueryMemoryBytes int64
+	// MaxFiles is how many files each node believes that it may open; 0 for any number.
+	MaxFiles uint64
 	// Unaudited is audit.enabled = false.
 	Unaudited bool
 	// Logger receives the logs of all nodes; nil discards them.

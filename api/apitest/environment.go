@@ -62,7 +62,8 @@ func (n *Node) environment(faults *Logged) nodetest.Environment {
 		Now:   func() time.Time { return time.Now().Add(time.Duration(n.Ahead.Load())) },
 		Files: files.System{}.With(n.measureDisk), Store: n.Store,
 		Processors: func() int { return runtime.GOMAXPROCS(0) }, LimitMemory: func(uint64, *slog.Logger) {},
-		Hangups: n.hangups, Reloading: nodetest.Reloading{Load: n.loadSettings, Level: new(slog.LevelVar)},
+		MaxFiles: func() uint64 { return o.MaxFiles },
+		Hangups:  n.hangups, Reloading: nodetest.Reloading{Load: n.loadSettings, Level: new(slog.LevelVar)},
 		Exit: func(code int) { panic(fmt.Sprintf("%s exits with %d:\n%s", n.Name, code, faults)) },
 		Overrides: nodetest.Overrides{
 			Raft: n.overrideRaft, Service: n.overrideService, Bolt: o.Bolt, RPC: o.RPC, MCP: o.MCP,

@@ -88,13 +88,22 @@ func (n *Network) Listen(_, address string) (net.Listener, error) {
 
 // Dial works like net.Dialer.DialContext.
 func (n *Network) Dial(ctx context.Context, _, address string) (net.Conn, error) {
+	return n.connect(ctx, address, n.Delay)
+}
+
+// DialNearby is Dial for a client that is next to its node: the connection has no delay.
+func (n *Network) DialNearby(ctx context.Context, _, address string) (net.Conn, error) {
+	return n.connect(ctx, address, nil)
+}
+
+func (n *Network) connect(ctx context.Context, address string, delay func() time.Duration) (net.Conn, error) {
 	n.mu.Lock()
 	to := n.ports[address]
 	n.mu.Unlock()
 	if to == nil {
 		return nil, fmt.Errorf("dial %s: %w", address, syscall.ECONNREFUSED)
 	}
-	there, back := newFlow(n.Delay), newFlow(n.Delay)
+	there, back := newFlow(delay), newFlow(delay)
 	select {
 	case to.coming <- &end{in: there, out: back, here: to.at, other: "dialled"}:
 		return &end{in: back, out: there, here: "dialled", other: to.at}, nil

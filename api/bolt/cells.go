@@ -99,7 +99,10 @@ func (s *session) enter(request cells.Request, credential string) (cells.Pass, e
 func (s *session) dispatch(m message) error {
 	tag := m.tag()
 	if s.tenant.IsZero() || m.refused != nil || tag == tagLogoff || !s.server.config.Service.Router().Active() {
-		return s.handle(m)
+		err := s.handle(m)
+		if s.leaveCell(); err != errForwardAgain { // the cluster may have become a cell during a wait
+			return err
+		}
 	}
 	for {
 		if s.upstream != nil {
@@ -110,16 +113,40 @@ func (s *session) dispatch(m message) error {
 		if tag != tagRun && tag != tagBegin && tag != tagCommit && tag != tagRoute {
 			return s.handle(m)
 		}
-		pass, err := s.enter(cells.Request{Name: cells.Name{Tenant: s.tenant}, Urgent: s.tx != nil}, s.credential)
-		if err != nil {
+		err := s.enterCell()
+		if err == nil {
+			err = s.handle(m)
+			s.leaveCell()
+		}
+		if err != errForwardAgain {
 			return err
 		}
-		if !pass.Elsewhere {
-			defer pass.Leave()
-			s.epoch = pass.Epoch
-			return s.handle(m)
-		}
 	}
+}
+
+// enterCell counts the session's request as running in this cell, until leaveCell. It returns errForwardAgain if the session has
+// got an upstream instead.
+func (s *session) enterCell() error {
+	pass, err := s.enter(cells.Request{Name: cells.Name{Tenant: s.tenant}, Urgent: s.tx != nil}, s.credential)
+	if err != nil {
+		return err
+	}
+	if pass.Elsewhere {
+		return errForwardAgain
+	}
+	s.pass, s.epoch = pass, pass.Epoch
+	return nil
+}
+
+func (s *session) leaveCell() {
+	s.pass.Leave()
+	s.pass = cells.Pass{}
+}
+
+// leftCell reports whether an error sends a message to another cell, which then answers and records it.
+func leftCell(err error) bool {
+	_, moved := errors.AsType[movedError](err)
+	return moved || err == errForwardAgain
 }
 
 // sendMoved tells the other cell where to send the request.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/internal/messagesize"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 )
 
@@ -55,7 +56,8 @@ func (in *inbox) read() message {
 	if err != nil {
 		return message{err: err}
 	}
-	whole := in.reader.Buffered() >= size+2
+	buffered, _ := in.reader.Peek(min(in.reader.Buffered(), size+2))
+	whole := len(buffered) == size+2 && buffered[size]|buffered[size+1] == 0
 	if !whole {
 		if err := in.conn.SetReadDeadline(time.Now().Add(messageTimeout)); err != nil {
 			return message{err: err}
@@ -76,6 +78,7 @@ func (in *inbox) body(size int) (m message) {
 		}
 		if m.refused != nil { // the rest is read, since other messages follow
 			m.body = slices.Clone(m.body[:min(len(m.body), 2)])
+			m.load.Release()
 			_, m.err = in.reader.Discard(size)
 			continue
 		}
@@ -84,6 +87,7 @@ func (in *inbox) body(size int) (m message) {
 		_, m.err = io.ReadFull(in.reader, m.body[at:])
 	}
 	in.client.Keep(-m.reserved)
+	m.load.Evictable(in.abortWait)
 	if m.err != nil {
 		m.load.Release()
 		m.err = fmt.Errorf("read a message: %w", m.err)
@@ -93,6 +97,18 @@ func (in *inbox) body(size int) (m message) {
 	in.mu.Unlock()
 	return m
 }
+
+// abortRead frees the memory of a message that is still arriving. That ends the connection.
+func (in *inbox) abortRead() { _ = in.conn.SetReadDeadline(time.Now()) } // fails only if reading does
+
+// abortWait frees the memory of the messages of a session that waits for a token: the first fails, and those behind it are ignored.
+func (in *inbox) abortWait() {
+	if cancel := in.endWait.Load(); cancel != nil {
+		(*cancel)(errEvicted)
+	}
+}
+
+var errEvicted = refusal.New(refusal.Overloaded, "memory: the tenant's requests that wait for a token hold more than its share of this node's memory")
 
 // admit counts the memory for another chunk of a message.
 func (in *inbox) admit(m *message, size int) error {
@@ -111,6 +127,7 @@ func (in *inbox) admit(m *message, size int) error {
 		return err
 	case m.load == nil:
 		m.load = in.counter()
+		m.load.Evictable(in.abortRead)
 		return m.load.Grow(messageCopies * int64(total))
 	}
 	return m.load.Grow(messageCopies * int64(size))

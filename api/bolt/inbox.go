@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/running"
@@ -28,6 +29,8 @@ type inbox struct {
 	reader *bufio.Reader
 	// interrupt is called when a RESET arrives or the connection is lost while the session is busy.
 	interrupt func(lost bool)
+	// endWait ends the session's wait for a token; nil outside of one.
+	endWait atomic.Pointer[context.CancelCauseFunc]
 
 	mu      sync.Mutex // guards all below
 	arrived *sync.Cond

@@ -2,28 +2,73 @@ package bolt
 
 import (
 	"context"
+	"errors"
 	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
+// errForwardAgain means that the tenant has moved while a message waited for a token. It is sent to the tenant's new cell.
+var errForwardAgain = errors.New("the message is for another cell")
+
+// turn returns the kind of the next statement. The transaction is nil if there is none.
+func (t *transaction) turn() ledger.TurnKind {
+	switch {
+	case t == nil:
+		return ledger.TurnAlone
+	case t.held.Writes():
+		return ledger.TurnAfterWrite
+	}
+	return ledger.TurnInTransaction
+}
+
 // passRate counts the current request against its tenant's rate. Drivers do not retry a statement outside a transaction function, so
-// above the rate it waits: within timeout, 0 for the tenant's limit, and until a RESET.
-func (s *session) passRate(timeout time.Duration) error {
+// above the rate it waits: within the client's timeout, 0 for none, and until a RESET. It returns when the request got its token.
+func (s *session) passRate(turn ledger.TurnKind, timeout time.Duration) (time.Time, error) {
 	var waited context.Context
-	err := s.current.RatePaced(timeout, s.tx != nil && s.tx.held.Writes(), func() context.Context {
-		if waited == nil {
-			waited = s.watch()
+	err := s.current.RateInTurn(turn, func() (context.Context, context.CancelFunc) {
+		var done func()
+		if waited, done = s.beginWait(); timeout <= 0 {
+			return waited, done
 		}
-		return waited
+		ctx, cancel := context.WithDeadline(waited, s.current.Started.Add(timeout))
+		return ctx, func() { cancel(); done() }
 	})
 	if waited == nil {
-		return err
+		return s.current.Started, err
 	}
-	s.in.work(false)
-	switch {
-	case context.Cause(waited) == errInterrupted:
-		return errInterrupted
-	case err != nil:
-		return err
+	if refused, ok := errors.AsType[*refusal.Error](context.Cause(waited)); ok { // for its memory
+		return time.Time{}, refused
+	} else if context.Cause(waited) != errWaitOver {
+		return time.Time{}, errInterrupted
 	}
-	return s.renew() // the key may have been revoked meanwhile
+	if moved := s.enterCell(); moved != nil {
+		return time.Time{}, moved
+	}
+	if err != nil {
+		return time.Time{}, err
+	}
+	return time.Now(), s.renew() // the key may have been revoked meanwhile
+}
+
+var errWaitOver = errors.New("the wait for a token is over")
+
+// beginWait returns the context of a wait for a token. Until done, the request does not keep its tenant from moving, and its message
+// counts for the tenant and may be evicted.
+func (s *session) beginWait() (_ context.Context, done func()) {
+	ctx, cancel := context.WithCancelCause(s.watch())
+	s.leaveCell()
+	reserved := s.uncountedBytes
+	if err := s.client.Reserve(reserved); err != nil {
+		reserved = 0
+		cancel(err)
+	}
+	s.in.endWait.Store(&cancel)
+	return ctx, func() {
+		s.in.endWait.Store(nil)
+		s.client.Keep(-reserved)
+		s.in.work(false)
+		cancel(errWaitOver)
+	}
 }

@@ -85,8 +85,8 @@ func TestRate_WaitEnds(t *testing.T) {
 	})
 }
 
-func TestRate_BoundsItsQueueAndLetsWritersPass(t *testing.T) {
-	const waiting, beyond = 256, 3
+func TestRate_RefusesWhatWouldWaitTooLongAndLetsWritersPass(t *testing.T) {
+	const waiting, beyond = 61, 3 // at one token a second
 	inVirtualTime(t, oneASecond, func(w *world, _ tenancy.Principal) {
 		writer, others := w.login(), make([]*rawClient, waiting+beyond)
 		for i := range others {
@@ -130,5 +130,73 @@ func TestBegin_CountsAgainstTheRateInPlaceOfTheFirstStatement(t *testing.T) {
 		if took := time.Since(began); took < 10*time.Second || took > 11*time.Second {
 			w.t.Errorf("11 transactions took %v", took)
 		}
+	})
+}
+
+func TestRate_TimeLimitsBeginWithTheToken(t *testing.T) {
+	limits := oneASecond
+	limits.MaxQueryMs = tenancy.LimitOf(500)
+	inVirtualTime(t, limits, func(w *world, _ tenancy.Principal) {
+		c := w.login()
+		c.runWhole("RETURN 1")
+		for _, extra := range [][]any{nil, {"tx_timeout", 700}} {
+			c.run("CALL apoc.util.sleep(400) RETURN 1", extra...)
+			c.send(tagPull, options("n", -1))
+			c.expect("SUCCESS", "RECORD", "SUCCESS")
+		}
+	})
+}
+
+// queueWrites leaves a write waiting in each of many sessions, and returns what waits for their success.
+func (w *world) queueWrites(sessions int) (await func()) {
+	var all sync.WaitGroup
+	for range sessions {
+		c := w.login()
+		all.Go(func() { c.runWhole("CREATE () RETURN 1") })
+	}
+	<-time.After(time.Second)
+	return all.Wait
+}
+
+func TestRate_WaitersFollowTheirTenantToAnotherCell(t *testing.T) {
+	inVirtualTime(t, oneASecond, func(w *world, p tenancy.Principal) {
+		east, leader := w.cluster.AddCell(w.t, 1, "east").Nodes[0], w.cluster.Leader(w.t)
+		await, began := w.queueWrites(20), time.Now()
+		if r := leader.Do("POST", "/admin/tenants/"+p.Tenant().String()+"/move", w.cluster.OperatorKey, `{"to":"east"}`); r.Code != 202 {
+			w.t.Fatalf("the move: got %d %s", r.Code, r.Body)
+		}
+		apitest.WaitFor(w.t, "the arrival", func() bool {
+			residence, _ := east.Machine.Registry().Residence(p.Tenant())
+			return residence.Phase == tenancy.PhaseResident
+		})
+		if took := time.Since(began); took > 5*time.Second {
+			w.t.Errorf("the move took %v", took)
+		}
+		await()
+		w.login().count("[20]")
+	})
+}
+
+func TestRate_WaitersAreServedByANodeThatIsDrained(t *testing.T) {
+	inVirtualTime(t, oneASecond, func(w *world, _ tenancy.Principal) {
+		await, drained := w.queueWrites(20), w.cluster.Follower(w.t)
+		path := "/cluster/members/" + drained.Raft.Self().ID + "/drain"
+		if r := w.cluster.Leader(w.t).Do("POST", path, w.cluster.OperatorKey, ""); r.Code/100 != 2 {
+			w.t.Fatalf("the drain: got %d %s", r.Code, r.Body)
+		}
+		await()
+	})
+}
+
+func TestRate_WaitersOutliveTheLeader(t *testing.T) {
+	inVirtualTime(t, oneASecond, func(w *world, _ tenancy.Principal) {
+		var all sync.WaitGroup
+		for range 20 {
+			c := w.login()
+			all.Go(func() { c.runWhole("RETURN 1") })
+		}
+		<-time.After(2500 * time.Millisecond)
+		w.cluster.Leader(w.t).Stop(w.t)
+		all.Wait()
 	})
 }

@@ -88,7 +88,7 @@ func (s *Server) serve(session *session) {
 		return
 	}
 	if err := session.serve(); err != nil && !errors.Is(err, errGoodbye) && !errors.Is(err, io.EOF) && !errors.Is(err, net.ErrClosed) {
-		session.log().Debug("a Bolt connection ended", "client", session.conn.RemoteAddr(), "error", err)
+		s.config.Logger.Debug("a Bolt connection ended", "connection", session.id, "client", session.conn.RemoteAddr(), "error", err)
 	}
 }
 

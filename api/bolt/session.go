@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"runtime/debug"
 	"strconv"
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/running"
@@ -49,15 +49,18 @@ type session struct {
 	// sent is where another cell has found the tenant, if the session is for one of its clients. epoch is that of the last request.
 	sent     tenancy.Location
 	epoch    uint64
+	pass     cells.Pass // of the request that runs
 	upstream *upstream
 
 	current lifecycle.Request // the RUN, BEGIN, COMMIT or ROUTE that is being handled; they never overlap
-	work    work
-	look    *time.Timer // watches a long query
-	looking atomic.Bool // look is running
-	tx      *transaction
-	results openResults
-	usage   usage
+	// uncountedBytes is the memory of its message, unless a load counts that.
+	uncountedBytes int64
+	work           work
+	look           *time.Timer // watches a long query
+	looking        atomic.Bool // look is running
+	tx             *transaction
+	results        openResults
+	usage          usage
 }
 
 // errGoodbye ends a session without a failure.
@@ -141,6 +144,9 @@ func broken(code, format string, args ...any) error {
 func (s *session) handle(m message) error {
 	if m.refused != nil {
 		return m.refused
+	}
+	if s.uncountedBytes = 0; m.load == nil && len(m.body) > readerBytes {
+		s.uncountedBytes = messageCopies * int64(len(m.body))
 	}
 	reader := packstream.NewReader(m.body, counted(m.load))
 	reader.NoVectors = s.version.major < 6
@@ -244,6 +250,7 @@ func (s *session) close() {
 	s.results.drop()
 	s.endTx()
 	s.dropUpstream()
+	s.leaveCell() // after a panic
 	s.countTraffic()
 	s.in.discard()
 	s.wait()
@@ -277,5 +284,3 @@ func (s *session) stop() {
 func (s *session) newLoad() *running.Load {
 	return s.server.config.Service.LoadOf(s.context, s.tenant)
 }
-
-func (s *session) log() *slog.Logger { return s.server.config.Logger.With("connection", s.id) }

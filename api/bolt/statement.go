@@ -2,7 +2,6 @@ package bolt
 
 import (
 	"context"
-	"time"
 
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
@@ -24,7 +23,7 @@ func (s *session) run(f []value.Value) error {
 	s.beginRequest()
 	request := query.Request{
 		Query: f[0].Str(), Parameters: f[1].Map(), Format: s.version.format(s.utc), Patience: &r.patience,
-		Route: "BOLT RUN", ArrivedMs: s.current.Started.UnixMilli(), Since: s.current.Started,
+		Route: "BOLT RUN",
 	}
 	if r.inTx {
 		r.database, request.Timeout, request.Metadata = s.tx.database, s.tx.left(), s.tx.metadata
@@ -39,11 +38,17 @@ func (s *session) run(f []value.Value) error {
 
 // execute admits a statement and runs it.
 func (s *session) execute(r *result, request query.Request, bookmarks []string) (err error) {
-	defer func() { s.finish(r, err) }()
+	defer func() {
+		if leftCell(err) {
+			s.endRequest()
+		} else {
+			s.finish(r, err)
+		}
+	}()
 	if err := s.renew(); err != nil {
 		return err
 	}
-	leave, err := s.admit(request.Timeout)
+	leave, err := s.admit(&request)
 	if err != nil {
 		return err
 	}
@@ -57,25 +62,27 @@ func (s *session) execute(r *result, request query.Request, bookmarks []string) 
 	return s.during(func(ctx context.Context) error {
 		summary, err := s.evaluate(ctx, r, request, bookmarks)
 		s.current.Rows = int64(summary.Rows)
-		return r.finish(summary, s.causeOf(ctx, err))
+		return r.finish(summary, causeOf(ctx, err))
 	})
 }
 
-// admit admits a statement within its time limit. BEGIN has passed the rate for the first one of its transaction.
-func (s *session) admit(timeout time.Duration) (leave func(), err error) {
+// admit admits a statement, and starts its time. BEGIN has passed the rate for the first one of its transaction.
+func (s *session) admit(request *query.Request) (leave func(), err error) {
 	if err := s.client.Reserve(0); err != nil {
 		return nil, err
 	}
-	prepaid := s.tx != nil && s.tx.prepaid
-	if prepaid {
+	if leave, err = s.current.Enter(); err != nil {
+		return nil, err
+	}
+	if request.Since = s.current.Started; s.tx != nil && s.tx.prepaid {
 		s.tx.prepaid = false
-	}
-	if leave, err = s.current.Enter(); err != nil || prepaid {
-		return leave, err
-	}
-	if err := s.passRate(timeout); err != nil {
+		s.current.Prepaid()
+	} else if request.Since, err = s.passRate(s.tx.turn(), request.Timeout); err != nil {
 		leave()
 		return nil, err
+	}
+	if request.ArrivedMs = request.Since.UnixMilli(); s.tx != nil {
+		request.Timeout = s.tx.left()
 	}
 	return leave, nil
 }
@@ -100,7 +107,7 @@ func (s *session) evaluate(ctx context.Context, r *result, request query.Request
 }
 
 // causeOf returns why a statement ended, if the client ended it. An error that tells of committed batches stays.
-func (s *session) causeOf(ctx context.Context, err error) error {
+func causeOf(ctx context.Context, err error) error {
 	if refused, ok := refusedBy(err); ok && refused.More.Batches > 0 {
 		return err
 	}

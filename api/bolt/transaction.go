@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
 // endTimeout is how long the end of an abandoned transaction may take. It expires by itself later.
@@ -59,7 +60,17 @@ func (s *session) begin(f []value.Value) error {
 	}
 	defer s.countTraffic()
 	service := s.server.config.Service
-	if err := s.passRate(options.timeout); err != nil {
+	leave, err := s.current.Enter()
+	if err != nil {
+		return err
+	}
+	defer leave()
+	turn := ledger.TurnBegin
+	if options.readOnly {
+		turn = ledger.TurnBeginReadOnly
+	}
+	began, err := s.passRate(turn, options.timeout)
+	if err != nil {
 		return err
 	}
 	if err := s.client.Reserve(0); err != nil {
@@ -72,7 +83,7 @@ func (s *session) begin(f []value.Value) error {
 	opened := &transaction{database: s.named(options.database), metadata: options.metadata, filter: options.filter.over(s.filter), prepaid: true, epoch: s.epoch}
 	idle := tx.MaxIdle
 	if options.timeout > 0 { // the locks of a silent client end with that time
-		opened.ends, idle = s.current.Started.Add(options.timeout), min(idle, options.timeout)
+		opened.ends, idle = began.Add(options.timeout), min(idle, options.timeout)
 	}
 	err = s.during(func(ctx context.Context) (err error) {
 		opened.held, err = service.Transactions().Hold(ctx, s.principal, query.TxSpec{
@@ -130,6 +141,6 @@ func (s *session) endTx() {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.context), endTimeout)
 	defer cancel()
 	if err := held.Rollback(ctx); err != nil && refusal.CodeOf(err) != refusal.NotFound {
-		s.log().Debug("a transaction was not rolled back, and expires", "error", err)
+		s.server.config.Logger.Debug("a transaction was not rolled back, and expires", "connection", s.id, "error", err)
 	}
 }

@@ -72,22 +72,20 @@ func (t *Tenant) countRefusal(err error) error {
 	return err
 }
 
-func (t *Tenant) admit(within func() (context.Context, context.CancelFunc)) error {
+// takeOwn takes a token that this node holds: a local one, one lent in advance, or one of its share.
+func (t *Tenant) takeOwn() bool {
 	t.ensureSynced()
 	p := t.limiter.Load()
 	if !p.limited {
-		return nil
+		return true
 	}
 	now := t.meter.now()
 	t.lastNs.Store(now)
 	if t.takeLocal(p, now) {
 		t.addDebt(p, now)
-		return nil
+		return true
 	}
 	t.arrived.Add(1)
-	if now >= t.meter.consentEndsNs.Load() {
-		defer t.markDirty() // report the demand, by which the leader divides the rate
-	}
 	taken, ask := t.advance.take(now)
 	if taken {
 		t.addDebt(p, now)
@@ -96,16 +94,26 @@ func (t *Tenant) admit(within func() (context.Context, context.CancelFunc)) erro
 		t.advance.postpone(now + int64(time.Second))
 		t.meter.enqueue(t)
 	}
+	if now < t.meter.consentEndsNs.Load() {
+		return taken
+	}
+	defer t.markDirty() // report the demand, by which the leader divides the rate
 	if taken {
+		return true
+	}
+	verdict, _ := t.takeShare(now)
+	return verdict == ledger.Admitted
+}
+
+func (t *Tenant) admit(within func() (context.Context, context.CancelFunc)) error {
+	if t.takeOwn() {
 		return nil
 	}
-	lends := t.meter.canBorrow(now) && p.whole != ledger.Rate{}
+	p, now := t.limiter.Load(), t.meter.now()
 	if now >= t.meter.consentEndsNs.Load() {
-		var verdict ledger.Verdict
-		if verdict, p = t.takeShare(now); verdict == ledger.Admitted {
-			return nil
-		}
+		defer t.markDirty() // report that the share was too small
 	}
+	lends := t.meter.canBorrow(now) && p.whole != ledger.Rate{}
 	err := ErrRate
 	if lends && t.emptyNs.Load()-now > int64(t.meter.maxBucketWait(p.whole, now)) {
 		return err // the leader's pool is known to be empty

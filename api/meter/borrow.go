@@ -128,12 +128,15 @@ func (m *Meter) borrow(ctx context.Context, tenants []*Tenant) {
 	ctx, cancel := context.WithTimeout(ctx, borrowTimeout)
 	defer cancel()
 	asks, queues := make([]ledger.TokenRequest, len(tenants)), make([][]chan loanAnswer, len(tenants))
-	sent := m.now()
+	statements, sent := make([]*turns, len(tenants)), m.now()
 	for i, t := range tenants {
 		t.queue.due.Store(false) // clear before draining, so that a later request queues the tenant again
 		waiters, inGrace := t.queue.drain()
+		statements[i] = t.turns.Load()
+		queued := statements[i].queued()
 		queues[i], asks[i] = waiters, ledger.TokenRequest{
-			Tenant: t.id.Number(), Spent: t.advance.spent.Load(), Waiting: uint64(len(waiters)), InGrace: uint64(inGrace), DebtNs: t.takeDebt(sent),
+			Tenant: t.id.Number(), Spent: t.advance.spent.Load(), Waiting: uint64(len(waiters)) + queued.Total(), Queued: queued,
+			InGrace: uint64(inGrace), DebtNs: t.takeDebt(sent),
 		}
 	}
 	loans, err := m.config.Borrow(ctx, m.header.incarnation, asks)
@@ -145,7 +148,12 @@ func (m *Meter) borrow(ctx context.Context, tenants []*Tenant) {
 		return
 	}
 	for i, t := range tenants {
-		t.distribute(queues[i], asks[i].InGrace, loans[i], sent)
+		loan := loans[i]
+		loan.Now = minus(loan.Now, loan.Served.Total())
+		t.distribute(queues[i], asks[i].InGrace, loan, sent)
+		if statements[i] != nil {
+			t.serveLoan(statements[i], asks[i].Queued, loan, minus(loan.Now, uint64(len(queues[i]))), sent)
+		}
 	}
 }
 
@@ -158,6 +166,7 @@ func (m *Meter) failWaiting(tenants []*Tenant, queues [][]chan loanAnswer, err e
 	m.borrower.retryAtNs.Store(retryAt)
 	for i, t := range tenants {
 		t.advance.postpone(retryAt)
+		t.turns.Load().askAt(0)
 		for _, answer := range queues[i] {
 			answer <- loanAnswer{err: err}
 		}

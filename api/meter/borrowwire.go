@@ -11,7 +11,21 @@ type borrowRequest struct {
 	More        struct {
 		InGrace []uint64 `msgpack:"Patient"`
 		DebtNs  []int64
+		Queued  []queuedAsk `msgpack:",omitempty"`
 	} `msgpack:"-"`
+}
+
+// queuedAsk belongs to the token request with an index. Those without queued statements have none.
+type queuedAsk struct {
+	Index  int
+	Queued ledger.Turns
+}
+
+// queuedLoan is queuedAsk for a loan.
+type queuedLoan struct {
+	Index         int
+	Served, Queue ledger.Turns
+	TurnNs        int64
 }
 
 // Extension implements wire.Extended.
@@ -19,7 +33,10 @@ func (r *borrowRequest) Extension() any { return &r.More }
 
 func newBorrowRequest(incarnation uint64, asks []ledger.TokenRequest) *borrowRequest {
 	r := &borrowRequest{Incarnation: incarnation, Asks: asks}
-	for _, ask := range asks {
+	for i, ask := range asks {
+		if ask.Queued.Total() > 0 {
+			r.More.Queued = append(r.More.Queued, queuedAsk{i, ask.Queued})
+		}
 		r.More.InGrace, r.More.DebtNs = append(r.More.InGrace, ask.InGrace), append(r.More.DebtNs, ask.DebtNs)
 	}
 	return r
@@ -30,6 +47,11 @@ func (r *borrowRequest) asks() []ledger.TokenRequest {
 	for i := range min(len(r.Asks), len(r.More.InGrace), len(r.More.DebtNs)) {
 		r.Asks[i].InGrace, r.Asks[i].DebtNs = r.More.InGrace[i], r.More.DebtNs[i]
 	}
+	for _, one := range r.More.Queued {
+		if uint(one.Index) < uint(len(r.Asks)) {
+			r.Asks[one.Index].Queued = one.Queued
+		}
+	}
 	return r.Asks
 }
 
@@ -38,9 +60,10 @@ func (r *borrowRequest) asks() []ledger.TokenRequest {
 type borrowAnswer struct {
 	Loans []ledger.Loan
 	More  struct {
-		InGrace     []uint64 `msgpack:"Patient"`
-		GraceLeadNs []int64  `msgpack:"SoonerNs"`
-		Retry       []bool   `msgpack:"Again"`
+		InGrace     []uint64     `msgpack:"Patient"`
+		GraceLeadNs []int64      `msgpack:"SoonerNs"`
+		Retry       []bool       `msgpack:"Again"`
+		Queued      []queuedLoan `msgpack:",omitempty"`
 	} `msgpack:"-"`
 }
 
@@ -49,8 +72,11 @@ func (a *borrowAnswer) Extension() any { return &a.More }
 
 func newBorrowAnswer(loans []ledger.Loan) *borrowAnswer {
 	a := &borrowAnswer{Loans: loans}
-	for _, loan := range loans {
+	for i, loan := range loans {
 		more := &a.More
+		if loan.Served.Total()+loan.Queue.Total() > 0 {
+			more.Queued = append(more.Queued, queuedLoan{i, loan.Served, loan.Queue, loan.TurnNs})
+		}
 		more.InGrace, more.GraceLeadNs, more.Retry = append(more.InGrace, loan.InGrace), append(more.GraceLeadNs, loan.GraceLeadNs), append(more.Retry, loan.Retry)
 	}
 	return a
@@ -60,6 +86,12 @@ func newBorrowAnswer(loans []ledger.Loan) *borrowAnswer {
 func (a *borrowAnswer) loans() []ledger.Loan {
 	for i := range min(len(a.Loans), len(a.More.InGrace), len(a.More.GraceLeadNs), len(a.More.Retry)) {
 		a.Loans[i].InGrace, a.Loans[i].GraceLeadNs, a.Loans[i].Retry = a.More.InGrace[i], a.More.GraceLeadNs[i], a.More.Retry[i]
+	}
+	for _, one := range a.More.Queued {
+		if uint(one.Index) < uint(len(a.Loans)) {
+			loan := &a.Loans[one.Index]
+			loan.Served, loan.Queue, loan.TurnNs = one.Served, one.Queue, one.TurnNs
+		}
 	}
 	return a.Loans
 }

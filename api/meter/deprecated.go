@@ -67,3 +67,13 @@ func (t *Tenant) Look(ctx context.Context) error { return t.AdmitUsageQuery(ctx)
 //
 // Deprecated: use Tenant.Admit.
 func (t *Tenant) Rate(ctx context.Context) error { return t.Admit(ctx) }
+
+// AdmitPaced is [Tenant.AdmitInTurn], after a write if urgent is set.
+//
+// Deprecated: use Tenant.AdmitInTurn.
+func (t *Tenant) AdmitPaced(urgent bool, within func() (context.Context, context.CancelFunc)) error {
+	if urgent {
+		return t.AdmitInTurn(ledger.TurnAfterWrite, within)
+	}
+	return t.AdmitInTurn(ledger.TurnAlone, within)
+}

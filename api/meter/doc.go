@@ -16,7 +16,8 @@
 // # Components
 //
 // The hot path runs for each request: [Tenant.Admit] takes a token, [Tenant.Spend] takes units, each normally with one
-// compare-and-swap, and [Tenant.Count] adds rows, bytes and time afterwards. The control path is one goroutine that
+// compare-and-swap, and [Tenant.Count] adds rows, bytes and time afterwards. [Tenant.AdmitInTurn] queues for a token (turns.go).
+// The control path is one goroutine that
 // syncs changed tenants with the state machine and sends usage reports, including those for earlier processes. Two more
 // goroutines borrow tokens and renew the lease on local tokens. On the leader, [Leader] proposes ticks, lends tokens
 // and sends recalls. [Link] connects all of these to the Raft log and to the other nodes.

@@ -73,11 +73,14 @@ type Meter struct {
 	// consentEndsNs is when this node's consent to lending expires, on the meter's clock, or 0 if it never gave one.
 	// Until then the node does not use its minimum shares.
 	consentEndsNs atomic.Int64
-	borrower      borrower
-	wakeup        chan struct{}
-	stop          context.CancelFunc
-	goroutines    sync.WaitGroup
-	counts        counts
+	// lastTurnNs is when a statement last waited for its turn, or 0.
+	lastTurnNs atomic.Int64
+	borrower   borrower
+	wakeup     chan struct{}
+	life       context.Context // ends with stop
+	stop       context.CancelFunc
+	goroutines sync.WaitGroup
+	counts     counts
 
 	consentMu sync.Mutex
 	consent   ledger.Consent // guarded by consentMu
@@ -141,7 +144,7 @@ func Open(c Config) (*Meter, error) {
 	m.consent = ledger.NewConsent(m.now())
 	m.borrower.wakeup = make(chan struct{}, 1)
 	ctx, cancel := context.WithCancel(context.Background())
-	m.stop = cancel
+	m.life, m.stop = ctx, cancel
 	m.goroutines.Go(func() { m.borrowLoop(ctx) })
 	m.goroutines.Go(func() { m.run(ctx) })
 	m.goroutines.Go(func() { m.localLeaseLoop(ctx) })

@@ -33,7 +33,7 @@ func (m *Meter) globalStateOf(view View) globalState {
 	node, _ := view.Cluster().NodeByID(m.header.node)
 	s := globalState{
 		nodes: view.Cluster().Size(), opened: node.Incarnation == m.header.incarnation, hasMinShare: node.FlooredSeq != 0, departed: node.Departed,
-		standby: m.config.Standby.allowed(), draining: m.config.Draining(),
+		standby: m.config.Standby.allowed(), draining: m.returnsQuota(),
 	}
 	s.renewed = s.opened && node.Renewed != 0
 	if c := view.Cluster(); c != nil {

@@ -58,7 +58,7 @@ type Tenant struct {
 	emptyNs atomic.Int64
 
 	waiters waiters
-	paced   pacedQueue
+	turns   atomic.Pointer[turns] // nil while no statement waits
 	queue   borrowQueue
 	// control is the tenant's state on the control path. Meter.mu guards it.
 	control control

@@ -15,12 +15,10 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/api/rest/body"
+	"github.com/hivellm/nexus/api/rest/internal/connections"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
 	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -35,8 +33,6 @@ const (
 const (
 	// operationTimeout limits all requests but queries, which have their tenant's limit.
 	operationTimeout = 30 * time.Second
-	// maxInFlight is the maximum number of requests served at once, which also bounds the memory of their bodies.
-	maxInFlight = 2048
 	// maxRequestID is the maximum length of a client's X-Request-Id.
 	maxRequestID = 64
 )
@@ -49,12 +45,15 @@ type call struct {
 	arrivedMs int64
 	since     time.Time // when the body had been read
 	body      []byte    // valid until the handler returns
-	uploaded  uint64    // the bytes of a body that the handler has read
-	load      *running.Load
-	charge    admission.Charge
-	request   *http.Request
-	response  *echo.Response
-	echo      echo.Context
+	// bodyErr and releaseBody are the other results of reading it.
+	bodyErr     error
+	releaseBody func()
+	uploaded    uint64 // the bytes of a body that the handler has read
+	load        *running.Load
+	charge      admission.Charge
+	request     *http.Request
+	response    *echo.Response
+	echo        echo.Context
 }
 
 // parameter returns a path parameter, unescaped.
@@ -122,6 +121,7 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 			s.damp(c, credential, err)
 			return err
 		}
+		connections.Of(c.Request().Context()).UsedBy(request.Principal.Tenant(), request.Started)
 		if c.Request().Method == http.MethodOptions {
 			return refuseOptions(c)
 		}
@@ -166,7 +166,7 @@ func (s *Server) recovered(c echo.Context, thrown any) error {
 	return refusal.New(refusal.Internal, "%s", refusal.InternalDetail)
 }
 
-// serve runs a route: it checks the permission, the node's load, the body's size and the tenant's rate, then calls the
+// serve runs a route: it checks the permission, the node's load and the tenant's rate, reads the body, and calls the
 // handler.
 func (s *Server) serve(r route) echo.HandlerFunc {
 	if r.function.Authenticator() == tenancy.ByHubSignature {
@@ -184,34 +184,30 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 			return err
 		}
 		defer leave()
-		if !s.tenantsInFlight.Take(principal.Tenant(), 1) {
-			return refusal.New(refusal.Overloaded, "requests: the tenant has used up its share of the %d that this node serves at once", maxInFlight)
-		}
-		defer s.tenantsInFlight.Add(principal.Tenant(), -1)
-		select {
-		case s.inFlight <- struct{}{}:
-			defer func() { <-s.inFlight }()
-		default:
-			return refusal.New(refusal.Overloaded, "requests: this node is already serving %d", maxInFlight)
-		}
-		load := s.service.Load(c.Request().Context(), principal)
-		defer load.Release()
-		data, release, err := s.readBody(c, r, load)
-		if err != nil {
+		if err := s.takeSlot(principal); err != nil {
 			return err
 		}
-		defer release()
-		ctx, cancel := s.bound(c, r)
-		defer cancel()
-		request := &call{context: ctx, principal: principal, load: load, since: time.Now(), body: data, request: c.Request(), response: c.Response(), echo: c}
+		defer s.releaseSlot(principal)
+		request := &call{context: c.Request().Context(), principal: principal, request: c.Request(), response: c.Response(), echo: c}
 		request.requestID, request.arrivedMs = record.ID, record.Started.UnixMilli()
+		request.load = s.service.Load(request.context, principal)
+		defer request.release()
 		if !principal.Tenant().IsZero() {
 			request.response.Before(request.setCost)
 			defer s.countTraffic(principal, request)
 		}
-		if err := request.checkRate(record, r); err != nil {
+		if err := s.checkRate(request, record, r); err != nil {
 			return err
 		}
+		if !connections.Of(request.context).Keep() {
+			return errConnectionClosed
+		}
+		if err := s.readBody(request, r); err != nil {
+			return err
+		}
+		ctx, cancel := s.bound(c, r)
+		defer cancel()
+		request.context = ctx
 		if err := request.reserveMemory(); err != nil {
 			return err
 		}
@@ -223,63 +219,6 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 			defer pass.Leave()
 		}
 		return r.handle(s, request)
-	}
-}
-
-// readBody reads the body, unless the route's handler does.
-func (s *Server) readBody(c echo.Context, r route, load *running.Load) (data []byte, release func(), err error) {
-	request := c.Request()
-	if r.uploads || r.takesFiles && formBoundary(request) != "" {
-		return nil, func() {}, nil
-	}
-	limit := s.bodyLimit(c)
-	data, release, err = body.Read(request, limit.Bytes, load)
-	if _, tooLarge := errors.AsType[*body.TooLargeError](err); tooLarge {
-		err = limit.Refusal()
-	}
-	return data, release, err
-}
-
-// bodyLimit returns the limit for the body of a request. It looks the tenant's plan up only if the body may need it.
-func (s *Server) bodyLimit(c echo.Context) messagesize.Limit {
-	var tenant tenancy.ID
-	if length := c.Request().ContentLength; length < 0 || length > s.maxBodyBytes {
-		tenant = lifecycleOf(c).Principal.Tenant()
-	}
-	return s.service.MessageLimit(tenant, s.maxBodyBytes)
-}
-
-// reserveMemory reserves the memory that parsing the body takes.
-func (c *call) reserveMemory() error {
-	defer c.load.Yield()
-	estimate, err := body.EstimateMemory(c.body, c.load.Pace)
-	if err != nil {
-		return err
-	}
-	return c.load.Grow(estimate)
-}
-
-// unmetered is the load of requests without a tenant; their bodies are small.
-var unmetered *running.Load
-
-// serveSigned runs a route that HiveHub signs instead of sending a key. The signature covers the body, so it is read
-// first.
-func (s *Server) serveSigned(r route) echo.HandlerFunc {
-	return func(c echo.Context) error {
-		select {
-		case s.inFlight <- struct{}{}:
-			defer func() { <-s.inFlight }()
-		default:
-			return refusal.New(refusal.Overloaded, "requests: this node is already serving %d", maxInFlight)
-		}
-		data, release, err := body.Read(c.Request(), hivehub.MaxEventBody, unmetered)
-		if err != nil { // then the signature cannot be valid either
-			return refusal.New(refusal.InvalidToken, "The event has no valid HiveHub signature")
-		}
-		defer release()
-		ctx, cancel := s.bound(c, r)
-		defer cancel()
-		return r.handle(s, &call{context: ctx, body: data, request: c.Request(), response: c.Response(), echo: c})
 	}
 }
 

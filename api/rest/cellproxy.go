@@ -15,7 +15,9 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/internal/celllink"
+	"github.com/hivellm/nexus/api/internal/share"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/rest/internal/connections"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -117,14 +119,18 @@ func (s *Server) newProxied(c echo.Context, byGateway bool, body []byte) *proxie
 // forward implements cells.Forward. It answers the client, unless the tenant has moved on or there is an error.
 func (p *proxied) forward(to tenancy.Location) (moved tenancy.Location, err error) {
 	s := p.server
-	counter, _ := s.proxying.LoadOrStore(to.Cell, new(atomic.Int64))
-	defer counter.(*atomic.Int64).Add(-1)
-	if counter.(*atomic.Int64).Add(1) > maxProxied {
-		return moved, refusal.New(refusal.Overloaded, "requests: this node is already forwarding %d to the tenant's cell", maxProxied)
-	}
 	out, err := p.request(to)
 	if err != nil {
 		return moved, err
+	}
+	pool := s.proxiedTo(to.Cell)
+	if !pool.Take(to.Tenant, 1) {
+		return moved, refusal.New(refusal.Overloaded, "requests: the tenant has used up its share of the %d that this node forwards to its cell at once", maxProxied)
+	}
+	defer pool.Add(to.Tenant, -1)
+	conn := connections.Of(out.Context())
+	if conn.UsedBy(to.Tenant, time.Now()); !conn.Keep() {
+		return moved, errConnectionClosed
 	}
 	response, err := p.roundTrip(to, out)
 	if err != nil {
@@ -140,6 +146,15 @@ func (p *proxied) forward(to tenancy.Location) (moved tenancy.Location, err erro
 		return tenancy.Location{}, refusal.New(refusal.NotReady, "The tenant has moved to another cell; the request had no effect and can be sent again")
 	}
 	return moved, p.answer(response)
+}
+
+// proxiedTo returns what counts the requests that are being forwarded to a cell.
+func (s *Server) proxiedTo(cell tenancy.CellID) *share.Pool {
+	pool, ok := s.proxying.Load(cell)
+	if !ok {
+		pool, _ = s.proxying.LoadOrStore(cell, share.NewPool(maxProxied, maxProxied*3/4, 1))
+	}
+	return pool.(*share.Pool)
 }
 
 func (p *proxied) request(to tenancy.Location) (*http.Request, error) {

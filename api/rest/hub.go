@@ -1,6 +1,16 @@
 package rest
 
-import "github.com/hivellm/nexus/hivehub"
+import (
+	"net/http"
+	"time"
+
+	"github.com/labstack/echo/v4"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/rest/body"
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/hivehub"
+)
 
 // hubEvent is POST /hivehub/events: HiveHub announces a change. The event's content is not used: the leader pulls from
 // HiveHub before this is answered.
@@ -19,4 +29,30 @@ func (s *Server) hubEvent(c *call) error {
 		return err
 	}
 	return c.done()
+}
+
+// eventTimeout is how long the body of an event may take to arrive.
+const eventTimeout = 5 * time.Second
+
+// serveSigned runs a route that HiveHub signs instead of sending a key. The signature covers the body, so that is read first, by
+// anybody's request.
+func (s *Server) serveSigned(r route) echo.HandlerFunc {
+	return func(c echo.Context) error {
+		if err := s.unverified.take(); err != nil {
+			return err
+		}
+		_ = http.NewResponseController(c.Response()).SetReadDeadline(time.Now().Add(eventTimeout)) // as in bound
+		data, release, err := body.Read(c.Request(), hivehub.MaxEventBody, (*running.Load)(nil))
+		if s.unverified.release(); err != nil { // then the signature cannot be valid either
+			return refusal.New(refusal.InvalidToken, "The event has no valid HiveHub signature")
+		}
+		defer release()
+		if err := s.inFlight.take(); err != nil {
+			return err
+		}
+		defer s.inFlight.release()
+		ctx, cancel := s.bound(c, r)
+		defer cancel()
+		return r.handle(s, &call{context: ctx, body: data, request: c.Request(), response: c.Response(), echo: c})
+	}
 }

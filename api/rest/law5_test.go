@@ -381,8 +381,7 @@ func testLaw5(t *testing.T, w *world) {
 	t.Logf("%d routes, %d cells, %d refusals in the audit log", len(served), checked, len(w.refusals))
 }
 
-// recorded waits until every refusal is in the audit log. Failed authentications may be combined: a record without a
-// request id has their number.
+// recorded waits until every refusal is in the audit log. Beyond a few of a kind, one record has their number.
 func (w *world) recorded() {
 	w.t.Helper()
 	missing := map[string]bool{}
@@ -402,7 +401,7 @@ func (w *world) recorded() {
 				w.t.Errorf("a refusal is recorded as %+v, want the outcome denied", e)
 			}
 			delete(missing, e.RequestID)
-			if e.RequestID == "" && e.Function == "authenticate" {
+			if e.Object == "more of the same" {
 				combined += e.Rows
 			}
 		}

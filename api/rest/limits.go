@@ -24,13 +24,18 @@ const (
 )
 
 // checkRate counts the request against the tenant's rate and sets the rate limit headers, which docs/HTTP.md describes.
-func (c *call) checkRate(request *lifecycle.Request, r route) error {
+func (s *Server) checkRate(c *call, request *lifecycle.Request, r route) error {
 	standing, err := meter.QuotaStatus{}, error(nil)
 	switch {
 	case r.ownUsage:
 		standing, err = request.RateUsageQuery(c.context)
-	case r.timed && c.body != nil: // the time of a query with files begins when they have arrived
-		standing, err = request.RateQuery(c.context, c.since, c.timeout)
+	case r.timed && c.hasSmallBody() && !r.streamsBody(c.request): // the time of another query begins when its body has arrived
+		standing, err = request.RateQuery(c.context, time.Now(), func() time.Duration {
+			if s.readBody(c, r) != nil {
+				return 0
+			}
+			return c.timeout()
+		})
 	default:
 		standing, err = request.Rate(c.context)
 	}

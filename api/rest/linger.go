@@ -1,44 +1,49 @@
 package rest
 
 import (
+	"errors"
 	"io"
 	"net/http"
 	"time"
 
 	"github.com/labstack/echo/v4"
+
+	"github.com/hivellm/nexus/api/rest/internal/connections"
 )
 
 // If the server closes the connection while a client is still sending its body, the client sees a broken connection
-// instead of the error. So after an error the rest of a large body is read and discarded, within these limits.
+// instead of the error. So after an error the rest of the body is read and discarded, within these limits.
 const (
 	lingerTime = 10 * time.Second
 	// lingerBodies limits what is read, in multiples of the maximum body size.
 	lingerBodies = 8
-	// smallBody is how much net/http discards itself.
+	// smallBody is the largest body after which the connection is used again.
 	smallBody = 256 << 10
 )
 
-// mayStillSend reports whether the client may still be sending a large body.
-func mayStillSend(r *http.Request) bool {
-	return r.Body != nil && r.Body != http.NoBody && (r.ContentLength < 0 || r.ContentLength > smallBody)
-}
-
-// linger writes an error response and then discards the rest of the request's body.
+// linger writes an error response and then discards the rest of the request's body. By itself, net/http would wait for a small body
+// before it sent the response.
 func (s *Server) linger(c echo.Context, write func() error) error {
-	control := http.NewResponseController(c.Response())
-	if !mayStillSend(c.Request()) || control.EnableFullDuplex() != nil { // fails only in tests, whose recorder has no connection
+	r, control := c.Request(), http.NewResponseController(c.Response())
+	if r.Body == nil || r.Body == http.NoBody || control.EnableFullDuplex() != nil { // fails only in tests, whose recorder has no connection
 		return write()
 	}
-	c.Response().Header().Set("Connection", "close")
-	if err := write(); err != nil {
-		return err
+	closes := r.ContentLength < 0 || r.ContentLength > smallBody
+	if closes {
+		c.Response().Header().Set("Connection", "close")
 	}
-	if err := control.Flush(); err != nil {
-		return err
+	err := write()
+	if err == nil {
+		err = errors.Join(control.Flush(), control.SetReadDeadline(time.Now().Add(lingerTime)))
 	}
-	if err := control.SetReadDeadline(time.Now().Add(lingerTime)); err != nil {
-		return err
+	if r.ProtoMajor == 1 { // otherwise it may have other requests
+		connections.Of(r.Context()).Answered()
 	}
-	_, _ = io.Copy(io.Discard, io.LimitReader(c.Request().Body, lingerBodies*s.bodyLimit(c).Bytes)) // the response has been sent, errors no longer matter
-	return nil
+	if err == nil {
+		_, err = io.Copy(io.Discard, io.LimitReader(r.Body, max(smallBody, lingerBodies*s.bodyLimit(c).Bytes)))
+	}
+	if err != nil && !closes && r.ProtoMajor == 1 {
+		panic(http.ErrAbortHandler) // the rest of the body must not be taken for a request
+	}
+	return err
 }

@@ -92,7 +92,7 @@ func problemOf(e *refusal.Error, requestID string) types.Problem {
 func (s *Server) refuse(c echo.Context, err error) {
 	lifecycleOf(c).Err = s.refusalOf(c, err)
 	if c.Response().Committed {
-		s.logger.Info("response cut off", "request_id", lifecycleOf(c).ID, "error", err)
+		s.logger.Debug("response cut off", "request_id", lifecycleOf(c).ID, "error", err)
 		panic(http.ErrAbortHandler)
 	}
 	refused := lifecycleOf(c).Err

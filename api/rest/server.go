@@ -22,6 +22,8 @@ import (
 	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/share"
+	"github.com/hivellm/nexus/api/rest/internal/connections"
+	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/raft/tcp"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -46,6 +48,8 @@ type Config struct {
 	Insecure                bool
 	// OpenPort opens the port at Listen; nil for TCP.
 	OpenPort func(network, address string) (net.Listener, error)
+	// Descriptors bounds the connections by what the process can open; nil for no such limit.
+	Descriptors socket.Descriptors
 	// MaxBodyBytes is the maximum size of a request body; 0 means DefaultMaxBodyBytes, which a tenant's plan may raise.
 	MaxBodyBytes int64
 	// Agents serves /mcp; without it, the path answers 404.
@@ -90,27 +94,30 @@ func loopbackHost(host string) bool {
 
 // Server serves HTTP. Call Listen, then Serve; Serve returns after Shutdown.
 type Server struct {
-	config          Config
-	routes          []route
-	reference       func() ([]byte, error) // /openapi.json, written once
-	service         *api.Service
-	logger          *slog.Logger
-	nodeID          string
-	nodeName        string
-	version         string
-	maxBodyBytes    int64
-	registry        *prometheus.Registry
-	inFlight        chan struct{}    // one element for each request being served
-	tenantsInFlight *share.Pool      // divides those among the tenants
-	damping         *damping.Damping // nil in tests that send many invalid keys
-	echo            *echo.Echo
-	http            *http.Server
-	listener        net.Listener
-	cells           *cells.Router
-	fromCells       *http.Server
-	toCells         *http.Transport
-	proxying        sync.Map                        // by tenancy.CellID, an *atomic.Int64 that counts the requests forwarded there
-	certificate     atomic.Pointer[tls.Certificate] // nil without TLS
+	config            Config
+	routes            []route
+	reference         func() ([]byte, error) // /openapi.json, written once
+	service           *api.Service
+	logger            *slog.Logger
+	nodeID            string
+	nodeName          string
+	version           string
+	maxBodyBytes      int64
+	registry          *prometheus.Registry
+	connections       connections.Table
+	operatorsInFlight slots
+	unverified        slots
+	inFlight          slots            // of tenants
+	tenantsInFlight   *share.Pool      // divides those among the tenants
+	damping           *damping.Damping // nil in tests that send many invalid keys
+	echo              *echo.Echo
+	http              *http.Server
+	listener          net.Listener
+	cells             *cells.Router
+	fromCells         *http.Server
+	toCells           *http.Transport
+	proxying          sync.Map                        // by tenancy.CellID, a *share.Pool of the requests forwarded there
+	certificate       atomic.Pointer[tls.Certificate] // nil without TLS
 }
 
 // ErrInsecure says that an address other than loopback was configured without TLS and without Insecure.
@@ -127,7 +134,8 @@ func New(c Config) (*Server, error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	s := &Server{config: c, routes: routes, service: c.Service, logger: c.Logger, maxBodyBytes: c.MaxBodyBytes, inFlight: make(chan struct{}, maxInFlight), damping: c.Damping}
+	s := &Server{config: c, routes: routes, service: c.Service, logger: c.Logger, maxBodyBytes: c.MaxBodyBytes, damping: c.Damping}
+	s.inFlight, s.operatorsInFlight, s.unverified = make(slots, maxInFlight), make(slots, maxOperatorsInFlight), make(slots, maxUnverified)
 	s.tenantsInFlight = share.NewPool(maxInFlight, maxInFlight*3/4, 1)
 	if s.damping == nil {
 		s.damping = damping.New()
@@ -137,6 +145,7 @@ func New(c Config) (*Server, error) {
 	s.reference = sync.OnceValues(referenceOf(s.routes, s.version).JSON)
 	s.echo = s.router()
 	s.http, s.fromCells = s.newHTTPServer(s.Handler()), s.newHTTPServer(http.HandlerFunc(s.serveCells))
+	s.http.ConnContext, s.http.ConnState = s.accepted, s.connections.Observe
 	s.cells, s.toCells, s.fromCells.ConnContext = c.Service.Router(), c.Service.CellLink().Transport(celllink.HTTP), celllink.WithCell
 	return s, nil
 }

@@ -2,6 +2,7 @@ package rest
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"mime"
 	"mime/multipart"
@@ -42,7 +43,11 @@ func (u *upload) Read(p []byte) (int, error) {
 	c.load.Yield()
 	control := http.NewResponseController(c.response)
 	_ = control.SetReadDeadline(began.Add(readTimeout + min(0, time.Duration(c.uploaded/minUploadRate)*time.Second-u.waited))) // as in bound
-	n, err := c.request.Body.Read(p)
+	var n int
+	err := c.receive(func() (err error) {
+		n, err = c.request.Body.Read(p)
+		return err
+	})
 	_ = control.SetReadDeadline(time.Time{})
 	u.waited += time.Since(began)
 	switch c.uploaded += uint64(n); {
@@ -50,6 +55,8 @@ func (u *upload) Read(p []byte) (int, error) {
 		return 0, refusal.New(refusal.PayloadTooLarge, "A body has at most %d GiB", maxUploadBytes>>30)
 	case err == nil:
 		return n, c.load.Arrived(n)
+	case errors.Is(err, running.ErrMemory):
+		return 0, err
 	case err != io.EOF:
 		return n, refusal.New(refusal.BadRequest, "The body was truncated after %d bytes", c.uploaded)
 	}

@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"io"
@@ -83,6 +84,10 @@ func (s *session) readBody(c *call, left int) error {
 			defer s.conn.Keep(-arriving)
 		}
 	}
+	if left > uncountedBytes/2 {
+		c.load.Evictable(func() { _ = s.conn.SetReadDeadline(time.Now()) }) // which ends the connection
+		defer func() { c.err = cmp.Or(c.err, c.load.Settle()) }()
+	}
 	for left > 0 && c.err == nil {
 		at, step := len(c.body), min(left, stepBytes)
 		if c.err = c.load.Grow(2 * int64(step)); c.err != nil { // decoding copies texts
@@ -95,6 +100,10 @@ func (s *session) readBody(c *call, left int) error {
 		if left -= step; left > 0 {
 			c.err = c.load.Arrived(step)
 		}
+	}
+	if c.err != nil {
+		c.body = nil
+		c.load.Release()
 	}
 	_, err := s.reader.Discard(left)
 	return err

@@ -34,6 +34,10 @@ type Load struct {
 	wanted int64       // bytes that the request has allocated
 	held   int64       // bytes that are charged to the tenant
 	work   *evaluation // scheduling state; nil before the first Pace and after Yield
+
+	// evict is set while the request can give its memory back, and evicted once it was told to. The table guards both.
+	evict   *func() // a pointer, so that a Load is comparable
+	evicted bool
 }
 
 // Load returns the resource account for one request of a tenant. Its methods stop waiting when ctx ends.
@@ -68,7 +72,49 @@ func (l *Load) Grow(bytes int64) error {
 	}
 	l.wanted += bytes
 	l.held = l.wanted
+	if l.evict != nil {
+		t.idleLoads[l] = struct{}{}
+	}
 	return nil
+}
+
+// Evictable marks a request that waits, for its client or for a token, until Settle or Release. When other tenants need its memory,
+// the table calls evict to end that wait. evict runs under the table's lock, so it must not block.
+func (l *Load) Evictable(evict func()) {
+	if l == nil {
+		return
+	}
+	l.table.mu.Lock()
+	defer l.table.mu.Unlock()
+	if l.evict = &evict; l.tenant != nil {
+		l.table.idleLoads[l] = struct{}{}
+	}
+}
+
+// Settle ends Evictable. It returns ErrMemory if the request was evicted.
+func (l *Load) Settle() error {
+	if l == nil {
+		return nil
+	}
+	l.table.mu.Lock()
+	defer l.table.mu.Unlock()
+	l.evict = nil
+	if delete(l.table.idleLoads, l); l.evicted {
+		return ErrMemory
+	}
+	return nil
+}
+
+func (l *Load) evictIfIdle() {
+	l.table.mu.Lock()
+	defer l.table.mu.Unlock()
+	if l.evict == nil {
+		return
+	}
+	l.table.counts.overMemory.Add(1)
+	l.evicted = true
+	(*l.evict)()
+	delete(l.table.idleLoads, l) // if it keeps its memory, others have to go
 }
 
 // Arrived records that bytes of a large request body were received, and sleeps as long as is needed to keep the tenant
@@ -155,5 +201,6 @@ func (l *Load) Release() {
 	l.table.mu.Lock()
 	defer l.table.mu.Unlock()
 	l.table.charge(l.tenant, -l.held)
-	l.tenant, l.held, l.wanted = nil, 0, 0
+	delete(l.table.idleLoads, l)
+	l.tenant, l.held, l.wanted, l.evict = nil, 0, 0, nil
 }

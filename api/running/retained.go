@@ -62,7 +62,7 @@ func (r *Retained) set(bytes int64) {
 	}
 }
 
-// consumer is a query or a Retained.
+// consumer is a query, a Retained, or the Load of a request that waits.
 type consumer struct {
 	tenant *tenant
 	bytes  int64
@@ -96,6 +96,9 @@ func (t *Table) excess() (chosen []consumer) {
 	}
 	for r := range t.retained {
 		all = append(all, consumer{t.tenants[r.tenant], r.bytes, r.evict})
+	}
+	for l := range t.idleLoads {
+		all = append(all, consumer{l.tenant, l.held, l.evictIfIdle})
 	}
 	all = slices.DeleteFunc(all, func(h consumer) bool { return h.tenant.held <= share })
 	slices.SortFunc(all, func(a, b consumer) int { return cmp.Compare(b.bytes, a.bytes) })

@@ -45,16 +45,17 @@ type Table struct {
 	scheduler scheduler
 	batched   batched.Writes
 
-	mu       sync.Mutex // guards the fields below, except counts
-	queries  map[uint64]*Query
-	tenants  map[tenancy.ID]*tenant
-	retained map[*Retained]struct{} // those with bytes
-	eligible eligible
-	holding  int64  // number of tenants that have memory charged
-	queued   int    // number of queries that wait for a slot
-	blocked  int    // number of queries that released their slots to wait for locks
-	last     uint64 // the most recently assigned query number
-	held     int64  // bytes charged to all queries
+	mu        sync.Mutex // guards the fields below, except counts
+	queries   map[uint64]*Query
+	tenants   map[tenancy.ID]*tenant
+	retained  map[*Retained]struct{} // those with bytes
+	idleLoads map[*Load]struct{}     // those with bytes that can be evicted
+	eligible  eligible
+	holding   int64  // number of tenants that have memory charged
+	queued    int    // number of queries that wait for a slot
+	blocked   int    // number of queries that released their slots to wait for locks
+	last      uint64 // the most recently assigned query number
+	held      int64  // bytes charged to all queries
 
 	counts counts
 }
@@ -91,7 +92,7 @@ func NewTable(c Config) *Table {
 	}
 	return &Table{
 		config: c, scheduler: scheduler{processors: c.Processors},
-		queries: map[uint64]*Query{}, tenants: map[tenancy.ID]*tenant{}, retained: map[*Retained]struct{}{},
+		queries: map[uint64]*Query{}, tenants: map[tenancy.ID]*tenant{}, retained: map[*Retained]struct{}{}, idleLoads: map[*Load]struct{}{},
 	}
 }
 

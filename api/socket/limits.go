@@ -10,7 +10,7 @@ import (
 const (
 	// maxConnections bounds the memory of connections themselves: their goroutines and fixed buffers.
 	maxConnections = 20_000
-	// maxStrangers is how many connections may be without a login at the same time.
+	// maxStrangers is how many connections may be without a login at the same time, and at most half of all.
 	maxStrangers = 1024
 	// maxKeptBytes bounds what connections keep outside of running queries. A tenant may always keep guaranteedBytes.
 	maxKeptBytes    = 128 << 20
@@ -32,10 +32,26 @@ type Limits struct {
 	KeptBytes int64
 	// Idle is how long a connection may stay unused.
 	Idle time.Duration
+	// Descriptors lowers Connections to what the process can open; nil for no such limit.
+	Descriptors Descriptors
+}
+
+// Descriptors is one server's part of the files that its process may open. The rest is for the store, the peers and other servers.
+type Descriptors interface {
+	// Available returns how many connections the server may have. It is asked for each new one.
+	Available() int
+}
+
+// connections returns the bound of all connections at present.
+func (l Limits) connections() int {
+	if l.Descriptors == nil {
+		return l.Connections
+	}
+	return min(l.Connections, l.Descriptors.Available())
 }
 
 func (l Limits) withDefaults() Limits {
-	return Limits{cmp.Or(l.Connections, maxConnections), cmp.Or(l.KeptBytes, maxKeptBytes), cmp.Or(l.Idle, idleTimeout)}
+	return Limits{cmp.Or(l.Connections, maxConnections), cmp.Or(l.KeptBytes, maxKeptBytes), cmp.Or(l.Idle, idleTimeout), l.Descriptors}
 }
 
 func tooManyConnections() error {

@@ -71,13 +71,14 @@ func (s *Server) accept(conn net.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	hangUp := func() { _ = conn.Close() }
-	if s.stopping || len(s.open) >= s.limits.Connections {
+	most := s.limits.connections()
+	if s.connections.Resize(int64(most), int64(most)/4); s.stopping || len(s.open) >= most {
 		hangUp()
 		return
 	}
 	c := &Conn{Conn: conn, server: s, late: time.AfterFunc(LoginTimeout, hangUp)}
 	c.host, _, _ = net.SplitHostPort(conn.RemoteAddr().String())
-	if evicted := s.strangers.add(c); evicted != nil {
+	if evicted := s.strangers.add(c, min(maxStrangers, max(1, most/2))); evicted != nil {
 		_ = evicted.Close()
 	}
 	s.open[c] = hangUp

@@ -10,10 +10,10 @@ type strangers struct {
 
 // add adds a connection. If there are too many, it returns one to close: the oldest of the host that has the most. Refusing
 // the new one instead would let one host without a key keep everybody from logging in.
-func (s *strangers) add(c *Conn) (evicted *Conn) {
+func (s *strangers) add(c *Conn, most int) (evicted *Conn) {
 	s.conns = append(s.conns, c)
 	s.byHost[c.host]++
-	if len(s.conns) <= maxStrangers {
+	if len(s.conns) <= most {
 		return nil
 	}
 	evicted = s.conns[0]

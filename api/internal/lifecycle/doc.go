@@ -2,7 +2,7 @@
 // message is a REST request.
 //
 //	Pipeline.Begin         starts the clock; the frontend then sets the principal and the permission, or rejects the credential
-//	Request.Admit          Enter, then Rate; REST calls the two itself, and reads the body between them
+//	Request.Admit          Enter, then Rate; REST calls the two itself, before it reads the body
 //	 ├ Request.Enter       permission 403 → audit log writable 503 → node not draining 503
 //	 └ Request.Rate        the tenant's rate 429
 //	Pipeline.CountTraffic  adds bytes to the tenant's usage

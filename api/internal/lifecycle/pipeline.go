@@ -32,18 +32,17 @@ type AuditLog interface {
 
 // Pipeline is what the requests of one node pass through. It is safe for concurrent use.
 type Pipeline struct {
-	gate    *admission.Gate
-	group   *members.Group
-	log     AuditLog
-	metrics *metrics
-	recent  *recent.Recorder
-	// lockWait is how long a statement waits for locks; negative if none are taken.
-	lockWait time.Duration
+	gate     *admission.Gate
+	group    *members.Group
+	log      AuditLog
+	metrics  *metrics
+	recent   *recent.Recorder
+	refusals refusals
 }
 
 // New returns a node's pipeline.
-func New(gate *admission.Gate, group *members.Group, log AuditLog, recorder *recent.Recorder, lockWait time.Duration) *Pipeline {
-	return &Pipeline{gate: gate, group: group, log: log, metrics: newMetrics(), recent: recorder, lockWait: lockWait}
+func New(gate *admission.Gate, group *members.Group, log AuditLog, recorder *recent.Recorder) *Pipeline {
+	return &Pipeline{gate: gate, group: group, log: log, metrics: newMetrics(), recent: recorder}
 }
 
 // Begin returns a request that has arrived now. id names it in the audit log.

@@ -47,7 +47,9 @@ func (r *Request) audit(took time.Duration) {
 		record.TenantID = tenant.String()
 	}
 	record.Outcome, record.Code = OutcomeOf(r.Err)
-	r.pipeline.log.Record(record)
+	if r.Err == nil || r.hasToken || r.rejected || r.Principal.Operator() || r.pipeline.refusals.ownRecord(record, r.Started.Add(took)) {
+		r.pipeline.log.Record(record)
+	}
 }
 
 // OutcomeOf returns the outcome and the code of a request that ended with err.

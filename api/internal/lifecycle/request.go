@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
 // Request is one request, from its arrival to its audit record. Its frontend sets the exported fields as it learns them.
@@ -38,6 +39,7 @@ type Request struct {
 	pipeline *Pipeline
 	frontend Frontend
 	rejected bool // it is recorded as a failed authentication
+	hasToken bool // it has passed its tenant's rate
 }
 
 // RejectCredential makes the request a failed authentication. Of the credential, only the key's id is kept.
@@ -85,28 +87,34 @@ func (r *Request) Enter() (leave func(), err error) {
 
 // Rate counts the request against its tenant's rate. It returns the tenant's limits and usage also with an error.
 func (r *Request) Rate(ctx context.Context) (meter.QuotaStatus, error) {
-	return r.pipeline.gate.Rate(ctx, r.Principal)
+	return r.rated(r.pipeline.gate.Rate(ctx, r.Principal))
+}
+
+func (r *Request) rated(standing meter.QuotaStatus, err error) (meter.QuotaStatus, error) {
+	r.hasToken = r.hasToken || err == nil
+	return standing, err
 }
 
 // RateQuery is Rate for a query whose time limit has been running since a given time, and so bounds a wait for the rate. timeout
 // returns the client's own limit, 0 for none; it is called only if the query has to wait.
 func (r *Request) RateQuery(ctx context.Context, since time.Time, timeout func() time.Duration) (meter.QuotaStatus, error) {
-	return r.pipeline.gate.RateQuery(ctx, r.Principal, since, timeout)
+	return r.rated(r.pipeline.gate.RateQuery(ctx, r.Principal, since, timeout))
 }
 
-// RatePaced is Rate for a client that does not retry: above the rate, the request waits within its time limit, and within the context
-// that waiting then returns. One that may hold locks goes first, and waits much less than others wait for its locks.
-func (r *Request) RatePaced(timeout time.Duration, holdsLocks bool, waiting func() context.Context) error {
-	most := r.pipeline.lockWait / 4
-	if holdsLocks = holdsLocks && most > 0; holdsLocks {
-		timeout = min(cmp.Or(timeout, most), most)
-	}
-	return r.pipeline.gate.RatePaced(r.Principal, r.Started, timeout, holdsLocks, waiting)
+// RateInTurn is Rate for a client that does not retry: above the rate, the request waits in its tenant's queue, within the context
+// that within then returns.
+func (r *Request) RateInTurn(turn ledger.TurnKind, within func() (context.Context, context.CancelFunc)) error {
+	err := r.pipeline.gate.RateInTurn(r.Principal, turn, within)
+	r.hasToken = err == nil
+	return err
 }
+
+// Prepaid stands for Rate if an earlier message has taken the request's token.
+func (r *Request) Prepaid() { r.hasToken = true }
 
 // RateUsageQuery is Rate for a request for the tenant's own usage. A few of those pass even when the rate is used up.
 func (r *Request) RateUsageQuery(ctx context.Context) (meter.QuotaStatus, error) {
-	return r.pipeline.gate.RateUsageQuery(ctx, r.Principal)
+	return r.rated(r.pipeline.gate.RateUsageQuery(ctx, r.Principal))
 }
 
 // Finish counts, times and audits a request that has been answered or cut off.

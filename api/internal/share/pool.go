@@ -8,17 +8,23 @@ import (
 
 // Pool counts what each tenant holds of a resource. It is safe for concurrent use.
 type Pool struct {
+	mu                       sync.Mutex // guards all below
 	total, alone, guaranteed int64
-
-	mu   sync.Mutex // guards all below
-	used int64
-	held map[tenancy.ID]int64 // only tenants that hold something
+	used                     int64
+	held                     map[tenancy.ID]int64 // only tenants that hold something
 }
 
 // NewPool returns a pool of total units. A tenant may take alone of them if no other holds any, and guaranteed whatever the
 // others hold.
 func NewPool(total, alone, guaranteed int64) *Pool {
 	return &Pool{total: total, alone: alone, guaranteed: guaranteed, held: map[tenancy.ID]int64{}}
+}
+
+// Resize replaces the first two arguments of NewPool. Tenants keep what they hold.
+func (p *Pool) Resize(total, alone int64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.total, p.alone = total, alone
 }
 
 // Take counts n more units for a tenant, unless that would exceed its share. With n = 0 it only checks the share.

@@ -63,6 +63,7 @@ func (n *Node) openBolt(c *config.Config, open rest.Open, damping *damping.Dampi
 	settings := bolt.Config{
 		Service: n.service, Listener: n.boltListener, TLS: n.http.TLSConfig(), MaxMessageBytes: int(c.HTTP.MaxBodyBytes), Damping: damping, Logger: n.logger,
 	}
+	settings.Limits.Descriptors = descriptorShare{n, boltEighths}
 	if open.Everywhere {
 		settings.OpenKey = open.Key
 	}

@@ -42,6 +42,8 @@ type Environment struct {
 
 	// Processors returns how many queries may compute at once.
 	Processors func() int
+	// MaxFiles returns how many files the process may open; nil or 0 for any number.
+	MaxFiles func() uint64
 	// LimitMemory is told the memory budget before any data is loaded.
 	LimitMemory func(budgetBytes uint64, logger *slog.Logger)
 
@@ -78,5 +80,5 @@ func overridden[T any](config T, override func(*T)) T {
 
 // processEnvironment is the environment of a node that has the process to itself.
 func processEnvironment() Environment {
-	return Environment{Listen: tcp.Listen, Now: time.Now, Processors: setProcs, LimitMemory: limitMemory, Exit: os.Exit}
+	return Environment{Listen: tcp.Listen, Now: time.Now, Processors: setProcs, MaxFiles: maxFiles, LimitMemory: limitMemory, Exit: os.Exit}
 }

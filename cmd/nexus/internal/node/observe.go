@@ -8,8 +8,6 @@ import (
 	"os"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/running"
@@ -57,10 +55,7 @@ func slowThreshold(c *config.Config) time.Duration { return cmp.Or(c.Log.SlowQue
 func hostOf(c *config.Config, files nodeFiles, budget uint64) func() health.Host {
 	return func() health.Host {
 		host := health.Host{MemoryBytes: uint64(machineMemory()), BudgetBytes: budget, BoundBytes: processBound(budget)}
-		var limit unix.Rlimit
-		if unix.Getrlimit(unix.RLIMIT_NOFILE, &limit) == nil {
-			host.MaxFiles = limit.Cur
-		}
+		host.MaxFiles = maxFiles()
 		if open, err := os.ReadDir("/dev/fd"); err == nil {
 			host.OpenFiles = uint64(len(open))
 		}

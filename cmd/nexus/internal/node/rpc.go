@@ -32,6 +32,7 @@ func (n *Node) openRPC(c *config.Config, open rest.Open, damping *damping.Dampin
 		return nil
 	}
 	settings := rpc.Config{Service: n.service, Listener: listener, MaxMessageBytes: c.HTTP.MaxBodyBytes, Damping: damping, Logger: n.logger}
+	settings.Limits.Descriptors = descriptorShare{n, rpcEighths}
 	if open.Everywhere {
 		settings.OpenKey = open.Key
 	}

@@ -168,7 +168,7 @@ func (n *Node) openFrontends(ctx context.Context, c *config.Config) (err error) 
 		Service: n.service, Listen: c.HTTP.Listen, TLSCertFile: c.HTTP.TLSCertFile, TLSKeyFile: c.HTTP.TLSKeyFile,
 		Insecure: c.HTTP.Insecure, MaxBodyBytes: c.HTTP.MaxBodyBytes, Agents: n.mcpHandler(c.Embedders), Logger: n.logger, Damping: damping.New(),
 		DebugFiles: func() (map[string][]byte, error) { return n.journal.Files(n.settings.Load()) },
-		Gateway:    n.gateway, OpenPort: n.env.Listen,
+		Gateway:    n.gateway, OpenPort: n.env.Listen, Descriptors: descriptorShare{n, httpEighths},
 	}
 	if c.Mode == config.ModeStandalone {
 		if settings.Open, err = prepareStandalone(ctx, c, n.service); err != nil {
