@@ -27,8 +27,13 @@ func (s *Site) DialBolt(address, key string) (*Bolt, error) {
 	if err != nil {
 		return nil, err
 	}
+	return OpenBolt(conn, key)
+}
+
+// OpenBolt logs in on a connection, which it closes if that fails.
+func OpenBolt(conn net.Conn, key string) (*Bolt, error) {
 	b := &Bolt{conn}
-	err = b.write([]byte("\x60\x60\xb0\x17\x00\x00\x00\x05" + strings.Repeat("\x00", 12)))
+	err := b.write([]byte("\x60\x60\xb0\x17\x00\x00\x00\x05" + strings.Repeat("\x00", 12)))
 	if err == nil {
 		_, err = b.read(4)
 	}
@@ -51,7 +56,13 @@ func (b *Bolt) Begin(database string) error {
 	return err
 }
 
-// Run runs a statement of the transaction.
+// Reset ends the state after a failure.
+func (b *Bolt) Reset() error {
+	_, err := b.ask("\xb0\x0f")
+	return err
+}
+
+// Run runs a statement, of the transaction if there is one.
 func (b *Bolt) Run(query string) (int, error) {
 	if _, err := b.ask("\xb3\x10" + packed(query) + "\xa0\xa0"); err != nil {
 		return 0, err
@@ -101,6 +112,9 @@ func (b *Bolt) ask(request string) (records [][]byte, err error) {
 		case err != nil:
 			return nil, err
 		case len(message) == 0: // it keeps the connection alive
+			if err := b.conn.SetReadDeadline(time.Now().Add(RequestTimeout)); err != nil {
+				return nil, err
+			}
 		case message[1] == record:
 			records = append(records, message[2:])
 		case message[1] == success:
