@@ -38,8 +38,8 @@ func CheckEndpoint(text string) error {
 
 func parseEndpoint(text string) (*url.URL, error) {
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.User != nil || strings.Trim(u.Path, "/")+u.RawQuery != "" {
-		return nil, errors.New("the S3 endpoint must be https://HOST[:PORT] or http://HOST[:PORT], without credentials or a path")
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.User != nil || u.RawQuery+u.Fragment != "" {
+		return nil, errors.New("the S3 endpoint must be https://HOST[:PORT][/PATH] or the same with http, without credentials or parameters")
 	}
 	return u, nil
 }
@@ -63,14 +63,18 @@ func openBucket(location string, options Options) (*bucket, error) {
 		return nil, err
 	}
 	region := cmp.Or(options.Region, os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")) // without one, the library asks the bucket
+	keys, path := credentials.New(&chain{region: region, transport: transport}), strings.TrimRight(endpoint.Path, "/")
+	var sender http.RoundTripper = transport
+	if path != "" {
+		sender = belowPath{path, keys, transport}
+	}
 	core, err := minio.NewCore(endpoint.Host, &minio.Options{
-		Creds: credentials.New(&chain{region: region, transport: transport}), Secure: secure, Transport: transport, Region: region, MaxRetries: attempts,
-		BucketLookup: lookup,
+		Creds: keys, Secure: secure, Transport: sender, Region: region, MaxRetries: attempts, BucketLookup: lookup,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("the S3 endpoint %s: %w", endpoint.Host, err)
 	}
-	b := &bucket{core: core, endpoint: endpoint.Scheme + "://" + endpoint.Host}
+	b := &bucket{core: core, endpoint: endpoint.Scheme + "://" + endpoint.Host + path}
 	b.putOptions = minio.PutObjectOptions{ContentType: "application/octet-stream", DisableContentSha256: true, ServerSideEncryption: encryption}
 	b.equalParts = strings.HasSuffix(strings.ToLower(endpoint.Hostname()), ".r2.cloudflarestorage.com")
 	if b.name, b.prefix = splitURL(location); b.prefix != "" {

@@ -187,7 +187,7 @@ func TestCheck_RefusesBadLocationsWithoutRepeatingThem(t *testing.T) {
 			t.Errorf("%s: got %v", bad, err)
 		}
 	}
-	for _, bad := range []string{"localhost:9000", "ftp://host", "https://key:the-secret@host", "https://host/bucket", "http://"} {
+	for _, bad := range []string{"localhost:9000", "ftp://host", "https://key:the-secret@host", "https://host/path?key=the-secret", "http://"} {
 		if err := CheckEndpoint(bad); err == nil || strings.Contains(err.Error(), "the-secret") {
 			t.Errorf("%s: got %v", bad, err)
 		}
