@@ -62,6 +62,9 @@ func (s Settings) grantOf(payload []byte, registered jwt.Claims) (Grant, error) 
 	if err != nil {
 		return Grant{}, err
 	}
+	if c.ofIDToken() {
+		return Grant{}, errors.New("it is an ID token: send the access token")
+	}
 	if _, bound := c["cnf"]; bound {
 		return Grant{}, errors.New("it is bound to a client's key or certificate (DPoP, mutual TLS), which is not supported")
 	}
@@ -109,6 +112,20 @@ func decodeClaims(payload []byte) (c claims, err error) {
 		return nil, errors.New("its claims are malformed")
 	}
 	return c, nil
+}
+
+// ofIDToken reports whether the claims are an ID token's, whose audience may include the API's. OpenID Connect defines the hashes only for
+// those. Zitadel gives only them auth_time, while other providers put it into access tokens too.
+func (c claims) ofIDToken() bool {
+	if c["at_hash"] != nil || c["c_hash"] != nil {
+		return true
+	}
+	for name := range c {
+		if strings.HasPrefix(name, "urn:zitadel:") {
+			return c["auth_time"] != nil
+		}
+	}
+	return false
 }
 
 // members returns those of a claim that is an object or a list of objects; nil for any other.

@@ -58,6 +58,10 @@ func TestExplain_ReadsProvidersClaimsAsVerifyDoes(t *testing.T) {
 		"an application's roles":     {"tenant", "scp,roles", usual("roles", []string{"nexus.write"}), "t1 [nexus.write]"},
 		"roles by organization":      {zitadelOwner + "name", "roles", usual(zitadelOwner+"name", "Acme", zitadelOwner+"id", "7", "roles", roles), "Acme [nexus.read]"},
 		"those in a list":            {"tenant", "roles", usual("tenant", "acme.example", zitadelOwner+"id", "8", "roles", []any{roles}), "acme.example [nexus.read]"},
+		"an ID token":                {"tenant", "", usual("at_hash", "77QmUPtjPfzWtF2AnpK9RQ"), "an ID token"},
+		"Zitadel's ID token":         {zitadelOwner + "id", "roles", usual(zitadelOwner+"id", "7", "roles", roles, "auth_time", 1), "an ID token"},
+		"Keycloak's auth_time":       {"tenant", "", usual("auth_time", 1, "nonce", "n"), "t1 [nexus.read]"},
+		"a group of Entra ID":        {"groups", "scp,roles", usual("tid", "same", "groups", []string{"0a1b"}, "scp", "nexus.read"), "0a1b [nexus.read]"},
 		"a role that is off":         {"tenant", "roles", usual("roles", object{"nexus.write": false}), "grants no permission"},
 		"expired":                    {"tenant", "", usual("exp", 1), "has expired"},
 	} {
