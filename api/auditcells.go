@@ -11,15 +11,6 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// auditAnswers has the answers of nodes, and names those that gave none.
-type auditAnswers struct {
-	Answers []auditAnswer
-	Missing []string
-}
-
-// Extension implements wire.Extended.
-func (a *auditAnswers) Extension() any { return &auditDatabases{a.Answers} }
-
 // collectAudit asks the nodes of this cluster, and for one tenant's records also those of its former cells.
 func (s *Service) collectAudit(ctx context.Context, request auditRequest, encoded []byte) auditAnswers {
 	all := s.collectOwnAudit(ctx, request, encoded)
@@ -34,7 +25,7 @@ func (s *Service) collectAudit(ctx context.Context, request auditRequest, encode
 			silent = append(silent, cell)
 			continue
 		}
-		all.Answers = append(all.Answers, theirs.Answers...)
+		all.Answers, all.lost = append(all.Answers, theirs.Answers...), append(all.lost, theirs.lost...)
 		for _, node := range theirs.Missing {
 			silent = append(silent, cell+", node "+node)
 		}
@@ -46,7 +37,14 @@ func (s *Service) collectAudit(ctx context.Context, request auditRequest, encode
 }
 
 func (s *Service) collectOwnAudit(ctx context.Context, request auditRequest, encoded []byte) (own auditAnswers) {
-	own.Answers, own.Missing = members.Everyone(ctx, s.node, methodAudit, encoded, func(context.Context) (auditAnswer, error) { return s.readAudit(request) })
+	answers, missing := members.Everyone(ctx, s.node, methodAudit, encoded, func(context.Context) (auditAnswer, error) { return s.readAudit(request) })
+	for _, a := range answers {
+		own.Answers, a.inherited = append(own.Answers, a.inherited...), nil
+		own.Answers = append(own.Answers, a)
+	}
+	if own.Answers, own.Missing = distinctChains(own.Answers), missing; len(missing) == 0 { // a silent node may have the others
+		own.lost = s.lostChains(own.Answers)
+	}
 	return own
 }
 

@@ -10,8 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmihailenco/msgpack/v5"
-
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
@@ -45,6 +43,8 @@ type AuditPage struct {
 	Next string
 	// Missing names the nodes that did not reply. Their records come with a later page.
 	Missing []string
+	// Gaps names the records that no page will have.
+	Gaps []AuditGap
 }
 
 // Audit returns records of the principal's own tenant. Errors are *refusal.Error.
@@ -72,41 +72,6 @@ type auditRequest struct {
 	Limit   int
 }
 
-// auditAnswer is one node's answer.
-type auditAnswer struct {
-	NodeID string
-	Page   audit.Page
-}
-
-// Extension implements wire.Extended.
-func (a *auditAnswer) Extension() any { return &auditDatabases{[]auditAnswer{*a}} }
-
-// auditDatabases encodes the databases of the entries of answers, and decodes them into those entries.
-type auditDatabases struct{ answers []auditAnswer }
-
-type auditExtension struct{ Databases []string }
-
-func (d *auditDatabases) EncodeMsgpack(encoder *msgpack.Encoder) error {
-	var more auditExtension
-	for _, answer := range d.answers {
-		for _, entry := range answer.Page.Entries {
-			more.Databases = append(more.Databases, entry.Database)
-		}
-	}
-	return encoder.Encode(&more)
-}
-
-func (d *auditDatabases) DecodeMsgpack(decoder *msgpack.Decoder) error {
-	var more auditExtension
-	err := decoder.Decode(&more)
-	for _, answer := range d.answers {
-		for i := range min(len(answer.Page.Entries), len(more.Databases)) {
-			answer.Page.Entries[i].Database, more.Databases = more.Databases[0], more.Databases[1:]
-		}
-	}
-	return err
-}
-
 func (s *Service) auditPage(ctx context.Context, q AuditQuery) (AuditPage, error) {
 	request := auditRequest{Tenant: q.Tenant, Limit: cmp.Or(q.Limit, defaultAuditPage)}
 	if request.Limit < 0 || request.Limit > maxAuditPage {
@@ -122,7 +87,8 @@ func (s *Service) auditPage(ctx context.Context, q AuditQuery) (AuditPage, error
 		return AuditPage{}, s.Explain(fmt.Errorf("encode a request for audit records: %w", err))
 	}
 	collected := s.collectAudit(ctx, request, encoded)
-	page := AuditPage{Missing: collected.Missing}
+	collected.Answers = distinctChains(collected.Answers)
+	page := AuditPage{Missing: collected.Missing, Gaps: s.gapsOf(collected, request)}
 	type placed struct {
 		entry audit.Entry
 		node  string
@@ -155,17 +121,33 @@ func (s *Service) auditPage(ctx context.Context, q AuditQuery) (AuditPage, error
 	return page, nil
 }
 
+// readAudit reads this node's own chain, and those that it has inherited.
 func (s *Service) readAudit(q auditRequest) (auditAnswer, error) {
-	answer := auditAnswer{NodeID: s.node.Self().ID}
 	if s.audit == nil {
-		return answer, nil
+		return auditAnswer{NodeID: s.node.Self().ID}, nil
 	}
 	filter := audit.Filter{TenantID: q.Tenant}
 	if q.SinceMs > 0 {
 		filter.Since = time.UnixMilli(q.SinceMs)
 	}
-	page, err := s.audit.Read(q.From[answer.NodeID], filter, q.Limit)
-	answer.Page = page
+	inherited := s.audit.Inherited()
+	read := func(id string, c audit.Chain) (auditAnswer, error) {
+		page, err := c.Read(q.From[id], filter, q.Limit, 1+len(inherited))
+		return auditAnswer{NodeID: id, Page: page, kept: auditSpan{Node: c.Node, First: c.First, Last: c.Last, OldestMs: c.Oldest.UnixMilli()}}, err
+	}
+	own, err := s.audit.Own()
+	if err != nil {
+		return auditAnswer{}, err
+	}
+	answer, err := read(s.node.Self().ID, own)
+	for _, chain := range inherited {
+		if copied, err := read(chain.NodeID, chain); err != nil { // the page names it as lost
+			s.logger.Error("the inherited audit records of a node cannot be read", "node", chain.NodeID, "error", err)
+		} else {
+			copied.kept.Inherited = true
+			answer.inherited = append(answer.inherited, copied)
+		}
+	}
 	return answer, err
 }
 

@@ -85,6 +85,7 @@ func (s *Service) followLeadership() {
 	s.owned.Go(func() { s.ledger.Follow(ctx) })
 	s.owned.Go(func() { s.keepRefusals(ctx) })
 	s.owned.Go(func() { s.cells.Follow(ctx) })
+	s.owned.Go(func() { s.courier.Run(ctx) })
 	s.owned.Go(func() {
 		for awaitNoLeader(ctx, s.node, outcomeTimeout) {
 			s.machine.Watches().Abandon()
@@ -115,6 +116,7 @@ func (s *Service) followLeadership() {
 			s.owned.Go(func() { s.noteHeads(term) })
 			s.owned.Go(func() { s.cells.Lead(term) })
 			s.owned.Go(func() { s.catalog.Lead(term) })
+			s.owned.Go(func() { s.health.RememberBackups(term, s.leader.Command) })
 			if s.control != nil {
 				s.owned.Go(func() { s.control.Lead(term) })
 			}

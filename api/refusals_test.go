@@ -160,7 +160,7 @@ func sameWords(t *testing.T, c *apitest.Cluster, account tenancy.Account) {
 }
 
 // unread lists calls whose request is empty, or arbitrary text like the address of a joining node.
-var unread = []string{"member.join", "api.audit_head", "api.examine", "api.queries", "api.settings", "api.work", "digest.sources", "member.status", "raft.read_index", "raft.term"}
+var unread = []string{"member.join", "api.audit_flush", "api.audit_head", "api.examine", "api.queries", "api.settings", "api.work", "digest.sources", "member.status", "raft.read_index", "raft.term"}
 
 // peerGarbage sends malformed requests to every call that a node serves. The node must answer with an error and keep
 // running.

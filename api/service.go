@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/digest"
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/internal/handover"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/internal/messagesize"
@@ -117,6 +118,7 @@ type Service struct {
 	cells           *cells.Service
 	catalog         *plans.Catalog
 	components      Components
+	courier         *handover.Courier
 	pipeline        *lifecycle.Pipeline
 	recent          *recent.Recorder
 	top             *top.View
@@ -201,9 +203,12 @@ func (s *Service) openParts(c Config) (err error) {
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Meter: s.ledger.Meter, Control: s.control, Tokens: s.tokens,
 		MaxStaleness: c.MaxStaleness, Explainer: s.Explainer,
 	})
+	s.courier = handover.New(handover.Config{
+		Log: c.Audit, Node: c.Node, Machine: c.Machine, Cells: s.cells, Requests: func() int64 { return s.Group.Requests() }, Record: s.recordEvent, Logger: c.Logger,
+	})
 	s.Group = members.New(members.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Transactions: s.openTransactions, Unsettled: s.ledger.Meter.Unsettled, Logger: c.Logger,
-		Renew: c.Renew, Record: s.recordEvent, Settings: c.Settings, Hub: c.Control != nil,
+		Renew: c.Renew, Record: s.recordEvent, Settings: c.Settings, Hub: c.Control != nil, AuditPending: s.courier.Pending,
 	})
 	s.pipeline = lifecycle.New(s.gate, s.Group, s, s.recent)
 	s.top = top.New(c.Machine, c.Node, s.gate, s.recent)

@@ -159,6 +159,8 @@ func (b *batch) applyCommand(c Command) Result {
 		return b.cluster.raiseFeatureLevel(c)
 	case *SetDatabaseLimit:
 		return b.quotas.setDatabaseLimit(c)
+	case *command.ExpectBackups:
+		return b.cluster.expectBackups(c)
 	case *DigestMark:
 		return b.cluster.digestMark(c)
 	case *SetClock:

@@ -115,6 +115,12 @@ func (r *Registry) FormerCells(id tenancy.ID) (former []tenancy.CellID) {
 	} else {
 		former = r.cells.ids()
 	}
+	if i := slices.IndexFunc(former, func(id tenancy.CellID) bool {
+		cell, known := r.cells.Cell(id)
+		return known && cell.State == tenancy.CellRemoved
+	}); i >= 0 && !slices.Contains(former, tenancy.HomeCell) { // the home has inherited its audit records
+		former[i] = tenancy.HomeCell
+	}
 	former = slices.DeleteFunc(former, func(id tenancy.CellID) bool {
 		cell, known := r.cells.Cell(id)
 		return !known || id == r.cells.Self || cell.State == tenancy.CellRemoved

@@ -124,7 +124,11 @@ func (b *hubBatch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) e
 // reports a new status.
 func (b *hubBatch) syncAccount(u *hubUser, t *tenant, statusChanged bool, out *HubOutcome) error {
 	account := *t.account
-	account.Plan, account.Explicit, account.Limits = u.row.Plan, u.row.Explicit, u.row.Limits
+	account.Plan, account.Explicit = u.row.Plan, u.row.Explicit.Over(account.Operator.Limits)
+	account.Limits = u.row.Limits
+	if !account.Operator.IsZero() {
+		account.Limits = account.Explicit.Over(u.row.Limits)
+	}
 	account.Limits = b.state.plans.LimitsOf(&account)
 	if statusChanged {
 		account.Status = u.row.Status

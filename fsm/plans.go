@@ -44,16 +44,20 @@ func (b *tenantBatch) setPlans(c *command.SetPlans) Result {
 
 func (b *tenantBatch) applyPlans(c *command.ApplyPlans) Result {
 	for _, id := range c.Tenants {
-		if t, ok := b.state.tenants.Get(id.Number()); ok && t.behind(b.state.plans) {
+		if t, ok := b.state.tenants.Get(id.Number()); ok && t.behind(b.state.plans, b.state.cluster.featureLevel) {
 			b.must(b.set(t.with(func(t *tenant) { t.account = new(*t.account) })))
 		}
 	}
 	return Result{}
 }
 
-// behind reports whether the tenant's limits are not yet those of its plan.
-func (t *tenant) behind(plans tenancy.PlanTable) bool {
-	return !t.dropped() && plans.LimitsOf(t.account) != t.account.Limits
+// behind reports whether the tenant's limits are not yet those of its plan and of the feature level.
+func (t *tenant) behind(plans tenancy.PlanTable, level uint32) bool {
+	return !t.dropped() && (plans.LimitsOf(t.account) != t.account.Limits || t.account.DefaultBurst != getsDefaultBurst(t.account, level))
+}
+
+func getsDefaultBurst(account *tenancy.Account, level uint32) bool {
+	return level >= command.LevelHubLimits && account.Limits.LacksBurst()
 }
 
 // Plans returns the table of plans.
@@ -67,7 +71,7 @@ func (r *Registry) Plans() tenancy.PlanTable {
 // BehindPlans yields the tenants whose limits are not yet those of their plans. It visits all tenants.
 func (r *Registry) BehindPlans() iter.Seq[tenancy.ID] {
 	return func(yield func(tenancy.ID) bool) {
-		r.tenants.Scan(func(_ uint64, t *tenant) bool { return !t.behind(r.Plans()) || yield(t.account.ID) })
+		r.tenants.Scan(func(_ uint64, t *tenant) bool { return !t.behind(r.Plans(), r.level) || yield(t.account.ID) })
 	}
 }
 

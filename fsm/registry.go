@@ -12,6 +12,7 @@ import (
 // always returns current values. It implements tenancy.Directory and is safe for concurrent use.
 type Registry struct {
 	ready   bool
+	level   uint32 // the feature level
 	tenants ordered.Map[uint64, *tenant]
 	keys    ordered.Map[string, *tenancy.KeyRecord]
 	names   ordered.Map[string, uint64] // tenant numbers by name; unset unless ready

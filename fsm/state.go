@@ -28,8 +28,9 @@ type clusterRecord struct {
 	// origin is the id of the current series of usage reports after a restore or a recovery; otherwise "". It has a record
 	// of its own.
 	origin string
-	// history has a record of its own too.
-	history History
+	// history and expectsBackups have records of their own too.
+	history        History
+	expectsBackups bool
 }
 
 // billedAs returns the cluster id under which usage is reported to HiveHub. Reports are cumulative, so only beginSeries
@@ -118,7 +119,7 @@ func beginState(s *store.Store) (*state, error) {
 		setExpiry:   newMultimap[int64, uint64](),
 		clock:       clockRecord{nextTenant: 1},
 	}
-	if err := loadSystem(s.System(), st.loadCluster, st.loadHistory, st.loadMembers); err != nil {
+	if err := loadSystem(s.System(), st.loadCluster, st.loadHistory, st.loadBackups, st.loadMembers); err != nil {
 		return nil, err
 	}
 	return st, checkLevel(st.cluster.featureLevel)
@@ -147,7 +148,7 @@ func (st *state) load(s *store.Store) error {
 // registry returns a copy-on-write snapshot of the tenants and keys that readers can use without a lock.
 func (st *state) registry() *Registry {
 	return &Registry{
-		ready: st.cluster.id != "", living: st.living, tenants: st.tenants.Copy(), keys: st.keys.Copy(), tenantKeys: st.tenantKeys.Copy(),
+		ready: st.cluster.id != "", level: st.cluster.featureLevel, living: st.living, tenants: st.tenants.Copy(), keys: st.keys.Copy(), tenantKeys: st.tenantKeys.Copy(),
 		names: st.names.Copy(), users: st.users.Copy(), cells: st.cells.snapshot(), plans: st.sharedPlans(),
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -26,6 +27,7 @@ func (b *tenantBatch) set(t *tenant) error {
 		t.account.Limits = limits
 		t.account.LimitVersion++
 	}
+	t.account.DefaultBurst = getsDefaultBurst(t.account, b.state.cluster.featureLevel)
 	encoded, err := tenancy.EncodeAccount(t.account)
 	if err != nil {
 		return &InvalidError{Err: err}
@@ -171,6 +173,13 @@ func (b *tenantBatch) change(c *ChangeTenant) Result {
 	next := c.Apply(*t.account)
 	if c.Reset != nil && !strings.EqualFold(c.Reset.Plan.Name, next.Plan) { // a change of plan came first
 		return Result{Err: ErrConflict}
+	}
+	if user, known := b.state.hub.users.Get(next.UserID); b.atLevel(command.LevelHubLimits) && next.UserID != "" {
+		var sent tenancy.Limits
+		if known {
+			sent = user.row.Explicit
+		}
+		next.Operator = c.Choice(next.Operator, sent)
 	}
 	return b.replaceAccount(t, next)
 }

@@ -106,6 +106,11 @@ func (c *Client) ValidateKey(ctx context.Context, key AccessKey) (ValidatedKey, 
 	})
 	if failed, ok := errors.AsType[*CallError](err); ok {
 		failed.Message = ""
+		if failed.Kind == ErrAuthentication { // it may mean either of the two keys
+			if err := c.checkServiceKey(ctx, failed.Status); err != nil {
+				return ValidatedKey{}, err
+			}
+		}
 		if rejectsKey(failed.Status) {
 			failed.Cause = ErrKeyRejected
 		}

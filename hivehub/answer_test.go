@@ -26,6 +26,10 @@ func (f *fixedAnswer) RoundTrip(r *http.Request) (*http.Response, error) {
 		f.sent = r.URL.RawQuery + " " + string(body)
 	}
 	w := httptest.NewRecorder()
+	if strings.Contains(r.URL.Path, nobody) { // the service key is right
+		w.WriteHeader(http.StatusNotFound)
+		return w.Result(), nil
+	}
 	w.WriteHeader(f.status)
 	_, _ = w.WriteString(f.body)
 	return w.Result(), nil

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/singleflight"
@@ -19,8 +20,8 @@ import (
 )
 
 const (
-	// DefaultTimeout is the default time limit of one try.
-	DefaultTimeout = 2 * time.Second
+	// DefaultTimeout is the default time limit of one try. It is what HiveHub allows for its internal calls.
+	DefaultTimeout = 10 * time.Second
 	// serviceName is sent as X-Service-Name.
 	serviceName = "nexus"
 	// maxAnswerHeader is the maximum size of a response's header, in bytes.
@@ -54,6 +55,8 @@ type Client struct {
 	attempts *attempts
 	flights  singleflight.Group
 	counters [callCount]callCounter
+	// keyRefused is set while the hub refuses the service key.
+	keyRefused atomic.Bool
 
 	lifetime context.Context // cancelled by Close
 	cancel   context.CancelFunc

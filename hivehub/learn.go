@@ -19,7 +19,7 @@ const (
 	// UnknownMemory is how long a key that does not exist is not looked up again.
 	UnknownMemory = 60 * time.Second
 	// learnTimeout limits a lookup, including its log entry.
-	learnTimeout = 5 * time.Second
+	learnTimeout = 2*DefaultTimeout + time.Second
 )
 
 // ErrTooManyQuestions says that a key was not looked up because the limit of lookups is reached.

@@ -62,6 +62,7 @@ func pullPages[Row any](ctx context.Context, r *Reconciler, cursor Cursor, fetch
 	apply func(context.Context, Page[Row]) error) error {
 	for range maxPages {
 		page, err := fetch(ctx, cursor)
+		r.noFeeds.Store(errors.Is(err, ErrNotFound))
 		if errors.Is(err, ErrBadRequest) && cursor != "" {
 			r.logger.Warn("the hub does not know our cursor: pulling everything again", "cursor", string(cursor))
 			cursor = ""

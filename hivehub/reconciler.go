@@ -53,6 +53,8 @@ type Reconciler struct {
 	lastPeriodUser string
 	// undecided is set once the running pull has met a user whose cell is not known. Its cursors move no further.
 	undecided bool
+	// noFeeds is set if the hub has answered the last request for a feed with 404.
+	noFeeds atomic.Bool
 
 	mu      sync.Mutex
 	running context.Context // guarded by mu; nil while Run is not running
@@ -211,6 +213,10 @@ func (r *Reconciler) pullRound(ctx context.Context) {
 		err = ErrNotRunning
 	default:
 		r.counts.pullFailures.Add(1)
+		if r.LacksFeeds() {
+			r.logger.Error(NoFeeds, "error", err)
+			break
+		}
 		r.logger.Warn("pull from the hub failed", "error", err, "breaker", r.client.Breaker())
 	}
 	r.logState()
@@ -219,6 +225,12 @@ func (r *Reconciler) pullRound(ctx context.Context) {
 		close(round.done)
 	}
 }
+
+// NoFeeds says what LacksFeeds means, and what to do.
+const NoFeeds = `the hub does not serve the feeds of the extended contract: set hivehub.contract = "published"`
+
+// LacksFeeds reports whether the last pull has failed because the hub has no feed of users or keys.
+func (r *Reconciler) LacksFeeds() bool { return r.noFeeds.Load() }
 
 // logState logs a change of the state.
 func (r *Reconciler) logState() {

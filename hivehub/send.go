@@ -114,6 +114,7 @@ func (c *Client) try(ctx context.Context, what call, target string, header http.
 	if err != nil {
 		return nil, connectionError(what, err)
 	}
+	c.noteServiceKey(what, answer.StatusCode)
 	if answer.StatusCode < 200 || answer.StatusCode > 299 {
 		return nil, statusError(what, answer.StatusCode, data)
 	}

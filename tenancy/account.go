@@ -40,6 +40,8 @@ type Account struct {
 	CreatedAtMs int64 `msgpack:"created_at_ms"`
 	// Cypher is the dialect of the tenant's queries. Any but the default needs feature level 22.
 	Cypher Cypher `msgpack:"cypher,omitempty"`
+	// DefaultBurst means that a rate without a burst gets the default one (EnforcedLimits). It is set from feature level 22.
+	DefaultBurst bool `msgpack:"default_burst,omitempty"`
 	// Explicit holds the limits that were set apart from the plan. They are kept for a later change of plan.
 	Explicit Limits `msgpack:"explicit"`
 	// ID identifies the tenant.
@@ -54,12 +56,37 @@ type Account struct {
 	MaxDatabaseBytes Limit `msgpack:"max_database_bytes"`
 	// Name is for people, and unique among tenants that are not deleted.
 	Name string `msgpack:"name"`
+	// Operator is what the operator has set for the tenant of a HiveHub user. It needs feature level 22.
+	Operator OperatorChoice `msgpack:"operator,omitempty"`
 	// Plan is the name of the plan. The control plane chooses it, so it need not be in the embedded table.
 	Plan string `msgpack:"plan"`
 	// Status is the tenant's status.
 	Status AccountStatus `msgpack:"status"`
 	// UserID is the tenant's user at the hub; "" for a local tenant, which the hub neither changes nor bills.
 	UserID string `msgpack:"user_id"`
+}
+
+// OperatorChoice is a plan and limits that count where HiveHub sends none.
+type OperatorChoice struct {
+	Limits Limits `msgpack:"limits"`
+	Plan   string `msgpack:"plan"`
+}
+
+// IsZero reports whether nothing is set.
+func (c OperatorChoice) IsZero() bool { return c == OperatorChoice{} }
+
+// HasNewFields reports whether the account has a field that needs feature level 22.
+func (a *Account) HasNewFields() bool {
+	return !a.Settings().IsZero() || a.DefaultBurst || !a.Operator.IsZero()
+}
+
+// EnforcedLimits returns Limits, with the default burst if that applies: the requests of two seconds.
+func (a *Account) EnforcedLimits() Limits {
+	limits := a.Limits
+	if perSecond, _ := limits.RequestsPerSecond.Number(); a.DefaultBurst && limits.LacksBurst() {
+		limits.Burst = LimitOf(2 * perSecond)
+	}
+	return limits
 }
 
 // CheckAccountName returns an error if name cannot be a tenant's name.

@@ -6,32 +6,34 @@ import (
 )
 
 // Between nodes a struct is an array of its fields, and a release refuses an array of another length. So an account has the fields
-// of its settings only if one is set, which needs feature level 22.
+// that need feature level 22 only if one of them is set.
 
 // wholeAccount is Account without its methods.
 type wholeAccount Account
 
 // shortAccount is Account as the releases below feature level 22 have it.
 type shortAccount struct {
-	CreatedAtMs      int64         `msgpack:"created_at_ms"`
-	Cypher           Cypher        `msgpack:"-"`
-	Explicit         Limits        `msgpack:"explicit"`
-	ID               ID            `msgpack:"id"`
-	Isolation        Isolation     `msgpack:"-"`
-	LimitVersion     uint64        `msgpack:"limit_version"`
-	Limits           Limits        `msgpack:"limits"`
-	MaxDatabaseBytes Limit         `msgpack:"max_database_bytes"`
-	Name             string        `msgpack:"name"`
-	Plan             string        `msgpack:"plan"`
-	Status           AccountStatus `msgpack:"status"`
-	UserID           string        `msgpack:"user_id"`
+	CreatedAtMs      int64          `msgpack:"created_at_ms"`
+	Cypher           Cypher         `msgpack:"-"`
+	DefaultBurst     bool           `msgpack:"-"`
+	Explicit         Limits         `msgpack:"explicit"`
+	ID               ID             `msgpack:"id"`
+	Isolation        Isolation      `msgpack:"-"`
+	LimitVersion     uint64         `msgpack:"limit_version"`
+	Limits           Limits         `msgpack:"limits"`
+	MaxDatabaseBytes Limit          `msgpack:"max_database_bytes"`
+	Name             string         `msgpack:"name"`
+	Operator         OperatorChoice `msgpack:"-"`
+	Plan             string         `msgpack:"plan"`
+	Status           AccountStatus  `msgpack:"status"`
+	UserID           string         `msgpack:"user_id"`
 }
 
 const shortAccountFields = 10
 
 // EncodeMsgpack implements msgpack.CustomEncoder.
 func (a Account) EncodeMsgpack(encoder *msgpack.Encoder) error {
-	if a.Settings().IsZero() {
+	if !a.HasNewFields() {
 		return encoder.Encode((*shortAccount)(&a))
 	}
 	return encoder.Encode((*wholeAccount)(&a))
@@ -43,6 +45,7 @@ func (a *Account) DecodeMsgpack(decoder *msgpack.Decoder) error {
 	if err != nil {
 		return err
 	}
+	a.DefaultBurst, a.Operator = false, OperatorChoice{}
 	if a.Cypher, a.Isolation = CypherNexus, Serializable; code == msgpcode.FixedArrayLow|shortAccountFields {
 		return decoder.Decode((*shortAccount)(a))
 	}

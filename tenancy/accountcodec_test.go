@@ -8,7 +8,7 @@ import (
 )
 
 func TestAccount_HasItsEarlierFieldsBetweenNodesUnlessASettingIsSet(t *testing.T) {
-	for settings, fields := range map[Settings]int{{}: 10, {Cypher: new(CypherNeo4j)}: 12, {Isolation: new(ReadCommitted)}: 12} {
+	for settings, fields := range map[Settings]int{{}: 10, {Cypher: new(CypherNeo4j)}: 14, {Isolation: new(ReadCommitted)}: 14} {
 		sent := settings.Apply(Account{ID: IDFromNumber(7), Name: "shop", Status: StatusActive})
 		var wire bytes.Buffer
 		encoder := msgpack.NewEncoder(&wire)

@@ -3,6 +3,7 @@ package tenancy
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/vmihailenco/msgpack/v5"
 	"github.com/vmihailenco/msgpack/v5/msgpcode"
@@ -101,6 +102,29 @@ func (l Limits) Besides(plan Limits) Limits {
 		}
 	}
 	return l
+}
+
+// LacksBurst reports whether there is a rate without a burst, which by itself limits nothing.
+func (l Limits) LacksBurst() bool {
+	_, rated := l.RequestsPerSecond.Number()
+	return rated && l.Burst.None()
+}
+
+// QueryTime returns MaxQueryMs, and false if there is no limit. Beyond a century it is a century, so that it can be added to a time.
+func (l Limits) QueryTime() (time.Duration, bool) {
+	const centuryMs = 100 * 365 * 24 * 3600 * 1000
+	ms, limited := l.MaxQueryMs.Number()
+	return time.Duration(min(ms, centuryMs)) * time.Millisecond, limited
+}
+
+// Names returns the names of the limits that are not absent.
+func (l Limits) Names() (names []string) {
+	for _, field := range limitFields {
+		if !field.of(&l).Absent() {
+			names = append(names, field.name)
+		}
+	}
+	return names
 }
 
 // taggedLimits is encoded by its tags, as every release reads it.

@@ -41,8 +41,7 @@ func (g *Gate) RateInTurn(p tenancy.Principal, turn ledger.TurnKind, within func
 // or the tenant's max_query_ms, whichever is reached first.
 func (g *Gate) WithTimeLimit(ctx context.Context, p tenancy.Principal, since time.Time, timeout time.Duration) (context.Context, context.CancelFunc) {
 	if account, ok := g.config.Machine.Registry().Account(p.Tenant()); ok {
-		ms, limited := account.Limits.MaxQueryMs.Number()
-		if most := time.Duration(ms) * time.Millisecond; limited && (timeout == 0 || timeout > most) {
+		if most, limited := account.Limits.QueryTime(); limited && (timeout == 0 || timeout > most) {
 			timeout = most
 		}
 	}

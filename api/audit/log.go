@@ -54,6 +54,7 @@ type Log struct {
 	config      Config
 	marginBytes int64
 	keeper      keeper
+	inherited   inherited
 
 	mu      sync.Mutex // guards all below
 	room    sync.Cond  // signalled when there may be space again, and on Close
@@ -88,6 +89,9 @@ func Open(c Config) (*Log, error) {
 	}
 	l := &Log{config: c, marginBytes: margin}
 	l.room.L = &l.mu
+	if err := l.loadInherited(); err != nil {
+		return nil, err
+	}
 	if err := l.resume(); err != nil {
 		return nil, err
 	}

@@ -37,22 +37,33 @@ type Page struct {
 
 // Read returns up to limit matching records, starting at a sequence number (0 = the oldest that is kept).
 func (l *Log) Read(from uint64, filter Filter, limit int) (Page, error) {
-	head := l.Head()
-	page := Page{Next: max(from, 1)}
-	limit = min(max(limit, 1), MaxPage)
-	list, err := segments(l.config.Files, l.config.Dir)
+	own, err := l.Own()
 	if err != nil {
 		return Page{}, err
 	}
-	scanned := 0
+	return own.Read(from, filter, limit, 1)
+}
+
+// Read is Log.Read for one of so many chains that are read for the same page.
+func (c Chain) Read(from uint64, filter Filter, limit, chains int) (Page, error) {
+	page, list, scanned := Page{Next: max(from, 1)}, c.files, 0
+	limit = min(max(limit, 1), MaxPage)
+	if page.Next > c.Last {
+		return page, nil
+	}
 	for i, s := range list {
 		if i+1 < len(list) && list[i+1].first <= page.Next {
 			continue // the whole file is before the page
 		}
 		page.Next = max(page.Next, s.first)
+		skip := page.Next - s.first
 		_, _, err := s.lines(func(line []byte) error {
-			if len(page.Entries) == limit || scanned == maxScanned || page.Next > head.Seq {
+			if len(page.Entries) == limit || scanned >= maxScanned/chains || page.Next > c.Last {
 				return errPageFull
+			}
+			if skip > 0 {
+				skip--
+				return nil
 			}
 			entry, err := parseLine(line)
 			if err != nil {
@@ -75,7 +86,7 @@ func (l *Log) Read(from uint64, filter Filter, limit int) (Page, error) {
 			return Page{}, err
 		}
 	}
-	page.More = page.Next <= head.Seq
+	page.More = page.Next <= c.Last
 	return page, nil
 }
 

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/vmihailenco/msgpack/v5"
+
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/hivehub"
@@ -94,6 +96,8 @@ type Status struct {
 	Outbox int
 	// Breaker is the state of the leader's circuit breaker; "" if the leader did not answer.
 	Breaker hivehub.BreakerState
+	// Problem is a mistake in the settings that the leader has found, with its remedy; "" for none.
+	Problem string
 
 	// The rest is zero in the extended contract.
 
@@ -110,21 +114,47 @@ func (p *Plane) Status(ctx context.Context) Status {
 	s := Status{State: p.State(), LastPull: p.hub.LastPull(), Outbox: p.hub.Waiting()}
 	p.addPolling(&s)
 	if leading, ok := p.config.Node.Leader(); ok && leading.ID == p.config.Node.Self().ID {
-		s.Breaker = p.reconciler.Status().Breaker
+		s.Breaker, s.Problem = p.reconciler.Status().Breaker, p.problem()
 		return s
 	}
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	var breaker string
-	if p.ask(ctx, methodStatus, nil, &breaker) == nil { // without an answer it stays empty
-		s.Breaker = hivehub.BreakerState(breaker)
+	var answer leaderStatus
+	if p.ask(ctx, methodStatus, nil, &answer) == nil { // without an answer it stays empty
+		s.Breaker, s.Problem = hivehub.BreakerState(answer.breaker), answer.more.Problem
 	}
 	return s
 }
 
+// leaderStatus is the answer to methodStatus: a text, and an extension.
+type leaderStatus struct {
+	breaker string
+	more    struct{ Problem string }
+}
+
+// EncodeMsgpack implements msgpack.CustomEncoder.
+func (s *leaderStatus) EncodeMsgpack(e *msgpack.Encoder) error { return e.EncodeString(s.breaker) }
+
+// DecodeMsgpack implements msgpack.CustomDecoder.
+func (s *leaderStatus) DecodeMsgpack(d *msgpack.Decoder) error { return d.Decode(&s.breaker) }
+
+// Extension implements wire.Extended.
+func (s *leaderStatus) Extension() any { return &s.more }
+
 func (p *Plane) serveStatus(context.Context, string, []byte) ([]byte, error) {
-	breaker := string(p.reconciler.Status().Breaker)
-	return wire.Marshal(&breaker)
+	answer := &leaderStatus{breaker: string(p.reconciler.Status().Breaker)}
+	answer.more.Problem = p.problem()
+	return wire.Marshal(answer)
+}
+
+func (p *Plane) problem() string {
+	switch {
+	case p.config.Client.ServiceKeyRefused():
+		return "the hub refuses the service key: put its current one into hivehub.service_key_file"
+	case p.reconciler.LacksFeeds():
+		return hivehub.NoFeeds
+	}
+	return ""
 }
 
 // Counts returns what this node's reconciler and plane have counted since the start.

@@ -122,3 +122,8 @@ func (p *Plane) ConfirmUser(ctx context.Context, userID string) (row hivehub.Use
 	}
 	return row, record, err
 }
+
+// PlanAtHub asks the hub which plan it names for a user; "" for none. It is for the leader, in the published contract.
+func (p *Plane) PlanAtHub(ctx context.Context, userID string) (string, error) {
+	return p.poller.PlanAtHub(ctx, userID)
+}

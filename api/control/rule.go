@@ -79,6 +79,11 @@ func (p Policies) of(plan string) hivehub.ExpiredPolicy {
 	if policy, ok := p.ByPlan[plan]; ok {
 		return policy
 	}
+	for _, name := range slices.Sorted(maps.Keys(p.ByPlan)) {
+		if strings.EqualFold(name, plan) {
+			return p.ByPlan[name]
+		}
+	}
 	return p.Default
 }
 

@@ -1,10 +1,14 @@
 package health
 
 import (
+	"context"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 )
 
 // The thresholds of docs/HEALTH.md.
@@ -35,7 +39,7 @@ func (m *Monitor) WatchBackups(status func() Backups) {
 	}
 }
 
-// backupFacts are Backups at one moment, by the node's own clock. They are zero without a target.
+// backupFacts are Backups at one moment, by the node's own clock. Without a target only Missing can be set.
 type backupFacts struct {
 	Target, Error, PruneError string
 	Known                     bool // there is a backup
@@ -43,13 +47,45 @@ type backupFacts struct {
 	RestorableMs              int64
 	RestorableAge             time.Duration
 	ArchiveLag                time.Duration // RestorableAge if the log is archived
+	// Missing means that the cluster expects backups, and this node has no target. elsewhere means that another node has one.
+	Missing   bool
+	elsewhere bool
 }
 
 func (m *Monitor) backupFacts() backupFacts {
 	if status := m.backups.Load(); status != nil {
 		return (*status)().at(time.Now())
 	}
-	return backupFacts{}
+	return backupFacts{Missing: m.config.Machine.ExpectsBackups() && !m.backupsOff.Load()}
+}
+
+// SetBackupsOff says whether the operator has switched scheduled backups off.
+func (m *Monitor) SetBackupsOff(off bool) { m.backupsOff.Store(off) }
+
+// RememberBackups records in the log, while this node leads, that the cluster has backups or that they were switched off.
+func (m *Monitor) RememberBackups(ctx context.Context, propose func(context.Context, func(fsm.Header) fsm.Command) (fsm.Result, error)) {
+	repeat(ctx, func() {
+		expected := m.config.Machine.ExpectsBackups()
+		wanted := m.backupFacts().Known || expected && !m.backupsOff.Load()
+		if wanted == expected || m.config.Machine.FeatureLevel() < command.LevelExpectBackups {
+			return
+		}
+		_, _ = propose(ctx, func(h fsm.Header) fsm.Command { return &command.ExpectBackups{Header: h, Expected: wanted} }) // the next step repeats it
+	})
+}
+
+const (
+	missingBackups = "this cluster has had scheduled backups, and this node has no backup.target"
+	remedyBackups  = `give every node the same [backup], or set backup.schedule = "off"`
+)
+
+func (f *facts) anyHasBackups() bool {
+	for _, e := range f.examined {
+		if e.Backups.Target != "" {
+			return true
+		}
+	}
+	return false
 }
 
 func (b Backups) at(now time.Time) backupFacts {
@@ -90,6 +126,10 @@ func checkBackups(e examination) Finding {
 			b.Age.Round(time.Second), formatTime(time.UnixMilli(b.RestorableMs)), b.RestorableAge.Round(time.Second))
 	}
 	switch {
+	case b.Missing && b.elsewhere:
+		return Warning.Because(missingBackups).Next(remedyBackups)
+	case b.Missing:
+		return Failure.Because("backups have stopped: " + missingBackups).Next(remedyBackups)
 	case b.Target == "":
 		return OK.Because("backup.target is not set")
 	case b.Error != "":
@@ -111,9 +151,13 @@ func (g gauges) backups(b backupFacts) {
 	if b.Known {
 		age, restorable = b.Age.Seconds(), float64(b.RestorableMs)/1000
 	}
+	overdue, lag := b.Overdue.Seconds(), b.ArchiveLag.Seconds()
+	if b.Missing { // alerts take the minimum of all nodes, which a 0 would silence
+		overdue, lag = math.NaN(), math.NaN()
+	}
 	g.add("nexus_backup_age_seconds", "Age of the last good backup in backup.target; -1 if none is known.", age)
 	g.add("nexus_backup_restorable_timestamp_seconds", "The newest moment that can be restored from backup.target; 0 if none is known.", restorable)
-	g.add("nexus_backup_overdue_seconds", "How long a scheduled backup has been due.", b.Overdue.Seconds())
-	g.add("nexus_backup_archive_lag_seconds", "Age of the newest restorable moment, if the log is archived in backup.target.", b.ArchiveLag.Seconds())
-	g.flag("nexus_backup_failing", "1 while this node cannot use backup.target, or its backup has failed.", b.Error != "")
+	g.add("nexus_backup_overdue_seconds", "How long a scheduled backup has been due.", overdue)
+	g.add("nexus_backup_archive_lag_seconds", "Age of the newest restorable moment, if the log is archived in backup.target.", lag)
+	g.flag("nexus_backup_failing", "1 while this node cannot use backup.target, lacks it although the cluster has had one, or its backup has failed.", b.Error != "" || b.Missing)
 }

@@ -46,6 +46,7 @@ var checks = []struct {
 	{name: "backups", examined: checkTarget},
 	{name: "erasure", examined: checkErasure},
 	{name: "hub", cluster: checkHub},
+	{name: "plans", cluster: checkPlans},
 	{name: "settings", cluster: checkSettings},
 	{name: "versions", cluster: checkVersions},
 	{name: "recount", examined: checkRecount},

@@ -37,6 +37,7 @@ type facts struct {
 	settings []members.NodeSettings
 	cells    cells.Overview
 	time     timeFacts
+	plans    planFacts
 	level    uint32
 	forked   bool // the cluster was restored or recovered
 }
@@ -49,6 +50,7 @@ func (m *Monitor) Diagnose(ctx context.Context, p tenancy.Principal) (Diagnosis,
 	}
 	f := facts{Status: c.Node.Status(ctx), examined: map[string]examination{}, hub: control.Status{State: hivehub.StateOff}, level: c.Machine.FeatureLevel()}
 	f.hub.LastPull, f.forked = c.Machine.Hub().LastPull(), c.Machine.Epoch() > 0
+	f.plans = planFactsOf(c.Machine.Registry())
 	var asking sync.WaitGroup
 	asking.Go(func() { f.time = m.timeFacts(c.Node.CompareClocks()) })
 	if c.Group != nil {
@@ -78,6 +80,7 @@ func (f *facts) diagnose() (d Diagnosis) {
 		}
 		for _, m := range f.Members {
 			e, examined := f.examined[m.ID]
+			e.Backups.elsewhere = f.anyHasBackups()
 			d.Pending = d.Pending || e.Recounting
 			switch {
 			case check.member != nil && (m.State == raft.StateAlive || check.silentToo):

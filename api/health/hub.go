@@ -28,6 +28,8 @@ func checkHub(f *facts) Finding {
 	switch why := fmt.Sprintf("%s: %s, %s", f.hub.State, pulled, usage); {
 	case f.hub.Blocked != "":
 		return Failure.Because("calls to the hub are suspended: %s", f.hub.Blocked).Next("nexus upgrade finalize")
+	case f.hub.Problem != "":
+		return Failure.Because("%s", f.hub.Problem).Next("change that on every node, and restart them one by one")
 	case f.hub.State == hivehub.StateExpired:
 		return Failure.Because("%s", why).Next(remedy)
 	case reports.Refused > 0:

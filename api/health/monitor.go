@@ -46,10 +46,11 @@ type Config struct {
 
 // Monitor looks at the cluster from one node. It is safe for concurrent use.
 type Monitor struct {
-	config   Config
-	archiver atomic.Pointer[backup.Archiver] // nil without an archive
-	backups  atomic.Pointer[func() Backups]  // nil without a target
-	eraser   atomic.Pointer[Eraser]          // nil while the node starts
+	config     Config
+	archiver   atomic.Pointer[backup.Archiver] // nil without an archive
+	backups    atomic.Pointer[func() Backups]  // nil without a target
+	backupsOff atomic.Bool
+	eraser     atomic.Pointer[Eraser] // nil while the node starts
 }
 
 // New returns a monitor and registers its calls.
@@ -76,8 +77,16 @@ var conditionLines = map[Condition]struct {
 // Watch logs the cluster's condition when it changes, until ctx ends.
 func (m *Monitor) Watch(ctx context.Context) {
 	var seen, logged Condition
-	var due time.Time
+	var due, backupsDue time.Time
 	repeat(ctx, func() {
+		if !m.backupFacts().Missing {
+			backupsDue = time.Time{}
+		} else if backupsDue.IsZero() {
+			backupsDue = time.Now().Add(settleAfter)
+		} else if time.Now().After(backupsDue) {
+			backupsDue = time.Now().Add(remindEvery)
+			m.config.Logger.Warn(missingBackups + ": " + remedyBackups)
+		}
 		status := m.config.Node.Surveyed()
 		now := Summarize(status)
 		if len(status.Members) == 0 { // the node logs what it waits for

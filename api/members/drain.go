@@ -111,6 +111,8 @@ func heldBy(m raft.Member, status raft.Status, w Work, answers bool, left raft.L
 		return fmt.Sprintf("without it %d of %d voters would answer (%s %s not)", left.Answering, left.Voters, strings.Join(left.Silent, ", "), does(len(left.Silent)))
 	case w.Unsettled > 0:
 		return fmt.Sprintf("the usage of %d tenants is not in the ledger yet", w.Unsettled)
+	case w.more.AuditPending:
+		return "its audit records are being handed over"
 	case m.Voter:
 		return "it is being demoted"
 	}

@@ -22,6 +22,8 @@ type Config struct {
 	// Transactions returns the number of open transactions on this node, Unsettled that of tenants whose spending here is
 	// not completely in the ledger yet.
 	Transactions, Unsettled func() int
+	// AuditPending reports whether this node still has audit records to hand over; nil for never.
+	AuditPending func() bool
 	// Renew stores and uses renewed certificates; nil on a node that has none.
 	Renew func(certificatePEM, authorityPEM []byte) error
 	// Settings are compared with the other members', and Hub says that this node has HiveHub.

@@ -97,7 +97,7 @@ func (g *Group) askSettings(ctx context.Context, nodeID string) (s NodeSettings,
 	return message.found, err
 }
 
-// InvitationSettings returns the settings that a new node should get: the leader's, unless only other members have the hub.
+// InvitationSettings returns the settings that a new node should get: the leader's, unless only other members have the hub or backups.
 // The result is zero if no member reports any. Errors are *refusal.Error.
 func (g *Group) InvitationSettings(ctx context.Context, p tenancy.Principal) (best NodeSettings, err error) {
 	if err := g.config.Gate.Allow(p, tenancy.FunctionClusterWrite); err != nil {
@@ -105,11 +105,22 @@ func (g *Group) InvitationSettings(ctx context.Context, p tenancy.Principal) (be
 	}
 	status := g.config.Node.Status(ctx)
 	for _, s := range g.SettingsOf(ctx, status.Members) {
-		if len(s.Settings.Sealed) > 0 && (best.ID == "" || s.Hub && !best.Hub || s.Hub == best.Hub && s.ID == status.Leader) {
+		if len(s.Settings.Sealed) > 0 && (best.ID == "" || s.rank() > best.rank() || s.rank() == best.rank() && s.ID == status.Leader) {
 			best = s
 		}
 	}
 	return best, nil
+}
+
+// rank is higher for settings whose loss would be worse.
+func (s NodeSettings) rank() (rank int) {
+	if s.Hub {
+		rank += 2
+	}
+	if s.Settings.Values["backup.target"] != "" {
+		rank++
+	}
+	return rank
 }
 
 // Differences describes each setting that differs, such as "raft.timeout_factor is 1 on n1, n3 but 2 on n2". A setting is

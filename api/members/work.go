@@ -29,11 +29,16 @@ type Work struct {
 	Removed bool
 	// Unsettled is the number of tenants whose spending or quota units on this node are not settled in the ledger.
 	Unsettled int64
+
+	more struct{ AuditPending bool } // it has audit records to hand over
 }
+
+// Extension implements wire.Extended.
+func (w *Work) Extension() any { return &w.more }
 
 // idle reports whether no work is left and none can come.
 func (w Work) idle() bool {
-	return w.Draining && w.Requests == 0 && w.Transactions == 0 && w.Unsettled == 0
+	return w.Draining && w.Requests == 0 && w.Transactions == 0 && w.Unsettled == 0 && !w.more.AuditPending
 }
 
 // servedWhileDraining lists the functions that a node still serves while it is drained: to look at it and to steer the
@@ -85,7 +90,7 @@ func (g *Group) ownWork() Work {
 	w := Work{Draining: g.Draining(), Removed: g.removed()} // before the counts, so that they can only fall
 	w.Requests, w.Transactions = g.requests.Load(), int64(g.config.Transactions())
 	if w.Draining {
-		w.Unsettled = int64(g.config.Unsettled())
+		w.Unsettled, w.more.AuditPending = int64(g.config.Unsettled()), g.config.AuditPending != nil && g.config.AuditPending()
 	}
 	return w
 }

@@ -59,7 +59,7 @@ func (m *Meter) syncTenant(t *Tenant, view View, now int64) {
 	if c.deleted {
 		return
 	}
-	if old := t.terms.Load(); t.terms.Swap(m.termsOf(account.Limits, old)) != t.terms.Load() && t.dirty.Load() {
+	if old := t.terms.Load(); t.terms.Swap(m.termsOf(account.EnforcedLimits(), old)) != t.terms.Load() && t.dirty.Load() {
 		m.reportNow(t) // report now, so that the new limits apply to all usage so far
 	}
 	used := t.publishUsage(h, book, node.Number)

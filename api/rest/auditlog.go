@@ -75,7 +75,15 @@ func (c *call) answerAudit(page api.AuditPage, chained bool) error {
 	for i := range page.Entries {
 		rows = append(rows, auditRowOf(&page.Entries[i], chained))
 	}
-	return c.answer(http.StatusOK, types.AuditPage{Records: rows, Next: page.Next, Missing: orEmpty(page.Missing), Stale: c.stale()})
+	var gaps []types.AuditGap
+	for _, gap := range page.Gaps {
+		row := types.AuditGap{Node: gap.Node, Reason: "lost", Before: timestamp(gap.BeforeMs)}
+		if gap.Displaced {
+			row.Reason = "displaced"
+		}
+		gaps = append(gaps, row)
+	}
+	return c.answer(http.StatusOK, types.AuditPage{Records: rows, Next: page.Next, Missing: orEmpty(page.Missing), Gaps: gaps, Stale: c.stale()})
 }
 
 // heads is GET /admin/audit/heads: what "nexus audit verify" compares a node's files with.

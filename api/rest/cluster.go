@@ -69,7 +69,7 @@ func memberRows(members []raft.Member) []types.Member {
 }
 
 func hubRowOf(s control.Status) types.Hub {
-	row := types.Hub{State: string(s.State), Outbox: s.Outbox, Breaker: orNull(string(s.Breaker))}
+	row := types.Hub{State: string(s.State), Outbox: s.Outbox, Breaker: orNull(string(s.Breaker)), Problem: s.Problem}
 	if !s.LastPull.IsZero() {
 		row.LastPull = timestamp(s.LastPull.UnixMilli())
 	}

@@ -33,7 +33,7 @@ func totalsRowOf(m tenants.MonthUsage) types.Totals {
 }
 
 func usageRowOf(found tenants.Usage) types.Usage {
-	limits, state, running := found.Account.Limits, found.Usage, found.Running()
+	limits, state, running := found.Account.EnforcedLimits(), found.Usage, found.Running()
 	units := running.Used()
 	return types.Usage{
 		TenantID: found.Account.ID.String(), TenantName: found.Account.Name, Plan: found.Account.Plan, Status: string(found.Account.Status),

@@ -23,10 +23,19 @@ type Audit struct {
 // AuditPage is the response to GET /audit and GET /admin/audit. Next is the cursor of the next page, and Missing names
 // the nodes that did not respond.
 type AuditPage struct {
-	Records []Audit  `json:"records"`
-	Next    string   `json:"next"`
-	Missing []string `json:"missing"`
-	Stale   bool     `json:"stale,omitempty"`
+	Records []Audit    `json:"records"`
+	Next    string     `json:"next"`
+	Missing []string   `json:"missing"`
+	Gaps    []AuditGap `json:"gaps,omitempty"`
+	Stale   bool       `json:"stale,omitempty"`
+}
+
+// AuditGap names records of a node that no page has. Reason is "displaced" or "lost". All of them are older than Before, which is nil
+// if that is unknown.
+type AuditGap struct {
+	Node   string  `json:"node"`
+	Reason string  `json:"reason"`
+	Before *string `json:"before"`
 }
 
 // AuditHead is the latest record of a node's audit log that the cluster knows of.

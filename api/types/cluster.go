@@ -77,6 +77,8 @@ type Hub struct {
 	LastPull *string `json:"last_pull"`
 	Outbox   int     `json:"outbox"`
 	Breaker  *string `json:"breaker"` // null: the leader did not respond, or no HiveHub is configured
+	// Problem is a mistake in the settings, with its remedy.
+	Problem string `json:"problem,omitempty"`
 }
 
 // UnreadableRows counts the log entries that were skipped because no node could decode them, and lists the latest.

@@ -50,6 +50,15 @@ type SetDatabaseLimit struct {
 func (*SetDatabaseLimit) kind() kind               { return kindSetDatabaseLimit }
 func (c *SetDatabaseLimit) fields(f *fields.Codec) { f.Uint(&c.MaxBytes) }
 
+// ExpectBackups notes whether the cluster should have scheduled backups, so that nodes without them complain.
+type ExpectBackups struct {
+	Header
+	Expected bool
+}
+
+func (*ExpectBackups) kind() kind               { return kindExpectBackups }
+func (c *ExpectBackups) fields(f *fields.Codec) { f.Bool(&c.Expected) }
+
 // RaiseFeatureLevel allows the leader to propose commands that earlier releases cannot apply (R17).
 type RaiseFeatureLevel struct {
 	Header

@@ -58,6 +58,12 @@ const (
 	LevelRestores = 22
 	// LevelCypher adds the settings cypher and isolation of tenants, and the third version of the analysers.
 	LevelCypher = 22
+	// LevelHubLimits lets the operator set what HiveHub leaves open, and gives a rate without a burst a default one.
+	LevelHubLimits = 22
+	// LevelAuditHandover says that every node can inherit audit records. Apply decides as before.
+	LevelAuditHandover = 22
+	// LevelExpectBackups adds ExpectBackups.
+	LevelExpectBackups = 22
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 22

@@ -99,6 +99,7 @@ func samples() []struct {
 		{"raise-feature-level", &RaiseFeatureLevel{Header: h, Level: 2}},
 		{"digest-mark", &DigestMark{Header: h, Digests: []StampedDigest{{account.ID, 4, changes.Stamp, graph.Digest{1, 15: 2}}}}},
 		{"set-database-limit", &SetDatabaseLimit{Header: h, MaxBytes: 5 << 30}},
+		{"expect-backups", &ExpectBackups{Header: h, Expected: true}},
 		{"set-clock", &SetClock{Header: h, NowMs: -1}},
 		{"remove-member", &RemoveMember{Header: h, NodeID: "n3"}},
 		{"ledger-tick", &LedgerTick{Header: h, Resident: []tenancy.ID{account.ID, tenancy.IDFromNumber(300)}, Tick: &ledger.Tick{

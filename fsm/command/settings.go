@@ -44,13 +44,13 @@ func settingsField(f *fields.Codec, s *tenancy.Settings) {
 func hasAccountWithSettings(c Command) bool {
 	switch c := c.(type) {
 	case *AdoptTenant:
-		return !c.Account.Settings().IsZero()
+		return c.Account.HasNewFields()
 	case *UpdateTenant:
-		return !c.Account.Settings().IsZero()
+		return c.Account.HasNewFields()
 	case *BeginArrival:
-		return !c.Account.Settings().IsZero()
+		return c.Account.HasNewFields()
 	case *SealArrival:
-		return !c.Account.Settings().IsZero()
+		return c.Account.HasNewFields()
 	}
 	return false
 }

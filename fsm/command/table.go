@@ -52,6 +52,7 @@ const (
 	kindChangeWithSettings    kind = 44
 	kindHubChangeWithSettings kind = 45
 	kindHubPollWithSettings   kind = 46
+	kindExpectBackups         kind = 47
 )
 
 // row holds the properties of one kind of command.
@@ -111,6 +112,7 @@ var table = [...]row{
 	kindChangeWithSettings:    {make: func() Command { return &ChangeTenant{Settings: someSettings()} }, level: LevelCypher, administrative: true},
 	kindHubChangeWithSettings: {make: func() Command { return &HubChange{Settings: someSettings()} }, level: LevelCypher, administrative: true},
 	kindHubPollWithSettings:   {make: func() Command { return &HubPoll{Settings: someSettings()} }, level: LevelCypher, administrative: true},
+	kindExpectBackups:         {make: func() Command { return &ExpectBackups{} }, level: LevelExpectBackups},
 }
 
 // known returns the row of a kind.

@@ -106,6 +106,14 @@ func (c *ChangeTenant) Apply(account tenancy.Account) tenancy.Account {
 	return account
 }
 
+// Choice returns what the operator has set for the tenant of a HiveHub user after the change. The limits that the hub sends are
+// left out.
+func (c *ChangeTenant) Choice(before tenancy.OperatorChoice, sent tenancy.Limits) tenancy.OperatorChoice {
+	after := c.Apply(tenancy.Account{Plan: before.Plan, Explicit: before.Limits})
+	limits, _ := after.Explicit.Without(sent.Names()) // those are names of limits
+	return tenancy.OperatorChoice{Plan: after.Plan, Limits: limits}
+}
+
 // PlanLimits is the name of a plan with all its limits.
 type PlanLimits struct {
 	Name   string

@@ -25,9 +25,8 @@ func TestContract_EveryCall(t *testing.T) {
 	if err != nil || quota.Plan != "free" || quota.Status != tenancy.StatusActive || quota.LimitVersion != 1 || quota.UserID != user {
 		t.Fatalf("UserQuota: got %+v, %v, want plan free, active, version 1", quota, err)
 	}
-	free, _ := tenancy.LookupPlan("free")
-	if quota.Limits() != free.Limits {
-		t.Errorf("limits are %+v, want those of the plan, %+v", quota.Limits(), free.Limits)
+	if quota.Limits() != (tenancy.Limits{}) {
+		t.Errorf("limits are %+v, want none, so that the cluster's plan applies", quota.Limits())
 	}
 	if quota.Period != time.Now().UTC().Format("2006-01") || !quota.ResetsAt.After(time.Now()) {
 		t.Errorf("period is %s until %s, want the current month", quota.Period, quota.ResetsAt)

@@ -53,8 +53,8 @@ func TestRoutes_LifeOfAUser(t *testing.T) {
 	r.must(200, "PATCH", "/dev/users/"+user, serviceKey, `{"status":"suspended"}`)
 	r.must(403, "POST", "/v1/access-keys", token, `{"name":"x","environment":"live"}`)
 	patched := r.must(200, "PATCH", "/dev/users/"+user, serviceKey, `{"status":"active","quota":{"max_nodes":5,"burst":null,"period":"2031-01"}}`)["quota"].(map[string]any)
-	if patched["max_nodes"] != 5.0 || patched["burst"] != nil || patched["period"] != "2031-01" || patched["limit_version"] != 4.0 || patched["requests_per_second"] != 100.0 {
-		t.Errorf("got %v, want the patched quota with version 4 and the plan's rate of 100", patched)
+	if patched["max_nodes"] != 5.0 || patched["burst"] != nil || patched["period"] != "2031-01" || patched["limit_version"] != 4.0 || patched["requests_per_second"] != nil {
+		t.Errorf("got %v, want the patched quota with version 4 and no rate", patched)
 	}
 	patched = r.must(200, "PATCH", "/dev/users/"+user, serviceKey, `{"quota":{"limit_version":2}}`)["quota"].(map[string]any)
 	if patched["max_nodes"] != 5.0 || patched["limit_version"] != 2.0 {

@@ -46,8 +46,9 @@ func (h *Hub) keyText(text string) string {
 	return text
 }
 
-// publishedLimits returns the published fields of a quota, with -1 for no limit.
+// publishedLimits returns the published fields of a quota, with -1 for no limit. HiveHub sends them for every user.
 func publishedLimits(q *hivehub.Quota) map[string]any {
+	plan := planLimits(q.Plan)
 	number := func(limit tenancy.Limit) int64 {
 		if n, ok := limit.Number(); ok {
 			return int64(n)
@@ -55,8 +56,9 @@ func publishedLimits(q *hivehub.Quota) map[string]any {
 		return -1
 	}
 	return map[string]any{
-		"max_nodes": number(q.MaxNodes), "max_relationships": number(q.MaxRelationships), "max_graph_storage_mb": number(q.MaxGraphStorageMB),
-		"nodes_used": q.NodesUsed, "relationships_used": q.RelationshipsUsed, "storage_used_mb": q.StorageUsedMB,
+		"max_nodes": number(q.MaxNodes.Or(plan.MaxNodes)), "max_relationships": number(q.MaxRelationships.Or(plan.MaxRelationships)),
+		"max_graph_storage_mb": number(q.MaxGraphStorageMB.Or(plan.MaxGraphStorageMB)),
+		"nodes_used":           q.NodesUsed, "relationships_used": q.RelationshipsUsed, "storage_used_mb": q.StorageUsedMB,
 	}
 }
 

@@ -164,24 +164,23 @@ func (s *state) usageRows(user string) []usageRow {
 	return rows
 }
 
-// quota returns a user's current quota: the plan's limits with the overrides applied.
+// quota returns a user's current quota. It has only the limits that were set here, so that the cluster's plan provides the others.
 func (s *state) quota(user *userRow, now time.Time) hivehub.Quota {
-	plan := planLimits(user.Plan)
 	o := user.Overrides
 	used := s.lastState[user.ID]
 	quota := hivehub.Quota{
 		UserID:              user.ID,
-		MaxNodes:            o.MaxNodes.Or(plan.MaxNodes),
-		MaxRelationships:    o.MaxRelationships.Or(plan.MaxRelationships),
-		MaxGraphStorageMB:   o.MaxGraphStorageMB.Or(plan.MaxGraphStorageMB),
-		RequestsPerSecond:   o.RequestsPerSecond.Or(plan.RequestsPerSecond),
-		Burst:               o.Burst.Or(plan.Burst),
-		RequestsPerMonth:    o.RequestsPerMonth.Or(plan.RequestsPerMonth),
-		WritesPerMonth:      o.WritesPerMonth.Or(plan.WritesPerMonth),
-		MaxDatabases:        o.MaxDatabases.Or(plan.MaxDatabases),
-		MaxQueryMs:          o.MaxQueryMs.Or(plan.MaxQueryMs),
-		MaxResultRows:       o.MaxResultRows.Or(plan.MaxResultRows),
-		MaxQueryMemoryBytes: o.MaxQueryMemoryBytes.Or(plan.MaxQueryMemoryBytes),
+		MaxNodes:            o.MaxNodes,
+		MaxRelationships:    o.MaxRelationships,
+		MaxGraphStorageMB:   o.MaxGraphStorageMB,
+		RequestsPerSecond:   o.RequestsPerSecond,
+		Burst:               o.Burst,
+		RequestsPerMonth:    o.RequestsPerMonth,
+		WritesPerMonth:      o.WritesPerMonth,
+		MaxDatabases:        o.MaxDatabases,
+		MaxQueryMs:          o.MaxQueryMs,
+		MaxResultRows:       o.MaxResultRows,
+		MaxQueryMemoryBytes: o.MaxQueryMemoryBytes,
 		NodesUsed:           hivehub.Figure(used.Nodes),
 		RelationshipsUsed:   hivehub.Figure(used.Relationships),
 		StorageUsedMB:       hivehub.Figure(used.Bytes) / bytesPerMB,

@@ -64,7 +64,7 @@ func (s *applier) raiseShare(set SetShare) {
 	if b == nil || !ok || n == nil || n.Departed {
 		return // checkShare has already rejected the item
 	}
-	bucket, limited := RateOf(account.Limits)
+	bucket, limited := RateOf(account.EnforcedLimits())
 	if !limited {
 		return
 	}

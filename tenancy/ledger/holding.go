@@ -58,7 +58,7 @@ func HoldingOf(view View, id string, incarnation uint64, tenant tenancy.ID) (Hol
 		Nodes:    cluster.Size(),
 		Active:   account.Status == tenancy.StatusActive,
 	}
-	h.Whole, h.Limited = RateOf(account.Limits)
+	h.Whole, h.Limited = RateOf(account.EnforcedLimits())
 	node, found := cluster.NodeByID(id)
 	if !found || node.Departed || node.Incarnation != incarnation || node.Renewed == 0 {
 		return h, true

@@ -137,7 +137,7 @@ func (p *Planner) poolOf(view View, id tenancy.ID, now int64) (*rateState, Rate)
 	if !ok {
 		return nil, Rate{}
 	}
-	bucket, limited := RateOf(account.Limits)
+	bucket, limited := RateOf(account.EnforcedLimits())
 	if !limited {
 		return nil, Rate{}
 	}
@@ -185,7 +185,7 @@ func (x *rateState) advanceOf(node string, incarnation, spent uint64, now int64)
 // pool returns a tenant's rate state after resizing its token pool to the part of the limit that no node currently
 // holds. shared means that some node has a share of the rate, or had one until now.
 func (p *Planner) pool(cluster *Cluster, book *Book, account *tenancy.Account, shared bool, now int64) *rateState {
-	bucket, _ := RateOf(account.Limits)
+	bucket, _ := RateOf(account.EnforcedLimits())
 	free := cluster.Free(book, bucket)
 	suspended := p.suspendedMinShares(cluster, book, bucket, now)
 	part, withMinShare := p.localPart(cluster, bucket), cluster.Size()-cluster.joiningNodes()

@@ -151,7 +151,7 @@ func (p *Planner) shares(view *overlay, tick *Tick, entries []reportedEntry, now
 		if !ok || book == nil {
 			continue
 		}
-		bucket, limited := RateOf(account.Limits)
+		bucket, limited := RateOf(account.EnforcedLimits())
 		if !limited {
 			continue
 		}

@@ -118,7 +118,7 @@ func (a *Admin) Remove(ctx context.Context, r Removal) (Status, error) {
 			}
 		}
 		s.State = tenancy.CellRemoved
-		return nil
+		return a.inheritAudit(ctx, s, r.Force)
 	})
 }
 

@@ -2,9 +2,11 @@ package cells
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -12,10 +14,13 @@ import (
 )
 
 // A tenant's past goes with it, except for its audit records: those are links of a node's chain, and are read where they are.
+// When that cell is removed, they go to the home (api/internal/handover).
 
 var (
-	addHistory = method[packed[*command.AddArrivingHistory], struct{}]{name: "history"}
-	readAudit  = method[Message, Message]{name: "audit", anyNode: true}
+	addHistory   = method[packed[*command.AddArrivingHistory], struct{}]{name: "history"}
+	readAudit    = method[Message, Message]{name: "audit", anyNode: true}
+	inheritAudit = method[Message, Message]{name: "audit_inherit", anyNode: true}
+	flushAudit   = method[struct{}, AuditState]{name: "audit_flush", anyNode: true}
 )
 
 // sendHistory sends the past of a fenced tenant, if the target's feature level has a place for it.
@@ -71,4 +76,58 @@ func (s *Service) FormerAudit(ctx context.Context, id tenancy.ID, request Messag
 	calls.Wait()
 	slices.Sort(missing)
 	return answers, missing
+}
+
+// AuditState is how far the nodes of a drained cell are with handing their audit records over.
+type AuditState struct {
+	Heads   []fsm.AuditHead
+	Pending bool
+}
+
+// ServeHandover sets what takes the audit records of another cell, and what hands over this one's. It must be called before Serve.
+func (s *Service) ServeHandover(take func(context.Context, Message) (Message, error), flush func(context.Context) AuditState) {
+	inheritAudit.serve(s.Admin.links, func(ctx context.Context, _ tenancy.CellID, m Message) (Message, error) { return take(ctx, m) })
+	flushAudit.serve(s.Admin.links, func(ctx context.Context, _ tenancy.CellID, _ struct{}) (AuditState, error) { return flush(ctx), nil })
+}
+
+// SendAuditHome sends audit records to the home.
+func (s *Service) SendAuditHome(ctx context.Context, m Message) (Message, error) {
+	return inheritAudit.call(ctx, s.Admin.links, tenancy.HomeCell, m)
+}
+
+// Drained reports whether this cell is being drained, has no tenant left, and can be removed.
+func (s *Service) Drained() bool {
+	c := s.Admin.links.Config
+	if !c.draining() || c.cells().Self == tenancy.HomeCell {
+		return false
+	}
+	for range c.holdings() {
+		return false
+	}
+	return true
+}
+
+// inheritAudit precedes the removal of a cell. It records the heads of the cell's audit logs at the home, whose pages then name
+// what has not arrived. A cell that cannot say gets one head under its name.
+func (a *Admin) inheritAudit(ctx context.Context, s *Status, force bool) error {
+	state, err := AuditState{}, errors.New("it does not report")
+	if !s.Silent() {
+		state, err = flushAudit.call(ctx, a.links, s.ID, struct{}{})
+	}
+	switch unknown := refusal.CodeOf(err) == refusal.NotFound; {
+	case err != nil && !unknown && !force:
+		return err
+	case err != nil:
+		name := "cell " + s.Name
+		state.Heads = []fsm.AuditHead{{NodeID: name[:min(len(name), command.MaxNodeID)], Seq: 1}}
+	case state.Pending && !force:
+		return refusal.New(refusal.Conflict, "Cell %s is still handing its audit records over to the home: try again, or give them up with --force", s.Name)
+	}
+	if len(state.Heads) == 0 {
+		return nil
+	}
+	_, err = a.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
+		return &fsm.AuditHeads{Header: h, Heads: state.Heads[max(0, len(state.Heads)-command.MaxAuditHeads):]}
+	})
+	return err
 }

@@ -15,7 +15,7 @@ import (
 
 const (
 	// lookupTimeout bounds a lookup that a request waits for, renewalTimeout one of a key that the hub has accepted before.
-	lookupTimeout, renewalTimeout = 15 * time.Second, 3 * time.Minute
+	lookupTimeout, renewalTimeout = 2*hivehub.DefaultTimeout + 5*time.Second, 3 * time.Minute
 	// maxRenewals bounds the known keys that wait for the hub, maxUserRenewals those of one user.
 	maxRenewals, maxUserRenewals = 4_096, 4
 	// maxActiveUsers bounds the users that wait for a poll. One that finds no room is named again by its next request.
@@ -176,9 +176,12 @@ func (t *term) keepContact(ctx context.Context) {
 		if asked := time.Now(); asked.Sub(time.UnixMilli(t.contactMs.Load())).Abs() >= every { // the clock may have gone back
 			err := t.Client.Health(t.pacer.paced(ctx, idleUser))
 			if err == nil {
+				err = t.Client.CheckServiceKey(t.pacer.paced(ctx, idleUser))
+			}
+			if err == nil {
 				t.contactMs.Store(asked.UnixMilli())
 			} else if !failing && ctx.Err() == nil {
-				t.Logger.Warn("the hub does not answer", "error", err)
+				t.Logger.Warn("the hub does not answer, or refuses the service key", "error", err)
 			}
 			failing = err != nil
 		}

@@ -79,8 +79,21 @@ func (p *Poller) Confirm(ctx context.Context, userID string) (row hivehub.UserRo
 	if err != nil {
 		return row, nil, err
 	}
-	row = hivehub.PublishedRow(&quota, t.fallbackPlan())
+	row = hivehub.PublishedRow(&quota, t.fallbackPlan(userID))
 	return row, func() error { return t.recordUser(row, asked).wait(ctx) }, nil
+}
+
+// PlanAtHub returns the plan that the hub names for a user; "" for none.
+func (p *Poller) PlanAtHub(ctx context.Context, userID string) (string, error) {
+	t := p.current.Load()
+	if t == nil {
+		return "", hivehub.ErrNotRunning
+	}
+	quota, err := t.readLimits(ctx, newUser, userID)
+	if errors.Is(err, hivehub.ErrNotFound) { // so it answers for a suspended user
+		return "", nil
+	}
+	return quota.Plan, err
 }
 
 // Refresh has the limits of users with requests read again, if they are due. It does not wait.
@@ -189,7 +202,7 @@ func (t *term) readUser(ctx context.Context, c class, userID string) (hivehub.Us
 	ended := errors.Is(err, hivehub.ErrNotFound) || errors.Is(err, hivehub.ErrNoLimits) && quota.Status != "" && quota.Status != tenancy.StatusActive
 	switch {
 	case err == nil:
-		row := hivehub.PublishedRow(&quota, t.fallbackPlan())
+		row := hivehub.PublishedRow(&quota, t.fallbackPlan(userID))
 		if known.Status == tenancy.StatusDeleted && row.Status != tenancy.StatusActive { // by the extended contract
 			return row, ErrUnknownUser
 		}
@@ -281,10 +294,16 @@ func (t *term) beginMonths(ctx context.Context) {
 	}
 }
 
-// fallbackPlan returns the plan of hivehub.plan. That can be created only in a running cluster, and has the limits of the smallest
-// plan until then.
-func (t *term) fallbackPlan() tenancy.Plan {
-	plan, err := t.Machine.Registry().Plans().Lookup(t.Plan)
+// fallbackPlan returns the plan that the operator has set for a user, or else that of hivehub.plan. The latter can be created only in a
+// running cluster, and has the limits of the smallest plan until then.
+func (t *term) fallbackPlan(userID string) tenancy.Plan {
+	registry := t.Machine.Registry()
+	if account, ok := registry.Account(registry.TenantOfUser(userID)); ok && account.Operator.Plan != "" {
+		if plan, err := registry.Plans().Lookup(account.Operator.Plan); err == nil {
+			return plan
+		}
+	}
+	plan, err := registry.Plans().Lookup(t.Plan)
 	if err != nil {
 		t.planMissing.Do(func() {
 			t.Logger.Error(`hivehub.plan is not defined: its tenants have the limits of free until "nexus plan create"`, "error", err)

@@ -93,7 +93,7 @@ func (a *Admin) List(ctx context.Context, p tenancy.Principal) (Overview, error)
 
 // LimitsOf returns an account's limits with none absent.
 func (a *Admin) LimitsOf(account *tenancy.Account) tenancy.Limits {
-	return a.catalog.machine.Features().Limits(account.Plan, account.Limits)
+	return a.catalog.machine.Features().Limits(account.Plan, account.EnforcedLimits())
 }
 
 // CheckLevel refuses a request that a leader of an earlier release would not understand.

@@ -31,8 +31,14 @@ type Catalog struct {
 	machine *fsm.Machine
 	command Proposer
 	logger  *slog.Logger
-	// rolledOut holds the revision that all tenants have. Its receiver runs a rollout, and puts a revision back.
-	rolledOut chan uint64
+	// rolledOut holds the edition that all tenants have. Its receiver runs a rollout, and puts an edition back.
+	rolledOut chan edition
+}
+
+// edition is what a tenant's limits depend on: the revision of the table, and whether the feature level has the default burst.
+type edition struct {
+	revision     uint64
+	defaultBurst bool
 }
 
 // Proposer proposes a command, and waits for its outcome.
@@ -40,8 +46,8 @@ type Proposer func(context.Context, func(fsm.Header) fsm.Command) (fsm.Result, e
 
 // NewCatalog returns the catalog of a machine.
 func NewCatalog(machine *fsm.Machine, propose Proposer, logger *slog.Logger) *Catalog {
-	c := &Catalog{machine: machine, command: propose, logger: logger, rolledOut: make(chan uint64, 1)}
-	c.rolledOut <- 0
+	c := &Catalog{machine: machine, command: propose, logger: logger, rolledOut: make(chan edition, 1)}
+	c.rolledOut <- edition{}
 	return c
 }
 
@@ -91,15 +97,16 @@ func (c *Catalog) Lead(ctx context.Context) {
 
 // rollOut has one command in the log at a time, so that other writes go in between.
 func (c *Catalog) rollOut(ctx context.Context) error {
-	var done uint64
+	var done edition
 	select {
 	case done = <-c.rolledOut:
 		defer func() { c.rolledOut <- done }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+	next := edition{defaultBurst: c.machine.FeatureLevel() >= command.LevelHubLimits} // before the registry, which is then as new
 	registry := c.machine.Registry()
-	if registry.Plans().Revision == done {
+	if next.revision = registry.Plans().Revision; next == done {
 		return nil
 	}
 	for tenants := range slices.Chunk(slices.Collect(registry.BehindPlans()), command.MaxPlanTenants) {
@@ -107,7 +114,7 @@ func (c *Catalog) rollOut(ctx context.Context) error {
 			return err
 		}
 	}
-	done = registry.Plans().Revision
+	done = next
 	return nil
 }
 

@@ -59,7 +59,7 @@ func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Ch
 		return tenancy.Account{}, 0, err
 	}
 	if change.Plan != nil || change.Limits != nil || change.ResetLimits != nil {
-		if err := a.checkNotHubs(account, "change its plan and limits"); err != nil {
+		if err := a.checkLeftOpen(ctx, account, change); err != nil {
 			return tenancy.Account{}, 0, err
 		}
 	}

@@ -111,8 +111,9 @@ func (a *Admin) adoptTenant(ctx context.Context, _ tenancy.Principal, encoded []
 	}
 	plans := a.config.Catalog.Table()
 	if account.UserID != "" && !wasLost {
-		account.Explicit = overridesOfCopy(plans, account)
+		account.Explicit, account.Operator = overridesOfCopy(plans, account), tenancy.OperatorChoice{}
 	}
+	account.DefaultBurst = false                                                // this cluster's feature level decides
 	if plan, err := plans.Resolve(account.Plan, account.Explicit); err == nil { // the plan may have other limits here
 		account.Limits = plan.Limits
 	}
@@ -121,7 +122,7 @@ func (a *Admin) adoptTenant(ctx context.Context, _ tenancy.Principal, encoded []
 	}))
 }
 
-// overridesOfCopy returns the overrides of a HiveHub user's tenant for a copy, which the hub does not manage. The hub sends every
+// overridesOfCopy returns the overrides of a HiveHub user's tenant for a copy, which the hub does not manage. A hub may send every
 // limit, so only those that differ from the plan were meant as overrides. Without such a plan here, the copy just keeps its limits.
 func overridesOfCopy(plans tenancy.PlanTable, account *tenancy.Account) tenancy.Limits {
 	current, err := plans.Lookup(account.Plan)

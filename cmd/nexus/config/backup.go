@@ -20,7 +20,9 @@ func backupTarget(c *Config, text string) error {
 }
 
 func backupSchedule(c *Config, text string) error {
-	c.Backup.Schedule = text
+	if c.Backup.Schedule = text; c.Backup.Off() {
+		return nil
+	}
 	_, err := autobackup.ParseSchedule(text)
 	return err
 }
@@ -45,10 +47,15 @@ func backupEncryption(c *Config, text string) error {
 	return storage.Options{Encryption: text}.Check()
 }
 
+// Off reports whether the operator has said that there shall be no scheduled backups.
+func (b Backup) Off() bool { return b.Schedule == "off" }
+
 // check refuses settings that would let an operator believe in backups, or in their place or encryption, by mistake.
 func (b Backup) check(where string) error {
 	switch {
-	case b.Target == "" && b.Schedule+b.SecretFile+b.Recipients != "":
+	case b.Off() && b.Target != "":
+		return &Error{where, `backup.schedule = "off" requires that there is no backup.target`}
+	case b.Target == "" && (b.Schedule != "" && !b.Off() || b.SecretFile+b.Recipients != ""):
 		return &Error{where, "backup.schedule, backup.secret_file and backup.recipients require backup.target"}
 	case b.Target != "" && b.S3Endpoint != "" && !storage.IsURL(b.Target):
 		return &Error{where, "backup.s3_endpoint requires a backup.target of the form s3://BUCKET/PREFIX"}

@@ -66,7 +66,7 @@ var settings = []setting{
 	{"cluster.statefulset", kindText, "with cluster.secrets_dir: the Kubernetes StatefulSet whose replicas are the members", text(func(c *Config) *string { return &c.Cluster.StatefulSet })},
 	{"cluster.token_file", kindText, "file with a one-time token, with which a new node fetches its files into data_dir", path(func(c *Config) *string { return &c.Cluster.TokenFile })},
 	{"backup.target", kindText, "directory or s3://BUCKET/PREFIX for scheduled backups (default: none)", backupTarget},
-	{"backup.schedule", kindText, `interval such as "6h", or cron expression in UTC (default 24h)`, backupSchedule},
+	{"backup.schedule", kindText, `interval such as "6h", cron expression in UTC, or "off" in a cluster that has had backups (default 24h)`, backupSchedule},
 	{"backup.retention", kindDuration, "how far back a restore from the target can go (default 168h)", duration(func(c *Config) *time.Duration { return &c.Backup.Retention })},
 	{"backup.archive", kindBool, "archive the log in the target too (default true)", boolean(func(c *Config) *bool { return &c.Backup.Archive })},
 	{"backup.secret_file", kindText, "file with the passphrase or the age key that encrypts the target's files", path(func(c *Config) *string { return &c.Backup.SecretFile })},

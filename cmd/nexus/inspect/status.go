@@ -34,6 +34,7 @@ type Status struct {
 		Last  []struct{ Index uint64 }
 	} `json:"unreadable_commands"`
 	Backups *types.Backups
+	HiveHub types.Hub
 	Cell    string
 }
 
@@ -110,6 +111,9 @@ func (s Status) Notes() []string {
 	}
 	if s.Stale {
 		notes = append(notes, "stale: the responding node has no contact with a leader and reports only its local view")
+	}
+	if s.HiveHub.Problem != "" {
+		notes = append(notes, s.HiveHub.Problem)
 	}
 	if s.Level > 0 && s.PossibleLevel > s.Level {
 		notes = append(notes, fmt.Sprintf("all nodes support a higher feature level than %d: run nexus upgrade finalize", s.Level))

@@ -36,6 +36,8 @@ type Shared struct {
 	// GatewaySecret and GatewayCA, in PEM, prove the hub's gateway; "" for none.
 	GatewaySecret string `json:"gateway_secret,omitempty"`
 	GatewayCA     string `json:"gateway_ca,omitempty"`
+	// Files has the contents of the other secrets, by the file names that Values gives them.
+	Files map[string]string `json:"files,omitempty"`
 }
 
 // deriveKey returns the key for one purpose of a secret.
@@ -94,6 +96,9 @@ func (s Shared) addTo(configuration []byte) (_ []byte, secrets []file, err error
 		if secret.text != "" {
 			values[secret.key], secrets = secret.name, append(secrets, file{secret.name, []byte(secret.text + "\n")})
 		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.Files)) {
+		secrets = append(secrets, file{name, []byte(s.Files[name])})
 	}
 	lines := map[string]string{} // by table
 	for _, key := range slices.Sorted(maps.Keys(values)) {

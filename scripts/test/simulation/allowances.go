@@ -59,12 +59,13 @@ var (
 
 // A check accepts another result.
 var (
-	forgottenCommit = granted("TRANSACTIONS.md", "transaction began more than ten minutes ago, the response stays `UNKNOWN_OUTCOME`.")
-	ambiguousMoment = granted("specs/backup.md", "the moments that the clock has passed twice, the pauses next to them")
-	setAside        = granted("SECURITY.md", "has moved aside | everything | you delete them |")
-	agedCosts       = granted("BENCHMARKS.md", "aged databases, which can take almost twice the memory and scan time of a fresh copy")
-	settledAhead    = granted("specs/time.md", "Nodes check the expiry of keys by the agreed time, or by settled time if that is over 2 s later.")
-	clocksJumped    = granted("HEALTH.md", "no majority of clocks agrees; they have jumped while the node ran")
+	forgottenCommit  = granted("TRANSACTIONS.md", "transaction began more than ten minutes ago, the response stays `UNKNOWN_OUTCOME`.")
+	ambiguousMoment  = granted("specs/backup.md", "the moments that the clock has passed twice, the pauses next to them")
+	setAside         = granted("SECURITY.md", "has moved aside | everything | you delete them |")
+	agedCosts        = granted("BENCHMARKS.md", "aged databases, which can take almost twice the memory and scan time of a fresh copy")
+	settledAhead     = granted("specs/time.md", "Nodes check the expiry of keys by the agreed time, or by settled time if that is over 2 s later.")
+	noRoomForRecords = granted("CLUSTER.md", "A node keeps inherited records up to the size of its allowance, beside its own; beyond that the oldest go.")
+	clocksJumped     = granted("HEALTH.md", "no majority of clocks agrees; they have jumped while the node ran")
 )
 
 // allow returns the condition, and logs the allowance if that holds.

@@ -166,9 +166,11 @@ func drainCell(s step) {
 
 // removeCell removes a cell that is empty. Its nodes stay behind the service's address for a while.
 func removeCell(s step, c *cell) {
+	before := readAudit(s.world, c)
 	s.must("cell", "remove", c.name)
 	s.cells = without(s.cells, c)
 	time.Sleep(spreadTime)
+	checkAuditKept(s.world, before, s.cells[0])
 	if tenants := filter(s.tenants, (*tenant).works); len(tenants) > 0 {
 		h := c.hosts[0]
 		s.check(errors.Join(h.Terminate(), h.Start()))

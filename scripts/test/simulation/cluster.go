@@ -3,6 +3,7 @@ package simulation
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -111,7 +112,8 @@ func joinNode(s step) {
 	members := s.at(c.hosts...)
 	h := c.addHost(s, s.name("n"))
 	token := members.must("cluster", "invite", h.Spec(), "--data", c.dir)
-	h.Dir = s.path(h.Name)
+	h.Dir, h.Settings = s.path(h.Name), maps.Clone(h.Settings)
+	maps.DeleteFunc(h.Settings, func(key, _ string) bool { return strings.HasPrefix(key, "backup.") }) // the invitation has them
 	s.offline(string(token), "cluster", "join", "--data", h.Dir)
 	s.check(h.Start())
 	s.faults["joining"] = true // the next steps run while it catches up
@@ -136,18 +138,24 @@ func drainNode(s step) {
 		s.faults["crash"] = true
 		return
 	}
+	before := readAudit(s.world, c)
 	others.must("cluster", "drain", h.Name, "--wait")
 	s.check(h.Terminate())
 	c.hosts, s.faults["leader"] = without(c.hosts, h), true
+	checkAuditKept(s.world, before, c)
+	checkBackupsGoOn(s.world, c)
 }
 
 func removeNode(s step) {
 	c, h := memberOf(s, 3)
 	s.repair()
+	before := readAudit(s.world, c)
+	id := decode[types.Drain](s.world, s.call(h, s.operator, "GET /cluster/members/"+h.Name+"/drain", nil).Body).ID
 	h.Destroy()
 	c.hosts = without(c.hosts, h)
 	time.Sleep(5 * time.Second)
 	s.at(c.hosts...).must("cluster", "remove", h.Name)
+	checkAuditGap(s.world, before, c, id)
 	s.loseUsage(unitsOfLostNode, s.tenantsIn(c)...)
 	s.faults["leader"] = true
 }

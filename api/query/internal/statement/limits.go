@@ -31,13 +31,12 @@ func (r *Run) setLimits(limits tenancy.Limits) running.TimeLimit {
 		WarnOfUnknownNames: r.Input.expectsNeo4j(),
 	}
 	timeout, name := r.Input.Timeout, refusal.LimitTimeout
-	if ms, limited := limits.MaxQueryMs.Number(); limited {
-		most := time.Duration(ms) * time.Millisecond
+	if most, limited := limits.QueryTime(); limited {
 		if r.Input.Forwarded && r.Input.Files != nil && r.Query.InTransactions() {
 			most = min(max(most, timeout), most+maxExtension) // the forwarding node extended the limit for the files
 		}
 		if timeout > most {
-			r.Notifications = append(r.Notifications, CappedNotification(refusal.LimitTimeout, ms))
+			r.Notifications = append(r.Notifications, CappedNotification(refusal.LimitTimeout, limitValue(limits.MaxQueryMs)))
 		}
 		if timeout == 0 || timeout > most {
 			timeout, name = most, refusal.LimitQueryMs

@@ -19,9 +19,10 @@ func TestRun_TellsTheContractsApart(t *testing.T) {
 	for contract, want := range map[string]struct {
 		results  []string
 		settings string
+		quota    string
 	}{
-		hivehub.ContractExtended:  {[]string{Served, Served, Served, Served, Served, NotCalled, NotCalled}, `contract = "extended"`},
-		hivehub.ContractPublished: {[]string{Served, Served, Served, NotFound, NotFound, Served, NotCalled}, `contract = "published"; limits_route = "quota"; validate_keys = true`},
+		hivehub.ContractExtended:  {[]string{Served, Served, Served, Served, Served, NotCalled, NotCalled}, `contract = "extended"`, "plan pro, active; other limits from the plan"},
+		hivehub.ContractPublished: {[]string{Served, Served, Served, NotFound, NotFound, Served, NotCalled}, `contract = "published"; limits_route = "quota"; validate_keys = true`, "plan pro, active, max_nodes 100000"},
 	} {
 		hub, err := devhub.Open(devhub.Options{Dir: t.TempDir(), ServiceKey: tenancy.NewSecret(serviceKey), Contract: contract})
 		if err != nil {
@@ -48,7 +49,7 @@ func TestRun_TellsTheContractsApart(t *testing.T) {
 		for _, c := range report.Calls {
 			results = append(results, c.Result)
 		}
-		if !slices.Equal(results, want.results) || strings.Join(report.Settings[1:], "; ") != want.settings || !strings.Contains(report.Calls[2].Understood, "plan pro, active, max_nodes 100000") {
+		if !slices.Equal(results, want.results) || strings.Join(report.Settings[1:], "; ") != want.settings || !strings.Contains(report.Calls[2].Understood, want.quota) {
 			t.Errorf("%s: got %+v", contract, report)
 		}
 		if report := Run(t.Context(), client, Options{UserID: "nobody"}); contract == hivehub.ContractPublished && len(report.Settings) > 0 {

@@ -53,6 +53,7 @@ func keeperConfig(settings config.Backup) (c autobackup.Config, err error) {
 // runBackups does what the backup settings ask for, until the context ends. It may be called again after it has returned.
 func (n *Node) runBackups(ctx context.Context, settings config.Backup) {
 	monitor := n.service.Health()
+	monitor.SetBackupsOff(settings.Off())
 	var running sync.WaitGroup
 	if settings.ArchiveDir != "" {
 		archiver := backup.NewArchiver(backup.ArchiverConfig{

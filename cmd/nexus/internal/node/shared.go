@@ -2,6 +2,8 @@ package node
 
 import (
 	"fmt"
+	"os"
+	"strings"
 
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/cmd/nexus/config"
@@ -15,6 +17,16 @@ func sharedSettings(c *config.Config, hub hubSecrets, clusterSecret []byte) (s m
 	s.Values = map[string]string{}
 	for key, value := range c.Shared() {
 		s.Values[key] = fmt.Sprint(value)
+	}
+	shared.Files = map[string]string{}
+	for _, secret := range c.SharedFiles() {
+		content, err := os.ReadFile(secret.Path)
+		if err != nil { // its user reports that. A new node gets no such file either
+			s.Values[secret.Key] += " (unreadable)"
+			continue
+		}
+		shared.Files[secret.Name] = string(content)
+		s.Values[secret.Key] += " (" + provision.Fingerprint(clusterSecret, strings.TrimSpace(string(content))) + ")"
 	}
 	if c.HiveHub.URL != "" {
 		s.Values["hivehub.service_key_file"] = provision.Fingerprint(clusterSecret, shared.ServiceKey)

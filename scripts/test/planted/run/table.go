@@ -336,6 +336,10 @@ var table = []row{
 	{"resigner-asks-disk", "R28", "./scripts/test/simulation", "TestSimulation/hung_mount_keeps_leader"},
 	// The audit log's allowance counts as free. Trigger: clients read on a disk that a tenant has filled.
 	{"audit-log-not-counted", "R28", "./scripts/test/simulation", "TestSimulation/audit_log_fills_disk"},
+	// Invitations lack [backup]. Trigger: a node is replaced.
+	{"invitation-omits-backup", "R32", "./scripts/test/simulation", "TestSimulation/replaced_node_stops_backups"},
+	// A node that is drained hands nothing over. Trigger: it has written audit records.
+	{"drain-drops-audit", "R32", "./scripts/test/simulation", "TestSimulation/drain_drops_audit_records"},
 	// Beyond its threshold, a read set keeps only the label of a look-up. Trigger: another write changes the property.
 	{"coarse-look-forgets-property", smallRule, "./api/tx", "TestCommit_IsTheSerialRun"},
 	// A restored cell publishes its tenants as if it knew them best. Trigger: a tenant was deleted or renamed since the backup.

@@ -1,0 +1,70 @@
+package audit
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+)
+
+func openWithRecords(t *testing.T, id string, segments, records int) *Log {
+	t.Helper()
+	l, err := Open(Config{Dir: t.TempDir(), NodeID: id, Node: "name of " + id, SegmentBytes: 1 << 20, Segments: segments})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = l.Close() })
+	for range records {
+		if err := l.Append(Record{Time: time.Now(), Function: "cypher.read", Outcome: OK}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return l
+}
+
+func handOver(t *testing.T, from, to *Log, next uint64) uint64 {
+	t.Helper()
+	chain, err := from.Own()
+	for err == nil && next <= chain.Last {
+		var piece Piece
+		if piece, _, err = chain.Piece(next); err == nil {
+			next, err = to.Inherit(piece)
+		}
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return next
+}
+
+func TestInherit_KeepsAChainThatVerifies(t *testing.T) {
+	from, to := openWithRecords(t, "a", 64, 10_000), openWithRecords(t, "b", 64, 0)
+	next := handOver(t, from, to, 0)
+	for range 3 {
+		if err := from.Append(Record{Time: time.Now(), Function: "audit.read", Outcome: OK}); err != nil {
+			t.Fatal(err)
+		}
+		next = handOver(t, from, to, next)
+	}
+	handOver(t, from, to, 0) // a repetition changes nothing
+	report, err := Verify(filepath.Join(to.config.Dir, inheritedDir, "a"), "a", from.Head())
+	if err != nil || report.Records != 10_003 || report.Files > 3 {
+		t.Errorf("got %+v, %v", report, err)
+	}
+	if page, err := to.Inherited()[0].Read(9_999, Filter{}, 100, 1); err != nil || len(page.Entries) != 5 || page.Entries[0].Seq != 9_999 {
+		t.Errorf("got %d records, %v", len(page.Entries), err)
+	}
+}
+
+func TestInherit_DisplacesTheOldestBeyondItsLimit(t *testing.T) {
+	older, newer, to := openWithRecords(t, "a", 64, 9_000), openWithRecords(t, "b", 64, 3_000), openWithRecords(t, "c", 3, 0)
+	handOver(t, older, to, 0)
+	handOver(t, newer, to, 0)
+	if kept := to.Inherited(); len(kept) != 2 || kept[0].First == 1 || kept[0].Last != 9_000 || kept[1].First != 1 || to.InheritedRoom() < 0 {
+		t.Errorf("got %+v, with room for %d bytes", kept, to.InheritedRoom())
+	}
+	for _, id := range []string{"", "c", "..", "../x", "x/y"} {
+		if _, err := to.Inherit(Piece{NodeID: id, First: 1, Lines: []byte("\n")}); err == nil {
+			t.Errorf("a piece of the node %q was taken", id)
+		}
+	}
+}

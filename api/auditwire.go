@@ -1,0 +1,110 @@
+package api
+
+import (
+	"github.com/vmihailenco/msgpack/v5"
+
+	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/wire"
+)
+
+// auditAnswer is a page of the chain of one node.
+type auditAnswer struct {
+	NodeID string
+	Page   audit.Page
+
+	kept auditSpan // zero from an earlier release
+	// inherited has the pages of the chains that the answering node has inherited.
+	inherited []auditAnswer
+}
+
+// auditSpan says which records of a chain are kept.
+type auditSpan struct {
+	Node        string
+	First, Last uint64
+	OldestMs    int64
+	Inherited   bool
+}
+
+// Extension implements wire.Extended.
+func (a *auditAnswer) Extension() any { return &auditExtender{answers: []*auditAnswer{a}} }
+
+// auditAnswers has the answers of a cell's nodes, and names those that gave none.
+type auditAnswers struct {
+	Answers []auditAnswer
+	Missing []string
+
+	lost []AuditGap
+}
+
+// Extension implements wire.Extended.
+func (a *auditAnswers) Extension() any {
+	e := &auditExtender{lost: &a.lost}
+	for i := range a.Answers {
+		e.answers = append(e.answers, &a.Answers[i])
+	}
+	return e
+}
+
+// auditExtender encodes what earlier releases do not know of answers, and decodes it into them.
+type auditExtender struct {
+	answers []*auditAnswer
+	lost    *[]AuditGap // nil for the answer of one node
+}
+
+type auditExtension struct {
+	// Databases has an item for each entry, and Kept one for each answer.
+	Databases []string
+	Kept      []auditSpan
+	// Inherited belongs to the first answer.
+	Inherited [][]byte
+	Lost      []AuditGap
+}
+
+// EncodeMsgpack implements msgpack.CustomEncoder.
+func (e *auditExtender) EncodeMsgpack(encoder *msgpack.Encoder) error {
+	var more auditExtension
+	for _, answer := range e.answers {
+		more.Kept = append(more.Kept, answer.kept)
+		for _, entry := range answer.Page.Entries {
+			more.Databases = append(more.Databases, entry.Database)
+		}
+		for _, inherited := range answer.inherited {
+			encoded, err := wire.Marshal(&inherited)
+			if err != nil {
+				return err
+			}
+			more.Inherited = append(more.Inherited, encoded)
+		}
+	}
+	if e.lost != nil {
+		more.Lost = *e.lost
+	}
+	return encoder.Encode(&more)
+}
+
+// DecodeMsgpack implements msgpack.CustomDecoder.
+func (e *auditExtender) DecodeMsgpack(decoder *msgpack.Decoder) error {
+	var more auditExtension
+	if err := decoder.Decode(&more); err != nil {
+		return err
+	}
+	for at, answer := range e.answers {
+		if at < len(more.Kept) {
+			answer.kept = more.Kept[at]
+		}
+		for i := range min(len(answer.Page.Entries), len(more.Databases)) {
+			answer.Page.Entries[i].Database, more.Databases = more.Databases[0], more.Databases[1:]
+		}
+		for ; len(more.Inherited) > 0; more.Inherited = more.Inherited[1:] {
+			var inherited auditAnswer
+			if err := wire.Unmarshal(more.Inherited[0], &inherited); err != nil {
+				return err
+			}
+			answer.inherited = append(answer.inherited, inherited)
+		}
+	}
+	if e.lost != nil {
+		*e.lost = more.Lost
+	}
+	return nil
+}

@@ -1,0 +1,146 @@
+package virtual
+
+import (
+	"fmt"
+	"log/slog"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/scripts/test/size"
+)
+
+func TestPublished_TheOperatorSetsWhatTheHubLeavesOpen(t *testing.T) {
+	onBothHubs(t, func(t *testing.T, hub publishedHub) {
+		c := startPublished(t, hub, 1, nil)
+		n, u := c.Nodes[0], hub.newUsers(t, 1)[0]
+		who := c.callerOf(u, byHubKey)
+		c.want(n, who, "RETURN 1", "")
+		id := n.Machine.Hub().Tenant(u.id)
+		set := func(body string, want int) {
+			t.Helper()
+			if r := n.Do("PATCH", "/admin/tenants/"+id.String(), c.OperatorKey, body); r.Code != want {
+				t.Fatalf("%s: got %d %s, want %d", body, r.Code, r.Body, want)
+			}
+		}
+		has := func(want string) {
+			t.Helper()
+			a, _ := n.Machine.Registry().Account(id)
+			if got := fmt.Sprint(a.Plan, " ", a.Limits.RequestsPerSecond, " ", a.Limits.MaxDatabases, " ", a.Limits.MaxNodes); got != want {
+				t.Fatalf("plan, rate, databases and nodes are %s, want %s", got, want)
+			}
+		}
+		set(`{"plan":"enterprise","limits":{"max_databases":7}}`, http.StatusOK)
+		set(`{"limits":{"max_nodes":7}}`, http.StatusConflict)
+		set(`{"reset_limits":["max_nodes"]}`, http.StatusConflict)
+		has("enterprise 1000 7 10000")
+
+		hub.setMaxNodes(t, u, 99)
+		n.Stop(t)
+		n.Restart(t)
+		time.Sleep(5 * time.Second)
+		c.refreshed(n, who)
+		has("enterprise 1000 7 99")
+		set(`{"reset_limits":["max_databases"]}`, http.StatusOK)
+		hub.setMaxNodes(t, u, 98)
+		c.refreshed(n, who)
+		has("enterprise 1000 50 98")
+	})
+}
+
+func TestPublished_APlanThatTheHubNamesWins(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		hub := newDevelopmentHub(t)
+		c := startPublished(t, hub, 1, func(s *control.Settings, _ *apitest.Options) { s.Published.Route = "quota" })
+		n, u := c.Nodes[0], hub.newUsers(t, 1)[0]
+		c.want(n, c.callerOf(u, byHubKey), "RETURN 1", "")
+		if r := n.Do("PATCH", "/admin/tenants/"+n.Machine.Hub().Tenant(u.id).String(), c.OperatorKey, `{"plan":"pro"}`); r.Code != http.StatusConflict {
+			t.Errorf("got %d %s", r.Code, r.Body)
+		}
+	})
+}
+
+func wantProblem(t *testing.T, c *apitest.Cluster, part string) {
+	t.Helper()
+	for _, path := range []string{"/cluster/status", "/cluster/doctor"} {
+		if r := c.Follower(t).Do("GET", path, c.OperatorKey, ""); !strings.Contains(r.Body.String(), part) {
+			t.Errorf("%s does not say %q: %s", path, part, r.Body)
+		}
+	}
+}
+
+func TestPublished_ARefusedServiceKeyIsNoFaultOfTheCustomer(t *testing.T) {
+	onBothHubs(t, func(t *testing.T, hub publishedHub) {
+		c := startPublished(t, hub, 3, nil)
+		n, users := c.Follower(t), hub.newUsers(t, 2)
+		known, newcomer := c.callerOf(users[0], byHubKey), c.callerOf(users[1], byHubKey)
+		c.want(n, known, "RETURN 1", "")
+		c.line.failWith(func(r *http.Request) int {
+			return map[bool]int{false: http.StatusUnauthorized}[r.URL.Path == "/health"]
+		})
+		time.Sleep(6 * time.Minute)
+		wantProblem(t, c.Cluster, "the hub refuses the service key")
+		if r := n.Do("GET", "/cluster/status", c.OperatorKey, ""); strings.Contains(r.Body.String(), `"fresh"`) {
+			t.Errorf("the state is fresh: %s", r.Body)
+		}
+		c.want(n, known, "RETURN 1", refusal.NotReady)
+		c.want(n, newcomer, "RETURN 1", refusal.NotReady)
+
+		c.line.failWith(func(*http.Request) int { return 0 })
+		c.want(n, known, "RETURN 1", "")
+		c.want(n, newcomer, "RETURN 1", "")
+		c.want(n, caller{hubUser{key: "hh_a-key-that-nobody-has"}, byHubKey, ""}, "RETURN 1", refusal.InvalidToken)
+	})
+}
+
+func TestExtended_SaysThatTheHubLacksItsFeeds(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var log lockedLog
+		line := &hubLine{hub: newDevelopmentHub(t), calls: map[string]int{}}
+		c := apitest.StartWith(t, 3, apitest.Options{
+			Network: &apitest.Network{}, Logger: slog.New(slog.NewTextHandler(&log, nil)),
+			Control: &apitest.HubSettings{URL: "https://hub.test", ServiceKey: serviceKey, Transport: line},
+		})
+		time.Sleep(5 * time.Second)
+		const advice = `set hivehub.contract = \"published\"`
+		if wantProblem(t, c, advice); !log.has(advice) {
+			t.Error("the log does not name the setting")
+		}
+	})
+}
+
+// TestPublished_SavesCalls measures the figures of docs/BENCHMARKS.md.
+func TestPublished_SavesCalls(t *testing.T) {
+	for _, every := range size.Long([]time.Duration{time.Second}, []time.Duration{time.Second / 5, time.Second, 10 * time.Second}) {
+		bubble.Test(t, func(t *testing.T) {
+			const lasts = 10 * time.Minute
+			hub := newDevelopmentHub(t)
+			c := startPublished(t, hub, 1, nil)
+			users := hub.newUsers(t, 20)
+			var all sync.WaitGroup
+			for i, u := range users {
+				all.Go(func() {
+					time.Sleep(time.Duration(i) * time.Second)
+					for range lasts / every {
+						if code := c.query(c.Nodes[0], c.callerOf(u, byHubKey), "RETURN 1"); code != "" {
+							t.Error(code)
+						}
+						time.Sleep(every)
+					}
+				})
+			}
+			all.Wait()
+			calls, _ := c.line.load()
+			saved := 1 - float64(calls)/float64(len(users)*int(lasts/every))
+			if t.Logf("a request of each user every %v: %d calls, %.1f %% saved", every, calls, 100*saved); every <= time.Second && saved < 0.9 {
+				t.Error("want at least 90 %")
+			}
+		})
+	}
+}
