@@ -9,6 +9,7 @@
 //	shapes                    package shapes
 //	batches                   package batches; batches.go runs them
 //	tenants, hub              tenants.go
+//	service                   package service; shops.go sends its requests, and service.go compares two releases
 //	cost                      cost.go, with gobench.go for benchmarks in process and instructions.go for quotas
 //	failures, tck             checks.go, which reads the figures of tests
 //

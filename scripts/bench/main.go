@@ -44,6 +44,7 @@ var suites = []suite{
 	{name: "tenants", measure: adminTenants.measure, runs: 7, flags: "for runs binary tenants", anchor: "many-small-tenants"},
 	{name: "failures", measure: measureFailures, isTest: true, anchor: "failures"},
 	{name: "tck", measure: measureTCK, isTest: true, anchor: "correctness"},
+	{name: "service", measure: measureService, runs: 4, flags: "for runs binary profile tenants alone"},
 	{name: "batches", measure: measureBatches, runs: 3, flags: "runs only binary alone falkordb"},
 	{name: "growth", measure: measureGrowth, runs: 3, flags: contestFlags + "people"},
 	{name: "hub", measure: hubTenants.measure, runs: 7, flags: "for runs binary tenants"},

@@ -31,12 +31,12 @@ type options struct {
 
 func parseFlags(arguments []string) (o options, err error) {
 	f := flag.NewFlagSet("bench SUITE", flag.ContinueOnError)
-	f.DurationVar(&o.span, "for", time.Second, "how long each side runs in a round")
+	f.DurationVar(&o.span, "for", time.Second, "how long each side runs in a round; in service, twenty times as long")
 	f.IntVar(&o.runs, "runs", 0, "number of rounds (default: 3 to 10, by suite)")
 	f.StringVar(&o.only, "only", "", "comma-separated workloads of one suite; for shapes a regular expression; for figures, suites")
 	f.StringVar(&o.profile, "profile", "", "write CPU profiles of the nodes to this directory, from runs that do not count")
 	f.StringVar(&o.binary, "binary", "", "the nexus to measure (default: built from this tree)")
-	f.BoolVar(&o.alone, "alone", false, "peers, searches, batches: measure only Nexus")
+	f.BoolVar(&o.alone, "alone", false, "peers, searches, batches: measure only Nexus; service: only this release")
 	f.StringVar(&o.falkordb, "falkordb", directoryOf("falkordb.so"), "the directory with redis-server and falkordb.so")
 	f.StringVar(&o.postgres, "postgres", directoryOf("/usr/lib/postgresql/15/bin/initdb", "initdb"), "the directory with postgres and initdb")
 	f.StringVar(&o.etcd, "etcd", directoryOf("etcd"), "the directory with etcd")
@@ -47,7 +47,7 @@ func parseFlags(arguments []string) (o options, err error) {
 	f.IntVar(&o.candidates, "candidates", 0, "searches: FalkorDB's efRuntime (default: by workload, for about Nexus's recall)")
 	f.Float64Var(&o.scale, "scale", 1, "shapes: the size of the graphs")
 	f.DurationVar(&o.limit, "limit", 8*time.Second, "shapes: the time limit of a query")
-	f.IntVar(&o.tenants, "tenants", 10_000, "tenants, hub: number of tenants that get requests")
+	f.IntVar(&o.tenants, "tenants", 10_000, "tenants, hub, service: number of tenants that get requests")
 	f.StringVar(&o.plans, "plans", "pro", "cost of quotas: comma-separated plans to compare with no limits; unlimited shows the noise")
 	f.BoolVar(&o.rateHeaders, "rate-headers", false, "cost of quotas: include the rate limit headers, which only tenants with limits get")
 	f.BoolVar(&o.reads, "reads", false, "cost of quotas: measure only reads")
