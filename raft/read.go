@@ -18,6 +18,7 @@ func (n *Node) ConfirmTerm(ctx context.Context, term uint64) (uint64, error) {
 // WaitApplied returns once this node's own machine has applied index. The library's AppliedIndex is not sufficient, because it
 // advances as soon as entries are queued for the machine.
 func (n *Node) WaitApplied(ctx context.Context, index uint64) error {
+	n.reads.Await(index)
 	return n.machine.WaitApplied(ctx, index)
 }
 

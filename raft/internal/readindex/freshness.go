@@ -21,7 +21,7 @@ func (r *Reader) Freshness() (time.Duration, bool) {
 	return r.fresh.age(r.machine.Applied())
 }
 
-// MeasureFreshness requests a read index periodically, until the node stops.
+// MeasureFreshness requests a read index periodically and when Await wants one, until the node stops.
 func (r *Reader) MeasureFreshness() {
 	every := time.NewTicker(freshnessEvery)
 	defer every.Stop()
@@ -36,6 +36,7 @@ func (r *Reader) MeasureFreshness() {
 		}
 		select {
 		case <-wait:
+		case <-r.refresh:
 		case <-r.life.Context().Done():
 			return
 		}

@@ -61,12 +61,16 @@ type Reader struct {
 	remoteReads group[uint64]
 	fresh       freshness
 	askCount    atomic.Pointer[atomic.Int64]
+	// lastRemote is the last read index that a leader has sent, and refresh asks for another one.
+	lastRemote atomic.Uint64
+	refresh    chan struct{}
 }
 
 // New returns a reader. The caller must run MeasureFreshness, register ServeTerm and ServeReadIndex, and call Close.
 func New(config Config, life *lifetime.Group, machine Machine, engine *engine.Engine, peers *network.Network, leadership Leadership,
 	promises *round.Promises) *Reader {
 	r := &Reader{config: config, life: life, machine: machine, engine: engine, peers: peers, leadership: leadership, promises: promises}
+	r.refresh = make(chan struct{}, 1)
 	r.round = round.New(round.Config{
 		Self: config.NodeID, Voters: engine.LeaderVoters, Own: func() uint64 { return engine.Raft().CurrentTerm() },
 		Ask: r.AskTerm, AnswerTimeout: roundTimeout,
@@ -135,25 +139,45 @@ func (r *Reader) leaderIndex(ctx context.Context) (Confirmed, error) {
 	return Confirmed{index, term}, nil
 }
 
-// remoteIndex is the call that reads on a follower share.
+// termMark asks for the term in protocol.MethodReadIndex. The response is the index in 8 bytes, followed by the leader's term in 8
+// more if the request is termMark and the leader knows that mark.
+const termMark = "t"
+
+// remoteIndex is the call that reads on a follower share. It also tells this node what is committed.
 func (r *Reader) remoteIndex(ctx context.Context) (uint64, error) {
 	leader := r.engine.LeaderID()
 	if leader == "" || leader == r.config.NodeID {
 		return 0, protocol.ErrNoLeader
 	}
-	answer, err := r.peers.Control(ctx, leader, protocol.MethodReadIndex, nil)
+	answer, err := r.peers.Control(ctx, leader, protocol.MethodReadIndex, []byte(termMark))
 	switch {
 	case err != nil:
 		return 0, fmt.Errorf("%w: ask node %s for the read index: %w", protocol.ErrNoLeader, leader, err)
-	case len(answer) != 8:
-		return 0, fmt.Errorf("node %s sent a read index of %d bytes instead of 8", leader, len(answer))
+	case len(answer) != 8 && len(answer) != 16:
+		return 0, fmt.Errorf("node %s sent a read index of %d bytes instead of 8 or 16", leader, len(answer))
 	}
-	return binary.BigEndian.Uint64(answer), nil
+	index := binary.BigEndian.Uint64(answer)
+	if r.lastRemote.Store(index); len(answer) == 16 {
+		r.engine.Transport().LearnCommit(binary.BigEndian.Uint64(answer[8:]), index)
+	}
+	return index, nil
+}
+
+// Await notes that somebody is about to wait for an index. A follower that may not know yet that it is committed asks the leader,
+// in the background.
+func (r *Reader) Await(index uint64) {
+	if index <= r.machine.Applied() || index <= r.lastRemote.Load() || index <= r.engine.Raft().CommitIndex() {
+		return
+	}
+	select {
+	case r.refresh <- struct{}{}:
+	default: // already asked for
+	}
 }
 
 // ServeReadIndex handles protocol.MethodReadIndex. The follower's reads arrived before it sent the call, and therefore before the
 // confirmation starts.
-func (r *Reader) ServeReadIndex(ctx context.Context, _ string, _ []byte) ([]byte, error) {
+func (r *Reader) ServeReadIndex(ctx context.Context, _ string, request []byte) ([]byte, error) {
 	at, err := r.confirm(ctx)
 	if errors.Is(err, protocol.ErrNoLeader) {
 		return nil, peer.Refuse(protocol.CodeNoLeader, "%v", err)
@@ -161,5 +185,9 @@ func (r *Reader) ServeReadIndex(ctx context.Context, _ string, _ []byte) ([]byte
 	if err != nil {
 		return nil, err
 	}
-	return binary.BigEndian.AppendUint64(nil, at.Index), nil
+	answer := binary.BigEndian.AppendUint64(make([]byte, 0, 16), at.Index)
+	if string(request) == termMark {
+		answer = binary.BigEndian.AppendUint64(answer, at.Term)
+	}
+	return answer, nil
 }

@@ -43,6 +43,7 @@ type Transport struct {
 	streams  *streamLayer
 	instance atomic.Pointer[hraft.Raft] // nil until Bind
 	requests chan hraft.RPC
+	commits  commitRelay
 	stopped  chan struct{}
 	stopping sync.Once
 	passing  sync.WaitGroup
@@ -52,7 +53,7 @@ type Transport struct {
 // New returns a transport that accepts connections at once. The caller must close it or shut it down.
 func New(c Config) *Transport {
 	t := &Transport{engine: c.Engine, streams: newStreamLayer(c), requests: make(chan hraft.RPC), stopped: make(chan struct{})}
-	t.claim, t.logger = c.Claim, c.Logger
+	t.claim, t.logger, t.commits.learned = c.Claim, c.Logger, make(chan struct{}, 1)
 	t.Tracker, t.Holds, t.AskRoom = c.Progress, c.Holds, t.askRoom
 	t.NetworkTransport = hraft.NewNetworkTransportWithConfig(&hraft.NetworkTransportConfig{
 		ServerAddressProvider: serverAddresses(c.Resolve),
@@ -66,9 +67,14 @@ func New(c Config) *Transport {
 		for {
 			select {
 			case request := <-t.RecordingTransport.Consumer():
+				t.commits.note(request)
 				t.admit(request)
+			case <-t.commits.learned:
 			case <-t.stopped:
 				return
+			}
+			if request, due := t.commits.due(); due {
+				t.pass(request)
 			}
 		}
 	})
