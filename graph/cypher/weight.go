@@ -28,6 +28,6 @@ func countSteps(tree *ast.Query) (steps int64) {
 // weight estimates the memory of the query with the plans that it has now, but at least one.
 func (q *Query) weight() int64 {
 	one := queryOverheadBytes + perTextByte*int64(len(q.Text())+q.bound.InlinedBytes) + (perSlot+perStepAndSlot*q.steps)*int64(q.bound.Width)
-	plans, regexBytes := q.plans.Size()
-	return one*int64(1+max(plans, 1))/2 + regexBytes
+	plans, besideBytes := q.plans.Size()
+	return one*int64(1+max(plans, 1))/2 + besideBytes
 }

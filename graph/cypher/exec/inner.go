@@ -135,7 +135,7 @@ func (r *run) planInner(p *Prepared, in *Inputs) (*program, *graph.Graph, error)
 	}
 	basis := *r.program.plan.Basis()
 	basis.Facts = nil
-	compiled, err := p.Plans.program(r.ctx, p.Query, g, basis, in)
+	compiled, err := p.Plans.program(r.ctx, p.Query, g, basis, in, nil)
 	switch {
 	case err != nil || !r.callsInPlace || !onlyMerges(compiled) || len(compiled.switches) > 0:
 	case last != nil:

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"reflect"
 	"testing"
 
 	"github.com/hivellm/nexus/graph"
@@ -44,15 +45,15 @@ func TestPlans_DependOnTheGraphAlone(t *testing.T) {
 	var plans Plans
 	for round := range 6 {
 		g := graphs[round%len(graphs)]
-		got := plans.cached(query, g, plan.Basis{Rules: plan.AllRules}).plan.String()
+		got := plans.cached(query, g, plan.Basis{Rules: plan.AllRules}, nil).plan.String()
 		if want := plan.Make(query, g, plan.AllRules).String(); got != want {
 			t.Errorf("round %d: the plan is\n%s\nwant\n%s", round, got, want)
 		}
 	}
 }
 
-// TestPlans_SurviveAWrite checks that one more node of a thousand keeps the plan, and that twice as many do not.
-func TestPlans_SurviveAWrite(t *testing.T) {
+// Each database gets an entry that survives a write, and all with the same operators share one program.
+func TestPlans_AreKeptForEveryDatabase(t *testing.T) {
 	tree, err := parse.Parse("MATCH (a:A) RETURN a")
 	if err != nil {
 		t.Fatal(err)
@@ -71,12 +72,42 @@ func TestPlans_SurviveAWrite(t *testing.T) {
 		return d.Graph()
 	}
 	var plans Plans
-	g := grown(graph.Empty(), 1001)
-	first := plans.cached(query, g, plan.Basis{Rules: plan.AllRules})
-	if plans.cached(query, grown(g, 1), plan.Basis{Rules: plan.AllRules}) != first {
-		t.Error("one more node leads to a new plan")
+	basis, g, graphs := plan.Basis{Rules: plan.AllRules}, graph.Empty(), []*graph.Graph(nil)
+	for range 40 {
+		g = grown(g, 128)
+		plans.cached(query, g, basis, nil)
+		graphs = append(graphs, g)
 	}
-	if plans.cached(query, grown(g, 1000), plan.Basis{Rules: plan.AllRules}) == first {
+	for i, g := range graphs {
+		var used plan.Basis
+		if g = grown(g, 1); plans.find(g, basis, &used) == nil {
+			t.Errorf("graph %d is planned again after a write", i)
+		} else if want := plan.Make(query, g, plan.AllRules).Basis(); !reflect.DeepEqual(&used, want) {
+			t.Errorf("graph %d: got the basis %v, want its own: %v", i, used, want)
+		}
+	}
+	if programs, _ := plans.Size(); programs != 1 {
+		t.Errorf("got %d programs, want 1", programs)
+	}
+	if plans.find(grown(g, 5000), basis, nil) != nil {
 		t.Error("a plan is reused for a graph of twice the size")
+	}
+}
+
+func TestPlans_AreBounded(t *testing.T) {
+	tree, err := parse.Parse("MATCH (a:A) RETURN a")
+	if err != nil {
+		t.Fatal(err)
+	}
+	query, err := bind.Bind(tree, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var plans Plans
+	for i := range 3 * maxGroups {
+		plans.cached(query, graph.Empty(), plan.Basis{Rules: plan.AllRules ^ plan.Rules(i)}, nil)
+	}
+	if programs, _ := plans.Size(); programs != maxGroups {
+		t.Errorf("got %d programs, want %d", programs, maxGroups)
 	}
 }

@@ -90,12 +90,16 @@ func RunWith(
 		return Result{}, withPosition(q.Text, fail(nil, ast.SemanticError, "InvalidClauseComposition", "CALL { … } IN TRANSACTIONS cannot run in a transaction"))
 	}
 	r, out := &s.run, &s.out
-	compiled, err := plans.program(ctx, q, g, in.basis(rules), &s.inputs)
+	var used *plan.Basis
+	if in.Planned != nil {
+		used = new(plan.Basis)
+	}
+	compiled, err := plans.program(ctx, q, g, in.basis(rules), &s.inputs, used)
 	if err != nil {
 		return Result{}, err
 	}
 	if in.Planned != nil {
-		in.Planned(compiled.plan.Basis())
+		in.Planned(used)
 	}
 	if q.Mode == ast.ModeExplain {
 		return explainPlan(compiled.plan, g, &s.inputs, sink)

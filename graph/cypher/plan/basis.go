@@ -55,17 +55,22 @@ func (k factKind) fromSchema() bool {
 func basisOf(given Basis, facts []fact) Basis {
 	basis := given
 	basis.Facts = make([]Fact, 0, len(facts))
-	for _, f := range facts {
-		if f.kind.fromSchema() {
-			continue
-		}
-		sent := Fact{Kind: uint8(f.kind), Name: f.name, With: f.with, Direction: f.direction, Number: f.number}
-		for _, d := range f.indexes {
-			sent.Indexes = append(sent.Indexes, d.Name)
-		}
-		basis.Facts = append(basis.Facts, sent)
+	for i := range facts {
+		basis.Facts = facts[i].appendSent(basis.Facts)
 	}
 	return basis
+}
+
+// appendSent appends the fact as a basis has it, if it is a part of one.
+func (f *fact) appendSent(list []Fact) []Fact {
+	if f.kind.fromSchema() {
+		return list
+	}
+	sent := Fact{Kind: uint8(f.kind), Name: f.name, With: f.with, Direction: f.direction, Number: f.number}
+	for _, d := range f.indexes {
+		sent.Indexes = append(sent.Indexes, d.Name)
+	}
+	return append(list, sent)
 }
 
 // givenFact returns what the basis says of a fact. An index that is still being built here counts: its scan reads the label instead.
