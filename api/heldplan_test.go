@@ -117,3 +117,28 @@ func TestHeld_KeepsTheScansOfLevel20(t *testing.T) {
 	held.mustRun("CREATE (:Seen)", "")
 	held.mustCommit()
 }
+
+func TestHeld_KeepsTheStartsOfLevel21(t *testing.T) {
+	c := apitest.StartWith(t, 3, apitest.Options{Born: command.LevelPlans})
+	_, key := c.Tenant(t, "ann")
+	client := connection{t, c.Follower(t), key}
+	must(t, client.at, key, "CREATE CONSTRAINT FOR (t:Tag) REQUIRE t.n IS UNIQUE")
+	must(t, client.at, key, "UNWIND range(1, 50) AS n CREATE (:Tag {n: n})")
+	must(t, client.at, key, "MATCH (t:Tag {n: 1}) UNWIND range(1, 1500) AS n CREATE (:Page {n: n})-[:HAS]->(t)")
+	must(t, client.at, key, "UNWIND [5, 3] AS n MATCH (p:Page {n: n}), (t:Tag {n: 2}) CREATE (p)-[:HAS]->(t)")
+	awaitIndexes(t, c, key)
+	const both, fromRare, fromPopular = "MATCH (:Tag {n: 1})<-[:HAS]-(p)-[:HAS]->(:Tag {n: 2}) RETURN p.n LIMIT 1", "[5]", "[3]"
+	if got := must(t, client.at, key, both).text(); got != fromRare {
+		t.Errorf("outside of a transaction: got %s, want %s", got, fromRare)
+	}
+	before := client.readAt("MATCH (p:Page) RETURN count(p)", "[1500]")
+	before.mustRun(both, fromPopular)
+	if _, err := c.Leader(t).Service.FinalizeUpgrade(t.Context(), c.Operator(t, c.Leader(t))); err != nil {
+		t.Fatal(err)
+	}
+	apitest.WaitFor(t, "the new level", func() bool { return client.at.Machine.FeatureLevel() >= command.LevelDegrees })
+	for _, held := range []*heldTx{before, client.readAt(both, fromRare)} {
+		held.mustRun("CREATE (:Seen)", "")
+		held.mustCommit()
+	}
+}

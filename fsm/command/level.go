@@ -64,6 +64,8 @@ const (
 	LevelAuditHandover = 22
 	// LevelExpectBackups adds ExpectBackups.
 	LevelExpectBackups = 22
+	// LevelDegrees says that every node plans with measured degrees, and with literals as parameters. Apply decides as before.
+	LevelDegrees = 22
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 22

@@ -13,6 +13,8 @@ type probe struct {
 	plan.Probe
 	start  stage
 	checks pipeline
+	// types are those of Degree.
+	types typeChoice
 	// The rest is that of Page.
 	window *sorting
 	rival  stage
@@ -30,6 +32,9 @@ func (c *compiler) probes() (list []probe) {
 				o.rival = c.stage(page.Rival)
 			}
 		}
+		if p.Degree != nil {
+			o.types = c.typeChoice(p.Degree.Relationship.Types)
+		}
 		list = append(list, o)
 	}
 	return list
@@ -41,17 +46,44 @@ func (p *program) measure(ctx context.Context, g *graph.Graph, in *Inputs) (fact
 	if missing != nil {
 		return nil, nil
 	}
+	var degrees []plan.Fact
 	for i := range p.probes {
-		before := r.charges()
-		many, err := p.probes[i].holds(r)
+		o, before := &p.probes[i], r.charges()
+		var many bool
+		if fact := o.Fact; o.Degree == nil {
+			many, err = o.holds(r)
+		} else if fact.Number, err = o.degree(r); err == nil {
+			degrees = append(degrees, fact)
+		}
 		if err != nil && !r.recovers(err, before) {
 			return nil, err
 		}
 		if many {
-			facts = append(facts, p.probes[i].Fact)
+			facts = append(facts, o.Fact)
 		}
 	}
-	return facts, nil
+	return append(facts, plan.DegreeFacts(degrees)...), nil
+}
+
+// degree returns the mean degree of the first nodes that the start finds.
+func (o *probe) degree(r *run) (uint64, error) {
+	types, any := o.types.types(r, nil)
+	if !any {
+		return 0, nil
+	}
+	var candidates, nodes, sum uint64
+	done := &pipe{}
+	checking := o.checks.open(tailFunc(func(r *run) error {
+		nodes, sum = nodes+1, sum+r.graph().Degree(r.row[o.Degree.Node.Symbol.Slot].NodeID(), o.Degree.Direction, types)
+		return nil
+	}), done)
+	err := o.start(tailFunc(func(r *run) error {
+		if candidates++; candidates > o.Candidates {
+			return done
+		}
+		return checking.push(r)
+	}), done).push(r)
+	return sum / max(nodes, 1), done.absorb(err)
 }
 
 // holds answers the question of a probe.

@@ -247,7 +247,10 @@ func (k *counting) cost(p *partial) (cost float64) {
 			cost += p.rows * float64(edgeCost*(1+len(l.unique)))
 		}
 		edges, perEdge := calls*l.degree[l.from], compareCost
-		if calls < k.population[from] {
+		switch {
+		case l.measured[l.from] > 0:
+			edges = calls * l.measured[l.from]
+		case calls < k.population[from]:
 			edges = min(calls*l.cautious[l.from], k.population[from]*l.degree[l.from])
 		}
 		edgeShare, edgeChecks := sum(l.edge)

@@ -67,6 +67,8 @@ type link struct {
 	bit                        elements
 	ends                       [2]elements
 	degree, cautious, arriving [2]float64
+	// measured is the real degree of a node that is found by its key, or 0.
+	measured [2]float64
 }
 
 // accessCost is what a way to find nodes or relationships yields and costs: once, and for each incoming row.
@@ -318,19 +320,23 @@ func (m *costModel) follow(l *link, known elements) (rows, cost float64) {
 	if !known.has(l.ends[0]) {
 		from, to = 1, l.Left
 	}
-	rows = paths(l.Relationship, l.degree[from]) * l.arriving[1-from]
 	into := known.has(l.ends[0] | l.ends[1])
+	degree, cautious := l.degree[from], l.cautious[from]
+	if l.measured[from] > 0 && !into {
+		degree, cautious = l.measured[from], l.measured[from]
+	}
+	rows = paths(l.Relationship, degree) * l.arriving[1-from]
 	if into {
 		rows /= m.population[to]
 	}
 	switch {
 	case l.Variable:
-		return rows, expandCost + paths(l.Relationship, l.cautious[from])*trailCost
+		return rows, expandCost + paths(l.Relationship, cautious)*trailCost
 	case into:
 		return rows, 2*expandCost + min(l.degree[0], l.degree[1], maxIntoDegree)*compareCost
 	}
 	_, checking := m.checks(known, known|l.bit|l.ends[1-from])
-	return rows, expandCost + l.cautious[from]*edgeCost + (l.cautious[from]-l.degree[from])*checking
+	return rows, expandCost + cautious*edgeCost + (cautious-degree)*checking
 }
 
 // consuming returns the cost of one row for the next clause.

@@ -63,6 +63,7 @@ func (p *planner) planEstimated(q *queryGraph, always bool) planned {
 		return result
 	}
 	m := newCostModel(p.orderingOf(q))
+	m.measureDegrees()
 	first := m.begin()
 	for _, s := range written.steps {
 		first = m.extend(first, s)

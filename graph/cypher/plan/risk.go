@@ -33,6 +33,8 @@ type Probe struct {
 	Fact             Fact
 	// Page, if not nil, asks another question. Candidates then bounds its work.
 	Page *Page
+	// Degree, if not nil, asks for the number of Fact, from up to Candidates nodes.
+	Degree *Degree
 }
 
 // scenario replaces the shares of some conditions, given by their indexes.

@@ -57,6 +57,8 @@ const (
 	factVectorLabels // the labels of the vector index with the name, or of all
 	factVectorTypes  // the same for types
 	factComplete     // 1 if the index has an entry for each node with the label
+	// factDegree is the number of relationships that a Probe has found at a node with a key, plus 1. Only a basis can say so.
+	factDegree
 )
 
 // sharedBy is the number that stands for a share of 1.

@@ -79,6 +79,7 @@ var Table = []Threshold{
 	{"graph/cypher/exec/selectpaths.go", "fewTargets", 1, "one search serves all ends"},
 	{"graph/cypher/exec/sort.go", "topSlack", 1, "a sort with a limit cuts its rows"},
 	{"graph/cypher/exec/substring.go", "longString", 4, "a substring is copied"},
+	{"graph/cypher/plan/degrees.go", "minMeasuredDegree", 2, "a plan follows measured degrees"},
 	{"graph/cypher/plan/hashjoin.go", "minHashed", 2, "a join uses a hash table"},
 	{"graph/cypher/plan/joinorder.go", "maxSearched", 5, "the join order is greedy"},
 	{"graph/cypher/plan/topscan.go", "minSkipped", 2, "a scan with a limit skips by columns"},

@@ -54,6 +54,7 @@ func (h *host) commonBasis(basis cypher.PlanBasis) *cypher.PlanBasis {
 	basis.Level14 = basis.Level14 || h.machine.FeatureLevel() < command.LevelProbes
 	basis.Level19 = h.machine.FeatureLevel() < command.LevelLargeBatches
 	basis.Level20 = h.machine.FeatureLevel() < command.LevelPlans
+	basis.Level21 = h.machine.FeatureLevel() < command.LevelDegrees
 	return &basis
 }
 
