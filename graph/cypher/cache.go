@@ -6,8 +6,8 @@ import (
 	"sync"
 )
 
-// Cache caches prepared queries up to an estimated total size, and evicts the least recently used ones first. It is
-// safe for concurrent use.
+// Cache caches prepared queries up to an estimated total size, and evicts the least recently used ones first. Texts
+// that differ only in the values that they compare and store share their plans (template.go). It is safe for concurrent use.
 type Cache struct {
 	maxBytes int64
 
@@ -37,7 +37,7 @@ func (c *Cache) PrepareIn(d Dialect, text string) (*Query, error) {
 	if q := c.find(cacheKey{d, text}); q != nil {
 		return q, nil
 	}
-	q, err := PrepareIn(d, strings.Clone(text)) // the text may be a part of a script
+	q, err := c.prepareNew(d, strings.Clone(text)) // the text may be a part of a script
 	if err != nil {
 		return nil, err
 	}
@@ -59,8 +59,22 @@ func (c *Cache) find(key cacheKey) *Query {
 	if !ok {
 		return nil
 	}
+	q := element.Value.(*Query)
+	if c.order.MoveToFront(element); q.instance != nil && !c.touch(q.instance.template) {
+		c.evict(element) // it would keep a template in memory that is not counted
+		return nil
+	}
+	return q
+}
+
+// touch marks a query as the last one used, and reports whether it is cached. The caller holds mu.
+func (c *Cache) touch(q *Query) bool {
+	element := c.entries[q.key()]
+	if element == nil || element.Value != q {
+		return false
+	}
 	c.order.MoveToFront(element)
-	return element.Value.(*Query)
+	return true
 }
 
 func (c *Cache) keep(q *Query) {
@@ -68,6 +82,9 @@ func (c *Cache) keep(q *Query) {
 	defer c.mu.Unlock()
 	if _, ok := c.entries[q.key()]; !ok {
 		q.cache, c.entries[q.key()] = c, c.order.PushFront(q)
+		if q.instance != nil {
+			c.touch(q.instance.template)
+		}
 		c.count(q)
 	}
 }

@@ -38,6 +38,8 @@ type Query struct {
 	bound *bind.Query
 	plans exec.Plans
 	steps int64 // see countSteps
+	// instance is nil unless bound is that of a template.
+	instance *instance
 	// cache is the one that has prepared the query, or nil. counted is the weight that it knows, and is written under its lock.
 	cache   *Cache
 	counted atomic.Int64
@@ -127,13 +129,23 @@ func (q *Query) Constant() bool {
 func (q *Query) Columns() []string { return q.bound.Columns }
 
 // Parameters returns the sorted names of the parameters in the query. The caller must not change them.
-func (q *Query) Parameters() []string { return q.bound.Parameters }
+func (q *Query) Parameters() []string {
+	if q.instance != nil {
+		return q.instance.parameters
+	}
+	return q.bound.Parameters
+}
 
 // Dialect returns the dialect in which the query was prepared.
 func (q *Query) Dialect() Dialect { return q.bound.Dialect }
 
 // Text returns the text of the query.
-func (q *Query) Text() string { return q.bound.Text }
+func (q *Query) Text() string {
+	if q.instance != nil {
+		return q.instance.text
+	}
+	return q.bound.Text
+}
 
 // Plan returns the plan of a run on g, as text.
 func (q *Query) Plan(g *graph.Graph) string { return q.PlanWith(g, plan.AllRules) }
@@ -164,16 +176,24 @@ func Write(ctx context.Context, q *Query, d *graph.Draft, opts Options, sink Sin
 func run(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, opts Options, sink Sink) (Summary, error) {
 	summary, err := runWith(ctx, q, g, d, opts.inputs(q.Dialect()), sink)
 	if err == nil && opts.WarnOfUnknownNames && !q.bound.Updates && !q.bound.ReadsSchema {
-		summary.Notifications = appendUnknownNames(summary.Notifications, q.bound, g, d)
+		summary.Notifications = appendUnknownNames(summary.Notifications, q, g, d)
 	}
 	return summary, err
 }
 
 func runWith(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, in exec.Inputs, sink Sink) (Summary, error) {
+	if q.instance != nil {
+		return runInstance(ctx, q, g, d, in, sink)
+	}
+	return runBound(ctx, q, q.bound, g, d, in, sink)
+}
+
+// runBound runs a bound form of a query with the plans of q.
+func runBound(ctx context.Context, q *Query, bound *bind.Query, g *graph.Graph, d *graph.Draft, in exec.Inputs, sink Sink) (Summary, error) {
 	if in.Projections != nil {
 		in.Projections.Restart()
 	}
-	result, err := exec.Run(ctx, q.bound, &q.plans, g, d, in, sink)
+	result, err := exec.Run(ctx, bound, &q.plans, g, d, in, sink)
 	if q.cache != nil && q.weight() != q.counted.Load() {
 		q.cache.recount(q)
 	}
@@ -181,10 +201,10 @@ func runWith(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, in e
 		return Summary{}, convertError(err)
 	}
 	summary := Summary{Stats: result.Stats, Rows: result.Rows, Profile: result.Profile, Plan: result.Plan}
-	if q.bound.CrossProduct {
+	if bound.CrossProduct {
 		summary.Notifications = append(summary.Notifications, crossProduct)
 	}
-	for _, n := range slices.Concat(q.bound.Warnings, result.Warnings) {
+	for _, n := range slices.Concat(bound.Warnings, result.Warnings) {
 		summary.Notifications = append(summary.Notifications, Notification{Code: n.Code, Severity: "WARNING", Title: n.Title, Description: n.Description})
 	}
 	for _, statement := range result.MissingIndexes {

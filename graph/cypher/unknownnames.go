@@ -39,15 +39,15 @@ const (
 
 // appendUnknownNames appends a warning for each name in a query that a graph does not have, and has not had recently. d is
 // the graph's draft, or nil.
-func appendUnknownNames(list []Notification, q *bind.Query, g *graph.Graph, d *graph.Draft) []Notification {
-	if len(q.Names) == 0 {
+func appendUnknownNames(list []Notification, q *Query, g *graph.Graph, d *graph.Draft) []Notification {
+	if len(q.bound.Names) == 0 {
 		return list
 	}
 	g = g.Untracked() // a warning is no reason for a conflict
 	most, steps := len(list)+maxUnknownNames, maxNearestSteps
-	for _, use := range q.Names {
+	for _, use := range q.bound.Names {
 		if len(list) < most && !knows(g, d, use) {
-			list = append(list, unknownName(q.Text, use, nearestName(g, use, &steps)))
+			list = append(list, unknownName(q, use, nearestName(g, use, &steps)))
 		}
 	}
 	return list
@@ -65,7 +65,7 @@ func knows(g *graph.Graph, d *graph.Draft, use bind.NameUse) (known bool) {
 	return known && (d == nil || !d.Introduced(use.Name.Text)) || g.RecentlyFreed(use.Name.Text)
 }
 
-func unknownName(text string, use bind.NameUse, nearest string) Notification {
+func unknownName(q *Query, use bind.NameUse, nearest string) Notification {
 	kind, name := nameKinds[use.Kind], use.Name.Text
 	if len(name) > maxNearestBytes {
 		name = strings.ToValidUTF8(name[:maxNearestBytes], "") + "…"
@@ -77,7 +77,7 @@ func unknownName(text string, use bind.NameUse, nearest string) Notification {
 	if nearest != "" {
 		n.Description += " Did you mean " + ast.Backtick(nearest) + "?"
 	}
-	if start := use.Name.Start; start <= maxPositionBytes {
+	if text, start := q.Text(), q.offset(use.Name.Start); start <= maxPositionBytes {
 		n.Position.Line, n.Position.Column = ast.Position(text, start)
 		n.Position.Offset = utf8.RuneCountInString(text[:start])
 	}

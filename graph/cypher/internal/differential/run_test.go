@@ -65,6 +65,8 @@ type outcome struct {
 	tooLarge bool
 	hits     uint64
 	basis    plan.Basis
+
+	notifications []cypher.Notification
 }
 
 // differences says how two results of a query differ, or returns "".
@@ -164,7 +166,7 @@ func (d *database) prepare(text string) *cypher.Query {
 
 func (d *database) run(text string, basis plan.Basis, most budget) (o outcome) {
 	q, ctx := d.prepare(text), context.Background()
-	options := cypher.Options{Parameters: parameterValues, Basis: &basis, Planned: func(used *plan.Basis) { o.basis = *used }, Pacer: &most}
+	options := cypher.Options{Parameters: parameterValues, Basis: &basis, Planned: func(used *plan.Basis) { o.basis = *used }, Pacer: &most, WarnOfUnknownNames: true}
 	var summary cypher.Summary
 	if !q.Writes() {
 		summary, o.err = cypher.Read(ctx, q, d.graph, options, &o.rows)
@@ -175,7 +177,7 @@ func (d *database) run(text string, basis plan.Basis, most budget) (o outcome) {
 		}
 	}
 	_, failed := errors.AsType[*cypher.Error](o.err)
-	o.tooLarge, o.hits = o.err != nil && !failed, hitsOf(summary.Plan)
+	o.tooLarge, o.hits, o.notifications = o.err != nil && !failed, hitsOf(summary.Plan), summary.Notifications
 	return o
 }
 

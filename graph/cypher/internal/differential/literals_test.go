@@ -1,0 +1,46 @@
+package differential
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/size"
+)
+
+// A cache runs a text with its literals as parameters. That must give the same columns, rows in their order, errors with their
+// positions, notifications and graph, from the same statistics.
+func TestLiterals_AsParametersChangeNothing(t *testing.T) {
+	cache, first, queries := cypher.NewCache(1<<30), firstSeed(t), 0
+	for seed := first; seed < first+cluster.Size(size.Long(12, 100), 1000); seed++ {
+		g := newGenerator(uint64(seed))
+		nodes := g.fewNodes()
+		if seed == first {
+			nodes = g.manyNodes()
+		}
+		d := load(t, g.graph(nodes))
+		for range 60 {
+			text := g.next().written
+			want, columns := d.run(text, allRules, smallBudget), d.prepared.Columns()
+			shared, err := cache.Prepare(text)
+			if err != nil || shared.Text() != text || !slices.Equal(shared.Columns(), columns) || !slices.Equal(shared.Parameters(), d.prepared.Parameters()) {
+				t.Fatalf("seed %d: %s is prepared differently: %v", seed, text, err)
+			}
+			d.prepared, queries = shared, queries+1
+			got := d.run(text, allRules, 10*smallBudget)
+			if want.tooLarge {
+				continue
+			}
+			if !reflect.DeepEqual(got.err, want.err) || !reflect.DeepEqual(got.notifications, want.notifications) ||
+				fmt.Sprint(got.rows, got.checksum) != fmt.Sprint(want.rows, want.checksum) {
+				t.Errorf("seed %d: %s\ngives %.300v, %v, %v\nwant  %.300v, %v, %v", seed, text, got.rows, got.err, got.notifications, want.rows, want.err, want.notifications)
+			}
+		}
+	}
+	if templates := cache.Len() - queries; templates < queries/10 {
+		t.Errorf("only about %d of %d queries have a template", templates, queries)
+	}
+}

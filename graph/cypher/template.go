@@ -1,0 +1,90 @@
+package cypher
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/bind"
+	"github.com/hivellm/nexus/graph/cypher/exec"
+	"github.com/hivellm/nexus/graph/cypher/internal/literals"
+	"github.com/hivellm/nexus/graph/cypher/parse"
+)
+
+// instance makes a query run as a template, which it shares with all texts that differ from its own only in their values.
+type instance struct {
+	text     string
+	template *Query
+	values   *literals.Taken
+	// parameters are those of the text.
+	parameters []string
+	// written binds the text itself.
+	written func() (*bind.Query, error)
+}
+
+// prepareNew prepares a text that is not cached, as an instance of a cached template if it can be one.
+func (c *Cache) prepareNew(d Dialect, text string) (*Query, error) {
+	tree, err := parse.ParseIn(d, text)
+	if err != nil {
+		return nil, convertError(err)
+	}
+	templateText, values := literals.Take(tree)
+	if values == nil || c.maxBytes <= 0 {
+		return bindQuery(tree, builtins)
+	}
+	template := c.find(cacheKey{d, templateText})
+	if template == nil {
+		// An error must speak of the text, and so must whatever stores the query or its errors.
+		if template, err = PrepareIn(d, templateText); err != nil || template.showsText() {
+			return bindQuery(tree, builtins)
+		}
+		c.keep(template)
+	} else if template.showsText() {
+		return bindQuery(tree, builtins)
+	}
+	return &Query{bound: template.bound, steps: template.steps, instance: &instance{
+		text: text, template: template, values: values, parameters: slices.DeleteFunc(slices.Clone(template.Parameters()), literals.IsName),
+		written: sync.OnceValues(func() (*bind.Query, error) {
+			q, err := PrepareIn(d, text)
+			if err != nil {
+				return nil, err
+			}
+			return q.bound, nil
+		}),
+	}}, nil
+}
+
+// showsText reports whether the query's text, or a position in it, may reach a client other than in an error or a notification.
+func (q *Query) showsText() bool {
+	return q.bound.Projections || q.bound.LoadsFiles || q.bound.InTransactions || q.bound.Defines || q.bound.ReadsSchema
+}
+
+// runInstance runs the template with the query's values. The plans of earlier releases are those of the text itself.
+func runInstance(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, in exec.Inputs, sink Sink) (Summary, error) {
+	i := q.instance
+	if in.Basis != nil && in.Basis.Earlier() {
+		written, err := i.written()
+		if err != nil {
+			return Summary{}, err
+		}
+		return runBound(ctx, q, written, g, d, in, sink)
+	}
+	in.Parameters = i.values.Beside(in.Parameters, i.parameters)
+	summary, err := runBound(ctx, i.template, i.template.bound, g, d, in, sink)
+	if failed, ok := errors.AsType[*Error](err); ok && failed.Line > 0 {
+		failed.Offset = q.offset(failed.Offset)
+		failed.Line, failed.Column = ast.Position(i.text, failed.Offset)
+	}
+	return summary, err
+}
+
+// offset converts an offset in the text of q.bound to one in the query's own.
+func (q *Query) offset(inBound int) int {
+	if q.instance == nil {
+		return inBound
+	}
+	return q.instance.values.Offset(inBound)
+}
