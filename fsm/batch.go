@@ -118,4 +118,5 @@ func (b *batch) commit() {
 	}
 	m.residency.unloadDue(b.state.clock.elapsedMs())
 	m.residency.makeRoom(0)
+	m.residency.yieldToAccounts(0)
 }

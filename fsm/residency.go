@@ -236,8 +236,29 @@ func (r *Residency) reserve(d *database) error {
 	if !r.makeRoom(need) {
 		return errNoRoom
 	}
+	r.yieldToAccounts(need)
 	r.account(d, need)
 	return nil
+}
+
+const (
+	// bytesPerAccount estimates what a node keeps of a tenant that is not in memory: its account and key, its ledger and meter, its lane.
+	bytesPerAccount = 4 << 10
+	// freeAccounts is how many of them fit into the process's allowance beside the budget.
+	freeAccounts = 16 << 10
+)
+
+// yieldToAccounts evicts tenants until the accounts fit too, beside more bytes. They take at most half of the budget, never prevent
+// a load, and never displace the only tenant. The caller holds apply, between batches.
+func (r *Residency) yieldToAccounts(more uint64) {
+	accounts := min(uint64(max(0, r.env.registry().TenantCount()-freeAccounts))*bytesPerAccount, r.budgetBytes/2)
+	for left := r.tenants.len(); accounts > 0 && left > 1 && !r.fits(more+accounts); left-- {
+		number, memory := r.oldest()
+		if memory == nil {
+			return
+		}
+		r.evict(number, memory)
+	}
 }
 
 // memoryLimit returns the most memory that a database may use: the budget minus the size of its tenant's other databases.

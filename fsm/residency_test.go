@@ -267,3 +267,21 @@ func TestApply_ColdTouchesTheStoreOnly(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// There is room for four tenants and a half. The accounts beyond the free ones take the room of two, and at most half of it.
+func TestResidency_AccountsDisplaceData(t *testing.T) {
+	fs := vfs.NewMem()
+	r, ids, each := filled(t, fs, 4, 2000)
+	m := reopened(t, r, fs, 4*each+each/2)
+	for _, step := range []struct{ tenants, resident int }{{freeAccounts, 4}, {freeAccounts + int(2*each/bytesPerAccount), 2}, {freeAccounts + int(6*each/bytesPerAccount), 2}} {
+		for n := m.Registry().TenantCount(); n < step.tenants; n++ {
+			r.tenant(fmt.Sprint("idle", n))
+		}
+		for _, id := range ids {
+			new(pin(t, m, id, 0)).Release()
+		}
+		if got := residents(m, ids); len(got) != step.resident || got[len(got)-1] != 3 {
+			t.Errorf("of %d tenants, %v are in memory; want the last %d", step.tenants, got, step.resident)
+		}
+	}
+}

@@ -11,8 +11,9 @@ import (
 // limitStep is the least room for garbage that Go's memory limit leaves while it can rise, and the unit in which it moves.
 const limitStep = 32 << 20
 
-// heapLimits is the range of Go's memory limit. It rises only while queries use their memory beside a full budget: at the
-// lowest the collector would then run all the time, and at the highest garbage would always fill the room of queries.
+// heapLimits is the range of Go's memory limit. Within it, garbage gets half as much room as the live heap takes: the collector's
+// share of the processors is inversely proportional to that room. Near the highest limit, which is the bound of the process,
+// garbage gives way to the memory of queries.
 type heapLimits struct{ lowest, highest uint64 }
 
 // heapLimitsOf returns the range for a budget and a machine's memory in bytes; 0 means unknown.
@@ -26,7 +27,7 @@ func heapLimitsOf(budget, machine uint64) heapLimits {
 
 // at returns the limit for a live heap.
 func (l heapLimits) at(liveBytes uint64) uint64 {
-	wanted := (liveBytes+liveBytes/16)/limitStep*limitStep + 2*limitStep
+	wanted := (liveBytes+liveBytes/2)/limitStep*limitStep + 2*limitStep
 	return min(max(wanted, l.lowest), l.highest)
 }
 

@@ -4,8 +4,10 @@ import "testing"
 
 func TestHeapLimits_FollowTheLiveHeapWithinTheBound(t *testing.T) {
 	for name, c := range map[string]struct{ budget, machine, live, want uint64 }{ // in MiB
-		"a full budget":            {2048, 4096, 2100, 2048 + 288},
-		"queries beside it":        {2048, 4096, 2560, 2784},
+		"little data":              {2048, 4096, 100, 2048 + 288},
+		"a full budget":            {2048, 4096, 2048, 3136},
+		"queries beside it":        {2048, 4096, 2560, 2048 + 1024 + 288},
+		"many idle tenants":        {16, 4096, 256, 448},
 		"more than the bound":      {2048, 0, 9000, 2048 + 1024 + 288},
 		"a small budget":           {64, 4096, 9000, 64 + 256 + 288},
 		"a small machine":          {768, 1536, 9000, 1536 - 224},
