@@ -94,6 +94,17 @@ func (r *Registry) Tenants() []tenancy.Account {
 	return list
 }
 
+// TenantsAfter returns up to most of the accounts that Tenants lists after an id, which need not exist.
+func (r *Registry) TenantsAfter(id tenancy.ID, most int) (list []tenancy.Account) {
+	r.tenants.Ascend(id.Number(), func(number uint64, t *tenant) bool {
+		if number > id.Number() && t.listed() && len(list) < most {
+			list = append(list, *t.account)
+		}
+		return len(list) < most
+	})
+	return list
+}
+
 // TenantCount returns the number of tenants that Tenants lists.
 func (r *Registry) TenantCount() int { return r.living }
 

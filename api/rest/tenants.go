@@ -1,6 +1,8 @@
 package rest
 
 import (
+	"cmp"
+	"math"
 	"net/http"
 
 	"github.com/hivellm/nexus/api/internal/cells"
@@ -39,10 +41,16 @@ func (h tenantHandlers) list(c *call) error {
 	if err != nil {
 		return err
 	}
+	after, limit, err := c.tenantPage()
 	var accounts []tenancy.Account
-	if name == "" {
-		accounts, err = h.tenants.List(c.context, c.principal)
-	} else {
+	more := false
+	switch {
+	case err != nil:
+	case name == "":
+		accounts, more, err = h.tenants.ListAfter(c.context, c.principal, after, cmp.Or(limit, math.MaxInt))
+	case limit > 0 || !after.IsZero():
+		err = refusal.New(refusal.BadRequest, `"name" finds one tenant, and cannot be combined with "limit" or "after"`)
+	default:
 		accounts, err = h.tenants.ListNamed(c.context, c.principal, name)
 	}
 	if err != nil {
@@ -56,7 +64,25 @@ func (h tenantHandlers) list(c *call) error {
 	if name == "" {
 		list.OtherCells = h.router.Others()
 	}
+	if more {
+		list.Next = rows[len(rows)-1].ID
+	}
 	return c.answer(http.StatusOK, list)
+}
+
+// tenantPage returns the query parameters after and limit, zero if absent.
+func (c *call) tenantPage() (after tenancy.ID, limit int, err error) {
+	text, err := c.query("after")
+	if err != nil {
+		return after, 0, err
+	}
+	if text != "" {
+		if after, err = tenancy.ParseID(text); err != nil {
+			return after, 0, refusal.New(refusal.BadRequest, `"after" must be the id of a tenant, such as "next" of the page before`)
+		}
+	}
+	limit, err = c.limit()
+	return after, limit, err
 }
 
 func tenantSpecOf(r types.TenantRequest) (tenants.Spec, error) {

@@ -42,6 +42,7 @@ type Tenant struct {
 type TenantList struct {
 	Tenants    []Tenant `json:"tenants"`
 	OtherCells []string `json:"other_cells,omitempty" doc:"The cells whose tenants the list lacks. The header X-Nexus-Cell asks one."`
+	Next       string   `json:"next,omitempty" doc:"The value of after for the next page. Absent on the last one."`
 }
 
 // Copy is the response to POST /admin/tenants/{id}/import: the contents of the target database so far.

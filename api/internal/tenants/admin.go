@@ -63,6 +63,17 @@ func (a *Admin) List(ctx context.Context, p tenancy.Principal) ([]tenancy.Accoun
 	return registry.Tenants(), nil
 }
 
+// ListAfter is like List, but lists up to limit accounts after an id, and reports whether there are more.
+func (a *Admin) ListAfter(ctx context.Context, p tenancy.Principal, after tenancy.ID, limit int) (_ []tenancy.Account, more bool, _ error) {
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	if err != nil {
+		return nil, false, err
+	}
+	limit = min(max(limit, 0), registry.TenantCount())
+	list := registry.TenantsAfter(after, limit+1)
+	return list[:min(len(list), limit)], len(list) > limit, nil
+}
+
 // ListNamed is like List, but lists only the account with a name, if there is one.
 func (a *Admin) ListNamed(ctx context.Context, p tenancy.Principal, name string) ([]tenancy.Account, error) {
 	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
