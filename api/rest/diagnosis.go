@@ -1,7 +1,11 @@
 package rest
 
 import (
+	"bytes"
 	"net/http"
+	"runtime/pprof"
+	"strconv"
+	"time"
 
 	"github.com/labstack/echo/v4"
 
@@ -39,11 +43,40 @@ func (s *Server) debug(c *call) (err error) {
 	if err := c.noBody(); err != nil {
 		return err
 	}
+	profile, err := c.cpuProfile()
+	if err != nil {
+		return err
+	}
 	row := types.Debug{ID: s.nodeID, Name: s.nodeName, Files: map[string][]byte{}}
 	if s.config.DebugFiles != nil {
 		if row.Files, err = s.config.DebugFiles(); err != nil {
 			return err
 		}
 	}
+	if profile != nil {
+		row.Files[types.CPUProfileFile] = profile
+	}
 	return c.answer(http.StatusOK, row)
+}
+
+// cpuProfile profiles the process for as long as the query parameter cpu_seconds says. It returns nil if that is absent.
+func (c *call) cpuProfile() ([]byte, error) {
+	text, err := c.query("cpu_seconds")
+	if err != nil || text == "" {
+		return nil, err
+	}
+	seconds, err := strconv.Atoi(text)
+	if err != nil || seconds < 1 || seconds > types.MaxCPUProfileSeconds {
+		return nil, refusal.New(refusal.BadRequest, `"cpu_seconds" must be an integer from 1 to %d`, types.MaxCPUProfileSeconds)
+	}
+	var profile bytes.Buffer
+	if pprof.StartCPUProfile(&profile) != nil {
+		return nil, refusal.New(refusal.Conflict, "This node is already taking a CPU profile")
+	}
+	select {
+	case <-time.After(time.Duration(seconds) * time.Second):
+	case <-c.context.Done():
+	}
+	pprof.StopCPUProfile()
+	return profile.Bytes(), c.context.Err()
 }

@@ -143,7 +143,7 @@ var routes = []route{
 	{method: http.MethodGet, path: "/cluster/doctor", function: tenancy.FunctionClusterRead, handle: on(clusterHandlers.doctor),
 		doc: openapi.Describe("diagnoseCluster", "Check the cluster and every node").Returns(200, types.Diagnosis{})},
 	{method: http.MethodGet, path: "/cluster/debug", function: tenancy.FunctionClusterRead, handle: (*Server).debug,
-		doc: openapi.Describe("getDebugFiles", "Return this node's settings, recent log and profiles").Returns(200, types.Debug{})},
+		doc: openapi.Describe("getDebugFiles", "Return this node's settings, recent log and profiles").Query("cpu_seconds").Returns(200, types.Debug{})},
 	{method: http.MethodGet, path: "/cluster/members", function: tenancy.FunctionClusterRead, handle: on(clusterHandlers.members),
 		doc: openapi.Describe("listMembers", "List the members").Returns(200, types.MemberList{})},
 	{method: http.MethodGet, path: "/cluster/digest", function: tenancy.FunctionClusterRead, handle: on(clusterHandlers.digest),

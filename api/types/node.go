@@ -25,6 +25,12 @@ type Readiness struct {
 	Stale        bool    `json:"stale,omitempty"`
 }
 
+// GET /cluster/debug?cpu_seconds=N profiles the node for up to MaxCPUProfileSeconds, and adds CPUProfileFile to its files.
+const (
+	MaxCPUProfileSeconds = 20
+	CPUProfileFile       = "cpu.pprof"
+)
+
 // Debug is the response to GET /cluster/debug: a node's diagnostic files, by name.
 type Debug struct {
 	ID    string            `json:"id"`

@@ -28,6 +28,8 @@ const clusterTimeout = time.Minute
 type nexus struct {
 	cluster *cluster.Cluster
 	tenant  *cluster.Tenant
+	// operatorKey is that of the nodes.
+	operatorKey string
 	// isStandalone is set if the only node is in standalone mode, isGuest if another nexus owns the cluster.
 	isStandalone, isGuest bool
 }
@@ -38,12 +40,12 @@ func startNexus(ctx context.Context, o options, setUp cluster.Options) (*nexus, 
 	if err != nil {
 		return nil, err
 	}
-	setUp.Binary, setUp.Variant.Profile = o.binary, o.profile != ""
+	setUp.Binary = o.binary
 	c, err := cluster.Start(ctx, dir, setUp)
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
-	return &nexus{cluster: c}, nil
+	return &nexus{cluster: c, operatorKey: c.Operator}, nil
 }
 
 // becomeStandalone replaces the cluster's only node with a standalone one, for which it must have spare ports.
@@ -54,6 +56,7 @@ func (n *nexus) becomeStandalone(ctx context.Context) error {
 	}
 	replaced := n.cluster.Nodes[0]
 	n.cluster.Nodes[0], n.tenant, n.isStandalone = alone.Node, &cluster.Tenant{Client: alone.Client}, true
+	n.operatorKey = alone.Operator
 	return replaced.Kill()
 }
 
@@ -159,7 +162,9 @@ func (n *nexus) profile(ctx context.Context, o options, name string, span time.D
 		if n.isStandalone || n.cluster.Leads(ctx, node) {
 			role = leader
 		}
-		profiles.Go(func() error { return node.Profile(ctx, fmt.Sprintf("%s-%s-%s.pprof", prefix, node.Name, role), span) })
+		profiles.Go(func() error {
+			return n.cluster.Profile(ctx, node, n.operatorKey, fmt.Sprintf("%s-%s-%s.pprof", prefix, node.Name, role), span)
+		})
 	}
 	return errors.Join(send(span), profiles.Wait())
 }

@@ -61,11 +61,8 @@ func parseFlags(arguments []string) (o options, err error) {
 			err = fmt.Errorf("-%s must be more than 0", given.Name)
 		}
 	})
-	switch {
-	case f.NArg() > 0:
+	if f.NArg() > 0 {
 		return o, fmt.Errorf("%q is not a flag: put commas between suites", f.Arg(0))
-	case o.profile != "" && o.binary != "":
-		return o, errors.New("-profile needs a binary that is built for it: leave out -binary")
 	}
 	return o, err
 }

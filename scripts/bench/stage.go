@@ -155,7 +155,8 @@ func (s *stage) startOwn(ctx context.Context, system system) (_ server, err erro
 	var n *nexus
 	name := "bench"
 	if system == secondTenant {
-		n, name = &nexus{cluster: s.servers[oneNode].(*nexus).cluster, isGuest: true}, "second"
+		host := s.servers[oneNode].(*nexus)
+		n, name = &nexus{cluster: host.cluster, operatorKey: host.operatorKey, isGuest: true}, "second"
 	} else if n, err = startNexus(ctx, s.options, clusters[system]); err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
@@ -30,6 +31,9 @@ type Bundle struct {
 	Files map[string][]byte // by path
 	// Missing says what could not be collected.
 	Missing []string
+
+	// nodes has the nodes that have answered, by their folders.
+	nodes map[string]*client.Client
 }
 
 // Collect asks the client's addresses, and then the other members at the addresses that they announce.
@@ -46,7 +50,7 @@ func Collect(ctx context.Context, cluster *client.Client) (*Bundle, error) {
 	if err != nil {
 		return nil, err
 	}
-	b, collected := &Bundle{Files: map[string][]byte{"status.json": answer}}, map[string]bool{}
+	b, collected := &Bundle{Files: map[string][]byte{"status.json": answer}, nodes: map[string]*client.Client{}}, map[string]bool{}
 	b.fetch(ctx, cluster, "/cluster/doctor", "doctor.json")
 	var failures []string
 	for _, node := range all.Each() {
@@ -84,12 +88,37 @@ func (b *Bundle) addNode(ctx context.Context, node *client.Client, collected map
 	}
 	collected[own.ID] = true
 	folder := unsafeInName.ReplaceAllString(fmt.Sprintf("%s-%.8s", own.Name, own.ID), "_") + "/"
+	b.nodes[folder] = node
 	for name, content := range own.Files {
 		b.Files[folder+unsafeInName.ReplaceAllString(name, "_")] = content
 	}
 	b.fetch(ctx, node, StatusPath, folder+"status.json")
 	b.fetch(ctx, node, "/metrics", folder+"metrics.txt")
 	return nil
+}
+
+// AddCPUProfiles profiles all nodes of a collected bundle during the same seconds.
+func (b *Bundle) AddCPUProfiles(ctx context.Context, seconds int) error {
+	var mu sync.Mutex // guards b
+	var profiles sync.WaitGroup
+	for folder, node := range b.nodes {
+		profiles.Go(func() {
+			var own types.Debug
+			err := node.Within(nodeTimeout+time.Duration(seconds)*time.Second).Into(ctx, http.MethodGet, fmt.Sprint("/cluster/debug?cpu_seconds=", seconds), nil, &own)
+			if err == nil && own.Files[types.CPUProfileFile] == nil {
+				err = errors.New("its release takes no CPU profile")
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			if path := folder + types.CPUProfileFile; err != nil {
+				b.Missing = append(b.Missing, fmt.Sprintf("%s (%v)", path, err))
+			} else {
+				b.Files[path] = own.Files[types.CPUProfileFile]
+			}
+		})
+	}
+	profiles.Wait()
+	return context.Cause(ctx)
 }
 
 func (b *Bundle) fetch(ctx context.Context, from *client.Client, route, path string) {

@@ -21,9 +21,6 @@ type Variant struct {
 	Planted bool
 	// Race enables the race detector, which needs a C compiler.
 	Race bool
-	// Profile adds a listener for net/http/pprof at the address in NEXUS_BENCH_PPROF. It comes from an overlay, as the
-	// product itself has none.
-	Profile bool
 	// Clock lets Node.SetClock shift the wall clock of one process, by an overlay of package time.
 	Clock bool
 	// NoRateHeaders omits the rate limit headers by an overlay, so that tenants with and without limits get the same
@@ -36,7 +33,7 @@ func (v Variant) name() string {
 	for _, part := range []struct {
 		on   bool
 		name string
-	}{{v.Planted, "planted"}, {v.Race, "race"}, {v.Profile, "profile"}, {v.Clock, "clock"}, {v.NoRateHeaders, "norateheaders"}} {
+	}{{v.Planted, "planted"}, {v.Race, "race"}, {v.Clock, "clock"}, {v.NoRateHeaders, "norateheaders"}} {
 		if part.on {
 			parts = append(parts, part.name)
 		}
@@ -47,29 +44,6 @@ func (v Variant) name() string {
 // EnvBinary is the environment variable with the path of an existing binary to use for the plain variant instead of
 // building one.
 const EnvBinary = "NEXUS_BINARY"
-
-// profileSource is the file that the profile variant adds to cmd/nexus.
-const profileSource = `package main
-
-import (
-	"net"
-	"net/http"
-	_ "net/http/pprof"
-	"os"
-)
-
-func init() {
-	address := os.Getenv("NEXUS_BENCH_PPROF")
-	if address == "" {
-		return
-	}
-	listener, err := net.Listen("tcp", address)
-	if err != nil {
-		panic(err)
-	}
-	go http.Serve(listener, nil)
-}
-`
 
 // Root returns the root of the repository: the nearest parent folder with a go.mod.
 func Root() (string, error) {
@@ -118,7 +92,7 @@ func build(ctx context.Context, v Variant, root, dir string) (string, error) {
 		args = append(args, "-race")
 		env = append(os.Environ(), "CGO_ENABLED=1")
 	}
-	if v.Profile || v.Planted || v.Clock || v.NoRateHeaders {
+	if v.Planted || v.Clock || v.NoRateHeaders {
 		overlay, err := v.Overlay(root, dir)
 		if err != nil {
 			return "", err
@@ -150,13 +124,6 @@ func (v Variant) Overlay(root, dir string) (file string, err error) {
 		if err := overlayRateHeaders(root, dir, replace); err != nil {
 			return "", err
 		}
-	}
-	if v.Profile {
-		source := filepath.Join(dir, "pprof.go")
-		if err := os.WriteFile(source, []byte(profileSource), 0o600); err != nil {
-			return "", err
-		}
-		replace[filepath.Join(root, "cmd", "nexus", "pprof_overlay.go")] = source
 	}
 	file = filepath.Join(dir, v.name()+"-overlay.json")
 	return file, patch.WriteOverlay(file, replace)

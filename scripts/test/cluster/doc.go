@@ -3,7 +3,7 @@
 //
 // A walk:
 //
-//	Build                    `go build` of cmd/nexus, once per variant (plain, planted, race, profile); kept between runs
+//	Build                    `go build` of cmd/nexus, once per variant (plain, planted, race); kept between runs
 //	BuildNeighbour           the previous release, from the history, for tests of upgrades
 //	reserve                  a range of free ports that no other test cluster on this machine uses
 //	Start                    `nexus cluster init`, then `nexus serve` for each node; returns when all are ready

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -26,31 +25,16 @@ func (c *Cluster) CPUTime() (total time.Duration, err error) {
 	return total, nil
 }
 
-// Profile writes a CPU profile of the node over span, in whole seconds and at least one, to a new file, and creates its
-// folder. The node must run the profile variant.
-func (n *Node) Profile(ctx context.Context, path string, span time.Duration) (err error) {
-	defer func() {
-		if err != nil {
-			err = fmt.Errorf("profile %s: %w", n.Name, err)
-		}
-	}()
-	url := fmt.Sprintf("http://%s/debug/pprof/profile?seconds=%d", n.pprof, max(1, int(span.Seconds())))
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return err
+// Profile writes a CPU profile of a node over span, in whole seconds from 1 to 20, to a file, and creates its folder. key is its
+// operator's.
+func (c *Cluster) Profile(ctx context.Context, n *Node, key, path string, span time.Duration) error {
+	var debug struct{ Files map[string][]byte }
+	route := fmt.Sprint("/cluster/debug?cpu_seconds=", min(max(1, int(span.Seconds())), 20))
+	if err := c.Client(key).Call(ctx, http.MethodGet, n, route, nil, &debug); err != nil {
+		return fmt.Errorf("profile %s: %w", n.Name, err)
 	}
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return err
+	if debug.Files["cpu.pprof"] == nil {
+		return fmt.Errorf("the release of %s takes no CPU profile", n.Name)
 	}
-	defer response.Body.Close()
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return err
-	}
-	file, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	_, err = io.Copy(file, response.Body)
-	return errors.Join(err, file.Close())
+	return errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, debug.Files["cpu.pprof"], 0o644))
 }

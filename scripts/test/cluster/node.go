@@ -37,7 +37,6 @@ type Node struct {
 
 	arguments []string
 	env       []string
-	pprof     string
 	logPath   string
 
 	mu      sync.Mutex
@@ -55,7 +54,7 @@ func newNode(c *Cluster, name string, port int) *Node {
 	return &Node{
 		Name: name, HTTP: host(0), Dir: dir, binary: c.binary, env: c.options.Env,
 		arguments: []string{"serve", "--config", filepath.Join(dir, "nexus.toml")},
-		pprof:     host(pprofOffset), logPath: filepath.Join(c.Dir, name+".log"),
+		logPath:   filepath.Join(c.Dir, name+".log"),
 	}
 }
 
@@ -74,7 +73,7 @@ func (n *Node) Start() error {
 	line := append(n.Host.Command(n.binary), n.arguments...)
 	command := exec.Command(line[0], line[1:]...)
 	command.Stdout, command.Stderr = out, out
-	command.Env = append(append(os.Environ(), n.env...), "NEXUS_BENCH_PPROF="+n.pprof)
+	command.Env = append(os.Environ(), n.env...)
 	command.SysProcAttr = attributes()
 	if err := command.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", n.Name, err)

@@ -24,7 +24,6 @@ const (
 const (
 	peerOffset   = 2
 	gossipOffset = 3
-	pprofOffset  = 5
 	hubOffset    = 6 // from the first node's
 )
 

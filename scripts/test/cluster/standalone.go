@@ -14,6 +14,8 @@ type Standalone struct {
 	*Node
 	// Client has the key of the tenant "default".
 	Client *Client
+	// Operator is the operator's key.
+	Operator string
 }
 
 // Standalone starts a standalone node and waits until it responds. It needs Options.Spare.
@@ -26,16 +28,16 @@ func (c *Cluster) Standalone(ctx context.Context) (*Standalone, error) {
 	if err := n.Start(); err != nil {
 		return nil, err
 	}
-	var key []byte
+	var key, operator []byte
 	err := Until(ctx, "the standalone node's key", func() (bool, error) {
-		var err error
-		key, err = os.ReadFile(filepath.Join(n.Dir, "default.key"))
-		return err == nil, ctx.Err()
+		key, _ = os.ReadFile(filepath.Join(n.Dir, "default.key")) // missing at first
+		operator, _ = os.ReadFile(filepath.Join(n.Dir, "operator.key"))
+		return len(key) > 0 && len(operator) > 0, ctx.Err()
 	})
 	if err != nil {
 		return nil, err
 	}
-	alone := &Standalone{Node: n, Client: c.Client(strings.TrimSpace(string(key)))}
+	alone := &Standalone{Node: n, Client: c.Client(strings.TrimSpace(string(key))), Operator: strings.TrimSpace(string(operator))}
 	return alone, Until(ctx, "the standalone node", func() (bool, error) {
 		return alone.Client.Call(ctx, "GET", n, "/health", nil, nil) == nil, ctx.Err()
 	})

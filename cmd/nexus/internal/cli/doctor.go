@@ -15,6 +15,7 @@ import (
 
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/inspect"
 	"github.com/hivellm/nexus/cmd/nexus/output"
@@ -153,18 +154,25 @@ func (p *program) printDiagnosis(d health.Diagnosis) error {
 }
 
 func (p *program) debugCommand() *cobra.Command {
-	return &cobra.Command{
+	var cpuSeconds int
+	command := &cobra.Command{
 		Use:   "debug [FILE]",
 		Short: "Collect diagnostic files from all nodes, without secrets or tenants' data",
 		Long: "Writes a .tar.gz with the doctor's findings and each node's status, metrics, settings, recent log, goroutines and heap\n" +
 			"profile. FILE is nexus-debug-TIME.tar.gz unless given; - is standard output. Exit code 8: a part is missing.",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
+			if cpuSeconds < 0 || cpuSeconds > types.MaxCPUProfileSeconds {
+				return usage("--cpu-seconds must be from 1 to %d", types.MaxCPUProfileSeconds)
+			}
 			cluster, err := p.client()
 			if err != nil {
 				return err
 			}
 			bundle, err := inspect.Collect(c.Context(), cluster.Within(lookTimeout))
+			if err == nil && cpuSeconds > 0 {
+				err = bundle.AddCPUProfiles(c.Context(), cpuSeconds)
+			}
 			if err != nil {
 				return err
 			}
@@ -178,6 +186,8 @@ func (p *program) debugCommand() *cobra.Command {
 			return nil
 		},
 	}
+	command.Flags().IntVar(&cpuSeconds, "cpu-seconds", 0, fmt.Sprintf("also take a CPU profile of each node, for up to %d seconds", types.MaxCPUProfileSeconds))
+	return command
 }
 
 func (p *program) saveBundle(bundle *inspect.Bundle, path string) error {

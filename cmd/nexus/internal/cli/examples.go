@@ -78,7 +78,7 @@ var examples = map[string][]string{
 	"nexus upgrade check":    {"nexus upgrade check --addr 127.0.0.1:15474,127.0.0.1:15484,127.0.0.1:15494 --wait 5m"},
 	"nexus upgrade finalize": {"nexus upgrade finalize --key-file prod/operator.key"},
 	"nexus doctor":           {"nexus doctor --key-file prod/operator.key"},
-	"nexus debug":            {"nexus debug bundle.tar.gz"},
+	"nexus debug":            {"nexus debug bundle.tar.gz", "nexus debug --cpu-seconds 10"},
 
 	"nexus tenant":         {"nexus tenant create shop --plan pro", "nexus tenant ls"},
 	"nexus tenant ls":      {"nexus tenant ls -o json"},
