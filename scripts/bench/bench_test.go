@@ -15,7 +15,7 @@ import (
 func measured(s side, figures ...float64) *entrant {
 	e := &entrant{side: s}
 	for _, figure := range figures {
-		e.rounds = append(e.rounds, sample{time: figure, residentMiB: figure})
+		e.rounds = append(e.rounds, sample{time: figure, privateMiB: figure})
 	}
 	return e
 }
@@ -24,7 +24,7 @@ func TestContest_ComparesItsQuantityRoundByRound(t *testing.T) {
 	for compares, want := range map[quantity][2]string{
 		rates:  {"3.00 (1.00 – 5.00)", "| ≥ 4 × | **missed** |"},
 		times:  {"0.33 (0.20 – 1.00)", "| ≤ 4 × | met |"},
-		memory: {"30.0 MiB of memory, 0.33 (0.20 – 1.00)", "| ≤ 4 × | met |"},
+		memory: {"30.0 MiB of private memory, 0.33 (0.20 – 1.00)", "| ≤ 4 × | met |"},
 	} {
 		r, c := report.New(io.Discard), contest{compares: compares, pairs: []pair{{spread, falkor, 4}, {spread, postgres, 1}}}
 		c.report(r, []*entrant{measured(spread, 2, 40, 30), measured(falkor, 10, 40, 90)}, func(x outcome) { x.reportRatio(r) })

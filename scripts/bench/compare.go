@@ -141,7 +141,7 @@ func (c contest) report(r *report.Report, entrants []*entrant, show func(outcome
 	bySide := map[side]*entrant{}
 	for _, e := range entrants {
 		if bySide[e.side] = e; c.compares == memory {
-			r.Details.Note("%s, %s: %s MiB resident.", c.what, e.side.system, report.Range(e.series(sample.memory).Spread()))
+			r.Details.Note("%s, %s: %s MiB of private memory.", c.what, e.side.system, report.Range(e.series(sample.memory).Spread()))
 			continue
 		}
 		latency := func(part float64) string { return report.Time(float64(e.latencies.Quantile(part))) }
@@ -168,7 +168,7 @@ func (c contest) report(r *report.Report, entrants []*entrant, show func(outcome
 func (x outcome) reportRatio(r *report.Report) {
 	switch {
 	case x.compares == memory:
-		r.Results.Note("After loading and grouping, the largest of three nodes takes %s MiB of memory, %s × as much as %s.",
+		r.Results.Note("After loading and grouping, the largest of three nodes takes %s MiB of private memory, %s × as much as %s.",
 			x.figure, report.Range(x.ratio), x.other.side)
 	case x.own.side == empty:
 		r.Results.Row("three HTTP servers that do nothing, in the rounds of | per second: | ratio to FalkorDB:", x.what, x.figure, report.Range(x.ratio))

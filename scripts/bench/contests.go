@@ -13,19 +13,20 @@ import (
 type system string
 
 const (
-	threeNodes   system = "three nodes"
-	oneNode      system = "one node"
-	grownNode    system = "one node with 100 × the graph"
-	secondNode   system = "another node"
-	secondTenant system = "another tenant of one node" // which must be running
-	unaudited    system = "one node without an audit log"
-	standalone   system = "a standalone node"
-	falkorDB     system = "FalkorDB"
-	falkorSynced system = "FalkorDB, synced AOF"
-	postgreSQL   system = "PostgreSQL"
-	etcd         system = "etcd"
-	bareRaft     system = "bare Raft"
-	emptyHTTP    system = "three HTTP servers that do nothing"
+	threeNodes    system = "three nodes"
+	oneNode       system = "one node"
+	grownNode     system = "one node with 100 × the graph"
+	secondNode    system = "another node"
+	secondTenant  system = "another tenant of one node" // which must be running
+	unaudited     system = "one node without an audit log"
+	standalone    system = "a standalone node"
+	falkorDB      system = "FalkorDB"
+	falkorSynced  system = "FalkorDB, synced AOF"
+	postgreSQL    system = "PostgreSQL"
+	threePostgres system = "PostgreSQL with two standbys"
+	etcd          system = "etcd"
+	bareRaft      system = "bare Raft"
+	emptyHTTP     system = "three HTTP servers that do nothing"
 )
 
 // clusters say how the systems of Nexus are started.
@@ -86,7 +87,7 @@ type quantity int
 const (
 	rates  quantity = iota // operations in a time
 	times                  // the time for an operation
-	memory                 // resident memory
+	memory                 // private memory
 )
 
 // contest is a workload whose sides alternate.
@@ -114,6 +115,7 @@ var (
 	singleBolt      = side{system: oneNode, bolt: true}
 	falkor          = side{system: falkorDB}
 	postgres        = side{system: postgreSQL}
+	postgresQuorum  = side{system: threePostgres}
 	empty           = side{system: emptyHTTP}
 	etcdMembers     = side{system: etcd}
 	raftMembers     = side{system: bareRaft}
@@ -123,7 +125,7 @@ var (
 // peerContests begin with memory, while the servers have done nothing else.
 var peerContests = []contest{
 	{name: "memory", what: "memory after loading and grouping", workload: "group", clients: 3, compares: memory, pairs: []pair{{spreadLocal, falkor, 1.2}}},
-	shortRead("point reads", "point", 1),
+	shortRead("point reads", "point", 1.2),
 	shortRead("1 hop", "hop1", 1),
 	shortRead("2 hops", "hop2", 1),
 	shortRead("3 hops", "hop3", 2),
@@ -133,11 +135,12 @@ var peerContests = []contest{
 	rate("paths-1", "count of all 2-hop paths", "paths", 1, pair{atLeaderLocal, falkor, 0}),
 	rate("paths-16", "count of all 2-hop paths", "paths", 16, pair{spreadLocal, falkor, 0}),
 	creates(1).also(pair{atLeader, raftMembers, 0}),
-	creates(16, pair{single, side{system: falkorSynced}, 0}, pair{single, postgres, 1.5}).also(pair{singleBolt, postgres, 0}),
-	creates(64, pair{spread, etcdMembers, 2}, pair{spread, raftMembers, 1}).also(pair{atLeader, raftMembers, 0}),
-	creates(256, pair{spread, etcdMembers, 2}, pair{spread, raftMembers, 1}).also(pair{atLeader, raftMembers, 0}),
-	rate("unwind-rows", "nodes by `UNWIND $rows` of 1 000", "unwind", 8, pair{spread, postgres, 1}),
-	rate("unwind-range", "nodes by `UNWIND range` of 1 000", "range", 8).also(pair{spread, postgres, 0}),
+	creates(16, pair{singleBolt, side{system: falkorSynced}, 0}, pair{singleBolt, postgres, 1.5}).also(pair{single, postgres, 0}),
+	creates(64, pair{spreadBolt, etcdMembers, 1.5}, pair{spreadBolt, postgresQuorum, 1}, pair{spreadBolt, raftMembers, 1}, pair{spread, spreadBolt, 0}).
+		also(pair{atLeader, raftMembers, 0}),
+	creates(256, pair{spreadBolt, etcdMembers, 1.5}, pair{spreadBolt, raftMembers, 1}).also(pair{atLeader, raftMembers, 0}),
+	rate("unwind-rows", "nodes by `UNWIND $rows` of 1 000", "unwind", 8, pair{spreadBolt, postgresQuorum, 1}, pair{singleBolt, postgres, 1}),
+	rate("unwind-range", "nodes by `UNWIND range` of 1 000", "range", 8).also(pair{spreadBolt, postgresQuorum, 0}),
 }
 
 // peerHeadlines are the pairs that the README shows, in its order. against replaces the name of the other side.
@@ -147,10 +150,10 @@ var peerHeadlines = []struct {
 	against              string
 }{
 	{"point reads, one node, Bolt", "reads-point", singleBolt, postgres, ""},
-	{"point reads, three nodes, HTTP, `local`", "reads-point", spreadLocal, falkor, ""},
-	{"durable creates, three nodes, 64 clients", "creates-64", spread, etcdMembers, ""},
-	{"bulk creates by `UNWIND`, three nodes", "unwind-rows", spread, postgres, "a single PostgreSQL"},
-	{"memory of a node with a small graph", "memory", spreadLocal, falkor, ""},
+	{"point reads, one node, Bolt", "reads-point", singleBolt, falkor, ""},
+	{"durable creates, three nodes, Bolt, 64 clients", "creates-64", spreadBolt, etcdMembers, ""},
+	{"bulk creates by `UNWIND`, three nodes, Bolt", "unwind-rows", spreadBolt, postgresQuorum, ""},
+	{"private memory of a node with a small graph", "memory", spreadLocal, falkor, ""},
 }
 
 var searchContests = []contest{
@@ -177,7 +180,7 @@ func rate(name, what, workload string, clients int, pairs ...pair) contest {
 
 // shortRead compares Bolt at one node: its reads are strong, which three nodes pay a round for and PostgreSQL does not.
 func shortRead(what, workload string, overPostgres float64) contest {
-	return rate("reads-"+workload, what, workload, 16, pair{spreadLocal, falkor, 0}, pair{singleBolt, postgres, overPostgres}, pair{empty, falkor, 0}).
+	return rate("reads-"+workload, what, workload, 16, pair{singleBolt, falkor, 0}, pair{singleBolt, postgres, overPostgres}, pair{spreadLocal, falkor, 0}, pair{empty, falkor, 0}).
 		also(pair{spreadBolt, postgres, 0}, pair{spreadLocal, postgres, 0})
 }
 

@@ -31,15 +31,15 @@ type sample struct {
 	time float64
 	// server and client are processor time.
 	server, client float64
-	// residentMiB is the memory of the server's largest process afterwards.
-	residentMiB float64
+	// privateMiB is the memory of the server's largest process afterwards.
+	privateMiB float64
 }
 
 func (s sample) rate() float64       { return float64(time.Second) / s.time }
 func (s sample) elapsed() float64    { return s.time }
 func (s sample) serverTime() float64 { return s.server }
 func (s sample) clientTime() float64 { return s.client }
-func (s sample) memory() float64     { return s.residentMiB }
+func (s sample) memory() float64     { return s.privateMiB }
 
 func (e *entrant) series(figure func(sample) float64) paired.Series {
 	return paired.SeriesOf(e.rounds, figure)
@@ -67,7 +67,7 @@ func (e *entrant) run(ctx context.Context, span time.Duration, usageAfter func(s
 	operations := float64(result.Latencies.Count()) * float64(e.each)
 	return sample{
 		time: float64(result.Elapsed) / operations, server: float64(serverTime) / operations, client: float64(clientTime) / operations,
-		residentMiB: largestMiB(e.server.Processes()),
+		privateMiB: largestMiB(e.server.Processes()),
 	}, nil
 }
 
@@ -138,11 +138,11 @@ func awaitQuiet(s server) usage {
 	return before
 }
 
-// largestMiB returns the resident memory of the largest process.
+// largestMiB returns the private memory of the largest process.
 func largestMiB(pids []int) (largest float64) {
 	for _, pid := range pids {
-		if resident, err := cluster.ResidentBytesOf(pid); err == nil {
-			largest = max(largest, float64(resident)/(1<<20))
+		if private, err := cluster.PrivateBytesOf(pid); err == nil {
+			largest = max(largest, float64(private)/(1<<20))
 		}
 	}
 	return largest

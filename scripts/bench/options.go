@@ -38,7 +38,7 @@ func parseFlags(arguments []string) (o options, err error) {
 	f.StringVar(&o.binary, "binary", "", "the nexus to measure (default: built from this tree)")
 	f.BoolVar(&o.alone, "alone", false, "peers, searches, batches: measure only Nexus; service: only this release")
 	f.StringVar(&o.falkordb, "falkordb", directoryOf("falkordb.so"), "the directory with redis-server and falkordb.so")
-	f.StringVar(&o.postgres, "postgres", directoryOf("/usr/lib/postgresql/15/bin/initdb", "initdb"), "the directory with postgres and initdb")
+	f.StringVar(&o.postgres, "postgres", directoryOf("/usr/lib/postgresql/15/bin/initdb", "initdb"), "the directory with postgres, initdb and pg_basebackup")
 	f.StringVar(&o.etcd, "etcd", directoryOf("etcd"), "the directory with etcd")
 	f.StringVar(&o.kuzu, "kuzu", "", "a node_modules directory with kuzu")
 	f.IntVar(&o.size.People, "people", 0, "nodes of the graph, with five relationships each (default 10000; for cost 20000)")
@@ -136,7 +136,7 @@ type installation struct {
 func (o options) installations() []installation {
 	return []installation{
 		{"FalkorDB", "falkordb", o.falkordb, []string{"redis-server", "falkordb.so"}, "redis-server"},
-		{"PostgreSQL", "postgres", o.postgres, []string{"postgres", "initdb"}, "postgres"},
+		{"PostgreSQL", "postgres", o.postgres, []string{"postgres", "initdb", "pg_basebackup"}, "postgres"},
 		{"etcd", "etcd", o.etcd, []string{"etcd"}, "etcd"},
 		{"Kuzu", "kuzu", o.kuzu, []string{"kuzu/kuzujs.node"}, ""},
 	}

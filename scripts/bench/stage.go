@@ -133,7 +133,9 @@ func (s *stage) start(ctx context.Context, system system) (_ server, err error) 
 	case falkorDB, falkorSynced:
 		started, err = peer.FalkorDB{Programs: s.falkordb, Durable: system == falkorSynced, Dimensions: s.size.Dimensions, Candidates: s.candidates}.Start(ctx)
 	case postgreSQL:
-		started, err = peer.StartPostgres(ctx, s.postgres)
+		started, err = peer.StartPostgres(ctx, s.postgres, 0)
+	case threePostgres:
+		started, err = peer.StartPostgres(ctx, s.postgres, 2)
 	case etcd:
 		started, err = peer.StartEtcd(ctx, s.etcd)
 	case bareRaft:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -21,21 +22,22 @@ type population struct {
 	// hub creates the tenants at a development hub, instead of through /admin.
 	hub bool
 	// idle is the number of idle tenants for each active one.
-	idle     int
-	accesses []benchtest.Access
+	idle   int
+	access benchtest.Access
 }
 
 type populations []population
 
 var (
-	bothAccesses = []benchtest.Access{benchtest.Uniform, benchtest.Zipf}
-
-	adminTenants = populations{{plan: "pro", accesses: bothAccesses}}
+	adminTenants = populations{{plan: "pro", access: benchtest.Uniform}, {plan: "pro", access: benchtest.Zipf}}
 	hubTenants   = populations{
-		{plan: "free", hub: true, accesses: bothAccesses},
-		{plan: "pro", hub: true, idle: 9, accesses: []benchtest.Access{benchtest.Uniform}},
+		{plan: "free", hub: true, access: benchtest.Uniform},
+		{plan: "pro", hub: true, idle: 9, access: benchtest.Uniform},
 	}
 )
+
+// zipfRate replaces the plan's rate under Zipf's law. The busiest tenants would otherwise wait for tokens, and hold the connections.
+const zipfRate = 10_000
 
 const tenantColumns = "tenants: | active: | plan | access | `local` point reads a second: | ratio: | creates a second: | ratio:"
 
@@ -67,9 +69,15 @@ func (p population) run(ctx context.Context, o options) (_ []benchtest.Result, e
 	if err != nil {
 		return nil, err
 	}
+	if p.access == benchtest.Zipf {
+		change := map[string]any{"limits": map[string]int{"requests_per_second": zipfRate, "burst": 2 * zipfRate}}
+		if _, err := operator.Do(ctx, http.MethodPatch, "/admin/plans/"+p.plan, change); err != nil {
+			return nil, err
+		}
+	}
 	run := benchtest.Options{
 		GroupSpec: benchtest.GroupSpec{Plan: p.plan, Tenants: (1 + p.idle) * o.tenants, Active: o.tenants, Local: true},
-		Keep:      true, Workloads: benchtest.Workloads(), Accesses: p.accesses, Span: o.span, Rounds: o.runs,
+		Keep:      true, Workloads: benchtest.Workloads(), Accesses: []benchtest.Access{p.access}, Span: o.span, Rounds: o.runs,
 		Note: func(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) },
 	}
 	if hub := n.cluster.Hub; hub != nil {
@@ -92,7 +100,7 @@ func reportTenants(r *report.Report, reads, creates benchtest.Result) {
 	readRatio, createRatio := report.Number(reads.Ratio), report.Number(creates.Ratio)
 	r.Results.Row(tenantColumns, report.Count(reads.Tenants), report.Count(reads.Active), "`"+reads.Plan+"`", access,
 		report.Number(reads.PerSecond), readRatio, report.Number(creates.PerSecond), createRatio)
-	if reads.Access != benchtest.Zipf { // under Zipf's law, the busiest tenants' rate limits decide the figure
+	if reads.Access != benchtest.Zipf {
 		r.Headline(report.Count(reads.Tenants)+" tenants with limits, in rotation",
 			fmt.Sprintf("reads %s ×, creates %s × one tenant without limits", readRatio, createRatio), report.Speed(reads.Ratio, creates.Ratio))
 	}

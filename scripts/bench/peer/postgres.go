@@ -19,7 +19,7 @@ import (
 )
 
 // inSQL has the statements by their names. $1 is the parameter $id, or else each is an array of a column of $rows.
-// Items have no index, as they have none in Nexus.
+// Items have a generated primary key, as nodes can be found by their ids, and no other index.
 var inSQL = map[string]struct {
 	text    string
 	columns []string
@@ -27,7 +27,7 @@ var inSQL = map[string]struct {
 	"tables": {text: `CREATE SCHEMA bench
 		CREATE TABLE person (id bigint NOT NULL, name text, age int, city text)
 		CREATE TABLE knows (source bigint, target bigint, PRIMARY KEY (source, target))
-		CREATE TABLE item (id bigint, name text)`},
+		CREATE TABLE item (id bigint, name text, key bigserial PRIMARY KEY)`},
 	"index-people": {text: "CREATE UNIQUE INDEX ON person (id)"},
 	"fill-people":  {"INSERT INTO person SELECT * FROM unnest($1::bigint[], $2::text[], $3::int[], $4::text[])", []string{"id", "name", "age", "city"}},
 	"fill-knows":   {"INSERT INTO knows SELECT * FROM unnest($1::bigint[], $2::bigint[])", []string{"source", "target"}},
@@ -37,16 +37,18 @@ var inSQL = map[string]struct {
 	"hop2":         {text: "SELECT count(DISTINCT b.target) FROM knows a JOIN knows b ON b.source = a.target WHERE a.source = $1"},
 	"hop3": {text: `SELECT count(DISTINCT c.target) FROM knows a JOIN knows b ON b.source = a.target JOIN knows c ON c.source = b.target
 		WHERE a.source = $1`},
-	"create": {text: "INSERT INTO item VALUES ($1, 'a single one')"},
-	"unwind": {"INSERT INTO item SELECT unnest($1::bigint[]), unnest($2::text[])", []string{"id", "name"}},
-	"range":  {text: "INSERT INTO item (id) SELECT $1::bigint + generate_series(1, 1000)"},
-	"count":  {text: "SELECT count(*) FROM item"},
+	"create":   {text: "INSERT INTO item VALUES ($1, 'a single one')"},
+	"unwind":   {"INSERT INTO item SELECT unnest($1::bigint[]), unnest($2::text[])", []string{"id", "name"}},
+	"range":    {text: "INSERT INTO item (id) SELECT $1::bigint + generate_series(1, 1000)"},
+	"count":    {text: "SELECT count(*) FROM item"},
+	"standbys": {text: "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'"},
 }
 
-// StartPostgres starts one server of the programs in a folder. Its settings are the defaults, by which commits are synced,
-// but that it knows its data to be in memory and plans a prepared statement once.
-func StartPostgres(ctx context.Context, programs string) (*Server, error) {
-	return start(ctx, 1, func(ctx context.Context, s *Server, addresses []string) (err error) {
+// StartPostgres starts a server of the programs in a folder, with a number of standbys. Its settings are the defaults, by which
+// commits are synced, but that it knows its data to be in memory and plans a prepared statement once. A commit also waits until
+// half of the standbys have synced it, so that a majority has it.
+func StartPostgres(ctx context.Context, programs string, standbys int) (*Server, error) {
+	return start(ctx, 1+standbys, func(ctx context.Context, s *Server, addresses []string) (err error) {
 		program, data, password := filepath.Join(programs, "postgres"), filepath.Join(s.dir, "data"), rand.Text()
 		if s.Version, err = versionOf(ctx, program); err != nil {
 			return err
@@ -55,27 +57,54 @@ func StartPostgres(ctx context.Context, programs string) (*Server, error) {
 		if err := os.WriteFile(passwordFile, []byte(password), 0o644); err != nil {
 			return err
 		}
-		host, port, _ := strings.Cut(addresses[0], ":")
-		create := cluster.Child(filepath.Join(programs, "initdb"), "-D", data, "-U", "bench", "-A", "password", "--pwfile", passwordFile, "--no-locale")
-		serve := cluster.Child(program, "-D", data, "-h", host, "-p", port, "-k", "",
-			"-c", "shared_buffers=512MB", "-c", "random_page_cost=1.1", "-c", "plan_cache_mode=force_generic_plan")
-		if err := unprivileged(s.dir, create, serve); err != nil {
-			return err
-		}
-		if out, err := create.CombinedOutput(); err != nil {
-			return fmt.Errorf("initdb: %w: %s", err, out)
-		}
-		if err := s.launch(serve); err != nil {
-			return err
-		}
 		s.stop = syscall.SIGQUIT // which ends its children too
+		quorum := ""
+		if standbys > 0 {
+			quorum = fmt.Sprintf("ANY %d (*)", (standbys+1)/2)
+		}
+		create := cluster.Child(filepath.Join(programs, "initdb"), "-D", data, "-U", "bench", "-A", "password", "--pwfile", passwordFile, "--no-locale")
+		if err := s.launchPostgres(create, program, data, addresses[0], quorum); err != nil {
+			return err
+		}
 		s.Dial = func(int) (load.Conn, error) { return dialPostgres(addresses[0], password) }
 		s.settle = func(ctx context.Context, conn load.Conn) error {
 			return workload.Send(ctx, conn, []load.Statement{{Name: "vacuum"}})
 		}
+		if _, err := s.await(ctx, 0, load.Statement{Name: "standbys"}); err != nil {
+			return err
+		}
+		for i, address := range addresses[1:] {
+			own := fmt.Sprint(data, i)
+			clone := cluster.Child(filepath.Join(programs, "pg_basebackup"), "-D", own, "-R", "-c", "fast", "-d", "postgresql://bench@"+addresses[0])
+			clone.Env = append(os.Environ(), "PGPASSWORD="+password)
+			if err := s.launchPostgres(clone, program, own, address, ""); err != nil {
+				return err
+			}
+		}
+		err = cluster.Until(ctx, "the standbys", func() (bool, error) {
+			rows, err := s.await(ctx, 0, load.Statement{Name: "standbys"})
+			return err == nil && rows[0][0] == strconv.Itoa(standbys), err
+		})
+		if err != nil {
+			return err
+		}
 		_, err = s.await(ctx, 0, load.Statement{Name: "tables"})
 		return err
 	})
+}
+
+// launchPostgres runs the command that creates a data directory, and starts a server on it.
+func (s *Server) launchPostgres(create *exec.Cmd, program, data, address, quorum string) error {
+	host, port, _ := strings.Cut(address, ":")
+	serve := cluster.Child(program, "-D", data, "-h", host, "-p", port, "-k", "", "-c", "shared_buffers=512MB", "-c", "random_page_cost=1.1",
+		"-c", "plan_cache_mode=force_generic_plan", "-c", "synchronous_standby_names="+quorum)
+	if err := unprivileged(s.dir, create, serve); err != nil {
+		return err
+	}
+	if out, err := create.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w: %s", filepath.Base(create.Path), err, out)
+	}
+	return s.launch(serve)
 }
 
 // unprivileged gives a folder and commands to the user nobody if this is root, as whom PostgreSQL does not run.

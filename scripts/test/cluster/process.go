@@ -17,3 +17,6 @@ func CPUTimeOf(pid int) (time.Duration, error) { return cpuTime(pid) }
 
 // ResidentBytesOf returns the resident memory of a process.
 func ResidentBytesOf(pid int) (uint64, error) { return residentBytes(pid) }
+
+// PrivateBytesOf returns the resident memory of a process without the pages of files, such as those of its program.
+func PrivateBytesOf(pid int) (uint64, error) { return privateBytes(pid) }
