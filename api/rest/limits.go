@@ -86,23 +86,32 @@ func appendQuotas(quotas []quota, standing meter.QuotaStatus, nowMs int64) []quo
 // the rate if there is one, since it is the first to be exceeded.
 func setRateHeaders(header http.Header, standing meter.QuotaStatus, nowMs int64) {
 	quotas := appendQuotas(make([]quota, 0, 3), standing, nowMs)
-	policy, state := make([]byte, 0, 128), make([]byte, 0, 128)
+	text, first := make([]byte, 0, 256), quotas[0]
+	var ends [len(rateHeaders)]int // of the values, which share one string
 	for _, q := range quotas {
-		policy = appendItem(policy, q.name, ";q=", q.limit, ";w=", q.window)
-		state = appendItem(state, q.name, ";r=", q.left, ";t=", q.reset)
+		text = appendItem(text, 0, q.name, ";q=", q.limit, ";w=", q.window)
 	}
-	first := quotas[0]
-	values := []string{ // one allocation for five headers
-		string(policy), string(state), strconv.FormatUint(first.limit, 10), strconv.FormatUint(first.left, 10), strconv.FormatUint(first.reset, 10),
+	ends[0] = len(text)
+	for _, q := range quotas {
+		text = appendItem(text, ends[0], q.name, ";r=", q.left, ";t=", q.reset)
 	}
-	for i, name := range [...]string{headerPolicy, headerRateLimit, headerLimit, headerRemaining, headerReset} {
+	ends[1] = len(text)
+	for i, number := range [...]uint64{first.limit, first.left, first.reset} {
+		text = strconv.AppendUint(text, number, 10)
+		ends[2+i] = len(text)
+	}
+	all, values, start := string(text), make([]string, len(rateHeaders)), 0
+	for i, name := range rateHeaders {
+		values[i], start = all[start:ends[i]], ends[i]
 		header[name] = values[i : i+1 : i+1]
 	}
 }
 
-// appendItem appends an item with two parameters to a list, such as `"rate";q=200;w=2`.
-func appendItem(list []byte, name, key1 string, value1 uint64, key2 string, value2 uint64) []byte {
-	if len(list) > 0 {
+var rateHeaders = [...]string{headerPolicy, headerRateLimit, headerLimit, headerRemaining, headerReset}
+
+// appendItem appends an item with two parameters to the list that begins at start, such as `"rate";q=200;w=2`.
+func appendItem(list []byte, start int, name, key1 string, value1 uint64, key2 string, value2 uint64) []byte {
+	if len(list) > start {
 		list = append(list, ", "...)
 	}
 	list = append(append(append(list, '"'), name...), '"')
