@@ -17,7 +17,7 @@
 // advice.go names missing indexes.
 // search.go moves the conditions that elements.go recognizes into searches for paths.
 // hint.go follows USING; repeat.go plans quantified paths and selected.go path selectors; text.go and tree.go show plans; basis.go
-// lets another node make the same plan. docs/specs/planner.md has the conditions of each rewrite.
+// lets another node make the same plan, and reuse.go a cache find it. docs/specs/planner.md has the conditions of each rewrite.
 //
 // Invariants: a plan refers to labels, types and keys by name and never contains ids or data, so it is correct, if
 // perhaps slow, on every graph; conditions that an index answers are checked again on the row; without any rule, the
