@@ -95,11 +95,10 @@ func (b *Book) Month(period Period) (Month, bool) {
 
 // Lease returns a node's quota lease for this month, and whether there is one.
 func (m Month) Lease(node NodeNumber) (Lease, bool) {
-	i, found := slices.BinarySearchFunc(m.Leases, node, compareLease)
-	if !found {
-		return Lease{}, false
+	if l, found := m.lease(node); found {
+		return *l, true
 	}
-	return m.Leases[i], true
+	return Lease{}, false
 }
 
 // Committed returns the units that count against the monthly limits: reported usage, lost units, and units that nodes
@@ -173,11 +172,12 @@ func (b *Book) clone() *Book {
 
 // lease returns a pointer through which a node's quota lease can be modified.
 func (m *Month) lease(node NodeNumber) (lease *Lease, found bool) {
-	i, found := slices.BinarySearchFunc(m.Leases, node, compareLease)
-	if !found {
-		return nil, false
+	for i := range m.Leases { // they are few, and a binary search would copy each that it compares
+		if m.Leases[i].Node == node {
+			return &m.Leases[i], true
+		}
 	}
-	return &m.Leases[i], true
+	return nil, false
 }
 
 func (m *Month) insert(l Lease) *Lease {

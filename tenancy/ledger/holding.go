@@ -69,12 +69,12 @@ func HoldingOf(view View, id string, incarnation uint64, tenant tenancy.ID) (Hol
 }
 
 func (h *Holding) units(book *Book, node Node, limits tenancy.Limits) {
-	month, ok := book.Month(h.Period)
-	if !ok {
+	month := book.month(h.Period)
+	if month == nil {
 		return
 	}
 	h.Recalled, h.Left = month.overLimit(limits), month.Left(limits)
-	lease, ok := month.Lease(node.Number)
+	lease, ok := month.lease(node.Number)
 	switch {
 	case !ok:
 	case lease.Incarnation == node.Incarnation:

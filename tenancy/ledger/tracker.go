@@ -234,9 +234,10 @@ func (b *Book) LeaseOf(node NodeNumber, incarnation uint64, period Period) Lease
 	if b == nil {
 		return Lease{}
 	}
-	m, _ := b.Month(period)
-	if l, ok := m.Lease(node); ok && l.Incarnation == incarnation {
-		return l
+	if m := b.month(period); m != nil {
+		if l, ok := m.lease(node); ok && l.Incarnation == incarnation {
+			return *l
+		}
 	}
 	return Lease{}
 }
