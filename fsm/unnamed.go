@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/fsm/command"
@@ -38,7 +39,8 @@ func (r *Registry) UnnamedTenants(limit int) (ids []tenancy.ID) {
 }
 
 // claimName reports whether a tenant, or a new one, can have a name in this cluster. The copy of a tenant that another cell serves
-// gives the name up: the directory has found it free, so the tenant has been renamed or deleted there.
+// gives the name up: the directory has found it free, so the tenant has been renamed or deleted there. That includes
+// the copy of a move that was rolled back, which stays until this cell has asked the source.
 func (b *tenantBatch) claimName(id tenancy.ID, name string) bool {
 	number, taken := b.state.names.Get(name)
 	if !taken || number == id.Number() {
@@ -48,7 +50,8 @@ func (b *tenantBatch) claimName(id tenancy.ID, name string) bool {
 	account := *t.account
 	account.Name = Unnamed(account.ID, name)
 	_, substituteTaken := b.state.names.Get(account.Name)
-	if stale := t.phase() == tenancy.PhaseDeparted || t.phase() == tenancy.PhaseDiverged; !stale || substituteTaken || !b.atLevel(command.LevelRestores) {
+	stale := slices.Contains([]tenancy.Phase{tenancy.PhaseDeparted, tenancy.PhaseDiverged, tenancy.PhaseArriving, tenancy.PhaseSealed}, t.phase())
+	if !stale || substituteTaken || !b.atLevel(command.LevelRestores) {
 		return false
 	}
 	b.must(b.set(t.with(func(t *tenant) { t.account = &account })))
