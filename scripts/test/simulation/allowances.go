@@ -64,6 +64,7 @@ var (
 	setAside         = granted("SECURITY.md", "has moved aside | everything | you delete them |")
 	agedCosts        = granted("BENCHMARKS.md", "aged databases, which can take almost twice the memory and scan time of a fresh copy")
 	settledAhead     = granted("specs/time.md", "Nodes check the expiry of keys by the agreed time, or by settled time if that is over 2 s later.")
+	withdrawnJump    = granted("specs/time.md", "If the jump was right and the clocks that withdrew it are wrong, such a key ends early once they are corrected.")
 	noRoomForRecords = granted("CLUSTER.md", "A node keeps inherited records up to the size of its allowance, beside its own; beyond that the oldest go.")
 	clocksJumped     = granted("HEALTH.md", "no majority of clocks agrees; they have jumped while the node ran")
 )

@@ -80,6 +80,12 @@ func stepClock(s step) {
 	for _, h := range hosts {
 		h.SetClock(ahead)
 	}
+	if s.allow(withdrawnJump, s.timeLagged && ahead <= -24*time.Hour) {
+		s.operatorKeys = s.operatorKeys.EndingFrom(time.Now())
+		for _, t := range s.tenants {
+			t.Keys = t.Keys.EndingFrom(time.Now())
+		}
+	}
 	s.faults["clock"], s.wrongClock = true, true
 	whole := slices.ContainsFunc(s.cells, func(c *cell) bool { return len(c.hosts) == len(hosts) && c.hosts[0] == hosts[0] })
 	s.unmeasuredStep = s.unmeasuredStep || !whole || s.stepIsUnmeasured()
@@ -129,6 +135,7 @@ func passDays(s step) {
 	}
 	time.Sleep(days)
 	s.report.Stopped += days
+	s.timeLagged = s.timeLagged || s.level < command.LevelClusterTime
 	for _, t := range s.tenants {
 		t.announced = true
 		if t.importing != nil && time.Since(t.importing.began) > 6*24*time.Hour {

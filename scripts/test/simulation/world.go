@@ -49,6 +49,7 @@ type world struct {
 
 	faults     map[string]bool // the kinds of those that have not been repaired
 	crashes    sync.WaitGroup  // those that are about to happen
+	timeLagged bool            // days passed at a level without cluster time, so that finalizing begins a provisional jump
 	wrongClock bool            // a clock was stepped at some time
 	// unmeasuredStep says that a clock was stepped while no monotonic clock in the log could show by how much. wrongUntil is when
 	// the last wrong clock was corrected.

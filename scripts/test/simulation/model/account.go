@@ -84,6 +84,17 @@ func (keys Keys) Ending(name string, earliest, latest time.Time) Keys {
 	return next
 }
 
+// EndingFrom lets the keys that have an end stop working at any time from one on.
+func (keys Keys) EndingFrom(earliest time.Time) Keys {
+	next := slices.Clone(keys)
+	for i, k := range next {
+		if k.Earliest.After(earliest) {
+			next[i].Earliest = earliest
+		}
+	}
+	return next
+}
+
 // Usage is a number of units.
 type Usage struct{ Requests, Writes int }
 
