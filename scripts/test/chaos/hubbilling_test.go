@@ -269,10 +269,11 @@ func tear(path string) error {
 	return os.Truncate(path, info.Size()/2)
 }
 
-// checkEnforced lowers the monthly limit to the counted usage: every node must refuse, though less is billed.
+// checkEnforced lowers the monthly limit to the counted usage: every node must refuse, though less is billed. Lost units count for up
+// to a hundredth of a lowered limit.
 func (b *billing) checkEnforced(t *testing.T, ctx context.Context) {
 	t.Helper()
-	limit := b.last.Period.Requests
+	limit := min(b.last.Period.Requests, b.last.Usage.Requests+b.last.Usage.Requests/100)
 	lower := func() error {
 		return b.user.Change(ctx, map[string]any{"quota": map[string]any{"requests_per_month": limit}})
 	}
