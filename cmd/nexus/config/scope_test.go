@@ -13,7 +13,7 @@ import (
 var nodeSettings = strings.Fields(`mode data_dir node.name http.listen http.tls_cert_file http.tls_key_file http.insecure health.listen
 	bolt.listen bolt.advertise rpc.listen peer.listen peer.advertise peer.cert_file peer.key_file peer.ca_file gossip.listen gossip.key_file
 	cluster.bootstrap cluster.peers cluster.join cluster.secret_file cluster.secrets_dir cluster.certificate_names cluster.statefulset
-	cluster.token_file disk.reserve disk.stall_limit audit.max_bytes log.level log.slow_query log.slow_query_text log.format`)
+	cluster.token_file cell.await_join disk.reserve disk.stall_limit audit.max_bytes log.level log.slow_query log.slow_query_text log.format`)
 
 // hubSecrets are compared and carried by their contents.
 var hubSecrets = strings.Fields("hivehub.service_key_file hivehub.events_secret_file hivehub.gateway_secret_file hivehub.gateway_ca_file")

@@ -43,7 +43,6 @@ func (c *Config) Shared() map[string]any {
 		"oauth.issuer":           c.OAuth.Issuer,
 		"audit.enabled":          c.Audit.Enabled,
 		"auth.required":          c.authRequired == nil || *c.authRequired,
-		"cell.await_join":        c.AwaitJoin,
 		"transactions.lock_wait": lockWaitText(c.LockWait),
 	}
 	maps.Copy(values, c.sharedBackup())
