@@ -239,6 +239,9 @@ func goOnAlone(w *world, c *cell) {
 		}
 	}
 	delete(c.settings, "cell.await_join") // with it, no tenant is created
+	for _, h := range c.hosts {
+		delete(h.Settings, "cell.await_join") // a node that has joined has settings of its own
+	}
 	w.check(w.site.Crash(false, c.hosts...))
 	w.faults["crash"] = true
 }

@@ -190,7 +190,7 @@ func (w *world) repair() {
 			w.unmeasuredStep, w.wrongUntil = w.stepIsUnmeasured(), time.Now()
 		}
 		clear(w.faults)
-		time.Sleep(spreadTime)
+		time.Sleep(max(spreadTime, time.Until(w.lockedUntil)))
 		awaitSound(w)
 		for _, t := range w.tenants {
 			awaitMove(w, t, true)

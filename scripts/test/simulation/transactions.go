@@ -21,6 +21,13 @@ type openTransaction struct {
 // mayAbort reports whether something has happened that ends transactions.
 func mayAbort(w *world, t *tenant) bool { return w.disturbed() || t.movingTo != nil }
 
+// noteIfLeftOpen notes that a transaction whose request has failed may stay on the leader, with its locks, until its idle limit.
+func noteIfLeftOpen(w *world, t *tenant, o outcome) {
+	if w.allow(idleLocks, !o.OK() && w.disturbed() && (w.neo4j || t.readCommitted)) {
+		w.lockedUntil = time.Now().Add(time.Minute + spreadTime) // the limit of the Query API is the longest
+	}
+}
+
 // runStatements begins a transaction, with each request at another node. It returns nil if that has failed with an excuse.
 func runStatements(w *world, t *tenant, database string, statements ...model.Statement) *openTransaction {
 	tx := &openTransaction{database: database, began: time.Now()}
@@ -36,7 +43,7 @@ func runStatements(w *world, t *tenant, database string, statements ...model.Sta
 	if o.OK() {
 		return tx
 	}
-	if !o.excused(w) && !(mayAbort(w, t) && o.is(types.CodeConflict, types.CodeNotFound)) {
+	if noteIfLeftOpen(w, t, o); !o.excused(w) && !(mayAbort(w, t) && o.is(types.CodeConflict, types.CodeNotFound)) {
 		conclude(w, t, o, t.Content.With(database, tx.changes...))
 	}
 	return nil
@@ -45,6 +52,7 @@ func runStatements(w *world, t *tenant, database string, statements ...model.Sta
 // commit commits. If mayHaveEnded, the transaction need not exist any more.
 func (tx *openTransaction) commit(w *world, t *tenant, mayHaveEnded bool) {
 	o := w.send(t, request{route: "POST " + tx.path + "/commit", repeatable: true})
+	noteIfLeftOpen(w, t, o)
 	forgotten := w.allow(forgottenCommit, o.is(types.CodeUnknownOutcome) && time.Since(tx.began) > 10*time.Minute)
 	if forgotten || mayHaveEnded && o.is(types.CodeConflict, types.CodeNotFound) {
 		return
@@ -67,7 +75,8 @@ func transaction(s step) {
 	case commits:
 		tx.commit(s.world, t, mayAbort(s.world, t))
 	default:
-		if o := s.send(t, request{route: "DELETE " + tx.path}); !o.OK() && !mayAbort(s.world, t) {
+		o := s.send(t, request{route: "DELETE " + tx.path})
+		if noteIfLeftOpen(s.world, t, o); !o.OK() && !mayAbort(s.world, t) {
 			s.fail("progress", "a rollback of %s fails: %s", t, o)
 		}
 	}
@@ -115,12 +124,15 @@ func (api neo4jAPI) transaction(w *world, t *tenant, database string, first, sec
 	}
 	switch {
 	case o.OK() && commits:
-		conclude(w, t, api.send(w, t, "POST "+path+"/commit", model.Statement{}), next)
+		o = api.send(w, t, "POST "+path+"/commit", model.Statement{})
+		conclude(w, t, o, next)
 	case o.OK():
-		conclude(w, t, api.send(w, t, "DELETE "+path, model.Statement{}), t.Content)
+		o = api.send(w, t, "DELETE "+path, model.Statement{})
+		conclude(w, t, o, t.Content)
 	case !o.excused(w):
 		conclude(w, t, o, next)
 	}
+	noteIfLeftOpen(w, t, o)
 }
 
 // killQuery has the operator end a write that waits for the lock of a transaction.

@@ -47,10 +47,12 @@ type world struct {
 	moveCount    int                  // changes with the cell of any tenant
 	ownNodes     int                  // the limit of ownPlan; 0 if there is no such plan
 
-	faults     map[string]bool // the kinds of those that have not been repaired
-	crashes    sync.WaitGroup  // those that are about to happen
-	timeLagged bool            // days passed at a level without cluster time, so that finalizing begins a provisional jump
-	wrongClock bool            // a clock was stepped at some time
+	faults  map[string]bool // the kinds of those that have not been repaired
+	crashes sync.WaitGroup  // those that are about to happen
+	// lockedUntil is when the transactions that faults may have left open have ended.
+	lockedUntil time.Time
+	timeLagged  bool // days passed at a level without cluster time, so that finalizing begins a provisional jump
+	wrongClock  bool // a clock was stepped at some time
 	// unmeasuredStep says that a clock was stepped while no monotonic clock in the log could show by how much. wrongUntil is when
 	// the last wrong clock was corrected.
 	unmeasuredStep bool
