@@ -26,7 +26,7 @@ func measureBatches(ctx context.Context, o options, r *report.Report) (err error
 	}
 	s := newStage(o, r)
 	defer func() { err = errors.Join(err, s.clear()) }()
-	sides := []batchSide{{side: side{system: oneNode, bolt: true}}}
+	sides := []batchSide{{side: singleBolt}}
 	if s.takesPart(falkorSynced) {
 		sides = append(sides, batchSide{side: side{system: falkorSynced}, dialect: batches.FalkorDB})
 	}
@@ -37,7 +37,7 @@ func measureBatches(ctx context.Context, o options, r *report.Report) (err error
 	}
 	var writes, all paired.Series
 	for _, shape := range chosen {
-		ms, err := compareBatch(ctx, shape, sides, o.runs)
+		ms, err := compareBatch(ctx, shape, sides, 0, o.runs)
 		if err != nil {
 			return fmt.Errorf("%s: %w", shape, err)
 		}
@@ -59,12 +59,13 @@ func measureBatches(ctx context.Context, o options, r *report.Report) (err error
 }
 
 // compareBatch returns each side's milliseconds for a call, as the median of alternating rounds whose answers are equal.
-func compareBatch(ctx context.Context, shape batches.Shape, sides []batchSide, rounds int) (medians []float64, err error) {
+// first is the number of the first round, which decides its keys.
+func compareBatch(ctx context.Context, shape batches.Shape, sides []batchSide, first, rounds int) (medians []float64, err error) {
 	times, answers := make([]paired.Series, len(sides)), make([]string, len(sides))
 	for round := range rounds {
 		for i, b := range sides {
 			var ms float64
-			if ms, answers[i], err = b.round(ctx, shape, round); err != nil {
+			if ms, answers[i], err = b.round(ctx, shape, first+round); err != nil {
 				return nil, fmt.Errorf("%s: %w", b.system, err)
 			}
 			if times[i] = append(times[i], ms); answers[i] != answers[0] {
@@ -78,7 +79,7 @@ func compareBatch(ctx context.Context, shape batches.Shape, sides []batchSide, r
 	return medians, nil
 }
 
-// round returns the server's processor time for a call, with the work that it has put off, and all answers.
+// round returns the server's processor time for a call, with the work that it has put off but without Java's compilers, and all answers.
 func (b batchSide) round(ctx context.Context, shape batches.Shape, number int) (ms float64, answers string, err error) {
 	dial, err := b.server.dialer(ctx, b.side)
 	if err != nil {
@@ -103,6 +104,10 @@ func (b batchSide) round(ctx context.Context, shape batches.Shape, number int) (
 	}
 	awaitQuiet(b.server)
 	began := serverUsage(b.server)
+	compiledBefore, err := compileTime(b.server)
+	if err != nil {
+		return 0, "", err
+	}
 	for i := range calls {
 		rows, err := calls[i].Rows(ctx, 0)
 		if err != nil {
@@ -110,5 +115,18 @@ func (b batchSide) round(ctx context.Context, shape batches.Shape, number int) (
 		}
 		answers += fmt.Sprint(rows)
 	}
-	return awaitQuiet(b.server).since(began).Seconds() * 1000 / float64(shape.Calls), answers, nil
+	awaitQuiet(b.server)
+	used := serverUsage(b.server).since(began)
+	compiled, err := compileTime(b.server)
+	return (used - (compiled - compiledBefore)).Seconds() * 1000 / float64(shape.Calls), answers, err
+}
+
+// runUnmeasured sends the statements of a round.
+func (b batchSide) runUnmeasured(ctx context.Context, shape batches.Shape, number int) error {
+	var all []load.Statement
+	for i := range shape.Calls {
+		before, measured := shape.Call(b.dialect, number*shape.Calls+i)
+		all = append(append(all, before...), measured)
+	}
+	return b.server.Load(ctx, all)
 }

@@ -24,6 +24,7 @@ const (
 	falkorSynced  system = "FalkorDB, synced AOF"
 	postgreSQL    system = "PostgreSQL"
 	threePostgres system = "PostgreSQL with two standbys"
+	neo4jServer   system = "Neo4j"
 	etcd          system = "etcd"
 	bareRaft      system = "bare Raft"
 	emptyHTTP     system = "three HTTP servers that do nothing"

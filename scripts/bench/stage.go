@@ -136,6 +136,8 @@ func (s *stage) start(ctx context.Context, system system) (_ server, err error) 
 		started, err = peer.StartPostgres(ctx, s.postgres, 0)
 	case threePostgres:
 		started, err = peer.StartPostgres(ctx, s.postgres, 2)
+	case neo4jServer:
+		started, err = peer.StartNeo4j(ctx)
 	case etcd:
 		started, err = peer.StartEtcd(ctx, s.etcd)
 	case bareRaft:

@@ -3,6 +3,7 @@ package batches
 import (
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -27,7 +28,8 @@ func TestShapes_FindTheirDataUnderAPlan(t *testing.T) {
 			return last
 		}
 		send(Graph(Nexus, 2*perAuthor)...)
-		for _, s := range Shapes {
+		send(Readers(askedReaders)...)
+		for _, s := range slices.Concat(Shapes, Requests) {
 			before, measured := s.Call(Nexus, 1)
 			got := send(append(before, measured)...)
 			if !strings.Contains(got, `"rows":[[`) || strings.Contains(got, "[[0]]") != (s.Name == "scan-missing") {

@@ -17,6 +17,7 @@ type Dialect uint8
 const (
 	Nexus Dialect = iota
 	FalkorDB
+	Neo4j
 )
 
 // The sizes of the graph. Passages is the usual number of embeddings, of which each author has perAuthor.

@@ -14,9 +14,9 @@ type Shape struct {
 	Writes     bool
 	// Calls is how many make a round.
 	Calls int
-	// In the texts, # stands for the number of the call. falkor is "" unless FalkorDB needs another query.
-	text, falkor string
-	parameters   func(call int) row
+	// In the texts, # stands for the number of the call. forPeers is "" unless other engines need another query.
+	text, forPeers string
+	parameters     func(call int) row
 	// before are the statements that prepare a call, with the parameters that given returns.
 	before []string
 	given  func(call int) row
@@ -37,8 +37,8 @@ func (s Shape) Call(d Dialect, call int) (before []load.Statement, measured load
 	for _, text := range s.before {
 		before = append(before, spell(text, s.given))
 	}
-	if d == FalkorDB && s.falkor != "" {
-		return before, spell(s.falkor, s.parameters)
+	if d != Nexus && s.forPeers != "" {
+		return before, spell(s.forPeers, s.parameters)
 	}
 	return before, spell(s.text, s.parameters)
 }
@@ -65,11 +65,11 @@ func firstBatch(name, what, labels string, before ...string) Shape {
 	}
 }
 
-// filtered is a search with a condition. FalkorDB would apply that to the five nearest of all, so it compares the matches instead.
+// filtered is a search with a condition. The peers would apply that to the five nearest of all, so they compare the matches instead.
 func filtered(name, what, condition, pattern string) Shape {
 	return Shape{
 		Name: "nearest-" + name, What: "the 5 nearest " + what, Calls: 30, parameters: sought,
-		text: nearest + "WHERE " + condition + " RETURN n.key", falkor: "MATCH " + pattern + byCosine,
+		text: nearest + "WHERE " + condition + " RETURN n.key", forPeers: "MATCH " + pattern + byCosine,
 	}
 }
 

@@ -39,10 +39,16 @@ type Server struct {
 	processes []*exec.Cmd
 	stop      syscall.Signal
 	closers   []func() error
+	// compilers are the files in which Linux counts the processor time of a Java server's compilers.
+	compilers []string
 }
 
 // start makes a server by setUp, which gets so many free addresses.
 func start(ctx context.Context, ports int, setUp func(ctx context.Context, s *Server, addresses []string) error) (*Server, error) {
+	return startWithin(ctx, startTimeout, ports, setUp)
+}
+
+func startWithin(ctx context.Context, timeout time.Duration, ports int, setUp func(ctx context.Context, s *Server, addresses []string) error) (*Server, error) {
 	addresses, err := freeAddresses(ports)
 	if err != nil {
 		return nil, err
@@ -51,7 +57,7 @@ func start(ctx context.Context, ports int, setUp func(ctx context.Context, s *Se
 	if s.dir, err = os.MkdirTemp("", "nexus-peer-"); err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	if err := setUp(ctx, s, addresses); err != nil {
 		log, _ := os.ReadFile(s.logPath()) // there is none before the first process

@@ -35,10 +35,11 @@ server.bolt.enabled=true
 server.bolt.listen_address=:$port
 server.bolt.advertised_address=:$port
 server.http.enabled=false
-server.memory.pagecache.size=256m
+server.memory.pagecache.size=1g
 END
 
-# Java's optimizing compiler would keep a core busy, and gains little on queries that run once.
-exec java -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseG1GC -Dfile.encoding=UTF-8 -Duser.timezone=UTC \
+# Java's optimizing compiler would keep a core busy, and gains little on queries that run once. Benchmarks set NEO4J_JAVA.
+read -ra flags <<<"${NEO4J_JAVA:--Xmx1g -XX:TieredStopAtLevel=1}"
+exec java "${flags[@]}" -XX:+UseG1GC -Dfile.encoding=UTF-8 -Duser.timezone=UTC \
   --add-opens=java.base/{java.nio,java.io,sun.nio.ch}=ALL-UNNAMED \
   -cp "$jars/lib/*:$jars/apoc/*" org.neo4j.server.CommunityEntryPoint --home-dir="$home" --config-dir="$home/conf"
