@@ -23,6 +23,8 @@ type disk struct {
 	mu    sync.Mutex
 	files map[uint64]*unsyncedFile  // guarded by mu
 	names map[uint64][]unsyncedName // guarded by mu; by directory, in order
+	// shared has the paths that a library has opened. It writes and syncs them unseen, so their size at a sync says nothing later.
+	shared sync.Map
 }
 
 type unsyncedFile struct {
@@ -117,6 +119,10 @@ func (d *disk) sync(inode uint64) {
 	delete(d.names, inode)
 	if f := d.files[inode]; f != nil {
 		f.overwritten, f.size = nil, statOf(f.handle.Fd()).Size
+		if _, shared := d.shared.Load(f.handle.Name()); shared {
+			_ = f.handle.Close()
+			delete(d.files, inode)
+		}
 	}
 }
 

@@ -90,3 +90,21 @@ func TestDisk_UndoesOverwritesOnlyWithoutPower(t *testing.T) {
 		}
 	}
 }
+
+// TestDisk_KeepsWhatALibraryWritesAfterTheNode follows raft.db, in which the node zeroes the pages that bbolt has freed.
+func TestDisk_KeepsWhatALibraryWritesAfterTheNode(t *testing.T) {
+	d, crashed := newDisk(t.TempDir()), filepath.Join(t.TempDir(), "crashed")
+	defer d.close()
+	system, path := files.System{}.With(d.intercept), filepath.Join(d.root, "log")
+	must(0, system.Do(files.Call{Op: files.Update, Path: path}, func() error { return os.WriteFile(path, []byte("old"), 0o600) }))
+	file := must(system.Open(path, os.O_RDWR))
+	defer file.Close()
+	must(file.WriteAt([]byte("0"), 0))
+	must(0, file.Sync())
+	must(0, os.WriteFile(path, []byte("grown"), 0o600))
+	must(file.WriteAt([]byte("0"), 0))
+	must(0, d.copyTree(d.root, crashed, true))
+	if got := contents(vfs.Default, crashed)["log"]; got != "grown" {
+		t.Errorf("got %q", got)
+	}
+}

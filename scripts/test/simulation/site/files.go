@@ -31,6 +31,8 @@ func (d *disk) intercept(call files.Call, run func() error) error {
 		}
 	case files.Map:
 		d.keepAll(statOf(call.Descriptor).Ino)
+	case files.Update:
+		d.shared.Store(call.Path, true)
 	case files.Sync:
 		d.sync(statOf(call.Descriptor).Ino)
 		return nil
