@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -47,6 +49,9 @@ func (b *keyBatch) create(c *CreateKey) Result {
 	if err != nil {
 		return Result{Err: err}
 	}
+	if b.deletes(&record) {
+		ended = b.state.endedTemporaryKeys(record.Tenant)
+	}
 	if err := b.set(&record); err != nil {
 		return Result{Err: err}
 	}
@@ -54,10 +59,27 @@ func (b *keyBatch) create(c *CreateKey) Result {
 		b.must(b.set(old))
 	}
 	for _, id := range ended {
-		b.records.System().Delete(store.Keys, []byte(id))
-		b.state.deleteKey(record.Tenant, id)
+		b.delete(record.Tenant, id)
 	}
 	return Result{Value: &record}
+}
+
+// deletes reports whether a key's record goes when it has ended: at its revocation, or after its expiry with the tenant's next such key.
+func (b *keyBatch) deletes(record *tenancy.KeyRecord) bool {
+	return record.Temporary() && b.atLevel(command.LevelTemporaryKeys)
+}
+
+func (b *keyBatch) delete(tenant tenancy.ID, id string) {
+	b.records.System().Delete(store.Keys, []byte(id))
+	b.state.deleteKey(tenant, id)
+}
+
+// endedTemporaryKeys returns a tenant's temporary keys that have ended by settled time.
+func (st *state) endedTemporaryKeys(tenant tenancy.ID) []string {
+	return slices.DeleteFunc(valuesOf(st.tenantKeys, tenant.Number()), func(id string) bool {
+		key, _ := st.keys.Get(id)
+		return !key.Temporary() || key.Live(st.clock.settledSince(key.CreatedAtMs))
+	})
 }
 
 func (b *keyBatch) revoke(c *RevokeKey) Result {
@@ -66,7 +88,9 @@ func (b *keyBatch) revoke(c *RevokeKey) Result {
 		return Result{Err: ErrKeyUnknown}
 	}
 	revoked := found.Revoked(b.state.clock.logTimeMs)
-	b.must(b.set(&revoked))
+	if b.must(b.set(&revoked)); b.deletes(&revoked) {
+		b.delete(revoked.Tenant, revoked.ID)
+	}
 	return Result{Value: &revoked}
 }
 

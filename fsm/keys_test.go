@@ -3,8 +3,10 @@ package fsm
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
 	"pgregory.net/rapid"
 
 	"github.com/hivellm/nexus/scripts/test/seed"
@@ -106,4 +108,38 @@ func TestDerivedKeys_AreRefusedExactlyAtTheLimit(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestTemporaryKeys_AreDeletedOnceTheyHaveEnded(t *testing.T) {
+	for level, want := range map[uint32]string{21: "[child expired lasting live next other revoked]", 22: "[child lasting live next other]"} {
+		r, names := newRigAt(t, vfs.NewMem(), level), map[string]string{}
+		tenant := r.tenant("acme")
+		create := func(id, name string, lifetimeMs int64) tenancy.KeyRecord {
+			key := tenantKey(id, tenant)
+			if key.Name, key.CreatedAtMs, names[key.ID] = name, r.timeMs, id; lifetimeMs != 0 {
+				key.ExpiresAtMs = r.timeMs + lifetimeMs
+			}
+			r.must(&CreateKey{Header: r.header(), Record: key})
+			return key
+		}
+		create("expired", tenancy.TemporaryKeyName, 1000)
+		create("live", tenancy.TemporaryKeyName, 1e9)
+		create("other", "app", 1000)
+		lasting := create("lasting", tenancy.TemporaryKeyName, 0)
+		child := r.derive("child", lasting, 1000)
+		child.Record.Name, names[child.Record.ID] = tenancy.TemporaryKeyName, "child"
+		r.must(child)
+		r.must(&RevokeKey{Header: r.header(), KeyID: lasting.ID})
+		r.timeMs += 2000
+		create("next", tenancy.TemporaryKeyName, 1000)
+		revoked := create("revoked", tenancy.TemporaryKeyName, 1e9)
+		r.must(&RevokeKey{Header: r.header(), KeyID: revoked.ID})
+		var kept []string
+		for _, key := range r.m.Registry().KeysOf(tenant) {
+			kept = append(kept, names[key.ID])
+		}
+		if slices.Sort(kept); fmt.Sprint(kept) != want {
+			t.Errorf("level %d keeps %v, want %s", level, kept, want)
+		}
+	}
 }

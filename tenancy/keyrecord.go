@@ -79,6 +79,15 @@ func (r *KeyRecord) Live(nowMs int64) bool {
 	return r.RevokedAtMs == 0 || nowMs < r.GraceUntilMs
 }
 
+// TemporaryKeyName is the name of the keys that "nexus tenant each" creates.
+const TemporaryKeyName = "nexus tenant each"
+
+// Temporary reports whether the key is one that an operator has created in a tenant under TemporaryKeyName, and that expires. From
+// feature level 22 its record is deleted when it has ended. Apply decides by this, so it changes only with a feature level.
+func (r *KeyRecord) Temporary() bool {
+	return r.Name == TemporaryKeyName && r.Role == RoleTenant && r.ExpiresAtMs != 0 && r.Narrowing.Parent == ""
+}
+
 // Revoked returns the record after a revocation at atMs, which takes effect at once, whatever a node's clock says. It ends
 // the grace period of a rotation. The time of the first revocation is kept.
 func (r KeyRecord) Revoked(atMs int64) KeyRecord {

@@ -16,6 +16,9 @@ import (
 
 // A session whose tenant is in another cell has a second session there, to which it relays its messages (upstream.go). Between
 // two statements it follows the tenant, so the client's connection outlives a move.
+//
+// A connection between cells carries one session after another. When its client logs off, the owner ends the session, answers
+// with tagReleased, and waits for the next greeting, which may be for another client (spare.go).
 
 // greeting takes the place of the handshake, HELLO and LOGON between cells. It is answered with a greetingAnswer.
 type greeting struct {
@@ -25,16 +28,25 @@ type greeting struct {
 	Severity     level
 	Disabled     categories
 	Credential   string
+	// Reusable asks to keep the connection after LOGOFF.
+	Reusable bool
 }
 
-// greetingAnswer is empty if the session is ready.
+// greetingAnswer says that the session is ready, unless it has a location or a code.
 type greetingAnswer struct {
 	Moved         tenancy.Location
 	Code, Message string
+	// Reusable grants that of the greeting. A cell of 0.21.0 or earlier does not.
+	Reusable bool
 }
+
+func (a greetingAnswer) ready() bool { return a.Moved.Cell == 0 && a.Code == "" }
 
 // tagMoved is that of the answer to a request whose tenant has left. The rest of it is the new location in msgpack.
 const tagMoved = 0x7D
+
+// tagReleased is that of the answer to LOGOFF on a reusable connection.
+const tagReleased = 0x7C
 
 // errTxMoved is retried by drivers.
 var errTxMoved = refusal.New(refusal.Conflict, "The tenant has moved to another cell, which ended the transaction without an effect; run it again")
@@ -45,16 +57,26 @@ type movedError struct{ to tenancy.Location }
 // Error implements error.
 func (movedError) Error() string { return "the tenant has moved to another cell" }
 
-// welcomeCell serves a session for a client of another cell.
+// welcomeCell serves sessions for the clients of another cell, one at a time.
 func (s *Server) welcomeCell(client *socket.Conn) {
 	reader := bufio.NewReaderSize(client, readerBytes)
+	for s.serveGreeting(client, reader) && client.OnStop(func() { _ = client.Close() }) {
+		client.LoggedOut()
+		if out := (&outbox{conn: client}); out.add(packstream.AppendStruct(nil, tagReleased, 0)) != nil || out.flush() != nil {
+			return
+		}
+	}
+}
+
+// serveGreeting serves one session, and reports whether another may follow.
+func (s *Server) serveGreeting(client *socket.Conn, reader *bufio.Reader) bool {
 	var g greeting
 	if err := msgpack.NewDecoder(reader).Decode(&g); err != nil {
-		return
+		return false
 	}
 	session := newSession(s, client, client, newInbox(client, client, reader, socket.MaxLoginMessage), version{g.Major, g.Minor})
-	session.sent, session.utc, session.filter = g.Sent, g.UTC, notificationFilter{g.Severity, g.Disabled}
-	var answer greetingAnswer
+	session.sent, session.utc, session.filter, session.reusable = g.Sent, g.UTC, notificationFilter{g.Severity, g.Disabled}, g.Reusable
+	answer := greetingAnswer{Reusable: g.Reusable}
 	err := session.loginWith(g.Credential)
 	if moved, ok := errors.AsType[movedError](err); ok {
 		answer.Moved = moved.to
@@ -67,12 +89,14 @@ func (s *Server) welcomeCell(client *socket.Conn) {
 	if err == nil {
 		_, err = client.Write(encoded)
 	}
-	if err != nil || answer != (greetingAnswer{}) {
+	if err != nil || !answer.ready() {
 		session.close()
-		return
+		return false
 	}
 	session.settle()
 	s.serve(session)
+	client.Keep(-session.usage.keptBytes)
+	return session.released
 }
 
 // enter finds the session's cell. If that is another one, the session has an upstream afterwards, or there is an error.
@@ -170,6 +194,7 @@ func (s Server) Serve() error {
 
 // Shutdown stops accepting connections, asks each to end and waits for them. When ctx ends, it closes them.
 func (s Server) Shutdown(ctx context.Context) error {
+	defer s.spares.close()
 	stopped := make(chan error, 1)
 	go func() { stopped <- s.fromCells.Shutdown(ctx) }()
 	return errors.Join(s.Server.Shutdown(ctx), <-stopped)

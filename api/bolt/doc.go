@@ -7,7 +7,8 @@
 //	    ├ outbox       writes messages in chunks, and signs of life during a long query
 //	    └ result       sends the rows that the client asks for, while the query runs (result.go)
 //	lifecycle.go       begins requests in api/internal/lifecycle, which admits, counts, times and audits them
-//	cells.go           finds the cell of the session's tenant; upstream.go relays the session to another one
+//	cells.go           finds the cell of the session's tenant; upstream.go relays the session to another one, on a connection
+//	                   that spare.go keeps between logins
 //	failure.go         sends errors, with the codes of api/internal/neostatus
 //
 // To add a message: a row in the table in requests.go.

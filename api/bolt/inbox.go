@@ -187,6 +187,13 @@ func (in *inbox) ahead() bool {
 	return true
 }
 
+// unused reports whether no message waits, and none is being read.
+func (in *inbox) unused() bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return !in.reading && len(in.queue) == 0
+}
+
 // working reports whether the session runs a query.
 func (in *inbox) working() bool {
 	in.mu.Lock()

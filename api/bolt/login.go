@@ -59,6 +59,10 @@ func (s *session) logon(f []value.Value) error {
 
 func (s *session) logoff([]value.Value) error {
 	s.results.drop()
+	if s.upstream != nil && s.upstream.release(s.context) {
+		s.server.spares.put(s.upstream.link)
+		s.upstream = nil
+	}
 	s.dropUpstream()
 	s.countTraffic()
 	s.stage, s.parsed, s.principal, s.credential = greeted, tenancy.Credential{}, tenancy.Principal{}, ""

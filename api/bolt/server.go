@@ -40,13 +40,14 @@ type Config struct {
 type Server struct {
 	*socket.Server
 	fromCells *socket.Server
+	spares    *spares
 	config    Config
 	last      *atomic.Uint64 // number of the last connection
 }
 
 // New returns a server for a listener.
 func New(c Config) *Server {
-	s := &Server{config: c, last: new(atomic.Uint64)}
+	s := &Server{config: c, spares: new(spares), last: new(atomic.Uint64)}
 	s.Server = socket.NewWithLimits(c.Listener, c.Logger, c.Limits, s.welcome)
 	s.fromCells = socket.NewWithLimits(c.Service.CellLink().Listener(celllink.Bolt), c.Logger, c.Limits, s.welcomeCell)
 	c.Service.AddFigures(s.figures)

@@ -51,6 +51,8 @@ type session struct {
 	epoch    uint64
 	pass     cells.Pass // of the request that runs
 	upstream *upstream
+	// reusable is that of the other cell's greeting, and released says that the connection outlives the session.
+	reusable, released bool
 
 	current lifecycle.Request // the RUN, BEGIN, COMMIT or ROUTE that is being handled; they never overlap
 	// uncountedBytes is the memory of its message, unless a load counts that.
@@ -111,6 +113,9 @@ func (s *session) answer(m message) error {
 		err = s.reset()
 	case s.failed || s.work.interrupted():
 		return s.ignore()
+	case tag == tagLogoff && s.reusable:
+		s.released = s.in.unused() // or else the next greeting would be read as a message
+		return errGoodbye
 	default:
 		err = s.dispatch(m)
 	}
@@ -255,7 +260,9 @@ func (s *session) close() {
 	s.in.discard()
 	s.wait()
 	s.look.Stop()
-	_ = s.conn.Close()
+	if !s.released {
+		_ = s.conn.Close()
+	}
 }
 
 func (s *session) telemetry([]value.Value) error { return s.succeed(&fields{}) }

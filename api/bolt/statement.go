@@ -23,7 +23,7 @@ func (s *session) run(f []value.Value) error {
 	s.beginRequest()
 	request := query.Request{
 		Query: f[0].Str(), Parameters: f[1].Map(), Format: s.version.format(s.utc), Patience: &r.patience,
-		Route: "BOLT RUN",
+		Route: "BOLT RUN", RequestID: s.id,
 	}
 	if r.inTx {
 		r.database, request.Timeout, request.Metadata = s.tx.database, s.tx.left(), s.tx.metadata

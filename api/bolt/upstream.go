@@ -13,6 +13,7 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/api/internal/celllink"
+	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -22,15 +23,17 @@ const upstreamAhead = 8
 
 // upstream is a session's connection to the cell that owns its tenant. The state of the protocol is there.
 type upstream struct {
-	at   tenancy.Location
-	conn net.Conn
-	out  *outbox
+	link
+	at  tenancy.Location
+	out *outbox
 	// answers is closed when the connection ends, after err is set. closed ends its reader.
 	answers chan []byte
 	closed  chan struct{}
 	err     error
 
-	inTx bool
+	// reusable is that of the greeting's answer.
+	reusable bool
+	inTx     bool
 	// ahead says that the client's next message, a PULL, has been sent with the RUN before it.
 	ahead bool
 }
@@ -38,14 +41,19 @@ type upstream struct {
 // connect implements cells.Forward: it opens a session at another cell.
 func (s *session) connect(to tenancy.Location, credential string) (moved tenancy.Location, err error) {
 	service := s.server.config.Service
-	conn, err := service.CellLink().Dial(s.context, to.Cell, celllink.Bolt)
-	if err != nil {
-		return moved, err
+	g := &greeting{to, s.version.major, s.version.minor, s.utc, s.filter.severity, s.filter.disabled, credential, true}
+	var answer greetingAnswer
+	l, spare := s.server.spares.take(to.Cell)
+	if spare {
+		answer, err = l.greet(g)
 	}
-	reader := bufio.NewReaderSize(conn, readerBytes)
-	answer, err := greet(conn, reader, &greeting{to, s.version.major, s.version.minor, s.utc, s.filter.severity, s.filter.disabled, credential})
-	if err != nil || answer != (greetingAnswer{}) {
-		_ = conn.Close()
+	if !spare || err != nil { // the owner may have closed it, and a greeting can be repeated
+		conn, unreachable := service.CellLink().Dial(s.context, to.Cell, celllink.Bolt)
+		if unreachable != nil {
+			return moved, unreachable
+		}
+		l = link{to.Cell, conn, bufio.NewReaderSize(conn, readerBytes)}
+		answer, err = l.greet(g)
 	}
 	switch {
 	case err != nil:
@@ -57,41 +65,69 @@ func (s *session) connect(to tenancy.Location, credential string) (moved tenancy
 	}
 	s.results.drop()
 	s.countTraffic() // the owner counts from now on
-	u := &upstream{at: to, conn: conn, out: &outbox{conn: conn}, answers: make(chan []byte, upstreamAhead), closed: make(chan struct{})}
+	u := &upstream{link: l, at: to, reusable: answer.Reusable, out: &outbox{conn: l.conn}, answers: make(chan []byte, upstreamAhead), closed: make(chan struct{})}
 	s.upstream, s.principal = u, tenancy.Principal{}
-	go u.read(reader)
+	go u.read()
 	return moved, nil
 }
 
-func greet(conn net.Conn, reader *bufio.Reader, g *greeting) (answer greetingAnswer, err error) {
-	encoded, err := msgpack.Marshal(g)
-	if err = errors.Join(err, conn.SetDeadline(time.Now().Add(receiveTimeout+socket.LoginTimeout))); err == nil {
-		_, err = conn.Write(encoded)
-	}
-	if err == nil {
-		err = msgpack.NewDecoder(reader).Decode(&answer)
-	}
-	return answer, errors.Join(err, conn.SetDeadline(time.Time{}))
+// link is a connection to another cell.
+type link struct {
+	cell   tenancy.CellID
+	conn   net.Conn
+	reader *bufio.Reader
 }
 
-// read passes on the owner's messages until the connection ends.
-func (u *upstream) read(reader *bufio.Reader) {
+// greet opens a session. It closes the connection unless that is ready.
+func (l link) greet(g *greeting) (answer greetingAnswer, err error) {
+	encoded, err := msgpack.Marshal(g)
+	if err = errors.Join(err, l.conn.SetDeadline(time.Now().Add(receiveTimeout+socket.LoginTimeout))); err == nil {
+		_, err = l.conn.Write(encoded)
+	}
+	if err == nil {
+		err = msgpack.NewDecoder(l.reader).Decode(&answer)
+	}
+	if err = errors.Join(err, l.conn.SetDeadline(time.Time{})); err != nil || !answer.ready() {
+		_ = l.conn.Close()
+	}
+	return answer, err
+}
+
+// releaseTimeout bounds the wait for the end of a session at the owner.
+const releaseTimeout = time.Second
+
+// release ends the session at the owner, and reports whether the connection is free for another.
+func (u *upstream) release(ctx context.Context) bool {
+	if !u.reusable || u.inTx || u.ahead || u.out.add(packstream.AppendStruct(nil, tagLogoff, 0)) != nil || u.out.flush() != nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, releaseTimeout)
+	defer cancel()
+	last, err := u.receive(ctx, func([]byte) error { return errUpstreamLost })
+	return err == nil && last[1] == tagReleased
+}
+
+// read passes on the owner's messages until the connection ends or is released.
+func (u *upstream) read() {
 	defer close(u.answers)
 	for body := []byte(nil); ; {
 		var head [2]byte
-		if _, u.err = io.ReadFull(reader, head[:]); u.err != nil {
+		if _, u.err = io.ReadFull(u.reader, head[:]); u.err != nil {
 			return
 		}
 		at, size := len(body), int(binary.BigEndian.Uint16(head[:]))
 		if size > 0 {
 			body = slices.Grow(body, size)[:at+size]
-			if _, u.err = io.ReadFull(reader, body[at:]); u.err != nil {
+			if _, u.err = io.ReadFull(u.reader, body[at:]); u.err != nil {
 				return
 			}
 			continue
 		}
 		select {
 		case u.answers <- body: // an empty one is a sign of life
+			if len(body) >= 2 && body[1] == tagReleased {
+				return
+			}
 			body = nil
 		case <-u.closed:
 			return

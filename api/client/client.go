@@ -62,6 +62,8 @@ type Config struct {
 	TrustProxy503 bool
 	// MaxResponseBytes bounds a buffered response, and one row of a stream. Zero means DefaultMaxResponseBytes.
 	MaxResponseBytes int
+	// RawValues leaves each value of a [Record] as the json.RawMessage that the server has sent, for programs that pass it on.
+	RawValues bool
 }
 
 // Client sends requests to one cluster with one API key. It is safe for concurrent use, and should be reused because it
@@ -80,6 +82,7 @@ type Client struct {
 	attemptTimeout   time.Duration
 	trustProxy503    bool
 	maxResponseBytes int
+	rawValues        bool
 
 	preferred atomic.Int64 // the index of the endpoint that is tried first
 }
@@ -109,6 +112,7 @@ func New(config Config) (*Client, error) {
 		attemptTimeout:   config.AttemptTimeout,
 		trustProxy503:    config.TrustProxy503,
 		maxResponseBytes: cmp.Or(config.MaxResponseBytes, DefaultMaxResponseBytes),
+		rawValues:        config.RawValues,
 	}
 	for _, endpoint := range config.Endpoints {
 		base, err := baseURL(endpoint, config.TLS != nil)

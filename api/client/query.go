@@ -153,7 +153,7 @@ func (c *Client) query(ctx context.Context, request Request) (*Result, error) {
 	}
 	result := &Result{Columns: response.Columns, Records: make([]Record, len(response.Rows)), Summary: response.QuerySummary}
 	for i, row := range response.Rows {
-		if result.Records[i], err = newRecord(response.Columns, row); err != nil {
+		if result.Records[i], err = newRecord(response.Columns, row, c.rawValues); err != nil {
 			return nil, request.unreadable(err)
 		}
 	}

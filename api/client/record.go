@@ -18,14 +18,16 @@ type Record struct {
 	Values  []any
 }
 
-func newRecord(columns []string, row []json.RawMessage) (Record, error) {
+func newRecord(columns []string, row []json.RawMessage, raw bool) (Record, error) {
 	if len(row) != len(columns) {
 		return Record{}, fmt.Errorf("a row has %d values for %d columns", len(row), len(columns))
 	}
 	record := Record{Columns: columns, Values: make([]any, len(row))}
 	for i, encoded := range row {
 		var err error
-		if record.Values[i], err = decodeValue(encoded); err != nil {
+		if raw {
+			record.Values[i] = encoded
+		} else if record.Values[i], err = decodeValue(encoded); err != nil {
 			return Record{}, fmt.Errorf("column %q: %w", columns[i], err)
 		}
 	}

@@ -19,6 +19,7 @@ var errClosedEarly = errors.New("the rows were closed before their end")
 // Rows iterates over a streamed result. Check Err after Next returns false: a query can fail after it has returned rows.
 // Rows is not safe for concurrent use; cancel the context to interrupt Next.
 type Rows struct {
+	raw     bool // Config.RawValues
 	request Request
 	body    io.ReadCloser // nil once closed
 	lines   *bufio.Scanner
@@ -44,7 +45,7 @@ func (c *Client) stream(ctx context.Context, request Request) (*Rows, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Rows{request: request, body: response.Body, lines: bufio.NewScanner(response.Body)}
+	r := &Rows{request: request, raw: c.rawValues, body: response.Body, lines: bufio.NewScanner(response.Body)}
 	r.lines.Buffer(nil, c.maxResponseBytes)
 	r.lines.Split(scanCompleteLines)
 	var first streamLine
@@ -100,7 +101,7 @@ func (r *Rows) Next() bool {
 		err = json.Unmarshal(line, &row)
 	}
 	if err == nil {
-		r.record, err = newRecord(r.columns, row)
+		r.record, err = newRecord(r.columns, row, r.raw)
 	}
 	if err != nil {
 		r.end(r.request.unreadable(err))

@@ -25,3 +25,12 @@ func (a Admin) Top(ctx context.Context, request types.TopRequest) (types.Top, er
 	}
 	return get[types.Top](ctx, a.client, "/admin/top?"+query.Encode())
 }
+
+// TopQueries returns the query shapes that have taken the most processor time in all tenants. A limit of 0 means 100.
+func (a Admin) TopQueries(ctx context.Context, limit int) (types.TopQueries, error) {
+	path := "/admin/top/queries"
+	if limit != 0 {
+		path += "?limit=" + strconv.Itoa(limit)
+	}
+	return get[types.TopQueries](ctx, a.client, path)
+}

@@ -8,16 +8,16 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// NewestBookmark returns the newest of a tenant's bookmarks, "" for none. It passes over those that Neo4j has given. Errors
-// are *refusal.Error.
+// NewestBookmark returns the newest of a tenant's bookmarks, "" for none. It is for Neo4j's protocols, whose reads are strong
+// anyway. A driver shares its bookmarks among all its sessions, so those of other tenants, of earlier histories and of Neo4j are
+// passed over. Errors are *refusal.Error.
 func (e *Engine) NewestBookmark(tenant tenancy.ID, texts []string) (string, error) {
 	newest, at := "", bookmark.Position{}
 	for _, text := range texts {
-		if isOfNeo4j(text) {
-			continue
-		}
 		position, err := e.consistency.OpenBookmark(tenant, text)
-		if err != nil {
+		if err != nil && (bookmark.WellFormed(text) || isOfNeo4j(text)) {
+			continue
+		} else if err != nil {
 			return "", e.Explain(err)
 		}
 		if newest == "" || position.Index > at.Index {

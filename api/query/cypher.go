@@ -39,6 +39,7 @@ func (e *Engine) cypher(ctx context.Context, request Request, sink Sink) (Summar
 	}
 	if err := r.StageFiles(ctx, false); err != nil {
 		e.gate.CountRun(request.Principal, 0, 0, r.Started, err)
+		r.Count(&Summary{}, err)
 		return Summary{}, err
 	}
 	var summary Summary
@@ -51,7 +52,7 @@ func (e *Engine) cypher(ctx context.Context, request Request, sink Sink) (Summar
 		}
 	}
 	e.gate.CountRun(request.Principal, summary.Rows, summary.Compute, r.Started, err)
-	if err != nil {
+	if r.Count(&summary, err); err != nil {
 		return Summary{}, r.EndCause(ctx, err)
 	}
 	summary.Notifications = append(summary.Notifications, r.Notifications...)

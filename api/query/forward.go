@@ -49,6 +49,8 @@ type HopMore struct {
 	Format   answer.Format
 	Metadata []byte // canonical
 	Files    FileOrigin
+	// RequestID is Request.RequestID.
+	RequestID string
 }
 
 // Extension implements wire.Extended.
@@ -76,7 +78,7 @@ func encodeHop(r *statement.Run, id fsm.RequestID, term uint64, left time.Durati
 		Term: term, ID: id, KeyID: q.Principal.KeyID(), AuthVersion: q.Principal.AuthVersion(),
 		Function: q.Function.Name(), ReadOnly: q.ReadOnly, Query: q.Query, Parameters: parameters, Database: q.Database, Consistency: Strong,
 		TimeoutMs: left.Milliseconds(), IdempotencyKey: q.IdempotencyKey, Route: q.Route, ArrivedMs: q.ArrivedMs,
-		More: HopMore{q.Format, relay.EncodeMetadata(q.Metadata), q.Files.Origin()},
+		More: HopMore{q.Format, relay.EncodeMetadata(q.Metadata), q.Files.Origin(), q.RequestID},
 	})
 }
 

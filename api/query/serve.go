@@ -60,7 +60,7 @@ func (e *Engine) runRemote(ctx context.Context, remote Hop, sink Sink) (Summary,
 		Consistency: remote.Consistency, Timeout: time.Duration(remote.TimeoutMs) * time.Millisecond,
 		IdempotencyKey: remote.IdempotencyKey, Route: remote.Route, ArrivedMs: remote.ArrivedMs, Format: remote.More.Format,
 		Metadata: relay.DecodeMetadata(remote.More.Metadata),
-		Since:    since, Load: load,
+		Since:    since, Load: load, RequestID: remote.More.RequestID,
 	}})
 	if err != nil {
 		return Summary{}, err
@@ -74,6 +74,7 @@ func (e *Engine) runRemote(ctx context.Context, remote Hop, sink Sink) (Summary,
 	if err != nil {
 		return Summary{}, r.EndCause(ctx, err)
 	}
+	summary.Notifications = append(summary.Notifications, r.Notifications...)
 	return summary, nil
 }
 

@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"time"
@@ -100,8 +101,14 @@ func (h keyHandlers) create(c *call) error {
 	if err != nil {
 		return err
 	}
-	lifecycleOf(c.echo).Object = made.Record.ID
+	c.auditKey(made.Record)
 	return c.answer(http.StatusCreated, newKeyRow(made))
+}
+
+// auditKey names a key in the request's audit record, which its tenant can then read.
+func (c *call) auditKey(key tenancy.KeyRecord) {
+	request := lifecycleOf(c.echo)
+	request.Object, request.TenantID = cmp.Or(request.Object, key.ID), key.Tenant.String()
 }
 
 func readKeySpec(o *body.Object) keys.Spec {
@@ -196,6 +203,7 @@ func (h keyHandlers) revoke(c *call) error {
 	if err != nil {
 		return err
 	}
+	c.auditKey(record)
 	return c.answer(http.StatusOK, keyRowOf(record))
 }
 
@@ -211,6 +219,7 @@ func (h keyHandlers) rotate(c *call) error {
 	if err != nil {
 		return err
 	}
+	c.auditKey(made.Record)
 	return c.answer(http.StatusCreated, newKeyRow(made))
 }
 

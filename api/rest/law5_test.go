@@ -128,6 +128,8 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{strings.ReplaceAll(path, ":id", w.tenantB), "", 200, func(w *world, a answer) { wantIn(w, a, `"name":"`+w.nameB+`"`) }}, true
 	case "GET /admin/plans", "POST /admin/plans", "PATCH /admin/plans/:name", "DELETE /admin/plans/:name":
 		return planSample(w, method), true
+	case "GET /admin/top/queries":
+		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"shapes":[`) }}, true
 	case "GET /admin/top":
 		return sample{path + "?limit=10000", "", 200, func(w *world, a answer) { wantIn(w, a, `"name":"`+w.nameB+`"`) }}, true
 	case "GET /admin/tenants/:id/usage":

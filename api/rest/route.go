@@ -191,6 +191,8 @@ var routes = []route{
 		doc: openapi.Describe("deleteTenant", "Delete a tenant with its data").Returns(204, nil)},
 	{method: http.MethodGet, path: "/admin/top", function: tenancy.FunctionTenantRead, handle: on(topHandlers.page),
 		doc: openapi.Describe("rankTenants", "List the tenants by load, size or share of a limit").Query("sort", "limit", "after", "search").Returns(200, types.Top{})},
+	{method: http.MethodGet, path: "/admin/top/queries", function: tenancy.FunctionQueryAdmin, handle: on(queryHandlers.rank),
+		doc: openapi.Describe("rankQueries", "List the costliest query shapes of all tenants").Query("limit").Returns(200, types.TopQueries{})},
 	{method: http.MethodGet, path: "/admin/tenants/:id/usage", function: tenancy.FunctionTenantRead, handle: on(tenantHandlers.usage),
 		doc: openapi.Describe("getTenantUsage", "Show a tenant's usage by month").Returns(200, types.UsageHistory{})},
 	{method: http.MethodGet, path: "/admin/tenants/:id/keys", function: tenancy.FunctionKeyRead, handle: on(keyHandlers.listOfTenant),

@@ -41,6 +41,22 @@ func (h topHandlers) page(c *call) (err error) {
 	return c.answer(http.StatusOK, page)
 }
 
+// rank is GET /admin/top/queries.
+func (h queryHandlers) rank(c *call) error {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	limit, err := c.limit()
+	if err != nil {
+		return err
+	}
+	top, err := h.activity.Statistics().Rank(c.context, c.principal, limit)
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, top)
+}
+
 // metrics is GET /metrics/tenants, in Prometheus's text format.
 func (h topHandlers) metrics(c *call) error {
 	if err := c.noBody(); err != nil {

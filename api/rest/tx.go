@@ -53,6 +53,7 @@ func (s *Server) txStatement(c *call) error {
 	}
 	request := query.Request{
 		Principal:   c.principal,
+		RequestID:   c.requestID,
 		OnPlan:      lifecycleOf(c.echo).OnPlan,
 		Target:      &lifecycleOf(c.echo).Database,
 		Query:       input.Query,

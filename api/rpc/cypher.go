@@ -20,7 +20,7 @@ const maxResultBytes = 256 << 20
 func (c *call) request() query.Request {
 	return query.Request{
 		Principal: c.lifecycle.Principal, Database: c.database, ArrivedMs: c.lifecycle.Started.UnixMilli(), Load: c.load, Charge: &c.charge,
-		OnPlan: c.lifecycle.OnPlan, Target: &c.lifecycle.Database,
+		OnPlan: c.lifecycle.OnPlan, Target: &c.lifecycle.Database, RequestID: c.lifecycle.ID,
 	}
 }
 

@@ -2,6 +2,7 @@ package running
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 )
 
@@ -16,6 +17,8 @@ type evaluation struct {
 	tenant    *tenant
 	// neverWaits marks work that never blocks, so its time slice is not revoked when it goes long without a checkpoint.
 	neverWaits bool
+	// used sums the processor time of a query, as a time.Duration; nil for other work.
+	used *atomic.Int64
 
 	began   time.Time          // time of the first checkpoint; zero while the evaluation is stopped
 	until   time.Time          // when the head start or the current time slice ends
@@ -62,7 +65,14 @@ func (e *evaluation) await(ctx context.Context, now time.Time) error {
 func (e *evaluation) endHeadStart(now time.Time) {
 	ran := now.Sub(e.began)
 	e.tenant.credit.spend(now, ran)
-	e.scheduler.recent.Processor(e.tenant.id, now, ran)
+	e.count(now, ran)
+}
+
+// count records processor time that was used until now.
+func (e *evaluation) count(now time.Time, ran time.Duration) {
+	if e.scheduler.recent.Processor(e.tenant.id, now, ran); e.used != nil {
+		e.used.Add(int64(ran))
+	}
 }
 
 // stop releases the evaluation's time slice, or charges its head start to the tenant. The next checkpoint starts it

@@ -24,6 +24,9 @@ type Spec struct {
 	// lazily.
 	DatabaseName string
 	Fingerprint  func() string
+	// RequestID and Shape, which may be nil, are for the slow-query log.
+	RequestID string
+	Shape     interface{ ShapeID() string }
 	// Text is the query text. Only the API key that sent it may see it.
 	Text string
 	// Metadata is the client's transaction metadata. It is as private as Text.
@@ -80,6 +83,7 @@ type Query struct {
 	state        atomic.Uint32
 	rows, memory atomic.Int64
 	changes      atomic.Int64
+	used, peak   atomic.Int64               // processor time, as a time.Duration, and the most memory
 	version      atomic.Pointer[Version]    // the pinned graph version; nil before PinVersion
 	pinned       atomic.Int64               // bytes charged for the pinned version
 	blocked      atomic.Pointer[lock.Owner] // non-nil while the query waits for locks
@@ -108,7 +112,9 @@ func (q *Query) Pace(rows uint64, memory int64) error {
 		return ErrMemory
 	}
 	now := time.Now()
-	q.rows.Store(int64(rows))
+	if q.rows.Store(int64(rows)); memory > q.peak.Load() {
+		q.peak.Store(memory)
+	}
 	if q.State() != Running {
 		q.Set(Running)
 	}
@@ -129,7 +135,7 @@ func (q *Query) Processors() int { return q.table.scheduler.processors }
 // Assist returns Pace and Over for a further goroutine of the query. It waits for time slices as another query of the tenant
 // would, so the tenant's share stays the same. over must be called before End.
 func (q *Query) Assist() (pace func() error, over func()) {
-	work := &evaluation{scheduler: &q.table.scheduler, tenant: q.tenant, neverWaits: true}
+	work := &evaluation{scheduler: &q.table.scheduler, tenant: q.tenant, neverWaits: true, used: &q.used}
 	return func() error {
 		if now := time.Now(); work.due(now) {
 			return work.await(q.context.Context, now)
@@ -146,6 +152,11 @@ func (q *Query) Over() { q.work.stop() }
 
 // State returns the query's current activity.
 func (q *Query) State() State { return State(q.state.Load()) }
+
+// Cost returns when the query began, its processor time so far, and the most memory that a checkpoint has seen.
+func (q *Query) Cost() (began time.Time, processor time.Duration, peakBytes int64) {
+	return q.started, time.Duration(q.used.Load()), q.peak.Load()
+}
 
 // End releases the query's slot and memory. Call it exactly once.
 func (q *Query) End() { q.table.end(q) }

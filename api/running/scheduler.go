@@ -162,7 +162,7 @@ func (s *scheduler) endSlice(e *evaluation, now time.Time) bool {
 	}
 	own := &e.tenant.share
 	held := now.Sub(s.holders[i].since)
-	s.recent.Processor(e.tenant.id, now, held)
+	e.count(now, held)
 	e.held += held
 	own.held += held
 	own.holding--

@@ -70,6 +70,9 @@ func (l *SlowLog) record(q *Query) {
 	line := []any{"elapsed_ms", took.Milliseconds(), "tenant", info.Tenant.String(), "database", info.Database, "key_id", oauth.ShortKeyID(info.KeyID),
 		"function", info.Function.Name(), "fingerprint", info.Fingerprint, "memory_bytes", info.MemoryBytes, "forwarded", info.Forwarded,
 		"interrupted", q.Ended() != nil}
+	if q.spec.Shape != nil {
+		line = append(line, "shape", q.spec.Shape.ShapeID(), "request_id", q.spec.RequestID)
+	}
 	if omitted := l.omitted.Swap(0); omitted > 0 {
 		line = append(line, "omitted_before", omitted)
 	}

@@ -137,7 +137,7 @@ func (t *Table) enter(q *Query) (*ticket, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	owner := t.tenantEntry(q.spec.Tenant)
-	q.tenant, q.work = owner, evaluation{scheduler: &t.scheduler, tenant: owner}
+	q.tenant, q.work = owner, evaluation{scheduler: &t.scheduler, tenant: owner, used: &q.used}
 	free := t.hasFreeSlot() && owner.running < t.config.PerTenant && len(owner.waiting) == 0
 	if !free && len(owner.waiting) >= t.config.QueuePerTenant {
 		t.counts.refused.Add(1)

@@ -54,3 +54,26 @@ type TopRequest struct {
 	Search string
 	Limit  int
 }
+
+// TopQueries is the response to GET /admin/top/queries: the costliest query shapes of the last one to two hours.
+type TopQueries struct {
+	Shapes  []TopQuery `json:"shapes" doc:"By their processor time, the highest first."`
+	Total   int        `json:"total" doc:"The number of shapes, with those beyond the limit."`
+	Missing []string   `json:"missing" doc:"The nodes that did not answer. Their queries are not counted."`
+}
+
+// TopQuery has the figures of the queries that differ only in their values, in all tenants of a cluster.
+type TopQuery struct {
+	Shape             string  `json:"shape" doc:"A keyed hash of the text without its values, or other for the shapes that found no room."`
+	Calls             uint64  `json:"calls" doc:"How often it has run, with the failures."`
+	Failures          uint64  `json:"failures" doc:"The calls that ended with an error."`
+	Rows              uint64  `json:"rows" doc:"The rows of all calls."`
+	ProcessorMs       float64 `json:"processor_ms" doc:"The processor time of all calls."`
+	MeanMs            float64 `json:"mean_ms" doc:"The mean duration of a call, with its waits."`
+	MaxMs             float64 `json:"max_ms" doc:"The duration of the longest call."`
+	MaxMemoryBytes    uint64  `json:"max_memory_bytes" doc:"The most memory that a call has held."`
+	MissingIndex      bool    `json:"missing_index" doc:"An index would help in some tenant."`
+	Tenants           int     `json:"tenants" doc:"The number of tenants that have run it."`
+	CostliestTenant   string  `json:"costliest_tenant" doc:"The id of the tenant in which it took the most processor time."`
+	CostliestTenantMs float64 `json:"costliest_tenant_ms" doc:"That tenant's part of processor_ms."`
+}

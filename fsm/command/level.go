@@ -66,6 +66,8 @@ const (
 	LevelExpectBackups = 22
 	// LevelDegrees says that every node plans with measured degrees, and with literals as parameters. Apply decides as before.
 	LevelDegrees = 22
+	// LevelTemporaryKeys deletes the keys of "nexus tenant each" when they have ended.
+	LevelTemporaryKeys = 22
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 22

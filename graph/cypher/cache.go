@@ -4,6 +4,7 @@ import (
 	"container/list"
 	"strings"
 	"sync"
+	"time"
 )
 
 // Cache caches prepared queries up to an estimated total size, and evicts the least recently used ones first. Texts
@@ -37,10 +38,13 @@ func (c *Cache) PrepareIn(d Dialect, text string) (*Query, error) {
 	if q := c.find(cacheKey{d, text}); q != nil {
 		return q, nil
 	}
+	began := time.Now()
 	q, err := c.prepareNew(d, strings.Clone(text)) // the text may be a part of a script
 	if err != nil {
 		return nil, err
 	}
+	q.Shape() // while the caller has the time for a long text
+	q.parseTime.Store(int64(time.Since(began)))
 	c.keep(q)
 	return q, nil
 }

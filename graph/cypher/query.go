@@ -3,6 +3,7 @@ package cypher
 import (
 	"context"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/hivellm/nexus/graph"
@@ -43,6 +44,10 @@ type Query struct {
 	// cache is the one that has prepared the query, or nil. counted is the weight that it knows, and is written under its lock.
 	cache   *Cache
 	counted atomic.Int64
+
+	shape     Shape
+	shapeOnce sync.Once
+	parseTime atomic.Int64 // a time.Duration
 }
 
 // Prepare parses and checks a query. Errors are *Error.
@@ -209,8 +214,8 @@ func runBound(ctx context.Context, q *Query, bound *bind.Query, g *graph.Graph, 
 	}
 	for _, statement := range result.MissingIndexes {
 		summary.Notifications = append(summary.Notifications, Notification{
-			Code: "MISSING_INDEX", Severity: "INFORMATION", Title: "The query scans a large label or type for want of an index",
-			Description: "If it runs often, create one: " + statement,
+			Code: missingIndexCode, Severity: "INFORMATION", Title: "The query scans a large label or type for want of an index",
+			Description: missingIndexAdvice + statement,
 		})
 	}
 	if summary.Profile != "" {

@@ -104,6 +104,15 @@ func (c *Client) WithKey(key tenancy.Secret) (*Client, error) {
 	return copied.connect(c.Addresses())
 }
 
+// ForJob returns a client with a tenant's key, for work that nobody watches. It shares the connections, and retries whatever is safe
+// to retry for as long as patience: it also waits for the tenant's rate, and for nodes that restart. Its values are raw JSON.
+func (c *Client) ForJob(key tenancy.Secret, database string, patience time.Duration) (*apiclient.Client, error) {
+	return apiclient.New(apiclient.Config{
+		Endpoints: c.Addresses(), APIKey: key.Reveal(), Database: database, HTTPClient: &http.Client{Transport: c.transport}, MaxRetryTime: patience,
+		RawValues: true,
+	})
+}
+
 // Addresses returns the base URLs of the client's nodes.
 func (c *Client) Addresses() []string { return c.api.Endpoints() }
 

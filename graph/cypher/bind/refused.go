@@ -17,7 +17,9 @@ var refused = []struct{ names, instead string }{
 	{"db.prepareForReplanning", "leave it out: statistics are always exact"},
 	{"db.checkpoint", "leave it out: a write is on disk when it is acknowledged"},
 	{"db.createLabel db.createProperty db.createRelationshipType", "leave it out: the first write that uses a name creates it"},
-	{"db.stats. dbms.queryJmx dbms.listPools", "CALL apoc.meta.stats() has the counts of the graph, and SHOW TRANSACTIONS YIELD * the time and memory of queries"},
+	{"db.stats.stop", "query statistics are always collected: CALL db.stats.clear('QUERIES') resets them"},
+	{"db.stats.retrieveAllAnonymized", "CALL db.stats.retrieve('QUERIES') has the queries without their values, and apoc.meta.stats() the counts of the graph"},
+	{"dbms.queryJmx dbms.listPools", "CALL apoc.meta.stats() has the counts of the graph, and SHOW TRANSACTIONS YIELD * the time and memory of queries"},
 	{"db.listLocks dbms.listActiveLocks", "use SHOW TRANSACTIONS YIELD activeLockCount, resourceInformation"},
 	{"dbms.listConnections dbms.killConnection dbms.killConnections", "use SHOW TRANSACTIONS and TERMINATE TRANSACTIONS, or revoke the API key"},
 	{"dbms.scheduler.", "SHOW INDEXES tells how far indexes are built, and SHOW TRANSACTIONS what is running"},
@@ -28,10 +30,16 @@ var refused = []struct{ names, instead string }{
 		"dbms.cluster. dbms.setDatabaseAllocator dbms.setDefaultAllocationNumbers dbms.showTopologyGraphConfig dbms.quarantineDatabase",
 		"every node has every database: CALL dbms.cluster.overview() lists the nodes, and an operator manages them with nexus cluster",
 	},
-	{"cdc. db.cdc.", "there is no feed of changes: set a timestamp in each write, and query by it"},
+	{"cdc. db.cdc.", changesAdvice},
 	{"tx.setMetaData", "give the metadata to the driver when the transaction begins"},
 	{"genai.", "the server calls no other service: compute embeddings in your program, and send them as parameters"},
 }
+
+// changesAdvice names a counter because its lock makes transactions commit in the order of their numbers. Timestamps are taken
+// before the commit, so a reader can see a later one first.
+const changesAdvice = "there is no feed of changes: in each write, raise a counter on one node and store its value in what you change, as in " +
+	"MATCH (f:Feed) SET f.last = f.last + 1 CREATE (:Change {number: f.last}), and query for numbers above the last that you have seen. " +
+	"Timestamps would lose changes, since they are not in the order of the commits"
 
 // insteadOf returns what to do instead of a function or procedure that is refused by name.
 func insteadOf(name string) (string, bool) {

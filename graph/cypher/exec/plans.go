@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/bind"
@@ -20,6 +21,8 @@ type Plans struct {
 	// last is the program that was planned last, unless its basis had facts. It spares a run on the same data all reading of facts.
 	last atomic.Pointer[lastProgram]
 	size atomic.Pointer[plansSize]
+	// planning is a time.Duration.
+	planning atomic.Int64
 
 	mu sync.Mutex // guards changes of groups and size
 	// groups is replaced on each change. The newest group is first.
@@ -78,15 +81,25 @@ func (p *Plans) cached(q *bind.Query, g *graph.Graph, basis plan.Basis, used *pl
 		if found := p.find(g, basis, used); found != nil {
 			return found
 		}
+		began := time.Now()
 		made := plan.MakeFrom(q, g, basis)
 		if last = (&lastProgram{digest, unbuilt, made.Basis(), p.keep(q, made)}); len(basis.Facts) == 0 {
 			p.last.Store(last)
 		}
+		p.planning.Add(int64(time.Since(began)))
 	}
 	if used != nil {
 		*used = *last.basis
 	}
 	return last.program
+}
+
+// TakePlanningTime returns the time that planning has taken since the last call.
+func (p *Plans) TakePlanningTime() time.Duration {
+	if p.planning.Load() == 0 { // which keeps the cache line shared
+		return 0
+	}
+	return time.Duration(p.planning.Swap(0))
 }
 
 // find returns the program for the facts of a graph, or nil.

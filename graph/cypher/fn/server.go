@@ -36,6 +36,30 @@ type Deployment interface {
 	Tenant() (id string, created time.Time)
 }
 
+// QueryStatistics is a Server that counts the queries of each database by their shape. Its errors reach the client unchanged.
+type QueryStatistics interface {
+	Server
+	// QueryShapes returns the figures of the query's database, the costliest first.
+	QueryShapes() ([]QueryShape, error)
+	// ClearQueryShapes resets them. missing names the nodes that keep theirs.
+	ClearQueryShapes() (missing []string, err error)
+}
+
+// QueryShape has the figures of the queries that differ only in their values.
+type QueryShape struct {
+	ID, Text string
+	// MissingIndex is the statement that creates an index which would help, or "".
+	MissingIndex string
+	// Count includes Failures.
+	Count, Failures, Rows uint64
+	MaxMemoryBytes        uint64
+	Compile, Execution    Timing
+	Processor             time.Duration
+}
+
+// Timing summarises the durations of some runs.
+type Timing struct{ Min, Max, Total time.Duration }
+
 // Database is a database that the user can query.
 type Database struct {
 	// ID never belongs to another database of the user.

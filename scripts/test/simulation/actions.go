@@ -51,6 +51,7 @@ var actions = []action{
 	{"key-create", "keys", 3, 0, createKey},
 	{"key-derive", "keys", 3, command.LevelNarrowKeys, deriveKey},
 	{"key-end", "keys", 5, 0, endKey},
+	{"key-temporary", "keys", 2, 0, useTemporaryKey},
 	{"key-probe", "keys", 3, 0, probeEndedKey},
 	{"operator-key", "keys", 3, 0, createOperatorKey},
 	{"operator-key-end", "keys", 3, 0, endOperatorKey},

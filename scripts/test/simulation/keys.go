@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -51,6 +52,24 @@ func createKey(s step) {
 	key := issuedKey(s.world, name, s.must(arguments...))
 	key.ReadOnly, key.Earliest, key.Latest = readOnly, expires, expires
 	t.Keys = t.Keys.With(key)
+	time.Sleep(spreadTime)
+}
+
+// useTemporaryKey creates and revokes a key as "nexus tenant each" does. It stays among the tenant's keys, to be tried later.
+func useTemporaryKey(s step) {
+	t := s.working(func(t *tenant) bool { return fewKeys(t) && t.user == "" })
+	s.repair()
+	expires := time.Now().Add(15 * time.Minute).Truncate(time.Second)
+	key := issuedKey(s.world, s.name("k"), s.must("key", "create", "--name", tenancy.TemporaryKeyName, "--tenant", t.argument(), "--expires", expires.Format(time.RFC3339)))
+	key.Earliest, key.Latest = expires, expires
+	if t.Keys = t.Keys.With(key); !s.flag("killed") {
+		began := time.Now()
+		s.must("key", "revoke", key.ID)
+		t.Keys = t.Keys.Ending(key.Name, began, time.Now().Add(spreadTime))
+		if listed := strings.Contains(string(s.must("key", "ls")), key.ID); listed != (s.level < command.LevelTemporaryKeys) {
+			s.fail("credential", "at level %d, the revoked key %s of %s is listed: %v", s.level, key, t, listed)
+		}
+	}
 	time.Sleep(spreadTime)
 }
 

@@ -39,6 +39,7 @@ type Monitor struct {
 	txs            *tx.Table
 	explainer      *refusal.Explainer
 	fingerprintKey []byte
+	statistics     *Statistics
 }
 
 // New returns a monitor and registers its peer methods.
@@ -47,6 +48,7 @@ func New(c Config) *Monitor {
 		machine: c.Machine, node: c.Node, gate: c.Gate, running: c.Running, txs: c.Txs, explainer: c.Explainer,
 		fingerprintKey: fingerprintKey(c.Secret),
 	}
+	m.statistics = newStatistics(c, m.fingerprintKey)
 	c.Node.HandleCall(methodQueries, tenancy.FunctionPeerQuery, m.serveQueries)
 	c.Node.HandleCall(methodTransactions, tenancy.FunctionPeerQuery, m.serveTransactions)
 	m.registerKill(byOperator)
@@ -54,8 +56,11 @@ func New(c Config) *Monitor {
 	return m
 }
 
+// Statistics returns the statistics of query shapes.
+func (m *Monitor) Statistics() *Statistics { return m.statistics }
+
 // Watch cancels running queries whose tenant, database or API key has been removed or restricted (R20), or whose
-// credential has expired. It runs until ctx ends.
+// credential has expired. It also sweeps the statistics, and runs until ctx ends.
 func (m *Monitor) Watch(ctx context.Context) {
 	var seen *fsm.Registry
 	var checked time.Time
@@ -63,6 +68,7 @@ func (m *Monitor) Watch(ctx context.Context) {
 		now := m.machine.Registry()
 		if time.Since(checked) >= time.Second { // expiry does not change the registry
 			seen, checked = nil, time.Now()
+			m.statistics.sweep(now, checked)
 		}
 		changed := now != seen
 		seen = now

@@ -116,7 +116,7 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	if err != nil {
 		return nil, nil, err
 	}
-	r.server = serverInfo{ctx, pr, request.Principal, r.Database, request.Metadata}
+	r.server = serverInfo{ctx: ctx, preparer: pr, principal: request.Principal, database: r.Database, metadata: request.Metadata, notifications: &r.Notifications}
 	r.Options.Server = &r.server
 	if !r.System && (query.UsesProjections() || query.Writes()) { // both run on the leader; a write may call gds in an inner query
 		r.projections = projection.Session{Catalog: pr.catalog, Place: r.Place(), Limit: int64(r.Options.Limits.MaxMemoryBytes)}
@@ -202,7 +202,7 @@ func (pr *Preparer) parseRequest(request Request) (query *cypher.Query, err erro
 // begin waits for an execution slot, and registers the run among the running queries of this node.
 func (pr *Preparer) begin(ctx context.Context, r *Run, limit running.TimeLimit) (context.Context, error) {
 	spec := r.Spec()
-	spec.Text, spec.Limit = r.Input.Query, limit
+	spec.Text, spec.Limit, spec.RequestID, spec.Shape = r.Input.Query, limit, r.Input.RequestID, r
 	spec.Fingerprint = func() string { return pr.activity.Fingerprint(r.Input.Principal.Tenant(), r.Input.Query) }
 	ctx, query, err := pr.running.Begin(ctx, spec)
 	if err != nil {

@@ -71,6 +71,8 @@ type Request struct {
 	Charge *admission.Charge
 	// Paid marks a further step of a call that has already been charged.
 	Paid bool
+	// RequestID is that of the audit record, for the slow-query log; may be empty.
+	RequestID string
 }
 
 // NoteDatabase stores the canonical form of a database's name in the Target of a request.
@@ -87,6 +89,8 @@ type Input struct {
 	Files *loadcsv.Files
 	// Forwarded is set if the request came from another node.
 	Forwarded bool
+	// Repeated is set if the leader runs a transaction's read again, which another node has answered.
+	Repeated bool
 	// Now is the statement's time for Cypher's temporal functions; zero = when it started.
 	Now time.Time
 	// Basis fixes the planner's rules and statistics; nil = all rules and this node's statistics.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/api/internal/querystats"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/projection"
@@ -32,6 +33,7 @@ type Run struct {
 	Running *running.Query
 
 	server      serverInfo
+	sample      querystats.Sample
 	projections projection.Session
 	// registry is no newer than the one in which Database was looked up.
 	registry *fsm.Registry
@@ -40,10 +42,11 @@ type Run struct {
 	imported map[string]*cypher.Query
 }
 
-// End releases the run's execution slot.
+// End releases the run's execution slot, and adds the run to the statistics.
 func (r *Run) End() {
 	if r.Running != nil {
 		r.Running.End()
+		r.record()
 	}
 }
 

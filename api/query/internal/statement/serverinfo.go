@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/query/internal/activity"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -24,6 +25,9 @@ type serverInfo struct {
 	principal tenancy.Principal
 	database  fsm.Database
 	metadata  *value.Map
+	// notifications are those of the run. incomplete says that they name nodes which lack in the statistics.
+	notifications *[]cypher.Notification
+	incomplete    bool
 }
 
 var (

@@ -81,6 +81,8 @@ func (h *host) runFirst(ctx context.Context, term uint64, first firstStep, sink 
 	}
 	if err = h.replayReads(ctx, transaction, first); err == nil {
 		response.Summary, err = h.runStatement(ctx, transaction, first.request, sink)
+	} else {
+		h.preparer.CountFailure(first.request.Request, transaction.Place(), err)
 	}
 	if err != nil && announcing.stopped(ctx) {
 		h.txs.Release(transaction)
@@ -129,9 +131,9 @@ func (h *host) replayReads(ctx context.Context, transaction *tx.Transaction, fir
 		_, err = h.runStatement(ctx, transaction, statement.Input{
 			Request: statement.Request{
 				Principal: first.request.Principal, Query: read.Query, Parameters: parameters, Format: read.Format,
-				Load: first.request.Load,
+				Load: first.request.Load, RequestID: first.request.RequestID,
 			},
-			Forwarded: first.request.Forwarded, Now: time.Unix(0, read.AtNs), Basis: h.commonBasis(*cmp.Or(read.Basis, writtenOrder)),
+			Forwarded: first.request.Forwarded, Repeated: true, Now: time.Unix(0, read.AtNs), Basis: h.commonBasis(*cmp.Or(read.Basis, writtenOrder)),
 		}, replayed)
 		if errors.As(err, new(*cypher.Error)) || err == nil && !replayed.same() {
 			err = errReadChanged

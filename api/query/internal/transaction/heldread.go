@@ -96,6 +96,9 @@ func (t *HeldTx) read(ctx context.Context, request statement.Input, sink stateme
 	defer r.End()
 	transaction, err := t.take(ctx, r)
 	if err != nil {
+		if err != errMoveToLeader {
+			r.Count(&statement.Summary{}, err)
+		}
 		return statement.Summary{}, r.EndCause(ctx, err)
 	}
 	defer h.reads.Release(transaction)

@@ -188,7 +188,8 @@ func (h *host) stayOnSnapshot(r *statement.Run, transaction *tx.Transaction) err
 }
 
 // runPrepared runs a prepared statement in a transaction that the caller has taken.
-func (h *host) runPrepared(ctx context.Context, r *statement.Run, transaction *tx.Transaction, rows *statement.RowSink) (statement.Summary, error) {
+func (h *host) runPrepared(ctx context.Context, r *statement.Run, transaction *tx.Transaction, rows *statement.RowSink) (summary statement.Summary, err error) {
+	defer func() { r.Count(&summary, err) }()
 	if transaction.ReadOnly() && r.Query.Writes() {
 		return statement.Summary{}, errReadOnlyTx
 	}

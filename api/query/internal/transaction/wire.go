@@ -58,6 +58,8 @@ type TxHopMore struct {
 	Files loadcsv.Origin
 	// Current is Spec.Current, and the others are those of StepFirst.
 	Current, ReadCommitted, Stoppable bool `msgpack:",omitempty"`
+	// RequestID is that of the statement's request.
+	RequestID string
 }
 
 // Extension implements wire.Extended.
@@ -84,6 +86,6 @@ func statementStep(request statement.Input) (TxHop, error) {
 	return TxHop{
 		Step: StepStatement, Query: request.Query, Parameters: parameters, Database: request.Database,
 		TimeoutMs: request.Timeout.Milliseconds(), ArrivedMs: request.ArrivedMs,
-		More: TxHopMore{Format: request.Format, Metadata: relay.EncodeMetadata(request.Metadata), Files: request.Files.Origin()},
+		More: TxHopMore{Format: request.Format, Metadata: relay.EncodeMetadata(request.Metadata), Files: request.Files.Origin(), RequestID: request.RequestID},
 	}, err
 }

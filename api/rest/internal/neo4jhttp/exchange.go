@@ -194,7 +194,7 @@ func (x *Exchange) run(ctx context.Context, s statement) error {
 	x.spent, x.charge = x.Cost(), new(admission.Charge)
 	x.dialect.beginResult(s)
 	summary, err := x.evaluate(ctx, query.Request{
-		Principal: x.Lifecycle.Principal, OnPlan: x.Lifecycle.OnPlan, Target: &x.Lifecycle.Database,
+		Principal: x.Lifecycle.Principal, OnPlan: x.Lifecycle.OnPlan, Target: &x.Lifecycle.Database, RequestID: x.Lifecycle.ID,
 		Query: s.text, Parameters: s.parameters, Format: s.format,
 		Timeout: timeout, Metadata: x.tx.metadata, ArrivedMs: x.Lifecycle.Started.UnixMilli(), Load: x.Load, Charge: x.charge,
 	})

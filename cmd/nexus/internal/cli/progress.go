@@ -27,6 +27,13 @@ func (b *progress) update(done, all uint64) {
 // bar is the full bar.
 const bar = "##############################"
 
+// erase makes room for a line of output.
+func (b *progress) erase() {
+	if b.shown {
+		fmt.Fprint(b.program.notes, "\r\x1b[K")
+	}
+}
+
 func (b *progress) end() {
 	if b.shown {
 		fmt.Fprintln(b.program.notes)

@@ -31,6 +31,13 @@ func ambiguousTenant(argument, namedID string) error {
 	return usage("tenant %q is ambiguous: it is the id of tenant %[1]s and the name of tenant %[2]s; use id:%[1]s or id:%[2]s", argument, namedID)
 }
 
+func unknownTenant(argument string) error {
+	return &client.Problem{
+		Code: refusal.NotFound, Status: http.StatusNotFound, Detail: fmt.Sprintf("there is no tenant %q", argument),
+		Hint: `"nexus tenant ls" lists the tenants, and "nexus tenant create" creates one`,
+	}
+}
+
 // resolveTenant returns the id of the tenant that an argument names. Looking up a name needs the permission tenant.read;
 // without it, an argument in the form of an id is taken as one. An id is not checked to exist.
 func resolveTenant(ctx context.Context, admin apiclient.Admin, argument string) (string, error) {
@@ -42,10 +49,7 @@ func resolveTenant(ctx context.Context, admin apiclient.Admin, argument string) 
 	case isID && (code == types.CodeNotFound || code == types.CodeFunctionNotAllowed):
 		return argument, nil
 	case code == types.CodeNotFound:
-		return "", &client.Problem{
-			Code: refusal.NotFound, Status: http.StatusNotFound, Detail: fmt.Sprintf("there is no tenant %q", argument),
-			Hint: `"nexus tenant ls" lists the tenants, and "nexus tenant create" creates one`,
-		}
+		return "", unknownTenant(argument)
 	case code == types.CodeFunctionNotAllowed:
 		return "", fmt.Errorf("look up the tenant's name (its id needs no lookup): %w", err)
 	case err != nil || !isID || named.ID == argument:

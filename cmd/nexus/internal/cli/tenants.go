@@ -28,6 +28,7 @@ func (p *program) tenantCommand() *cobra.Command {
 		p.tenantMoveCommand(),
 		p.tenantUsageCommand(),
 		p.tenantTopCommand(),
+		p.tenantEachCommand(),
 		p.tenantDeleteCommand(),
 		p.tenantExportCommand(),
 		p.tenantImportCommand(),

@@ -21,24 +21,30 @@ const topPageSize = 10_000
 
 func (p *program) tenantTopCommand() *cobra.Command {
 	var (
-		sort  string
-		limit int
-		all   bool
+		sort         string
+		limit        int
+		all, queries bool
 	)
 	command := &cobra.Command{
 		Use: "top", Short: "Show the tenants with the highest load, size or share of a limit", Args: cobra.NoArgs,
 		Long: "Requests, refusals and processor time are those of about the last minute, on all nodes.\n" +
 			"--sort takes processor, requests, refused, storage, nodes, relationships, databases, month_requests, month_writes,\n" +
 			"month_compute, id, share (of the nearest limit), or share.storage, share.nodes, share.relationships, share.databases,\n" +
-			"share.rate, share.month_requests, share.month_writes.",
+			"share.rate, share.month_requests, share.month_writes.\n" +
+			"--queries ranks query shapes instead, in all tenants of a cell, for the last one to two hours. It needs query.admin.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			switch {
+			case queries && (all || c.Flags().Changed("sort")):
+				return usage("--queries ranks by processor time, and takes only --limit")
 			case all && c.Flags().Changed("limit"):
 				return usage("use either --limit or --all")
 			case all:
 				limit = math.MaxInt
 			case limit < 1:
 				return usage("--limit must be at least 1")
+			}
+			if queries {
+				return p.printTopQueries(c.Context(), limit)
 			}
 			top, err := p.readTop(c.Context(), sort, limit)
 			if err != nil {
@@ -49,7 +55,8 @@ func (p *program) tenantTopCommand() *cobra.Command {
 	}
 	flags := command.Flags()
 	flags.StringVar(&sort, "sort", "processor", "figure to sort by, the highest first")
-	flags.IntVar(&limit, "limit", 20, "number of tenants to show")
+	flags.IntVar(&limit, "limit", 20, "number of tenants or shapes to show")
+	flags.BoolVar(&queries, "queries", false, "show the costliest query shapes of all tenants")
 	flags.BoolVar(&all, "all", false, "show all tenants")
 	return command
 }
@@ -114,4 +121,21 @@ func percent(share *float64) string {
 		return "-"
 	}
 	return strconv.FormatFloat(math.Floor(*share*100+1e-9), 'f', 0, 64)
+}
+
+var topQueryColumns = []string{"shape", "processor_ms", "calls", "failures", "mean_ms", "max_ms", "tenants", "costliest_tenant", "costliest_tenant_ms", "missing_index"}
+
+func (p *program) printTopQueries(ctx context.Context, limit int) error {
+	cluster, err := p.client()
+	if err != nil {
+		return err
+	}
+	top, err := cluster.API().Admin().TopQueries(ctx, limit)
+	if err != nil {
+		return err
+	}
+	if len(top.Missing) > 0 {
+		p.printer().Note("warning: the queries on %s are not counted: no answer, or an earlier release", strings.Join(top.Missing, ", "))
+	}
+	return p.printValue(top, "shapes", topQueryColumns)
 }

@@ -78,7 +78,7 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
     if (page === "cluster") return operator ? <ClusterPage operator={operator} /> : <KeyNeeded whose="an operator’s" />;
     if (refused) return key.id ? <Failure problem={schema.problem!} retry={schema.reload} /> : <KeyNeeded whose="a tenant’s" />;
     if (page === "browse") return <BrowsePage key={key.id + database} target={target} schema={schema} />;
-    return page === "tenant" && <TenantPage key={key.id} tenant={key} />;
+    return page === "tenant" && <TenantPage key={key.id} target={target} />;
   }
 
   return (

@@ -12,7 +12,7 @@ import { Await, Failure, isOutage, Notice, OutageReported, ProblemNotice } from 
 import { Backups } from "./Backups";
 import { Cells } from "./Cells";
 import { Members } from "./Members";
-import { Queries } from "./Queries";
+import { Queries, TopQueries } from "./Queries";
 
 const CONDITIONS = {
   healthy: { Icon: ShieldCheck, tone: "good" },
@@ -85,6 +85,7 @@ function Cluster({ operator, status, cells, cell, leaderless }: Props) {
         </Await>
       </OutageReported.Provider>
       <Queries operator={operator} />
+      <TopQueries operator={operator} />
       <Tenants operator={operator} cells={cells} cell={cell} disabled={down} />
       <Plans operator={{ ...operator, cell: undefined }} disabled={down} />
       {status.data && <Backups state={status.data.backups} />}

@@ -60,3 +60,44 @@ export function Queries({ operator }: { operator: Key }) {
     </Card>
   );
 }
+
+interface TopQuery {
+  shape: string;
+  processor_ms: number;
+  calls: number;
+  failures: number;
+  mean_ms: number;
+  tenants: number;
+  costliest_tenant: string;
+  missing_index: boolean;
+}
+
+/** The costliest query shapes of all tenants. */
+export function TopQueries({ operator }: { operator: Key }) {
+  const loaded = useGet<{ shapes: TopQuery[]; missing: string[] }>(operator, "/admin/top/queries", 30_000);
+  return (
+    <Card title="Costliest query shapes">
+      <Await of={loaded}>
+        {({ shapes, missing }) => (
+          <>
+            <Missing nodes={missing} />
+            <Table
+              rows={shapes}
+              empty="No query has run in the last hour."
+              columns={{
+                Shape: (s) => <code class="muted">{s.shape}</code>,
+                "Processor time": (s) => duration(s.processor_ms),
+                Calls: (s) => number(s.calls),
+                Failures: (s) => number(s.failures),
+                Mean: (s) => duration(s.mean_ms),
+                Tenants: (s) => number(s.tenants),
+                "Costliest in": (s) => <TenantName operator={operator} id={s.costliest_tenant} />,
+                "": (s) => s.missing_index && <Badge tone="warn">an index would help</Badge>,
+              }}
+            />
+          </>
+        )}
+      </Await>
+    </Card>
+  );
+}

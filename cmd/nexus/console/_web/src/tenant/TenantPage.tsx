@@ -1,4 +1,5 @@
 import type { Key } from "../api/http";
+import type { Target } from "../api/query";
 import type { KeyRecord, Quota, Usage } from "../api/shapes";
 import { Audit } from "../audit/Audit";
 import { Badge, Card, Meter, Text } from "../ui/controls";
@@ -6,6 +7,7 @@ import { bytes, duration, moment, number } from "../ui/format";
 import { useGet } from "../ui/hooks";
 import { Await } from "../ui/states";
 import { Table } from "../ui/Table";
+import { QueryShapes } from "./QueryShapes";
 
 interface Allowance extends Quota {
   format(n: number): string;
@@ -23,7 +25,8 @@ function allowances({ storage, nodes, relationships, databases, period }: Usage)
   };
 }
 
-export function TenantPage({ tenant }: { tenant: Key }) {
+export function TenantPage({ target }: { target: Target }) {
+  const tenant = target.key;
   const usage = useGet<Usage>(tenant, "/cluster/stats/self", 1500);
   return (
     <div class="page">
@@ -55,6 +58,7 @@ export function TenantPage({ tenant }: { tenant: Key }) {
           </>
         )}
       </Await>
+      <QueryShapes target={target} />
       <Audit reader={tenant} />
       <Keys tenant={tenant} />
     </div>

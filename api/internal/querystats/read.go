@@ -1,0 +1,86 @@
+package querystats
+
+import (
+	"time"
+
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Entry has the figures of a shape in a database.
+type Entry struct {
+	Tenant       tenancy.ID
+	Database     tenancy.DatabaseID
+	Shape        cypher.Shape
+	MissingIndex string
+	Figures      Figures
+}
+
+func (s *shard) appendEntries(entries []Entry, tenant tenancy.ID, h *holder, hour int64) []Entry {
+	s.advance(h, hour)
+	for i, r := range h.rows {
+		entries = append(entries, Entry{tenant, h.keys[i].database, h.keys[i].shape, r.missingIndex(), r.total()})
+	}
+	s.dropIfEmpty(tenant, h)
+	return entries
+}
+
+// Of returns the entries of a tenant, in no order.
+func (t *Table) Of(tenant tenancy.ID, now time.Time) []Entry {
+	s := &t.shards[tenant.Number()%shardCount]
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if h := s.holders[tenant]; h != nil {
+		return s.appendEntries(nil, tenant, h, t.hour(now))
+	}
+	return nil
+}
+
+// Visit passes the entries of all tenants to visit, in no order and outside of the table's locks.
+func (t *Table) Visit(now time.Time, visit func(*Entry)) {
+	var part []Entry
+	for i := range t.shards {
+		s := &t.shards[i]
+		s.mu.Lock()
+		for tenant, h := range s.holders {
+			part = s.appendEntries(part, tenant, h, t.hour(now))
+		}
+		s.mu.Unlock()
+		for j := range part {
+			visit(&part[j])
+		}
+		part = part[:0]
+	}
+}
+
+// Clear forgets a database.
+func (t *Table) Clear(tenant tenancy.ID, database tenancy.DatabaseID) {
+	s := &t.shards[tenant.Number()%shardCount]
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if h := s.holders[tenant]; h != nil {
+		s.removeIf(h, func(k key, _ *row) bool { return k.database == database })
+		s.dropIfEmpty(tenant, h)
+	}
+}
+
+// Sweep forgets what has expired, and the databases that are not live. live is called under a lock.
+func (t *Table) Sweep(now time.Time, live func(tenancy.ID, tenancy.DatabaseID) bool) {
+	for i := range t.shards {
+		s := &t.shards[i]
+		s.mu.Lock()
+		for tenant, h := range s.holders {
+			s.advance(h, t.hour(now))
+			var last tenancy.DatabaseID
+			known, lives := false, false
+			s.removeIf(h, func(k key, _ *row) bool {
+				if !known || k.database != last { // most tenants have one
+					known, last, lives = true, k.database, live(tenant, k.database)
+				}
+				return !lives
+			})
+			s.dropIfEmpty(tenant, h)
+		}
+		s.mu.Unlock()
+	}
+}
