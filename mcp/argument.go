@@ -18,6 +18,8 @@ type field struct {
 	kind        kind
 	required    bool
 	description string
+	// narrows means that the argument limits what a tool erases. Taken as absent, an empty value would erase more.
+	narrows bool
 }
 
 // kind is the type of a value and its limits.

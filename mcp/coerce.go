@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/value"
@@ -13,6 +14,9 @@ func coerceArguments(v value.Value, fields []field, grow func(int64) error) (val
 	for _, f := range fields {
 		given := member(v, f.name)
 		want, named := kindOf[f.kind.name]
+		if f.narrows && isEmpty(given) {
+			return value.Null, emptySelector(f)
+		}
 		if f.isBlank(given) {
 			v = withMember(v, f.name, value.Null)
 			continue
@@ -32,6 +36,9 @@ func coerceArguments(v value.Value, fields []field, grow func(int64) error) (val
 		if n, whole := coerced.Whole(); whole && want == value.KindInt {
 			coerced = value.Int(n)
 		}
+		if f.narrows && isEmpty(coerced) {
+			return value.Null, emptySelector(f)
+		}
 		if coerced.Kind() == want {
 			v = withMember(v, f.name, coerced)
 		}
@@ -43,6 +50,20 @@ func coerceArguments(v value.Value, fields []field, grow func(int64) error) (val
 func (f field) isBlank(v value.Value) bool {
 	canBeEmpty := f.kind.name == "" || f.kind.name == "string" && f.kind.min == 0 && f.kind.enum == nil
 	return !f.required && !canBeEmpty && v.Kind() == value.KindString && v.Str() == ""
+}
+
+func isEmpty(v value.Value) bool {
+	return v.Kind() == value.KindString && strings.TrimSpace(v.Str()) == "" || v.Kind() == value.KindList && len(v.List()) == 0
+}
+
+func emptySelector(f field) error {
+	return fmt.Errorf("arguments.%s is empty, which could mean nothing or anything. Give it a value, or leave it out to erase without this condition. Nothing was changed", f.name)
+}
+
+// narrowing marks an argument of a tool that erases.
+func narrowing(f field) field {
+	f.narrows = true
+	return f
 }
 
 // parsedValueBytes is the maximum size of a parsed value without its text.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/hivellm/nexus/api/refusal"
@@ -35,6 +36,14 @@ func TestArguments_EquivalentForms(t *testing.T) {
 					return value.Null, err
 				}
 				return a.value(f.name), nil
+			}
+			if f.narrows {
+				for _, empty := range []string{`""`, `" "`, `[]`} {
+					if _, err := read(empty); err == nil || !strings.Contains(err.Error(), f.name+" is empty") {
+						t.Errorf("%s of %s as %s: got %v, want a refusal", f.name, table[i].name(), empty, err)
+					}
+				}
+				f.narrows = false
 			}
 			plain, err := read(forms[f.kind.name].plain)
 			for _, form := range forms[f.kind.name].equivalent {

@@ -80,6 +80,7 @@ func (r *reader) lesson(a arguments) memory.Lesson {
 	for _, m := range a.objects("messages") {
 		l.Messages = append(l.Messages, memory.Message{
 			Speaker: r.words(m.text("speaker")), Text: r.words(m.text("text")), SaidAt: r.span(m, "said_at").From, Embedding: r.embedding(m),
+			ID: m.text("id"),
 		})
 	}
 	if len(l.Entities)+len(l.Relations)+len(l.Messages) == 0 {

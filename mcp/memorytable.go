@@ -58,14 +58,14 @@ var (
 var memoryTools = []tool{
 	{
 		tenancy.FunctionMCPRemember, "Remember",
-		"Store any number of facts. Entities are matched by name, alias and spelling, or created; nothing is stored twice. A fact that ends is kept as history. " +
+		"Store any number of facts. Entities are matched by name, alias and spelling, or created; a known fact is not stored twice. A fact that ends is kept as history. " +
 			"Times are ISO 8601: a year, month, day or moment. The answer says what changed, and which names may be the same.",
-		merging, []field{
+		adding, []field{
 			{name: "entities", kind: listOf(lessonEntity)},
 			{name: "relations", kind: listOf(lessonRelation)},
 			{name: "messages", description: "A conversation, word for word.", kind: listOf(object(
 				field{name: "speaker", kind: memoryName, required: true}, field{name: "text", kind: factText, required: true},
-				field{name: "said_at", kind: instant}, fieldEmbedding,
+				field{name: "id", kind: kind{name: "string", max: 200}, description: "Makes it safe to send again."}, field{name: "said_at", kind: instant}, fieldEmbedding,
 			))},
 			{name: "episode", kind: name, description: "The conversation or document that the facts come from."},
 			{name: "speaker", kind: name, description: "Who said them."},
@@ -106,15 +106,15 @@ var memoryTools = []tool{
 		"Erase for good, with history: entities and all that mentions them, facts, an episode or a span of time. Several conditions narrow each other. " +
 			"For a fact that merely ended, use remember.",
 		removing, []field{
-			{name: "entities", kind: listUpTo(maxRows, memoryName), description: "Names."},
-			{name: "facts", kind: listOf(factText), description: "Ids from recall, or whole texts."},
-			{name: "episode", kind: name},
-			{name: "from", kind: instant, description: "The first year, month, day or moment of the span."},
-			{name: "to", kind: instant, description: "The last one."},
+			{name: "entities", kind: listUpTo(maxRows, memoryName), description: "Names.", narrows: true},
+			{name: "facts", kind: listOf(factText), description: "Ids from recall, or whole texts.", narrows: true},
+			{name: "episode", kind: name, narrows: true},
+			{name: "from", kind: instant, description: "The first year, month, day or moment of the span.", narrows: true},
+			{name: "to", kind: instant, description: "The last one.", narrows: true},
 			{name: "by", kind: oneOf("said_at", "valid_from"), description: "The time that must be in the span; by default said_at."},
 			{name: "everything", kind: boolean, description: "Erase the whole scope."},
 			{name: "preview", kind: boolean, description: "Only show what would be erased."},
-			fieldLines, fieldScope, fieldDatabase,
+			fieldLines, narrowing(fieldScope), narrowing(fieldDatabase),
 		}, []field{{name: "deleted", kind: anyObject, required: true, description: "Numbers of entities, observations and relations."}}, forget,
 	},
 	{

@@ -33,6 +33,7 @@ const (
 		"WITH row, CASE WHEN o:MemoryFact THEN ['f' + id(o), o." + propertyStatements + "] ELSE ['r' + id(r), r." + propertyStatements + "] END AS f " +
 		"WHERE row.facts[f[0]] = CASE WHEN f[1] IS :: STRING NOT NULL THEN f[1] ELSE '' END RETURN 1 }"
 	turnsChanged        check = "WITH row WHERE row.count <> COUNT { MATCH (f:MemoryFact) WHERE f." + propertyTurn + " > row.low AND f." + propertyTurn + " < row.high }"
+	messageTaken        check = "MATCH (:MemoryFact {" + propertyMessage + ": row})"
 	entityChanged       check = "MATCH (n) WHERE id(n) = row.id AND properties(n) <> row.properties"
 	nodeChanged         check = "WITH row WHERE NOT EXISTS { MATCH (f) WHERE id(f) = row.id AND properties(f) = row.properties }"
 	relationshipChanged check = "WITH row WHERE NOT EXISTS { " + matchRelationship + "AND properties(f) = row.properties }"
@@ -63,7 +64,7 @@ const (
 
 // The order in an update.
 var (
-	allChecks = []check{nameTaken, nameClaimed, scopeGrew, scopeWritten, entityGone, slotFilled, statementsChanged, turnsChanged, entityChanged, nodeChanged, relationshipChanged}
+	allChecks = []check{nameTaken, nameClaimed, scopeGrew, scopeWritten, entityGone, slotFilled, statementsChanged, turnsChanged, messageTaken, entityChanged, nodeChanged, relationshipChanged}
 	allSteps  = []step{
 		deleteRelationship, deleteNode, deleteEntity, setNode, relabel, editList, createNode, createRelationship, setRelationship, deleteUnmentioned,
 	}

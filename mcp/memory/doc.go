@@ -7,7 +7,7 @@
 //	view       reads entities and facts from one version
 //	names      finds an entity by name, alias or another spelling, and similar ones
 //	spelling   says which names are the same; mentions finds them in texts
-//	turns      keeps messages in the order of their conversation; replies pairs them with what they answer
+//	turns      keeps messages in the order of their conversation; converse tells new ones from resent ones; replies pairs them with what they answer
 //	plan       the changes that a call wants, made on a view: remember, plain, forget, merge, unmerge
 //	statement  one occasion on which a fact was said; timeline derives from all of them when facts held;
 //	           revision loads the statements that a change concerns, and makes the stored facts match

@@ -100,6 +100,7 @@ type fact struct {
 	properties      Properties
 	entry           string   // shared by a relation and its node with labelEntry
 	turn            position // "" unless it is a turn of a conversation
+	message         string   // the value of propertyMessage
 	embedding       value.Value
 	Source
 	Span
@@ -194,6 +195,9 @@ func (f *fact) stored() Properties {
 		p["text"], p["topic"], p["about"] = value.String(f.text), optional(f.topic), value.String(f.subject.name)
 		if f.turn != "" {
 			p[propertyTurn] = value.String(string(f.turn))
+		}
+		if f.message != "" {
+			p[propertyMessage] = value.String(f.message)
 		}
 		if !f.embedding.IsNull() {
 			p["embedding"] = f.embedding

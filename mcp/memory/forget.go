@@ -152,6 +152,11 @@ func (f *forgetting) findTargets() error {
 			for _, name := range e.names() {
 				if f.mentions.in(name) != never {
 					namesakes = append(namesakes, name)
+					for _, t := range f.targets {
+						if t.kind == "" || e.kind == "" || typeKey(t.kind) == typeKey(e.kind) {
+							f.mentions.share(name, t.names())
+						}
+					}
 				}
 			}
 			if !f.narrows() && f.mentions.wholeIn(strings.Join(e.names(), "; ")+"; "+f.extras(e).String()) {
@@ -175,7 +180,7 @@ func (f *forgetting) consider(c *fact) {
 	}
 	certainty := surely
 	if len(f.Entities) > 0 && !slices.Contains(f.targets, c.subject) && !slices.Contains(f.targets, c.object) {
-		certainty = f.mentions.in(c.text + "; " + c.topic + "; " + c.properties.String())
+		certainty = f.mentions.inFact(c)
 	}
 	switch certainty {
 	case surely:

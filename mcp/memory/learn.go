@@ -2,6 +2,7 @@ package memory
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/hivellm/nexus/api/refusal"
@@ -11,9 +12,12 @@ import (
 // text, or else the only text that differs in letter case.
 func (l *learner) meant(e *entity, text string) *fact {
 	if old := l.byHandle(text); old != nil && old.subject == e {
-		return &fact{subject: e, text: old.text, turn: old.turn}
+		return &fact{subject: e, text: old.text, turn: old.turn, topic: old.topic}
 	}
 	like := l.observationOrTurn(e, text)
+	if len(l.peek(e, like.identity())) > 0 {
+		return like
+	}
 	near := l.peek(e, wording(text))
 	if l.byKey[place{e, like.identity()}] == nil && len(near) > 0 && near[0].text != text &&
 		!slices.ContainsFunc(near, func(f *fact) bool { return f.text != near[0].text }) {
@@ -46,7 +50,17 @@ func (l *learner) observe(e *entity, name string, o Observation) error {
 		if len(replaced.stored) == 0 && !saidBefore {
 			return refusal.New(refusal.NotFound, "%s has no observation %s to replace. Nothing was changed", shorten(e.name, maxLine), missingFact(old.text, l.facts(e)))
 		}
-		s.topic = cmp.Or(s.topic, topicOf(replaced), topic)
+		held := map[string]string{}
+		for _, f := range replaced.stored {
+			if f.topic != "" && !f.endedBy(l.now) {
+				held[typeKey(f.topic)] = f.topic
+			}
+		}
+		topics := slices.Sorted(maps.Values(held))
+		if s.topic = cmp.Or(s.topic, old.topic); s.topic == "" && len(topics) > 1 {
+			return refusal.New(refusal.BadRequest, "%s has the topics %q. Pass one as topic, or an id as replaces. Nothing was changed", old.line(), topics)
+		}
+		s.topic = cmp.Or(s.topic, cmp.Or(topics...), topicOf(replaced.events), topic)
 	}
 	like := &fact{subject: e, text: o.Text}
 	if s.onlyEnds() {

@@ -27,6 +27,8 @@ type mentions struct {
 	roots map[string]bool       // and their roots
 	// inner are the words of names in scripts without capitals, many of which attach particles on either side.
 	inner []string
+	// about are the names of the entities of whose fact the text is a part.
+	about [][]token
 }
 
 func newMentions() mentions {
@@ -41,6 +43,8 @@ type spelling struct {
 	// common is a single word that is also an ordinary one, so a capital at the start of a sentence does not make it a name.
 	// calendar is a month or weekday, which always has a capital.
 	common, calendar bool
+	// shared is a single word that is also in the name of another entity which may be of the same type.
+	shared bool
 }
 
 // addName adds a name that is looked for, with its parts.
@@ -79,6 +83,34 @@ func (m *mentions) addNamesake(name string) {
 	} else {
 		m.add(name, never)
 	}
+}
+
+// share notes those of an entity's names that are one word, and a part of another entity's name.
+func (m *mentions) share(other string, own []string) {
+	for _, t := range tokensOf(other) {
+		isOwn := slices.ContainsFunc(own, func(name string) bool { return sameName(name, t.written) })
+		for i, s := range m.names[t.key] {
+			m.names[t.key][i].shared = s.shared || isOwn && len(s.words) == 1
+		}
+	}
+}
+
+// inFact is like in for a fact of other entities, in which a part of their names may mean themselves.
+func (m mentions) inFact(f *fact) certainty {
+	for _, e := range f.ends() {
+		m.about = append(m.about, each(e.names(), tokensOf)...)
+	}
+	return m.in(f.text + "; " + f.topic + "; " + f.properties.String())
+}
+
+// partOf reports whether the name stands anywhere in another one.
+func (s spelling) partOf(name []token) bool {
+	for at := range name {
+		if s.spells(name[at:]) {
+			return true
+		}
+	}
+	return false
 }
 
 // wholeIn reports whether a text has all words of a name that is looked for, whatever they mean there.
@@ -154,6 +186,41 @@ func (s spelling) doubtful(text []token, at int) bool {
 	return titled || signed || s.calendar || s.common && opens || capitalised(s.words[0].written) && !capitalised(head.written)
 }
 
+var (
+	// particles join the words of a name.
+	particles = setOf("al bin da de del della der di do dos du el ibn la le ten ter van von zu")
+	// pastTenses are those that often begin an observation and do not end in -ed.
+	pastTenses = setOf("bought brought chose found gave heard knew left lent lost met paid saw sent sold taught told took wrote")
+)
+
+// extended reports whether the name, spelled at a place of a text, may be a part of a longer one there: New York, Anna von Berg.
+func (s spelling) extended(text []token, at int) bool {
+	namesSomething := func(t token) bool {
+		return capitalised(t.written) && !stopWords[t.key] && !titles[t.key] && !legalForms[t.key]
+	}
+	next := at + len(s.words)
+	for next+1 < len(text) && text[next].before == " " && particles[text[next].written] {
+		next++
+	}
+	if next < len(text) && text[next].before == " " && namesSomething(text[next]) {
+		return true
+	}
+	previous := at - 1
+	for previous > 0 && text[previous].after == " " && (particles[text[previous].written] || text[previous].written == "of") {
+		previous--
+	}
+	if previous < 0 || text[previous].after != " " || !namesSomething(text[previous]) {
+		return false
+	}
+	if previous > 0 && !strings.ContainsAny(text[previous].before, ".!?;:\n") {
+		return true
+	}
+	// Any word has a capital at the start of a sentence: "Likes Anna", "Sister of Anna".
+	word := strings.ToLower(text[previous].written)
+	inflected := strings.HasSuffix(word, "s") || strings.HasSuffix(word, "ed") || strings.HasSuffix(word, "ing")
+	return text[previous+1].written != "of" && !pastTenses[word] && !(inflected && lexicon.Common(fulltext.Stem(word)))
+}
+
 // inSource is like in for a speaker or an episode, which can be nothing but a name.
 func (m *mentions) inSource(text string) certainty {
 	words := tokensOf(text)
@@ -190,7 +257,7 @@ func (m *mentions) at(text []token, at int) (found certainty, length int) {
 			if found = perhaps; s.means != surely {
 				shielded = len(s.words)
 			}
-		case s.doubtful(text, at):
+		case s.doubtful(text, at), s.means == surely && (s.shared || s.extended(text, at) || slices.ContainsFunc(m.about, s.partOf)):
 			return perhaps, len(s.words)
 		default:
 			return s.means, len(s.words)

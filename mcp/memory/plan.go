@@ -36,6 +36,7 @@ type record struct {
 	newEpisodes, erasedEpisodes []string // of propertyEpisodes
 	confirmed, erased, loaded   bool     // confirmed: it loses labelMentioned
 	slots                       map[slot][]*fact
+	turns                       []graph.NodeID // that are not in slots yet
 	// The plan is outdated if the entity gets another fact in one of these slots, or with whole any change at all.
 	read  map[slot]bool
 	whole bool
@@ -133,19 +134,51 @@ func (r *record) file(f *fact) {
 
 // peek returns the facts in a slot of an entity.
 func (p *plan) peek(e *entity, s slot) []*fact {
-	r := p.record(e)
-	if !r.loaded {
-		r.loaded = true
-		for _, f := range p.facts(e) {
-			if f.form == asRelationship && p.known[f.key()] != nil {
-				f = p.known[f.key()]
-			}
-			p.known[f.key()] = f
-			p.bytes += itemBytes
-			r.file(f)
-		}
+	r := p.load(e)
+	if s.by == byWording || s.by == byText && strings.HasPrefix(s.name, " ") {
+		p.loadTurns(e)
 	}
 	return r.slots[s]
+}
+
+// load files the facts of an entity, except turns of which nothing further was said. Those can be very many, and are in no slot but that of
+// their wording and their own.
+func (p *plan) load(e *entity) *record {
+	r := p.record(e)
+	if r.loaded {
+		return r
+	}
+	r.loaded = true
+	for _, f := range p.items(e) {
+		p.file(r, f)
+	}
+	turn, hasTurns := p.g.PropertyKey(propertyTurn)
+	statements, hasStatements := p.g.PropertyKey(propertyStatements)
+	for x := range p.links(e, graph.Both) {
+		if id := x.Other(); hasTurns && !p.g.NodeProperty(id, turn).IsNull() && (!hasStatements || p.g.NodeProperty(id, statements).IsNull()) && p.is(id, labelFact) {
+			r.turns = append(r.turns, id)
+			p.bytes += 8
+		} else if f := p.linked(e, x); f != nil {
+			p.file(r, f)
+		}
+	}
+	return r
+}
+
+// loadTurns files all facts of an entity.
+func (p *plan) loadTurns(e *entity) {
+	for r := p.load(e); len(r.turns) > 0 && p.step(); r.turns = r.turns[1:] {
+		p.file(r, p.observation(e, r.turns[0]))
+	}
+}
+
+func (p *plan) file(r *record, f *fact) {
+	if f.form == asRelationship && p.known[f.key()] != nil {
+		f = p.known[f.key()]
+	}
+	p.known[f.key()] = f
+	p.bytes += itemBytes
+	r.file(f)
 }
 
 // relyOn is peek for a decision that another fact in the slot would make wrong.

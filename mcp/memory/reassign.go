@@ -9,7 +9,7 @@ import (
 func (p *plan) factsOf(entities ...*entity) (list []*fact) {
 	seen := map[*fact]bool{}
 	for _, e := range entities {
-		p.peek(e, slot{})
+		p.loadTurns(e)
 		for _, f := range p.facts(e) {
 			if f.form != asItem {
 				f = p.known[f.key()]
@@ -34,7 +34,7 @@ func (r *revision) reassign(facts []*fact, owner func(e *entity, name string) (*
 			}
 			if r.step() && to != ends && f.form != asItem {
 				r.retract(f, s)
-				r.say(&fact{subject: to[0], object: to[1], text: f.text, turn: f.turn}, &again, r.embeddingOf(f))
+				r.say(&fact{subject: to[0], object: to[1], text: f.text, turn: f.turn, message: f.message}, &again, r.embeddingOf(f))
 				r.news[len(r.news)-1].movedFrom = &event{statement: s, home: f}
 			}
 		}

@@ -49,6 +49,8 @@ type Message struct {
 	// SaidAt is zero for the time of the lesson.
 	SaidAt    time.Time
 	Embedding value.Value
+	// ID is the caller's name for the turn within its episode; "" for none.
+	ID string
 }
 
 // Lesson is what one call wants remembered.
@@ -111,6 +113,7 @@ type wordedEntity struct {
 // Remember merges a lesson with what is known. Each list of the report has at most limit lines.
 func (m Memory) Remember(ctx context.Context, lesson Lesson, limit int) (Remembered, error) {
 	n := needs{turns: len(lesson.Messages) > 0, sources: true, relations: map[string]uint64{}}
+	n.messages = slices.ContainsFunc(lesson.Messages, func(m Message) bool { return m.ID != "" })
 	lesson.Embeddings(func(_ string, e *value.Value) { n.embeddings = n.embeddings || !e.IsNull() })
 	for _, r := range lesson.Relations {
 		n.relations[r.Type]++

@@ -181,7 +181,7 @@ func (r *revision) addRivalry(at place, fresh []*claim) {
 	rivals.exclusive = func(e *event) bool {
 		return at.by == byReplaced && e.replaced == at.name || at.by == byOutgoing && e.replaces || at.by == byIncoming && e.takesOver
 	}
-	if at.by == byTopic { // a topic applies to all statements of a claim, as long as one of them names it
+	if at.by == byTopic { // a topic applies to all statements of its lane
 		rivals.exclusive, rivals.topic = func(*event) bool { return true }, at.name
 	}
 	r.timeline.rivalries = append(r.timeline.rivalries, rivals)
@@ -198,6 +198,11 @@ func (r *revision) slotWith(e *entity, wanted string) (slot, bool) {
 		}
 	}
 	s, found := r.fingerprints[e][wanted]
+	if !found && len(r.record(e).turns) > 0 && r.err == nil {
+		r.loadTurns(e)
+		delete(r.fingerprints, e)
+		return r.slotWith(e, wanted)
+	}
 	return s, found
 }
 
@@ -269,7 +274,10 @@ func (r *revision) editStatements() {
 
 // store makes the facts of a claim match its periods. A period keeps the id of a fact that had one of its statements.
 func (r *revision) store(c *claim, periods []*period) (outcomes []outcome) {
-	topic, taken := topicOf(c), map[*fact]bool{}
+	taken, topics := map[*fact]bool{}, map[string]string{}
+	for lane, events := range c.lanes {
+		topics[lane] = topicOf(events)
+	}
 	for _, p := range periods {
 		var home *fact
 		embedding := value.Null
@@ -288,14 +296,14 @@ func (r *revision) store(c *claim, periods []*period) (outcomes []outcome) {
 		}
 		o := outcome{fact: home, period: p}
 		if home == nil {
-			o.fact = &fact{form: asNode, subject: c.like.subject, object: c.like.object, text: c.like.text, turn: c.like.turn}
+			o.fact = &fact{form: asNode, subject: c.like.subject, object: c.like.object, text: c.like.text, turn: c.like.turn, message: c.like.message}
 			if o.object != nil {
 				o.form = asRelationship
 			}
 		} else {
 			o.before, taken[home] = new(*home), true
 		}
-		o.take(p, topic)
+		o.take(p, topics[p.events[0].lane])
 		if !embedding.IsNull() && (home == nil || !value.Equivalent(embedding, r.embeddingOf(home))) {
 			o.embedding = embedding
 		}
@@ -315,10 +323,10 @@ func (r *revision) store(c *claim, periods []*period) (outcomes []outcome) {
 	return outcomes
 }
 
-// topicOf returns the first topic that a claim was given.
-func topicOf(c *claim) string {
+// topicOf returns the topic that was said first.
+func topicOf(events []*event) string {
 	var first *event
-	for _, e := range c.events {
+	for _, e := range events {
 		if e.topic != "" && (first == nil || compareSaid(e, first) < 0) {
 			first = e
 		}

@@ -18,6 +18,7 @@ const (
 	nameIndex    = "nexus_memory_names"
 	wordIndex    = "nexus_memory_words"
 	turnIndex    = "nexus_memory_turns"
+	messageIndex = "nexus_memory_messages"
 	sourceIndex  = "nexus_memory_sources"
 	meaningIndex = "nexus_memory_meaning"
 )
@@ -41,8 +42,8 @@ var plainType = regexp.MustCompile(`^[\pL\pM\pN_ -]+$`)
 
 // needs says what a write is about to store.
 type needs struct {
-	embeddings, turns, sources bool
-	relations                  map[string]uint64 // how many of each type
+	embeddings, turns, messages, sources bool
+	relations                            map[string]uint64 // how many of each type
 }
 
 // markBatch is how many nodes one write gives their propertyScope.
@@ -106,6 +107,9 @@ func (v *view) anyNode() string {
 func (v *view) missingIndexes(n needs, upgraded bool) (required, wanted []string) {
 	if label := v.label(labelFact); n.turns && !v.hasRangeIndex(label, propertyTurn) {
 		wanted = append(wanted, createRange(v.indexName(turnIndex), label, propertyTurn))
+	}
+	if label := v.label(labelFact); n.messages && !v.hasRangeIndex(label, propertyMessage) {
+		wanted = append(wanted, createRange(v.indexName(messageIndex), label, propertyMessage))
 	}
 	if v.scope != "" {
 		if !v.hasRangeIndex(labelScoped, propertyScope) {

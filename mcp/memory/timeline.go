@@ -2,6 +2,7 @@ package memory
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 )
@@ -15,6 +16,23 @@ type claim struct {
 	like   *fact
 	stored []*fact
 	events []*event
+	// lanes has the events by the typeKey of their topic. Oslo can be a birthplace and a home, and each ends by itself. A statement without
+	// a topic is in the lane of the one that was said first.
+	lanes map[string][]*event
+}
+
+func (c *claim) divide() {
+	first := typeKey(topicOf(c.events))
+	c.lanes = map[string][]*event{}
+	for _, e := range c.events {
+		e.lane = cmp.Or(typeKey(e.topic), first)
+		c.lanes[e.lane] = append(c.lanes[e.lane], e)
+	}
+}
+
+// sparedBy reports whether a rival's event is about another lane of the claim than e.
+func (e *event) sparedBy(rival *event) bool {
+	return e.lane != rival.lane && e.claim.lanes[rival.lane] != nil
 }
 
 // event is a statement on the time axis.
@@ -26,6 +44,7 @@ type event struct {
 	// movedFrom is the statement about another entity of which it is a copy; nil for none.
 	movedFrom *event
 
+	lane     string
 	at       time.Time
 	rank     rank
 	endedAt  *event // the first event of a rival that ends it
@@ -56,7 +75,7 @@ type rivalry struct {
 	claims []*claim
 	// exclusive reports whether a statement ends the rivals before it.
 	exclusive func(*event) bool
-	// topic is the typeKey of a topic. If it is set, only the claims that have a statement with that topic take part.
+	// topic is the typeKey of a topic. If it is set, only the events of that lane take part.
 	topic string
 	// byProperties means that the rivals are the statements of one claim whose properties contradict each other.
 	byProperties bool
@@ -70,19 +89,21 @@ func (r *rivalry) rivals(a, b *event) bool {
 		_, contradicts := a.properties.compare(b.properties)
 		return contradicts
 	}
-	return a.claim != b.claim
+	return a.claim != b.claim && !a.sparedBy(b) && !b.sparedBy(a)
 }
 
-// members returns the events that take part, in order. One that only ends a fact does so if nothing else is known of its claim.
+// members returns the events that take part, in order. One that only ends a fact does so if nothing else is known of its lane.
 func (r *rivalry) members(datedOnly bool) (list []*event) {
 	for _, c := range r.claims {
-		if r.topic != "" && !slices.ContainsFunc(c.events, func(e *event) bool { return typeKey(e.topic) == r.topic }) {
-			continue
-		}
-		begins := slices.ContainsFunc(c.events, func(e *event) bool { return !e.onlyEnds() })
-		for _, e := range c.events {
-			if (e.dated() || !datedOnly) && !(e.onlyEnds() && begins) && (!r.byProperties || len(e.properties) > 0) {
-				list = append(list, e)
+		for _, lane := range slices.Sorted(maps.Keys(c.lanes)) {
+			if r.topic != "" && lane != r.topic {
+				continue
+			}
+			begins := slices.ContainsFunc(c.lanes[lane], func(e *event) bool { return !e.onlyEnds() })
+			for _, e := range c.lanes[lane] {
+				if (e.dated() || !datedOnly) && !(e.onlyEnds() && begins) && (!r.byProperties || len(e.properties) > 0) {
+					list = append(list, e)
+				}
 			}
 		}
 	}
@@ -98,7 +119,7 @@ type timeline struct {
 	step func() bool
 }
 
-// derive returns the periods of each claim, in the order of time.
+// derive returns the periods of each claim, those of a lane in the order of time.
 func (t *timeline) derive() map[*claim][]*period {
 	all := func(do func(*event)) {
 		for _, c := range t.claims {
@@ -106,6 +127,9 @@ func (t *timeline) derive() map[*claim][]*period {
 				do(e)
 			}
 		}
+	}
+	for _, c := range t.claims {
+		c.divide()
 	}
 	all(func(e *event) {
 		if e.at, e.rank, e.endedAt, e.preceded = e.start(), rankStart, nil, false; e.onlyEnds() {
@@ -129,8 +153,10 @@ func (t *timeline) derive() map[*claim][]*period {
 	})
 	periods := map[*claim][]*period{}
 	for _, c := range t.claims {
-		slices.SortStableFunc(c.events, compareEvents)
-		periods[c] = periodsOf(c.events)
+		for _, lane := range slices.Sorted(maps.Keys(c.lanes)) {
+			slices.SortStableFunc(c.lanes[lane], compareEvents)
+			periods[c] = append(periods[c], periodsOf(c.lanes[lane])...)
+		}
 	}
 	return periods
 }

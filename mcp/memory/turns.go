@@ -2,7 +2,6 @@ package memory
 
 import (
 	"cmp"
-	"crypto/rand"
 	"fmt"
 	"iter"
 	"slices"
@@ -15,6 +14,9 @@ import (
 
 // propertyTurn marks an observation as a turn of a conversation, and holds its position.
 const propertyTurn = "memory_turn"
+
+// propertyMessage holds the id that the caller gave a turn, after a prefix for its scope and episode.
+const propertyMessage = "memory_message"
 
 // position is "conversation/time/number", and sorts the turns of a conversation. The number is one more than that of the turn which
 // preceded it when it was stored. So a jump shows that a turn was erased, and its reply is not taken for that of an earlier one.
@@ -37,6 +39,9 @@ func (p position) number() int {
 	return n
 }
 
+// numbered returns the position with a number at the same instant.
+func (p position) numbered(n int) position { return p.instant() + position(fmt.Sprintf("%08d", n)) }
+
 func (v *view) positionOf(id graph.NodeID) position { return position(v.text(id, propertyTurn)) }
 
 // turnsBetween returns the nodes whose positions lie strictly between two.
@@ -51,6 +56,30 @@ func (v *view) turnsBetween(low, high position, descending bool) iter.Seq[graph.
 		for id, more := cursor.Next(); more && v.step() && yield(id); id, more = cursor.Next() {
 		}
 	}
+}
+
+// turnOf returns the turn with a value of propertyMessage, or nil.
+func (v *view) turnOf(message string) *fact {
+	if index := v.rangeIndex(v.label(labelFact), propertyMessage); index != nil {
+		cursor := index.Seek([]value.Value{value.String(message)})
+		for id, more := cursor.Next(); more; id, more = cursor.Next() {
+			if f := v.factAt(id); f != nil {
+				return f
+			}
+		}
+		return nil
+	}
+	if v.messages == nil {
+		v.messages = map[string]graph.NodeID{}
+		for id := range v.nodes(labelFact) {
+			v.messages[v.text(id, propertyMessage)] = id
+			v.bytes += itemBytes
+		}
+	}
+	if id, found := v.messages[message]; found {
+		return v.factAt(id)
+	}
+	return nil
 }
 
 // scanTurns is turnsBetween for a memory whose index was dropped, or not copied with it.
@@ -98,100 +127,15 @@ func (v *view) lastTurn(below position) position {
 	return ""
 }
 
-// converse stores the messages of a lesson as turns.
-func (l *learner) converse(lesson Lesson) error {
-	if len(lesson.Messages) == 0 {
-		return nil
-	}
-	at := lesson.SaidAt
-	for _, m := range lesson.Messages {
-		at = cmp.Or(at, m.SaidAt)
-	}
-	timed := !at.IsZero()
-	conversation := conversationOf(l.scope, lesson, timed)
-	now := max(conversation+position(l.now.Format(positionTime)+"/"), l.lastTurn(conversation+positionEnd).instant())
-	byInstant := map[position][]*fact{}
-	var instants []position
-	for _, m := range lesson.Messages {
-		speaker, err := l.resolve(Entity{Name: m.Speaker})
-		if err != nil {
-			return err
-		}
-		f := &fact{subject: speaker, text: m.Text, embedding: m.Embedding, Source: Source{lesson.Episode, m.Speaker, cmp.Or(m.SaidAt, l.source.SaidAt)}}
-		f.statements()[0].names[0] = speaker.otherName(m.Speaker)
-		instant := now
-		if at = cmp.Or(m.SaidAt, at); timed { // a message without a time follows the one before it
-			instant = conversation + position(at.UTC().Format(positionTime)+"/")
-		}
-		instants, byInstant[instant] = append(instants, instant), append(byInstant[instant], f)
-	}
-	slices.Sort(instants)
-	l.turnsAfter = max(conversation, l.lastTurn(instants[0]+positionEnd))
-	var last position
-	for _, instant := range slices.Compact(instants) {
-		turns := byInstant[instant]
-		if timed {
-			turns = l.skipResent(turns, instant, 1)
-		} else {
-			turns = l.skipResent(turns, conversation, 2)
-		}
-		last = max(last, l.lastTurn(instant+positionEnd))
-		for _, f := range turns {
-			last = instant + position(fmt.Sprintf("%08d", last.number()+1))
-			f.turn = last
-			l.add(f)
-			l.report.Added++
-		}
-	}
-	return nil
-}
-
-// conversationOf returns the prefix of the positions of a lesson's messages. Without an episode, nothing says that two calls belong
-// together, so each is a conversation of its own.
-func conversationOf(scope string, lesson Lesson, timed bool) position {
-	key := fmt.Appendf(nil, "%q%q", scope, lesson.Episode)
-	switch {
-	case lesson.Episode != "":
-	case timed:
-		for _, m := range lesson.Messages {
-			key = fmt.Appendf(key, "%q%q%s", m.Speaker, m.Text, timeText(cmp.Or(m.SaidAt, lesson.SaidAt)))
-		}
-	default:
-		key = []byte(rand.Text())
-	}
-	return position(fingerprint(string(key)) + "/")
-}
-
-// skipResent drops the first turns if they are all the stored ones with a prefix, and at least so many: the caller has repeated
-// a call, or sends the whole transcript each time. Anything less may be the same words said again.
-func (l *learner) skipResent(turns []*fact, prefix position, least int) []*fact {
-	var stored []*fact
-	for id := range l.turnsBetween(prefix, prefix+positionEnd, false) {
-		f, i := l.factAt(id), len(stored)
-		if f == nil || i == len(turns) || f.subject != turns[i].subject || f.text != turns[i].text {
-			return turns
-		}
-		stored = append(stored, f)
-	}
-	if len(stored) < least {
-		return turns
-	}
-	for i, f := range stored {
-		if given := turns[i].embedding; given.IsNull() || value.Equivalent(given, l.embeddingOf(f)) {
-			l.report.Known++
-		} else {
-			l.change(f)
-			f.embedding = given
-			l.report.Updated++
-		}
-	}
-	return turns[len(stored):]
-}
-
 // guardTurns adds the check that nobody else has continued the conversation, whose turns would mingle with the plan's.
 func (p *plan) guardTurns(s update) {
 	if p.turnsAfter == "" {
 		return
+	}
+	for _, f := range p.added { // a turn with an id may also arrive at another instant, or without an episode in another conversation
+		if f.message != "" && p.hasRangeIndex(p.label(labelFact), propertyMessage) {
+			s.check(messageTaken, value.String(f.message))
+		}
 	}
 	end, count := p.turnsAfter.conversation()+positionEnd, int64(0)
 	for range p.turnsBetween(p.turnsAfter, end, false) {

@@ -29,6 +29,7 @@ type view struct {
 	members       map[string][]graph.NodeID             // see scopeNodes
 	relationships map[graph.Type][]graph.RelationshipID // see ownRelationships
 	turns         []graph.NodeID                        // see scanTurns
+	messages      map[string]graph.NodeID               // see turnOf
 	aboutCount    uint64                                // of the relationships with typeAbout, set with relationships
 	definitions   []graph.IndexDefinition               // see indexes
 	outsiders     []graph.NodeID                        // see unmarked
@@ -186,6 +187,9 @@ func (v *view) allFacts() iter.Seq[*fact] {
 
 func (v *view) observation(e *entity, id graph.NodeID) *fact {
 	f := &fact{form: asNode, id: uint64(id), subject: e, text: v.text(id, "text"), topic: v.text(id, "topic"), turn: v.positionOf(id)}
+	if f.turn != "" {
+		f.message = v.text(id, propertyMessage)
+	}
 	for _, name := range [...]string{"episode", "speaker", "said_at", "valid_from", "valid_to", propertyStatements} {
 		f.load(name, v.property(id, name))
 	}
