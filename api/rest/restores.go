@@ -76,6 +76,9 @@ func (h restoreHandlers) prepare(c *call) error {
 	plan := restores.Plan{Tenant: c.parameter("id")}
 	err := c.fields(func(o *body.Object) {
 		o.Decode(&request)
+		if o.Has("database") && request.Database == "" {
+			o.Refuse("database", "is empty: name the one to replace, or leave it out to replace all")
+		}
 		plan.AsOfMs = parseTime(o, "as_of", request.AsOf)
 		for _, d := range request.Databases {
 			plan.Databases = append(plan.Databases, fsm.RestoreDatabase{

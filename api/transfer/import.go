@@ -17,7 +17,8 @@ import (
 // Target is the database of an import. What it refuses is a *refusal.Error.
 //
 // If it also has the method IsNamed(ctx, name string) (bool, error), a statement whose USE names another database is a bad line,
-// which Check finds. Otherwise the database refuses the statement's step.
+// which Check finds. Otherwise the database refuses the statement's step. If it has the method Inspect, which is like Query, inferred
+// types are made to agree with those in the database.
 type Target interface {
 	// Write writes a step at most once.
 	Write(ctx context.Context, s step.Step) (step.Receipt, error)
@@ -109,6 +110,9 @@ func New(ctx context.Context, plan *source.Plan, c Config) (_ *Import, err error
 		c.Rest = func() {}
 	}
 	im := &Import{plan: plan, config: c, stored: map[string]*space{}}
+	if err := im.adoptTypes(ctx); err != nil {
+		return nil, err
+	}
 	for _, l := range plan.Lookups {
 		if im.stored[l.Space], err = im.lookUp(ctx, l); err != nil {
 			return nil, err

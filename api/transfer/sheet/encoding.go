@@ -11,7 +11,10 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	textencoding "golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/htmlindex"
+	"golang.org/x/text/transform"
 
 	"github.com/hivellm/nexus/api/input"
 )
@@ -33,7 +36,25 @@ func Decode(r io.Reader, encoding string, note func(string)) (io.Reader, error) 
 			}
 		}
 	}
-	return nil, fmt.Errorf("the encoding %q is not supported: use utf-8, utf-16, windows-125x, iso-8859-x, cp850, koi8-r or macintosh", encoding)
+	if known, err := htmlindex.Get(encoding); err == nil && known != textencoding.Replacement {
+		return transform.NewReader(r, strict{known.NewDecoder(), encoding}), nil
+	}
+	return nil, fmt.Errorf("the encoding %q is not supported: use a name that browsers know, such as utf-8, windows-1251, shift_jis or gbk, or cp850", encoding)
+}
+
+// strict is a decoder that fails where it would write a replacement character.
+type strict struct {
+	transform.Transformer
+	name string
+}
+
+// Transform implements transform.Transformer.
+func (s strict) Transform(to, from []byte, atEOF bool) (written, read int, err error) {
+	written, read, err = s.Transformer.Transform(to, from, atEOF)
+	if at := bytes.Index(to[:written], []byte(string(utf8.RuneError))); at >= 0 {
+		return at, read, fmt.Errorf("the text has bytes that are not %s: name its encoding with --encoding, or save it as UTF-8", s.name)
+	}
+	return written, read, err
 }
 
 // Fold returns the letters and digits of a name in lower case, so that "Order ID" equals "order_id".

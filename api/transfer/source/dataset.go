@@ -124,27 +124,3 @@ func (t *table) addPartition() {
 		t.plan.addNote(filepath.Base(directory) + ": the column " + v.name + " is read from the names of the directories")
 	}
 }
-
-// listTextColumns and adoptTextColumns make a column text in all parts of a table in CSV if it is in one: which part has 01581 is chance.
-func (t *table) listTextColumns() error {
-	if directory, isPart := t.partOf(); isPart && t.typed == nil {
-		for _, c := range t.columns {
-			if !c.declared && c.typ == stringType && c.tally.Cells() > 0 {
-				t.plan.textColumns[partitionColumn{directory, c.name}] = true
-			}
-		}
-	}
-	return nil
-}
-
-func (t *table) adoptTextColumns() error {
-	if directory, isPart := t.partOf(); isPart && t.typed == nil {
-		for _, c := range t.columns {
-			if !c.declared && isNumber(c.typ.Kind) && t.plan.textColumns[partitionColumn{directory, c.name}] {
-				t.keepAsWritten(c, "it is in another part of the table")
-			}
-		}
-		t.typeLinks()
-	}
-	return nil
-}

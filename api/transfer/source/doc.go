@@ -5,7 +5,7 @@
 //
 // The content of a file shows its format (detect.go). A table is read once to find the types and styles of its columns (survey.go),
 // gets its meaning from its header (header.go, dialect.go) or from options and guesses (mapping.go), and is then read row by row
-// (rows.go). Plain records in JSON, Parquet and worksheets are tables whose cells have types (typed.go). GraphML and APOC's JSON say
+// (rows.go). retype.go gives a property one type in all files and in the database. Plain records in JSON, Parquet and worksheets are tables whose cells have types (typed.go). GraphML and APOC's JSON say
 // themselves what is a node (graph.go). The old statements of a dump are translated (legacy.go).
 //
 // To add an option, add a row to Options: the command line and POST /ingest both take theirs from it. Call use where it takes

@@ -35,6 +35,9 @@ type table struct {
 	typed     typedRows
 	cells     []Cell
 	worksheet bool
+	// doubt is set if the header may be in either of two lines; wordsLine, if the first row could be one.
+	doubt     error
+	wordsLine int
 	rows      int // as far as the survey has counted them
 	// partition has the cells that the file's directories add to each row, after those of names.
 	partition []sheet.Cell
@@ -67,12 +70,17 @@ type column struct {
 	declared bool // typ was given, and is not to be guessed
 	spelled  bool // an option has spelled the property
 	unnamed  bool // the header has no name for it
+	repeats  bool // an earlier column has its name in the header
 	emptyKey bool // an export has stored it under the key ""
 	nested   bool // a note has told of its objects
 	// asWritten is set if numbers are kept as the text that the file shows; byValue, if as keys they are still compared as numbers.
 	asWritten, byValue bool
 	// identifier is set if the numbers must not be rewritten.
 	identifier bool
+	// becomes is the kind of its property, if another file or the database has decided that.
+	becomes value.Kind
+	// seen has the first spelling of each number, while equal ones are looked for in all files.
+	seen map[string]string
 	findings
 	kinds     kindTally
 	spellings spellings
@@ -118,14 +126,13 @@ func (t *table) readHeader(header []string, quoted []bool) error {
 	if line := t.layout.HeaderLine; line > 1 && t.given.one("header-line") == "" {
 		t.note("line %d is taken for the header, and what is above it is left out as a title; --header-line names another", line)
 	}
-	leading := true
 	for at, cell := range header {
 		c := &column{at: at, typ: stringType, declared: !t.plain}
-		t.columns, leading = append(t.columns, c), leading && cell == ""
+		t.columns = append(t.columns, c)
 		var err error
 		switch {
-		case cell == "": // the first ones are where pandas and R write the names of rows
-			if c.name, c.unnamed, c.declared = positionName(at), true, false; leading && t.plain || t.typed != nil && !t.worksheet {
+		case cell == "":
+			if c.name, c.unnamed, c.declared = positionName(at), true, false; t.plain || t.typed != nil && !t.worksheet {
 				c.property = c.name
 			}
 		case t.dialect != neo4jAdmin:
@@ -142,9 +149,33 @@ func (t *table) readHeader(header []string, quoted []bool) error {
 	if t.dialect == apocCSV {
 		t.id = t.key
 	}
+	t.numberRepeats()
 	t.addPartition()
 	t.hidePosition()
 	return t.declareColumns()
+}
+
+// numberRepeats calls the second column with a name NAME_2, and so on.
+func (t *table) numberRepeats() {
+	if !t.plain {
+		return
+	}
+	taken, counts := map[string]bool{}, map[string]int{}
+	for _, c := range t.columns {
+		taken[c.name] = true
+	}
+	for _, c := range t.columns {
+		name := c.name
+		if counts[name]++; counts[name] == 1 || c.property == "" {
+			continue
+		}
+		for ; taken[c.name]; counts[name]++ {
+			c.name = fmt.Sprintf("%s_%d", name, counts[name])
+		}
+		counts[name]--
+		c.property, c.repeats, taken[c.name] = c.name, true, true
+		t.note("column %d is called %.40q like an earlier one, so its property is %s; --column %[3]s:auto:NAME names it", c.at+1, name, c.name)
+	}
 }
 
 // text returns what a cell stands for.

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"math/bits"
@@ -16,7 +17,8 @@ import (
 // would lose that difference. Any other column stays numeric, with a note.
 
 // Words with which the name of a column ends. identifierWords name nothing else; referenceWords may also name a quantity, and
-// count only if two values would become equal. numberingWords name an identifier if they are the whole name.
+// count only if two values would become equal. numberingWords name an identifier if they are the whole name, unless all
+// numbers have the same number of decimals, as amounts do.
 var (
 	numberingWords  = strings.Fields("release build rev section chapter clause paragraph edition wbs icd")
 	identifierWords = strings.Fields("id ids uid identifier key code version versions ver semver revision sku firmware")
@@ -84,6 +86,23 @@ func (s *spellings) vary() bool {
 	return slices.ContainsFunc(s.lengths[:], func(lengths uint16) bool { return bits.OnesCount16(lengths) > 1 })
 }
 
+// uniform reports whether all numbers are written with the same number of decimals.
+func (s *spellings) uniform() bool {
+	var all uint16
+	for _, lengths := range s.lengths {
+		all |= lengths
+	}
+	return bits.OnesCount16(all) <= 1
+}
+
+// join adds what is known of the same column in another file.
+func (s *spellings) join(other *spellings) {
+	for i, lengths := range other.lengths {
+		s.lengths[i] |= lengths
+	}
+	s.padded, s.irregular = cmp.Or(s.padded, other.padded), s.irregular || other.irregular
+}
+
 // refers reports whether a column names the nodes of relationships.
 func (t *table) refers(c *column) bool {
 	return c == t.from || c == t.to || slices.ContainsFunc(t.links, func(l *column) bool { return l.at == c.at })
@@ -99,7 +118,8 @@ func (t *table) settleValues() error {
 		if c.declared || c.property == "" {
 			continue
 		}
-		c.identifier = t.hasKeys(c) || c == mergeKey || namedLike(c.name, identifierWords) || slices.Contains(numberingWords, sheet.Fold(c.name))
+		numbering := slices.Contains(numberingWords, sheet.Fold(c.name))
+		c.identifier = t.hasKeys(c) || c == mergeKey || namedLike(c.name, identifierWords) || numbering && !c.spellings.uniform()
 		distinct := c.identifier || namedLike(c.name, referenceWords)
 		if t.typed != nil {
 			t.settleKinds(c)
@@ -112,7 +132,13 @@ func (t *table) settleValues() error {
 		case c.identifier && fractions && c.spellings.padded != "":
 			t.keepAsWritten(c, "it is an identifier, and "+c.spellings.padded+" would lose its last digit as a number")
 		case distinct && (c.spellings.vary() || c.spellings.irregular), fractions && t.typed == nil && c.spellings.vary():
-			suspects = append(suspects, &suspect{column: c, distinct: distinct, seen: map[string]string{}})
+			if c.seen == nil {
+				c.seen = map[string]string{}
+				defer func() { c.seen = nil }()
+			}
+			suspects = append(suspects, &suspect{column: c, distinct: distinct})
+		case numbering && fractions && c.spellings.padded != "":
+			t.note("%s is a double, so %s loses its last digit; --column %[1]s:string keeps it", c.name, c.spellings.padded)
 		}
 	}
 	if err := t.settleSuspects(suspects); err != nil {
@@ -139,10 +165,9 @@ func (t *table) keepAsWritten(c *column, why string) {
 // suspect is a column in which two spellings may be one number.
 type suspect struct {
 	*column
-	distinct bool              // they must stay different
-	seen     map[string]string // the first spelling of each number
-	equal    string            // two that were found
-	partial  bool              // seen lacks some
+	distinct bool   // they must stay different
+	equal    string // two that were found
+	partial  bool   // seen lacks some
 }
 
 // A table remembers up to maxSpellings numbers, of about spellingBytes each.
@@ -174,6 +199,9 @@ func (t *table) settleSuspects(suspects []*suspect) error {
 // findEqual reads the table again, until each column has shown two spellings of one number.
 func (t *table) findEqual(suspects []*suspect) error {
 	open, kept := len(suspects), 0
+	for _, s := range suspects {
+		kept += len(s.seen)
+	}
 	return t.scan(func(_ int, cells []sheet.Cell) error {
 		for _, s := range suspects {
 			number, text := t.numberIn(s.column, cells)
@@ -181,7 +209,7 @@ func (t *table) findEqual(suspects []*suspect) error {
 			case number == "", s.equal != "", first == text:
 			case known:
 				s.equal, open = first+" and "+text, open-1
-			case kept == maxSpellings:
+			case kept >= maxSpellings:
 				s.partial = true
 			default:
 				s.seen[number], kept = text, kept+1

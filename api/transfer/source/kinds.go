@@ -24,7 +24,9 @@ type kindTally struct {
 
 var (
 	leadingZero = regexp.MustCompile(`^(?:\D*[^\d.]|\D*\pL\.)?0[-/() ]*\d`)
-	maskedCode  = regexp.MustCompile(`\d[-/)] ?\d|^\pL+[-/]?\d`)
+	// paddedAmount is a number that is shown with a leading zero only to fill its column.
+	paddedAmount = regexp.MustCompile(`^\D*\d+\.\d+$`)
+	maskedCode   = regexp.MustCompile(`\d[-/)] ?\d|^\pL+[-/]?\d`)
 )
 
 func (t *table) tallyTyped(c *column, line int) {
@@ -55,7 +57,7 @@ func (t *table) tallyTyped(c *column, line int) {
 }
 
 func (k *kindTally) addShown(text string) {
-	if leadingZero.MatchString(text) {
+	if leadingZero.MatchString(text) && !paddedAmount.MatchString(text) {
 		k.code = strings.Clone(text)
 	} else if k.masked == "" && maskedCode.MatchString(text) {
 		k.masked = strings.Clone(text)

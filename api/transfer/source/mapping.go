@@ -26,17 +26,21 @@ func (p *Plan) addTables() (first error) {
 	}
 	p.tables = slices.DeleteFunc(slices.Clone(all), func(t *table) bool { return t.preview.problem != nil })
 	first = cmp.Or(first, p.findNodeKeys(), p.weighEnds())
-	for _, stage := range []func(*table) error{
-		(*table).refuseHeaderFile, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships, (*table).settleValues,
-		(*table).listTextColumns, (*table).adoptTextColumns, (*table).settle, (*table).findTargets,
-	} {
-		for _, t := range p.tables {
-			if t.preview.problem == nil {
-				t.preview.problem = t.named(stage(t))
-				first = cmp.Or(first, t.preview.problem)
+	run := func(stages ...func(*table) error) {
+		for _, stage := range stages {
+			for _, t := range p.tables {
+				if t.preview.problem == nil {
+					t.preview.problem = t.named(stage(t))
+					first = cmp.Or(first, t.preview.problem)
+				}
 			}
 		}
 	}
+	run((*table).refuseHeaderFile, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships)
+	p.joinSpellings()
+	run((*table).settleValues, (*table).settle)
+	first = cmp.Or(first, p.alignTypes())
+	run((*table).findTargets)
 	if p.tables = all; first != nil {
 		return first
 	}
@@ -44,7 +48,17 @@ func (p *Plan) addTables() (first error) {
 	for _, t := range p.tables {
 		t.addParts()
 	}
+	p.describeTables()
 	return nil
+}
+
+func (p *Plan) describeTables() {
+	p.Mapping, p.Tables = nil, nil
+	for _, t := range p.tables {
+		if t.plain {
+			p.Mapping, p.Tables = append(p.Mapping, t.titled(t.describe())), append(p.Tables, t.mapping())
+		}
+	}
 }
 
 // refuseHeaderFile refuses a table without rows that seems to be the header of another, whose first row would be taken for one.
@@ -256,7 +270,7 @@ func (t *table) findTargets() error {
 			return fmt.Errorf("%s refers to %s, but that is not the id of %s: name the column there with --id", c.name, cmp.Or(c.target, label), other.Name)
 		case other != nil:
 			if c.space = other.key.space; t.createsEnds {
-				c.implied = &impliedNode{other.labels, other.key.property, other.key.typ.Kind == value.KindInt}
+				c.implied = &impliedNode{other.labels, other.key.property, other.key.storedType().Kind == value.KindInt}
 			}
 		case t.createsEnds:
 			t.imply(c, cmp.Or(label, defaultLabel), cmp.Or(property, "id"))
@@ -290,10 +304,6 @@ func (t *table) addParts() {
 	t.input.addParts(t.readRows, t.from != nil && t.key != nil && !t.exported, t.from != nil && t.key == nil)
 	if len(t.links) > 0 {
 		p.Parts = append(p.Parts, Part{t.input, relationships, t.readLinks})
-	}
-	if t.plain {
-		p.Mapping = append(p.Mapping, t.titled(t.describe()))
-		p.Tables = append(p.Tables, t.mapping())
 	}
 }
 
@@ -332,10 +342,10 @@ func (t *table) describe() string {
 		say("link", c.name, c.linkType, c.target)
 	}
 	for _, c := range t.properties {
-		if sheet.Fold(c.name) != sheet.Fold(c.property) {
-			say("column", c.name, c.typ.String(), c.property)
-		} else if c.typ.Kind != value.KindString || c.typ.List {
-			say("column", c.property, c.typ.String())
+		if typ := c.storedType(); sheet.Fold(c.name) != sheet.Fold(c.property) {
+			say("column", c.name, typ.String(), c.property)
+		} else if typ.Kind != value.KindString || typ.List || c.becomes != value.KindNull {
+			say("column", c.property, typ.String())
 		}
 	}
 	return strings.Join(words, " ")

@@ -22,7 +22,8 @@ type Option struct {
 var Options = []Option{
 	{"format", "`FORMAT`: csv, edgelist, json, jsonl, cypher, graphml, parquet or xlsx (default: by the content, else by the name)",
 		[]string{"csv", "edgelist", "json", "jsonl", "cypher", "graphml", "parquet", "xlsx"}, "files that can have this format"},
-	{"encoding", "`NAME` of the encoding, such as windows-1251 (default: UTF-8, UTF-16 or Windows-1252, as found)", nil, "text files"},
+	{"sheet", "`NAME` of a workbook's sheet to import; may be repeated (default: all visible ones)", nil, "workbooks that have this sheet"},
+	{"encoding", "`NAME` of the encoding, such as windows-1251 or shift_jis (default: UTF-8, UTF-16 or Windows-1252, as found)", nil, "text files"},
 	{"delimiter", "`CHARACTER` between fields, tab, or space for any run of spaces and tabs (default: as found)", nil, "CSV"},
 	{"array-delimiter", "`TEXT` between the items of a list (default: a semicolon)", nil, "columns of labels and of lists, such as --column tags:string[]"},
 	{"header-line", "`NUMBER` of the line with the column names (default: the first below a title)", nil, "CSV and worksheets"},
@@ -46,7 +47,7 @@ var Options = []Option{
 }
 
 // repeatable are the options of which each value counts; of the others only the last does.
-var repeatable = []string{"null", "link", "column"}
+var repeatable = []string{"null", "link", "column", "sheet"}
 
 // Given has the values of options by their names.
 type Given map[string][]string
@@ -128,7 +129,9 @@ func (in *input) use(name string) {
 // useAll is for a file without records, which no option is wrong for.
 func (in *input) useAll() {
 	for name := range in.written {
-		in.use(name)
+		if name != "sheet" {
+			in.use(name)
+		}
 	}
 }
 

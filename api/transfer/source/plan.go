@@ -24,6 +24,8 @@ type File struct {
 	Head func() (io.ReadCloser, error)
 	// Table is set instead of Open for a file that the caller has decoded.
 	Table *Table
+	// Sheet is the name of the file within its workbook.
+	Sheet string
 	// Found marks a file that the user has not named, but its folder or archive. Unless its name says that it holds data, it is
 	// left out with a note where another would be refused.
 	Found bool
@@ -67,9 +69,8 @@ type Plan struct {
 	used          map[givenValue]bool
 	given         Given
 	// named has all that FILE= can name: the files, and the arrays of documents.
-	named       []File
-	partitions  map[partitionColumn]value.Kind
-	textColumns map[partitionColumn]bool
+	named      []File
+	partitions map[partitionColumn]value.Kind
 }
 
 // Lookup asks for the keys of nodes in the database.
@@ -133,7 +134,7 @@ func NewPlan(files []File, given Given) (*Plan, error) { return NewPlanWithin(fi
 // NewPlanWithin reads the files as far as is needed to know how to import them. Now and when its parts are read, one at a
 // time, grow is asked for the memory of a record before it is parsed. Its error ends the reading.
 func NewPlanWithin(files []File, given Given, grow func(bytes int64) error) (*Plan, error) {
-	p := &Plan{memory: newRecordMemory(grow), files: len(files), used: map[givenValue]bool{}, textColumns: map[partitionColumn]bool{}, Merge: given.merges()}
+	p := &Plan{memory: newRecordMemory(grow), files: len(files), used: map[givenValue]bool{}, Merge: given.merges()}
 	p.given, p.named, p.partitions = given, slices.Clone(files), partitionKinds(files)
 	for _, file := range files {
 		in := &input{File: file, plan: p}
@@ -164,7 +165,12 @@ func NewPlanWithin(files []File, given Given, grow func(bytes int64) error) (*Pl
 // add adds the file to the plan.
 func (in *input) add() error {
 	p := in.plan
-	switch {
+	switch chosen := in.chooseSheet(); {
+	case chosen && in.LeftOut != "":
+		return &OptionError{"sheet", in.Sheet, in.LeftOut}
+	case in.Sheet != "" && in.given["sheet"] != nil && !chosen:
+		in.leaveOut("the sheet is not among the chosen ones")
+		return nil
 	case in.LeftOut != "":
 		in.leaveOut(in.LeftOut)
 		return nil
@@ -200,6 +206,16 @@ func (in *input) add() error {
 		p.tables = append(p.tables, &table{input: in})
 	}
 	return nil
+}
+
+// chooseSheet reports whether --sheet names the file. Spreadsheets ignore the letter case of such names.
+func (in *input) chooseSheet() (chosen bool) {
+	for i, name := range in.given["sheet"] {
+		if in.Sheet != "" && strings.EqualFold(name, in.Sheet) {
+			chosen, in.plan.used[givenValue{"sheet", in.written["sheet"][i]}] = true, true
+		}
+	}
+	return chosen
 }
 
 // leaveOutUnclear leaves out a file whose name does not say that it holds data, unless its content does. err is that of

@@ -204,8 +204,8 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 	return nil
 }
 
-// parse returns the value of a cell that is not null.
-func (t *table) parse(c *column, text string) (value.Value, error) {
+// parseOwn returns the value of a cell that is not null, in the type of its column.
+func (t *table) parseOwn(c *column, text string) (value.Value, error) {
 	switch {
 	case t.typed != nil:
 		return t.parseTyped(c, text)

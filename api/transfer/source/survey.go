@@ -49,7 +49,7 @@ func (t *table) survey() error {
 	case t.rows == 0 && t.Head == nil:
 		t.note("the table has no rows")
 	}
-	return t.named(cmp.Or(t.checkHeader(), t.settleTypes()))
+	return t.named(cmp.Or(t.doubt, t.checkHeader(), t.settleTypes()))
 }
 
 func (t *table) surveyText(text io.Reader) (err error) {
@@ -100,6 +100,7 @@ func (t *table) tally(each func(rowFunc) error) error {
 	types, first, last, matrix, repeated, totalled := t.column("type"), "", 0, 0, false, false
 	err := each(func(line int, cells []sheet.Cell) error {
 		t.sample(cells)
+		t.weighFirstRow(line, cells)
 		if t.rows++; len(open) == 0 && !t.plain {
 			return io.EOF
 		}
@@ -128,6 +129,19 @@ func (t *table) tally(each func(rowFunc) error) error {
 		return errors.New("this is an adjacency matrix, which is not read: save it as a list of edges, or say --label to get a node for each row")
 	}
 	return err
+}
+
+// weighFirstRow doubts a header that lacks a name, if a full row of words follows it, and then a number: it may be a title.
+func (t *table) weighFirstRow(line int, cells []sheet.Cell) {
+	numeric := func(cell sheet.Cell) bool { return cell.Text != "" && strings.Trim(cell.Text, "0123456789.,-") == "" }
+	switch {
+	case t.rows == 0 && t.plain && (t.typed == nil || t.worksheet) && t.given.one("header-line")+t.given.one("names") == "":
+		if t.names[0] != "" && slices.Contains(t.names, "") && !slices.ContainsFunc(cells, func(cell sheet.Cell) bool { return cell.Text == "" || numeric(cell) }) {
+			t.wordsLine = line
+		}
+	case t.rows == 1 && t.wordsLine > 0 && slices.ContainsFunc(cells, numeric):
+		t.doubt = record.Faultf(t.wordsLine, 0, "this row may be the header, as line %d lacks a name: say --header-line %[1]d or --header-line %d", t.layout.HeaderLine, t.wordsLine)
+	}
 }
 
 // noteTotals tells of a row whose first text suggests totals, and reports whether it is one.
@@ -190,7 +204,8 @@ func (t *table) checkHeader() error {
 		}
 	}
 	for at, name := range t.names {
-		if t.names[0] != "" && (at == 0 && strings.Trim(name, "0123456789.-") == "" || !(years > 1 && year.MatchString(name)) && t.columns[at].fits(name)) {
+		repeated := name != "" && t.columns[at].repeats
+		if (t.names[0] != "" || repeated) && (at == 0 && strings.Trim(name, "0123456789.-") == "" || !(years > 1 && year.MatchString(name)) && t.columns[at].fits(name)) {
 			return record.Faultf(t.layout.HeaderLine, at+1, "%.40q looks like data, not like a column's name: %s", name, headerAdvice)
 		}
 	}
@@ -222,7 +237,7 @@ func (c *column) fits(text string) bool {
 	return own != value.KindString && (own == kind || isNumber(own) && isNumber(kind))
 }
 
-// settleTypes gives each column its type and its style: the one that was given, else its own. No column depends on another.
+// settleTypes gives each column its type and its style: the one that was given, else its own.
 func (t *table) settleTypes() error {
 	for _, c := range t.columns {
 		if c.unnamed && c.property != "" && c.empty < t.rows {

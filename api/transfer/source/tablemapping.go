@@ -28,6 +28,8 @@ type TableMapping struct {
 	Samples [][]string `json:"samples,omitempty"`
 	// Path is File with the directory, archive or workbook that contains it.
 	Path string `json:"path,omitempty"`
+	// Sheet is the table's name in its workbook.
+	Sheet string `json:"sheet,omitempty"`
 	// Format is csv, edgelist, json, parquet or xlsx. Of a stream, Rows counts only the head.
 	Format string `json:"format"`
 	Rows   int    `json:"rows"`
@@ -51,7 +53,7 @@ type ColumnMapping struct {
 
 // mapping has the facts of describe, and all columns.
 func (t *table) mapping() TableMapping {
-	m := TableMapping{Path: t.Name, Format: t.formatName(), Rows: t.rows, CreatesEnds: t.createsEnds && (t.from != nil || t.links != nil)}
+	m := TableMapping{Path: t.Name, Sheet: t.Sheet, Format: t.formatName(), Rows: t.rows, CreatesEnds: t.createsEnds && (t.from != nil || t.links != nil)}
 	if err := t.preview.problem; err != nil {
 		m.Problem = strings.TrimLeft(strings.TrimPrefix(err.Error(), t.Name), ":, ")
 	}
@@ -79,7 +81,7 @@ func (t *table) mapping() TableMapping {
 	if t.listsColumns() {
 		m.Samples = t.preview.samples
 		for _, c := range t.columns {
-			m.Columns = append(m.Columns, ColumnMapping{c.name, c.typ.String(), c.property})
+			m.Columns = append(m.Columns, ColumnMapping{c.name, c.storedType().String(), c.property})
 		}
 	}
 	return m

@@ -32,7 +32,15 @@ func (t *table) findWorksheetHeader() error {
 		return fmt.Errorf("line %d has no header", given.HeaderLine)
 	case given.HeaderLine == 0:
 		t.layout.HeaderLine = top.first + sheet.FindHeader(top.rows)
-		for top.continues[t.layout.HeaderLine+1] { // the last row of a header has the names, those above it group them
+		for { // the last row of a header has the names, those above it group them
+			line := t.layout.HeaderLine
+			continues, doubtful := top.continues(line + 1 - top.first)
+			if doubtful {
+				t.doubt = record.Faultf(line+1, 0, "this row shares a merged cell with the header, and may be data or a part of the header: say --header-line %d or --header-line %d", line, line+1)
+			}
+			if !continues {
+				break
+			}
 			t.layout.HeaderLine++
 		}
 	}
@@ -60,12 +68,57 @@ func (t *table) noteGap(rows [][]string) {
 type sheetTop struct {
 	first int
 	rows  [][]string
-	// continues has the lines that share a merged cell with the one above.
-	continues map[int]bool
+	cells [][]Cell
+}
+
+func (top *sheetTop) cell(row, at int) Cell {
+	if at < len(top.cells[row]) {
+		return top.cells[row][at]
+	}
+	return Cell{}
+}
+
+// continues reports whether a row is a part of the header that the row above it begins. It is if they share a merged cell that names a
+// column of the table, or if all its own cells stand below names of groups. A merged box beside the table says nothing.
+func (top *sheetTop) continues(row int) (continues, doubtful bool) {
+	if row >= len(top.cells) || slices.ContainsFunc(top.cells[row], isMeasure) {
+		return false, false
+	}
+	shares, grouped, ungrouped := false, false, false
+	for at, cell := range top.cells[row] {
+		switch above := top.cell(row-1, at); {
+		case cell.FromAbove:
+			filled, rows := top.below(row, at)
+			shares, continues, doubtful = true, continues || filled > 0 && 2*filled >= rows, doubtful || filled > 0
+		case cell.Value.IsNull():
+		case above.FromLeft || top.cell(row-1, at+1).FromLeft:
+			grouped = true
+		default:
+			ungrouped = true
+		}
+	}
+	continues = continues || shares && grouped && !ungrouped
+	return continues, doubtful && !continues
+}
+
+// below counts the rows below a merged cell, and those of them that have a value in its column.
+func (top *sheetTop) below(row, at int) (filled, rows int) {
+	for row < len(top.cells) && top.cell(row, at).FromAbove {
+		row++
+	}
+	for ; row < len(top.cells); row++ {
+		if cell := top.cell(row, at); !cell.Value.IsNull() && !cell.FromLeft {
+			filled++
+		}
+		if top.cells[row] != nil {
+			rows++
+		}
+	}
+	return filled, rows
 }
 
 func (t *table) worksheetTop(from int) (sheetTop, error) {
-	top := sheetTop{continues: map[int]bool{}}
+	var top sheetTop
 	err := t.Table.read(func(line int, cells []Cell) error {
 		if line < from {
 			return nil
@@ -77,11 +130,11 @@ func (t *table) worksheetTop(from int) (sheetTop, error) {
 		}
 		texts := make([]string, len(cells))
 		for at, cell := range cells {
-			if top.continues[line] = top.continues[line] || cell.FromAbove; !cell.FromLeft { // a title across all columns is one cell
+			if !cell.FromLeft { // a title across all columns is one cell
 				texts[at] = cellText(cell.Value)
 			}
 		}
-		top.continues[line] = top.continues[line] && !slices.ContainsFunc(cells, isMeasure)
+		top.cells = append(append(top.cells, make([][]Cell, line-top.first-len(top.cells))...), slices.Clone(cells))
 		top.rows = append(append(top.rows, make([][]string, line-top.first-len(top.rows))...), texts)
 		return nil
 	})
@@ -98,7 +151,7 @@ func isMeasure(cell Cell) bool {
 
 // worksheetRows is the typedRows of what stands below the header. It tells of rows that may not belong to the table.
 func (t *table) worksheetRows(_ io.Reader, row func(int, []Cell) error, _ func(*record.Fault) error) error {
-	previous, told := 0, map[string]bool{}
+	previous, told, left := 0, map[string]bool{}, make([]bool, len(t.names)) // left: the column has left the cell of its name
 	tell := func(format string, line int) {
 		if !told[format] {
 			told[format] = true
@@ -115,6 +168,14 @@ func (t *table) worksheetRows(_ io.Reader, row func(int, []Cell) error, _ func(*
 			tell("line %d follows an empty row, and is read like any other: delete it if it begins a remark or another table", line)
 		}
 		previous = line
+		for at := range left {
+			if left[at] = left[at] || at >= len(cells) || !cells[at].FromAbove || t.layout.HeaderLine == 0; !left[at] {
+				cells[at] = Cell{}
+			}
+		}
+		if !slices.ContainsFunc(cells, func(cell Cell) bool { return !cell.Value.IsNull() }) {
+			return nil
+		}
 		heading := isHeading(cells)
 		for at, cell := range cells {
 			switch {

@@ -28,6 +28,10 @@ func TestImport_ReadsFilesInThisProcessAndLeavesNone(t *testing.T) {
 	temporary := t.TempDir()
 	t.Setenv("TMPDIR", temporary)
 	b := open(t, start(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/cypher" { // for the types that the database has
+			must(io.WriteString(w, `{"rows":[[0,[]]]}`))
+			return
+		}
 		if r.URL.Path != "/ingest/check" {
 			t.Errorf("a node got %s", r.URL)
 		}

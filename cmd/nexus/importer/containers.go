@@ -84,7 +84,7 @@ func (f *Files) addWorkbook(file source.File, content *io.SectionReader) error {
 		if tables == 1 && sheet.Table != nil {
 			name = file.Name
 		}
-		f.List = append(f.List, source.File{Name: name, Found: true, Table: sheet.Table, LeftOut: sheet.LeftOut})
+		f.List = append(f.List, source.File{Name: name, Sheet: sheet.Name, Found: true, Table: sheet.Table, LeftOut: sheet.LeftOut})
 	}
 	return err
 }

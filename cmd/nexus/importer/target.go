@@ -26,6 +26,15 @@ func (r *Remote) Target(ctx context.Context) (*Target, error) {
 	return &Target{Remote: r, ImportTarget: described, named: map[string]bool{}}, nil
 }
 
+// Inspect is Query for what the import asks by itself.
+func (t *Target) Inspect(ctx context.Context, text string) ([]byte, error) {
+	row, err := t.Query(ctx, text)
+	if problem, ok := errors.AsType[*client.Problem](err); ok {
+		return nil, &refusal.Error{Code: problem.Code, Detail: problem.Detail, Hint: problem.Hint}
+	}
+	return row, err
+}
+
 // IsNamed reports whether a name in USE stands for the import's database. Only the cluster knows the home database of a key.
 func (t *Target) IsNamed(ctx context.Context, name string) (bool, error) {
 	if own, known := t.named[name]; known || tenancy.CheckDatabaseName(name) != nil {

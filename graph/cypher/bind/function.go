@@ -6,6 +6,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/library"
+	"github.com/hivellm/nexus/graph/editdistance"
 )
 
 func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
@@ -29,7 +30,8 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 		if instead, refused := insteadOf(name); refused {
 			return AnyType, b.unsupported(x, name+"()", instead)
 		}
-		err := b.fail(x, ast.SyntaxError, "UnknownFunction", "unknown function %s()", name)
+		err := ast.NewError(b.text, x.Pos().Start, "UnknownFunction", "unknown function "+name+"()")
+		err.Type, err.Hint = ast.SyntaxError, nearestFunction(name)
 		return AnyType, ast.WithCondition(err, ast.NewCondition(ast.ConditionUnknownFunction, name))
 	}
 	if !f.Accepts(len(x.Args)) {
@@ -95,4 +97,23 @@ func HasGuard(e ast.Expr) (found bool) {
 		return !found && !searches(x)
 	})
 	return found
+}
+
+// nearestFunction returns a hint at the function that an unknown name is a typing error of, or "".
+func nearestFunction(name string) (hint string) {
+	wanted, within := []byte(strings.ToLower(name)), min(len(name)/4, 2)
+	consider := func(known string) {
+		if within > 0 && len(known) >= len(wanted)-within {
+			if d, _ := editdistance.Bytes(wanted, []byte(strings.ToLower(known)), within); d <= within {
+				hint, within = "did you mean "+known+"()?", d-1
+			}
+		}
+	}
+	for _, f := range library.Aggregates() {
+		consider(f.Name)
+	}
+	for _, f := range library.Functions() {
+		consider(f.Name)
+	}
+	return hint
 }

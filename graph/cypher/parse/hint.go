@@ -31,7 +31,7 @@ func (p *parser) hint(t token, candidates []keyword) string {
 	}
 	best, distance := notKeyword, 3
 	for _, candidate := range candidates {
-		if d, _ := editdistance.Bytes([]byte(word), []byte(keywordWords[candidate]), distance-1); d < distance {
+		if d, _ := editdistance.Bytes([]byte(word), []byte(keywordWords[candidate]), distance-1); d < distance && (d == 1 || word[0] == keywordWords[candidate][0]) {
 			best, distance = candidate, d
 		}
 	}

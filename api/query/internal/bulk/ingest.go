@@ -128,6 +128,16 @@ func (t ingestTarget) Query(ctx context.Context, text string) ([]byte, error) {
 	return row, err
 }
 
+// Inspect is Query for what the import asks by itself, which its price includes.
+func (t ingestTarget) Inspect(ctx context.Context, text string) ([]byte, error) {
+	var row lastRow
+	_, err := t.transfers.query(ctx, statement.Request{Principal: t.Principal, Database: t.Database, Query: text, ReadOnly: true, Paid: true}, &row)
+	if err != nil {
+		return nil, t.transfers.explainer.Explain(err)
+	}
+	return row, nil
+}
+
 // IsNamed reports whether a name in USE stands for the import's database.
 func (t ingestTarget) IsNamed(_ context.Context, name string) (bool, error) {
 	binding := t.Principal.Binding()

@@ -112,6 +112,9 @@ func (p *program) runQuery(ctx context.Context, cluster *client.Client, path str
 	if err := printer.Result(answer); err != nil {
 		return err
 	}
+	if printer.Format == output.FormatTable && path == "/cypher" { // for a person, outside a transaction that may have added names
+		defer noteUnknownNames(ctx, cluster, printer, q, answer)
+	}
 	if printer.Format == output.FormatTable || printer.Format == output.FormatCSV {
 		return noteSummary(printer, answer)
 	}

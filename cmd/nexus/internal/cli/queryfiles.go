@@ -61,6 +61,7 @@ func postQuery(ctx context.Context, cluster *client.Client, path string, q query
 	}
 	answer, err := cluster.Do(ctx, http.MethodPost, path, body)
 	if problem, ok := errors.AsType[*client.Problem](err); ok {
+		advise(problem, q.Query)
 		explainFiles(problem, files.Len() > 0, q.files.OnNode)
 	}
 	return answer, withCaret(err, q.Query)

@@ -109,6 +109,9 @@ func (p *program) backupRestoreCommand() *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
 			o.path, o.tellLoss = arguments[0], true
+			if err := one.checkSelectors(c); err != nil {
+				return err
+			}
 			switch {
 			case one.tenant != "" && dir == "" && len(nodes) == 0 && !standalone:
 				return p.importTenant(c.Context(), &o, one)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"net/http"
 	"slices"
 	"time"
@@ -48,6 +49,16 @@ func (o *tenantOptions) check() error {
 	return nil
 }
 
+// checkSelectors refuses an empty value, as from a variable that is not set, where its absence would replace more or other data.
+func (o *tenantOptions) checkSelectors(c *cobra.Command) error {
+	for _, name := range []string{"database", "tenant", "into", "to", "cluster-id"} {
+		if flag := c.Flags().Lookup(name); o.replace && flag != nil && flag.Changed && strings.TrimSpace(flag.Value.String()) == "" {
+			return usage("--%s is empty, and without it --replace could replace other data than you mean: give it a value, or leave it out", name)
+		}
+	}
+	return nil
+}
+
 func (p *program) tenantImportCommand() *cobra.Command {
 	var o sourceOptions
 	var one tenantOptions
@@ -55,6 +66,9 @@ func (p *program) tenantImportCommand() *cobra.Command {
 		Use: "import SOURCE", Short: "Create a tenant from an export or a backup, or replace a tenant's data", Long: sourceHelp, Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
 			o.path = arguments[0]
+			if err := one.checkSelectors(c); err != nil {
+				return err
+			}
 			return p.importTenant(c.Context(), &o, one)
 		},
 	}

@@ -16,6 +16,11 @@ import (
 // Parquet decodes a Parquet file.
 func Parquet(in io.ReaderAt, size int64, scratch *Scratch) (*source.Table, error) {
 	table, err := decodeParquet(in, size, scratch)
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		if copied, failed := padded(in, size, scratch); failed == nil {
+			table, err = decodeParquet(copied, copied.Size(), scratch)
+		}
+	}
 	if err != nil {
 		return nil, fmt.Errorf("read the Parquet file: %w", err)
 	}

@@ -44,6 +44,12 @@ export function Files({ job, target }: { job: Job; target: Target }) {
               Mapping
             </Button>
           )}
+          {[...(job.settings.sheets?.keys() ?? [])].some((workbook) => topOf(workbook) === path) && (
+            <Button onClick={() => job.restoreSheets(path, target)}>All sheets</Button>
+          )}
+          {table && job.siblings(table).length > 0 && (
+            <Button icon={X} label="Leave out this sheet" onClick={() => job.leaveOut(table, target)} />
+          )}
           {files.length > 0 && (
             <Button icon={X} label="Remove this file" onClick={() => job.remove((file) => files.includes(file))} />
           )}

@@ -15,6 +15,8 @@ const SHAPING: Option[] = ["format", "encoding", "delimiter", "header_line", "na
 /** The dropped file or directory that a path is in. */
 export const topOf = (path: string) => path.split("/")[0];
 
+const parentOf = (path: string) => path.slice(0, Math.max(0, path.lastIndexOf("/")));
+
 export class Job {
   files: File[] = [];
   tables: Table[] = [];
@@ -70,6 +72,31 @@ export class Job {
     if (SHAPING.some((option) => option in values))
       this.tables = this.tables.map((table) => (table.path === path ? { ...table, edited: false } : table));
     await this.check(target);
+  }
+
+  /** The other sheets of a table's workbook that are to be imported. */
+  siblings({ path, sheet }: Table) {
+    return sheet
+      ? this.tables.filter((other) => other.path !== path && other.sheet && parentOf(other.path) === parentOf(path))
+      : [];
+  }
+
+  async leaveOut(table: Table, target: Target) {
+    const others = this.siblings(table).map(({ sheet }) => sheet!);
+    this.settings.sheets = new Map(this.settings.sheets).set(parentOf(table.path), others);
+    this.tables = this.tables.filter((other) => other !== table);
+    this.readings.delete(table.path);
+    await this.check(target);
+  }
+
+  /** Takes back all sheets within a dropped file or directory. */
+  async restoreSheets(top: string, target: Target) {
+    this.keepSheets((path) => topOf(path) !== top);
+    await this.check(target);
+  }
+
+  private keepSheets(kept: (path: string) => boolean) {
+    this.settings.sheets = new Map([...(this.settings.sheets ?? [])].filter(([path]) => kept(path)));
   }
 
   configure(settings: Partial<Settings>) {
@@ -137,6 +164,7 @@ export class Job {
 
   private keep(files: File[], kept: (path: string) => boolean) {
     this.readings = new Map([...this.readings].filter(([path]) => kept(path)));
+    this.keepSheets(kept);
     this.findings = undefined;
     [this.files, this.tables, this.finished] = [files, this.tables.filter(({ path }) => kept(path)), undefined];
     this.outdate();

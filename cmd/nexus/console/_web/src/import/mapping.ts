@@ -22,6 +22,8 @@ export interface Table {
   file: string;
   /** With the directory, archive or workbook that contains it. */
   path: string;
+  /** Its name in a workbook. */
+  sheet?: string;
   format: string;
   rows: number;
   /** Some values of each column. */
@@ -61,6 +63,8 @@ export interface Settings {
   skip: boolean;
   /** Options as nexus import takes them, one in each line. */
   more: string;
+  /** The sheets to import, by the path of each workbook of which the user has left one out. */
+  sheets?: Map<string, string[]>;
 }
 
 /** The page decides on these. */
@@ -97,13 +101,15 @@ function* optionsOfTable(table: Table): Generator<[string, string]> {
 const scoped = (path: string, value: string) => `${path.replace(/^.*=[^/]*\//, "")}=${value}`;
 
 /** The query of POST /import. */
-export function optionsOf(database: string, tables: Table[], readings: Map<string, Reading>, { merge, skip, more }: Settings) {
+export function optionsOf(database: string, tables: Table[], readings: Map<string, Reading>, settings: Settings) {
+  const { merge, skip, more, sheets = [] } = settings;
   const query = new URLSearchParams({ database, on_error: skip ? "skip" : "stop", ...(merge && { merge: "true" }) });
   for (const table of tables.filter(({ edited }) => edited))
     for (const [name, value] of optionsOfTable(table)) query.append(name, scoped(table.path, value));
   for (const [path, reading] of readings)
     for (const [name, value] of Object.entries(reading))
       if (value && (merge || name !== "merge")) query.append(name, scoped(path, value));
+  for (const [path, names] of sheets) for (const name of names) query.append("sheet", scoped(path, name));
   for (const line of more.split("\n").filter((text) => text.trim())) {
     const [, name, value] = /^\s*--([a-z-]+)(?:=|\s+)(.*?)\s*$/.exec(line) ?? [];
     if (!name) throw new Error(`Write each further option as --NAME VALUE, not as ${clip(line)}.`);

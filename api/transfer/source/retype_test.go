@@ -1,0 +1,124 @@
+package source
+
+import (
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
+)
+
+// imported returns the sorted records of some files of one table, in a database that has kinds for the property v.
+func imported(options string, stored []value.Kind, texts ...string) (lines []string, err error) {
+	var files []File
+	for i, text := range texts {
+		files = append(files, File{Name: fmt.Sprintf("items_%d.csv", i), Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(text)), nil }})
+	}
+	given, _ := url.ParseQuery(options)
+	plan, err := NewPlan(files, Given(given))
+	if err == nil {
+		err = plan.AdoptTypes(func(Owner, []string) (map[string][]value.Kind, error) {
+			return map[string][]value.Kind{"v": stored}, nil
+		})
+	}
+	var l listing
+	for i := 0; err == nil && i < len(plan.Parts); i++ {
+		err = plan.Parts[i].Read(&l)
+	}
+	if err == nil && strings.Contains(l.String(), ", line ") {
+		err = fmt.Errorf("bad lines: %s", &l)
+	}
+	return slices.Sorted(strings.Lines(l.String())), err
+}
+
+func TestFiles_SplitAndReorderedGiveTheSameRecords(t *testing.T) {
+	cells := []string{"", "7", "12345", "01581", "2.5", "3.1", "3.10", "80.00", "9007199254740993", "true", "2024-01-31", "2024-01-31T10:00", "x"}
+	seed.Check(t, func(t *rapid.T) {
+		header := "id," + rapid.SampledFrom([]string{"v", "zip", "rev", "version"}).Draw(t, "name") + "\n"
+		used := rapid.SliceOfN(rapid.SampledFrom(cells), 1, 3).Draw(t, "used")
+		whole, parts := header, slices.Repeat([]string{header}, rapid.IntRange(2, 3).Draw(t, "files"))
+		for i, cell := range rapid.SliceOfN(rapid.SampledFrom(used), 2, 6).Draw(t, "cells") {
+			row := fmt.Sprintf("%d,%s\n", i+1, cell)
+			whole += row
+			parts[rapid.IntRange(0, len(parts)-1).Draw(t, "file")] += row
+		}
+		want, refused := imported("", nil, whole)
+		if got, err := imported("", nil, parts...); refused == nil && err == nil && !slices.Equal(got, want) {
+			t.Fatalf("%q gives %q, but as one file %q", parts, got, want)
+		}
+	})
+}
+
+func TestAdoptTypes_ConvertsOnlyWithoutLoss(t *testing.T) {
+	kinds := func(kinds ...value.Kind) []value.Kind { return kinds }
+	for _, c := range []struct {
+		cell, options string
+		stored        []value.Kind
+		want          string
+	}{
+		{"12345", "", kinds(value.KindString), "v:string=12345"},
+		{"12.50", "", kinds(value.KindString), "v:string=12.50"},
+		{"31.01.2024", "", kinds(value.KindString), "v:string=31.01.2024"},
+		{"12", "", kinds(value.KindFloat), "v:double=12.0"},
+		{"12.0", "", kinds(value.KindInt), "v:long=12"},
+		{"2024-01-31", "", kinds(value.KindLocalDateTime), "v:localdatetime=2024-01-31T00:00"},
+		{"12", "", kinds(value.KindString, value.KindInt), "v:long=12"},
+		{"12", "column=v:long", kinds(value.KindString), "v:long=12"},
+		{"01581", "", kinds(value.KindInt), `would change "01581": say --column v:long`},
+		{"12.5", "", kinds(value.KindInt), "--column v:double"},
+		{"9007199254740993", "", kinds(value.KindFloat), "--column v:long"},
+		{"a;b", "", kinds(value.KindList), "--column v:TYPE[]"},
+	} {
+		if got, err := imported(c.options, c.stored, "id,v\n1,"+c.cell+"\n"); !strings.Contains(fmt.Sprint(got, err), c.want) {
+			t.Errorf("%s beside %v: got %q, %v, want %s", c.cell, c.stored, got, err, c.want)
+		}
+	}
+}
+
+func TestWorksheet_KeepsRowsBesideAMergedCell(t *testing.T) {
+	read := func(rows ...string) string { // ^ is merged with the cell above, < with the one to the left
+		table := &Table{Format: "xlsx", Width: 5, ReadCells: func(row func(int, []Cell) error) error {
+			above := make([]Cell, 5)
+			for i, text := range rows {
+				cells := make([]Cell, 5)
+				for at, word := range strings.Split(text, ",") {
+					switch word {
+					case "":
+					case "^":
+						cells[at] = Cell{Value: above[at].Value, FromAbove: true}
+					case "<":
+						cells[at] = Cell{Value: cells[at-1].Value, FromLeft: true}
+					default:
+						cells[at].Value = value.String(word)
+					}
+				}
+				above = slices.Clone(cells)
+				if err := row(i+1, cells); err != nil {
+					return err
+				}
+			}
+			return nil
+		}}
+		plan, err := NewPlan([]File{{Name: "items.xlsx", Table: table}}, nil)
+		if err != nil {
+			return err.Error()
+		}
+		return fmt.Sprint(plan.Tables[0].Rows, " rows, ", plan.Tables[0].Columns[1].Name)
+	}
+	for want, rows := range map[string][]string{
+		"4 rows, team":                         {"name,team,city,,Remark", "Ann,Ops,Oslo,,^", "Bo,Dev,Rome,,^", "Cy,QA,Bern", "Di,HR,Graz"},
+		"2 rows, team":                         {"name,team,city,Remark", "Ann,Ops,Oslo,^", "Bo,Dev,Rome,^"},
+		"2 rows, street":                       {"name,address,<", "^,street,city", "Ann,High,Oslo", "Bo,Low,Rome"},
+		"say --header-line 1 or --header-line": {"name,team,city,Remark", "Ann,Ops,Oslo,^", "Bo,Dev,Rome", "Cy,QA,Bern,Ask", "Di,HR,Graz"},
+	} {
+		if got := read(rows...); !strings.Contains(got, want) {
+			t.Errorf("%q: got %s, want %s", rows, got, want)
+		}
+	}
+}
