@@ -53,6 +53,12 @@ func checkAgeing(s step, c *cell) {
 		return
 	}
 	memory, _ := costs(s.world, c)
+	unread := 0 // of the tenants that the model has given up or cannot read: they may be in memory here, but not in the copy
+	for _, other := range decode[types.Top](s.world, s.call(c.hosts[0], c.ownKey, "GET /admin/top", nil).Body).Tenants {
+		if !slices.ContainsFunc(slices.Concat(tenants, s.copies), func(t *tenant) bool { return t.ID == other.ID }) {
+			unread += int(other.StorageBytes)
+		}
+	}
 	if s.churned {
 		s.at(c.hosts...).must("cluster", "erase")
 	}
@@ -64,7 +70,7 @@ func checkAgeing(s step, c *cell) {
 	}
 	freshMemory, freshDisk := costs(s.world, fresh)
 	fresh.destroy()
-	if s.exceedsAged(memory, freshMemory, memorySlack) {
+	if s.exceedsAged(memory, freshMemory+unread, memorySlack) {
 		s.fail("ageing", "the memory of %s is %d bytes, and that of a fresh copy %d", c, memory, freshMemory)
 	}
 	if s.exceedsAged(disk, freshDisk, diskSlack) {

@@ -123,6 +123,8 @@ func (b *backup) advertised(w *world) bool {
 		return true
 	}
 	time.Sleep(time.Until(b.time.Add(11 * time.Second))) // the log is archived every ten
+	// Only the first entry after a clock's correction measures that, and an idle leader writes one within five seconds.
+	time.Sleep(time.Until(w.wrongUntil.Add(16 * time.Second)))
 	if age := time.Since(b.time); (w.pruning && age > 90*time.Second || age > 72*time.Hour) && slices.Contains(w.cells, b.cell) {
 		return false // it may be pruned before the restore reads it
 	}
