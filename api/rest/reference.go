@@ -27,7 +27,7 @@ func (s *Server) openAPI(c *call) error {
 // referenceOf describes a table of routes.
 func referenceOf(table []route, version string) openapi.API {
 	reference := openapi.API{
-		Title: "Nexus", Version: version, Problem: types.Problem{}, Custom: customSchemas(),
+		Title: "Nexus", Version: version, Problem: types.Problem{}, Custom: customSchemas(), Parameters: parameterDescriptions(),
 		Description: "A replicated property-graph database. Every node answers every request. Times are RFC 3339 in UTC. " +
 			"Unknown request fields are rejected; later versions may add fields to responses.",
 		Schemes: map[string]openapi.Scheme{
@@ -44,6 +44,8 @@ func referenceOf(table []route, version string) openapi.API {
 			described.Description = "The API key needs the permission that matches the query: `cypher.read`, `cypher.write`, `schema.read` or `schema.write`."
 		case r.function == tenancy.FunctionAnyKey:
 			described.Description = "Any valid API key is accepted."
+		case r.method == http.MethodPost && (r.path == "/admin/cells" || r.path == "/cluster/cell"):
+			described.Description = "The API key needs the permission `" + r.function.Name() + "`, and also `backup` or `key.write`."
 		case r.function.Authenticator() == tenancy.ByHubSignature:
 			described.Description, described.Schemes = "Only HiveHub may call this route.", []string{"hivehub"}
 		default:

@@ -204,3 +204,23 @@ func testDescribedFields(t *testing.T, w *world) {
 		}
 	}
 }
+
+func TestReference_DescribesEveryParameter(t *testing.T) {
+	var document struct {
+		Paths map[string]map[string]struct {
+			Parameters []struct{ Name, Description string }
+		}
+	}
+	if err := json.Unmarshal([]byte(theReference(t).text), &document); err != nil {
+		t.Fatal(err)
+	}
+	for path, methods := range document.Paths {
+		for method, operation := range methods {
+			for _, p := range operation.Parameters {
+				if p.Description == "" {
+					t.Errorf("%s of %s %s has no description in parameters.go", p.Name, method, path)
+				}
+			}
+		}
+	}
+}

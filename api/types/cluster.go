@@ -59,7 +59,7 @@ type Progress struct {
 	SilenceMs        int64  `json:"silence_ms"`
 	EntriesPerSecond int64  `json:"entries_per_second"`
 	BytesPerSecond   int64  `json:"snapshot_bytes_per_second"`
-	LeftMs           *int64 `json:"left_ms"` // nil if the member is not catching up
+	LeftMs           *int64 `json:"left_ms" doc:"The estimated time until the member has caught up; null if it is not catching up."`
 	// MissingBytes is the disk space that the member lacks for the snapshot which it needs.
 	MissingBytes uint64 `json:"disk_missing_bytes,omitempty"`
 
@@ -120,9 +120,9 @@ type ClusterLimits struct {
 type Drain struct {
 	ID                string `json:"id"`
 	Name              string `json:"name"`
-	State             string `json:"state"`   // "none", "draining", "removed"
-	HeldBy            string `json:"held_by"` // what the drain waits for, as text; "" for nothing
-	Answers           bool   `json:"answers"`
+	State             string `json:"state"` // "none", "draining", "removed"
+	HeldBy            string `json:"held_by" doc:"What the drain waits for; empty for nothing."`
+	Answers           bool   `json:"answers" doc:"Whether the member responds."`
 	RequestsLeft      int64  `json:"requests_left"`
 	TransactionsOpen  int64  `json:"transactions_open"`
 	Voters            int    `json:"voters"` // that remain after all drains
@@ -158,5 +158,5 @@ type Difference struct {
 	Node       *string `json:"node"` // null: there was no majority
 	TenantID   string  `json:"tenant_id"`
 	DatabaseID uint32  `json:"database_number"`
-	MarkIndex  uint64  `json:"mark_index"`
+	MarkIndex  uint64  `json:"mark_index" doc:"The index of the log entry at which the nodes compared the database."`
 }

@@ -20,10 +20,9 @@ type Erasure struct {
 
 // NodeErasure is the state of erasure on one node.
 type NodeErasure struct {
-	ID   string `json:"id"`
-	Name string `json:"name"`
-	// ErasedThrough is a log index up to which all deletions are erased.
-	ErasedThrough uint64 `json:"erased_through"`
+	ID            string `json:"id"`
+	Name          string `json:"name"`
+	ErasedThrough uint64 `json:"erased_through" doc:"The index of the log up to which all deleted data is erased on this node."`
 	// PendingSince is when the oldest data that may still be on the disk was deleted, and Deadline when it must be gone. Both are
 	// nil if there is none.
 	PendingSince *time.Time `json:"pending_since"`

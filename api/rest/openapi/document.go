@@ -1,11 +1,13 @@
 package openapi
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"net/http"
+	"path"
 	"reflect"
 	"slices"
 	"strconv"
@@ -25,6 +27,8 @@ type API struct {
 	Schemes map[string]Scheme
 	// Custom holds the schemas of types that encode themselves.
 	Custom map[reflect.Type]*Schema
+	// Parameters describes them by "OPERATION NAME", or else by their name. One in a path has the segment before it: "keys/:id".
+	Parameters map[string]string
 }
 
 // Route is an operation at a path, which has its parameters as ":name".
@@ -76,6 +80,7 @@ func (a API) JSON() ([]byte, error) {
 			paths[path] = object{}
 		}
 		r.Operation = r.Operation.with("path", true, names)
+		r.Operation.parameters = a.describeParameters(r)
 		paths[path][strings.ToLower(r.Method)] = w.operation(r)
 	}
 	responses := object{}
@@ -92,6 +97,19 @@ func (a API) JSON() ([]byte, error) {
 		"paths":      paths,
 		"components": object{"schemas": w.components, "responses": responses, "securitySchemes": a.Schemes},
 	})
+}
+
+func (a API) describeParameters(r Route) []parameter {
+	described := slices.Clone(r.Operation.parameters)
+	for i, p := range described {
+		name := p.Name
+		if p.In == "path" {
+			before, _, _ := strings.Cut(r.Path, "/:"+name)
+			name = path.Base(before) + "/:" + name
+		}
+		described[i].Description = cmp.Or(a.Parameters[r.Operation.id+" "+name], a.Parameters[name])
+	}
+	return described
 }
 
 // Template turns /tx/:id into /tx/{id}, and returns the names of the parameters.

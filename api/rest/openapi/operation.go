@@ -19,6 +19,8 @@ type parameter struct {
 	In       string  `json:"in"`
 	Required bool    `json:"required,omitempty"`
 	Schema   *Schema `json:"schema"`
+	// Description comes from API.Parameters.
+	Description string `json:"description,omitempty"`
 }
 
 // content is one form of a body. Without a media type there is no body; without a sample it is not JSON.
@@ -42,7 +44,7 @@ func (o Operation) Header(names ...string) Operation { return o.with("header", f
 
 func (o Operation) with(in string, required bool, names []string) Operation {
 	for _, name := range names {
-		o.parameters = append(slices.Clip(o.parameters), parameter{name, in, required, &Schema{Type: "string"}})
+		o.parameters = append(slices.Clip(o.parameters), parameter{Name: name, In: in, Required: required, Schema: &Schema{Type: "string"}})
 	}
 	return o
 }
