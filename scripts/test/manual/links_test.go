@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -136,12 +137,12 @@ func TestLinks_FaultsAreFound(t *testing.T) {
 
 func TestReadme_ListsEveryPage(t *testing.T) {
 	linked := map[string]bool{}
-	for _, destination := range load(t, "README.md").destinations() {
-		linked[destination] = true
+	for _, destination := range load(t, "docs/README.md").destinations() {
+		linked["docs/"+destination] = true
 	}
 	for _, name := range filesWith(t, ".md") {
-		if path.Dir(name) == "docs" && !linked[name] {
-			t.Errorf("README.md does not link to %s. Add it to the list of pages for its readers", name)
+		if slices.Contains([]string{"docs", "docs/specs", "docs/decisions"}, path.Dir(name)) && name != "docs/README.md" && !linked[name] {
+			t.Errorf("docs/README.md does not link to %s. Add it to the list of pages for its readers", name)
 		}
 	}
 }
