@@ -1,20 +1,23 @@
 package source
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
-// imported returns the sorted records of some files of one table, in a database that has kinds for the property v.
+// imported returns the sorted records of some files of one table, in a database that has kinds for the property beside id.
 func imported(options string, stored []value.Kind, texts ...string) (lines []string, err error) {
 	var files []File
 	for i, text := range texts {
@@ -23,21 +26,21 @@ func imported(options string, stored []value.Kind, texts ...string) (lines []str
 	given, _ := url.ParseQuery(options)
 	plan, err := NewPlan(files, Given(given))
 	if err == nil {
-		err = plan.AdoptTypes(func(Owner, []string) (map[string][]value.Kind, error) {
-			return map[string][]value.Kind{"v": stored}, nil
+		err = plan.AdoptTypes(func(_ Owner, names []string) (map[string][]value.Kind, error) {
+			return map[string][]value.Kind{cmp.Or(slices.DeleteFunc(names, func(name string) bool { return name == "id" })...): stored}, nil
 		})
 	}
 	var l listing
 	for i := 0; err == nil && i < len(plan.Parts); i++ {
 		err = plan.Parts[i].Read(&l)
 	}
-	if err == nil && strings.Contains(l.String(), ", line ") {
+	if err == nil && strings.Contains(l.String(), ", column ") {
 		err = fmt.Errorf("bad lines: %s", &l)
 	}
 	return slices.Sorted(strings.Lines(l.String())), err
 }
 
-func TestFiles_SplitAndReorderedGiveTheSameRecords(t *testing.T) {
+func TestFiles_SplitReorderedOrMergedGiveTheSameRecords(t *testing.T) {
 	cells := []string{"", "7", "12345", "01581", "2.5", "3.1", "3.10", "80.00", "9007199254740993", "true", "2024-01-31", "2024-01-31T10:00", "x"}
 	seed.Check(t, func(t *rapid.T) {
 		header := "id," + rapid.SampledFrom([]string{"v", "zip", "rev", "version"}).Draw(t, "name") + "\n"
@@ -51,6 +54,14 @@ func TestFiles_SplitAndReorderedGiveTheSameRecords(t *testing.T) {
 		want, refused := imported("", nil, whole)
 		if got, err := imported("", nil, parts...); refused == nil && err == nil && !slices.Equal(got, want) {
 			t.Fatalf("%q gives %q, but as one file %q", parts, got, want)
+		}
+		// A merge of some of the rows must find the values as they are.
+		if found := regexp.MustCompile(`id:long=\d+ \w+:(\w+)=`).FindStringSubmatch(strings.Join(want, "")); refused == nil && found != nil {
+			stored, _ := record.ParseType(found[1])
+			got, err := imported("merge=true", []value.Kind{stored.Kind}, parts[0])
+			if err == nil && slices.ContainsFunc(got, func(line string) bool { return !slices.Contains(want, line) }) {
+				t.Fatalf("merging %q gives %q, but the database has %q", parts[0], got, want)
+			}
 		}
 	})
 }
