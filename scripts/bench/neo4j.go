@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"time"
 
@@ -17,7 +18,7 @@ import (
 // take less than restingCompilers of the time for restingSpan, or for longestWarmUp.
 const (
 	restingCompilers           = 0.15
-	restingSpan, longestWarmUp = 2 * time.Second, 45 * time.Second
+	restingSpan, longestWarmUp = 2 * time.Second, 30 * time.Second
 )
 
 func measureNeo4j(ctx context.Context, o options, r *report.Report) (err error) {
@@ -47,6 +48,7 @@ func measureNeo4j(ctx context.Context, o options, r *report.Report) (err error) 
 		if err != nil {
 			return fmt.Errorf("%s: %w", shape, err)
 		}
+		fmt.Fprintf(os.Stderr, "%s: %s\n", shape.Name, report.Number(ms[0]/ms[1])) // the suite takes a quarter of an hour
 		ratios = append(ratios, ms[0]/ms[1])
 		r.Results.Row("shape | statement | Nexus, ms: | Neo4j, ms: | ratio:", "`"+shape.Name+"`", shape.What, report.Number(ms[0]), report.Number(ms[1]), report.Number(ms[0]/ms[1]))
 	}

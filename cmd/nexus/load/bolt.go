@@ -63,7 +63,9 @@ func (c *boltConn) login(key string) error {
 	if _, err := io.ReadFull(c.reader, version[:]); err != nil || string(version[:]) != boltVersion {
 		return errors.Join(errNotBolt, err)
 	}
-	hello := message(boltHello, textMap("user_agent", "nexus-bench/1"))
+	const agent = "nexus-bench/1"
+	fields := packstream.AppendString(packstream.AppendString(packstream.AppendMapSize(nil, 2), "user_agent"), agent)
+	hello := message(boltHello, append(packstream.AppendString(fields, "bolt_agent"), textMap("product", agent)...)) // which Bolt requires since 5.3
 	if err := c.Exchange(append(hello, message(boltLogon, textMap("scheme", "bearer", "credentials", key))...)); err != nil {
 		return err
 	}
