@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
@@ -48,14 +47,11 @@ func measureNeo4j(ctx context.Context, o options, r *report.Report) (err error) 
 		if err != nil {
 			return fmt.Errorf("%s: %w", shape, err)
 		}
-		fmt.Fprintf(os.Stderr, "%s: %s\n", shape.Name, report.Number(ms[0]/ms[1])) // the suite takes a quarter of an hour
 		ratios = append(ratios, ms[0]/ms[1])
 		r.Results.Row("shape | statement | Nexus, ms: | Neo4j, ms: | ratio:", "`"+shape.Name+"`", shape.What, report.Number(ms[0]), report.Number(ms[1]), report.Number(ms[0]/ms[1]))
 	}
 	mean, spread := report.Number(ratios.GeometricMean()), ratios.Spread()
 	r.Results.Note("Over %d shapes, the geometric mean of the ratios is %s, and the worst is %s.", len(ratios), mean, report.Number(spread.Max))
-	r.Headline(fmt.Sprintf("%d statements of applications, processor time", len(ratios)),
-		fmt.Sprintf("%s × Neo4j on average, %s × at worst", mean, report.Number(spread.Max)), report.Speed(1/spread.Min, 1/spread.Max))
 	return nil
 }
 
