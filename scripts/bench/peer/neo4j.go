@@ -52,7 +52,7 @@ func (s *Server) findCompilers(pid int) error {
 		}
 	}
 	if len(s.compilers) == 0 {
-		return errors.Join(errors.New("Java's compiler threads were not found"), err)
+		return errors.Join(errors.New("the threads of Java's compilers were not found"), err)
 	}
 	return nil
 }

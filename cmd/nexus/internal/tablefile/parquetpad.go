@@ -61,6 +61,7 @@ func copyChunk(in io.ReaderAt, chunk *format.ColumnMetaData, scratch *Scratch, s
 			return err
 		}
 		v1, v2 := header.DataPageHeader.V, header.DataPageHeaderV2.V
+		//lint:ignore SA1019 Impala and fastparquet write PLAIN_DICTIONARY
 		if encoding := max(v1.Encoding, v2.Encoding); encoding == format.PlainDictionary || encoding == format.RLEDictionary {
 			page = append(page, make([]byte, maxGroupBytes)...)
 		}
