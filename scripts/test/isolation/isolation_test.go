@@ -132,7 +132,7 @@ func (s *session) do(ctx context.Context, one step) ([]byte, error) {
 // timing, not on other tenants.
 func (s *session) awaitIndexes(ctx context.Context, database string) error {
 	for _, node := range s.c.Nodes {
-		q := cluster.Query{Text: "SHOW INDEXES", Database: database, Consistency: "bookmark", Bookmark: s.bookmark}
+		q := cluster.Query{Text: "SHOW ALL INDEXES", Database: database, Consistency: "bookmark", Bookmark: s.bookmark}
 		err := cluster.Until(ctx, "indexes to be built", func() (bool, error) {
 			answer, _, err := s.Cypher(ctx, node, q)
 			return err == nil && answer.Problem == nil && !bytes.Contains(answer.RawRows, []byte(`"POPULATING"`)), err

@@ -72,7 +72,8 @@ var reads = []template{
 	{2, "SHOW INDEXES"},
 	{2, "SHOW CONSTRAINTS"},
 	{1, "EXPLAIN MATCH (n) RETURN n"},
-	{2, "CALL db.stats.retrieve('QUERIES') YIELD data RETURN data.query AS q, data.invocationSummary.invocationCount, data.failures, data.rows ORDER BY q"},
+	// How often awaitIndexes asks depends on timing.
+	{2, "CALL db.stats.retrieve('QUERIES') YIELD data WHERE data.query <> 'SHOW ALL INDEXES' RETURN data.query AS q, data.invocationSummary.invocationCount, data.failures, data.rows ORDER BY q"},
 }
 
 // mistakes are queries that fail. Their errors must not reveal anything about other tenants.
