@@ -93,6 +93,16 @@ step("dropped files show their mapping, which is edited before anything is writt
   ]);
 });
 
+step("a sheet of a workbook is left out, and taken back", async (page) => {
+  await page.locator("input[type=file]").setInputFiles("../../importer/testdata/sheets.xlsx");
+  await says("2 nodes, 1 relationship");
+  await click("Leave out this sheet", region("sheets.xlsx/Knows"));
+  await says("2 nodes, 0 relationships");
+  await click("All sheets");
+  await says("2 nodes, 1 relationship");
+  await click("Discard");
+});
+
 step("what cannot be guessed is asked for, and bad lines hold the import back", async (page) => {
   await drop(page.locator("main"), { "<b>=.csv": "day,n\n01/02/2024,1\n" });
   await says("Under Mapping, see “Order of dates”.");
