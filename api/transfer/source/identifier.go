@@ -17,8 +17,7 @@ import (
 // would lose that difference. Any other column stays numeric, with a note.
 
 // Words with which the name of a column ends. identifierWords name nothing else; referenceWords may also name a quantity, and
-// count only if two values would become equal. numberingWords name an identifier if they are the whole name, unless all
-// numbers have the same number of decimals, as amounts do.
+// count only if two values would become equal. numberingWords name an identifier if they are the whole name.
 var (
 	numberingWords  = strings.Fields("release build rev section chapter clause paragraph edition wbs icd")
 	identifierWords = strings.Fields("id ids uid identifier key code version versions ver semver revision sku firmware")
@@ -86,13 +85,13 @@ func (s *spellings) vary() bool {
 	return slices.ContainsFunc(s.lengths[:], func(lengths uint16) bool { return bits.OnesCount16(lengths) > 1 })
 }
 
-// uniform reports whether all numbers are written with the same number of decimals.
+// uniform reports whether all numbers with a decimal mark are written with the same number of decimals.
 func (s *spellings) uniform() bool {
 	var all uint16
 	for _, lengths := range s.lengths {
 		all |= lengths
 	}
-	return bits.OnesCount16(all) <= 1
+	return bits.OnesCount16(all>>1) <= 1
 }
 
 // join adds what is known of the same column in another file.
@@ -118,8 +117,9 @@ func (t *table) settleValues() error {
 		if c.declared || c.property == "" {
 			continue
 		}
-		numbering := slices.Contains(numberingWords, sheet.Fold(c.name))
-		c.identifier = t.hasKeys(c) || c == mergeKey || namedLike(c.name, identifierWords) || numbering && !c.spellings.uniform()
+		revenue := sheet.Fold(c.name) == "rev" && c.spellings.uniform() // otherwise a revision
+		numbering := slices.Contains(numberingWords, sheet.Fold(c.name)) && !revenue
+		c.identifier = t.hasKeys(c) || c == mergeKey || namedLike(c.name, identifierWords) || numbering
 		distinct := c.identifier || namedLike(c.name, referenceWords)
 		if t.typed != nil {
 			t.settleKinds(c)
@@ -137,7 +137,7 @@ func (t *table) settleValues() error {
 				defer func() { c.seen = nil }()
 			}
 			suspects = append(suspects, &suspect{column: c, distinct: distinct})
-		case numbering && fractions && c.spellings.padded != "":
+		case revenue && fractions && c.spellings.padded != "":
 			t.note("%s is a double, so %s loses its last digit; --column %[1]s:string keeps it", c.name, c.spellings.padded)
 		}
 	}
