@@ -126,6 +126,29 @@ func TestStandby_IsToppedUpInTheBackground(t *testing.T) {
 	})
 }
 
+func TestStandby_ASlowTenantsGrantsNeedNoLogEntriesOfTheirOwn(t *testing.T) {
+	ticks := map[string]uint64{}
+	for _, plan := range []string{"unlimited", "free"} {
+		bubble.Test(t, func(t *testing.T) {
+			accounts := onPlan(plan, 10)
+			r := startedRig(t, accounts...)
+			defer r.close()
+			r.useAll(accounts)
+			time.Sleep(time.Millisecond) // no request races with a report
+			before := r.work()
+			for i := range 400 {
+				r.mustAdmitLocally(r.nodes[1], accounts[i%10].ID, fmt.Sprint("request ", i))
+				time.Sleep(300 * time.Millisecond)
+			}
+			time.Sleep(2 * time.Second)
+			ticks[plan] = r.work().since(before).ticks
+		})
+	}
+	if ticks["free"] > ticks["unlimited"] {
+		t.Errorf("log entries by plan: %v, want no more with limits than without", ticks)
+	}
+}
+
 func TestStandby_IsAHundredthOfWhatIsLeft(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := startedRig(t, monthly(1, 100_000))

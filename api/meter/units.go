@@ -1,6 +1,7 @@
 package meter
 
 import (
+	"sync/atomic"
 	"time"
 
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -73,18 +74,33 @@ func (m *Meter) setLowWater(current *month, h ledger.Holding) {
 	current.lowWater.Store(uint64(ledger.BalanceOf(low)))
 }
 
-// topUp asks the leader for more quota if a request has just brought the balance down to the low-water mark.
+// topUp asks the leader for more quota if a request has just brought the balance down to the low-water mark, or to half of it.
+//
+// A report of its own costs a log entry, about as much as a write, and on a small plan a grant covers only eight writes. So at
+// the mark, the question joins the next regular report. Only a tenant that spends half of the rest before the grant has arrived
+// is reported at once.
 func (t *Tenant) topUp(balance, low, drawn ledger.Units) {
-	requests, writes := drawn.Requests != 0 && balance.Requests == low.Requests, drawn.Writes != 0 && balance.Writes == low.Writes
-	if requests {
-		t.requestAsks.Add(1)
+	if drawn.Requests != 0 && balance.Requests <= low.Requests {
+		t.askAt(balance.Requests, low.Requests, &t.requestAsks)
 	}
-	if writes {
-		t.writeAsks.Add(1)
+	if drawn.Writes != 0 && balance.Writes <= low.Writes {
+		t.askAt(balance.Writes, low.Writes, &t.writeAsks)
 	}
-	if requests || writes {
+}
+
+// askAt is topUp for one kind of unit.
+func (t *Tenant) askAt(balance, low uint64, asks *atomic.Uint64) {
+	if low == ledger.MaxBalance {
+		return
+	}
+	switch balance {
+	case (low + 1) / 2:
+		asks.Add(1)
 		t.expedite.Store(true)
 		t.meter.reportNow(t)
+	case low:
+		asks.Add(1)
+		t.markDirty()
 	}
 }
 
