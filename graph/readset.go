@@ -4,6 +4,22 @@ import (
 	"math"
 )
 
+// A transaction reads one version of the graph, its base, and commits on a later one. It is serializable if it would have read the
+// same there. Remembering the entities that it saw is not enough, since its decisions also rest on what it did not find. Remembering
+// the answers would take as much memory as the results. So a read set records the questions: this property of that node, this range
+// of that index, the nodes of that label. At the commit, Difference asks both versions again, and skips the pages that they share.
+//
+// Invariants:
+//
+//   - Every read method of a tracked version records its question, also if the answer is empty.
+//   - When a list reaches its bound, a question is replaced by a wider one, and never dropped: a range by its whole index, a pair of
+//     nodes by all relationships of the first. A wider question can cause a needless conflict, but cannot hide one.
+//   - A name that the base lacks is recorded as text, because the draft and the later version may give it different ids.
+//
+// An example: two transactions look up the user with one address in an index, find none, and create that user. Neither has read an
+// entity, but each has recorded the empty range. The first commits. For the second, the range now has an entry, so it conflicts, and
+// finds the user when it is retried. A third one that looked up another address commits beside the first.
+
 // ReadSet is everything that was read from the versions of one tracked draft (R15): entities, their labels and
 // properties, relationships of nodes, scans, index ranges, counts, names that were not found, and parts of the schema.
 // Ids are stored as bits, and names by their ids in the base, so the size depends on the graph and not on the number of

@@ -7,10 +7,22 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Only the leader tracks the part of a tenant's token bucket that no node holds, called the pool. While the nodes
-// consent ([Consent]), the pool is nearly the entire bucket. The leader lends tokens from it on demand to any node: for
-// requests that are waiting and, while the pool is well filled, a few in advance so that the next requests need not
-// wait. Lending writes nothing to the Raft log.
+// A tenant has one token bucket, but its requests arrive at any node. Fixed parts of the bucket would refuse a client that uses only one
+// node far below its rate, and a log entry for each request would cost more than the request. So the leader keeps, in memory, the part
+// of the bucket that no node holds, called the pool. It lends tokens from it to any node: for requests that are waiting and, while the
+// pool is well filled, a few in advance so that the next requests need not wait.
+//
+// The rate holds because each token is in one place:
+//
+//   - A token that a node holds in advance also takes up its room in the bucket ([rateState.size]), until it is reported as spent or
+//     has expired. Otherwise the pool would refill beside it, and both together would exceed the burst.
+//   - Only one leader lends at a time. It needs the consent of a majority ([Consent]), and a node consents to one leader.
+//   - What a leader does not know, it assumes to be spent or held. After another leader its pools begin empty, and for one lease it
+//     sets aside all that the nodes might hold in advance.
+//
+// An example, with a burst of 200 and without local tokens: a follower asks for one waiting request. The leader admits that and lends
+// four more, so the pool has 195 tokens and room for 196. The follower admits four requests by itself, and reports them with its next
+// call, which frees their room. If it dies instead, the room is free after LeaseWait. At no moment could more than 200 be admitted.
 
 // ErrNotLending means that the leader cannot lend rate tokens, because too few nodes have consented to it.
 var ErrNotLending = errors.New("not enough nodes have consented to lending by this leader")

@@ -16,56 +16,6 @@ import (
 // recheck has a cell's own leader reconcile the tenant of a request, whose sender knows a newer location than the cell.
 var recheck = method[tenancy.Location, struct{}]{name: "recheck"}
 
-// correction is what a cell does about one of its tenants, given the directory's record.
-type correction uint8
-
-const (
-	keep         correction = iota
-	relocate                // take the directory's location, which deletes the copy unless that is this cell
-	takeBack                // keep serving, under a new epoch
-	diverge                 // stop serving, and keep the copy if it was written
-	purge                   // delete a departed copy, which leaves the tenant lost
-	fenceDeleted            // keep the copy of a deleted tenant for the operator
-)
-
-// copyState is what a correction depends on, besides the directory.
-type copyState struct {
-	tenancy.Residence
-	self tenancy.CellID
-	// restored says that the copy is as a restore has left it, and is not served.
-	restored bool
-	// revived says that the cell is unconfirmed, and has the tenant's data.
-	revived      bool
-	ownerRemoved bool // the directory's
-	revisionMs   int64
-}
-
-func (c copyState) correction(p placement) correction {
-	switch newer := p.At.Epoch > c.Epoch; {
-	case c.Phase.Left():
-		return keep
-	case !c.Phase.Owns() && !(newer && c.restored): // the move decides
-		return keep
-	case c.Phase == tenancy.PhaseDeparted && p.At.Cell == c.self: // the tenant came back after the backup
-		return purge
-	case !c.Phase.Owns():
-		return relocate
-	case p.Superseded:
-		return diverge
-	case c.revived && p.deleted() && p.At.Epoch >= c.Epoch && (p.At.Cell == c.self || c.ownerRemoved):
-		return fenceDeleted
-	case !newer && c.restored && p.At.Epoch == c.Epoch && p.RevisionMs > c.revisionMs: // its publications would be ignored
-		return takeBack
-	case !newer:
-		return keep
-	case c.ownerRemoved:
-		return takeBack
-	case c.restored, p.At.Cell == c.self:
-		return relocate
-	}
-	return diverge
-}
-
 // basis is what a comparison of all tenants depends on. Every join, removal and restore changes the records of the cells, and a
 // higher feature level makes the directory remember more.
 type basis struct {

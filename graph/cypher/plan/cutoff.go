@@ -21,7 +21,14 @@ type Cutoff struct {
 }
 
 func (o *Cutoff) line() string {
-	return "Cutoff " + name(o.Symbol) + "." + o.Key + map[bool]string{true: " DESC"}[o.Descending] + map[bool]string{true: " ends the scan"}[o.Ends]
+	line := "Cutoff " + name(o.Symbol) + "." + o.Key
+	if o.Descending {
+		line += " DESC"
+	}
+	if o.Ends {
+		line += " ends the scan"
+	}
+	return line
 }
 
 // mayOmitWork reports whether a rule may spare rows some work, or do it later.
@@ -56,7 +63,8 @@ func (p *planner) cutoff(ops Pipeline, keys []bind.SortKey) Pipeline {
 	if first := slices.IndexFunc(ops[at:], is[*Aggregate]); first >= 0 {
 		scan, _ := ordered.(*IndexScan)
 		once := at == p.firstScan(ops) && !is[*Expand](ops[at]) && !is[*TakeRelationship](ops[at])
-		if cut.Grouped = true; !p.mayCutGroups(ops[at+first:], keys, of.symbol, once, once && scan != nil && scan.ordersAll()) {
+		cut.Grouped = true
+		if !p.mayCutGroups(ops[at+first:], keys, of.symbol, once, once && scan != nil && scan.ordersAll()) {
 			return ops
 		}
 	}
@@ -98,9 +106,24 @@ func onlyChecks(op Op) bool {
 	return false
 }
 
-// mayCutGroups reports whether a Cutoff may precede the operators from an Aggregate to a TopK. Each group must give the TopK a
-// row, and no expression may fail because a dropped group lacks some rows. No group does if the Cutoff sees each entity once
-// and these are the groups, or if it sees all rows in order.
+// mayCutGroups reports whether a Cutoff may precede the operators from an Aggregate to a TopK. entity has the first sort key. once
+// says that the Cutoff sees each entity only once, and inOrder that it sees all rows in the order of that key.
+//
+// An Aggregate passes nothing on until its input ends, so the Cutoff cannot count the rows at the TopK. It counts groups instead, and
+// drops a row once enough groups have a better key. That leaves the result unchanged under two conditions:
+//
+//   - Every counted group gives the TopK a row. A filter after the Aggregate could remove the better groups, and the dropped rows
+//     would then be missing.
+//   - No expression fails because a group is incomplete. A group may get its first rows before the better groups appear, and lose
+//     the others. It is never returned, but what follows the Aggregate is still evaluated for it.
+//
+// Take this query, with rows that arrive for the teams b, a, a and b:
+//
+//	MATCH (p:Person)-->(t:Team) RETURN t.name, 1 / (count(*) - 1) ORDER BY t.name LIMIT 1
+//
+// The second row of b would be dropped, since a is better. The count of b stays 1, and the division fails although b has two members.
+// So expressions that can fail are allowed only if no group can be incomplete: each entity is seen once and is a grouping key, or the
+// rows come in order, so that all rows of one key pass or none does.
 func (p *planner) mayCutGroups(ops Pipeline, keys []bind.SortKey, entity *bind.Symbol, once, inOrder bool) bool {
 	mayFail := func(e ast.Expr) bool { _, computed := p.query.Slots[e]; return !computed && !p.isTotal(e) }
 	total := !slices.ContainsFunc(keys, func(key bind.SortKey) bool { return mayFail(key.Expr) })
@@ -112,7 +135,8 @@ func (p *planner) mayCutGroups(ops Pipeline, keys []bind.SortKey, entity *bind.S
 		case *Project:
 			total = total && !slices.ContainsFunc(itemExprs(o.Items), mayFail)
 		default:
-			if total = false; !is[*Optional](op) && !givesOneRow(op) {
+			total = false
+			if !is[*Optional](op) && !givesOneRow(op) {
 				return false
 			}
 		}
