@@ -25,7 +25,7 @@ var auditSuffix = []byte("audit")
 
 // auditBatch extends the chain of administrative commands, and records the heads of the nodes' audit logs.
 type auditBatch struct {
-	*batch
+	*batchContext
 	changed bool
 }
 

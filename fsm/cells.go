@@ -100,7 +100,14 @@ func (c *Cells) IsPublished(id tenancy.ID) bool {
 }
 
 // cellBatch keeps the cluster's membership of a service, and the tenant numbers that the home has reserved for this cell.
-type cellBatch struct{ *batch }
+type cellBatch struct {
+	*batchContext
+	tenants   *tenantBatch
+	keys      *keyBatch
+	databases *databaseBatch
+	moves     *moveBatch
+	hub       *hubBatch
+}
 
 func (b *cellBatch) set(c *SetCells) Result {
 	cells, sys := &b.state.cells, b.records.System()

@@ -9,13 +9,26 @@ import (
 
 // clusterBatch applies the commands that concern the whole cluster, and forks its history.
 type clusterBatch struct {
-	*batch
+	*batchContext
+	tenants   *tenantBatch
+	keys      *keyBatch
+	parts     *partBatch
+	quotas    *quotaBatch
+	cells     *cellBatch
+	ledger    *ledgerBatch
+	billing   *billingBatch
+	members   *memberBatch
+	audit     *auditBatch
+	offers    *Offers
+	integrity *Integrity
+	committed committedState
+
 	changed bool
 }
 
 func (b *clusterBatch) startTerm(c *TermStart) Result {
 	b.state.clock.term, b.state.clock.termIndex = c.Term, b.entry
-	b.machine.offers.drop()
+	b.offers.drop()
 	b.parts.abortAll()
 	return Result{}
 }

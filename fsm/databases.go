@@ -93,7 +93,11 @@ func (d *database) current() *version {
 
 // databaseBatch creates and drops databases, and holds back their new versions until the commit.
 type databaseBatch struct {
-	*batch
+	*batchContext
+	tenants   *tenantBatch
+	residency *Residency
+	unbuilt   *indexQueue
+
 	touched []*database // the databases with a pending version
 }
 
@@ -133,7 +137,7 @@ func (b *databaseBatch) add(t *tenant, name string, createdAtMs int64) *tenant {
 	empty := graph.Empty()
 	v := &version{meta: empty.Meta(), graph: empty, index: b.entry, memoryBytes: empty.MemoryBytes()}
 	d := newDatabase(place{t.account.ID, info.Number}, t.memory, info, v)
-	b.machine.residency.account(d, v.memoryBytes)
+	b.residency.account(d, v.memoryBytes)
 	t = t.with(func(t *tenant) {
 		t.databases = append(t.databases, d)
 		t.nextDatabase++
@@ -160,7 +164,7 @@ func (b *databaseBatch) markDropped(d *database) {
 		d.layers = nil
 		b.records.System().Delete(store.Layers, databaseSuffix(d.place))
 	}
-	b.machine.residency.account(d, 0)
+	b.residency.account(d, 0)
 }
 
 func (b *databaseBatch) drop(c *DropDatabase) Result {
@@ -228,8 +232,8 @@ func (b *databaseBatch) setPending(d *database, next *version) {
 func (b *databaseBatch) publish() {
 	for _, d := range b.touched {
 		if d.pending != nil {
-			b.machine.residency.setVersion(d, d.pending)
-			b.machine.unbuilt.queueIndexBuild(d, d.pending.graph)
+			b.residency.setVersion(d, d.pending)
+			b.unbuilt.queueIndexBuild(d, d.pending.graph)
 			d.pending = nil
 		}
 	}

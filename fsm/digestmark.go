@@ -80,13 +80,13 @@ func (b *clusterBatch) digestMark(c *DigestMark) Result {
 		vote := d.vote(d.current().meta)
 		votes = append(votes, vote)
 		if vote.Stamp == mark.Stamp && vote.Digest != mark.Digest {
-			b.machine.integrity.recordMismatch(Disagreement{
+			b.integrity.recordMismatch(Disagreement{
 				Tenant: mark.Tenant, Database: mark.Database, Stamp: mark.Stamp,
 				Ours: vote.Digest, Theirs: mark.Digest, Index: b.entry,
 			})
 		}
 	}
-	b.machine.integrity.voted.add(b.entry, votes)
+	b.integrity.voted.add(b.entry, votes)
 	return Result{}
 }
 

@@ -124,7 +124,7 @@ func (d Directory) Scan(after uint64, visit func(*Placement) bool) error {
 }
 
 // directoryBatch changes the home's directory.
-type directoryBatch struct{ *batch }
+type directoryBatch struct{ *batchContext }
 
 func (b *directoryBatch) placement(id tenancy.ID) Placement {
 	p, err := readPlacement(b.records.System().System, id)

@@ -100,7 +100,7 @@ func (b *clusterBatch) fork(f Fork) {
 	}
 	b.state.cluster.epoch++
 	b.changed = true
-	for _, id := range b.machine.Members().DrainingMembers() {
+	for _, id := range b.committed.Members().DrainingMembers() {
 		b.members.mark(&MarkMember{NodeID: id})
 	}
 	for _, id := range f.Lost {

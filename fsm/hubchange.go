@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"fmt"
+	"log/slog"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/store"
@@ -11,7 +12,14 @@ import (
 
 // hubBatch turns HiveHub's users and keys into tenants and API keys, under either contract.
 type hubBatch struct {
-	*batch
+	*batchContext
+	tenants *tenantBatch
+	keys    *keyBatch
+	cells   *cellBatch
+	billing *billingBatch
+	clock   *clockBatch
+	logger  *slog.Logger
+
 	changed bool
 	// settings are for the tenants that the current command creates.
 	settings tenancy.Settings
@@ -79,7 +87,7 @@ func (b *hubBatch) applyUser(row *hivehub.UserRow, out *HubOutcome) {
 		return
 	}
 	if err := b.syncTenant(&next, statusChanged, out); err != nil {
-		b.machine.config.Logger.Error("could not apply a hub user to its tenant: the previous data stays", "error", err)
+		b.logger.Error("could not apply a hub user to its tenant: the previous data stays", "error", err)
 		out.Refused++
 		return
 	}

@@ -29,7 +29,11 @@ func usageReport(t *tenant, period ledger.Period, billedAs string, seq uint64, t
 
 // billingBatch keeps the periods, report series and outbox by which HiveHub bills usage.
 type billingBatch struct {
-	*batch
+	*batchContext
+	tenants *tenantBatch
+	ledger  *ledgerBatch
+	cluster *clusterBatch
+
 	changed bool // the series or the outbox have changed
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // idempotencyBatch checks, stores and expires idempotency records.
-type idempotencyBatch struct{ *batch }
+type idempotencyBatch struct{ *batchContext }
 
 // check checks a write's idempotency key. It returns nil if the write should be applied, and otherwise the replayed
 // result or an error.

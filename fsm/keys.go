@@ -9,7 +9,12 @@ import (
 )
 
 // keyBatch creates, rotates and revokes API keys.
-type keyBatch struct{ *batch }
+type keyBatch struct {
+	*batchContext
+	tenants *tenantBatch
+	cells   *cellBatch
+	clock   *clockBatch
+}
 
 // set writes a key's record to the store and the state.
 func (b *keyBatch) set(record *tenancy.KeyRecord) error {

@@ -136,12 +136,15 @@ func (v ledgerView) KeepsPreviousMonth() bool { return v.cluster.featureLevel >=
 
 // ledgerBatch applies ticks, and stores the ledger's records.
 type ledgerBatch struct {
-	*batch
+	*batchContext
+	tenants   *tenantBatch
+	residency *Residency
+
 	changed bool
 }
 
 func (b *ledgerBatch) apply(c *LedgerTick) Result {
-	b.machine.residency.requestPreload(c.Resident)
+	b.residency.requestPreload(c.Resident)
 	return Result{Value: b.tick(c.Tick)}
 }
 

@@ -26,7 +26,7 @@ func (b *writeBatch) markLost(d *database, err error) bool {
 	if found == nil || d.current().graph != nil {
 		return false
 	}
-	b.machine.integrity.markDamaged(d, &damage{reason: fmt.Sprintf("entry %d: %s", b.entry, found.reason), off: unreadableOffset})
+	b.integrity.markDamaged(d, &damage{reason: fmt.Sprintf("entry %d: %s", b.entry, found.reason), off: unreadableOffset})
 	d.lost, b.state.lost = true, true
 	b.records.System().Set(store.Cluster, lostSuffix(d.place), []byte{sysrecord.Format})
 	return true
@@ -42,7 +42,7 @@ func statedOutcome(meta graph.Meta, c *GraphWrite) outcome {
 
 // installLost stores and publishes new metadata for a lost database without changing its records.
 func (b *writeBatch) installLost(d *database, meta graph.Meta) {
-	b.machine.offers.take(d.place, meta.Stamp)
+	b.offers.take(d.place, meta.Stamp)
 	graph.WriteMeta(b.databases.space(d), meta)
 	b.databases.setPending(d, &version{meta: meta, index: b.entry})
 }

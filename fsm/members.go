@@ -23,7 +23,9 @@ var errMemberUnnamed = errors.New("the member's node id is missing")
 
 // memberBatch marks members as draining or removed.
 type memberBatch struct {
-	*batch
+	*batchContext
+	ledger *ledgerBatch
+
 	changed bool
 }
 

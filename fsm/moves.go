@@ -10,7 +10,20 @@ import (
 )
 
 // moveBatch applies the steps of a tenant's move between cells. The steps that carry data are in arrival.go.
-type moveBatch struct{ *batch }
+type moveBatch struct {
+	*batchContext
+	tenants     *tenantBatch
+	keys        *keyBatch
+	databases   *databaseBatch
+	parts       *partBatch
+	idempotency *idempotencyBatch
+	restores    *restoreBatch
+	cells       *cellBatch
+	ledger      *ledgerBatch
+	hub         *hubBatch
+	billing     *billingBatch
+	clock       *clockBatch
+}
 
 // fenced reports whether a command would change a tenant that this cell does not serve. Writes are checked by databaseBatch.find.
 func (b *moveBatch) fenced(c Command) bool {

@@ -14,7 +14,16 @@ import (
 // aborted by a new term, another write to the database, or a GiveUpWrite command.
 
 // partBatch stages, commits and aborts multi-part writes.
-type partBatch struct{ *batch }
+type partBatch struct {
+	*batchContext
+	databases   *databaseBatch
+	writes      *writeBatch
+	quotas      *quotaBatch
+	idempotency *idempotencyBatch
+	offers      *Offers
+	residency   *Residency
+	merger      *LayerMerger
+}
 
 // apply applies one part of a multi-part write, and commits the write if the part is the last.
 func (b *partBatch) apply(t *tenant, d *database, c *GraphWrite) Result {
@@ -25,13 +34,13 @@ func (b *partBatch) apply(t *tenant, d *database, c *GraphWrite) Result {
 			}
 		}
 		if err := b.writes.checkBase(c, d); err != nil {
-			b.machine.offers.take(d.place, c.Changes.Stamp)
+			b.offers.take(d.place, c.Changes.Stamp)
 			return Result{Err: err}
 		}
 		b.begin(d)
 	}
 	if d.layers == nil || d.layers.staged == nil || !d.layers.staged.expects(c) {
-		b.machine.offers.take(d.place, c.Changes.Stamp)
+		b.offers.take(d.place, c.Changes.Stamp)
 		return Result{Err: ErrConflict}
 	}
 	s := d.layers.staged
@@ -55,7 +64,7 @@ func (b *partBatch) apply(t *tenant, d *database, c *GraphWrite) Result {
 	s.next, s.meta, s.graph = s.next+1, made.meta, nil
 	if made.resident && made.out != nil {
 		s.graph = made.out.Graph
-		b.machine.residency.accountStaged(d)
+		b.residency.accountStaged(d)
 	}
 	b.writes.tap(c, made.meta)
 	if !c.Part.Last {
@@ -104,7 +113,7 @@ func (b *partBatch) finish(d *database) {
 	if d.loading != nil {
 		d.loading.overflow()
 	}
-	b.machine.merger.signal()
+	b.merger.signal()
 }
 
 // abort aborts the database's multi-part write, if one is in progress, and deletes its staged records.
@@ -117,7 +126,7 @@ func (b *partBatch) abort(d *database) {
 	d.layers.staged = nil
 	d.storeLayers(b.records.System())
 	if s.graph != nil && d.loading == nil {
-		b.machine.residency.account(d, d.published.Load().memoryBytes)
+		b.residency.account(d, d.published.Load().memoryBytes)
 	}
 }
 

@@ -9,7 +9,11 @@ import (
 )
 
 // quotaBatch enforces the limits on stored data.
-type quotaBatch struct{ *batch }
+type quotaBatch struct {
+	*batchContext
+	idempotency *idempotencyBatch
+	cluster     *clusterBatch
+}
 
 // usageAfterWrite returns the tenant's usage once a database has the given size, and an error if it may not grow to that.
 func (b *quotaBatch) usageAfterWrite(t *tenant, d *database, after graph.Meta) (tenancy.Usage, error) {

@@ -37,7 +37,16 @@ var (
 )
 
 // restoreBatch prepares, swaps and discards the database sets of restores in place.
-type restoreBatch struct{ *batch }
+type restoreBatch struct {
+	*batchContext
+	tenants   *tenantBatch
+	databases *databaseBatch
+	parts     *partBatch
+	quotas    *quotaBatch
+	ledger    *ledgerBatch
+	clock     *clockBatch
+	residency *Residency
+}
 
 func (b *restoreBatch) prepare(c *PrepareRestore) Result {
 	t, ok := b.tenants.find(c.Tenant)
@@ -184,7 +193,7 @@ func (b *restoreBatch) exchange(incoming, outgoing []*database) (members []SetMe
 	before := make(map[string]graph.Meta, len(outgoing))
 	for _, d := range outgoing {
 		b.parts.abort(d)
-		b.machine.residency.unloadLater(d)
+		b.residency.unloadLater(d)
 		before[d.Name] = d.current().meta
 		members = append(members, SetMember{Number: d.Number})
 	}

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"errors"
+	"log/slog"
 	"slices"
 
 	"github.com/hivellm/nexus/fsm/command"
@@ -37,7 +38,9 @@ var unreadableSuffix = []byte("unreadable")
 
 // skipBatch records the commands and entries that are skipped.
 type skipBatch struct {
-	*batch
+	*batchContext
+	logger *slog.Logger
+
 	changed bool
 }
 
@@ -47,7 +50,7 @@ func (b *skipBatch) malformed(found Unreadable, err error) Result {
 	if errors.Is(err, command.ErrUnknown) {
 		b.must(err)
 	}
-	b.machine.config.Logger.Error("the log contains a malformed command: every node skips it",
+	b.logger.Error("the log contains a malformed command: every node skips it",
 		"index", found.Index, "position", found.Position, "kind", found.Kind, "whole", found.Whole, "error", err.Error())
 	b.record(found)
 	return Result{Err: ErrUnreadable, Index: b.entry}
@@ -55,7 +58,7 @@ func (b *skipBatch) malformed(found Unreadable, err error) Result {
 
 // byOperator skips an entry because the operator asked for it.
 func (b *skipBatch) byOperator() {
-	b.machine.config.Logger.Error("skipping an entry as configured: all nodes must skip it", "index", b.entry)
+	b.logger.Error("skipping an entry as configured: all nodes must skip it", "index", b.entry)
 	b.record(Unreadable{Index: b.entry, Whole: true, Skipped: true})
 }
 

@@ -15,7 +15,15 @@ import (
 
 // tenantBatch creates, changes and deletes tenants, and applies their plans.
 type tenantBatch struct {
-	*batch
+	*batchContext
+	keys      *keyBatch
+	databases *databaseBatch
+	cells     *cellBatch
+	moves     *moveBatch
+	ledger    *ledgerBatch
+	hub       *hubBatch
+	billing   *billingBatch
+
 	changed []tenancy.ID // the tenants whose account, residence or ledger book has changed
 	used    []*usageCell // the usage to publish
 }

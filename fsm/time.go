@@ -79,7 +79,12 @@ func (c *clockRecord) settledSince(startMs int64) int64 {
 
 // clockBatch advances cluster time, and dates commands.
 type clockBatch struct {
-	*batch
+	*batchContext
+	keys     *keyBatch
+	restores *restoreBatch
+	hub      *hubBatch
+	billing  *billingBatch
+
 	agreed bool  // the current entry has the time of a majority
 	nowMs  int64 // dates the records of the current command
 }

@@ -103,7 +103,7 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 	for _, id := range w.Tenants {
 		b.tenants.delete(&DeleteTenant{Tenant: id})
 	}
-	renames := w.Renames(b.machine.Registry())
+	renames := w.Renames(b.committed.Registry())
 	for _, r := range renames { // first all give up their names, since they may have swapped them
 		b.tenants.change(&ChangeTenant{Tenant: r.Tenant, Name: new(Unnamed(r.Tenant, r.Name))})
 	}

@@ -10,7 +10,16 @@ import (
 
 // writeBatch applies writes to graphs.
 type writeBatch struct {
-	*batch
+	*batchContext
+	tenants     *tenantBatch
+	databases   *databaseBatch
+	parts       *partBatch
+	quotas      *quotaBatch
+	idempotency *idempotencyBatch
+	offers      *Offers
+	integrity   *Integrity
+	coldSchemas *coldSchemas
+
 	overwrites bool      // a write has done more than create
 	deleted    Deletions // the entries that have left dead data
 }
@@ -23,7 +32,7 @@ func (b *writeBatch) apply(c *GraphWrite) Result {
 		return Result{Err: err}
 	}
 	if t.isRetained(d.Number) { // a swap came first: the leader runs the write again, on the database that is live now
-		b.machine.offers.take(d.place, c.Changes.Stamp)
+		b.offers.take(d.place, c.Changes.Stamp)
 		return Result{Err: ErrConflict}
 	}
 	if c.Part != nil {
@@ -38,7 +47,7 @@ func (b *writeBatch) apply(c *GraphWrite) Result {
 		}
 	}
 	if err := b.checkBase(c, d); err != nil {
-		b.machine.offers.take(d.place, c.Changes.Stamp)
+		b.offers.take(d.place, c.Changes.Stamp)
 		return Result{Err: err}
 	}
 	return b.write(t, d, c)
@@ -91,7 +100,7 @@ func (b *writeBatch) checkStatedSize(t *tenant, d *database, c *GraphWrite) erro
 	}
 	_, refused := b.quotas.usageAfterWrite(t, d, statedOutcome(d.current().meta, c).meta)
 	if refused != nil {
-		b.machine.offers.take(d.place, c.Changes.Stamp)
+		b.offers.take(d.place, c.Changes.Stamp)
 	}
 	return refused
 }
@@ -152,7 +161,7 @@ func (b *writeBatch) evaluate(d *database, c *GraphWrite, on writeBase) (outcome
 // in-memory version, or to the stored records of a cold database. resident reports whether the new version may stay in
 // memory.
 func (b *writeBatch) compute(d *database, c *GraphWrite, on writeBase) (out *graph.Output, resident bool, err error) {
-	if offer := b.machine.offers.take(d.place, c.Changes.Stamp); offer != nil {
+	if offer := b.offers.take(d.place, c.Changes.Stamp); offer != nil {
 		if offer.base == on.meta.Stamp {
 			return offer.out, on.graph != nil, nil
 		}
@@ -160,10 +169,10 @@ func (b *writeBatch) compute(d *database, c *GraphWrite, on writeBase) (out *gra
 	changes := c.Changes
 	out, err = graph.Apply(graph.Input{
 		Reader: on.records, Meta: on.meta, Graph: on.graph, Changes: changes, Unfinished: c.Part != nil,
-		Cold: b.machine.coldSchemas.take(d.place),
+		Cold: b.coldSchemas.take(d.place),
 	})
 	if err == nil {
-		b.machine.coldSchemas.put(d.place, out.Cold)
+		b.coldSchemas.put(d.place, out.Cold)
 	}
 	return out, on.graph != nil, err
 }
