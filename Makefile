@@ -15,7 +15,7 @@ build: ## the one binary
 dist: ## archives, Debian packages, bills of materials and checksums in bin/dist; TARGETS=linux/amd64,… VERSION=1.2.3
 	$(GO) run ./scripts/dist -targets '$(TARGETS)' -version '$(VERSION)'
 
-dist-check: ## after dist, as root: the linters, and the package in a fresh root
+dist-check: ## after dist, as root: the linters, the image in Podman, and the package under systemd
 	scripts/dist/check.sh bin/dist
 
 .PHONY: containers
@@ -62,6 +62,10 @@ console-screenshots: ## the same, and it renews the pictures in docs/console
 
 console-bench: build ## the console's frame rates with 5 000 nodes, a million rows and 100 000 tenants
 	cd $(WEB) && npm ci --prefer-offline && test/run.sh test/measure.js
+
+.PHONY: reference
+reference: ## rewrites docs/reference from the routes, functions and procedures in the code
+	NEXUS_REWRITE=1 $(GO) test -count=1 -run '^TestReferencePage_' ./api/rest ./graph/cypher
 
 kit: ## the openCypher TCK, totals by category; needs "make inputs"
 	$(GO) test ./graph/cypher/tck -run 'TestKit' -v | tail -60

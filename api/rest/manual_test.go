@@ -75,7 +75,7 @@ func TestManual_DescribesEveryRoute(t *testing.T) {
 // namesInSource matches the names of JSON fields, query parameters and headers in Go code.
 var namesInSource = regexp.MustCompile(`(?:json:|\bo\.[A-Z]\w+\(|c\.query\(|header\w+ += )"([\w-]+)|"([a-z_]+)":`)
 
-// The page leaves the lists of fields to /openapi.json.
+// The page leaves the lists of fields to /openapi.json, where TestReference_DescribesEveryField demands a description of each.
 func TestManual_NamesEveryFieldAndHeader(t *testing.T) {
 	page, count := strings.ToLower(manual(t, "HTTP.md")), 0
 	named := func(name string) bool {

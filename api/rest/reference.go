@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"reflect"
 
-	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/rest/openapi"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
@@ -58,15 +57,10 @@ func referenceOf(table []route, version string) openapi.API {
 
 // customSchemas describes the types whose schema reflection cannot derive.
 func customSchemas() map[reflect.Type]*openapi.Schema {
-	stats := &openapi.Schema{Type: "object", Description: "What a query changed.", Properties: map[string]*openapi.Schema{}}
-	for _, field := range api.StatFields {
-		stats.Properties[field.Name], stats.Required = openapi.Integer(), append(stats.Required, field.Name)
-	}
 	limit := openapi.Integer().OrNull()
 	limit.Description = "null: no limit."
 	functions := openapi.Schema{Type: "array", Items: &openapi.Schema{Type: "string"}, Description: "null means all permissions of the role."}
 	return map[reflect.Type]*openapi.Schema{
-		reflect.TypeFor[types.QueryStats]():  stats,
 		reflect.TypeFor[types.Limit]():       limit,
 		reflect.TypeFor[types.Permissions](): functions.OrNull(),
 	}

@@ -64,7 +64,7 @@ func readNode(object value.Value) (newNode, error) {
 
 // Outcome is how a call ended. The SDK expects an invalid or taken external id here, in a successful response.
 type Outcome struct {
-	Message string `json:"message"`
+	Message string `json:"message" doc:"The outcome in words."`
 	Error   string `json:"error,omitempty" doc:"The external id or the policy is invalid, or the id is taken. Nothing was changed."`
 	// Refused is the same error, for the audit log.
 	Refused *refusal.Error `json:"-"`

@@ -51,25 +51,19 @@ const MaxFaults = 100
 
 // Report says what an import has written, or would write.
 type Report struct {
-	DryRun bool `json:"dry_run,omitempty"`
-	// Nodes and Relationships include those of statements only once these have run.
-	Nodes         uint64 `json:"nodes"`
-	Relationships uint64 `json:"relationships"`
-	Statements    uint64 `json:"statements"`
-	// Merged counts the nodes and relationships that the database had already, and that an import with merge has updated. A check
-	// does not know them, and counts them with the others.
-	Merged uint64 `json:"merged,omitempty"`
-	// Steps were written, Replayed of them by an earlier attempt.
-	Steps    uint64 `json:"steps"`
-	Replayed uint64 `json:"replayed_steps"`
-	// BadLines counts all faults; Faults has the first.
-	BadLines uint64          `json:"bad_lines"`
-	Faults   []*record.Fault `json:"errors,omitempty"`
-	Mapping  []string        `json:"mapping,omitempty"`
-	Notes    []string        `json:"notes,omitempty"`
-	Bookmark string          `json:"bookmark,omitempty"`
-	// Tables is Mapping for programs. Only a dry run has it.
-	Tables []source.TableMapping `json:"tables,omitempty"`
+	DryRun        bool                  `json:"dry_run,omitempty" doc:"The input was only checked."`
+	Nodes         uint64                `json:"nodes" doc:"The number of nodes. Those of statements count only once these have run."`
+	Relationships uint64                `json:"relationships" doc:"The number of relationships, counted in the same way."`
+	Statements    uint64                `json:"statements" doc:"The number of Cypher statements."`
+	Merged        uint64                `json:"merged,omitempty" doc:"The nodes and relationships that existed, and that a merge has updated. A dry run counts them with the others."`
+	Steps         uint64                `json:"steps" doc:"The number of steps that were written, each atomically."`
+	Replayed      uint64                `json:"replayed_steps" doc:"Those of them that an earlier attempt had written."`
+	BadLines      uint64                `json:"bad_lines" doc:"The number of faults in the input."`
+	Faults        []*record.Fault       `json:"errors,omitempty" doc:"The first 100 faults."`
+	Mapping       []string              `json:"mapping,omitempty" doc:"What each file becomes, in words."`
+	Notes         []string              `json:"notes,omitempty" doc:"What was inferred, and how to change it."`
+	Bookmark      string                `json:"bookmark,omitempty" doc:"Marks the state after the import."`
+	Tables        []source.TableMapping `json:"tables,omitempty" doc:"The mapping for programs. Only a dry run has it."`
 
 	// Records measures progress. Bytes is the least storage that they take.
 	Records uint64 `json:"-"`

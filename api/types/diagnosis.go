@@ -17,19 +17,18 @@ const (
 
 // Finding is the outcome of one check, for a node or for the cluster.
 type Finding struct {
-	Check  string `json:"check"`
-	Node   string `json:"node,omitempty"`
-	Result Result `json:"result" enum:"ok,warning,failure"`
-	Why    string `json:"why"`
-	Remedy string `json:"remedy,omitempty"`
+	Check  string `json:"check" doc:"The name of the check, such as quorum or disks."`
+	Node   string `json:"node,omitempty" doc:"The node that it concerns. Absent for the whole cluster."`
+	Result Result `json:"result" enum:"ok,warning,failure" doc:"The outcome of the check."`
+	Why    string `json:"why" doc:"What was found."`
+	Remedy string `json:"remedy,omitempty" doc:"What an operator should do."`
 }
 
 // Diagnosis is the response to GET /cluster/doctor.
 type Diagnosis struct {
-	Result   Result    `json:"result" enum:"ok,warning,failure"` // the worst one
-	Findings []Finding `json:"findings"`
-	// Pending is set while a node is still verifying its data: repeat the request.
-	Pending bool `json:"pending"`
+	Result   Result    `json:"result" enum:"ok,warning,failure" doc:"The worst result among the findings."`
+	Findings []Finding `json:"findings" doc:"The outcome of each check."`
+	Pending  bool      `json:"pending" doc:"A node is still verifying its data: repeat the request."`
 }
 
 // Add adds a finding.

@@ -4,7 +4,7 @@
 // generated from them. The name of a type is the name of its OpenAPI schema, and these struct tags describe a field:
 //
 //	json   its name; a field without omitempty or omitzero is required, and may be null if it is a pointer
-//	doc    its description
+//	doc    its description, which every field needs; "make reference" writes it into docs/reference
 //	enum   its allowed values
 //	range  the least and greatest value of an integer in a request
 //

@@ -2,17 +2,17 @@ package types
 
 // CertificateList is the response to /cluster/certificates.
 type CertificateList struct {
-	Certificates []Certificate `json:"certificates"`
+	Certificates []Certificate `json:"certificates" doc:"The certificate of each member that answered."`
 	Missing      []string      `json:"missing" doc:"Members that did not answer."`
 }
 
 // Certificate is a member's certificate.
 type Certificate struct {
-	ID                 string  `json:"id"`
-	Name               string  `json:"name"`
+	ID                 string  `json:"id" doc:"The member's id."`
+	Name               string  `json:"name" doc:"The member's name."`
 	Certificate        string  `json:"certificate" doc:"PEM."`
-	ExpiresAt          *string `json:"expires_at"`
-	AuthorityExpiresAt *string `json:"authority_expires_at"`
+	ExpiresAt          *string `json:"expires_at" doc:"When the certificate expires."`
+	AuthorityExpiresAt *string `json:"authority_expires_at" doc:"When the authority's certificate on that member expires."`
 	Refusal            string  `json:"refusal,omitempty" doc:"Why the node did not take its renewed certificate."`
 }
 
@@ -33,7 +33,7 @@ type InvitationRequest struct {
 // Invitation is the response to POST /cluster/invitations.
 type Invitation struct {
 	Peer      string  `json:"peer" doc:"Where the invitation can be claimed."`
-	ExpiresAt *string `json:"expires_at"`
+	ExpiresAt *string `json:"expires_at" doc:"Until when it can be claimed."`
 }
 
 // InvitationSettings is the response to GET /cluster/invitations/settings.

@@ -61,16 +61,16 @@ func (l *Limit) UnmarshalJSON(data []byte) error {
 
 // Limits are a tenant's limits. Those of stored data apply to all its databases together.
 type Limits struct {
-	Burst               Limit `json:"burst,omitzero"` // requests that may arrive at once
-	MaxDatabases        Limit `json:"max_databases,omitzero"`
-	MaxDerivedKeys      Limit `json:"max_derived_keys,omitzero"`
-	MaxNodes            Limit `json:"max_nodes,omitzero"`
-	MaxQueryMemoryBytes Limit `json:"max_query_memory_bytes,omitzero"`
-	MaxQueryMs          Limit `json:"max_query_ms,omitzero"`
-	MaxRelationships    Limit `json:"max_relationships,omitzero"`
-	MaxResultRows       Limit `json:"max_result_rows,omitzero"`
-	MaxStorageBytes     Limit `json:"max_storage_bytes,omitzero"`
-	RequestsPerMonth    Limit `json:"requests_per_month,omitzero"`
-	RequestsPerSecond   Limit `json:"requests_per_second,omitzero"`
-	WritesPerMonth      Limit `json:"writes_per_month,omitzero"`
+	Burst               Limit `json:"burst,omitzero" doc:"The requests that may arrive at once. With a rate, null means twice the rate."`
+	MaxDatabases        Limit `json:"max_databases,omitzero" doc:"The number of databases; null for no limit."`
+	MaxDerivedKeys      Limit `json:"max_derived_keys,omitzero" doc:"The number of derived keys; null for no limit."`
+	MaxNodes            Limit `json:"max_nodes,omitzero" doc:"The nodes in all databases together; null for no limit."`
+	MaxQueryMemoryBytes Limit `json:"max_query_memory_bytes,omitzero" doc:"The memory of one query; null for no limit."`
+	MaxQueryMs          Limit `json:"max_query_ms,omitzero" doc:"The time of one query, with its waits; null for no limit."`
+	MaxRelationships    Limit `json:"max_relationships,omitzero" doc:"The relationships in all databases together; null for no limit."`
+	MaxResultRows       Limit `json:"max_result_rows,omitzero" doc:"The rows of one result; null for no limit."`
+	MaxStorageBytes     Limit `json:"max_storage_bytes,omitzero" doc:"The size of all databases together; null for no limit."`
+	RequestsPerMonth    Limit `json:"requests_per_month,omitzero" doc:"The statements in a month, reading or writing; null for no limit."`
+	RequestsPerSecond   Limit `json:"requests_per_second,omitzero" doc:"The rate of requests at all nodes together; null for no limit."`
+	WritesPerMonth      Limit `json:"writes_per_month,omitzero" doc:"The statements in a month that can write; null for no limit."`
 }

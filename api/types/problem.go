@@ -42,39 +42,37 @@ const (
 
 // Problem is the body of an error response: RFC 9457 problem details with additional members.
 type Problem struct {
-	Type              string           `json:"type"`
-	Title             string           `json:"title"`
-	Status            int              `json:"status"`
-	Detail            string           `json:"detail"`
-	Instance          string           `json:"instance"`
-	Code              Code             `json:"code"`
-	Error             *ProblemCypher   `json:"error,omitempty"`
-	Position          *ProblemPosition `json:"position,omitempty"`
-	Hint              string           `json:"hint,omitempty"`
-	RetryAfterSeconds int              `json:"retry_after_seconds,omitempty"`
-	Quota             string           `json:"quota,omitempty"`
-	Limit             *uint64          `json:"limit,omitempty"`
-	Used              *uint64          `json:"used,omitempty"`
-	ResetsAt          *string          `json:"resets_at,omitempty"`
-	Function          string           `json:"function,omitempty"`
-	// Stats and Bookmark are set for a write that was applied although its rows are lost.
-	Stats    *QueryStats `json:"stats,omitempty"`
-	Bookmark string      `json:"bookmark,omitempty"`
-	// Batches is how many batches of the query were committed before the error.
-	Batches uint64 `json:"committed_batches,omitempty"`
-	Tables  any    `json:"tables,omitempty" doc:"Of a failed dry run of POST /ingest: the tables, as in its report."`
+	Type              string           `json:"type" doc:"A URN for the code, such as urn:nexus:problem:query-syntax."`
+	Title             string           `json:"title" doc:"A sentence for the code."`
+	Status            int              `json:"status" doc:"The HTTP status."`
+	Detail            string           `json:"detail" doc:"What went wrong in this request."`
+	Instance          string           `json:"instance" doc:"A URN that ends with the request's id."`
+	Code              Code             `json:"code" doc:"The kind of error. Programs should decide by it."`
+	Error             *ProblemCypher   `json:"error,omitempty" doc:"Classifies an error in a query as openCypher's TCK does."`
+	Position          *ProblemPosition `json:"position,omitempty" doc:"Where in the query the error is."`
+	Hint              string           `json:"hint,omitempty" doc:"What may help."`
+	RetryAfterSeconds int              `json:"retry_after_seconds,omitempty" doc:"How long to wait before the next try."`
+	Quota             string           `json:"quota,omitempty" doc:"The name of the limit that was reached."`
+	Limit             *uint64          `json:"limit,omitempty" doc:"The value of that limit."`
+	Used              *uint64          `json:"used,omitempty" doc:"How much of it is used; 0 for the limits of a query."`
+	ResetsAt          *string          `json:"resets_at,omitempty" doc:"The end of the month, or for a rate the time when the next request is admitted."`
+	Function          string           `json:"function,omitempty" doc:"The permission that the key lacks."`
+	Stats             *QueryStats      `json:"stats,omitempty" doc:"The changes of a write that was applied, although its rows are lost."`
+	Bookmark          string           `json:"bookmark,omitempty" doc:"The bookmark of such a write."`
+	Batches           uint64           `json:"committed_batches,omitempty" doc:"How many batches were committed before the error. They stay."`
+	Tables            any              `json:"tables,omitempty" doc:"Of a failed dry run of POST /ingest: the tables, as in its report."`
 }
 
 // ProblemCypher classifies an error in a query as openCypher's TCK does.
 type ProblemCypher struct {
-	Type   string `json:"type"`
-	Phase  string `json:"phase"`
-	Detail string `json:"detail"`
+	Type   string `json:"type" doc:"Such as SyntaxError or TypeError."`
+	Phase  string `json:"phase" doc:"compile time or runtime."`
+	Detail string `json:"detail" doc:"Such as UnexpectedSyntax."`
 }
 
 // ProblemPosition is a position in a query. Line and Column count from 1, Offset counts bytes from 0.
 type ProblemPosition struct {
-	Line   int `json:"line"`
-	Column int `json:"column"`
-	Offset int `json:"offset"`
+	Line   int `json:"line" doc:"The line, from 1."`
+	Column int `json:"column" doc:"The column, from 1."`
+	Offset int `json:"offset" doc:"The number of bytes before it."`
 }

@@ -3,18 +3,18 @@ package types
 // RestoreRequest is the body of POST /admin/tenants/{id}/restores. It announces what a restore in place will copy.
 type RestoreRequest struct {
 	Database     string            `json:"database,omitempty" doc:"The one database to replace; by default all of them."`
-	Databases    []RestoreDatabase `json:"databases"`
+	Databases    []RestoreDatabase `json:"databases" doc:"The databases that will be copied, with the contents that they must then have."`
 	AsOf         string            `json:"as_of,omitempty" doc:"The moment whose data is restored, as an RFC 3339 time."`
 	IgnoreLimits bool              `json:"ignore_limits,omitempty" doc:"Accept data that exceeds the tenant's limits."`
 }
 
 // RestoreDatabase describes the contents of a database of a restore.
 type RestoreDatabase struct {
-	Name          string `json:"name"`
-	Digest        string `json:"digest"` // hexadecimal
-	Nodes         uint64 `json:"nodes"`
-	Relationships uint64 `json:"relationships"`
-	Bytes         uint64 `json:"bytes"`
+	Name          string `json:"name" doc:"The database's name."`
+	Digest        string `json:"digest" doc:"The hash of the database's contents, in hexadecimal."`
+	Nodes         uint64 `json:"nodes" doc:"The number of nodes."`
+	Relationships uint64 `json:"relationships" doc:"The number of relationships."`
+	Bytes         uint64 `json:"bytes" doc:"The size that counts against the storage quota."`
 	CreatedAt     string `json:"created_at,omitempty" doc:"In a request: when the database was created, as an RFC 3339 time."`
 }
 
@@ -34,17 +34,15 @@ const (
 
 // Restore is a set of databases that their tenant does not see, and that a swap makes live.
 type Restore struct {
-	ID    uint32 `json:"id"`
-	State string `json:"state" enum:"prepared,replaced"`
-	// Database is the one database that a swap replaces; nil if it replaces all of them.
-	Database *string `json:"database"`
-	// AsOf is the moment whose data the set holds.
-	AsOf      *string           `json:"as_of"`
-	ExpiresAt *string           `json:"expires_at"`
-	Databases []RestoreDatabase `json:"databases"`
+	ID        uint32            `json:"id" doc:"Its number within the tenant."`
+	State     string            `json:"state" enum:"prepared,replaced" doc:"prepared is data from a backup that has not been swapped in. replaced was live until a swap."`
+	Database  *string           `json:"database" doc:"The one database that a swap replaces; null if it replaces all."`
+	AsOf      *string           `json:"as_of" doc:"The moment whose data it holds."`
+	ExpiresAt *string           `json:"expires_at" doc:"When it is deleted."`
+	Databases []RestoreDatabase `json:"databases" doc:"Its databases."`
 }
 
 // RestoreList is the response to GET /admin/tenants/{id}/restores.
 type RestoreList struct {
-	Restores []Restore `json:"restores"`
+	Restores []Restore `json:"restores" doc:"The sets of databases that the tenant does not see, and that a swap makes live."`
 }

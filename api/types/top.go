@@ -2,7 +2,7 @@ package types
 
 // Top is the response to GET /admin/top: a page of the tenants, in the order of one figure.
 type Top struct {
-	Tenants []TopTenant `json:"tenants"`
+	Tenants []TopTenant `json:"tenants" doc:"One page, in the order that sort names."`
 	Total   int         `json:"total" doc:"The number of tenants on all pages."`
 	// WindowMs is the time that the recent figures cover.
 	WindowMs int64    `json:"window_ms" doc:"The time that requests, refused and processor_ms cover."`
@@ -12,36 +12,36 @@ type Top struct {
 
 // TopTenant is a tenant's recent load on all nodes, its size, and its usage in the current month.
 type TopTenant struct {
-	ID     string `json:"id"`
-	Name   string `json:"name"`
-	Plan   string `json:"plan"`
-	Status string `json:"status"`
+	ID     string `json:"id" doc:"The tenant's id, such as t7."`
+	Name   string `json:"name" doc:"The tenant's unique name, of 1 to 128 bytes."`
+	Plan   string `json:"plan" doc:"The name of its plan."`
+	Status string `json:"status" doc:"active, or suspended if its requests are refused."`
 
-	Requests    uint64  `json:"requests"` // includes Refused
-	Refused     uint64  `json:"refused"`
-	ProcessorMs float64 `json:"processor_ms"`
+	Requests    uint64  `json:"requests" doc:"The requests that ended in the window, refused ones included."`
+	Refused     uint64  `json:"refused" doc:"Those that a permission, a rate, a quota, a query's limit or a full queue stopped."`
+	ProcessorMs float64 `json:"processor_ms" doc:"How long its queries ran in the window, without waits for locks or time slices."`
 
-	StorageBytes  uint64 `json:"storage_bytes"`
-	Nodes         uint64 `json:"nodes"`
-	Relationships uint64 `json:"relationships"`
-	Databases     uint64 `json:"databases"`
+	StorageBytes  uint64 `json:"storage_bytes" doc:"The size that counts against the storage quota."`
+	Nodes         uint64 `json:"nodes" doc:"The number of nodes."`
+	Relationships uint64 `json:"relationships" doc:"The number of relationships."`
+	Databases     uint64 `json:"databases" doc:"The number of databases."`
 
-	MonthRequests  uint64 `json:"month_requests"`
-	MonthWrites    uint64 `json:"month_writes"`
-	MonthComputeMs uint64 `json:"month_compute_ms"`
+	MonthRequests  uint64 `json:"month_requests" doc:"The request units of this month."`
+	MonthWrites    uint64 `json:"month_writes" doc:"The write units of this month."`
+	MonthComputeMs uint64 `json:"month_compute_ms" doc:"The time for which its queries were evaluated in this month."`
 
-	Shares Shares `json:"shares"`
+	Shares Shares `json:"shares" doc:"The used part of each limit: 1 is all of it, and null means no limit."`
 }
 
 // Shares tell how much of each limit a tenant uses: 1 is all of it. A share is nil where there is no limit.
 type Shares struct {
-	Storage       *float64 `json:"storage"`
-	Nodes         *float64 `json:"nodes"`
-	Relationships *float64 `json:"relationships"`
-	Databases     *float64 `json:"databases"`
-	Rate          *float64 `json:"rate"`
-	MonthRequests *float64 `json:"month_requests"`
-	MonthWrites   *float64 `json:"month_writes"`
+	Storage       *float64 `json:"storage" doc:"The used part of max_storage_bytes."`
+	Nodes         *float64 `json:"nodes" doc:"The used part of max_nodes."`
+	Relationships *float64 `json:"relationships" doc:"The used part of max_relationships."`
+	Databases     *float64 `json:"databases" doc:"The used part of max_databases."`
+	Rate          *float64 `json:"rate" doc:"The window's mean rate, without refused requests, as a part of requests_per_second."`
+	MonthRequests *float64 `json:"month_requests" doc:"The used part of requests_per_month."`
+	MonthWrites   *float64 `json:"month_writes" doc:"The used part of writes_per_month."`
 }
 
 // TopRequest holds the query parameters of GET /admin/top. Zero values mean the defaults.

@@ -86,11 +86,10 @@ func (r *Record) Set(key string, v value.Value) {
 
 // Fault says what is wrong with a line. The lines after it can still be read.
 type Fault struct {
-	File string `json:"file,omitempty"`
-	Line int    `json:"line"`
-	// Column counts from 1: the fields of a table, otherwise characters. 0 is the whole line.
-	Column  int    `json:"column,omitempty"`
-	Message string `json:"message"`
+	File    string `json:"file,omitempty" doc:"The file that has the fault."`
+	Line    int    `json:"line" doc:"The line, from 1."`
+	Column  int    `json:"column,omitempty" doc:"From 1: the field of a table, otherwise the character. Absent, or 0, for the whole line."`
+	Message string `json:"message" doc:"What is wrong."`
 }
 
 // Faultf returns a fault with a formatted message.

@@ -39,16 +39,14 @@ type Step struct {
 // Receipt is the outcome of a step.
 type Receipt struct {
 	// FreeNode is the lowest node id that was free. Each node of the step, written or not, took record.ID.Or of the next one.
-	FreeNode      uint64 `json:"free_node"`
-	Nodes         uint64 `json:"nodes"`
-	Relationships uint64 `json:"relationships"`
-	Statements    uint64 `json:"statements"`
-	// Skipped has the positions of the records that were left out, from 0, and Reasons the reasons for the first of them.
-	Skipped []int    `json:"skipped,omitempty"`
-	Reasons []string `json:"reasons,omitempty"`
-	// Replayed says that the step had been written before.
-	Replayed bool   `json:"replayed,omitempty"`
-	Bookmark string `json:"bookmark,omitempty"`
+	FreeNode      uint64   `json:"free_node" doc:"The lowest node id that was free before the step."`
+	Nodes         uint64   `json:"nodes" doc:"The number of nodes written."`
+	Relationships uint64   `json:"relationships" doc:"The number of relationships written."`
+	Statements    uint64   `json:"statements" doc:"The number of statements that have run."`
+	Skipped       []int    `json:"skipped,omitempty" doc:"The positions of the records that were left out, from 0."`
+	Reasons       []string `json:"reasons,omitempty" doc:"Why the first of them were left out."`
+	Replayed      bool     `json:"replayed,omitempty" doc:"The step had been written before."`
+	Bookmark      string   `json:"bookmark,omitempty" doc:"Marks the state after the step."`
 }
 
 // End is an end of a relationship.
