@@ -6,8 +6,8 @@
 // A suite is a row in main.go, and a table of workloads:
 //
 //	peers, searches, growth   contests.go; compare.go runs them
-//	shapes                    package shapes
-//	batches                   package batches; batches.go runs them
+//	shapes, loading           package shapes
+//	batches, neo4j            package batches; batches.go and neo4j.go run them
 //	tenants, hub              tenants.go
 //	service                   package service; shops.go sends its requests, and service.go compares two releases
 //	cost                      cost.go, with gobench.go for benchmarks in process and instructions.go for quotas

@@ -47,6 +47,7 @@ var suites = []suite{
 	{name: "tck", measure: measureTCK, isTest: true, anchor: "correctness"},
 	{name: "service", measure: measureService, runs: 4, flags: "for runs binary profile tenants alone"},
 	{name: "batches", measure: measureBatches, runs: 3, flags: "runs only binary alone falkordb"},
+	{name: "loading", measure: measureLoading, runs: 3, flags: "runs binary scale kuzu"},
 	{name: "growth", measure: measureGrowth, runs: 3, flags: contestFlags + "people"},
 	{name: "hub", measure: hubTenants.measure, runs: 7, flags: "for runs binary tenants"},
 	{name: "cost", measure: measureCost, runs: 10, flags: "for runs only profile people plans rate-headers reads"},
@@ -125,6 +126,10 @@ func (s suite) run(ctx context.Context, o options, r *report.Report) error {
 
 func measureShapes(ctx context.Context, o options, r *report.Report) error {
 	return shapes.Run(ctx, shapes.Options{Kuzu: o.kuzu, FalkorDB: o.falkordb, Binary: o.binary, Only: o.only, Scale: o.scale, Limit: o.limit}, r)
+}
+
+func measureLoading(ctx context.Context, o options, r *report.Report) error {
+	return shapes.MeasureLoading(ctx, shapes.Options{Kuzu: o.kuzu, Binary: o.binary, Scale: o.scale}, o.runs, r)
 }
 
 // choose returns the rows that a comma-separated list names, in the order of the table; all for "". The part of a name

@@ -45,7 +45,7 @@ func parseFlags(arguments []string) (o options, err error) {
 	f.IntVar(&o.size.Documents, "documents", 0, "searches: number of vectors and texts (default: by workload)")
 	f.IntVar(&o.size.Dimensions, "dimensions", 0, "searches: numbers in a vector (default: by workload)")
 	f.IntVar(&o.candidates, "candidates", 0, "searches: FalkorDB's efRuntime (default: by workload, for about Nexus's recall)")
-	f.Float64Var(&o.scale, "scale", 1, "shapes: the size of the graphs")
+	f.Float64Var(&o.scale, "scale", 1, "shapes, loading: the size of the graphs")
 	f.DurationVar(&o.limit, "limit", 8*time.Second, "shapes: the time limit of a query")
 	f.IntVar(&o.tenants, "tenants", 10_000, "tenants, hub, service: number of tenants that get requests")
 	f.StringVar(&o.plans, "plans", "pro", "cost of quotas: comma-separated plans to compare with no limits; unlimited shows the noise")

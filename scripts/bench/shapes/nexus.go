@@ -41,13 +41,8 @@ type nexus struct {
 
 func nexusAt(binary string) starter {
 	return func(ctx context.Context, folder string, d *dataset, files string) (engine, error) {
-		address, err := freeAddress()
+		n, err := startNexus(ctx, binary, folder)
 		if err != nil {
-			return nil, err
-		}
-		n := &nexus{process{cluster.Child(binary, "serve", "--mode=standalone", "--data_dir="+filepath.Join(folder, "data"), "--http.listen="+address,
-			"--bolt.listen=off", "--rpc.listen=off")}, address}
-		if err := n.Start(); err != nil {
 			return nil, err
 		}
 		if err := n.load(ctx, binary, folder, d, files); err != nil {
@@ -58,18 +53,35 @@ func nexusAt(binary string) starter {
 	}
 }
 
-func (n *nexus) load(ctx context.Context, binary, folder string, d *dataset, files string) error {
-	err := cluster.Until(ctx, "Nexus", func() (bool, error) {
+// startNexus starts a node on the data in a folder, and waits until it answers.
+func startNexus(ctx context.Context, binary, folder string) (*nexus, error) {
+	address, err := freeAddress()
+	if err != nil {
+		return nil, err
+	}
+	n := &nexus{process{cluster.Child(binary, "serve", "--mode=standalone", "--data_dir="+filepath.Join(folder, "data"), "--http.listen="+address,
+		"--bolt.listen=off", "--rpc.listen=off")}, address}
+	if err := n.Start(); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, loadLimit)
+	defer cancel()
+	err = cluster.Until(ctx, "Nexus", func() (bool, error) {
 		_, err := n.ask(ctx, "RETURN 1", nil, loadLimit)
 		return err == nil, nil
 	})
-	for _, statement := range d.schema() {
-		if err == nil {
-			_, err = n.ask(ctx, statement, nil, loadLimit)
-		}
-	}
 	if err != nil {
-		return err
+		n.close()
+		return nil, err
+	}
+	return n, nil
+}
+
+func (n *nexus) load(ctx context.Context, binary, folder string, d *dataset, files string) error {
+	for _, statement := range d.schema() {
+		if _, err := n.ask(ctx, statement, nil, loadLimit); err != nil {
+			return err
+		}
 	}
 	arguments := []string{"import", "--yes", "--addr=" + n.address, "--state-dir=" + folder}
 	for _, t := range d.tables {
