@@ -2,7 +2,7 @@
 # Checks what `make dist` has put into a folder, for this machine's architecture (docs/CONTRIBUTING.md). It needs root. Nodes run
 # in namespaces of their own, so they open no port of this machine and end with this script.
 #
-# NEXUS_DEBIAN_ROOT may name the result of an earlier `debootstrap --variant=minbase --include=logrotate`; it is copied.
+# NEXUS_DEBIAN_ROOT may name the result of an earlier `debootstrap --variant=minbase --include=logrotate,systemd,dbus,ca-certificates`; it is copied.
 set -euo pipefail
 here=$(dirname "$(realpath "$0")")
 
@@ -30,50 +30,99 @@ try_cluster() {
 	"${@:3}" cluster status -o table
 }
 
-unit() { sed -n "s/^$1=//p" root/lib/systemd/system/nexus.service; }
+# machine runs a command in the booted root.
+machine() { nsenter --target "$init" --all env -i PATH=/usr/sbin:/usr/bin "$@"; }
+unit() { machine systemctl show --value --property "$1" nexus; }
+unit_is() { test "$(unit "$1")" = "$2"; }
 
 check_package() {
-	step "the package in a fresh root"
-	mount -t proc proc root/proc
-	chroot root dpkg --install /nexus.deb
-	chroot root nexus --version
-	systemd-analyze verify --man=no --recursive-errors=no --root=root nexus.service
-	systemd-analyze security --offline=true --threshold=20 root/lib/systemd/system/nexus.service | tail -n 1
+	step "the package on a fresh Debian with systemd"
+	systemd-nspawn --quiet --boot --directory root --register=no --keep-unit --link-journal=no --resolv-conf=off --console=read-only >boot.log 2>&1 &
+	local nspawn=$! init node log=root/var/log/nexus/nexus.log operator=("$binary" --key-file acme/operator.key)
+	await pgrep --parent $nspawn --exact systemd
+	init=$(pgrep --parent $nspawn --exact systemd)
+	await machine systemctl is-active multi-user.target
+	machine dpkg --install /nexus.deb
+	machine nexus --version
+	machine systemd-analyze verify --man=no nexus.service
+	machine systemd-analyze security --threshold=20 nexus.service | tail -n 1
 
-	step "its unit's command line joins two other nodes"
+	step "its service joins two other nodes"
 	"$binary" cluster init --data acme --node n1=127.0.0.1:15476 --node n2=127.0.0.2:15476 --node n3=127.0.0.3:15476 >/dev/null
 	for name in n2 n3; do "$binary" serve --config acme/$name/nexus.toml 2>$name.log & done
 	cp acme/n1/* root/var/lib/nexus
-	chroot root chown -R nexus: /var/lib/nexus
-	local start node log=root/var/log/nexus/nexus.log
-	read -ra start < <(unit ExecStart)
-	chroot root setpriv --reuid "$(unit User)" --regid "$(unit Group)" --init-groups --no-new-privs --bounding-set -all "${start[@]}" >>$log 2>&1 &
-	node=$!
-	try_cluster 127.0.0.2:15474 127.0.0.1:15474 "$binary" --key-file acme/operator.key
-	test "$(chroot root stat -c %U /proc/$node)" = nexus
+	machine chown -R nexus: /var/lib/nexus
+	machine systemctl enable --now nexus
+	try_cluster 127.0.0.2:15474 127.0.0.1:15474 "${operator[@]}"
+	node=$(unit MainPID)
+	test "$(machine stat -c %U "/proc/$node")" = nexus
+	machine grep -E '^CapBnd:\s0+$' "/proc/$node/status"
+	machine findmnt --task "$node" --target /usr --options ro # systemd goes on without a sandbox that it cannot set up
 
-	step "rotation, reload, upgrade, stop and purge"
-	chroot root logrotate --force /etc/logrotate.d/nexus
+	step "rotation, reload and upgrade keep the process"
+	machine logrotate --force /etc/logrotate.d/nexus
 	zgrep 'node started' $log.1.gz
-	MAINPID=$node chroot root sh -c "$(unit ExecReload | sed 's/\$\$/$/')"
-	chroot root dpkg --install /nexus.deb
-	await three_voters "$binary" --key-file acme/operator.key
-	kill -TERM $node
-	wait $node
+	machine systemctl reload nexus
+	await grep -i reload $log
+	machine dpkg --install /nexus.deb
+	unit_is MainPID "$node"
+
+	step "it is restarted after a crash, but not with a wrong setting"
+	machine systemctl kill --signal=KILL --kill-whom=main nexus
+	await unit_is NRestarts 1
+	await three_voters "${operator[@]}"
+	machine systemctl stop nexus
+	unit_is ExecMainStatus 0
 	grep 'node is stopping' $log
-	chroot root dpkg --purge nexus
+	echo NEXUS_MEMORY_BUDGET=much >root/etc/default/nexus
+	machine systemctl start nexus
+	await unit_is ActiveState failed
+	unit_is ExecMainStatus 2
+
+	step "a purge stops it, and keeps its data"
+	: >root/etc/default/nexus
+	machine systemctl start nexus
+	await three_voters "${operator[@]}"
+	machine dpkg --purge nexus
+	unit_is MainPID 0
 	test -f root/var/lib/nexus/node.key
+	kill $nspawn
+	wait $nspawn
+}
+
+# The base of the Dockerfile's first stage is the fresh Debian with this machine's Go and its caches, so nothing is downloaded.
+check_image() {
+	step "the image is built"
+	local podman=(podman --root "$PWD/images" --runroot "$PWD/run" --tmpdir "$PWD/podman" --runtime runc --cgroup-manager cgroupfs --events-backend none)
+	tar -C root -c . | "${podman[@]}" import --quiet --change 'ENV PATH=/usr/local/go/bin:/usr/bin' - localhost/base
+	"${podman[@]}" build --from localhost/base --pull=never --network host --isolation chroot --layers=false \
+		--volume "$(go env GOROOT):/usr/local/go:ro" --volume "$(go env GOMODCACHE):/root/go/pkg/mod" --volume "$(go env GOCACHE):/root/.cache/go-build" \
+		--build-arg VERSION=1.2.3 --file "$here/Dockerfile" --tag localhost/nexus "$here/../.."
+	local run=("${podman[@]}" run --pull=never --network host --read-only --cap-drop all --security-opt no-new-privileges)
+	"${run[@]}" --rm localhost/nexus --version | grep -F 1.2.3
+
+	step "a second container has the data of the first"
+	for count in 1 2; do
+		"${run[@]}" --detach --name nexus --volume nexus:/data --env NEXUS_MODE=standalone --env NEXUS_DATA_DIR=/data \
+			--env NEXUS_HTTP_LISTEN=:15474 --env NEXUS_HTTP_INSECURE=true --env NEXUS_AUTH_REQUIRED=true localhost/nexus
+		await "${podman[@]}" cp nexus:/data/default.key .
+		await "$binary" query --key-file default.key 'RETURN 1'
+		"$binary" query --key-file default.key 'CREATE (:Start) RETURN COUNT { (:Start) }' | jq -e ".rows == [[$count]]"
+		"${podman[@]}" stop nexus
+		test "$("${podman[@]}" wait nexus)" = 0
+		"${podman[@]}" rm nexus
+	done
 }
 
 if [ "${1:-}" = --inside ]; then
-	trap '(($? == 0)) || tail n?.log root/var/log/nexus/nexus.log' EXIT
+	trap '(($? == 0)) || tail ./*.log root/var/log/nexus/nexus.log' EXIT
 	binary=$PWD/bin/nexus
 	ip link set lo up
 	"$2"
 	exit
 fi
 
-for program in lintian systemd-analyze debootstrap dockerfile-utils docker-compose jq ip unshare; do
+for program in lintian systemd-nspawn podman runc debootstrap dockerfile-utils docker-compose go jq ip pgrep unshare; do
 	command -v $program >/dev/null || { echo "check.sh: $program is not installed" >&2; exit 1; }
 done
 ((EUID == 0)) || { echo "check.sh: installing into a fresh root needs root" >&2; exit 1; }
@@ -93,8 +142,10 @@ docker-compose --file "$here/compose.yaml" --profile tools config --quiet
 if [ -n "${NEXUS_DEBIAN_ROOT:-}" ]; then
 	cp -a "$NEXUS_DEBIAN_ROOT" root
 else
-	debootstrap --variant=minbase --include=logrotate bookworm root >/dev/null
+	debootstrap --variant=minbase --include=logrotate,systemd,dbus,ca-certificates bookworm root >/dev/null
 fi
+go -C "$here" mod download
+unshare --net --pid --mount-proc --kill-child "$here/check.sh" --inside check_image
 cp "$(made "$arch.deb")" root/nexus.deb
 unshare --net --pid --mount-proc --kill-child "$here/check.sh" --inside check_package
-step "passed. Not run: systemd itself, Docker, and the binaries of other targets"
+step "passed. Not run: Docker itself, and the binaries of other targets"
