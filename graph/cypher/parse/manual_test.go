@@ -28,7 +28,8 @@ func manualSection(t *testing.T, heading string) string {
 // TestManual_HasEveryClause compares the clauses on the page with the keywords that start one, in both directions.
 func TestManual_HasEveryClause(t *testing.T) {
 	documented := map[string]bool{}
-	list, _, _ := strings.Cut(manualSection(t, "Clauses"), "\n\n")
+	_, list, _ := strings.Cut(manualSection(t, "Clauses"), "\n- ")
+	list, _, _ = strings.Cut(list, "\n\n")
 	for _, row := range regexp.MustCompile("`([A-Z]+)").FindAllStringSubmatch(list, -1) {
 		documented[row[1]] = true
 	}

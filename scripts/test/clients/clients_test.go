@@ -59,6 +59,15 @@ func TestClients(t *testing.T) {
 			}
 		})
 	}
+	for _, page := range []string{"NEO4J.md", "TRANSACTIONS.md"} {
+		t.Run(page, func(t *testing.T) {
+			tenant, err := c.TenantOn(ctx, page, "pro", nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			runExamples(ctx, t, page, dir, follower.Bolt(), tenant.Key())
+		})
+	}
 	t.Run("Driver/Go", func(t *testing.T) {
 		tenant, err := c.TenantOn(ctx, "go", "pro", nil)
 		if err != nil {

@@ -25,7 +25,7 @@ before_page() {
 	case $page in
 	README | BENCHMARKS | NEO4J | CELLS | CLUSTER | CLUSTER_MODE | CONSOLE | CYPHER | HIVEHUB_INTEGRATION | KUBERNETES | CONTRIBUTING | TUTORIAL) ;;
 	CONFIGURATION) awk '/^```$/ { exit } inside; /^```toml/ { inside = 1 }' "$repository/docs/$page.md" >nexus.toml ;;
-	AUTHENTICATION | PLANS | TRANSACTIONS | observability/*) dev && as_operator ;;
+	AUTHENTICATION | HEALTH | PLANS | TRANSACTIONS | observability/*) dev && as_operator ;;
 	MCP)
 		dev && as_operator
 		ln -s "$NEXUS_MANUAL/node_modules" .
@@ -49,6 +49,7 @@ before_page() {
 
 before_command() {
 	case $page:$command in
+	README:GLOBEX_KEY=*) key=$(awk '$1 == "globex" { print $3 }' "$scratch"/*.log) ;;
 	CELLS:*"--data home "*) stop $server ;;
 	CELLS:*"restore east.nxb"*) stop "${nodes[east]}" ;;
 	CELLS:*"restore home.nxb"*) stop "${nodes[home]}" ;;
@@ -87,6 +88,8 @@ after_command() {
 	case $page:$command in
 	*"cluster init --data acme"*"--node n3"*) start_nodes n1 n2 n3 ;;
 	*"--add n4"*) start_nodes n4 && await members '[.members[] | select(.role != "learner" and .state == "alive")] | length == 4' ;;
+	README:*"AS team"*) eval "$command" | jq -e '.rows == [["edge", 3], ["storage", 2]]' ;;
+	README:curl*) eval "$command" | jq -e '.rows == [[0]]' ;;
 	CELLS:"nexus serve"*)
 		name=${command##* } && name=${name%%/*} && nodes[$name]=$server
 		await nexus cluster limits --key-file $name/operator.key --addr "$(grep -o '127.0.0.1:160.0' $name/n1/nexus.toml)"
