@@ -2,7 +2,6 @@ package rest
 
 import (
 	"net/http"
-	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
@@ -295,9 +294,12 @@ var routes = []route{
 
 // signedByHub reports whether a route expects HiveHub's signature instead of a key (R33).
 func (s *Server) signedByHub(method, path string) bool {
-	return slices.ContainsFunc(s.routes, func(r route) bool {
-		return r.method == method && r.path == path && r.function.Authenticator() == tenancy.ByHubSignature
-	})
+	for i := range s.routes { // every request passes here, and a route is too large to copy
+		if r := &s.routes[i]; r.path == path && r.method == method {
+			return r.function.Authenticator() == tenancy.ByHubSignature
+		}
+	}
+	return false
 }
 
 // allowed lists the methods of a path for the Allow header.
