@@ -2,8 +2,10 @@ package ledger
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/vmihailenco/msgpack/v5"
 	"github.com/vmihailenco/msgpack/v5/msgpcode"
@@ -16,6 +18,8 @@ const (
 	format = 1
 	// MaxEncodedBytes is the maximum size of an encoded ledger record. It equals the maximum size of a log command.
 	MaxEncodedBytes = 4 << 20
+	// usualBookBytes holds the book of one month on three nodes.
+	usualBookBytes = 256
 )
 
 // ErrFormat is wrapped by every decoding error. The state machine stops if a record in its store or log fails with it.
@@ -30,9 +34,9 @@ type writer struct {
 
 func newWriter() *writer {
 	w := &writer{}
+	w.buffer.Grow(usualBookBytes)
 	w.buffer.WriteByte(format)
 	w.encoder = msgpack.NewEncoder(&w.buffer)
-	w.encoder.UseCompactInts(true)
 	return w
 }
 
@@ -42,12 +46,27 @@ func (w *writer) setErr(err error) {
 	}
 }
 
-func (w *writer) uint(n uint64) { w.setErr(w.encoder.EncodeUint(n)) }
+func (w *writer) uint(n uint64) { w.uints(n) }
 
+// uints writes what the encoder's EncodeUint would. A book has some sixty numbers, and every node encodes it for each report. The
+// encoder's calls for them would take a tenth of a quiet tenant's read, and more for the large numbers of a tenant with limits.
 func (w *writer) uints(list ...uint64) {
+	out := w.buffer.AvailableBuffer()
 	for _, n := range list {
-		w.uint(n)
+		switch {
+		case n <= math.MaxInt8:
+			out = append(out, byte(n))
+		case n <= math.MaxUint8:
+			out = append(out, msgpcode.Uint8, byte(n))
+		case n <= math.MaxUint16:
+			out = binary.BigEndian.AppendUint16(append(out, msgpcode.Uint16), uint16(n))
+		case n <= math.MaxUint32:
+			out = binary.BigEndian.AppendUint32(append(out, msgpcode.Uint32), uint32(n))
+		default:
+			out = binary.BigEndian.AppendUint64(append(out, msgpcode.Uint64), n)
+		}
 	}
+	w.buffer.Write(out)
 }
 
 func (w *writer) bool(b bool)          { w.setErr(w.encoder.EncodeBool(b)) }
