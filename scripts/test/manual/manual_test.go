@@ -119,7 +119,7 @@ func TestPages_RunAsWritten(t *testing.T) {
 	t.Logf("%d commands ran, %d were not run", ran, left)
 	for _, wrong := range []string{"nexus query --wrong | cat", "false && true", "nexus serve --config none.toml", "curl -s http://127.0.0.1:15474/none"} {
 		t.Run("CanFail", func(t *testing.T) {
-			if out, err := follow(t, "CYPHER", []string{"nexus dev --standalone", wrong}); err == nil || !strings.Contains(out, "FAILED "+wrong) {
+			if out, err := follow(t, "TUTORIAL", []string{"nexus dev --standalone", wrong}); err == nil || !strings.Contains(out, "FAILED "+wrong) {
 				t.Errorf("got %v, want a failure of %s\n%s", err, wrong, out)
 			}
 		})

@@ -23,9 +23,9 @@ members() { acme cluster members | jq -e "$1"; }
 
 before_page() {
 	case $page in
-	README | BENCHMARKS | NEO4J | CELLS | CLUSTER | CLUSTER_MODE | CONSOLE | CYPHER | HIVEHUB_INTEGRATION | KUBERNETES | CONTRIBUTING | TUTORIAL) ;;
+	README | BENCHMARKS | NEO4J | CELLS | CLUSTER | CLUSTER_MODE | CONSOLE | HIVEHUB_INTEGRATION | KUBERNETES | CONTRIBUTING | TUTORIAL) ;;
 	CONFIGURATION) awk '/^```$/ { exit } inside; /^```toml/ { inside = 1 }' "$repository/docs/$page.md" >nexus.toml ;;
-	AUTHENTICATION | HEALTH | PLANS | TRANSACTIONS | observability/*) dev && as_operator ;;
+	AUTHENTICATION | CYPHER | HEALTH | PLANS | RELEASES | TRANSACTIONS | observability/*) dev && as_operator ;;
 	MCP)
 		dev && as_operator
 		ln -s "$NEXUS_MANUAL/node_modules" .

@@ -46,6 +46,7 @@ checkout() { [ -e go.mod ] || tar -C "$repository" --exclude=./.git --exclude=./
 obstacle() {
 	case $1 in
 	make\ *) eval "make --dry-run ${1#make }" >&2 && echo "a long job of its own; the target exists" ;;
+	.ci/*) test -x "$repository/${1%% *}" && echo "a long job of its own; the script exists" ;;
 	*go\ test\ * | *go\ run\ ./scripts/*) go list "$(grep -o '\./[^ ]*' <<<"$1" | head -n 1)" >&2 && echo "a long job of its own; the package exists" ;;
 	*ssh\ * | scp\ * | *systemctl\ * | *apt-get\ * | sudo\ *) echo "needs a machine with systemd" ;;
 	*://hub.example* | *://example.databases.*) echo "needs the reader's own server" ;;
