@@ -80,7 +80,7 @@ func TestManual_HasASuiteForEveryRowOfTheReadme(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rows := map[string]int{"peers": len(peerHeadlines), "shapes": 1, "searches": 1, "tenants": 1, "failures": 1, "tck": 1}
+	rows := map[string]int{"peers": len(peerHeadlines), "neo4j": 1, "shapes": 1, "searches": 1, "tenants": 1, "failures": 1, "tck": 1}
 	for _, s := range headlineSuites() {
 		if strings.Contains(string(m.readme), "`0123abcd`") {
 			t.Errorf("the README names the commit before %s was measured at it", s)

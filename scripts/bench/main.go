@@ -38,7 +38,7 @@ const contestFlags = "for runs only binary profile "
 var suites = []suite{
 	{name: "peers", measure: measurePeers, runs: 3, flags: contestFlags + "people alone falkordb postgres etcd",
 		anchor: "compared-with-other-databases"},
-	{name: "neo4j", measure: measureNeo4j, runs: 3, flags: "runs only binary"},
+	{name: "neo4j", measure: measureNeo4j, runs: 3, flags: "runs only binary", anchor: "compared-with-neo4j"},
 	{name: "shapes", measure: measureShapes, flags: "only binary scale limit falkordb kuzu", anchor: "query-shapes"},
 	{name: "searches", measure: measureSearches, runs: 5, flags: contestFlags + "documents dimensions candidates alone falkordb",
 		anchor: "searches-compared-with-falkordb"},

@@ -52,6 +52,8 @@ func measureNeo4j(ctx context.Context, o options, r *report.Report) (err error) 
 	}
 	mean, spread := report.Number(ratios.GeometricMean()), ratios.Spread()
 	r.Results.Note("Over %d shapes, the geometric mean of the ratios is %s, and the worst is %s.", len(ratios), mean, report.Number(spread.Max))
+	r.Headline(fmt.Sprintf("%d statements of applications, processor time", len(ratios)),
+		fmt.Sprintf("%s × Neo4j on average, %s × at worst", mean, report.Number(spread.Max)), report.Speed(1/spread.Min, 1/spread.Max))
 	return nil
 }
 
