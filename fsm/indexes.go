@@ -142,7 +142,7 @@ func (x *Indexer) roomForIndexes(d *database, bytes uint64) bool {
 }
 
 // installIndexes publishes the newest version together with the built indexes. It returns false if too much was written
-// atLevel the build last caught up.
+// since the build last caught up.
 func (x *Indexer) installIndexes(d *database, build *graph.Build) (done bool, err error) {
 	most := max(1, maxInstallEntries/entriesPerPage/max(1, build.Len()))
 	x.env.apply.Lock()

@@ -1,0 +1,187 @@
+package fsm
+
+import (
+	"errors"
+	"slices"
+	"testing"
+
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/internal/idempotency"
+	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/tenancy/ledger"
+)
+
+// newArrival returns a home with the tenant "resident", and the first command of a move of "shop" from cell 2.
+func newArrival(t *testing.T) (r *rig, resident tenancy.ID, begin BeginArrival) {
+	r = newRig(t)
+	created := r.must(&CreateTenant{Header: r.header(), Name: "resident", UserID: "ann", Plan: tenancy.PlanUnlimited, Limits: noLimits()})
+	r.must(r.becomeCell(tenancy.HomeCell))
+	account := *created.Value.(*tenancy.Account)
+	resident, account.ID, account.Name, account.UserID = account.ID, tenancy.IDFromNumber(40), "shop", ""
+	return r, resident, BeginArrival{
+		Header: r.header(), From: tenancy.Location{Tenant: account.ID, Cell: 2, Epoch: 1}, Epoch: 2, Account: account,
+		Databases: []command.ArrivingDatabase{{Name: tenancy.DefaultDatabase}},
+	}
+}
+
+// sealOf returns the seal of an arrival whose database is empty.
+func (r *rig) sealOf(begin BeginArrival) *SealArrival {
+	return &SealArrival{
+		Header: r.header(), Epoch: begin.Epoch, Account: begin.Account, Databases: make([]command.SealedDatabase, 1),
+		Usage: ledger.Carry{Period: ledger.PeriodOf(r.timeMs)},
+	}
+}
+
+func (r *rig) moveSteps(id tenancy.ID, epoch uint64, kinds ...tenancy.StepKind) {
+	r.t.Helper()
+	for _, kind := range kinds {
+		r.must(&MoveTenant{Header: r.header(), Tenant: id, Step: tenancy.Step{Kind: kind, Epoch: epoch, Cell: 2}})
+	}
+}
+
+// refusedWith reports whether err is want, or an *InvalidError if want is nil.
+func refusedWith(err, want error) bool {
+	if want != nil {
+		return errors.Is(err, want)
+	}
+	_, invalid := errors.AsType[*InvalidError](err)
+	return invalid
+}
+
+func TestArrival_ARefusedOneLeavesNoTenant(t *testing.T) {
+	r, resident, valid := newArrival(t)
+	for name, c := range map[string]struct {
+		change func(*BeginArrival)
+		want   error
+	}{
+		"another tenant's id":   {func(c *BeginArrival) { c.From.Tenant, c.Account.ID = resident, resident }, tenancy.ErrStep},
+		"another tenant's name": {func(c *BeginArrival) { c.Account.Name = "resident" }, ErrTenantExists},
+		"another tenant's user": {func(c *BeginArrival) { c.Account.UserID = "ann" }, ErrUserTaken},
+		"a deleted account":     {func(c *BeginArrival) { c.Account.Status = tenancy.StatusDeleted }, ErrTenantUnknown},
+		"a foreign account":     {func(c *BeginArrival) { c.Account.ID = resident }, nil},
+		"no database":           {func(c *BeginArrival) { c.Databases = nil }, nil},
+		"a database twice":      {func(c *BeginArrival) { c.Databases = slices.Repeat(c.Databases, 2) }, nil},
+		"no default database":   {func(c *BeginArrival) { c.Databases = []command.ArrivingDatabase{{Name: "other"}} }, nil},
+	} {
+		begin := valid
+		c.change(&begin)
+		if err := r.apply(&begin)[0].Err; !refusedWith(err, c.want) {
+			t.Errorf("%s: got %v, want %v", name, err, c.want)
+		}
+		if _, known := r.m.Registry().Residence(valid.Account.ID); known || r.m.Registry().CheckServed(resident) != nil {
+			t.Fatalf("%s has changed the tenants", name)
+		}
+	}
+	r.must(&valid)
+}
+
+func TestArrival_OnlyTheNewestAttemptGoesOn(t *testing.T) {
+	r, _, first := newArrival(t)
+	id, second := first.Account.ID, first
+	second.Epoch++
+	begin := func(c BeginArrival) tenancy.DatabaseID {
+		r.must(&c)
+		numbers, err := r.m.Registry().ArrivingDatabases(id, c.Epoch)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return numbers[0]
+	}
+	if began, retried, replaced := begin(first), begin(first), begin(second); retried != began || replaced == began {
+		t.Errorf("the database has the number %d, after a retry %d, and in the next attempt %d", began, retried, replaced)
+	}
+	r.refuse(&first, tenancy.ErrStep)
+	r.refuse(&AddArrivingRecords{Header: r.header(), Tenant: id, Epoch: first.Epoch}, tenancy.ErrStep)
+	r.refuse(r.sealOf(first), tenancy.ErrStep)
+	if _, err := r.m.Registry().ArrivingDatabases(id, first.Epoch); !errors.Is(err, tenancy.ErrStep) {
+		t.Errorf("the databases of the first attempt: %v", err)
+	}
+	r.must(r.sealOf(second))
+}
+
+func TestArrival_BringsOnlyItsOwnKeys(t *testing.T) {
+	r, resident, begin := newArrival(t)
+	id, theirs := begin.Account.ID, tenantKey("theirs", resident)
+	own := tenantKey("own", id)
+	r.must(&CreateKey{Header: r.header(), Record: theirs})
+	r.must(&begin)
+	add := func(keys ...tenancy.KeyRecord) *AddArrivingRecords {
+		return &AddArrivingRecords{Header: r.header(), Tenant: id, Epoch: begin.Epoch, Keys: keys}
+	}
+	r.refuse(add(own, tenantKey("theirs", id)), ErrKeyExists)
+	r.refuse(add(own, tenantKey("new", resident)), ErrKeyExists)
+	for _, outcome := range []command.StoredOutcome{
+		{Name: []byte("key"), Record: []byte("damaged")},
+		{Name: []byte("key\x00\x01"), Record: idempotency.Encode(&IdempotencyRecord{})},
+	} {
+		damaged := add(own)
+		damaged.Outcomes = append(damaged.Outcomes, outcome)
+		r.wantRefused("a damaged outcome", damaged)
+	}
+	if _, added := r.m.Registry().Key(own.ID); added || len(r.m.Registry().KeysOf(resident)) != 1 {
+		t.Error("a refused command has changed the keys")
+	}
+	r.must(add(own))
+	r.must(add(own)) // a retry
+}
+
+func TestArrival_IsSealedOnlyAsItWasVerified(t *testing.T) {
+	r, _, begin := newArrival(t)
+	id := begin.Account.ID
+	r.must(&begin)
+	for name, c := range map[string]struct {
+		change func(*SealArrival)
+		want   error
+	}{
+		"another version":       {func(c *SealArrival) { c.Databases[0].Verified.Sequence++ }, ErrConflict},
+		"another database":      {func(c *SealArrival) { c.Databases = slices.Repeat(c.Databases, 2) }, ErrConflict},
+		"another tenant's name": {func(c *SealArrival) { c.Account.Name = "resident" }, ErrTenantExists},
+		"another user":          {func(c *SealArrival) { c.Account.UserID = "bob" }, nil},
+	} {
+		seal := r.sealOf(begin)
+		c.change(seal)
+		if err := r.apply(seal)[0].Err; !refusedWith(err, c.want) {
+			t.Errorf("%s: got %v, want %v", name, err, c.want)
+		}
+	}
+	if r.must(r.sealOf(begin)); r.m.Registry().CheckServed(id) == nil {
+		t.Error("the tenant is served before it is activated")
+	}
+	r.moveSteps(id, begin.Epoch, tenancy.StepActivate)
+	if err := r.m.Registry().CheckServed(id); err != nil {
+		t.Error(err)
+	}
+	if former := r.m.Registry().FormerCells(id); !slices.Equal(former, []tenancy.CellID{2}) {
+		t.Errorf("a tenant without its history may have been in the cells %v, want all others", former)
+	}
+}
+
+// Each stay leaves an expiry entry for the same record. If both counted, the totals would wrap around, and the tenant could
+// never use an idempotency key again.
+func TestArrival_TheKeysOfATenantThatReturnsExpireOnce(t *testing.T) {
+	r, _, begin := newArrival(t)
+	id := begin.Account.ID
+	stay := func(rows string) {
+		r.pass(60_000, 0)
+		begin.Header = r.header()
+		r.must(&begin)
+		outcome := command.StoredOutcome{Name: []byte("key"), Record: idempotency.Encode(&IdempotencyRecord{Rows: []byte(rows)})}
+		r.must(&AddArrivingRecords{Header: r.header(), Tenant: id, Epoch: begin.Epoch, Outcomes: []command.StoredOutcome{outcome}})
+		r.must(r.sealOf(begin))
+		r.moveSteps(id, begin.Epoch, tenancy.StepActivate)
+	}
+	want := func(when string, totals idempotency.Totals) {
+		t.Helper()
+		tenant, _ := r.m.Registry().tenant(id)
+		if _, found := r.m.IdempotencyRecord(id, "key"); found != (totals.Count == 1) || *tenant.idempotency != totals {
+			t.Errorf("%s: the key is found: %v; the totals are %+v, want %+v", when, found, *tenant.idempotency, totals)
+		}
+	}
+	stay("rows")
+	r.moveSteps(id, 3, tenancy.StepLeave, tenancy.StepAttempt, tenancy.StepFence, tenancy.StepDepart, tenancy.StepPurge)
+	begin.From.Epoch, begin.Epoch = 3, 4
+	stay("") // the other cell had no room for the rows
+	want("after the return", idempotency.Totals{Count: 1})
+	r.pass(2*idempotency.LifeMs, 0)
+	want("after both lifetimes", idempotency.Totals{})
+}
