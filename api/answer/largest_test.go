@@ -4,6 +4,7 @@ package answer
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,6 +31,19 @@ func TestAppendRow_ARowHasABound(t *testing.T) {
 		var limit *cypher.LimitError
 		if got, err := AppendRow([]byte("before"), small(t), row); !errors.As(err, &limit) || string(got) != "before" {
 			t.Errorf("%s: got %d bytes and error %v, want a LimitError and an unchanged buffer", name, len(got), err)
+		}
+	}
+}
+
+// Written whole, the row would take 64 GiB.
+func TestFormats_StopAtTheBoundOfARow(t *testing.T) {
+	texts := value.List(slices.Repeat([]value.Value{value.String(strings.Repeat("x", MaxRowBytes))}, 512))
+	row := []value.Value{value.MapOf(properties("a", texts, "b", texts))}
+	buffer := append(make([]byte, 0, 2*MaxRowBytes), "before"...)
+	for _, format := range []Format{Bolt4, Bolt5, Bolt6, RPC} {
+		var limit *cypher.LimitError
+		if got, err := format.AppendRow(buffer, small(t), row); !errors.As(err, &limit) || string(got) != "before" {
+			t.Errorf("format %d: got %d bytes and error %v, want a LimitError and an unchanged buffer", format, len(got), err)
 		}
 	}
 }

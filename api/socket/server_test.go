@@ -5,6 +5,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -108,6 +109,35 @@ func TestConn_ClosesAtItsLastDeadline(t *testing.T) {
 		c.CloseAt(time.Now().Add(time.Minute))
 		if time.Sleep(time.Minute); !closed(c) {
 			t.Error("the connection is open after its deadline")
+		}
+	})
+}
+
+// scriptedListener returns a connection for each nil among its results.
+type scriptedListener struct {
+	net.Listener
+	results []error
+}
+
+func (l *scriptedListener) Addr() net.Addr { return &net.TCPAddr{} }
+
+func (l *scriptedListener) Accept() (net.Conn, error) {
+	err := l.results[0]
+	if l.results = l.results[1:]; err != nil {
+		return nil, err
+	}
+	conn, _ := net.Pipe()
+	return conn, nil
+}
+
+func TestServer_OutlastsALackOfFileDescriptors(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		broken, served, began := errors.New("broken"), false, time.Now()
+		listener := &scriptedListener{results: []error{&net.OpError{Op: "accept", Err: syscall.EMFILE}, nil, broken}}
+		s := New(listener, slog.New(slog.DiscardHandler), func(*Conn) { served = true })
+		err := s.Serve()
+		if s.handlers.Wait(); !served || time.Since(began) == 0 || !errors.Is(err, broken) {
+			t.Errorf("served: %v, after a pause of %v; Serve returned %v", served, time.Since(began), err)
 		}
 	})
 }
