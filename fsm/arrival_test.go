@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/tenancy"
@@ -184,4 +186,45 @@ func TestArrival_TheKeysOfATenantThatReturnsExpireOnce(t *testing.T) {
 	want("after the return", idempotency.Totals{Count: 1})
 	r.pass(2*idempotency.LifeMs, 0)
 	want("after both lifetimes", idempotency.Totals{})
+}
+
+func TestArrival_DeletesAMonthThatLacksTheUsageInOtherCells(t *testing.T) {
+	for name, c := range map[string]struct {
+		user                   string
+		closed, acked          bool
+		monthsAway             int
+		keptBelow, keptAtLevel bool
+	}{
+		"without a hub":           {"", true, false, 2, true, false},
+		"without a hub, open":     {"", false, false, 2, true, false},
+		"acknowledged":            {"ann", true, true, 2, false, false},
+		"acknowledged, open":      {"ann", false, true, 2, true, false},
+		"not acknowledged":        {"ann", true, false, 2, true, true},
+		"a node can still report": {"ann", false, true, 1, true, true},
+	} {
+		for level, want := range map[uint32]bool{command.LevelPartialMonths - 1: c.keptBelow, command.LevelPartialMonths: c.keptAtLevel} {
+			r := newRigAt(t, vfs.NewMem(), level)
+			id, current := r.limited("shop", c.user, 100), testPeriod
+			account, _ := r.m.Registry().Account(id)
+			r.must(r.becomeCell(tenancy.HomeCell))
+			r.spent(id, 10, 1)
+			r.moveSteps(id, 2, tenancy.StepLeave, tenancy.StepAttempt, tenancy.StepFence, tenancy.StepDepart, tenancy.StepPurge)
+			if r.settle(id, 1, c.closed); c.acked {
+				r.tick(ledger.Tick{Acks: []ledger.Ack{{Tenant: id, Period: testPeriod, Seq: r.m.Ledger().Book(id).Months[0].Seq}}})
+			}
+			for range c.monthsAway {
+				current = current.Next()
+			}
+			r.must(&BeginArrival{
+				Header: r.header(), From: tenancy.Location{Tenant: id, Cell: 2, Epoch: 2}, Epoch: 3, Account: *account,
+				Databases: []command.ArrivingDatabase{{Name: tenancy.DefaultDatabase}},
+			})
+			r.must(&command.AddArrivingHistory{
+				Header: r.header(), Tenant: id, Epoch: 3, Origins: []uint32{0}, Usage: ledger.Book{Tenant: id, Months: []ledger.Month{{Period: current}}},
+			})
+			if _, kept := r.m.Ledger().Book(id).Month(testPeriod); kept != want {
+				t.Errorf("%s, at level %d: the month is kept: %v", name, level, kept)
+			}
+		}
+	}
 }

@@ -61,7 +61,7 @@ func (b *moveBatch) carryMonths(account *tenancy.Account, months []ledger.Month)
 		book = *own
 	}
 	book.Months = slices.DeleteFunc(slices.Clone(book.Months), func(m ledger.Month) bool {
-		return m.Period < months[0].Period && m.Settled() && m.Acked == m.Seq
+		return m.Period < months[0].Period && b.mayForget(account, m, months[len(months)-1].Period)
 	})
 	for i, m := range months {
 		at, found := slices.BinarySearchFunc(book.Months, m.Period, func(m ledger.Month, p ledger.Period) int { return cmp.Compare(m.Period, p) })
@@ -77,6 +77,15 @@ func (b *moveBatch) carryMonths(account *tenancy.Account, months []ledger.Month)
 	for _, m := range past {
 		b.billing.carryUsage(account, ledger.Carry{Period: m.Period, Totals: m.Totals, Lost: m.Lost})
 	}
+}
+
+// mayForget reports whether to delete a month of an earlier stay that the tenant does not bring back. Its totals lack what was
+// spent in other cells, so it stays only while HiveHub has yet to acknowledge it, or a node can still report it.
+func (b *moveBatch) mayForget(account *tenancy.Account, m ledger.Month, current ledger.Period) bool {
+	if !b.atLevel(command.LevelPartialMonths) {
+		return m.Settled() && m.Acked == m.Seq
+	}
+	return (m.Settled() || m.Period.Next() < current) && (m.Acked == m.Seq || account.UserID == "")
 }
 
 // retain turns a sealed copy into the retained data of a deleted user, whose retention goes on from where it began.

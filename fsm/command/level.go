@@ -68,6 +68,8 @@ const (
 	LevelDegrees = 22
 	// LevelTemporaryKeys deletes the keys of "nexus tenant each" when they have ended.
 	LevelTemporaryKeys = 22
+	// LevelPartialMonths deletes the past months of a returning tenant that lack its usage in other cells.
+	LevelPartialMonths = 22
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 22
