@@ -81,7 +81,7 @@ func hangDisk(s step) {
 // fillDisks leaves the nodes of a cell little space, and has a tenant write until that is refused. To spare the time, most of the
 // space may go to data that is only counted.
 func fillDisks(s step) {
-	const most = 200
+	const most, freeBytes = 200, site.AuditBytes + 6<<20
 	s.need(s.scale.BudgetBytes == 0)
 	t := s.working(hasRoom(most), func(t *tenant) bool { return t.movingTo == nil })
 	itemBytes, countedBytes := 128<<10, int64(0)
@@ -90,7 +90,7 @@ func fillDisks(s step) {
 	}
 	s.repair()
 	for _, h := range t.cell.hosts {
-		h.LimitDisk(site.AuditBytes + 6<<20)
+		h.LimitDisk(freeBytes)
 	}
 	s.faults["filled"] = true
 	s.churned = true
@@ -102,7 +102,9 @@ func fillDisks(s step) {
 			return
 		}
 		for _, h := range t.cell.hosts {
-			h.TakeDisk(countedBytes)
+			if h.TakeDisk(countedBytes); i >= most/2 { // truncating its log may have freed more than all these writes take
+				h.LimitDisk(freeBytes)
+			}
 		}
 		time.Sleep(200 * time.Millisecond) // a reserve of a MiB is sized for such a speed
 	}

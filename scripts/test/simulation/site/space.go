@@ -1,6 +1,7 @@
 package site
 
 import (
+	"cmp"
 	"io/fs"
 	"path/filepath"
 	"sync"
@@ -19,12 +20,12 @@ type space struct {
 	reported   *uint64 // measured in the place of the free space, unless it is nil
 }
 
-// LimitDisk leaves the node so much more space than its files take now.
+// LimitDisk leaves the node at most so much more space than its files take now.
 func (h *Host) LimitDisk(freeBytes int64) {
 	h.space.mu.Lock()
 	defer h.space.mu.Unlock()
 	h.space.counted = false
-	h.space.limitBytes = max(1, h.space.used(h.Dir)+freeBytes)
+	h.space.limitBytes = min(cmp.Or(h.space.limitBytes, DiskBytes), max(1, h.space.used(h.Dir)+freeBytes))
 }
 
 // TakeDisk lowers the limit of LimitDisk.
