@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"slices"
+	"sort"
 	"time"
 )
 
@@ -40,6 +41,8 @@ const (
 	crowdedWait = 2 * time.Second
 	// queueSilence is how long the statements of a node that does not ask keep their places.
 	queueSilence = int64(time.Second)
+	// togetherNs is the time within which new transactions count as simultaneous. It exceeds a round trip between nodes.
+	togetherNs = int64(500 * time.Millisecond)
 )
 
 // Turns counts statements by their kind.
@@ -77,7 +80,8 @@ type tokenQueue struct {
 	nodes   []*queuedNode
 	lines   [turnKinds][]queuedRun
 	waiting Turns // in lines
-	lastRun uint64
+	// lastRun and lastToken number the runs and the assigned tokens.
+	lastRun, lastToken uint64
 	// spare counts the pool's tokens that are left to requests that do not queue.
 	spare, sinceSpare, sinceOther uint64
 	// short means that the last request left statements waiting.
@@ -89,12 +93,15 @@ type queuedNode struct {
 	// waiting are in the lines; ready have left them, and have a token assigned.
 	waiting, ready Turns
 	askedAt        int64
+	// lastToken is the number of its latest token of each kind.
+	lastToken [turnKinds]uint64
 }
 
 // queuedRun is a number of statements that a node has reported at once.
 type queuedRun struct {
 	node          *queuedNode
 	count, number uint64
+	reportedAt    int64
 }
 
 // length returns the statements that have not fetched a token.
@@ -172,7 +179,7 @@ func (q *tokenQueue) resize(n *queuedNode, queued Turns) {
 		line, had, has := q.lines[turn], n.waiting[turn], queued[turn]-n.ready[turn]
 		if has > had {
 			q.lastRun++
-			line = append(line, queuedRun{n, has - had, q.lastRun})
+			line = append(line, queuedRun{n, has - had, q.lastRun, n.askedAt})
 		}
 		for i, gone := len(line)-1, minus(had, has); gone > 0; i-- {
 			if run := &line[i]; run.node == n {
@@ -196,11 +203,15 @@ func (q *tokenQueue) assign(free uint64, pool Pace) uint64 {
 		if q.sinceOther++; turn != TurnAfterWrite {
 			q.sinceOther = 0
 		}
-		run := &q.lines[turn][0]
+		at := q.nextRun(turn)
+		run := &q.lines[turn][at]
+		q.lastToken++
+		run.node.lastToken[turn] = q.lastToken
 		q.waiting[turn]--
 		run.node.waiting[turn]--
 		run.node.ready[turn]++
 		if run.count--; run.count == 0 {
+			copy(q.lines[turn][1:], q.lines[turn][:at])
 			q.lines[turn] = q.lines[turn][1:]
 		}
 	}
@@ -222,6 +233,28 @@ func (q *tokenQueue) next(intervalNs int64) TurnKind {
 	return next
 }
 
+// front returns the runs of a line that may get its next token. The leader hears of its own statements a round trip before those of
+// other nodes. If a pool of sessions starts at once, its transactions would all begin first, and could take the whole minute that the
+// others wait. So nodes alternate at transactions that arrived together.
+func (q *tokenQueue) front(turn TurnKind) []queuedRun {
+	line := q.lines[turn]
+	if turn != TurnBegin && turn != TurnBeginReadOnly {
+		return line[:min(1, len(line))]
+	}
+	return line[:sort.Search(len(line), func(i int) bool { return line[i].reportedAt-line[0].reportedAt >= togetherNs })]
+}
+
+// nextRun returns the position of the first run at the front whose node has waited longest for a token of that kind.
+func (q *tokenQueue) nextRun(turn TurnKind) (next int) {
+	front := q.front(turn)
+	for i, run := range front {
+		if run.node.lastToken[turn] < front[next].node.lastToken[turn] {
+			next = i
+		}
+	}
+	return next
+}
+
 // schedule tells a node when to ask again, for its statements and for other requests.
 func (x *rateState) schedule(node string, loan *Loan, now int64) {
 	q := x.queue
@@ -231,12 +264,14 @@ func (x *rateState) schedule(node string, loan *Loan, now int64) {
 	loan.TurnNs = queueSilence
 	next := x.pace.interval - int64(x.pace.level(x.pool, now)%Micro*uint64(x.pace.interval)/Micro)
 	for turn, line := range q.lines {
-		due := next
+		due, before, front := next, int64(0), len(q.front(TurnKind(turn)))
 		for i := 0; i < len(line) && due < loan.TurnNs && x.pace.interval > 0 && !q.waiting.holdsBack(TurnKind(turn), x.pace.interval); i++ {
 			if line[i].node.id == node {
 				loan.TurnNs = due
 			}
-			due += int64(line[i].count) * x.pace.interval
+			if before += int64(line[i].count); i+1 >= front {
+				due = next + before*x.pace.interval
+			}
 		}
 	}
 	if q.spare == 0 && q.short {

@@ -108,3 +108,19 @@ func TestQueue_LeavesAQuarterToOtherRequests(t *testing.T) {
 		t.Errorf("other requests got %d of 100 tokens, and the queue %d", direct, 1000-left)
 	}
 }
+
+func TestQueue_NodesAlternateAtTransactionsThatArriveTogether(t *testing.T) {
+	for _, begin := range []TurnKind{TurnBegin, TurnBeginReadOnly} {
+		r := newQueueRig()
+		r.add("x", TurnAlone, 6)
+		r.add("a", begin, 4)
+		r.pass(1, "x", "a")
+		r.add("b", begin, 2)
+		r.add("c", begin, 1)
+		r.pass(5, "x", "a", "b", "c")
+		r.add("c", begin, 1) // too late to overtake a's
+		if got := r.pass(8, "a", "b", "c"); got != "abcabaac" {
+			t.Errorf("kind %d: got %s", begin, got)
+		}
+	}
+}

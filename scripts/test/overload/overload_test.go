@@ -40,6 +40,7 @@ func TestOverload_Written(t *testing.T) {
 	for name, s := range map[string]scenario{
 		"sessions far from the leader": {[]client{{bolt, 1, 0, 300}}, []int{1, 30, size.Long(100, 200)}, 80 * time.Millisecond, nil},
 		"long transactions":            {[]client{{bolt, 40, 1, 0}}, []int{1, 2, 100}, time.Millisecond, nil},
+		"long transactions far apart":  {[]client{{bolt, 20, 0, 100}}, []int{1, 35}, 80 * time.Millisecond, nil},
 		"every frontend and nuisance":  {[]client{{bolt, 1, 2, 10}, {rest, 1, 2, 10}, {mcp, 1, 2, 10}, {rpc, 1, 2, 10}}, []int{1, size.Of(10, 100)}, time.Millisecond, nuisances},
 	} {
 		t.Run(name, s.run)
