@@ -319,11 +319,15 @@ func heldCut(c connection, cluster *apitest.Cluster) {
 
 func heldIdle(c connection, cluster *apitest.Cluster) {
 	for _, text := range []string{pages, "CREATE (:Page)"} {
-		h := c.hold(query.TxSpec{Idle: time.Nanosecond})
-		if _, err := h.run(text); err != nil {
-			c.Fatal(err)
-		}
+		var h *heldTx
 		var err error
+		apitest.WaitFor(c, "a first statement that starts within the limit", func() bool {
+			h = c.hold(query.TxSpec{Idle: time.Nanosecond})
+			if _, err = h.run(text); err != nil {
+				wantSaid(c.T, text, err, refusal.Conflict, "was idle for longer than 1ns")
+			}
+			return err == nil
+		})
 		apitest.WaitFor(c, "the transaction to expire", func() bool {
 			_, err = h.run("MATCH (p:Page) RETURN count(p) AS n")
 			return err != nil
