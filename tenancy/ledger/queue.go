@@ -21,8 +21,8 @@ import (
 // TurnKind is the kind of a statement that waits for a token.
 type TurnKind uint8
 
-// The kinds. Statements of transactions that have written go first, since they hold locks. All others are served in the order of their
-// arrival, but no transaction begins while too many open ones wait: each would take so long that none ended.
+// The kinds. Statements of transactions that have written go first, since they hold locks. All others are served in the order of their arrival,
+// except as front describes. No transaction begins while too many open ones wait: each would take so long that none ended.
 const (
 	TurnAlone TurnKind = iota
 	TurnBeginReadOnly
