@@ -160,8 +160,33 @@ func (o *ordering) placeFilters(all bool) {
 		if !all && !o.rules.has(RulePushFilters) {
 			continue
 		}
+		o.placeBeforeSubquery(c)
 		o.ops = append(o.ops, o.place(c))
 	}
+}
+
+// placeBeforeSubquery places the ready conditions that the written order checks before one that searches the graph, although they
+// follow it in the text. Its cost is a guess, and they may spare it every row.
+func (o *ordering) placeBeforeSubquery(c *condition) {
+	at := slices.Index(o.writtenChecks, c)
+	if at <= 0 || !searches(c.reads()) {
+		return
+	}
+	for _, earlier := range o.writtenChecks[:at] {
+		if !earlier.placed && !earlier.drawn && o.ready(earlier) {
+			o.ops = append(o.ops, o.place(earlier))
+		}
+	}
+}
+
+// checksOf returns the conditions of o in the order in which another ordering of its query graph has placed them.
+func (o *ordering) checksOf(other *ordering) (list []*condition) {
+	for _, op := range other.ops {
+		if i := slices.IndexFunc(other.filters[:len(o.filters)], func(c *condition) bool { return c.op() == op }); i >= 0 {
+			list = append(list, o.filters[i])
+		}
+	}
+	return list
 }
 
 // op returns the operator that checks a condition.

@@ -77,7 +77,11 @@ func (p *planner) planEstimated(q *queryGraph, always bool) planned {
 	if best.total >= margin*total || best.total >= margin*total*written.readShare(first.rows) {
 		return result
 	}
-	return planned{p.orderingOf(q).inOrder(m, best), best.rows, best.cost, best.first().tried}
+	reordered := p.orderingOf(q)
+	if !p.level21 {
+		reordered.writtenChecks = reordered.checksOf(written)
+	}
+	return planned{reordered.inOrder(m, best), best.rows, best.cost, best.first().tried}
 }
 
 func (p *planner) isSmall() bool { return p.stats.nodes()+p.stats.relationships() < smallGraph }

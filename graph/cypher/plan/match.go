@@ -22,6 +22,8 @@ type ordering struct {
 	taken   []*bind.Relationship
 	// constrained holds the shortest paths with conditions on them.
 	constrained []*bind.PathUse
+	// writtenChecks are the conditions as the written order checks them. Only another order has them.
+	writtenChecks []*condition
 	// steps are the decisions so far. Only elements of the parts up to lastPart are chosen.
 	steps    []step
 	lastPart int

@@ -110,11 +110,26 @@ func (p *planner) normalConjuncts(where ast.Expr) (list []ast.Expr) {
 		ast.WalkExpr(e, func(ast.Expr) bool { parts++; return parts <= maxNormalized })
 		if parts > maxNormalized || p.draws(e) || isConstant(e) {
 			list = append(list, e)
-		} else if e = p.simplify(e); !isBoolean(e, true) {
-			list = append(list, p.comparisons(e)...)
+		} else if simple := p.simplify(e); p.detachesGuard(e, simple) {
+			list = append(list, e)
+		} else if !isBoolean(simple, true) {
+			list = append(list, p.comparisons(simple)...)
 		}
 	}
 	return list
+}
+
+// detachesGuard reports whether simplifying a condition leaves a guard without a variable that the condition reads. placeGuards might
+// then run it before the pattern, and fail a query that passes as it is written.
+func (p *planner) detachesGuard(written, simple ast.Expr) bool {
+	if p.level21 || !bind.HasGuard(written) {
+		return false
+	}
+	all := p.used(written, nil)
+	return slices.ContainsFunc(p.comparisons(simple), func(term ast.Expr) bool {
+		read := p.used(term, nil)
+		return bind.HasGuard(term) && slices.ContainsFunc(all, func(s *bind.Symbol) bool { return !slices.Contains(read, s) })
+	})
 }
 
 // comparisons is conjuncts that also splits `a < b < c`, if b is cheap enough to be computed twice.
