@@ -17,6 +17,9 @@ func (g *generator) next() query {
 func (g *generator) nextWith(body func() string) query {
 	g.query, g.scope, g.names, g.risky, g.ordinary = query{}, nil, 0, g.oneIn(3), g.oneIn(2)
 	text := body() + " " + g.returns()
+	for _, mark := range correctionMark.FindAllStringSubmatch(text, -1) {
+		g.corrections = append(g.corrections, mark[1])
+	}
 	g.written, g.plain, g.total = spelling(text, "$1"), spelling(text, "$2"), spelling(text, "$3")
 	return g.query
 }

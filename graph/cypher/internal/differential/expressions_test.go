@@ -53,7 +53,7 @@ func (g *generator) anyCondition() string {
 			"(@C OR "+failing("1 / $zero = 1", "null")+")", "("+quotient+" = 1 OR @P IS NULL)",
 			failing("@a.m * 2 < 4", "CASE WHEN @a.m <> 'u' THEN @a.m * 2 < 4 END"),
 			failing("apoc.util.validatePredicate("+holds+", 'Forbidden', [0])", "NOT "+holds),
-			failing("apoc.util.validatePredicate(@a.x = 0, 'Forbidden', [0])", "NOT @a.x = 0"),
+			failing("apoc.util.validatePredicate("+corrected(nullGuard, "@a.x = 0", "coalesce(@a.x = 0, true)")+", 'Forbidden', [0])", "NOT @a.x = 0"),
 		)
 	case g.oneIn(7) && g.pick(node) != "":
 		return g.existence()

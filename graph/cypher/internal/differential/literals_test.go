@@ -14,8 +14,16 @@ import (
 // A cache runs a text with its literals as parameters. That must give the same columns, rows in their order, errors with their
 // positions, notifications and graph, from the same statistics.
 func TestLiterals_AsParametersChangeNothing(t *testing.T) {
-	cache, first, queries := cypher.NewCache(1<<30), firstSeed(t), 0
-	for seed := first; seed < first+cluster.Size(size.Long(12, 100), 1000); seed++ {
+	graphs := cluster.Size(size.Long(12, 100), 100)
+	for round := range cluster.Size(1, 10) {
+		compareTemplates(t, firstSeed(t)+round*graphs, graphs)
+	}
+}
+
+// compareTemplates counts templates by the length of one cache, so the queries of all its graphs must fit into it.
+func compareTemplates(t *testing.T, first, graphs int) {
+	cache, queries := cypher.NewCache(1<<30), 0
+	for seed := first; seed < first+graphs; seed++ {
 		g := newGenerator(uint64(seed))
 		nodes := g.fewNodes()
 		if seed == first {

@@ -29,6 +29,8 @@ const (
 	starInExists      = "WITH * in EXISTS"
 	inSingleValue     = "IN has a single value"
 	redefinedName     = "a column redefines a name"
+	nullGuard         = "a guard's condition is null"
+	equalDurations    = ">= of equal durations"
 )
 
 // spelled marks a part of a query whose plain spelling is another, and failing one that may raise an error.
@@ -39,9 +41,17 @@ func failing(written, total string) string {
 	return "«" + written + "¦" + written + "¦" + total + "»"
 }
 
+// corrected is spelled for a template that may not be drawn: it names the correction only in a query that has it.
+func corrected(name, written, plain string) string {
+	return "‹" + name + "›" + spelled(written, plain)
+}
+
+var correctionMark = regexp.MustCompile(`‹([^›]*)›`)
+
 var innermostMark = regexp.MustCompile(`«([^«»¦]*)¦([^«»¦]*)¦([^«»¦]*)»`)
 
 func spelling(text, which string) string {
+	text = correctionMark.ReplaceAllString(text, "")
 	for strings.Contains(text, "«") {
 		text = innermostMark.ReplaceAllString(text, which)
 	}

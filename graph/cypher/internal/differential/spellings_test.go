@@ -41,9 +41,13 @@ func (g *generator) respelled() string {
 		)
 	}
 	t := g.instant()
+	atLeast := "@a.t >= " + t
+	if strings.HasPrefix(t, "duration") {
+		atLeast = corrected(equalDurations, atLeast, "(@a.t > "+t+" OR @a.t = "+t+")")
+	}
 	return g.fill(
 		"@P < 2", "(@a.x < @E OR @a.x = @E AND @a.id > @I)", "(@a.y = @K AND @C OR @K < @a.y)", "(@a.x > @K OR @a.x = @E)", "(@r.x > @K OR @r.x = @K AND @r.id < @I)",
-		"[@a.x, @a.id] < [@K, @I]", "[@K, @I] <= [@a.m, @a.y]", "@a.t >= "+t, "@a.t < "+t, "(@a.t > "+t+" OR @a.t = "+t+" AND @a.x = 1)",
+		"[@a.x, @a.id] < [@K, @I]", "[@K, @I] <= [@a.m, @a.y]", atLeast, "@a.t < "+t, "(@a.t > "+t+" OR @a.t = "+t+" AND @a.x = 1)",
 	)
 }
 
@@ -69,11 +73,8 @@ func (g *generator) page() string {
 	for range [...]int{0, 0, 1, 1, 1, 2}[g.IntN(6)] {
 		text += g.arrow(g.declare(relationship)+g.of(":R", ":R", ":R|S", "")) + "(" + g.declare(node) + labels()
 	}
-	single := spelled("$one", "[$one]") // for which a seek falls back on a scan
+	single := corrected(inSingleValue, "$one", "[$one]") // for which a seek falls back on a scan
 	text += g.of("", g.where(), " WHERE "+g.respelled(), g.fill(" WHERE @a.x IN [2, 1, 0] AND @a.y IS NOT NULL", " WHERE @a.x IN "+single+" AND @a.y < 9", " WHERE @a.x = 1"))
-	if strings.Contains(text, single) {
-		g.corrections = append(g.corrections, inSingleValue)
-	}
 	entity := variable{g.pick(node), node}
 	if g.oneIn(3) && g.pick(relationship) != "" {
 		entity = variable{g.pick(relationship), relationship}
