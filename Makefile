@@ -177,11 +177,6 @@ cost: ## what safety costs: admission, cluster mode, quotas, audit and tenants, 
 	$(GO) build -o bin/bench ./scripts/bench
 	taskset -c 0 bin/bench cost -plans free,pro $(FLAGS)
 
-# By default, Go spends up to a minute on minimizing each input that reaches new code.
 FUZZTIME ?= 30s
-fuzz: ## every fuzz target in turn, FUZZTIME each
-	@set -e; grep -rl --include='*_test.go' '^func Fuzz' . | xargs -n1 dirname | sort -u | while read -r dir; do \
-	  for target in $$(grep -h '^func Fuzz' $$dir/*_test.go | sed 's/func \(Fuzz[A-Za-z0-9_]*\).*/\1/'); do \
-	    echo "== $$dir $$target"; $(GO) test "$$dir" -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 20x | tail -3; \
-	  done; \
-	done
+fuzz: ## every fuzz target for FUZZTIME, or longer if its corpus takes all of that
+	$(GO) run ./scripts/test/audit -only fuzz -fuzz $(FUZZTIME)

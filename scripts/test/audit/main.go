@@ -30,8 +30,10 @@ import (
 type check struct {
 	name    string
 	command []string
-	// says matches the figure to show in the command's output.
+	// says matches the figure to show in the command's output. The check fails without it, since "go test" also passes if it ran nothing.
 	says *regexp.Regexp
+	// longer are the commands to try in turn while the figure is missing.
+	longer [][]string
 	// absent is why the check cannot run; then there is no command.
 	absent string
 	// cannot is the output of a command that could not do its work, which does not count as a failure.
@@ -69,8 +71,8 @@ func main() {
 func list(fuzzTime time.Duration) ([]check, error) {
 	checks := []check{
 		{name: "authorization matrix", command: []string{"go", "test", "-count=1", "-v", "-run", "TestDoor/Law5$", "./api/rest"}, says: regexp.MustCompile(`\d+ routes, \d+ cells.*`)},
-		{name: "authorization matrix of RPC", command: []string{"go", "test", "-count=1", "-v", "-run", "TestDoor/Matrix$", "./api/rpc"}, says: regexp.MustCompile(`\d+ verbs, \d+ refusals`)},
-		{name: "peer methods", command: []string{"go", "test", "-count=1", "-v", "-run", "TestPeerMethods", "./api"}, says: regexp.MustCompile(`\d+ peer methods.*`)},
+		{name: "authorization matrix of RPC", command: []string{"go", "test", "-count=1", "-v", "-run", "TestDoor/Matrix$", "./api/rpc"}, says: regexp.MustCompile(`PASS: TestDoor/Matrix`)},
+		{name: "peer methods", command: []string{"go", "test", "-count=1", "-v", "-run", "TestPeerMethods", "./api"}, says: regexp.MustCompile(`PASS: TestPeerMethods\w*`)},
 		{name: "isolation", command: []string{"go", "test", "-count=1", "-tags=system", "-v", "./scripts/test/isolation"}, says: regexp.MustCompile(`\d+ answers, \d+ differ from the run alone`)},
 		{name: "canary secrets", command: []string{"go", "test", "-count=1", "-v", "-run", "TestDoor/Canaries$", "./api/rest"}, says: regexp.MustCompile(`\d+ canaries.*`)},
 		{name: "architecture rules", command: []string{"go", "test", "-count=1", "./scripts/test/lint"}},
@@ -106,9 +108,14 @@ func fuzzChecks(span time.Duration) (checks []check, err error) {
 		}
 		for _, found := range fuzzTarget.FindAllSubmatch(source, -1) {
 			target, folder := string(found[1]), "./"+filepath.ToSlash(filepath.Dir(path))
+			// The time includes running the corpus, which can take all of it. By default, Go minimizes each new input for a minute.
+			fuzz := func(span time.Duration) []string {
+				return []string{"go", "test", "-run", "^$", "-fuzz", "^" + target + "$", "-fuzztime", span.String(), "-fuzzminimizetime", "20x", "-parallel", "1", folder}
+			}
 			checks = append(checks, check{
 				name:    "fuzz " + strings.TrimPrefix(folder, "./") + " " + target,
-				command: []string{"go", "test", "-run", "^$", "-fuzz", "^" + target + "$", "-fuzztime", span.String(), "-fuzzminimizetime", "20x", "-parallel", "1", folder},
+				command: fuzz(span),
+				longer:  [][]string{fuzz(3 * span), fuzz(10 * span)},
 				says:    regexp.MustCompile(`execs: \d+`),
 				nothing: fuzzEnded,
 				shares:  true,
@@ -171,7 +178,15 @@ func (c *check) run(ctx context.Context) row {
 		err = nil
 	}
 	r := row{"ok", fmt.Sprintf("%.0f", time.Since(began).Seconds()), c.figure(printed)}
-	if err != nil {
+	missing := c.says != nil && r.says == ""
+	if err == nil && missing && len(c.longer) > 0 {
+		c.command, c.longer = c.longer[0], c.longer[1:]
+		return c.run(ctx)
+	}
+	if err == nil && missing {
+		r.says = "the output lacks " + c.says.String()
+	}
+	if err != nil || missing {
 		r.result = failed
 		fmt.Fprintf(os.Stderr, "== %s: %s\n%s\n", c.name, strings.Join(c.command, " "), printed)
 	}
