@@ -64,8 +64,8 @@ func (r *Registry) ReadCommitted(id tenancy.ID) bool {
 	return ok && account.Isolation == tenancy.ReadCommitted
 }
 
-// AccountNamed returns the account with a name. A deleted tenant is not found, nor is a copy that has diverged, or of whose
-// departure the directory knows: the tenant may have another name by now.
+// AccountNamed returns the account with a name. A deleted tenant is not found, nor is the copy of another cell's tenant, which
+// may have another name by now. Only a copy whose departure the directory has yet to learn is still found.
 func (r *Registry) AccountNamed(name string) (*tenancy.Account, bool) {
 	if !r.ready {
 		return nil, false
@@ -73,7 +73,7 @@ func (r *Registry) AccountNamed(name string) (*tenancy.Account, bool) {
 	number, _ := r.names.Get(name) // no tenant has the number 0
 	t, ok := r.tenants.Get(number)
 	if !ok || t.account.Status == tenancy.StatusDeleted || t.phase() == tenancy.PhaseDiverged ||
-		t.phase() == tenancy.PhaseDeparted && r.cells.IsPublished(t.account.ID) {
+		!t.phase().Owns() && r.cells.IsPublished(t.account.ID) {
 		return nil, false
 	}
 	return t.account, true

@@ -62,6 +62,10 @@ func (d *directory) checkFree(id tenancy.ID, name string) error {
 // rivals returns the other tenants that have a name: the one to which its route leads, and one in the home's own registry.
 func (d *directory) rivals(id tenancy.ID, name string) (rivals []tenancy.ID, err error) {
 	registry := d.machine.Registry()
+	own, err := d.registered(registry, Name{Account: name}) // before the route, which may replace it at any moment
+	if err != nil {
+		return nil, err
+	}
 	routed, err := d.machine.Directory().Tenant(tenancy.RouteOfName(name))
 	if err == nil && !routed.IsZero() && routed != id {
 		var p fsm.Placement
@@ -69,8 +73,8 @@ func (d *directory) rivals(id tenancy.ID, name string) (rivals []tenancy.ID, err
 			rivals = append(rivals, routed)
 		}
 	}
-	if own, named := registry.AccountNamed(name); named && own.ID != id && own.ID != routed && registry.CheckOwned(own.ID) == nil {
-		rivals = append(rivals, own.ID)
+	if !own.IsZero() && own != id && own != routed {
+		rivals = append(rivals, own)
 	}
 	return rivals, err
 }

@@ -83,14 +83,27 @@ func (d *directory) check(tenants int) (*fsm.Cells, error) {
 	}
 }
 
-// find returns the location of a name, or zero. The home's first tenants are only in its registry.
+// registered returns the tenant that has a name in the home's own registry, or zero. The home's first tenants are only there, until
+// their first move is published. From then on a copy does not count: the owner may have renamed or deleted the tenant.
+func (d *directory) registered(registry *fsm.Registry, name Name) (tenancy.ID, error) {
+	id := name.local(registry, d.machine.Hub())
+	if name.Key != "" || registry.CheckOwned(id) == nil { // a key is created without the directory, so a copy may know it first
+		return id, nil
+	}
+	if p, err := d.machine.Directory().Placement(id); err != nil || len(p.Routes) > 0 || p.Deleted() {
+		return tenancy.ID{}, err
+	}
+	return id, nil
+}
+
+// find returns the location of a name, or zero.
 func (d *directory) find(name Name) (tenancy.Location, error) {
 	registry, id := d.machine.Registry(), name.Tenant
-	if local := name.local(registry, d.machine.Hub()); !local.IsZero() {
-		id = local
-	}
 	var err error
 	if id.IsZero() {
+		id, err = d.registered(registry, name)
+	}
+	if id.IsZero() && err == nil {
 		id, err = d.machine.Directory().Tenant(name.route())
 	}
 	if id.IsZero() && err == nil && name.Key != "" {

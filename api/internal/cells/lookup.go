@@ -28,7 +28,8 @@ func (r *Router) find(ctx context.Context, registry *fsm.Registry, name Name, re
 		return tenancy.Location{}, nil
 	}
 	local := name.local(registry, r.Machine.Hub())
-	if residence, _ := registry.Residence(local); residence.Phase != tenancy.PhaseGone {
+	byOperator := request.Name.Account != "" // an operator may just have used a name again, so neither a copy nor the cache will do
+	if residence, _ := registry.Residence(local); residence.Phase.Owns() || residence.Phase != tenancy.PhaseGone && !byOperator {
 		return tenancy.Location{Tenant: local}, nil
 	}
 	maxAge := refreshAfter
@@ -39,7 +40,7 @@ func (r *Router) find(ctx context.Context, registry *fsm.Registry, name Name, re
 	if isRemoved(registry.Cells(), cached.Cell) {
 		cached = tenancy.Location{}
 	}
-	if byOperator := request.Name.Account != ""; cached.Cell != 0 && !byOperator { // an operator may just have used a name again
+	if cached.Cell != 0 && !byOperator {
 		if due {
 			r.refresh(name)
 		}

@@ -85,6 +85,10 @@ func (p *Placer) ReserveImport(ctx context.Context, n Newcomer) (wasLost bool, e
 	if p.cells().LostAt(at.Tenant) != 0 {
 		return false, refusal.New(refusal.AlreadyExists, `The lost tenant %s has that name or user: see "nexus doctor"`, at.Tenant)
 	}
+	registry := p.Machine.Registry()
+	if former := registry.TenantOfUser(n.User); former != at.Tenant && registry.CheckOwned(former) != nil {
+		return false, refusal.New(refusal.NotReady, "This cell is still deleting its copy of the user's former tenant %s: try again", former)
+	}
 	_, err = p.propose(ctx, &fsm.NoteDirectory{Reservations: []fsm.Reservation{{Route: n.reservedAs(), Location: at}}})
 	return false, err
 }

@@ -113,11 +113,18 @@ func TestCells_ARenameThatFailsFreesItsName(t *testing.T) {
 
 // renameUnchecked renames a tenant without the directory, as a restore by 0.21.0 could.
 func renameUnchecked(t *testing.T, c *cell, tenant, name string) {
+	proposeFor(t, c, tenant, func(h fsm.Header, id tenancy.ID) fsm.Command {
+		return &fsm.ChangeTenant{Header: h, Tenant: id, Name: &name}
+	})
+}
+
+// proposeFor appends a command about a tenant to a cell's log.
+func proposeFor(t *testing.T, c *cell, tenant string, command func(fsm.Header, tenancy.ID) fsm.Command) {
 	id, err := tenancy.ParseID(tenant)
 	check(t, err)
 	node := c.Leader(t)
 	term, _ := node.Raft.Leadership()
-	encoded, err := fsm.Encode(&fsm.ChangeTenant{Header: fsm.Header{Term: term, TimeMs: time.Now().UnixMilli()}, Tenant: id, Name: &name})
+	encoded, err := fsm.Encode(command(fsm.Header{Term: term, TimeMs: time.Now().UnixMilli()}, id))
 	check(t, err)
 	node.Raft.Propose(t.Context(), encoded, term).Wait(t.Context())
 }

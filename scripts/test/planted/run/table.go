@@ -163,6 +163,10 @@ var table = []row{
 	{"branch-takes-known-relationship", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
 	// A variable that WITH passes on gets a new slot, which a moved condition reads too early. Trigger: generated queries.
 	{"passed-variable-stale", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
+	// The normal form separates a guard from the pattern. Trigger: a guard within OR, and no match.
+	{"guard-detached", "planner", "./graph/cypher/internal/differential", "TestNormalForm_AddsNoErrorOfAGuard"},
+	// A subquery runs before a condition that the written order checks first. Trigger: another join order.
+	{"subquery-before-condition", "planner", "./graph/cypher/internal/differential", "TestJoinOrders_KeepConditionsBeforeASubquery"},
 	// A condition raises its error before its guard. Trigger: generated queries.
 	{"moved-condition-raises", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
 	// A row whose condition has failed is returned. Trigger: generated queries.
@@ -346,6 +350,10 @@ var table = []row{
 	{"restored-cell-taken-for-current", "restores", "./scripts/test/simulation", "TestSimulation/restored_cell_revives_names"},
 	// A rename only asks whether the name is free. Trigger: two cells ask at once.
 	{"name-not-claimed", "restores", "./scripts/test/virtual", "TestCells_TwoRenamesAtOnceGiveTheNameToOne"},
+	// The home answers for a name from its copy of a moving tenant. Trigger: the owner renames or deletes the tenant.
+	{"copy-keeps-name", "restores", "./scripts/test/virtual", "TestCells_TheCopyOfAMoveKeepsNoNameAndNoUser"},
+	// The name of one of the home's first tenants is free between its departure and its publication. Trigger: another takes it then.
+	{"departure-frees-name", "restores", "./scripts/test/virtual", "TestCells_AMovingTenantKeepsItsName"},
 	// A restore to a moment goes by the times of commands. Trigger: a fast clock was corrected, and cluster time is still ahead.
 	{"moment-by-cluster-time", "restores", "./scripts/test/simulation", "TestSimulation/moment_after_corrected_clock"},
 	// Standby units keep the feature level of the node's start. Trigger: a quiet tenant's read in a new cluster waits for the log.
