@@ -21,20 +21,32 @@ type Hang struct {
 
 type timedHang struct {
 	Hang
-	end time.Time
+	end      time.Time
+	replaced chan struct{}
 }
 
 // HangDisk makes calls wait, for a time from now.
 func (h *Host) HangDisk(calls Hang, length time.Duration) {
-	h.hang.Store(&timedHang{calls, time.Now().Add(length)})
+	h.setHang(&timedHang{calls, time.Now().Add(length), make(chan struct{})})
 }
 
 // ResumeDisk lets all calls return.
-func (h *Host) ResumeDisk() { h.hang.Store(nil) }
+func (h *Host) ResumeDisk() { h.setHang(nil) }
+
+// setHang wakes the waiting calls at once. They cannot poll: one that returns first may wait for another with a mutex, which stops
+// virtual time.
+func (h *Host) setHang(next *timedHang) {
+	if last := h.hang.Swap(next); last != nil {
+		close(last.replaced)
+	}
+}
 
 func (h *Host) await(applies func(Hang) bool) {
 	for hang := h.hang.Load(); hang != nil && applies(hang.Hang) && time.Now().Before(hang.end); hang = h.hang.Load() {
-		time.Sleep(100 * time.Millisecond)
+		select {
+		case <-hang.replaced:
+		case <-time.After(time.Until(hang.end)):
+		}
 	}
 }
 
