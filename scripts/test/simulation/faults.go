@@ -123,6 +123,7 @@ func correctClock(s step) {
 	}
 	b := createBackup(s, c, "moment")
 	b.timeAhead, s.backups = true, append(s.backups, b)
+	s.wrongUntil = time.Now()
 }
 
 // passDays stops the whole service for days or months.
