@@ -134,6 +134,9 @@ func (a *Admin) checkNoHoldings(s *Status) (held error) {
 }
 
 func (a *Admin) replace(ctx context.Context, name string, change func(*Status) error) (Status, error) {
+	if cells := a.cells(); cells.Self == tenancy.HomeCell {
+		a.home.rooms.awaitReports(ctx, cells)
+	}
 	if err := a.home.changing.enter(ctx); err != nil {
 		return Status{}, err
 	}

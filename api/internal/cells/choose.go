@@ -18,7 +18,7 @@ const (
 	tenantBytes = 1 << 20
 	// expectFor is how long the tenants that were sent to a cell count for it although its reports lack them.
 	expectFor = time.Minute
-	// firstReportsWithin is how long a new leader waits for the reports of all cells before it places a tenant.
+	// firstReportsWithin is how long a new leader waits for the reports of all cells before it decides by them.
 	firstReportsWithin = 2*beatEvery + beatEvery/2
 )
 
@@ -73,13 +73,14 @@ func (r *rooms) empty(id tenancy.CellID) bool {
 	return one != nil && one.report.Tenants+one.report.Retained == 0 && one.heard.Sub(one.placed) > beatEvery
 }
 
-// awaitReports gives the cells time to report to a new leader, so that it does not send every tenant to the first one.
+// awaitReports gives the cells time to report to a new leader, so that it neither sends every tenant to the first one nor takes a
+// running cell for a lost one.
 func (r *rooms) awaitReports(ctx context.Context, cells *fsm.Cells) {
 	unheard := func() bool {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		return time.Since(r.since) < firstReportsWithin && slices.ContainsFunc(cells.All(), func(c *tenancy.Cell) bool {
-			return c.State == tenancy.CellOpen && r.cells[c.ID] == nil
+			return c.State != tenancy.CellRemoved && r.cells[c.ID] == nil
 		})
 	}
 	for unheard() && pause(ctx, beatEvery/50, nil) {

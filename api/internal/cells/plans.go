@@ -76,7 +76,7 @@ func (a *Admin) SharePlans(ctx context.Context) (usage []plans.Usage, missing []
 }
 
 // CheckPlanChange implements plans.Cells.
-func (a *Admin) CheckPlanChange() error {
+func (a *Admin) CheckPlanChange(ctx context.Context) error {
 	switch cells := a.cells(); {
 	case !cells.Member() && a.AwaitJoin, cells.Self > tenancy.HomeCell:
 		return refusal.New(refusal.Conflict, "All cells have the plans of the home: change them there")
@@ -85,6 +85,7 @@ func (a *Admin) CheckPlanChange() error {
 	case cells.Unconfirmed: // a cell may have newer plans
 		return errIncomplete
 	}
+	a.home.rooms.awaitReports(ctx, a.cells())
 	for _, cell := range a.home.statuses() {
 		switch {
 		case cell.ID == tenancy.HomeCell:

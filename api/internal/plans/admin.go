@@ -17,7 +17,7 @@ import (
 // Cells is what plans need of the other cells, if there are any.
 type Cells interface {
 	// CheckPlanChange returns an error unless this cluster may change the plans.
-	CheckPlanChange() error
+	CheckPlanChange(ctx context.Context) error
 	// SharePlans offers this cell's table to the others. It returns their usage, and the names of those that did not take it.
 	SharePlans(ctx context.Context) (usage []Usage, missing []string)
 }
@@ -127,7 +127,7 @@ func (a *Admin) onLeader(edited edit) func(context.Context, tenancy.Principal, R
 }
 
 func (a *Admin) replace(ctx context.Context, edited edit, r Request) (err error) {
-	if err := a.cells.CheckPlanChange(); err != nil {
+	if err := a.cells.CheckPlanChange(ctx); err != nil {
 		return err
 	}
 	select {

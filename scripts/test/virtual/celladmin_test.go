@@ -166,3 +166,19 @@ func TestCells_TheHomeLearnsOfARemovedNode(t *testing.T) {
 		}
 	})
 }
+
+// A new leader of the home has no reports yet. That must not make a running cell look like a lost one.
+func TestCells_ANewLeaderOfTheHomeWaitsForReports(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+		s.says(home, "PATCH /admin/cells/east", `{"draining":true}`, `^200`)
+		for _, request := range [][2]string{{"POST /admin/plans", `{"name":"own","from":"pro"}`}, {"DELETE /admin/cells/east", ""}} {
+			time.Sleep(5 * time.Second)
+			home.kill(t, 0)
+			home.restart(t, 0)
+			for !home.Leader(t).Service.Ready().Ready {
+				time.Sleep(10 * time.Millisecond)
+			}
+			s.says(home, request[0], request[1], `^20`)
+		}
+	})
+}
