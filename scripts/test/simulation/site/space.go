@@ -61,7 +61,10 @@ func (s *space) used(dir string) int64 {
 			return nil
 		}
 		if info, err := entry.Info(); err == nil {
-			sizes[info.Sys().(*syscall.Stat_t).Ino] = info.Size()
+			stat := info.Sys().(*syscall.Stat_t)
+			if sizes[stat.Ino] = stat.Size; entry.Name() == "raft.db" { // bbolt doubles its file with a hole, which takes no space
+				sizes[stat.Ino] = min(stat.Size, stat.Blocks*512)
+			}
 		}
 		return nil
 	})
