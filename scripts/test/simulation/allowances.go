@@ -49,6 +49,7 @@ var (
 // A step is left out, or does something first.
 var (
 	earlyLevelClock = granted("UPGRADE.md", "below it, a wrong clock can push the time ahead for good")
+	uncappedLoss    = granted("specs/ledger.md", "from level 22 lost units count for at most 1 % of a limit that has been lowered")
 	smallClockStep  = granted("specs/backup.md", "Nor can an unmeasured step that is smaller than the pause in which it happened.")
 	onlyUser        = granted("HIVEHUB_INTEGRATION.md", "A cluster's only active user is therefore never suspended by a 404.")
 	oldClusterID    = granted("UPGRADE.md", "Below level 9 it reports usage to HiveHub under the old cluster id.")
@@ -91,6 +92,7 @@ func (o outcome) excused(w *world) bool {
 func (w *world) loseUsage(a Allowance, tenants ...*tenant) {
 	for _, t := range tenants {
 		t.unmetered = w.allow(a, true)
+		t.lostUnits = t.lostUnits || a == unitsOfLostNode || a == unitsAtMove
 	}
 }
 

@@ -92,6 +92,8 @@ type tenant struct {
 	deletedAt time.Time
 	// slowed says that its rate was lowered since its last burst.
 	slowed bool
+	// lostUnits says that units which a node held may count against its monthly limit.
+	lostUnits bool
 
 	// meter bounds its usage so far. If unmetered, a documented loss has made the lower bound invalid.
 	meter     model.Meter
