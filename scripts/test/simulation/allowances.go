@@ -62,6 +62,7 @@ var (
 // A check accepts another result.
 var (
 	forgottenCommit  = granted("TRANSACTIONS.md", "transaction began more than ten minutes ago, the response stays `UNKNOWN_OUTCOME`.")
+	fastLogTime      = granted("specs/time.md", "While it catches up, transactions and idempotency records age that much faster.")
 	ambiguousMoment  = granted("specs/backup.md", "the moments that the clock has passed twice, the pauses next to them")
 	setAside         = granted("SECURITY.md", "has moved aside | everything | you delete them |")
 	agedCosts        = granted("BENCHMARKS.md", "aged databases, which can take almost twice the memory and scan time of a fresh copy")

@@ -16,6 +16,8 @@ type openTransaction struct {
 	path, database string
 	changes        []func(model.Database)
 	began          time.Time
+	// agesFast says that it began while log time was catching up with an outage.
+	agesFast bool
 }
 
 // mayAbort reports whether something has happened that ends transactions.
@@ -30,7 +32,7 @@ func noteIfLeftOpen(w *world, t *tenant, o outcome) {
 
 // runStatements begins a transaction, with each request at another node. It returns nil if that has failed with an excuse.
 func runStatements(w *world, t *tenant, database string, statements ...model.Statement) *openTransaction {
-	tx := &openTransaction{database: database, began: time.Now()}
+	tx := &openTransaction{database: database, began: time.Now(), agesFast: w.timeLagged && w.level < command.LevelClusterTime}
 	o := w.send(t, request{route: "POST /tx", body: object{"database": database}})
 	if o.OK() {
 		tx.path = "/tx/" + decode[types.Transaction](w, o.Body).ID
@@ -53,7 +55,8 @@ func runStatements(w *world, t *tenant, database string, statements ...model.Sta
 func (tx *openTransaction) commit(w *world, t *tenant, mayHaveEnded bool) {
 	o := w.send(t, request{route: "POST " + tx.path + "/commit", repeatable: true})
 	noteIfLeftOpen(w, t, o)
-	forgotten := w.allow(forgottenCommit, o.is(types.CodeUnknownOutcome) && time.Since(tx.began) > 10*time.Minute)
+	forgotten := o.is(types.CodeUnknownOutcome) &&
+		(w.allow(forgottenCommit, time.Since(tx.began) > 10*time.Minute) || w.allow(fastLogTime, tx.agesFast && mayHaveEnded && !w.disturbed()))
 	if forgotten || mayHaveEnded && o.is(types.CodeConflict, types.CodeNotFound) {
 		return
 	}
