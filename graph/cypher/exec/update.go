@@ -224,6 +224,9 @@ func (r *run) addLabels(node value.Value, labels []string) error {
 
 func (w *write) properties(r *run, target, v value.Value) error {
 	m := v.Map()
+	if entity, id, isEntity := kindAndID(target); isEntity && m.Len() == 0 { // programs lock with SET n += {}
+		r.draft.Lock(entity, id)
+	}
 	if w.Kind == bind.ReplaceProperties {
 		if err := r.writeAssigned(); err != nil {
 			return err
