@@ -204,10 +204,11 @@ func TestReadCommitted_LocksLast(t *testing.T) {
 			waiting.returns("")
 			first.mustCommit()
 		},
-		"links and properties of one node do not wait": func(l locking) {
+		"links of one node do not wait, nor a write of its properties for them": func(l locking) {
 			defer l.within(lock.DefaultWait / 2)()
 			const link = "MATCH (c:Counter {id: 1}) CREATE (c)-[:S]->()"
-			for _, h := range []*heldTx{l.begin(link, ""), l.begin(raiseFirst, "[1]"), l.begin(link, "")} {
+			first, raise, second := l.begin(link, ""), l.begin(raiseFirst, "[1]"), l.begin(link, "")
+			for _, h := range []*heldTx{raise, second, first} {
 				h.mustCommit()
 			}
 			l.single("MATCH (c)-[:S]->() RETURN c.n", "[1][1]")

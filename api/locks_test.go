@@ -80,11 +80,8 @@ type pending struct {
 // waits starts a statement, and returns once it waits.
 func (l locking) waits(run func() (*answer, error)) *pending {
 	l.Helper()
-	p, before := &pending{locking: l, done: make(chan struct{})}, l.leader.Figure("nexus_lock_waiting")
-	go func() {
-		defer close(p.done)
-		p.got, p.err = run()
-	}()
+	before := l.leader.Figure("nexus_lock_waiting")
+	p := l.starts(run)
 	apitest.WaitFor(l, "a wait for a lock", func() bool { return l.leader.Figure("nexus_lock_waiting") > before })
 	return p
 }

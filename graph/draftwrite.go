@@ -120,6 +120,12 @@ func (d *Draft) changeLabels(code byte, id NodeID, labels []string) (int, error)
 // DeleteRelationship deletes a relationship.
 func (d *Draft) DeleteRelationship(id RelationshipID) error {
 	d.Lock(RelationshipEntity, uint64(id))
+	if l := &d.m.locking; l.all {
+		if r, exists := d.m.g.relationshipAt(id); exists {
+			l.lockEnd(d.origin, r.Start, false)
+			l.lockEnd(d.origin, r.End, false)
+		}
+	}
 	_, err := d.run(d.begin(opDeleteRelationship, uint64(id)), len(d.table.strings))
 	return err
 }

@@ -12,8 +12,9 @@ import (
 // uniqueness constraint, a pattern that MERGE creates, or an index or constraint). Values are hashed; a collision only causes a
 // needless wait.
 //
-// Some keys come in pairs. Many may hold one key of a pair, while nobody else holds its rival: those who give a node relationships
-// against one who deletes it, and those who write under a label or type against one who creates a constraint on it.
+// Some keys are variants of a subject. Many may hold one variant, while nobody else holds another. Most subjects have a pair of
+// variants: those who change the relationships of a node against one who deletes it, and those who write under a label or type
+// against one who creates a constraint on it. The subject of MERGE at a node has a variant for each shape of pattern (MergeLock).
 type LockKey uint64
 
 // The two highest bits of a LockKey are its kind. That of an entity is its EntityKind.
@@ -21,9 +22,11 @@ const (
 	lockKindShift = 62
 	valueLock     = LockKey(2) << lockKindShift
 	pairedLock    = LockKey(3) << lockKindShift
-	// The next two bits of a paired key say which of the two it is, and that it is about a name.
-	rivalBit = LockKey(1) << (lockKindShift - 1)
-	nameBit  = LockKey(1) << (lockKindShift - 2)
+	// hashedBit marks a paired key whose subject is a hash. Otherwise the subject is the id of a node.
+	hashedBit = LockKey(1) << (lockKindShift - 1)
+	// The variant is in the lowest bits, so that the variants of a subject are adjacent in a sorted list.
+	rivalBit      = LockKey(1)
+	hashedVariant = LockKey(1)<<20 - 1
 )
 
 func entityLock(kind EntityKind, id uint64) LockKey {
@@ -32,17 +35,39 @@ func entityLock(kind EntityKind, id uint64) LockKey {
 
 func hashLock(hash uint64) LockKey { return valueLock | LockKey(hash>>(64-lockKindShift)) }
 
-// endLock is the key for adding relationships to a node, and nameLock that for writing under a label or type.
-func endLock(id uint64) LockKey { return pairedLock | LockKey(id) }
+// endLock is the key for creating or deleting relationships of a node.
+func endLock(id uint64) LockKey { return pairedLock | LockKey(id)<<1 }
 
+// nameLock is the key for writing under a label or type.
 func nameLock(kind EntityKind, name string) LockKey {
-	return pairedLock | nameBit | LockKey(xxhash.Sum64String(name)+uint64(kind))&(nameBit-1)
+	return variantLock(xxhash.Sum64String(name)+uint64(kind)*oddMultiplier, 0)
 }
 
-// Paired reports whether the key is one of a pair.
+func variantLock(subject, variant uint64) LockKey {
+	return pairedLock | hashedBit | LockKey(subject)&(hashedBit-1)&^hashedVariant | LockKey(variant)&hashedVariant
+}
+
+// Paired reports whether the key is a variant of a subject.
 func (k LockKey) Paired() bool { return k >= pairedLock }
 
-// Rival returns the key whose holders exclude those of this one: the other of a pair, or else the key itself.
+// Subject returns the lowest variant of a paired key's subject, and any other key as it is.
+func (k LockKey) Subject() LockKey {
+	switch {
+	case !k.Paired():
+		return k
+	case k&hashedBit != 0:
+		return k &^ hashedVariant
+	}
+	return k &^ rivalBit
+}
+
+// End returns the key of a node, if k is the key for creating or deleting relationships of that node.
+func (k LockKey) End() (node LockKey, ok bool) {
+	_, id, isEntity := k.Entity()
+	return entityLock(NodeEntity, id), isEntity && k == endLock(id)
+}
+
+// Rival returns a key whose holders exclude the holders of this one: the other of a pair, or else the key itself.
 func (k LockKey) Rival() LockKey {
 	if k.Paired() {
 		return k ^ rivalBit
@@ -53,7 +78,7 @@ func (k LockKey) Rival() LockKey {
 // Entity returns the node or relationship that the key names; false if it names a value.
 func (k LockKey) Entity() (kind EntityKind, id uint64, ok bool) {
 	if k.Paired() {
-		return NodeEntity, uint64(k & (nameBit - 1)), k&nameBit == 0
+		return NodeEntity, uint64(k&(hashedBit-1)) >> 1, k&hashedBit == 0
 	}
 	return EntityKind(k >> lockKindShift), uint64(k) & (1<<lockKindShift - 1), k < valueLock
 }
@@ -67,6 +92,7 @@ type locking struct {
 	locker Locker // nil for none
 	all    bool   // see ReportAllLocks
 	names  distinct[nameID]
+	ends   []uint64 // scratch of MergeLock
 
 	// The rest is for Outdated, and kept only with remembers.
 	remembers bool

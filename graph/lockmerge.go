@@ -9,11 +9,21 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// MergeLock computes the key of a pattern that MERGE has created, from its new nodes and relationships. The key does not depend on
-// the order of the parts, on the ids of the new ones, or on directions.
+// MergeLock computes the keys of a pattern that MERGE has created, from its new nodes and relationships. They do not depend on the
+// order of the parts, on the ids of the new ones, or on directions.
+//
+// One key stands for the pattern with its values, so equal patterns wait for each other. But different patterns can match each
+// other's relationships too: MERGE (u)-[r:IN]->(g) SET r.role = 1 creates a match of MERGE (u)-[:IN {role: 1}]->(g). After
+// ReportAllLocks, a new relationship therefore has further keys, which leave the values out:
+//
+//   - If both ends are in the draft's base, one key for its type and both ends.
+//   - For each such end, a variant of the subject "this type at this node". The variant is the pattern's shape: its labels, types and
+//     property keys. So writers that merge different children of one parent in the same way do not wait for each other. All patterns
+//     without a new node have one shape, since the first key decides between them.
 type MergeLock struct {
-	draft *Draft
-	sum   uint64
+	draft      *Draft
+	sum, shape uint64
+	newNodes   bool
 }
 
 // LockMerge begins a MergeLock; false if the draft reports no keys.
@@ -28,6 +38,7 @@ func (l *MergeLock) NewNode(id NodeID) {
 		text = l.appendName(text, labelNames, uint32(label))
 	}
 	l.add(text, nodeProperties(record))
+	l.newNodes = true
 }
 
 // KnownNode adds a node that was bound before.
@@ -42,16 +53,55 @@ func (l *MergeLock) NewRelationship(id RelationshipID) {
 	g := l.draft.m.g
 	r, _ := g.relationshipAt(id)
 	l.add(l.appendName(l.draft.m.others[:0], typeNames, uint32(r.Type)), g.relationshipProperties(id))
+	locking := &l.draft.m.locking
+	if !locking.all {
+		return
+	}
+	typ, known := xxhash.Sum64String(g.names[typeNames].name(uint32(r.Type))), 0
+	for _, end := range [...]NodeID{r.Start, r.End} {
+		if l.draft.origin.hasNode(end) {
+			locking.ends = append(locking.ends, hashWith(typ, end))
+			known++
+		}
+	}
+	if known == 2 {
+		locking.locker.Want(hashLock(hashWith(hashWith(typ, min(r.Start, r.End)), max(r.Start, r.End))))
+	}
 }
 
-// Report reports the key.
-func (l *MergeLock) Report() { l.draft.m.locking.locker.Want(hashLock(l.sum)) }
+func hashWith(hash uint64, id NodeID) uint64 {
+	var text [16]byte
+	binary.BigEndian.PutUint64(text[:], hash)
+	binary.BigEndian.PutUint64(text[8:], uint64(id))
+	return xxhash.Sum64(text[:])
+}
 
+// Report reports the remaining keys.
+func (l *MergeLock) Report() {
+	locking, variant := &l.draft.m.locking, uint64(0)
+	if l.newNodes {
+		variant = l.shape | 1
+	}
+	if l.newNodes || !locking.all {
+		locking.locker.Want(hashLock(l.sum))
+	}
+	for _, subject := range locking.ends {
+		locking.locker.Want(variantLock(subject, variant))
+	}
+	locking.ends = locking.ends[:0]
+}
+
+// add adds a new entity. text has its labels or its type.
 func (l *MergeLock) add(text, properties []byte) {
+	shape := xxhash.Sum64(text)
 	s := scanProperties(properties)
 	for p, ok := s.next(); ok; p, ok = s.next() {
-		text = value.AppendOrdered(l.appendName(text, keyNames, uint32(p.key)), decodeProperty(p.value))
+		name := len(text)
+		text = l.appendName(text, keyNames, uint32(p.key))
+		shape ^= xxhash.Sum64(text[name:])
+		text = value.AppendOrdered(text, decodeProperty(p.value))
 	}
+	l.shape += shape
 	l.sum += xxhash.Sum64(text)
 	l.draft.m.others = text
 }

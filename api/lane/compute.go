@@ -1,7 +1,6 @@
 package lane
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"time"
@@ -169,27 +168,6 @@ func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *gr
 		return m, nil
 	}
 	return l.stage(m, current, draft)
-}
-
-// runLocking executes the job and acquires the locks for its changes. It returns errLocked if a transaction holds one
-// of them.
-func (l *lane) runLocking(m *member, current *graph.Graph, draft *graph.Draft) error {
-	job := m.ticket.job
-	if job.locks == nil {
-		return l.run(m, current, draft)
-	}
-	job.locked = false
-	job.locks.BeginOn(draft)
-	err := l.run(m, current, draft)
-	switch {
-	case job.locked: // a part of a large write hit a lock; the query may have wrapped or replaced that error
-		return errLocked
-	case job.locks.IsStrict() && isViolation(err): // a transaction may be giving the value up
-		return cmp.Or(job.tryLocks(), err)
-	case err != nil:
-		return err
-	}
-	return job.tryLocks()
 }
 
 // run executes the job on a draft of current, and frees the names that it leaves unused. Those that were left at an earlier feature

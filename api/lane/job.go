@@ -72,10 +72,14 @@ type Job struct {
 	Encode func(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error)
 	// Waiter, if not nil, makes the job wait for transactions that have locked data that it writes.
 	Waiter lock.Waiter
+	// Locks, if not nil, are those of the transaction that the job commits. The lane takes what the commit needs in addition, and
+	// releases them all once it is applied. AwaitLocks then takes the place of Waiter: it calls Locks.Wait.
+	Locks      *lock.Owner
+	AwaitLocks func(context.Context) error
 	// Background makes a large write use small parts and pauses from its start, so that it does not delay other requests.
 	Background bool
 
-	locks       *lock.Owner // nil if the job has no Waiter or locking is disabled
+	locks       *lock.Owner // Locks, or a single statement's own; nil if the job takes none
 	locked      bool        // the last execution was stopped by a lock conflict
 	reservation *reservation
 	releasesIDs bool // the job writes nothing and only releases the ids in Unused

@@ -40,6 +40,8 @@ type lane struct {
 	batchTime time.Duration
 	// summary caches the encoded summary of the previous write. Only the worker goroutine uses it.
 	summary lastSummary
+	// lockOwners are pinned for the batch in flight. Only the worker goroutine uses it.
+	lockOwners []*lock.Owner
 	// free holds the lowest ids that no executed write has used, indexed by graph.EntityKind. It is nil while a batch
 	// is executing. mu guards it.
 	free *[2]uint64
@@ -153,6 +155,7 @@ func (l *lane) work() {
 const refusedPause = 20 * time.Millisecond
 
 func (l *lane) batch() {
+	defer l.unpinLocks()
 	b := l.compute()
 	defer b.pinned.Release()
 	if b.large != nil {

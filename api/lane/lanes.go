@@ -163,8 +163,8 @@ func (l *Lanes) enqueue(ctx context.Context, term uint64, place fsm.Place, job *
 	}
 	t = newTicket(ctx, job)
 	one := l.lane(place)
-	if job.Waiter != nil && job.locks == nil {
-		job.locks = l.statementLocks(one)
+	if job.locks == nil {
+		job.locks = l.locksOf(job, one)
 	}
 	if err := one.push(t); err != nil {
 		return nil, false, err

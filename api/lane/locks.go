@@ -1,11 +1,13 @@
 package lane
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
 )
 
 // errLocked means that a job tried to write data that a transaction has locked. The job has no effect, and Run waits
@@ -31,9 +33,11 @@ func (l *Lanes) StrictLocks(term uint64, place fsm.Place) *lock.Table {
 	return l.lane(place).locks
 }
 
-// statementLocks returns the owner of a job's locks, or nil if it takes none.
-func (l *Lanes) statementLocks(one *lane) *lock.Owner {
+// locksOf returns the owner of a job's locks, or nil if it takes none.
+func (l *Lanes) locksOf(job *Job, one *lane) *lock.Owner {
 	switch {
+	case job.Waiter == nil:
+		return job.Locks
 	case l.config.Machine.Registry().ReadCommitted(one.place.Tenant):
 		return one.locks.Statement().Strict()
 	case l.locks.Wait > 0:
@@ -50,18 +54,65 @@ func (l *Lanes) LockSettings() *lock.Settings { return &l.locks }
 //
 // If ctx ends, a job that is still queued fails with ErrExpired, and a job that is executing fails with its query's
 // error. A job that was already proposed, or depends on a write that was, fails with leader.ErrUnknownOutcome. A job
-// with a Waiter can also fail with the errors of lock.Owner.Wait.
+// that takes locks can also fail with the errors of lock.Owner.Wait or Job.AwaitLocks. Those also bound how often it runs.
 func (l *Lanes) Run(ctx context.Context, term uint64, place fsm.Place, job *Job) (Result, error) {
-	defer func() { job.locks.Release() }()
+	if job.Locks == nil {
+		defer func() { job.locks.Release() }()
+	}
 	for {
 		result, err := l.runOnce(ctx, term, place, job)
 		if err != errLocked {
 			return result, err
 		}
-		if err := job.locks.Wait(ctx, job.Waiter); err != nil {
+		if job.Locks != nil {
+			err = job.AwaitLocks(ctx)
+		} else {
+			err = job.locks.Wait(ctx, job.Waiter)
+		}
+		if err != nil {
 			return Result{}, err
 		}
 	}
+}
+
+// runLocking executes the job and acquires the locks for its changes. It returns errLocked if a transaction holds one
+// of them. The locks stay until the end of the batch, even if the job's caller gives up: its write may still be applied.
+func (l *lane) runLocking(m *member, current *graph.Graph, draft *graph.Draft) error {
+	job := m.ticket.job
+	if job.locks == nil {
+		return l.run(m, current, draft)
+	}
+	if !job.locks.Pin() {
+		return lock.ErrReleased
+	}
+	l.lockOwners = append(l.lockOwners, job.locks)
+	job.locked = false
+	if job.Locks != nil { // the keys of a commit are known before it runs
+		job.locks.BeginCommit()
+		if err := job.tryLocks(); err != nil {
+			return err
+		}
+		return l.run(m, current, draft)
+	}
+	job.locks.BeginOn(draft)
+	err := l.run(m, current, draft)
+	switch {
+	case job.locked: // a part of a large write hit a lock; the query may have wrapped or replaced that error
+		return errLocked
+	case job.locks.IsStrict() && isViolation(err): // a transaction may be giving the value up
+		return cmp.Or(job.tryLocks(), err)
+	case err != nil:
+		return err
+	}
+	return job.tryLocks()
+}
+
+// unpinLocks ends a batch for the owners of its locks.
+func (l *lane) unpinLocks() {
+	for _, owner := range l.lockOwners {
+		owner.Unpin()
+	}
+	l.lockOwners = nil
 }
 
 // tryLocks acquires the locks for the job's changes so far, without waiting. It returns errLocked if a transaction

@@ -22,16 +22,18 @@ func (t *Table) Commit(transaction *Transaction, arrivedMs int64) (*lane.Job, er
 	if !open {
 		return nil, ErrGone
 	}
-	c := &commit{base: transaction.base, reads: transaction.reads, written: transaction.draft.Freeze(), stats: transaction.stats}
-	return &lane.Job{
+	c := &commit{base: transaction.base, mode: transaction.mode, written: transaction.draft.Freeze(), stats: transaction.stats}
+	job := &lane.Job{
 		Draft: c.draft, Request: transaction.id.Request(), Idempotency: transaction.id.IdempotencyKey(transaction.arrivedMs), Unused: transaction.draft.TakeUnused(),
-	}, nil
+	}
+	transaction.mode.beforeCommit(job)
+	return job, nil
 }
 
 // finish releases the locks of an ended transaction, and gives its unused ids back. It drops the data, since a stopped timer may
 // keep the transaction reachable until it would have fired.
 func (t *Transaction) finish() {
-	defer func() { t.base, t.draft, t.reads = nil, nil, nil }()
+	defer func() { t.base, t.draft, t.mode = nil, nil, snapshot{} }()
 	t.locks.Release()
 	if t.draft == nil {
 		return
@@ -43,15 +45,22 @@ func (t *Transaction) finish() {
 
 // Reopen undoes Commit if the job certainly did not begin.
 func (t *Table) Reopen(transaction *Transaction) {
+	t.setCommitting(transaction, false)
+	transaction.locks.Undo()
+}
+
+// setCommitting says whether the commit of a transaction has begun, and reports whether the transaction is open.
+func (t *Table) setCommitting(transaction *Transaction, committing bool) (open bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	transaction.committing = false
+	transaction.committing = committing
+	return t.open[transaction.id.Text] == transaction
 }
 
 // commit is the lane's copy of a transaction. It is immutable.
 type commit struct {
 	base    *graph.Graph
-	reads   *graph.ReadSet // nil at read committed
+	mode    mode
 	written *graph.Frozen
 	stats   cypher.Stats
 }
@@ -63,10 +72,8 @@ func (c *commit) draft(on *graph.Graph, draft *graph.Draft) (cypher.Summary, err
 	if c.written.Changes.Count == 0 {
 		return summary, nil
 	}
-	if c.reads != nil {
-		if changed := c.reads.Difference(c.base, on); changed != "" {
-			return cypher.Summary{}, &lane.ConflictError{About: changed}
-		}
+	if err := c.mode.validate(c.base, on); err != nil {
+		return cypher.Summary{}, err
 	}
 	var throttle exec.Throttle // a new constraint looks at all data of its label
 	draft.OnLongWork(func() error { throttle.Offer(); return nil })

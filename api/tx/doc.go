@@ -3,12 +3,13 @@
 //	Table.Begin        a private draft of the applied version, with a read set, and an id that only its tenant can use
 //	Table.Take         begins a step, one at a time; the idle timer stops during it
 //	 ├ Run             runs a statement behind a savepoint; the graph records what it reads
-//	 │  ├ catchUp      at read committed, where there is no read set, first moves the transaction to the newest version
-//	 │  └ runLocking   takes its locks, or undoes it, waits, moves the transaction to a later version, and runs it again
+//	 │  └ repeat       with locks: takes them, or undoes it, waits, moves the transaction to a later version, and runs it again
 //	 ├ Commit          freezes the transaction and turns it into a job of the lane
 //	 │  └ draft        checks on the lane's newest version that nothing read has changed, and adopts or replays the draft
 //	 └ End             records how the transaction ended, releases its locks, and returns unused ids to the lane
 //	Table.Close        ends all transactions, because leadership moved
+//
+// What differs between the isolation levels and the interfaces is in the transaction's mode (mode.go).
 //
 // Invariants: a transaction belongs to one term, one tenant and one database. A statement that fails leaves the draft
 // unchanged. A commit proposes only what was computed on the version that it names. The number of transactions, their size,

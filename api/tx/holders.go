@@ -1,6 +1,8 @@
 package tx
 
 import (
+	"cmp"
+	"errors"
 	"time"
 
 	"github.com/hivellm/nexus/api/internal/lock"
@@ -17,7 +19,7 @@ type client struct {
 // SetClient must precede each Run of a transaction that takes locks, with the key, the metadata and the query of the statement. For
 // other transactions it does nothing.
 func (t *Transaction) SetClient(keyID string, metadata *value.Map, query lock.Waiter) {
-	if t.shared {
+	if t.locks != nil {
 		t.locks.Identify(query.Number())
 		t.waiter = query
 		t.client.Store(&client{keyID, value.MapOf(metadata).Detach().Map(), query.Number()})
@@ -25,7 +27,7 @@ func (t *Transaction) SetClient(keyID string, metadata *value.Map, query lock.Wa
 }
 
 // TakesLocks reports whether its statements take locks.
-func (t *Transaction) TakesLocks() bool { return t.shared }
+func (t *Transaction) TakesLocks() bool { return t.locks != nil }
 
 // Waited returns how long its statements have waited for locks, and for the log.
 func (t *Transaction) Waited() time.Duration { return t.waited }
@@ -76,6 +78,27 @@ func (t *Table) Terminate(keyID string, chosen func(number uint64) bool, stop fu
 	return ended
 }
 
+// Abort rolls a transaction back, unless it has ended or its commit has begun. Its locks end at once. A step that waits for a lock
+// gets the error, and so do later steps.
+func (t *Table) Abort(id ID, err error) {
+	t.mu.Lock()
+	transaction := t.open[id.Text]
+	t.mu.Unlock()
+	if transaction != nil {
+		t.terminate(transaction, func() {}, err)
+	}
+}
+
+// explainRelease replaces lock.ErrReleased by the reason for which the transaction was terminated.
+func (t *Transaction) explainRelease(err error) error {
+	if !errors.Is(err, lock.ErrReleased) {
+		return err
+	}
+	t.table.mu.Lock()
+	defer t.table.mu.Unlock()
+	return cmp.Or(t.lost, err)
+}
+
 func (t *Table) terminate(transaction *Transaction, stop func(), err error) bool {
 	t.mu.Lock()
 	if transaction.committing || t.open[transaction.id.Text] != transaction {
@@ -83,9 +106,11 @@ func (t *Table) terminate(transaction *Transaction, stop func(), err error) bool
 		return false
 	}
 	t.remove(transaction, End{Kind: Lost, Err: err})
+	transaction.lost = err
 	idle := transaction.steps == 0
 	t.mu.Unlock()
 	stop()
+	transaction.locks.Release()
 	if idle { // otherwise its last step does this
 		transaction.finish()
 	}

@@ -197,8 +197,12 @@ func (t *Table) holds(transaction *Transaction) bool {
 	return t.open[transaction.id.Text] == transaction
 }
 
-// Release ends a step; the transaction stays open.
+// Release ends a step; the transaction stays open. If its commit has begun, it stays only to tell the outcome, and its locks end
+// when the lane is done with it.
 func (t *Table) Release(transaction *Transaction) {
+	if transaction.committing {
+		transaction.locks.Release()
+	}
 	<-transaction.turn
 	t.leave(transaction)
 }

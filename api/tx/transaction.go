@@ -84,12 +84,8 @@ type Transaction struct {
 	idleFor  time.Duration
 	release  func()
 	began    value.Instant
-	locks    *lock.Owner // nil if it takes none
-	newest   func(ctx context.Context) (*graph.Graph, uint64, error)
-	confirm  func(ctx context.Context) error // may be nil
-	// readCommitted is the isolation, and shared means that others see its locks.
-	readCommitted, shared bool
-	client                atomic.Pointer[client] // nil before the first statement, and without locks
+	locks    *lock.Owner            // nil if it takes none
+	client   atomic.Pointer[client] // nil before the first statement, and without locks
 
 	turn chan struct{} // full while a step runs
 
@@ -104,6 +100,7 @@ type Transaction struct {
 	held   int         // bytes counted for it
 	copies int         // the last result of copiedBytes
 	pinned int         // its part of the memory of an old version
+	lost   error       // why it was terminated; nil if it was not
 
 	// The rest belongs to the running step.
 	base       *graph.Graph // written while also holding the table's lock
@@ -113,8 +110,8 @@ type Transaction struct {
 	hasRead    bool        // a statement has run
 	waiter     lock.Waiter // the running statement's query
 	waited     time.Duration
-	draft      *graph.Draft   // nil for a read-only transaction
-	reads      *graph.ReadSet // the draft's; nil at read committed
+	draft      *graph.Draft // nil for a read-only transaction
+	mode       mode
 	reserve    func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error)
 	giveBack   func(unused [2]graph.Block)
 	reserved   [2]uint64       // size of the last block, by kind
@@ -135,7 +132,6 @@ func New(s Spec) *Transaction {
 		id: s.ID, place: s.Place, database: s.Database, readOnly: s.ReadOnly, idleFor: min(s.Idle, MaxIdle),
 		base: s.Base, index: s.Index, release: s.Release, began: value.Instant{EpochSeconds: s.Now.Unix(), Nano: int32(s.Now.Nanosecond())},
 		turn: make(chan struct{}, 1), reserve: s.Reserve, giveBack: s.GiveBack,
-		newest: s.Newest, confirm: s.Confirm, readCommitted: s.ReadCommitted,
 	}
 	if t.release == nil {
 		t.release = func() {}
@@ -151,22 +147,9 @@ func New(s Spec) *Transaction {
 		limits.NoLargeSchema, limits.NoPartitions = s.NoLargeSchema, s.NoPartitions
 		t.draft = graph.NewDraft(s.Base, s.Base.Stamp(), limits)
 		t.draft.UseBlocks(t.block)
-		t.isolate(s.Locks)
 	}
+	t.chooseMode(s)
 	return t
-}
-
-// isolate prepares the draft and the locks of a transaction that may write. table may be nil.
-func (t *Transaction) isolate(table *lock.Table) {
-	if t.shared = table != nil; !t.shared && t.confirm != nil {
-		table = lock.NewTable(new(lock.Settings)) // its statements need their attempts, but wait for nobody
-	}
-	if t.readCommitted {
-		t.draft.AllowRebase()
-		t.locks = table.Transaction().Strict()
-	} else if t.reads = t.draft.Track(); table != nil {
-		t.locks = table.Transaction()
-	}
 }
 
 // ID returns the transaction's id.
@@ -218,14 +201,15 @@ func (t *Transaction) block(kind graph.EntityKind) (graph.Block, error) {
 
 // Run runs one statement. A statement that fails leaves the transaction unchanged. Errors are those of cypher.Write and
 // Spec.Reserve, a *LimitError, ErrNodeFull, ErrEnding, ErrSchemaAfterData and ErrDataAfterSchema. With locks they are also those of
-// lock.Owner.Wait and a *lane.ConflictError; after a conflict or a deadlock the caller must end the transaction.
+// lock.Owner.Wait and a *lane.ConflictError; after a conflict, lock.ErrDeadlock or lock.ErrStarved the caller must end the
+// transaction.
 func (t *Transaction) Run(ctx context.Context, q *cypher.Query, opts cypher.Options, sink cypher.Sink) (cypher.Summary, error) {
 	defer func() { t.hasRead, t.waiter = true, nil }()
 	if t.committing {
 		return cypher.Summary{}, ErrEnding
 	}
 	opts.Clock.Transaction = t.began
-	if err := t.catchUp(ctx, q); err != nil {
+	if err := t.mode.beforeStatement(ctx, q); err != nil {
 		return cypher.Summary{}, err
 	}
 	if t.readOnly {
@@ -235,8 +219,8 @@ func (t *Transaction) Run(ctx context.Context, q *cypher.Query, opts cypher.Opti
 		return cypher.Summary{}, err
 	}
 	defer func() { t.draft.Trim() }()
-	if t.locks != nil && q.Writes() {
-		return t.runLocking(ctx, q, opts, sink)
+	if q.Writes() {
+		return t.mode.write(ctx, q, opts, sink)
 	}
 	return t.write(ctx, q, opts, sink, nil)
 }
@@ -296,7 +280,7 @@ func recovered(run func() (cypher.Summary, error)) (summary cypher.Summary, err 
 
 // bytes estimates the transaction's memory.
 func (t *Transaction) bytes() int {
-	bytes := t.draftBytes() + t.reads.Bytes() + t.locks.Bytes()
+	bytes := t.draftBytes() + t.mode.bytes() + t.locks.Bytes()
 	if c := t.client.Load(); c != nil && c.metadata != nil {
 		bytes += int(value.MapOf(c.metadata).Spread())
 	}

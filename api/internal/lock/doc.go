@@ -1,21 +1,25 @@
-// Package lock makes the writers of one database take turns, so that the validation of their commits rarely fails. Correctness
-// never depends on it (R15): a lock may be lost, skipped or shared by accident. At read committed the owners are strict, and a
-// transaction then has a conflict only with a writer that was not.
+// Package lock makes the writers of one database take turns.
+//
+// For serializable transactions it only makes the validation of their commits succeed more often (R15): a lock may be lost, skipped
+// or shared by accident. At read committed nothing else protects what a statement reads, so the owners are strict.
 //
 // A statement runs first and locks afterwards, when its keys are known:
 //
+//	Owner.Watch    a strict transaction is about to choose the version of an attempt
 //	Owner.Begin    an attempt starts; the draft reports its keys to Want
 //	Owner.Try      takes all of them, or none
 //	 └ Owner.Wait  if it got none: the caller undoes the attempt, waits for the keys, and begins again
 //	Owner.Keep     the statement has succeeded, and its locks stay; Undo if it has failed
-//	Owner.Release  the writes are applied, or given up
+//	Owner.Pin      the lane runs the write or the commit; Applied follows if it takes effect, and then Unpin
+//	Owner.Release  the writes are given up, or there were none
 //
-// A transaction's locks are exclusive. Single statements share theirs, since the lane runs them one after another anyway. Of a
-// pair of keys (graph.LockKey), each is shared by all who hold it, and excludes the other.
+// A transaction's locks are exclusive. Single statements share theirs, since the lane runs them one after another anyway, and so
+// does a commit with the locks that it adds. A variant of a subject (graph.LockKey) is shared by all who hold it, and excludes the
+// other variants. strict.go has the rules of read committed.
 //
 // Invariants: requests are granted in the order in which their statements first had to wait. One whose transaction holds locks
 // already waits for holders only, not for earlier requests, so every cycle of waits is a real deadlock. Only strict owners wait
-// longer than the table's bound. An owner holds at most MaxHeld locks.
+// longer than the table's bound.
 //
 // It knows nothing of tenants, versions or queries.
 package lock

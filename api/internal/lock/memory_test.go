@@ -27,7 +27,7 @@ func TestUndo_FreesTheMemoryOfItsLocks(t *testing.T) {
 		if kept := liveheap.Bytes() - before; kept > 64<<10 {
 			t.Errorf("%d bytes stay, and %d are counted", kept, o.Bytes())
 		}
-		if table.available(table.Transaction(), 0, 0) {
+		if table.available(table.Transaction(), 0, false, 0) {
 			t.Error("the lock of the earlier statement is lost")
 		}
 		o.Release()

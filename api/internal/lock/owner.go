@@ -8,37 +8,49 @@ import (
 )
 
 const (
-	// MaxHeld bounds the locks of an owner, and the keys of an attempt. It is above the changes that a transaction has memory for.
-	// Further writes are not protected.
+	// MaxHeld bounds the locks of an owner that is not strict, and the keys of its attempts: further writes are not protected. A
+	// strict transaction has no such bound, but its memory. A strict write in the lane runs alone once it shares that many.
 	MaxHeld = 1 << 18
 	// heldBytes is the memory of a lock in its owner's list and in the table, and wantedBytes that of a key that is waited for.
 	heldBytes, wantedBytes = 48, 96
 )
 
 // Owner is a transaction or a single statement. Release and Status are safe for concurrent use; the other methods belong to the
-// running statement.
+// running statement, or to the lane while that runs the owner's write.
 type Owner struct {
-	table     *Table
-	exclusive bool
-	strict    bool
+	table       *Table
+	transaction bool
+	strict      bool
 
 	wanted []Key
 	// compacted is the length of wanted after its duplicates were last removed.
 	compacted int
 	// replaces means that the next Try gives up the locks of the statement's earlier attempts.
 	replaces bool
-	covered  bool      // see Covered
-	deadline time.Time // of the statement's waits; zero before the first
-	expired  bool
+	waits    waits
 	few      [2][2]Key // the first room of wanted and held
 
 	// Guarded by the table:
 	number   uint64
 	held     []Key
 	kept     int    // how many of held belong to earlier statements
+	sharing  bool   // the locks that it takes now are shared: it is a single statement, or commits
 	ticket   uint64 // the statement's place in all queues; 0 before it had to wait
+	took     uint64 // the place of the last statement that has taken a lock
 	waiting  *request
+	missed   missed
+	pins     int
 	released bool
+}
+
+// waits is what a statement's failed attempts have left.
+type waits struct {
+	deadline   time.Time // zero before the first wait
+	expired    bool
+	failed     int           // attempts
+	overtaken  int           // of those, the ones that lost against a later statement
+	aloneSince time.Time     // when the last attempt began to run alone; zero if it did not
+	alone      time.Duration // for how long the earlier ones did
 }
 
 // Transaction returns an owner of exclusive locks.
@@ -47,8 +59,8 @@ func (t *Table) Transaction() *Owner { return t.owner(true) }
 // Statement returns an owner whose locks exclude only transactions.
 func (t *Table) Statement() *Owner { return t.owner(false) }
 
-func (t *Table) owner(exclusive bool) *Owner {
-	o := &Owner{table: t, exclusive: exclusive}
+func (t *Table) owner(transaction bool) *Owner {
+	o := &Owner{table: t, transaction: transaction, sharing: !transaction}
 	o.wanted, o.held = o.few[0][:0], o.few[1][:0]
 	return o
 }
@@ -63,9 +75,6 @@ func (o *Owner) Strict() *Owner {
 // IsStrict reports whether Strict was called.
 func (o *Owner) IsStrict() bool { return o.strict }
 
-// excludes reports whether two owners cannot hold rival keys at the same time.
-func (o *Owner) excludes(other *Owner) bool { return o != other && (o.exclusive || other.exclusive) }
-
 // Begin begins an attempt of a statement.
 func (o *Owner) Begin() { o.wanted, o.compacted, o.replaces = o.wanted[:0], 0, true }
 
@@ -78,19 +87,19 @@ func (o *Owner) BeginOn(draft *graph.Draft) {
 	}
 }
 
-// Covered reports whether a strict transaction held all the locks of its last Try already, so that the attempt ran under them.
-func (o *Owner) Covered() bool { return o.covered }
-
 // Want implements graph.Locker.
 func (o *Owner) Want(key Key) {
+	if node, isEnd := key.End(); isEnd && !o.transaction { // a single statement commits at once: see BeginCommit
+		key = node
+	}
 	n := len(o.wanted)
 	if n > 0 && o.wanted[n-1] == key {
 		return
 	}
-	if n >= MaxHeld && o.compacted < MaxHeld/2 { // otherwise compacting would gain too little
+	if n >= MaxHeld && o.compacted < n/2 { // otherwise compacting would gain too little
 		o.compact()
 	}
-	if len(o.wanted) < MaxHeld {
+	if o.strict || len(o.wanted) < MaxHeld {
 		o.wanted = append(o.wanted, key)
 	}
 }
@@ -101,52 +110,84 @@ func (o *Owner) compact() {
 	o.compacted = len(o.wanted)
 }
 
+// ExcessBytes estimates the memory that the next Try takes, if it wants more than MaxHeld locks; 0 otherwise.
+func (o *Owner) ExcessBytes() int {
+	if len(o.wanted) <= MaxHeld {
+		return 0
+	}
+	o.compact()
+	return len(o.wanted) * heldBytes
+}
+
 // Try takes the locks that were wanted since the last call, and reports whether the statement may go on. If not, it has taken none,
-// and Wait may follow. A statement that has waited for the whole bound always goes on.
+// and Wait may follow: a lock is not available, or was held by a write that the attempt has not seen. A statement that has waited for
+// the whole bound always goes on.
 func (o *Owner) Try() bool {
-	o.covered = o.strict
-	if len(o.wanted) == 0 && o.deadline.IsZero() {
+	if !o.strict && len(o.wanted) == 0 && o.waits.failed == 0 {
 		return true
 	}
 	t := o.table
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	o.covered = o.strict && o.exclusive && !slices.ContainsFunc(o.wanted, func(key Key) bool { return !t.holds(o, key) })
-	var waiting []*request
-	if o.replaces {
-		waiting, o.replaces = t.drop(o, o.kept, nil), false
-	}
-	defer t.wake(waiting)
-	free := o.covered || !slices.ContainsFunc(o.wanted, func(key Key) bool { return !t.available(o, o.ticket, key) })
-	if !free && !o.expired {
+	stale := t.missedHolder(o)
+	t.unwatch(o)
+	free := !stale && t.availableNow(o)
+	if !free && !o.waits.expired {
+		o.waits.failed++
+		if stale || o.strict && t.overtaken(o) {
+			o.waits.overtaken++
+		}
 		if o.ticket == 0 {
 			t.tickets++
 			o.ticket = t.tickets
 		}
 		return false
 	}
-	if free && !o.released {
+	var waiting []*request
+	if o.replaces {
+		waiting, o.replaces = t.drop(o, o.kept, nil), false
+	}
+	if free && (!o.released || o.pins > 0) {
 		t.take(o, o.wanted)
 	}
+	if !o.sharing { // its rows may go to a slow client. A write in the lane stays alone until it is applied
+		waiting = t.admitOthers(o, waiting)
+	}
+	t.wake(waiting)
 	o.wanted, o.compacted = o.wanted[:0], 0
 	return true
 }
 
-// Keep ends a statement that has succeeded. Its locks stay until Release.
+// availableNow reports whether Try can take the wanted locks. It needs mu.
+func (t *Table) availableNow(o *Owner) bool {
+	if o.sharing && t.barred(o) {
+		return false
+	}
+	holding := o.kept > 0 || !o.replaces && len(o.held) > 0
+	return !slices.ContainsFunc(o.wanted, func(key Key) bool { return !t.holds(o, key) && !t.available(o, o.ticket, holding, key) })
+}
+
+// Keep ends a statement that has succeeded. Its locks stay until Release. A nil Owner has none.
 func (o *Owner) Keep() { o.endStatement(true) }
 
-// Undo ends a statement that has failed, and releases its locks.
+// Undo ends a statement that has failed, and releases its locks. A nil Owner has none.
 func (o *Owner) Undo() { o.endStatement(false) }
 
 func (o *Owner) endStatement(keep bool) {
-	o.wanted, o.deadline, o.expired = o.few[0][:0], time.Time{}, false
+	if o == nil {
+		return
+	}
+	o.wanted, o.waits = o.few[0][:0], waits{}
 	t := o.table
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.unwatch(o)
+	waiting := t.admitOthers(o, nil)
 	if !keep {
-		t.wake(t.drop(o, o.kept, nil))
+		waiting = t.drop(o, o.kept, waiting)
 	}
-	o.kept, o.ticket = len(o.held), 0
+	t.wake(waiting)
+	o.kept, o.ticket, o.sharing = len(o.held), 0, !o.transaction
 }
 
 // Release releases all locks for good, and ends a wait with ErrReleased. A nil Owner has none.
@@ -164,7 +205,10 @@ func (o *Owner) Release() {
 		r.done <- ErrReleased
 		waiting = t.queuedFor(r.keys, nil)
 	}
-	t.wake(t.drop(o, 0, waiting))
+	if o.pins == 0 {
+		waiting = t.dropAll(o, waiting)
+	}
+	t.wake(waiting)
 }
 
 // Bytes estimates the memory of the locks. A nil Owner has none.
@@ -191,8 +235,8 @@ type Status struct {
 	// Number is that of Identify.
 	Number uint64
 	Held   int
-	// BlockedBy are the numbers of the owners that it waits for: the holders of its keys, or else the next one ahead in a queue.
-	// It is empty if it waits only for single statements that are being applied.
+	// BlockedBy are the numbers of the owners that it waits for: the holders of its keys, or else one that runs alone, or the next one
+	// ahead in a queue. It is empty if it waits only for writes that are being applied.
 	BlockedBy []uint64
 	// Awaited is one of the keys, if it waits.
 	Awaited Key
@@ -207,10 +251,16 @@ func (o *Owner) Status() Status {
 	if r == nil {
 		return s
 	}
-	s.Awaited = r.keys[r.blocked]
-	for _, holder := range t.holders(r) {
+	for _, holder := range t.holders(o, r.keys) {
 		s.BlockedBy = append(s.BlockedBy, holder.number)
 	}
+	if len(s.BlockedBy) == 0 && t.barred(o) {
+		s.BlockedBy = append(s.BlockedBy, t.alone.number)
+	}
+	if len(r.keys) == 0 {
+		return s
+	}
+	s.Awaited = r.keys[r.blocked]
 	if first := t.ahead(o, r.ticket, s.Awaited); len(s.BlockedBy) == 0 && first != nil {
 		s.BlockedBy = append(s.BlockedBy, first.owner.number)
 	}

@@ -32,12 +32,36 @@ type Table struct {
 
 	mu        sync.Mutex // guards all below, and the marked fields of its owners
 	exclusive map[Key]*Owner
-	shared    map[Key]int // how often each is held
-	paired    map[Key][]*Owner
-	queues    map[Key][]*request
+	shared    map[Key]int     // how often each is held
+	paired    map[Key][]claim // the holders, by subject
+	queues    map[Key][]claim // the owners that wait, by subject, in the order of their tickets
+	requests  map[*request]struct{}
 	peak      int    // the most entries since the maps were made; a map never shrinks by itself
 	tickets   uint64 // the last one given
 	closed    error
+
+	// For strict owners:
+	watchers     []*Owner
+	pins         int    // of all owners
+	alone        *Owner // if not nil, no other owner takes a lock or commits
+	loneRequests int    // how many of requests want to run alone
+}
+
+// claim is an owner's hold on a key, or its wait for one.
+type claim struct {
+	owner *Owner
+	key   Key
+}
+
+// excludes reports whether a claim is in the way of another owner's key of the same subject.
+func (c claim) excludes(o *Owner, key Key) bool {
+	switch {
+	case c.owner == o:
+		return false
+	case key.Paired():
+		return c.key != key && (o.transaction || c.owner.transaction)
+	}
+	return !o.sharing || !c.owner.sharing
 }
 
 // largeMap is the number of entries from which a map is large.
@@ -48,6 +72,7 @@ type request struct {
 	owner  *Owner
 	keys   []Key // sorted, each once
 	ticket uint64
+	alone  bool // the owner wants to run alone
 	// blocked is the index of the key that was last found unavailable.
 	blocked int
 	done    chan error // gets nil with the locks, or why it will never get them
@@ -62,64 +87,69 @@ func (t *Table) Close(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.closed = err
-	for _, queue := range t.queues {
-		for _, r := range queue {
-			if r.owner.waiting == r {
-				r.owner.waiting = nil
-				r.done <- err
-			}
-		}
+	for r := range t.requests {
+		r.owner.waiting = nil
+		r.done <- err
 	}
-	t.queues = nil
+	t.queues, t.requests, t.loneRequests = nil, nil, 0
 }
 
 // The methods below need mu.
 
-// available reports whether an owner with a ticket may take a lock. Ticket 0 is behind all others.
-func (t *Table) available(o *Owner, ticket uint64, key Key) bool {
+// available reports whether an owner with a ticket may take a lock. Ticket 0 is behind all others. An owner that is holding other
+// locks passes the queue.
+func (t *Table) available(o *Owner, ticket uint64, holding bool, key Key) bool {
 	switch holder := t.exclusive[key]; {
+	case t.barred(o):
+		return false
 	case key.Paired():
-		if slices.ContainsFunc(t.paired[key.Rival()], o.excludes) {
+		if slices.ContainsFunc(t.paired[key.Subject()], func(c claim) bool { return c.excludes(o, key) }) {
 			return false
 		}
 	case holder != nil:
 		return holder == o
-	case o.exclusive && t.shared[key] > 0:
+	case !o.sharing && t.shared[key] > 0:
 		return false
 	}
-	return len(o.held) > 0 || t.ahead(o, ticket, key) == nil
+	return holding || t.ahead(o, ticket, key) == nil
 }
 
-// holds reports whether a transaction has a lock.
+// holds reports whether an owner has a lock, unless that is a share of a key without variants.
 func (t *Table) holds(o *Owner, key Key) bool {
-	return t.exclusive[key] == o || key.Paired() && slices.Contains(t.paired[key], o)
+	if key.Paired() {
+		return slices.Contains(t.paired[key.Subject()], claim{o, key})
+	}
+	return t.exclusive[key] == o
 }
 
 // ahead returns the first earlier request for a key that excludes the owner's; nil if there is none.
 func (t *Table) ahead(o *Owner, ticket uint64, key Key) *request {
-	for _, r := range t.queues[key.Rival()] {
-		if ticket != 0 && r.ticket >= ticket {
+	for _, c := range t.queues[key.Subject()] {
+		if ticket != 0 && c.owner.waiting.ticket >= ticket {
 			break
 		}
-		if o.excludes(r.owner) {
-			return r
+		if c.excludes(o, key) {
+			return c.owner.waiting
 		}
 	}
 	return nil
 }
 
-// take gives an owner locks that are available, up to MaxHeld.
+// take gives an owner locks that are available. See MaxHeld for their number.
 func (t *Table) take(o *Owner, keys []Key) {
 	for _, key := range keys {
 		switch {
-		case len(o.held) >= MaxHeld || t.holds(o, key):
+		case t.holds(o, key), !o.strict && len(o.held) >= MaxHeld:
+			continue
+		case o.strict && o.sharing && len(o.held)-o.kept >= MaxHeld:
+			t.alone = o
 			continue
 		case key.Paired():
 			if t.paired == nil {
-				t.paired = map[Key][]*Owner{}
+				t.paired = map[Key][]claim{}
 			}
-			t.paired[key] = append(t.paired[key], o)
-		case !o.exclusive:
+			t.paired[key.Subject()] = append(t.paired[key.Subject()], claim{o, key})
+		case o.sharing:
 			if t.shared == nil {
 				t.shared = map[Key]int{}
 			}
@@ -130,7 +160,7 @@ func (t *Table) take(o *Owner, keys []Key) {
 			}
 			t.exclusive[key] = o
 		}
-		o.held = append(o.held, key)
+		o.held, o.took = append(o.held, key), cmp.Or(o.ticket, t.tickets+1)
 	}
 	t.peak = max(t.peak, t.entries())
 }
@@ -141,10 +171,8 @@ func (t *Table) drop(o *Owner, from int, waiting []*request) []*request {
 	for _, key := range keys {
 		switch {
 		case key.Paired():
-			if t.paired[key] = slices.DeleteFunc(t.paired[key], func(holder *Owner) bool { return holder == o }); len(t.paired[key]) == 0 {
-				delete(t.paired, key)
-			}
-		case o.exclusive:
+			removeClaim(t.paired, claim{o, key})
+		case t.exclusive[key] == o:
 			delete(t.exclusive, key)
 		case t.shared[key] > 1:
 			t.shared[key]--
@@ -159,19 +187,49 @@ func (t *Table) drop(o *Owner, from int, waiting []*request) []*request {
 	return t.queuedFor(keys, waiting)
 }
 
-// queuedFor adds the requests that some keys exclude to a list for wake.
+// dropAll is drop for a released owner.
+func (t *Table) dropAll(o *Owner, waiting []*request) []*request {
+	return t.drop(o, 0, t.admitOthers(o, waiting))
+}
+
+func removeClaim(from map[Key][]claim, c claim) {
+	subject := c.key.Subject()
+	claims := from[subject]
+	if len(claims) == 1 {
+		delete(from, subject)
+		return
+	}
+	at := slices.Index(claims, c)
+	from[subject] = slices.Delete(claims, at, at+1)
+}
+
+// queuedFor adds the requests for the subjects of some keys to a list for wake.
 func (t *Table) queuedFor(keys []Key, list []*request) []*request {
 	if len(t.queues) == 0 {
 		return list
 	}
 	for _, key := range keys {
-		for _, r := range t.queues[key.Rival()] {
-			if !r.woken {
-				r.woken, list = true, append(list, r)
-			}
+		for _, c := range t.queues[key.Subject()] {
+			list = c.owner.waiting.addTo(list)
 		}
 	}
 	return list
+}
+
+// allQueued adds all requests to a list for wake.
+func (t *Table) allQueued(list []*request) []*request {
+	for r := range t.requests {
+		list = r.addTo(list)
+	}
+	return list
+}
+
+func (r *request) addTo(list []*request) []*request {
+	if r.woken {
+		return list
+	}
+	r.woken = true
+	return append(list, r)
 }
 
 // wake grants those of some requests whose locks are available, the oldest first.
@@ -182,6 +240,9 @@ func (t *Table) wake(list []*request) {
 		if r.owner.waiting == r && t.grantable(r) {
 			t.dequeue(r)
 			t.take(r.owner, r.keys)
+			if r.alone {
+				t.alone = r.owner
+			}
 			r.done <- nil
 		}
 	}
@@ -206,8 +267,11 @@ func fitted[V any](m map[Key]V) map[Key]V {
 
 // grantable reports whether all locks of a request are available. It begins with the one that was not, which mostly still is not.
 func (t *Table) grantable(r *request) bool {
+	if t.barred(r.owner) || r.alone && t.pins > 0 {
+		return false
+	}
 	for range r.keys {
-		if !t.available(r.owner, r.ticket, r.keys[r.blocked]) {
+		if !t.available(r.owner, r.ticket, len(r.owner.held) > 0, r.keys[r.blocked]) {
 			return false
 		}
 		r.blocked = (r.blocked + 1) % len(r.keys)
@@ -217,45 +281,47 @@ func (t *Table) grantable(r *request) bool {
 
 func (t *Table) enqueue(r *request) {
 	if t.queues == nil {
-		t.queues = map[Key][]*request{}
+		t.queues = map[Key][]claim{}
+	}
+	if t.requests == nil {
+		t.requests = map[*request]struct{}{}
+	}
+	r.owner.waiting, t.requests[r] = r, struct{}{}
+	if r.alone {
+		t.loneRequests++
 	}
 	for _, key := range r.keys {
-		queue := t.queues[key]
-		t.queues[key] = slices.Insert(queue, position(queue, r), r)
+		queue := t.queues[key.Subject()]
+		at, _ := slices.BinarySearchFunc(queue, r.ticket, func(c claim, ticket uint64) int { return cmp.Compare(c.owner.waiting.ticket, ticket) })
+		t.queues[key.Subject()] = slices.Insert(queue, at, claim{r.owner, key})
 	}
-	r.owner.waiting = r
 	t.peak = max(t.peak, t.entries())
 }
 
 func (t *Table) dequeue(r *request) {
 	for _, key := range r.keys {
-		queue := t.queues[key]
-		if len(queue) == 1 {
-			delete(t.queues, key)
-			continue
-		}
-		at := position(queue, r)
-		t.queues[key] = slices.Delete(queue, at, at+1)
+		removeClaim(t.queues, claim{r.owner, key})
 	}
+	if r.alone {
+		t.loneRequests--
+	}
+	delete(t.requests, r)
 	r.owner.waiting = nil
 }
 
-func position(queue []*request, r *request) int {
-	at, _ := slices.BinarySearchFunc(queue, r.ticket, func(other *request, ticket uint64) int { return cmp.Compare(other.ticket, ticket) })
-	return at
-}
-
-// holders returns the other transactions that hold keys of a request, each once.
-func (t *Table) holders(r *request) (list []*Owner) {
+// holders returns the other transactions whose locks exclude some keys of an owner, each once.
+func (t *Table) holders(o *Owner, keys []Key) (list []*Owner) {
 	add := func(holder *Owner) {
-		if holder != nil && holder != r.owner && holder.exclusive && !slices.Contains(list, holder) {
+		if holder != nil && holder != o && holder.transaction && !slices.Contains(list, holder) {
 			list = append(list, holder)
 		}
 	}
-	for _, key := range r.keys {
+	for _, key := range keys {
 		add(t.exclusive[key])
-		for _, holder := range t.paired[key.Rival()] {
-			add(holder)
+		for _, c := range t.paired[key.Subject()] {
+			if c.key != key {
+				add(c.owner)
+			}
 		}
 	}
 	return list
@@ -268,7 +334,7 @@ func (t *Table) closesCycle(r *request) bool {
 	}
 	seen := map[*Owner]bool{}
 	for next := []*request{r}; len(next) > 0; next = next[1:] {
-		for _, holder := range t.holders(next[0]) {
+		for _, holder := range t.holders(next[0].owner, next[0].keys) {
 			if holder == r.owner {
 				return true
 			}

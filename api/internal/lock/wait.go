@@ -10,8 +10,10 @@ import (
 var (
 	// ErrDeadlock means that waiting would have closed a cycle. The transaction must end.
 	ErrDeadlock = errors.New("deadlock: the transaction waited for a lock of another one that waits for it, and was rolled back. Nothing was applied: begin again")
+	// ErrStarved means that a strict owner's statement has reached the bound of its attempts. Its transaction must end.
+	ErrStarved = errors.New("other writers kept changing what the statement locks, and it was rolled back with its transaction. Nothing was applied: begin again")
 	// ErrReleased means that the owner was released, because its transaction has ended.
-	ErrReleased = errors.New("the transaction has ended while it waited for a lock")
+	ErrReleased = errors.New("the transaction has ended and lost its locks. Nothing was applied: begin again")
 )
 
 // StoppedError means that a statement's context ended while it waited for a lock.
@@ -34,28 +36,41 @@ type Waiter interface {
 
 // Wait waits for the locks that Try could not take. It returns nil once it has them, and also when the bound has passed: then the
 // transactions that were in its way all the time lose their locks, so that the next statement need not wait for them again. A strict
-// owner has no such bound, and loses nothing. Errors are ErrDeadlock, ErrReleased, a *StoppedError, and those of Table.Close and the waiter.
+// owner has no such bound, and loses nothing. Errors are ErrDeadlock, ErrStarved, ErrReleased, a *StoppedError, and those of
+// Table.Close and the waiter.
 func (o *Owner) Wait(ctx context.Context, waiter Waiter) error {
 	settings := o.table.settings
+	if !o.waits.aloneSince.IsZero() {
+		o.waits.alone += time.Since(o.waits.aloneSince)
+	}
+	if o.strict && (o.waits.failed >= MaxRuns || o.waits.alone >= maxAlone) {
+		return ErrStarved
+	}
 	o.compact()
 	o.Identify(waiter.Number())
 	if err := waiter.Block(o, int64(len(o.wanted))*wantedBytes); err != nil {
 		return err
 	}
 	defer waiter.Unblock()
-	if o.deadline.IsZero() {
-		o.deadline = time.Now().Add(settings.Wait)
-		settings.Waits.Add(1)
-	}
-	r := &request{owner: o, keys: o.wanted, done: make(chan error, 1)}
+	r := &request{owner: o, keys: o.wanted, alone: o.waits.overtaken >= aloneAfter, done: make(chan error, 1)}
 	holders, err := o.table.request(r)
 	if err != nil {
 		return err
 	}
+	if r.alone {
+		defer func() { o.waits.aloneSince = time.Now() }()
+	}
+	if len(r.done) > 0 {
+		return <-r.done
+	}
+	if o.waits.deadline.IsZero() {
+		o.waits.deadline = time.Now().Add(settings.Wait)
+		settings.Waits.Add(1)
+	}
 	settings.Waiting.Add(1)
 	defer settings.Waiting.Add(-1)
-	whole := time.Until(o.deadline) > settings.Wait/2 // a later wait of the statement may be too short to blame anybody
-	bound := time.NewTimer(time.Until(o.deadline))
+	whole := time.Until(o.waits.deadline) > settings.Wait/2 // a later wait of the statement may be too short to blame anybody
+	bound := time.NewTimer(time.Until(o.waits.deadline))
 	defer bound.Stop()
 	if o.strict {
 		bound.Stop()
@@ -68,7 +83,7 @@ func (o *Owner) Wait(ctx context.Context, waiter Waiter) error {
 		return &StoppedError{context.Cause(ctx)}
 	case <-bound.C:
 	}
-	o.expired = true
+	o.waits.expired = true
 	settings.Expired.Add(1)
 	if !whole {
 		holders = nil
@@ -93,15 +108,16 @@ func (t *Table) request(r *request) (holders []*Owner, err error) {
 	case o.released:
 		return nil, ErrReleased
 	}
-	t.wake(t.drop(o, o.kept, nil))
+	waiting := t.drop(o, o.kept, t.admitOthers(o, nil))
 	if t.closesCycle(r) {
+		t.wake(waiting)
 		t.settings.Deadlocks.Add(1)
 		return nil, ErrDeadlock
 	}
 	r.ticket = o.ticket
-	t.enqueue(r)
-	holders = t.holders(r)
-	t.wake([]*request{r})
+	t.enqueue(r) // before the others are woken, or later ones would get the locks that it has just given up
+	holders = t.holders(o, r.keys)
+	t.wake(r.addTo(waiting))
 	return holders, nil
 }
 
@@ -113,7 +129,7 @@ func (t *Table) withdraw(r *request, overdue []*Owner) {
 		return
 	}
 	var waiting []*request
-	for _, holder := range t.holders(r) {
+	for _, holder := range t.holders(r.owner, r.keys) {
 		if !holder.strict && slices.Contains(overdue, holder) {
 			waiting = t.drop(holder, 0, waiting)
 		}

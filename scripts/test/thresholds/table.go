@@ -19,8 +19,9 @@ var Table = []Threshold{
 	{"graph/readsetpairs.go", "maxReadPairs", 2, "all relationships of the start count as read"},
 	{"graph/readsetmarks.go", "shortList", 2, "a map finds the duplicates"},
 	{"graph/lockkey.go", "keptRecentWrites", 1, "the list is dropped between statements"},
-	{"api/tx/locking.go", "cheapReplay", 2, "a transaction stays on its version while its reads hold"},
+	{"api/tx/serializable.go", "cheapReplay", 2, "a transaction stays on its version while its reads hold"},
 	{"api/query/internal/transaction/heldread.go", "maxReads", 2, "a transaction moves to the leader"},
+	{"api/internal/lock/strict.go", "maxMissed", 8, "an attempt counts only if it has held its locks"},
 	{"api/internal/lock/table.go", "largeMap", 2, "an emptied map is replaced"},
 
 	// Parts and batches.

@@ -95,10 +95,16 @@ var table = []row{
 	{"held-reads-forgotten", "R15", "./api", "TestTransactions_HistoryIsSerializable"},
 	// A transaction with locks moves to a later version whatever changed in what it read. Trigger: transfers through all nodes.
 	{"moved-unchecked", "R15", "./api", "TestTransactions_HistoryIsSerializable"},
-	// No lock is ever taken. The histories stay serializable with it. Trigger: clients update one counter, and none may fail.
 	{"merge-forgets-ignored", "R15", "./api/tx", "TestCommit_SeesWhatAnIgnoredNodeBecomes"},
 	{"ends-unlocked", "R15", "./api", "TestReadCommitted_History"},
 	{"statements-stay-behind", "R15", "./api", "TestReadCommitted_History"},
+	// A free lock counts, although its holder has committed during the attempt. Trigger: a commit in the middle of a statement.
+	{"last-holder-missed", "R15", "./api", "TestReadCommitted_LockCoversReads"},
+	// A commit adds a relationship to a locked node. Trigger: the holder counts the node's relationships twice.
+	{"commit-ignores-locked-ends", "R15", "./api", "TestReadCommitted_LockedNodeKeepsItsRelationships"},
+	// MERGE takes no lock for the two ends of a relationship. Trigger: two transactions merge it in different words.
+	{"merge-ends-unlocked", "R15", "./api", "TestReadCommitted_MergesOfOneRelationshipTakeTurns"},
+	// No lock is ever taken. The histories stay serializable with it. Trigger: clients update one counter, and none may fail.
 	{"locks-off", "R15", "./api", "TestLocks_NobodyFails"},
 	// A rebase takes the numbers that the draft gave new labels. Trigger: another write has given the same number to another label
 	// meanwhile.

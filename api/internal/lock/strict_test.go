@@ -1,0 +1,126 @@
+package lock
+
+import (
+	"context"
+	"testing"
+	"time"
+)
+
+// attempt reports whether an attempt that wants some keys counts. meanwhile happens while it runs.
+func attempt(o *Owner, meanwhile func(), keys ...Key) bool {
+	o.Watch()
+	o.Begin()
+	for _, key := range keys {
+		o.Want(key)
+	}
+	meanwhile()
+	return o.Try()
+}
+
+// applies runs a single statement that writes some keys, and reports whether it could.
+func applies(table *Table, keys ...Key) bool {
+	o := table.Statement().Strict()
+	o.Pin()
+	defer o.Unpin()
+	defer o.Applied()
+	o.Begin()
+	for _, key := range keys {
+		o.Want(key)
+	}
+	return o.Try()
+}
+
+func TestStrict_AttemptSeesWhatHoldersCommitted(t *testing.T) {
+	many := make([]Key, maxMissed+1)
+	for i := range many {
+		many[i] = Key(10 + i)
+	}
+	for name, one := range map[string]struct {
+		released []Key
+		counts   bool
+	}{"another key": {[]Key{3}, true}, "its key": {[]Key{3, 2}, false}, "too many keys": {many, false}} {
+		table := NewTable(&Settings{})
+		o := table.Transaction().Strict()
+		if got := attempt(o, func() { applies(table, one.released...) }, 2, 1); got != one.counts {
+			t.Errorf("%s was released: the attempt counts = %t", name, got)
+		}
+		if one.counts {
+			continue
+		}
+		if err := o.Wait(t.Context(), query(1)); err != nil || !attempt(o, func() { applies(table, many...) }, 2, 1) {
+			t.Errorf("%s was released: the second attempt does not count: %v", name, err)
+		}
+	}
+}
+
+func TestStrict_PinnedWriteKeepsItsLocks(t *testing.T) {
+	inBubble(t, func(t *testing.T, ctx context.Context, table *Table) {
+		write := table.Statement().Strict()
+		write.Pin()
+		started(ctx, write, 1)
+		write.Release()
+		next := started(ctx, table.Transaction().Strict(), 1)
+		want(t, "while the write may be applied", ended(next), false)
+		write.Unpin()
+		want(t, "afterwards", ended(next), true)
+		if write.Pin() {
+			t.Error("a released owner was pinned")
+		}
+	})
+}
+
+func TestStrict_OvertakenStatementRunsAlone(t *testing.T) {
+	inBubble(t, func(t *testing.T, ctx context.Context, table *Table) {
+		o, runs := table.Transaction().Strict(), Key(1)
+		for ; !attempt(o, func() { applies(table, runs) }, runs); runs++ {
+			if err := o.Wait(ctx, query(1)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if runs != aloneAfter+1 || !applies(table, 100) {
+			t.Errorf("attempt %d counts, want %d, and that others write again", runs, aloneAfter+1)
+		}
+	})
+}
+
+// TestStrict_OvertakenStatementFails: each attempt wants a key that a later transaction has taken during the wait before.
+func TestStrict_OvertakenStatementFails(t *testing.T) {
+	for run, most := range map[time.Duration]Key{0: MaxRuns, maxAlone: aloneAfter + 2} {
+		inBubble(t, func(t *testing.T, ctx context.Context, table *Table) {
+			o, holder := table.Transaction().Strict(), table.Transaction().Strict()
+			started(ctx, holder, 1)
+			for runs := Key(1); !attempt(o, func() { time.Sleep(run) }, runs); runs++ {
+				waited := make(chan error, 1)
+				go func() { waited <- o.Wait(ctx, query(1)) }()
+				if ended(waited)[0] {
+					if err := <-waited; err != ErrStarved || runs != most {
+						t.Errorf("got %v after %d attempts of %v, want %d", err, runs, run, most)
+					}
+					return
+				}
+				next := table.Transaction().Strict()
+				want(t, "a statement beside the wait", ended(started(ctx, next, runs+1)), true)
+				holder.Release()
+				holder = next
+				<-waited
+			}
+			t.Error("an attempt counts")
+		})
+	}
+}
+
+func TestStrict_HasNoUnprotectedWrite(t *testing.T) {
+	for name, owner := range map[string]func(*Table) *Owner{"transaction": (*Table).Transaction, "statement": (*Table).Statement} {
+		table, keys := NewTable(&Settings{}), make([]Key, MaxHeld+1)
+		for i := range keys {
+			keys[i] = Key(i)
+		}
+		large, other := owner(table).Strict(), table.Transaction().Strict()
+		if !attempt(large, func() {}, keys...) || attempt(other, func() {}, MaxHeld) {
+			t.Errorf("the last key of a large %s is not locked", name)
+		}
+		if large.Release(); !attempt(other, func() {}, MaxHeld) {
+			t.Errorf("the last key of a large %s stays locked", name)
+		}
+	}
+}

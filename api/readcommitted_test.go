@@ -1,0 +1,239 @@
+package api_test
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+const (
+	lockTag   = "MATCH (t:Tag) SET t += {}"
+	attachTag = "MATCH (t:Tag) CREATE (:Post)-[:HAS]->(t)"
+	tagUses   = "MATCH (t:Tag) RETURN COUNT { (t)--() }"
+)
+
+func atReadCommitted(t *testing.T, tests map[string]func(locking)) {
+	withIsolation(t, apitest.Options{}, tenancy.ReadCommitted, tests)
+}
+
+// starts runs a statement in the background.
+func (l locking) starts(run func() (*answer, error)) *pending {
+	p := &pending{locking: l, done: make(chan struct{})}
+	go func() {
+		defer close(p.done)
+		p.got, p.err = run()
+	}()
+	return p
+}
+
+// waitsAtCommit starts a commit, and returns once it waits.
+func (l locking) waitsAtCommit(h *heldTx) *pending {
+	l.Helper()
+	return l.waits(func() (*answer, error) {
+		ctx, cancel := context.WithTimeout(l.Context(), time.Hour)
+		defer cancel()
+		_, err := h.held.Commit(ctx)
+		return &answer{}, err
+	})
+}
+
+// TestReadCommitted_LockCoversReads commits the holder of a lock in the middle of the statement that takes it next.
+func TestReadCommitted_LockCoversReads(t *testing.T) {
+	const next = `MATCH (t:Tag) %s WITH t OPTIONAL MATCH (i:Invoice) WITH count(i) + 1 AS number
+		CALL apoc.util.sleep(%d) CREATE (:Invoice {number: number}) RETURN number`
+	tests := map[string]func(locking){}
+	for i, lock := range []string{
+		"CALL apoc.lock.nodes([t])", "SET t._lock = true REMOVE t._lock", "SET t.name = 'old'", "SET t += {}", "REMOVE t:Other",
+		"MATCH ()-[r:R]->() SET r += {}", "CALL (t) { SET t += {} }", "FOREACH (one IN [t] | SET one += {})",
+	} {
+		tests[fmt.Sprint("after a transaction ", i)] = func(l locking) {
+			first, second := l.begin(fmt.Sprintf(next, lock, 0), "[1]"), l.hold(query.TxSpec{})
+			running := l.starts(func() (*answer, error) { return second.run(fmt.Sprintf(next, lock, 500)) })
+			time.Sleep(250 * time.Millisecond)
+			first.mustCommit()
+			running.returns("[2]")
+		}
+		tests[fmt.Sprint("after a single statement ", i)] = func(l locking) {
+			second := l.hold(query.TxSpec{})
+			running := l.starts(func() (*answer, error) { return second.run(fmt.Sprintf(next, lock, 500)) })
+			time.Sleep(250 * time.Millisecond)
+			l.single(fmt.Sprintf(next, lock, 0), "[1]")
+			running.returns("[2]")
+		}
+	}
+	atReadCommitted(t, tests)
+}
+
+// TestReadCommitted_LockOutlivesItsClient: a write whose client has given up may still be applied, so the next holder waits for that.
+func TestReadCommitted_LockOutlivesItsClient(t *testing.T) {
+	atReadCommitted(t, map[string]func(locking){"ann": func(l locking) {
+		l.at = l.leader
+		second := l.begin("CREATE (:Note)", "")
+		l.cluster.Links.Isolate(l.leader.Name)
+		_, err := ask(l.at, l.key, query.Request{Query: lockTag + " CREATE (:Invoice)", Timeout: 10 * time.Millisecond})
+		wantCode(l.T, "the abandoned write", err, refusal.UnknownOutcome)
+		l.cluster.Links.Heal(l.leader.Name)
+		got, err := second.run(lockTag + " WITH t MATCH (i:Invoice) RETURN count(i)")
+		if err == nil && got.text() != "[1]" || err != nil && refusal.CodeOf(err) != refusal.Conflict {
+			l.Errorf("under the lock: got %q and error %v, want the invoice, or a change of leader", got.text(), err)
+		}
+	}})
+}
+
+func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
+	tests := map[string]func(locking){
+		"two link and then update": func(l locking) {
+			first, second := l.begin(attachTag, ""), l.begin(attachTag, "")
+			first.mustRun("MATCH (t:Tag) SET t.n = 1", "")
+			waiting := l.waitsIn(second, "MATCH (t:Tag) SET t.n = t.n + 1 RETURN t.n")
+			first.mustCommit()
+			waiting.returns("[2]")
+			second.mustCommit()
+		},
+		"a deletion under the lock": func(l locking) {
+			holder, adder := l.begin(lockTag, ""), l.begin(attachTag, "")
+			waiting := l.waitsAtCommit(adder)
+			_, err := holder.run("MATCH (t:Tag) DETACH DELETE t")
+			wantSaid(l.T, "the deletion", err, refusal.Conflict, "Deadlock")
+			waiting.returns("")
+			l.single(tagUses, "[1]")
+		},
+		"a commit closes a cycle": func(l locking) {
+			holder, adder := l.begin(lockTag, ""), l.begin(attachTag, "")
+			waiting := l.waitsIn(holder, "MATCH (t:Tag) DETACH DELETE t")
+			_, err := adder.commit()
+			wantSaid(l.T, "the commit", err, refusal.Conflict, "Deadlock")
+			waiting.returns("")
+			holder.mustCommit()
+			l.single("MATCH (p:Post) RETURN count(p)", "[0]")
+		},
+		"a commit gives up": func(l locking) {
+			holder, adder := l.hold(query.TxSpec{Idle: 5 * time.Minute}), l.hold(query.TxSpec{Idle: 5 * time.Minute})
+			holder.mustRun(lockTag, "")
+			adder.mustRun(attachTag, "")
+			waiting := l.waitsAtCommit(adder)
+			<-waiting.done
+			wantSaid(l.T, "the commit", waiting.err, refusal.Conflict, "keeps locked")
+			holder.mustCommit()
+			l.single(tagUses, "[0]")
+		},
+		"a commit is terminated": func(l locking) {
+			holder, waiting := l.begin(lockTag, ""), l.waitsAtCommit(l.begin(attachTag, ""))
+			l.single("SHOW TRANSACTIONS YIELD transactionId AS id, status WHERE status STARTS WITH 'Blocked' TERMINATE TRANSACTIONS id YIELD message RETURN message", `["Transaction terminated."]`)
+			wantCode(l.T, "the commit", waiting.ends(), refusal.QueryKilled)
+			holder.mustCommit()
+			l.single(tagUses, "[0]")
+		},
+	}
+	for name, change := range map[string]struct{ text, uses string }{
+		"a new one":           {attachTag, "[2]"},
+		"a deleted one":       {"MATCH (:Post)-[r]->() DELETE r", "[0]"},
+		"a deleted neighbour": {"MATCH (p:Post) DETACH DELETE p", "[0]"},
+	} {
+		for how, start := range map[string]func(locking) *pending{
+			" alone":            func(l locking) *pending { return l.waitsAlone(query.Request{Query: change.text}) },
+			" in a transaction": func(l locking) *pending { return l.waitsAtCommit(l.begin(change.text, "")) },
+		} {
+			tests[name+how] = func(l locking) {
+				l.single(attachTag, "")
+				holder := l.begin(lockTag, "")
+				waiting := start(l)
+				holder.mustRun(tagUses, "[1]")
+				holder.mustCommit()
+				waiting.returns("")
+				l.single(tagUses, change.uses)
+			}
+		}
+	}
+	atReadCommitted(t, tests)
+}
+
+func TestReadCommitted_MergesOfOneRelationshipTakeTurns(t *testing.T) {
+	const ends = "MATCH (t:Tag), (c:Counter {id: 1}) "
+	tests := map[string]func(locking){}
+	for name, pair := range map[string][2]string{
+		"a property":       {"MERGE (t)-[r:IN]->(c) SET r.role = 1", "MERGE (t)-[:IN {role: 1}]->(c)"},
+		"another value":    {"MERGE (t)-[r:IN {role: 2}]->(c) SET r.role = 1", "MERGE (t)-[:IN {role: 1}]->(c)"},
+		"no direction":     {"MERGE (c)-[:IN {role: 1}]->(t)", "MERGE (t)-[:IN]-(c)"},
+		"part of a path":   {"MERGE (t)-[:IN]->(c)-[:OF]->(:New)", "MERGE (t)-[:IN]->(c)"},
+		"by APOC":          {"CALL apoc.merge.relationship(t, 'IN', {}, {role: 1}, c) YIELD rel FINISH", "MERGE (t)-[:IN {role: 1}]->(c)"},
+		"a new end":        {"MERGE (t)-[:IN]->(n:New) SET n.id = 1", "MERGE (t)-[:IN]->(:New {id: 1})"},
+		"one end is bound": {"MERGE (t)-[:IN]->(c)", "MERGE (t)-[:IN]->(:Counter)"},
+	} {
+		tests[name] = func(l locking) {
+			first, second := l.begin(ends+pair[0], ""), l.hold(query.TxSpec{})
+			waiting := l.waitsIn(second, ends+pair[1])
+			first.mustCommit()
+			waiting.returns("")
+			second.mustCommit()
+			l.single("MATCH ()-[r:IN]->() RETURN count(r)", "[1]")
+		}
+	}
+	for name, text := range map[string]string{
+		"other children": "MATCH (t:Tag) MERGE (t)-[:IN]->(:New {id: %d})",
+		"other ends":     "MATCH (t:Tag), (c:Counter {id: %d}) MERGE (t)-[:IN]->(c)",
+	} {
+		tests[name] = func(l locking) {
+			first, second := l.begin(fmt.Sprintf(text, 1), ""), l.begin(fmt.Sprintf(text, 2), "")
+			second.mustCommit()
+			first.mustCommit()
+		}
+	}
+	atReadCommitted(t, tests)
+}
+
+// TestReadCommitted_StatementEndsBesideWriters has a slow statement whose keys other writers keep changing.
+func TestReadCommitted_StatementEndsBesideWriters(t *testing.T) {
+	const run = 100 * time.Millisecond
+	tests := map[string]func(locking){}
+	for name, one := range map[string]struct {
+		slow, fast string
+		runs       time.Duration
+	}{
+		"new messages": {"MATCH (t:Tag) SET t.read = 1 WITH t MATCH (t)<--(p) SET p.read = 1", attachTag, 2},
+		"a queue":      {"MATCH (j:Job) WITH j ORDER BY j.id LIMIT 1 DELETE j", "MATCH (j:Job) WITH j ORDER BY j.id LIMIT 1 DELETE j", 4},
+	} {
+		tests[name] = func(l locking) {
+			l.single("UNWIND range(1, 1000) AS id CREATE (:Job {id: id})", "")
+			stop := make(chan struct{})
+			var writer sync.WaitGroup
+			writer.Go(func() {
+				for {
+					select {
+					case <-stop:
+						return
+					case <-time.After(run / 5):
+						l.single(one.fast, "")
+					}
+				}
+			})
+			inTime := l.within(one.runs*run + run/2)
+			h := l.begin(one.slow+" WITH count(*) AS n CALL apoc.util.sleep(100)", "")
+			inTime()
+			h.mustCommit()
+			close(stop)
+			writer.Wait()
+		}
+	}
+	tests["many workers of a queue"] = func(l locking) {
+		const workers, each = 32, 3
+		l.single(fmt.Sprintf("UNWIND range(1, %d) AS id CREATE (:Job {id: id})", workers*each), "")
+		var all sync.WaitGroup
+		for range workers {
+			all.Go(func() {
+				for range each {
+					l.begin("MATCH (j:Job) WITH j ORDER BY j.id LIMIT 1 DELETE j RETURN count(*)", "[1]").mustCommit()
+				}
+			})
+		}
+		all.Wait()
+	}
+	atReadCommitted(t, tests)
+}
