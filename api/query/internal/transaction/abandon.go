@@ -2,6 +2,8 @@ package transaction
 
 import (
 	"context"
+	"sync"
+	"time"
 
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/tx"
@@ -18,7 +20,7 @@ type abandoned struct {
 }
 
 // abandon rolls back a held transaction, or ends one that changed nothing. If it lives on another node, the rollback is queued;
-// should that be lost, the transaction expires there.
+// should that be lost, the transaction ends with its claim.
 func (c *Coordinator) abandon(p tenancy.Principal, id tx.ID) {
 	left := abandoned{p, id}
 	if id.Node != c.node.Self().ID {
@@ -31,17 +33,36 @@ func (c *Coordinator) abandon(p tenancy.Principal, id tx.ID) {
 	c.endAbandoned(context.Background(), left)
 }
 
-// EndAbandoned sends the queued rollbacks of held transactions to the nodes where they live. It runs until ctx ends.
+// lastRollbacksTimeout is how long a node that stops goes on sending its queued rollbacks.
+const lastRollbacksTimeout = 2 * time.Second
+
+// EndAbandoned ends the held transactions that their connections have left: it sends the queued rollbacks to the nodes where they
+// live, and rolls back the orphans that live here. It runs until ctx has ended and the queue is empty.
 func (c *Coordinator) EndAbandoned(ctx context.Context) {
-	for {
+	sending, giveUp := context.WithCancel(context.WithoutCancel(ctx))
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	defer giveUp()
+	watching.Go(func() {
+		defer giveUp()
+		c.host.orphans.watch(ctx)
+		select {
+		case <-sending.Done():
+		case <-time.After(lastRollbacksTimeout):
+		}
+	})
+	for sending.Err() == nil && (ctx.Err() == nil || len(c.abandoned) > 0) {
 		select {
 		case left := <-c.abandoned:
-			c.endAbandoned(ctx, left)
+			c.endAbandoned(sending, left)
 		case <-ctx.Done():
-			return
 		}
 	}
 }
+
+// Disown has the leader roll back the transactions of this node's connections, within about a second, and refuses new ones. Steps that
+// wait for locks then get a conflict. It is for a node that stops.
+func (c *Coordinator) Disown() { c.claims.disown() }
 
 func (c *Coordinator) endAbandoned(ctx context.Context, left abandoned) {
 	ctx, cancel := context.WithTimeout(ctx, leader.Patience)

@@ -69,7 +69,7 @@ func (s *drainingSink) Row(encoded []byte) error {
 	return nil
 }
 
-// announcedRollbackTimeout bounds rollBackAnnounced, for which a client waits. The transaction expires otherwise.
+// announcedRollbackTimeout bounds rollBackAnnounced, for which a client waits. The transaction ends with its claim otherwise.
 const announcedRollbackTimeout = time.Second
 
 // rollBackAnnounced ends a transaction whose first step was interrupted.

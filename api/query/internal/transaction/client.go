@@ -126,7 +126,7 @@ func (c *client) sendCommit(ctx context.Context, p tenancy.Principal, id tx.ID, 
 }
 
 // runFirst sends the first step of a held transaction to the leader. If the response is lost before the client has seen any of
-// it, the step may be sent again: nothing was applied, and a transaction that the leader did begin is left to expire.
+// it, the step may be sent again: nothing was applied, and a transaction that the leader did begin ends with its claim.
 func (c *client) runFirst(ctx context.Context, node string, term uint64, first firstStep, sink statement.Sink) (stepResponse, error) {
 	step, err := statementStep(first.request)
 	if err != nil {
@@ -137,7 +137,7 @@ func (c *client) runFirst(ctx context.Context, node string, term uint64, first f
 	for _, read := range first.reads {
 		step.More.Bases = append(step.More.Bases, read.Basis)
 	}
-	step.More.Stoppable = first.stoppable
+	step.More.Stoppable, step.More.Claim = first.stoppable, uint64(first.from.claim)
 	draining := &drainingSink{Sink: sink, stoppable: first.stoppable}
 	guarded := &relay.GuardedSink{Sink: draining}
 	response, err := c.send(ctx, node, step, first.request.Principal, guarded)

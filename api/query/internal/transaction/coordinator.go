@@ -65,26 +65,30 @@ type Coordinator struct {
 	host      *host
 	client    *client
 	outcomes  *resolver
+	claims    *claims
 	abandoned chan abandoned // drained by EndAbandoned
 }
 
-// New returns a coordinator and registers the peer method MethodTx. The caller must run EndAbandoned.
+// New returns a coordinator and registers its peer methods. The caller must run EndAbandoned.
 func New(c Config) *Coordinator {
 	checks := &validator{machine: c.Machine, gate: c.Gate, ids: c.IDs, preparer: c.Preparer, consistency: c.Consistency}
 	outcomes := &resolver{machine: c.Machine, leader: c.Leader, txs: c.Txs, consistency: c.Consistency}
+	own := newClaims()
 	local := &host{
 		machine: c.Machine, node: c.Node, leader: c.Leader, group: c.Group, lanes: c.Lanes, ids: c.IDs, preparer: c.Preparer,
 		consistency: c.Consistency, activity: c.Activity, outcomes: outcomes, txs: c.Txs, reads: c.Reads,
+		orphans: &orphans{self: c.Node.Self().ID, own: own, leader: c.Leader, txs: c.Txs, holders: map[string]*holder{}},
 	}
 	peers := &server{
 		leader: c.Leader, gate: c.Gate, group: c.Group, ids: c.IDs, running: c.Running, files: c.Files, explainer: c.Explainer,
 		validator: checks, host: local,
 	}
 	c.Node.HandleStream(MethodTx, tenancy.FunctionPeerForward, peers.serve)
+	c.Node.HandleCall(methodClaims, tenancy.FunctionPeerQuery, own.serve)
 	return &Coordinator{
 		node: c.Node, leader: c.Leader, gate: c.Gate, ids: c.IDs, preparer: c.Preparer, explainer: c.Explainer, autoCommit: c.AutoCommit,
 		validator: checks, host: local, client: &client{machine: c.Machine, node: c.Node, outcomes: outcomes}, outcomes: outcomes,
-		abandoned: make(chan abandoned, maxAbandoned),
+		claims: own, abandoned: make(chan abandoned, maxAbandoned),
 	}
 }
 

@@ -11,10 +11,12 @@
 //	client        sends a step to the node where its transaction lives
 //	server        receives such steps, authorizes them again and passes them to host
 //	resolver      determines the outcome of a transaction that is no longer open
+//	claims        numbers the held transactions that this node's connections have on the leader
+//	orphans       on the leader, rolls back the held transactions whose claim or whose node is gone
 //
 // Coordinator uses validator, host, client and resolver. server uses validator and host. host and client use resolver.
 //
 // Invariants: a commit is applied at most once, and one that may have been applied is never reported as failed (R14). A failed
 // statement leaves its transaction unchanged, unless the error ends the transaction. Steps of one transaction run one at a time:
-// tx.Table.Take is always paired with Release or End. The package has no lock of its own.
+// tx.Table.Take is always paired with Release or End.
 package transaction

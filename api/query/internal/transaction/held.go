@@ -30,6 +30,7 @@ type HeldTx struct {
 
 	reading  *readPhase // set while it lives on this node
 	leaderID tx.ID      // set while it lives on the leader
+	claim    claim      // under which it lives there
 	writes   bool       // a statement that writes has been submitted
 	// autoCommit is set once a self-committing query has run, and committed if that query succeeded.
 	autoCommit, committed bool
@@ -227,6 +228,7 @@ func (t *HeldTx) abandon() {
 
 func (t *HeldTx) end(ctx context.Context) {
 	t.ended = true
+	t.coordinator.claims.release(t.claim)
 	if !t.used { // an exhausted quota is ignored: the transaction is over anyway
 		_ = t.coordinator.gate.Charge(ctx, t.principal, false, nil)
 	}

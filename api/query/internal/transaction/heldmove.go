@@ -21,6 +21,7 @@ import (
 // firstStep begins a held transaction on the leader: it replays the reads made on another node, and then runs a statement.
 type firstStep struct {
 	start   txStart
+	from    origin
 	reads   []Read
 	request statement.Input
 	// stoppable means that the statement only reads, and that its client may want only the first rows (announce.go).
@@ -34,17 +35,28 @@ func (t *HeldTx) move(ctx context.Context, query *cypher.Query, request statemen
 		first.reads = t.reading.reads
 	}
 	c := t.coordinator
-	begun, err := leader.Do(ctx, c.leader, func(term uint64) (stepResponse, error) {
-		return c.host.runFirst(ctx, term, first, sink)
-	}, func(node string, term uint64) (stepResponse, error) {
-		remote := first
-		remote.stoppable = !query.Writes()
-		return c.client.runFirst(ctx, node, term, remote, sink)
-	})
-	if err != nil {
-		return statement.Summary{}, err
+	// Each try has a claim of its own: the leader may have begun a transaction whose response was lost.
+	claiming := func(run func(firstStep) (stepResponse, error)) (response stepResponse, err error) {
+		c.claims.release(t.claim)
+		if t.claim, err = c.claims.take(); err != nil {
+			return response, err
+		}
+		first.from = origin{c.node.Self().ID, t.claim}
+		return run(first)
 	}
-	if t.leaderID, err = c.ids.OpenFor(t.principal, begun.Info.ID); err != nil {
+	begun, err := leader.Do(ctx, c.leader, func(term uint64) (stepResponse, error) {
+		return claiming(func(local firstStep) (stepResponse, error) { return c.host.runFirst(ctx, term, local, sink) })
+	}, func(node string, term uint64) (stepResponse, error) {
+		return claiming(func(remote firstStep) (stepResponse, error) {
+			remote.stoppable = !query.Writes()
+			return c.client.runFirst(ctx, node, term, remote, sink)
+		})
+	})
+	if err == nil {
+		t.leaderID, err = c.ids.OpenFor(t.principal, begun.Info.ID)
+	}
+	if err != nil {
+		c.claims.release(t.claim)
 		return statement.Summary{}, err
 	}
 	t.endReading()
@@ -66,6 +78,7 @@ func (h *host) runFirst(ctx context.Context, term uint64, first firstStep, sink 
 	if err != nil {
 		return response, err
 	}
+	h.orphans.add(begun.ID(), first.from)
 	transaction, err := h.txs.Take(ctx, begun.ID())
 	if errors.Is(err, tx.ErrGone) {
 		return response, leader.ErrNotTaken

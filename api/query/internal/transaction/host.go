@@ -35,6 +35,7 @@ type host struct {
 	consistency *consistency.Resolver
 	activity    *activity.Monitor
 	outcomes    *resolver
+	orphans     *orphans
 
 	txs        *tx.Table     // transactions of the term that this node leads
 	reads      *tx.Table     // held transactions that have only read
@@ -136,7 +137,7 @@ func (h *host) execute(ctx context.Context, id tx.ID, request statement.Input, s
 	case errors.Is(err, leader.ErrNotTaken): // the term ended during a wait for ids or locks; nothing was committed
 		err = tx.ErrLost
 		h.txs.End(transaction, tx.End{Kind: tx.Lost, Err: err})
-	case h.countConflict(err), errors.Is(err, lock.ErrDeadlock):
+	case h.countConflict(err), lostToLocks(err):
 		h.txs.End(transaction, tx.End{Kind: tx.Lost, Err: err})
 	case errors.Is(err, running.ErrTerminated):
 		h.txs.End(transaction, tx.End{Kind: tx.RolledBack})
@@ -144,6 +145,11 @@ func (h *host) execute(ctx context.Context, id tx.ID, request statement.Input, s
 		h.txs.Release(transaction)
 	}
 	return summary, err
+}
+
+// lostToLocks reports whether an error of a wait for locks ends its transaction.
+func lostToLocks(err error) bool {
+	return errors.Is(err, lock.ErrDeadlock) || errors.Is(err, lock.ErrStarved) || errors.Is(err, tx.ErrLockedAtCommit)
 }
 
 // countConflict reports whether err is a conflict, and counts it if so.

@@ -66,7 +66,7 @@ func (h *host) commitRetryable(ctx context.Context, p tenancy.Principal, transac
 	case errors.Is(err, leader.ErrNotTaken) && !retry:
 		err = tx.ErrLost
 		fallthrough
-	case h.countConflict(err):
+	case h.countConflict(err), lostToLocks(err):
 		h.txs.End(transaction, tx.End{Kind: tx.Lost, Err: err})
 		return TxCommit{}, err
 	case notBegun(err):

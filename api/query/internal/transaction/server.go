@@ -34,14 +34,14 @@ type server struct {
 }
 
 // serve handles MethodTx.
-func (s *server) serve(ctx context.Context, _ string, stream *peer.ServerStream) error {
+func (s *server) serve(ctx context.Context, from string, stream *peer.ServerStream) error {
 	defer s.group.Begin()()
 	return forward.Serve(stream, func(encoded []byte, sink forward.Sink) (end, failure []byte, err error) {
 		var step TxHop
 		if err := wire.Unmarshal(encoded, &step); err != nil {
 			return nil, nil, peer.Refuse(peer.CodeRefused, "malformed transaction step: %v", err)
 		}
-		response, err := s.dispatch(ctx, step, sink)
+		response, err := s.dispatch(ctx, from, step, sink)
 		switch {
 		case (step.Step == StepBegin || step.Step == StepFirst) && errors.Is(err, leader.ErrNotTaken):
 			return nil, nil, leader.NotHere("this node does not lead term %d", step.Term)
@@ -55,7 +55,7 @@ func (s *server) serve(ctx context.Context, _ string, stream *peer.ServerStream)
 }
 
 // dispatch authorizes the API key of a step again, and runs the step.
-func (s *server) dispatch(ctx context.Context, step TxHop, sink statement.Sink) (response stepResponse, err error) {
+func (s *server) dispatch(ctx context.Context, from string, step TxHop, sink statement.Sink) (response stepResponse, err error) {
 	p, err := s.gate.Forwarded(ctx, step.KeyID, step.AuthVersion)
 	if err != nil {
 		return response, err
@@ -67,7 +67,7 @@ func (s *server) dispatch(ctx context.Context, step TxHop, sink statement.Sink) 
 		response.More.Locks = response.Info.Locks
 		return response, err
 	case StepFirst:
-		return s.runFirst(ctx, p, step, sink)
+		return s.runFirst(ctx, p, from, step, sink)
 	case StepStatement:
 		response.Summary, err = s.execute(ctx, p, step, sink, &response.More.Database)
 		return response, err
@@ -113,7 +113,7 @@ func (s *server) execute(ctx context.Context, p tenancy.Principal, step TxHop, s
 }
 
 // runFirst begins a held transaction that moves here from another node.
-func (s *server) runFirst(ctx context.Context, p tenancy.Principal, step TxHop, sink statement.Sink) (stepResponse, error) {
+func (s *server) runFirst(ctx context.Context, p tenancy.Principal, from string, step TxHop, sink statement.Sink) (stepResponse, error) {
 	load := s.running.Load(ctx, p.Tenant())
 	defer load.Release()
 	request, err := s.decodeStatement(p, step, load)
@@ -131,7 +131,8 @@ func (s *server) runFirst(ctx context.Context, p tenancy.Principal, step TxHop, 
 		step.More.Reads[i].Basis = step.More.Bases[i]
 	}
 	start := txStart{TxSpec: step.Spec, at: time.Unix(0, step.More.BeganNs), held: true, readCommitted: step.More.ReadCommitted}
-	return s.host.runFirst(ctx, step.Term, firstStep{start: start, reads: step.More.Reads, request: request, stoppable: step.More.Stoppable}, sink)
+	first := firstStep{start: start, from: origin{from, claim(step.More.Claim)}, reads: step.More.Reads, request: request, stoppable: step.More.Stoppable}
+	return s.host.runFirst(ctx, step.Term, first, sink)
 }
 
 // decodeStatement decodes and authorizes the statement of a step. Unless it fails, the caller must close its files.

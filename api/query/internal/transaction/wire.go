@@ -58,6 +58,8 @@ type TxHopMore struct {
 	Files loadcsv.Origin
 	// Current is Spec.Current, and the others are those of StepFirst.
 	Current, ReadCommitted, Stoppable bool `msgpack:",omitempty"`
+	// Claim is set for StepFirst.
+	Claim uint64 `msgpack:",omitempty"`
 	// RequestID is that of the statement's request.
 	RequestID string
 }

@@ -1,0 +1,145 @@
+package transaction
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/raft/peer"
+)
+
+// A held transaction lives on the leader, but only a connection at another node can end it. If that node dies, or its rollback or
+// the response to its first step is lost, the transaction would keep its locks until its idle limit. So the leader asks each node with
+// open transactions whether it still has their claims, and rolls back those that it has not, or all if the node stays silent.
+//
+// Being wrong about a silent node costs a retry: the transaction has left the table, so its commit finds nothing and is refused. A
+// commit that has begun is never disturbed.
+
+const (
+	// askEvery and maxSilence add up to the time for which the transactions of a dead node keep their locks.
+	askEvery   = time.Second
+	maxSilence = 5 * time.Second
+)
+
+var (
+	errNodeStops  = refusal.New(refusal.Conflict, "The transaction was rolled back because the node of its connection is stopping or has ended it. Nothing was applied: begin again")
+	errNodeSilent = refusal.New(refusal.Conflict, "The transaction was rolled back because the leader could not reach the node of its connection. Nothing was applied: begin again")
+)
+
+// origin says where the connection of a held transaction is.
+type origin struct {
+	node  string
+	claim claim
+}
+
+// claimed is a held transaction on the leader.
+type claimed struct {
+	id    tx.ID
+	claim claim
+}
+
+// holder is a node whose connections have transactions on this one.
+type holder struct {
+	transactions []claimed // some may have ended since the last round
+	asking       bool
+	silentSince  time.Time // zero if it has answered last; belongs to the goroutine that asks
+}
+
+// orphans ends the held transactions that no connection holds. It is safe for concurrent use.
+type orphans struct {
+	self   string
+	own    *claims
+	leader *leader.Leader
+	txs    *tx.Table
+
+	mu      sync.Mutex // guards holders, and their transactions and asking
+	holders map[string]*holder
+}
+
+// add notes a held transaction that has begun on this node.
+func (o *orphans) add(id tx.ID, from origin) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	h := o.holders[from.node]
+	if h == nil {
+		h = new(holder)
+		o.holders[from.node] = h
+	}
+	h.transactions = append(h.transactions, claimed{id, from.claim})
+}
+
+// watch asks the holders until ctx ends. One that is silent does not delay the others.
+func (o *orphans) watch(ctx context.Context) {
+	var asking sync.WaitGroup
+	defer asking.Wait()
+	tick := time.NewTicker(askEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		o.mu.Lock()
+		for node, h := range o.holders {
+			h.transactions = slices.DeleteFunc(h.transactions, func(c claimed) bool { return !o.txs.IsOpen(c.id) })
+			switch {
+			case h.asking:
+			case len(h.transactions) == 0:
+				delete(o.holders, node)
+			default:
+				h.asking = true
+				open := slices.Clone(h.transactions)
+				asking.Go(func() { o.check(ctx, node, h, open) })
+			}
+		}
+		o.mu.Unlock()
+	}
+}
+
+// check asks a node about its open transactions, and rolls back the orphans.
+func (o *orphans) check(ctx context.Context, node string, h *holder, open []claimed) {
+	if h.silentSince.IsZero() {
+		h.silentSince = time.Now()
+	}
+	deadline := h.silentSince.Add(maxSilence)
+	gone, answered := o.ask(ctx, node, open, deadline)
+	dead := !answered && ctx.Err() == nil && !time.Now().Before(deadline)
+	slices.Sort(gone)
+	for _, c := range open {
+		if _, released := slices.BinarySearch(gone, c.claim); released {
+			o.txs.Abort(c.id, errNodeStops)
+		} else if dead {
+			o.txs.Abort(c.id, errNodeSilent)
+		}
+	}
+	if answered || dead {
+		h.silentSince = time.Time{}
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	h.asking = false
+}
+
+// ask returns the claims that a node has given up. A node of 0.22.0 or earlier refuses the method, which shows only that it lives.
+func (o *orphans) ask(ctx context.Context, node string, open []claimed, deadline time.Time) (gone []claim, answered bool) {
+	asked := make([]claim, len(open))
+	for i, c := range open {
+		asked[i] = c.claim
+	}
+	if node == o.self {
+		return o.own.released(asked), true
+	}
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	if err := o.leader.Ask(ctx, node, methodClaims, asked, &gone); err != nil {
+		refused, ok := errors.AsType[*peer.Error](err)
+		return nil, ok && refused.Code == peer.CodeUnknownMethod
+	}
+	return gone, true
+}
