@@ -72,5 +72,5 @@ const (
 	LevelPartialMonths = 22
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
-	FeatureLevel = 22
+	FeatureLevel = 23
 )

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"go/constant"
 	"go/types"
 	"maps"
 	"regexp"
@@ -78,10 +79,12 @@ func (g *generator) usePackage(p *types.Package) {
 		}
 		reference := g.imported(p) + "." + name
 		t, arguments := instantiate(object.Type())
-		switch object.(type) {
+		switch object := object.(type) {
 		case *types.Const:
 			g.emit("const _ = " + reference)
-			g.emit("var _ *%s = new("+reference+")", types.Default(t))
+			if !overflowsDefaultType(object) {
+				g.emit("var _ *%s = new("+reference+")", types.Default(t))
+			}
 		case *types.Var:
 			g.emit("var _ *%s = &"+reference, t)
 		case *types.Func:
@@ -91,6 +94,15 @@ func (g *generator) usePackage(p *types.Package) {
 			g.useMethods(t)
 		}
 	}
+}
+
+// overflowsDefaultType reports whether a constant is an untyped integer that no int can hold, such as math.MaxUint64.
+func overflowsDefaultType(c *types.Const) bool {
+	if c.Type() != types.Typ[types.UntypedInt] {
+		return false
+	}
+	_, fits := constant.Int64Val(c.Val())
+	return !fits
 }
 
 // useDefinition uses a type of package p, and its fields or its underlying type.

@@ -27,10 +27,10 @@ func start(s step) {
 	s.began, s.faults, s.bearers = time.Now(), map[string]bool{}, map[string][]*tenant{}
 	s.latency = choose(s, "latency", time.Millisecond, 4*time.Millisecond)
 	s.site.SetLatency(s.latency)
-	levels := []uint32{0, 0, 0, 0, command.LevelPlans, command.LevelCells, command.LevelOperations, command.LevelFirst}
+	levels := []uint32{0, 0, 0, 0, command.LevelRestores, command.LevelPlans, command.LevelCells, command.LevelOperations, command.LevelFirst}
 	if contract := choose(s, "hub", "none", hivehub.ContractExtended, hivehub.ContractExtended, hivehub.ContractPublished); contract != "none" {
 		if s.hub = startHub(s, contract); s.hub.published {
-			levels = levels[:6]
+			levels = levels[:7]
 		}
 	}
 	s.scale = site.Scale{

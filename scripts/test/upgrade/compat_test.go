@@ -25,12 +25,14 @@ type expected struct {
 	Answers []map[string][2]json.RawMessage `json:"answers"`
 	// Digest has for each reading rows of tenant, database, digest and bytes.
 	Digest [][][4]any `json:"digest"`
+	// FourthKey is the key of the tenant t4, which archives have from 3b0cca88 on.
+	FourthKey string `json:"fourth_key"`
 }
 
 // TestCompat opens the data folder of killed nodes of each earlier release and finds all data. After changes, stopped
 // or killed, the previous release opens its own again.
 func TestCompat(t *testing.T) {
-	for _, commit := range []string{"a90bc24", "6e0b9c8", "c4860037", "85245b78"} {
+	for _, commit := range []string{"a90bc24", "6e0b9c8", "c4860037", "85245b78", "3b0cca88"} {
 		t.Run(commit, func(t *testing.T) { checkCompat(t, commit) })
 	}
 }
@@ -136,6 +138,9 @@ func checkExpected(t *testing.T, ctx context.Context, d *cluster.Development, wa
 			}
 		}
 	}
+	if want.FourthKey != "" {
+		checkFourthTenant(t, ctx, d, want.FourthKey)
+	}
 	digest, err := d.Agree(ctx)
 	if err != nil {
 		t.Fatal(err)
@@ -144,6 +149,24 @@ func checkExpected(t *testing.T, ctx context.Context, d *cluster.Development, wa
 	for _, reading := range want.Digest {
 		if want := digestLines(reading); !slices.Equal(got, want) {
 			t.Errorf("digests: got\n%v, want\n%v", got, want)
+		}
+	}
+}
+
+// checkFourthTenant checks its key, its settings, its embedding and its finished migration on every node.
+func checkFourthTenant(t *testing.T, ctx context.Context, d *cluster.Development, key string) {
+	t.Helper()
+	fourth := &cluster.Tenant{ID: "t4", Name: "fourth", Client: d.Client(key)}
+	query := cluster.Query{Text: "MATCH (z:Zebra), (m:__NexusMigration) RETURN z.embedding[..2], z.views IS NOT NULL, m.name, m.applied"}
+	const want = `[[[0.25,0.5],true,"first",1]]`
+	for _, n := range d.Nodes {
+		if got := ask(t, ctx, fourth, n, query).RawRows; !same(got, json.RawMessage(want)) {
+			t.Errorf("%s, %s: got %s, want %s", n.Name, fourth.Name, got, want)
+		}
+		var settings struct{ Cypher, Isolation string }
+		err := d.Client(d.Operator).Call(ctx, "GET", n, "/admin/tenants/"+fourth.ID, nil, &settings)
+		if err != nil || settings.Cypher != "neo4j" || settings.Isolation != "read-committed" {
+			t.Errorf("%s, %s: got the settings %+v and error %v, want neo4j and read-committed", n.Name, fourth.Name, settings, err)
 		}
 	}
 }
@@ -233,7 +256,7 @@ type changes struct {
 // makeChanges writes to every tenant, and records what the previous release must find.
 func makeChanges(t *testing.T, ctx context.Context, d *cluster.Development, asked expected) changes {
 	t.Helper()
-	r := changes{written: cluster.Query{Text: "MATCH (p:P) WHERE p.id < 50 SET p.seen = [1, 2.5] RETURN count(p), collect(p.id)[..3]", Key: "compat-2"}}
+	r := changes{want: expected{FourthKey: asked.FourthKey}, written: cluster.Query{Text: "MATCH (p:P) WHERE p.id < 50 SET p.seen = [1, 2.5] RETURN count(p), collect(p.id)[..3]", Key: "compat-2"}}
 	for i, k := range d.Tenants {
 		r.rows = append(r.rows, string(ask(t, ctx, k, d.Nodes[1], r.written).RawRows))
 		answers := map[string][2]json.RawMessage{}
