@@ -102,7 +102,7 @@ func (s *Server) serveGreeting(client *socket.Conn, reader *bufio.Reader) bool {
 // enter finds the session's cell. If that is another one, the session has an upstream afterwards, or there is an error.
 func (s *session) enter(request cells.Request, credential string) (cells.Pass, error) {
 	request.Sent = s.sent
-	pass, err := s.server.config.Service.Router().Route(s.context, request, func(to tenancy.Location) (tenancy.Location, error) {
+	pass, err := s.server.config.Service.Router().Route(s.grace, request, func(to tenancy.Location) (tenancy.Location, error) {
 		if s.tx != nil {
 			return tenancy.Location{}, errTxMoved
 		}
@@ -122,6 +122,9 @@ func (s *session) enter(request cells.Request, credential string) (cells.Pass, e
 // dispatch handles a message in the cell of the session's tenant.
 func (s *session) dispatch(m message) error {
 	tag := m.tag()
+	if err := s.stopper.refusal(tag); err != nil {
+		return err
+	}
 	if s.tenant.IsZero() || m.refused != nil || tag == tagLogoff || !s.server.config.Service.Router().Active() {
 		err := s.handle(m)
 		if s.leaveCell(); err != errForwardAgain { // the cluster may have become a cell during a wait
@@ -195,6 +198,7 @@ func (s Server) Serve() error {
 // Shutdown stops accepting connections, asks each to end and waits for them. When ctx ends, it closes them.
 func (s Server) Shutdown(ctx context.Context) error {
 	defer s.spares.close()
+	s.beginStopping()
 	stopped := make(chan error, 1)
 	go func() { stopped <- s.fromCells.Shutdown(ctx) }()
 	return errors.Join(s.Server.Shutdown(ctx), <-stopped)

@@ -20,7 +20,7 @@ func (r request) Fields() int  { return r.fields }
 
 // CommitAfterTimeout sends COMMIT in a session whose transaction has run out of time.
 func CommitAfterTimeout(ctx context.Context, held *query.HeldTx) error {
-	s := &session{context: ctx, out: &outbox{}, in: newInbox(nil, nil, nil, 0), tx: &transaction{held: held, ends: time.Now().Add(-time.Second)}}
+	s := &session{context: ctx, grace: ctx, patience: ctx, out: &outbox{}, in: newInbox(nil, nil, nil, 0), tx: &transaction{held: held, ends: time.Now().Add(-time.Second)}}
 	s.looking.Store(true) // there is no connection to watch
 	defer s.endTx()
 	return s.commit(nil)

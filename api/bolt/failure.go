@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/neostatus"
 	"github.com/hivellm/nexus/api/internal/oauth"
+	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
@@ -43,6 +44,8 @@ func failureOf(err error) *failure {
 	case errors.As(err, &refused):
 		f := neostatus.Translate(refused)
 		return &failure{f.Code, f.Message}
+	case errors.Is(err, stopping.Err):
+		return failureOf(errStopping)
 	case errors.As(err, &unfit):
 		return &failure{"Neo.ClientError.Statement.TypeError", unfit.What}
 	case errors.Is(err, errTooLong):

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"encoding/binary"
-	"errors"
 	"net"
 	"slices"
 	"sync"
@@ -38,8 +37,6 @@ type inbox struct {
 	reading bool // a goroutine uses the reader: no other one may
 	busy    bool // the session runs a query
 	seen    bool // ahead has found that query
-	active  bool // the session answers a message
-	stopped bool
 	closed  bool // the session has ended
 	bytes   uint64
 	most    int // bounds a message, unless raised allows more
@@ -55,19 +52,15 @@ func newInbox(client *socket.Conn, conn net.Conn, reader *bufio.Reader, most int
 	return in
 }
 
-// errStopping ends a session that waits for its client while the server stops.
-var errStopping = errors.New("the server is stopping")
-
 // next waits for the next message.
 func (in *inbox) next() message {
 	in.mu.Lock()
-	in.active = false
-	for in.reading && len(in.queue) == 0 && !in.stopped {
+	for in.reading && len(in.queue) == 0 {
 		in.arrived.Wait()
 	}
-	if in.stopped || len(in.queue) > 0 {
+	if len(in.queue) > 0 {
 		defer in.mu.Unlock()
-		return in.take()
+		return in.pop()
 	}
 	in.reading = true
 	in.mu.Unlock()
@@ -76,7 +69,7 @@ func (in *inbox) next() message {
 	defer in.mu.Unlock()
 	in.reading = false
 	in.queue = append(in.queue, m)
-	return in.take()
+	return in.pop()
 }
 
 // await returns when next would not wait, or with the cause of ctx. The session must be busy.
@@ -88,7 +81,7 @@ func (in *inbox) await(ctx context.Context) error {
 	})()
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	for len(in.queue) == 0 && !in.stopped {
+	for len(in.queue) == 0 {
 		if err := context.Cause(ctx); err != nil {
 			return err
 		}
@@ -99,24 +92,6 @@ func (in *inbox) await(ctx context.Context) error {
 		in.arrived.Wait()
 	}
 	return nil
-}
-
-// take returns the first message, unless the server stops. It needs mu and a message.
-func (in *inbox) take() message {
-	if in.stopped {
-		return message{err: errStopping}
-	}
-	in.active = true
-	return in.pop()
-}
-
-// stop lets the session answer its present message and no other. It reports whether there is none.
-func (in *inbox) stop() (idle bool) {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	in.stopped = true
-	in.arrived.Broadcast()
-	return !in.active
 }
 
 // pop needs mu and a message.
@@ -132,10 +107,8 @@ func (in *inbox) ready() (m message, ok bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	switch {
-	case in.stopped:
-		return message{}, false
 	case len(in.queue) > 0:
-		return in.take(), true
+		return in.pop(), true
 	case in.reading || !in.buffered(): // the reader is another goroutine's, or would wait
 		return message{}, false
 	}
@@ -145,7 +118,7 @@ func (in *inbox) ready() (m message, ok bool) {
 	in.mu.Lock()
 	in.reading = false
 	in.queue = append(in.queue, m)
-	return in.take(), true
+	return in.pop(), true
 }
 
 // buffered reports whether the buffer holds a whole message of one chunk.

@@ -29,6 +29,9 @@ func (w *world) dial(offers ...byte) (*rawClient, []byte) {
 	if w.network != nil {
 		dial, node, deadline = w.network.Dial, w.cluster.Follower(w.t), time.Now().Add(5*time.Minute)
 	}
+	if w.entry != nil {
+		node = w.entry
+	}
 	conn, err := dial(w.t.Context(), "tcp", node.BoltAddress)
 	if err != nil {
 		w.t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -38,8 +39,10 @@ func (s *session) passRate(turn ledger.TurnKind, timeout time.Duration) (time.Ti
 	if waited == nil {
 		return s.current.Started, err
 	}
-	if refused, ok := errors.AsType[*refusal.Error](context.Cause(waited)); ok { // for its memory
+	if refused, ok := errors.AsType[*refusal.Error](context.Cause(waited)); ok { // for its memory, or because the server stops
 		return time.Time{}, refused
+	} else if context.Cause(waited) == stopping.Err {
+		return time.Time{}, errStopping
 	} else if context.Cause(waited) != errWaitOver {
 		return time.Time{}, errInterrupted
 	}
@@ -65,7 +68,9 @@ func (s *session) beginWait() (_ context.Context, done func()) {
 		cancel(err)
 	}
 	s.in.endWait.Store(&cancel)
+	unregister := context.AfterFunc(s.server.stopping, func() { cancel(errStopping) })
 	return ctx, func() {
+		unregister()
 		s.in.endWait.Store(nil)
 		s.client.Keep(-reserved)
 		s.in.work(false)

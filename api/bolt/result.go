@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/running"
@@ -166,13 +167,18 @@ func (r *result) await() error {
 	}
 	ended, resume := r.patience.Pause()
 	defer resume()
+	ended, release := r.session.stopper.whileLocksMayBeHeld(ended)
+	defer release()
 	conn := r.session.conn
 	if err := conn.SetReadDeadline(time.Now().Add(clientPatience)); err != nil {
 		return fmt.Errorf("wait for the client: %w", err)
 	}
 	err := r.session.in.await(ended)
 	_ = conn.SetReadDeadline(time.Time{}) // a lost connection shows at the next message
-	if err != nil {
+	if err == stopping.Err && r.session.current.Permission != tenancy.FunctionCypherRead && !r.session.tx.mayHoldLocks() {
+		r.detached = true // the write has been applied, and must not fail with an error that drivers retry
+		return nil
+	} else if err != nil {
 		return err
 	}
 	return r.take(r.session.in.next())

@@ -2,6 +2,7 @@ package bolt
 
 import (
 	"bufio"
+	"context"
 	"crypto/tls"
 	"errors"
 	"io"
@@ -43,11 +44,19 @@ type Server struct {
 	spares    *spares
 	config    Config
 	last      *atomic.Uint64 // number of the last connection
+	*shutdown
+}
+
+// shutdown tells the sessions that their server stops.
+type shutdown struct {
+	stopping      context.Context // ends then
+	beginStopping context.CancelFunc
 }
 
 // New returns a server for a listener.
 func New(c Config) *Server {
-	s := &Server{config: c, spares: new(spares), last: new(atomic.Uint64)}
+	s := &Server{config: c, spares: new(spares), last: new(atomic.Uint64), shutdown: new(shutdown)}
+	s.stopping, s.beginStopping = context.WithCancel(context.Background())
 	s.Server = socket.NewWithLimits(c.Listener, c.Logger, c.Limits, s.welcome)
 	s.fromCells = socket.NewWithLimits(c.Service.CellLink().Listener(celllink.Bolt), c.Logger, c.Limits, s.welcomeCell)
 	c.Service.AddFigures(s.figures)
@@ -84,7 +93,7 @@ func (s *Server) greet(conn net.Conn, reader *bufio.Reader, client *socket.Conn)
 }
 
 func (s *Server) serve(session *session) {
-	if !session.client.OnStop(session.stop) {
+	if !session.client.OnStop(session.stopper.stop) {
 		session.close()
 		return
 	}

@@ -39,6 +39,10 @@ type session struct {
 	failed     bool // requests are ignored until a RESET
 	context    context.Context
 	wait       context.CancelFunc // ends context, which lives as long as the connection
+	grace      context.Context    // of statements: it also ends with the grace period of a stop
+	endGrace   func()
+	patience   context.Context // of commits: it ends only late in a stop
+	stopper    stopper
 	utc        bool
 	filter     notificationFilter // of HELLO
 	credential string
@@ -84,7 +88,7 @@ func (s *session) serve() (err error) {
 				return err
 			}
 			s.out.shrink()
-			m = s.in.next()
+			m = s.stopper.awaitRequest()
 		}
 		if m.err != nil {
 			return m.err
@@ -258,6 +262,7 @@ func (s *session) close() {
 	s.leaveCell() // after a panic
 	s.countTraffic()
 	s.in.discard()
+	s.endGrace()
 	s.wait()
 	s.look.Stop()
 	if !s.released {
@@ -274,17 +279,13 @@ func newSession(server *Server, client *socket.Conn, conn net.Conn, in *inbox, v
 		server: server, client: client, conn: conn, version: v, in: in, out: &outbox{conn: conn, last: time.Now()},
 		stage: opened, context: ctx, wait: cancel, id: "bolt-" + strconv.FormatUint(server.last.Add(1), 10),
 	}
+	stages := server.config.Service.Pipeline().Stopping()
+	s.grace, s.endGrace = stages.WithGrace(ctx)
+	s.patience, s.stopper.session = stages.Patience(), s
 	in.interrupt = s.work.interrupt
 	s.look = time.AfterFunc(time.Hour, s.lookAround)
 	s.look.Stop()
 	return s
-}
-
-// stop ends the session, after the message that it answers at the moment.
-func (s *session) stop() {
-	if s.in.stop() {
-		_ = s.conn.Close()
-	}
 }
 
 // newLoad counts memory for the session's tenant.

@@ -35,6 +35,9 @@ func (t *transaction) bytes() int64 {
 	return transactionBytes + value.MapOf(t.metadata).Spread() + t.held.Bytes()
 }
 
+// mayHoldLocks reports whether it has a write that is not committed; false for nil.
+func (t *transaction) mayHoldLocks() bool { return t != nil && t.held.Writes() }
+
 // left returns the time until the client's own limit; 0 if there is none.
 func (t *transaction) left() time.Duration {
 	if t.ends.IsZero() {
@@ -102,6 +105,8 @@ func (s *session) begin(f []value.Value) error {
 	return s.succeed(answer)
 }
 
+var errCommitAbandoned = refusal.New(refusal.UnknownOutcome, "This node stopped before it learned the outcome of the commit")
+
 func (s *session) commit([]value.Value) error {
 	s.results.drop()
 	ending := s.tx
@@ -110,11 +115,13 @@ func (s *session) commit([]value.Value) error {
 	}
 	s.tx, s.stage = nil, ready
 	var done query.TxCommit
-	err := s.during(func(ctx context.Context) (err error) {
-		done, err = ending.held.Commit(context.WithoutCancel(ctx)) // a client that goes away does not change its outcome
+	err := s.during(func(context.Context) (err error) {
+		done, err = ending.held.Commit(s.patience) // a client that goes away does not change its outcome
 		return err
 	})
-	if err != nil {
+	if s.usage.active = true; err != nil && s.patience.Err() != nil {
+		return errCommitAbandoned
+	} else if err != nil {
 		return err
 	}
 	answer := &fields{}

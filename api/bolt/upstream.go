@@ -2,6 +2,7 @@ package bolt
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/api/internal/celllink"
+	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
@@ -34,6 +36,7 @@ type upstream struct {
 	// reusable is that of the greeting's answer.
 	reusable bool
 	inTx     bool
+	results  int // that the client has not read to their end
 	// ahead says that the client's next message, a PULL, has been sent with the RUN before it.
 	ahead bool
 }
@@ -48,7 +51,7 @@ func (s *session) connect(to tenancy.Location, credential string) (moved tenancy
 		answer, err = l.greet(g)
 	}
 	if !spare || err != nil { // the owner may have closed it, and a greeting can be repeated
-		conn, unreachable := service.CellLink().Dial(s.context, to.Cell, celllink.Bolt)
+		conn, unreachable := service.CellLink().Dial(s.grace, to.Cell, celllink.Bolt)
 		if unreachable != nil {
 			return moved, unreachable
 		}
@@ -168,9 +171,11 @@ func (s *session) relay(m message) (again bool, err error) {
 	var last []byte
 	err = s.during(func(ctx context.Context) (err error) {
 		if tag == tagCommit {
-			ctx = context.WithoutCancel(ctx)
+			ctx = s.patience
 		}
-		last, err = u.receive(ctx, s.out.add)
+		if last, err = u.receive(ctx, s.out.add); err == stopping.Err || err != nil && tag == tagCommit && s.patience.Err() != nil {
+			last, err = s.stopper.finishLate(tag)
+		}
 		return err
 	})
 	if err != nil {
@@ -214,11 +219,33 @@ func (s *session) finishRelay(tag byte, last []byte) (again bool, err error) {
 		return true, nil
 	case tagSuccess:
 		u.inTx = tag == tagBegin || u.inTx && tag != tagCommit && tag != tagRollback
+		u.countResults(tag, last)
 		s.usage.active = s.usage.active || tag != tagTelemetry
 	default:
-		s.failed, u.inTx = true, false
+		s.failed, u.inTx, u.results = true, false, 0
 	}
 	return false, s.out.add(last)
+}
+
+// hasMore is the answer to a request for rows that leaves others.
+var hasMore = func() []byte {
+	f := &fields{}
+	f.bool("has_more", true)
+	return f.appendTo(packstream.AppendStruct(nil, tagSuccess, 1))
+}()
+
+// countResults follows the owner's open results by a request that has succeeded.
+func (u *upstream) countResults(tag byte, answer []byte) {
+	switch tag {
+	case tagRun:
+		u.results++
+	case tagPull, tagDiscard:
+		if !bytes.Equal(answer, hasMore) {
+			u.results--
+		}
+	case tagCommit, tagRollback:
+		u.results = 0
+	}
 }
 
 var errUpstreamLost = errors.New("the connection to the tenant's cell was lost")
@@ -267,7 +294,7 @@ func (s *session) resetUpstream(m message) {
 		s.dropUpstream()
 		return
 	}
-	u.ahead, u.inTx = false, false
+	u.ahead, u.inTx, u.results = false, false, 0
 	for s.sendUpstream(m); pending > 0; pending-- {
 		if last, err := u.receive(s.context, func([]byte) error { return errUpstreamLost }); err != nil || pending == 1 && last[1] != tagSuccess {
 			s.dropUpstream()

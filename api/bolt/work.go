@@ -80,7 +80,7 @@ func (s *session) during(run func(context.Context) error) error {
 
 // watch begins to watch the connection, until the caller ends the inbox's work.
 func (s *session) watch() context.Context {
-	ctx := s.work.begin(s.context)
+	ctx := s.work.begin(s.grace)
 	s.in.work(true)
 	if s.looking.CompareAndSwap(false, true) {
 		s.look.Reset(lookEvery)

@@ -16,6 +16,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // world is a cluster that serves Bolt, with one tenant.
 type world struct {
 	network *apitest.Network // nil outside of virtual time
+	entry   *apitest.Node    // where raw clients connect; nil for the default
 	t       testing.TB
 	cluster *apitest.Cluster
 	key     string

@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/meter"
@@ -42,6 +43,7 @@ var sentinels = []struct {
 	{bookmark.ErrInvalid, BookmarkInvalid},
 	{running.ErrKilled, QueryKilled},
 	{running.ErrTerminated, QueryKilled},
+	{stopping.Err, Draining},
 	{fsm.ErrConflict, Conflict},
 	{fsm.ErrTenantMoving, NotReady},
 	{fsm.ErrTenantLost, NotReady},

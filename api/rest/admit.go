@@ -195,6 +195,10 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		if !principal.Tenant().IsZero() {
 			request.response.Before(request.setCost)
 			defer s.countTraffic(principal, request)
+			// The load keeps the client's context: it also paces the response to a write that has been applied.
+			grace, release := s.service.Pipeline().Stopping().WithGrace(request.context)
+			defer release()
+			request.context = grace
 		}
 		if err := s.checkRate(request, record, r); err != nil {
 			return err
@@ -205,7 +209,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		if err := s.readBody(request, r); err != nil {
 			return err
 		}
-		ctx, cancel := s.bound(c, r)
+		ctx, cancel := s.bound(request.context, c, r)
 		defer cancel()
 		request.context = ctx
 		if err := request.reserveMemory(); err != nil {
@@ -223,14 +227,14 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 }
 
 // bound sets the deadlines after the body has been read. The server's read deadline would end a long query.
-func (s *Server) bound(c echo.Context, r route) (context.Context, context.CancelFunc) {
+func (s *Server) bound(ctx context.Context, c echo.Context, r route) (context.Context, context.CancelFunc) {
 	control := http.NewResponseController(c.Response())
 	_ = control.SetReadDeadline(time.Time{}) // fails only in tests, whose recorder has no deadlines
 	if r.streams {
 		_ = control.SetWriteDeadline(time.Time{})
-		return c.Request().Context(), func() {} // the service sets the query's deadline
+		return ctx, func() {} // the service sets the query's deadline
 	}
-	return context.WithTimeout(c.Request().Context(), operationTimeout)
+	return context.WithTimeout(ctx, operationTimeout)
 }
 
 // credentialOf returns the key of a request, "" if there is none. A malformed header returns a text that is never a

@@ -34,12 +34,14 @@ func (p *proxied) timeout() time.Duration {
 func (p *proxied) roundTrip(to tenancy.Location, out *http.Request) (*http.Response, error) {
 	var connected atomic.Bool
 	timeout := p.timeout()
+	ctx, cancel := context.WithCancelCause(out.Context()) // it ends with the client's request
+	defer context.AfterFunc(p.server.service.Pipeline().Stopping().Patience(), func() { cancel(nil) })()
 	if timeout > 0 {
-		ctx, cancel := context.WithCancelCause(out.Context()) // it ends with the client's request
 		left := time.Until(lifecycleOf(p.echo).Started.Add(timeout))
 		defer time.AfterFunc(max(left, max(0, left)+ownerGrace), func() { cancel(errOwnerLate) }).Stop()
-		out = out.WithContext(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}))
+		ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
 	}
+	out = out.WithContext(ctx)
 	response, err := p.server.toCells.RoundTrip(out)
 	switch {
 	case err == nil:

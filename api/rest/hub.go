@@ -51,7 +51,7 @@ func (s *Server) serveSigned(r route) echo.HandlerFunc {
 			return err
 		}
 		defer s.inFlight.release()
-		ctx, cancel := s.bound(c, r)
+		ctx, cancel := s.bound(c.Request().Context(), c, r)
 		defer cancel()
 		return r.handle(s, &call{context: ctx, body: data, request: c.Request(), response: c.Response(), echo: c})
 	}

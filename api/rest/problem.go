@@ -10,6 +10,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/internal/celllink"
+	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
@@ -35,7 +36,7 @@ func (s *Server) refusalOf(c echo.Context, err error) *refusal.Error {
 		return refusal.New(refusal.PayloadTooLarge, "%s", reading.Error())
 	case errors.As(err, &fault):
 		return refusal.New(refusal.BadRequest, "%s", fault.Detail)
-	case errors.Is(err, running.ErrMemory):
+	case errors.Is(err, running.ErrMemory), errors.Is(err, stopping.Err):
 		return s.service.Explain(err)
 	case errors.As(err, &broken):
 		return refusal.New(refusal.BadRequest, "%s", broken.Error())

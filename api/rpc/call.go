@@ -78,6 +78,12 @@ func (c *call) run() {
 	c.finish()
 }
 
+// refuse answers and records a request that has not run.
+func (c *call) refuse(err error) {
+	c.err, c.routed = err, false
+	c.run()
+}
+
 // respond runs the request, unless it has an error already, and writes the response into out.
 func (c *call) respond() {
 	c.out.Bytes = make([]byte, prefixBytes, 1<<10)
@@ -105,7 +111,7 @@ func (c *call) admit() (err error) {
 			err = fmt.Errorf("panic in an RPC request: %v\n%s", thrown, debug.Stack())
 		}
 	}()
-	c.context = c.session.context
+	c.context = c.session.grace
 	if !c.verb.long {
 		var cancel context.CancelFunc
 		c.context, cancel = context.WithTimeout(c.context, operationTimeout)

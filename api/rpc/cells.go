@@ -60,7 +60,15 @@ func (s *Server) serveCell(ctx context.Context, encoded cells.Message) (cells.Me
 		return nil, err
 	}
 	service := s.config.Service
-	pass, err := service.Router().Enter(ctx, cells.Request{Sent: request.Sent})
+	stages := service.Pipeline().Stopping()
+	leave, err := stages.Enter()
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	grace, release := stages.WithGrace(ctx)
+	defer release()
+	pass, err := service.Router().Enter(grace, cells.Request{Sent: request.Sent})
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +84,7 @@ func (s *Server) serveCell(ctx context.Context, encoded cells.Message) (cells.Me
 		}
 		return msgpack.Marshal(&answer)
 	}
-	session := &session{server: s, context: ctx, credential: request.Credential, database: request.Database}
+	session := &session{server: s, context: ctx, grace: grace, credential: request.Credential, database: request.Database}
 	c := &call{session: session, service: service, id: request.ID, name: request.Name, verb: verbNamed(request.Name), size: request.Size, body: request.Body}
 	c.database, c.credential, c.lifecycle = request.Database, request.Credential, service.Pipeline().Begin(lifecycle.RPC, request.RequestID)
 	if err := c.identify(); err != nil {
@@ -104,7 +112,7 @@ func (c *call) route() cells.Pass {
 	s := c.session
 	c.load.Yield()
 	function := c.verb.function
-	pass, answer, err := s.server.forward(s.context, forwarded{
+	pass, answer, err := s.server.forward(s.grace, forwarded{
 		Credential: c.credential, Database: c.database, RequestID: c.lifecycle.ID, ID: c.id, Name: c.name, Body: c.body, Size: c.size,
 	}, function == tenancy.FunctionByPlan || function.Writes() || function == tenancy.FunctionDatabaseWrite)
 	switch {

@@ -3,6 +3,7 @@ package rpc_test
 import (
 	"context"
 	"io"
+	"net"
 	"os"
 	"slices"
 	"strconv"
@@ -259,7 +260,7 @@ func FuzzSession(f *testing.F) {
 	f.Fuzz(func(t *testing.T, sent []byte) {
 		c := (&world{t: t, node: shared.node}).login(shared.key)
 		_, _ = c.Write(sent) // the server may hang up before the end
-		_ = c.CloseWrite()
+		_ = c.Conn.(*net.TCPConn).CloseWrite()
 		for got := ""; got != "closed"; got = c.receive() {
 			if strings.HasPrefix(got, "INTERNAL") {
 				t.Error(got)

@@ -31,7 +31,7 @@ const (
 // read reads the next request, whose first byte has arrived. One that is too large is passed over, and returned with its
 // refusal. After an error the connection cannot go on: without an id there is nothing to answer.
 func (s *session) read() (*call, error) {
-	s.readUntil(time.Now().Add(messageTimeout))
+	_ = s.conn.SetReadDeadline(time.Now().Add(messageTimeout))
 	var prefix [prefixBytes]byte
 	if _, err := io.ReadFull(s.reader, prefix[:]); err != nil {
 		return nil, err

@@ -14,8 +14,9 @@ type activity struct {
 	// switchedBy is the credential of a connection that uses another database than its home database; nil for others.
 	switchedBy atomic.Pointer[string]
 
-	mu    sync.Mutex // guards calls, and orders the changes of the deadline
+	mu    sync.Mutex // guards all below, and orders the changes of the deadline
 	calls int        // with a valid key, that have not been answered
+	last  time.Time  // when one was last answered
 }
 
 // busy stops the idle timeout for a call with a valid key. done must follow.
@@ -33,8 +34,32 @@ func (s *session) done() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.calls--; a.calls == 0 {
-		s.conn.CloseAt(time.Now().Add(s.conn.IdleTimeout()))
+		a.last = time.Now()
+		s.closeWhenIdle()
 	}
+}
+
+// stopLinger replaces the idle timeout while the server stops. An active client then gets a refusal that it may retry, instead of
+// a lost connection, after which it cannot know whether its request has run.
+const stopLinger = 500 * time.Millisecond
+
+// stop makes the session refuse new requests, and end when the others have been answered. Any goroutine may call it.
+func (s *session) stop() {
+	a := &s.activity
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if s.stopping.Store(true); a.calls == 0 {
+		s.closeWhenIdle()
+	}
+}
+
+// closeWhenIdle starts the timeout of a connection without calls. It needs activity.mu.
+func (s *session) closeWhenIdle() {
+	timeout := s.conn.IdleTimeout()
+	if s.stopping.Load() {
+		timeout = stopLinger
+	}
+	s.conn.CloseAt(s.activity.last.Add(timeout))
 }
 
 // use changes the session's database, "" for home. It is for the session's goroutine.
@@ -51,7 +76,7 @@ func (s *session) use(database, home string) {
 // valid. The SDK would reconnect without notice, and write to the home database.
 func (s *session) mustStay() bool {
 	credential := s.activity.switchedBy.Load()
-	if credential == nil {
+	if credential == nil || s.stopping.Load() {
 		return false
 	}
 	_, _, err := s.server.checkKey(s.context, s.id, *credential)

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -34,6 +35,7 @@ type session struct {
 	id       string
 	context  context.Context // ends when the client is gone
 	cancel   context.CancelFunc
+	grace    context.Context // of calls: it also ends with the grace period of a stop
 	calls    errgroup.Group
 	writing  sync.Mutex // held while a response is sent
 	stopping atomic.Bool
@@ -55,6 +57,9 @@ func newSession(server *Server, conn *socket.Conn) *session {
 		id: "rpc-" + strconv.FormatUint(server.last.Add(1), 10),
 	}
 	s.context, s.cancel = context.WithCancel(conn.Context())
+	grace, release := server.config.Service.Pipeline().Stopping().WithGrace(s.context)
+	s.grace = grace
+	context.AfterFunc(s.context, release)
 	s.calls.SetLimit(maxCalls)
 	conn.StayWhile(s.mustStay)
 	if conn.Local() && !server.config.OpenKey.IsZero() {
@@ -64,35 +69,17 @@ func newSession(server *Server, conn *socket.Conn) *session {
 	return s
 }
 
-// serve answers requests until the connection ends. If it was asked to stop, those that run are answered first.
+// serve answers requests until the connection ends.
 func (s *session) serve() (err error) {
 	defer s.cancel()
 	if !s.conn.OnStop(s.stop) {
 		return nil
 	}
-	for err == nil && !s.stopping.Load() && s.context.Err() == nil {
+	for err == nil && s.context.Err() == nil {
 		err = s.next()
 	}
-	if s.stopping.Load() {
-		err = nil
-	} else {
-		s.cancel()
-	}
+	s.cancel()
 	return errors.Join(err, s.calls.Wait())
-}
-
-// stop lets the session read no more requests. Any goroutine may call it.
-func (s *session) stop() {
-	s.stopping.Store(true)
-	_ = s.conn.SetReadDeadline(time.Now()) // fails only if reading does
-}
-
-// readUntil sets the deadline for reading, without undoing a stop.
-func (s *session) readUntil(deadline time.Time) {
-	_ = s.conn.SetReadDeadline(deadline)
-	if s.stopping.Load() {
-		s.stop()
-	}
 }
 
 // next waits for one request and starts it.
@@ -101,7 +88,7 @@ func (s *session) next() error {
 	if len(s.early) > 0 {
 		deadline = s.early[0].lifecycle.Started.Add(earlyPatience)
 	}
-	s.readUntil(deadline)
+	_ = s.conn.SetReadDeadline(deadline) // fails only if reading does
 	if _, err := s.reader.Peek(1); errors.Is(err, os.ErrDeadlineExceeded) {
 		s.startEarly()
 		return nil
@@ -133,6 +120,10 @@ func (s *session) startEarly() {
 // start checks the key, which may have been revoked since the last request, and runs a call: beside others if it can.
 func (s *session) start(c *call) {
 	c.database, c.credential = s.database, s.credential
+	if s.stopping.Load() {
+		c.refuse(stopping.Err)
+		return
+	}
 	if c.routed = c.verb.needsKey() && c.err == nil && !s.tenant.IsZero() && c.service.Router().Active(); c.verb.needsKey() && !c.routed {
 		if err := c.authenticate(); err != nil {
 			c.err = err
@@ -145,6 +136,10 @@ func (s *session) start(c *call) {
 	}
 	s.busy()
 	defer s.done()
+	if s.stopping.Load() { // the stop may have found the connection idle, and closed it
+		c.refuse(stopping.Err)
+		return
+	}
 	if c.verb.changesSession {
 		c.run()
 		return

@@ -73,16 +73,16 @@ func (w *world) keyWith(keep func(tenancy.Function) bool) api.NewKey {
 
 // client speaks the protocol; arguments and answers are written as JSON.
 type client struct {
-	*net.TCPConn
+	net.Conn
 	t    testing.TB
 	last uint32
 }
 
 func (w *world) dial() *client {
-	conn := must(net.Dial("tcp", w.node.RPCAddress)).(*net.TCPConn)
+	conn := must(net.Dial("tcp", w.node.RPCAddress))
 	_ = conn.SetDeadline(time.Now().Add(time.Minute))
 	w.t.Cleanup(func() { _ = conn.Close() })
-	return &client{TCPConn: conn, t: w.t}
+	return &client{Conn: conn, t: w.t}
 }
 
 // login connects and sends a key, whatever the answer.

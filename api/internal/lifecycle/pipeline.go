@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/internal/recent"
+	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -38,12 +39,16 @@ type Pipeline struct {
 	metrics  *metrics
 	recent   *recent.Recorder
 	refusals refusals
+	stop     *stopping.Stages
 }
 
 // New returns a node's pipeline.
 func New(gate *admission.Gate, group *members.Group, log AuditLog, recorder *recent.Recorder) *Pipeline {
-	return &Pipeline{gate: gate, group: group, log: log, metrics: newMetrics(), recent: recorder}
+	return &Pipeline{gate: gate, group: group, log: log, metrics: newMetrics(), recent: recorder, stop: stopping.New()}
 }
+
+// Stopping returns the progress of the node's stop.
+func (p *Pipeline) Stopping() *stopping.Stages { return p.stop }
 
 // Begin returns a request that has arrived now. id names it in the audit log.
 func (p *Pipeline) Begin(frontend Frontend, id string) Request {

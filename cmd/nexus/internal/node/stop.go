@@ -7,8 +7,15 @@ import (
 	"time"
 )
 
-// drainTimeout is how long a stopping node waits for running requests.
-const drainTimeout = 10 * time.Second
+// The stages of a stop, from its beginning.
+const (
+	// graceTimeout is how long running statements may continue. Then they are cancelled.
+	graceTimeout = 7 * time.Second
+	// outcomeTimeout is how long commits and other cells are waited for. Then their outcome is reported as unknown.
+	outcomeTimeout = 9 * time.Second
+	// drainTimeout is how long clients have to receive their answers. Then their connections are closed.
+	drainTimeout = 10 * time.Second
+)
 
 // cacheTimeout is how long it then writes the images from which its next start loads large databases.
 const cacheTimeout = 5 * time.Second
@@ -57,6 +64,13 @@ func (n *Node) Stop(ctx context.Context) error {
 func (n *Node) closeFrontends() {
 	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
 	var frontends, others sync.WaitGroup
+	if n.service != nil {
+		stages := n.service.Pipeline().Stopping()
+		stages.Begin()
+		frontends.Go(stages.Wait)
+		others.Go(func() { runAfter(ctx, graceTimeout, n.endGrace) })
+		others.Go(func() { runAfter(ctx, outcomeTimeout, stages.GiveUp) })
+	}
 	if n.http != nil {
 		others.Go(func() { n.service.AbandonWritesWithoutLeader(ctx) })
 		frontends.Go(func() {
@@ -71,6 +85,20 @@ func (n *Node) closeFrontends() {
 	cancel()
 	others.Wait()
 	n.serving.Wait()
+}
+
+// endGrace ends what still runs or waits when the grace period is over, so that its clients can be answered.
+func (n *Node) endGrace() {
+	n.service.Pipeline().Stopping().EndGrace()
+}
+
+// runAfter calls a function after a delay, unless the context ends first.
+func runAfter(ctx context.Context, delay time.Duration, run func()) {
+	select {
+	case <-time.After(delay):
+		run()
+	case <-ctx.Done():
+	}
 }
 
 // transferTimeout is how long a stopping leader tries to transfer leadership.

@@ -1,0 +1,77 @@
+// Package stopping tells the frontends how far an ordinary stop of their node has come.
+//
+//	Begin       new requests are refused, and those in progress run on
+//	EndGrace    statements that still run or wait are cancelled, early enough to be answered
+//	GiveUp      commits and other cells are no longer waited for: their outcome is unknown
+//
+// Invariant: Err reaches a client only for a request that had no effect, since clients retry it.
+package stopping
+
+import (
+	"context"
+	"errors"
+	"sync"
+)
+
+// Err refuses a request, or is the cause of its cancellation. It is a plain error, so that an unknown outcome which wraps it takes
+// precedence when package refusal explains it.
+var Err = errors.New("this node is stopping: send the request to another node")
+
+// Stages is the progress of one node's stop. It is safe for concurrent use.
+type Stages struct {
+	grace, patience  context.Context
+	endGrace, giveUp context.CancelCauseFunc
+
+	mu       sync.Mutex // guards begun, and orders additions to requests before Wait
+	begun    bool
+	requests sync.WaitGroup
+}
+
+// New returns the stages of a node that is not stopping.
+func New() *Stages {
+	s := new(Stages)
+	s.grace, s.endGrace = context.WithCancelCause(context.Background())
+	s.patience, s.giveUp = context.WithCancelCause(context.Background())
+	return s
+}
+
+// Begin makes Enter fail.
+func (s *Stages) Begin() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.begun = true
+}
+
+// EndGrace ends the contexts of WithGrace.
+func (s *Stages) EndGrace() { s.endGrace(Err) }
+
+// GiveUp ends the context of Patience.
+func (s *Stages) GiveUp() { s.giveUp(context.Canceled) }
+
+// WithGrace returns a context that ends with its parent, or with the cause Err when the grace period is over. The caller must
+// call release.
+func (s *Stages) WithGrace(parent context.Context) (ctx context.Context, release func()) {
+	ctx, cancel := context.WithCancelCause(parent)
+	unregister := context.AfterFunc(s.grace, func() { cancel(Err) })
+	return ctx, func() {
+		unregister()
+		cancel(nil)
+	}
+}
+
+// Patience returns a context for waits whose end leaves an outcome unknown. It ends just before the connections are closed.
+func (s *Stages) Patience() context.Context { return s.patience }
+
+// Enter counts a request that has no connection of a frontend, until leave is called. After Begin it returns Err.
+func (s *Stages) Enter() (leave func(), err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.begun {
+		return nil, Err
+	}
+	s.requests.Add(1)
+	return s.requests.Done, nil
+}
+
+// Wait waits for the requests of Enter, which must end with the grace period. Call it after Begin.
+func (s *Stages) Wait() { s.requests.Wait() }
