@@ -30,6 +30,8 @@ type greeting struct {
 	Credential   string
 	// Reusable asks to keep the connection after LOGOFF.
 	Reusable bool
+	// Heartbeats offers them during transactions (heartbeat.go).
+	Heartbeats bool
 }
 
 // greetingAnswer says that the session is ready, unless it has a location or a code.
@@ -38,6 +40,8 @@ type greetingAnswer struct {
 	Code, Message string
 	// Reusable grants that of the greeting. A cell of 0.21.0 or earlier does not.
 	Reusable bool
+	// Heartbeats accepts those of the greeting, and tagPing. A cell of 0.22.0 or earlier does not.
+	Heartbeats bool
 }
 
 func (a greetingAnswer) ready() bool { return a.Moved.Cell == 0 && a.Code == "" }
@@ -59,8 +63,9 @@ func (movedError) Error() string { return "the tenant has moved to another cell"
 
 // welcomeCell serves sessions for the clients of another cell, one at a time.
 func (s *Server) welcomeCell(client *socket.Conn) {
-	reader := bufio.NewReaderSize(client, readerBytes)
-	for s.serveGreeting(client, reader) && client.OnStop(func() { _ = client.Close() }) {
+	watched := &watchedReader{Reader: client}
+	reader := bufio.NewReaderSize(watched, readerBytes)
+	for s.serveGreeting(client, reader, watched) && client.OnStop(func() { _ = client.Close() }) {
 		client.LoggedOut()
 		if out := (&outbox{conn: client}); out.add(packstream.AppendStruct(nil, tagReleased, 0)) != nil || out.flush() != nil {
 			return
@@ -69,14 +74,17 @@ func (s *Server) welcomeCell(client *socket.Conn) {
 }
 
 // serveGreeting serves one session, and reports whether another may follow.
-func (s *Server) serveGreeting(client *socket.Conn, reader *bufio.Reader) bool {
+func (s *Server) serveGreeting(client *socket.Conn, reader *bufio.Reader, watched *watchedReader) bool {
 	var g greeting
 	if err := msgpack.NewDecoder(reader).Decode(&g); err != nil {
 		return false
 	}
 	session := newSession(s, client, client, newInbox(client, client, reader, socket.MaxLoginMessage), version{g.Major, g.Minor})
 	session.sent, session.utc, session.filter, session.reusable = g.Sent, g.UTC, notificationFilter{g.Severity, g.Disabled}, g.Reusable
-	answer := greetingAnswer{Reusable: g.Reusable}
+	if g.Heartbeats {
+		session.watchdog.tick = closeWhenSilent(session.in, watched)
+	}
+	answer := greetingAnswer{Reusable: g.Reusable, Heartbeats: g.Heartbeats}
 	err := session.loginWith(g.Credential)
 	if moved, ok := errors.AsType[movedError](err); ok {
 		answer.Moved = moved.to

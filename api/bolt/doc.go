@@ -9,6 +9,7 @@
 //	lifecycle.go       begins requests in api/internal/lifecycle, which admits, counts, times and audits them
 //	cells.go           finds the cell of the session's tenant; upstream.go relays the session to another one, on a connection
 //	                   that spare.go keeps between logins
+//	heartbeat.go       ends the transaction of a relay that has died
 //	stop.go            what a session answers while its server stops, and when it ends
 //	failure.go         sends errors, with the codes of api/internal/neostatus
 //

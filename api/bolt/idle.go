@@ -30,7 +30,7 @@ type usage struct {
 	lastActive time.Time
 }
 
-// settle follows each request. It counts what the session keeps, and starts the idle timeout.
+// settle follows each request. It counts what the session keeps, and starts the idle timeout and the watchdog.
 func (s *session) settle() {
 	if cap(s.scratch) > maxIdleBuffer {
 		s.scratch = nil
@@ -38,6 +38,7 @@ func (s *session) settle() {
 	if cap(s.entries.bytes) > maxIdleBuffer {
 		s.entries = fields{}
 	}
+	s.watchdog.set(s.tx != nil)
 	kept := s.results.bytes + s.tx.bytes()
 	s.client.Keep(kept - s.usage.keptBytes)
 	s.usage.keptBytes = kept

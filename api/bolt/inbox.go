@@ -121,13 +121,16 @@ func (in *inbox) ready() (m message, ok bool) {
 	return in.pop(), true
 }
 
-// buffered reports whether the buffer holds a whole message of one chunk.
+// buffered reports whether the buffer holds a whole message of one chunk. It skips the signs of life before it.
 func (in *inbox) buffered() bool {
-	if in.reader.Buffered() < 2 {
-		return false
+	for in.reader.Buffered() >= 2 {
+		head, _ := in.reader.Peek(2)
+		if size := int(binary.BigEndian.Uint16(head)); size > 0 {
+			return in.reader.Buffered() >= 2+size+2
+		}
+		_, _ = in.reader.Discard(2) // they are buffered
 	}
-	head, _ := in.reader.Peek(2)
-	return in.reader.Buffered() >= 2+int(binary.BigEndian.Uint16(head))+2
+	return false
 }
 
 // giveBack puts a message back: it is the next one.
@@ -153,11 +156,23 @@ func (in *inbox) ahead() bool {
 		in.seen = in.busy
 		return false
 	}
+	in.startReading()
+	return true
+}
+
+// keepReading reads the next message in another goroutine, unless one is being read. Any goroutine may call it.
+func (in *inbox) keepReading() {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.startReading()
+}
+
+// startReading needs mu.
+func (in *inbox) startReading() {
 	if !in.reading && !in.full() {
 		in.reading = true
 		go in.readAhead()
 	}
-	return true
 }
 
 // unused reports whether no message waits, and none is being read.

@@ -57,6 +57,7 @@ type session struct {
 	upstream *upstream
 	// reusable is that of the other cell's greeting, and released says that the connection outlives the session.
 	reusable, released bool
+	watchdog           ticker // checks the other cell's heartbeats during a transaction
 
 	current lifecycle.Request // the RUN, BEGIN, COMMIT or ROUTE that is being handled; they never overlap
 	// uncountedBytes is the memory of its message, unless a load counts that.
@@ -117,6 +118,8 @@ func (s *session) answer(m message) error {
 		err = s.reset()
 	case s.failed || s.work.interrupted():
 		return s.ignore()
+	case tag == tagPing && s.watchdog.tick != nil:
+		return s.succeed(&fields{})
 	case tag == tagLogoff && s.reusable:
 		s.released = s.in.unused() // or else the next greeting would be read as a message
 		return errGoodbye
@@ -258,6 +261,7 @@ func (s *session) reset() error {
 func (s *session) close() {
 	s.results.drop()
 	s.endTx()
+	s.watchdog.set(false)
 	s.dropUpstream()
 	s.leaveCell() // after a panic
 	s.countTraffic()

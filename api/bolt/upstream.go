@@ -34,9 +34,11 @@ type upstream struct {
 	err     error
 
 	// reusable is that of the greeting's answer.
-	reusable bool
-	inTx     bool
-	results  int // that the client has not read to their end
+	reusable   bool
+	inTx       bool
+	sent       time.Time // of the last request
+	heartbeats ticker
+	results    int // that the client has not read to their end
 	// ahead says that the client's next message, a PULL, has been sent with the RUN before it.
 	ahead bool
 }
@@ -44,7 +46,7 @@ type upstream struct {
 // connect implements cells.Forward: it opens a session at another cell.
 func (s *session) connect(to tenancy.Location, credential string) (moved tenancy.Location, err error) {
 	service := s.server.config.Service
-	g := &greeting{to, s.version.major, s.version.minor, s.utc, s.filter.severity, s.filter.disabled, credential, true}
+	g := &greeting{to, s.version.major, s.version.minor, s.utc, s.filter.severity, s.filter.disabled, credential, true, true}
 	var answer greetingAnswer
 	l, spare := s.server.spares.take(to.Cell)
 	if spare {
@@ -69,6 +71,9 @@ func (s *session) connect(to tenancy.Location, credential string) (moved tenancy
 	s.results.drop()
 	s.countTraffic() // the owner counts from now on
 	u := &upstream{link: l, at: to, reusable: answer.Reusable, out: &outbox{conn: l.conn}, answers: make(chan []byte, upstreamAhead), closed: make(chan struct{})}
+	if answer.Heartbeats {
+		u.heartbeats.tick = func() { u.out.live(0) }
+	}
 	s.upstream, s.principal = u, tenancy.Principal{}
 	go u.read()
 	return moved, nil
@@ -146,6 +151,7 @@ func (s *session) dropUpstream() {
 		close(u.closed)
 		_ = u.conn.SetDeadline(time.Now()) // so that TLS does not wait to say goodbye
 		_ = u.conn.Close()
+		u.heartbeats.set(false)
 		for range u.answers {
 		}
 	}
@@ -155,13 +161,11 @@ func (s *session) dropUpstream() {
 func (s *session) relay(m message) (again bool, err error) {
 	u, tag := s.upstream, m.tag()
 	if !u.ahead {
-		select {
-		case <-u.answers: // the owner has closed an idle connection, or is gone
+		if u.ended() || tag == tagCommit && u.confirmTx(s.grace) != nil {
 			if s.dropUpstream(); u.inTx || tag == tagPull || tag == tagDiscard {
 				return false, s.lost(u, 0)
 			}
 			return true, nil
-		default:
 		}
 		s.sendUpstream(m)
 	} else {
@@ -187,9 +191,25 @@ func (s *session) relay(m message) (again bool, err error) {
 	return s.finishRelay(tag, last)
 }
 
+// ended reports whether the owner has closed an idle connection, or is gone. A statement that waits for its client to ask for
+// rows sends signs of life meanwhile.
+func (u *upstream) ended() bool {
+	for {
+		select {
+		case body, open := <-u.answers:
+			if !open || len(body) > 0 {
+				return true
+			}
+		default:
+			return false
+		}
+	}
+}
+
 // sendUpstream sends a message, and a PULL that has come with a RUN. receive notices if that fails.
 func (s *session) sendUpstream(m message) {
 	u := s.upstream
+	u.sent = time.Now()
 	_ = u.out.add(m.body)
 	if m.tag() == tagRun {
 		if next, waiting := s.in.ready(); waiting {
@@ -218,11 +238,12 @@ func (s *session) finishRelay(tag byte, last []byte) (again bool, err error) {
 		s.server.config.Service.Router().Redirected(to)
 		return true, nil
 	case tagSuccess:
-		u.inTx = tag == tagBegin || u.inTx && tag != tagCommit && tag != tagRollback
+		u.setInTx(tag == tagBegin || u.inTx && tag != tagCommit && tag != tagRollback)
 		u.countResults(tag, last)
 		s.usage.active = s.usage.active || tag != tagTelemetry
 	default:
-		s.failed, u.inTx, u.results = true, false, 0
+		s.failed, u.results = true, 0
+		u.setInTx(false)
 	}
 	return false, s.out.add(last)
 }
@@ -294,7 +315,8 @@ func (s *session) resetUpstream(m message) {
 		s.dropUpstream()
 		return
 	}
-	u.ahead, u.inTx, u.results = false, false, 0
+	u.ahead, u.results = false, 0
+	u.setInTx(false)
 	for s.sendUpstream(m); pending > 0; pending-- {
 		if last, err := u.receive(s.context, func([]byte) error { return errUpstreamLost }); err != nil || pending == 1 && last[1] != tagSuccess {
 			s.dropUpstream()
