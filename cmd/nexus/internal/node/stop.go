@@ -90,6 +90,7 @@ func (n *Node) closeFrontends() {
 // endGrace ends what still runs or waits when the grace period is over, so that its clients can be answered.
 func (n *Node) endGrace() {
 	n.service.Pipeline().Stopping().EndGrace()
+	n.service.Transactions().Disown()
 }
 
 // runAfter calls a function after a delay, unless the context ends first.
