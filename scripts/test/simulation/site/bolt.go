@@ -90,6 +90,12 @@ func (b *Bolt) Commit() error {
 	return err
 }
 
+// Rollback rolls the transaction back.
+func (b *Bolt) Rollback() error {
+	_, err := b.ask("\xb0\x13")
+	return err
+}
+
 // packed returns strings in PackStream.
 func packed(texts ...string) string {
 	var encoded []byte
