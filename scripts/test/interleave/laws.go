@@ -151,7 +151,7 @@ func (s search) run(now *state, client int) bool {
 	if tx.done > 0 {
 		r.previous = requests[tx.done-1].result
 	}
-	result := s.programs[client].statements[tx.done].apply(&r)
+	result := s.programs[client].statements[tx.done].effect(&r)
 	if s.waived == ConcurrentMerges {
 		r.claims = slices.DeleteFunc(r.claims, func(c claim) bool { return c.mode == merged })
 	}

@@ -16,9 +16,9 @@ type statement struct {
 	// text has the placeholders $previous, for the result of the previous statement, and $pause.
 	text   string
 	pauses bool
-	// matched has the nodes without which the statement does nothing, and returns none.
-	matched []int
-	effect  func(*run) int
+	// binds has the nodes without which the statement returns none. It then takes at most its guard's lock.
+	binds  []int
+	effect func(*run) int
 
 	// The other fields say what the statement may do on any data.
 
@@ -37,7 +37,7 @@ func newStatement(body string, effect func(*run) int, matched ...int) statement 
 	for i, id := range matched {
 		text += fmt.Sprintf("MATCH (%c:Node {id: %d}) ", 'a'+i, id)
 	}
-	return statement{text: text + body + " RETURN coalesce(max(result), -1)", matched: matched, effect: effect, locks: none, deletes: none}
+	return statement{text: text + body + " RETURN coalesce(max(result), -1)", binds: matched, effect: whenExist(matched, effect), locks: none, deletes: none}
 }
 
 func (s statement) query(previous int) string {
@@ -48,14 +48,13 @@ func (s statement) query(previous int) string {
 	return strings.NewReplacer("$previous", strconv.Itoa(previous), "$pause ", pause).Replace(s.text)
 }
 
-func (s statement) apply(r *run) int {
-	if !r.has(s.matched...) {
-		return none
+func whenExist(ids []int, effect func(*run) int) func(*run) int {
+	return func(r *run) int {
+		if !r.has(ids...) {
+			return none
+		}
+		return effect(r)
 	}
-	if s.locks != none {
-		r.lock(s.locks)
-	}
-	return s.effect(r)
 }
 
 // waysToLock lock the node "guard", and leave it as it is.
@@ -66,14 +65,12 @@ var waysToLock = []string{
 // under returns the statement with the lock of a node before it.
 func (s statement) under(id int, way string) statement {
 	s.text = fmt.Sprintf("MATCH (guard:Node {id: %d}) %s WITH guard %s", id, way, s.text)
-	effect, matched := s.effect, s.matched
-	s.locks, s.matched = id, []int{id}
-	s.effect = func(r *run) int {
-		if !r.has(matched...) {
-			return none
-		}
+	effect := s.effect
+	s.locks, s.binds = id, append([]int{id}, s.binds...)
+	s.effect = whenExist([]int{id}, func(r *run) int {
+		r.lock(id)
 		return effect(r)
-	}
+	})
 	return s
 }
 
