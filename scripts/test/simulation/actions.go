@@ -110,6 +110,7 @@ var actions = []action{
 	{"fill", "disks", 4, 0, fillDisks},
 	{"reads", "disks", 6, 0, readOften},
 	{"concurrent", "transactions", 8, command.LevelBoltRows, runConcurrently},
+	{"holders-lose", "transactions", 4, newest, loseHolders},
 }
 
 // Actions returns the names of the actions that are drawn.

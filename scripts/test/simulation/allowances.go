@@ -26,6 +26,7 @@ var (
 	unknownOutcome = granted("HTTP.md", "| 409 `UNKNOWN_OUTCOME`, 500, a broken connection | unknown |")
 	unavailable    = granted("HTTP.md", "| 503 | this attempt was not applied |")
 	timedOut       = granted("HTTP.md", "A query that reaches a limit ends at once with 422 `QUERY_LIMIT_EXCEEDED`, and its write is not applied.")
+	lostStatement  = granted("TRANSACTIONS.md", "A *statement* can be `UNKNOWN_OUTCOME` too, when its response was lost between two nodes.")
 	// After an outage, log time follows a clock back. The hub's answers then look old.
 	hubExpired = granted("HIVEHUB_INTEGRATION.md", "By default reads continue and writes get 403 `CONTROL_PLANE_EXPIRED`.")
 )
@@ -56,6 +57,7 @@ var (
 	lentTokens      = granted("specs/ledger.md", "Tokens that were lent in advance stay valid for their lease when the tenant's rate or burst is lowered.")
 	constraintWaits = granted("TRANSACTIONS.md", "| creates a constraint | has written under its label or type, and the other way round |")
 	idleLocks       = granted("TRANSACTIONS.md", "transaction delays writers of the same data until its [idle limit](#limits)")
+	locksOfLostNode = granted("TRANSACTIONS.md", "within 10 s")
 	timeNeedsRepair = granted("CLUSTER.md", "Once the clocks are right, `nexus cluster repair-time --yes` sets the cluster's time to theirs.")
 )
 

@@ -21,8 +21,12 @@ type racer struct {
 	at     *site.Host
 	bolt   bool
 	pauses []time.Duration // before each step, and before the commit
-	sent   int             // steps
-	err    error
+	// commitAt is the earliest time for the commit, or zero.
+	commitAt time.Time
+
+	sent  int // steps
+	err   error
+	ended time.Time
 }
 
 // session is a transaction through one of the interfaces.
@@ -34,12 +38,14 @@ type session interface {
 }
 
 // runConcurrently runs rounds of transactions of one tenant at once, over Bolt and HTTP and at all nodes. What they return and
-// leave must be that of a serial order.
+// leave must be that of a serial order. At read committed that holds only under a lock, so there each first locks a guard.
 func runConcurrently(s step) {
-	s.need(!s.neo4j) // read committed has a model of its own in package api
-	t, database := inDatabase(s, hasRoom(8), func(t *tenant) bool { return t.Plan.Rate == model.Pro.Rate && !t.readCommitted })
+	t, database := inDatabase(s, hasRoom(8), func(t *tenant) bool {
+		return t.Plan.Rate == model.Pro.Rate && (!s.mayReadCommitted(t) || hasRoom(32)(t))
+	})
 	rounds, text := choose(s, "rounds", 2, 6), model.Text(s.Number, 8)
-	if !apply(s.world, t, database, model.Create(s.firstKey(), 3, text), true) {
+	guard, guarded := model.Guard{Key: s.firstKey() + model.GuardedKeys, Text: text}, s.mayReadCommitted(t)
+	if !apply(s.world, t, database, model.Create(s.firstKey(), 3, text), true) || guarded && !apply(s.world, t, database, guard.Create(), true) {
 		return
 	}
 	random := s.Random(s.report.History.Seed, "transactions")
@@ -51,6 +57,9 @@ func runConcurrently(s step) {
 			for range 1 + random.IntN(3) {
 				r.Steps = append(r.Steps, model.DrawStep(random, s.firstKey(), text))
 			}
+			if guarded { // others commit during its pause
+				r.Steps[0] = guard.DrawStep(random, time.Duration(random.IntN(30))*s.latency)
+			}
 			for range len(r.Steps) + 1 {
 				r.pauses = append(r.pauses, time.Duration(random.IntN(10))*s.latency)
 			}
@@ -60,12 +69,16 @@ func runConcurrently(s step) {
 			running.Go(func() { racers[i].run(s.site, t.Keys[0].Text, database) })
 		}
 		running.Wait()
-		judgeRace(s.world, t, database, racers)
+		for _, r := range racers {
+			r.judgeError(s.world, t)
+		}
+		judgeRaces(s.world, t, database, racers)
 		time.Sleep(25 * time.Second / time.Duration(t.Plan.Rate)) // for the rate
 	}
 }
 
 func (r *racer) run(on *site.Site, key, database string) {
+	defer func() { r.ended = time.Now() }()
 	var tx session = &httpSession{site: on, address: r.at.Address(), key: key}
 	if r.bolt {
 		if tx, r.err = on.DialBolt(r.at.BoltAddress(), key); r.err != nil {
@@ -85,7 +98,7 @@ func (r *racer) run(on *site.Site, key, database string) {
 		}
 		r.Results = append(r.Results, result)
 	}
-	time.Sleep(r.pauses[len(r.Steps)])
+	time.Sleep(max(r.pauses[len(r.Steps)], time.Until(r.commitAt)))
 	r.err = tx.Commit()
 	r.Committed, r.Unknown = r.err == nil, r.err != nil && !isConflict(r.err)
 }
@@ -99,28 +112,54 @@ func isConflict(err error) bool {
 	return ok && failure.is(types.CodeConflict)
 }
 
-func judgeRace(w *world, t *tenant, database string, racers []racer) {
-	var seen []model.Transaction
+// judgeError checks that only faults let a transaction fail other than by a conflict. So no statement runs until its time limit.
+func (r *racer) judgeError(w *world, t *tenant) {
+	switch {
+	case r.err == nil:
+	case !isConflict(r.err) && !mayAbort(w, t):
+		w.fail("progress", "a transaction of %s at %s fails: %v", t, r.at, r.err)
+	case r.sent == 0:
+	case r.bolt:
+		noteIfNodeLost(w, t)
+	default:
+		noteIfLeftOpen(w, t, false)
+	}
+}
+
+func story(racers []racer) string {
 	var story strings.Builder
 	for _, r := range racers {
 		fmt.Fprintf(&story, "\n  at %s, Bolt %v: %v, %v:", r.at, r.bolt, r.Results, r.err)
-		for i, step := range r.Steps[:r.sent] {
+		for _, step := range r.Steps[:r.sent] {
 			fmt.Fprintf(&story, " %s;", step.Query)
-			cost := oneRead
-			if step.Writes {
-				cost = oneWrite
-			}
-			t.meter.Count(cost, i < len(r.Results))
 		}
-		if r.err != nil && !isConflict(r.err) && !mayAbort(w, t) {
-			w.fail("progress", "a transaction of %s at %s fails: %v", t, r.at, r.err)
-		}
-		seen = append(seen, r.Transaction)
 	}
-	w.logf("transactions of %s:%s", t, &story)
-	outcomes := model.SerialOutcomes(t.Content, database, seen)
-	if len(outcomes) == 0 {
-		w.fail("serializable", "no serial order explains the transactions of %s:%s", t, &story)
+	return story.String()
+}
+
+// judgeRaces checks that a serial order explains each race. Different races must share no data.
+func judgeRaces(w *world, t *tenant, database string, races ...[]racer) {
+	outcomes := []model.Content{t.Content}
+	for _, racers := range races {
+		var seen []model.Transaction
+		for _, r := range racers {
+			for i, step := range r.Steps[:r.sent] {
+				cost := oneRead
+				if step.Writes {
+					cost = oneWrite
+				}
+				t.meter.Count(cost, i < len(r.Results))
+			}
+			seen = append(seen, r.Transaction)
+		}
+		w.logf("transactions of %s:%s", t, story(racers))
+		var next []model.Content
+		for _, before := range outcomes {
+			next = append(next, model.SerialOutcomes(before, database, seen)...)
+		}
+		if outcomes = next; len(outcomes) == 0 {
+			w.fail("serializable", "no serial order explains the transactions of %s:%s", t, story(racers))
+		}
 	}
 	if t.Content, t.Possible = outcomes[0], outcomes[1:]; !w.disturbed() {
 		compare(w, "serializable", t, w.next(w.hosts()))

@@ -23,10 +23,21 @@ type openTransaction struct {
 // mayAbort reports whether something has happened that ends transactions.
 func mayAbort(w *world, t *tenant) bool { return w.disturbed() || t.movingTo != nil }
 
-// noteIfLeftOpen notes that a transaction whose request has failed may stay on the leader, with its locks, until its idle limit.
-func noteIfLeftOpen(w *world, t *tenant, o outcome) {
-	if w.allow(idleLocks, !o.OK() && w.disturbed() && (w.neo4j || t.readCommitted)) {
+// mayReadCommitted reports whether that may be a tenant's isolation level.
+func (w *world) mayReadCommitted(t *tenant) bool { return w.neo4j || t.readCommitted }
+
+// noteIfLeftOpen notes that a transaction over HTTP, which belongs to no node, may keep its locks until its idle limit. holdsNone says
+// that it has ended, or has sent no statement.
+func noteIfLeftOpen(w *world, t *tenant, holdsNone bool) {
+	if w.allow(idleLocks, !holdsNone && w.disturbed() && w.mayReadCommitted(t)) {
 		w.lockedUntil = time.Now().Add(time.Minute + spreadTime) // the limit of the Query API is the longest
+	}
+}
+
+// noteIfNodeLost notes that a transaction over Bolt that has failed may keep its locks until the leader misses its node.
+func noteIfNodeLost(w *world, t *tenant) {
+	if until := time.Now().Add(releaseTime); w.allow(locksOfLostNode, w.disturbed() && w.mayReadCommitted(t)) && until.After(w.lockedUntil) {
+		w.lockedUntil = until
 	}
 }
 
@@ -45,7 +56,7 @@ func runStatements(w *world, t *tenant, database string, statements ...model.Sta
 	if o.OK() {
 		return tx
 	}
-	if noteIfLeftOpen(w, t, o); !o.excused(w) && !(mayAbort(w, t) && o.is(types.CodeConflict, types.CodeNotFound)) {
+	if noteIfLeftOpen(w, t, tx.path == ""); !o.excused(w) && !(mayAbort(w, t) && o.is(types.CodeConflict, types.CodeNotFound)) {
 		conclude(w, t, o, t.Content.With(database, tx.changes...))
 	}
 	return nil
@@ -54,7 +65,7 @@ func runStatements(w *world, t *tenant, database string, statements ...model.Sta
 // commit commits. If mayHaveEnded, the transaction need not exist any more.
 func (tx *openTransaction) commit(w *world, t *tenant, mayHaveEnded bool) {
 	o := w.send(t, request{route: "POST " + tx.path + "/commit", repeatable: true})
-	noteIfLeftOpen(w, t, o)
+	noteIfLeftOpen(w, t, o.OK())
 	forgotten := o.is(types.CodeUnknownOutcome) &&
 		(w.allow(forgottenCommit, time.Since(tx.began) > 10*time.Minute) || w.allow(fastLogTime, tx.agesFast && mayHaveEnded && !w.disturbed()))
 	if forgotten || mayHaveEnded && o.is(types.CodeConflict, types.CodeNotFound) {
@@ -79,7 +90,7 @@ func transaction(s step) {
 		tx.commit(s.world, t, mayAbort(s.world, t))
 	default:
 		o := s.send(t, request{route: "DELETE " + tx.path})
-		if noteIfLeftOpen(s.world, t, o); !o.OK() && !mayAbort(s.world, t) {
+		if noteIfLeftOpen(s.world, t, o.OK()); !o.OK() && !mayAbort(s.world, t) {
 			s.fail("progress", "a rollback of %s fails: %s", t, o)
 		}
 	}
@@ -135,7 +146,7 @@ func (api neo4jAPI) transaction(w *world, t *tenant, database string, first, sec
 	case !o.excused(w):
 		conclude(w, t, o, next)
 	}
-	noteIfLeftOpen(w, t, o)
+	noteIfLeftOpen(w, t, o.OK())
 }
 
 // killQuery has the operator end a write that waits for the lock of a transaction.

@@ -150,7 +150,7 @@ func toggleDatabase(s step) {
 // changeSchema creates and drops some indexes and constraints.
 func changeSchema(s step) {
 	t, database := inDatabase(s)
-	if s.allow(constraintWaits, t.open != nil && (s.neo4j || t.readCommitted)) {
+	if s.allow(constraintWaits, t.open != nil && s.mayReadCommitted(t)) {
 		t.open.commit(s.world, t, true)
 		t.open = nil
 		s.repair() // the outcome may be unknown
