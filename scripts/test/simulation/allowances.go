@@ -56,8 +56,8 @@ var (
 	oldClusterID    = granted("UPGRADE.md", "Below level 9 it reports usage to HiveHub under the old cluster id.")
 	lentTokens      = granted("specs/ledger.md", "Tokens that were lent in advance stay valid for their lease when the tenant's rate or burst is lowered.")
 	constraintWaits = granted("TRANSACTIONS.md", "| creates a constraint | has written under its label or type, and the other way round |")
-	idleLocks       = granted("TRANSACTIONS.md", "transaction delays writers of the same data until its [idle limit](#limits)")
-	locksOfLostNode = granted("TRANSACTIONS.md", "within 10 s")
+	idleLocks       = granted("TRANSACTIONS.md", "An idle transaction delays writers of the same data until its idle limit")
+	locksOfLostNode = granted("TRANSACTIONS.md", "When a node dies, the transactions of its connections end within 10 s")
 	timeNeedsRepair = granted("CLUSTER.md", "Once the clocks are right, `nexus cluster repair-time --yes` sets the cluster's time to theirs.")
 )
 
