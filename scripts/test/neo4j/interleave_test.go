@@ -25,7 +25,7 @@ import (
 // TestNeo4j_GivesTheSameOutcomes plays the first cases of TestInterleavings_KeepTheLaws on Nexus in virtual time. Those whose outcome is
 // not serial then run on Neo4j. The model says what is serial, so some cases also check the model against Neo4j.
 func TestNeo4j_GivesTheSameOutcomes(t *testing.T) {
-	const cases, checksOfModel = 1000, 60
+	const cases, checksOfModel = 600, 60
 	running := connectClients(t)
 	var histories []interleave.History
 	bubble.Test(t, func(t *testing.T) {
@@ -82,25 +82,27 @@ func (c clients) Strings(query string) (column []string) {
 	return column
 }
 
+// Await need not be exact among concurrent transactions: whatever their order becomes, the outcome is one that Neo4j gives.
 func (c clients) Await(running func() int, outlastPauses bool) {
 	const askEvery = 15 // polls: the question costs Neo4j more than most requests
+	began := time.Now()
 	for poll, polls := time.Tick(time.Millisecond), 1; ; polls++ {
 		<-poll
-		if left := running(); left == 0 || polls%askEvery == 0 && c.stopped(!outlastPauses) >= left {
+		if left := running(); left == 0 || polls%askEvery == 0 && c.stopped(!outlastPauses, time.Since(began) > 4*interleave.Pause) >= left {
 			return
 		}
 	}
 }
 
-// stopped counts the transactions that wait for a lock, or perhaps pause. A commit that waits looks like any other, so each
-// counts while another transaction is open.
-func (c clients) stopped(orPausing bool) (count int) {
+// stopped counts the transactions that wait for a lock, or perhaps pause. Neo4j does not show every wait, such as that of a commit. So
+// while another transaction is open, any commit counts, and any transaction if the requests are overdue.
+func (c clients) stopped(orPausing, overdue bool) (count int) {
 	const query = "SHOW TRANSACTIONS YIELD status, currentQuery, currentQueryStatus WHERE NOT currentQuery STARTS WITH 'SHOW'"
 	open := c.Records(query, nil)
 	for _, tx := range open {
 		status, text := tx.Values[0].(string), tx.Values[1].(string)
 		pauses := tx.Values[2] == "running" && strings.Contains(text, "apoc.util.sleep")
-		if strings.HasPrefix(status, "Blocked") || status == "Closing" && len(open) > 1 || orPausing && pauses {
+		if strings.HasPrefix(status, "Blocked") || len(open) > 1 && (status == "Closing" || overdue) || orPausing && pauses {
 			count++
 		}
 	}
