@@ -161,6 +161,7 @@ func TestReadCommitted_MergesOfOneRelationshipTakeTurns(t *testing.T) {
 	for name, pair := range map[string][2]string{
 		"a property":       {"MERGE (t)-[r:IN]->(c) SET r.role = 1", "MERGE (t)-[:IN {role: 1}]->(c)"},
 		"another value":    {"MERGE (t)-[r:IN {role: 2}]->(c) SET r.role = 1", "MERGE (t)-[:IN {role: 1}]->(c)"},
+		"a creation":       {"CREATE (t)-[:IN]->(c)", "MERGE (t)-[:IN]->(c)"},
 		"no direction":     {"MERGE (c)-[:IN {role: 1}]->(t)", "MERGE (t)-[:IN]-(c)"},
 		"part of a path":   {"MERGE (t)-[:IN]->(c)-[:OF]->(:New)", "MERGE (t)-[:IN]->(c)"},
 		"by APOC":          {"CALL apoc.merge.relationship(t, 'IN', {}, {role: 1}, c) YIELD rel FINISH", "MERGE (t)-[:IN {role: 1}]->(c)"},
@@ -178,6 +179,7 @@ func TestReadCommitted_MergesOfOneRelationshipTakeTurns(t *testing.T) {
 	}
 	for name, text := range map[string]string{
 		"other children": "MATCH (t:Tag) MERGE (t)-[:IN]->(:New {id: %d})",
+		"creations":      "MATCH (t:Tag), (c:Counter {id: 1}) CREATE (t)-[:IN {id: %d}]->(c)",
 		"other ends":     "MATCH (t:Tag), (c:Counter {id: %d}) MERGE (t)-[:IN]->(c)",
 	} {
 		tests[name] = func(l locking) {

@@ -30,8 +30,13 @@ func (d *Draft) CreateRelationship(typ string, from, to NodeID, props *value.Map
 	if err != nil {
 		return 0, err
 	}
-	d.m.locking.lockEnd(d.origin, from, false)
-	d.m.locking.lockEnd(d.origin, to, false)
+	if l := &d.m.locking; l.all {
+		l.lockEnd(d.origin, from, false)
+		l.lockEnd(d.origin, to, false)
+		if key, known := pairLock(d.origin, typ, from, to); known {
+			l.locker.Want(key)
+		}
+	}
 	strings := len(d.table.strings)
 	o := d.begin(opCreateRelationship, id)
 	o.names = append(o.names, d.table.ref(typ))

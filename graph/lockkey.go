@@ -14,7 +14,8 @@ import (
 //
 // Some keys are variants of a subject. Many may hold one variant, while nobody else holds another. Most subjects have a pair of
 // variants: those who change the relationships of a node against one who deletes it, and those who write under a label or type
-// against one who creates a constraint on it. The subject of MERGE at a node has a variant for each shape of pattern (MergeLock).
+// against one who creates a constraint on it, and those who create a relationship between two nodes against one who merges it. The
+// subject of MERGE at a node has a variant for each shape of pattern (MergeLock).
 type LockKey uint64
 
 // The two highest bits of a LockKey are its kind. That of an entity is its EntityKind.

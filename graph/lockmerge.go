@@ -16,7 +16,8 @@ import (
 // other's relationships too: MERGE (u)-[r:IN]->(g) SET r.role = 1 creates a match of MERGE (u)-[:IN {role: 1}]->(g). After
 // ReportAllLocks, a new relationship therefore has further keys, which leave the values out:
 //
-//   - If both ends are in the draft's base, one key for its type and both ends.
+//   - If both ends are in the draft's base, the rival of the key that every creation of that type between those ends has
+//     (pairLock). It has both keys then, and so waits for any creation of a possible match, by MERGE or not.
 //   - For each such end, a variant of the subject "this type at this node". The variant is the pattern's shape: its labels, types and
 //     property keys. So writers that merge different children of one parent in the same way do not wait for each other. All patterns
 //     without a new node have one shape, since the first key decides between them.
@@ -57,16 +58,23 @@ func (l *MergeLock) NewRelationship(id RelationshipID) {
 	if !locking.all {
 		return
 	}
-	typ, known := xxhash.Sum64String(g.names[typeNames].name(uint32(r.Type))), 0
+	typ := g.names[typeNames].name(uint32(r.Type))
 	for _, end := range [...]NodeID{r.Start, r.End} {
 		if l.draft.origin.hasNode(end) {
-			locking.ends = append(locking.ends, hashWith(typ, end))
-			known++
+			locking.ends = append(locking.ends, hashWith(xxhash.Sum64String(typ), end))
 		}
 	}
-	if known == 2 {
-		locking.locker.Want(hashLock(hashWith(hashWith(typ, min(r.Start, r.End)), max(r.Start, r.End))))
+	if key, known := pairLock(l.draft.origin, typ, r.Start, r.End); known {
+		locking.locker.Want(key.Rival())
 	}
+}
+
+// pairLock is the key for creating a relationship of a type between two nodes, in either direction; false unless a base has both.
+func pairLock(base *Graph, typ string, a, b NodeID) (LockKey, bool) {
+	if !base.hasNode(a) || !base.hasNode(b) {
+		return 0, false
+	}
+	return variantLock(hashWith(hashWith(xxhash.Sum64String(typ), min(a, b)), max(a, b)), 0), true
 }
 
 func hashWith(hash uint64, id NodeID) uint64 {

@@ -160,7 +160,7 @@ func (d drawing) merges() []statement {
 	w.undirected = d.oneIn(3)
 	switch d.IntN(8) {
 	case 0: // MERGE does not wait for it
-		return []statement{addRelationship(member, 1, 2)}
+		return []statement{addMember(1, 2)}
 	case 1, 2:
 		return []statement{mergeMember(2, 1, w)}
 	}

@@ -39,6 +39,7 @@ type mode int
 const (
 	locked  mode = iota // has the lock of an entity
 	merged              // has created a pattern with MERGE
+	created             // has created a relationship that a MERGE may look for
 	linked              // has created or deleted a relationship of a node
 	deleted             // has deleted a node
 	// publishing is the moment at which a commit changes the relationships of a node.
@@ -56,7 +57,7 @@ func entityKey(id int) string { return fmt.Sprint("entity ", id) }
 // excludes reports whether two transactions cannot have the claims at once.
 func (c claim) excludes(other claim) bool {
 	switch [2]mode{min(c.mode, other.mode), max(c.mode, other.mode)} {
-	case [2]mode{locked, locked}, [2]mode{merged, merged}, [2]mode{linked, deleted}, [2]mode{locked, publishing}:
+	case [2]mode{locked, locked}, [2]mode{merged, merged}, [2]mode{merged, created}, [2]mode{locked, created}, [2]mode{linked, deleted}, [2]mode{locked, publishing}:
 		return c.key == other.key
 	}
 	return false

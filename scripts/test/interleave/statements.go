@@ -27,6 +27,8 @@ type statement struct {
 	// links has the relationships that it may create or delete, and keys its locks of relationships and patterns.
 	links []entity
 	keys  []string
+	// creates is the key of a relationship that it creates and that a MERGE may look for, or "".
+	creates string
 	// checks is the label or type that it reads beyond what it locks, and writes the one that it changes.
 	checks, writes string
 }
@@ -182,6 +184,18 @@ func addRelationship(kind string, from, to int) statement {
 	e := entity{kind, from, to, 0}
 	s := newStatement("$pause CREATE (a)-[:"+kind+"]->(b) WITH 1 AS result", func(r *run) int { r.create(e); return 1 }, from, to)
 	s.links, s.writes = []entity{e}, kind
+	return s
+}
+
+// addMember creates what mergeMember looks for.
+func addMember(from, to int) statement {
+	s := addRelationship(member, from, to)
+	s.creates = pairKey(member, from, to)
+	effect := s.effect
+	s.effect = whenExist(s.binds, func(r *run) int {
+		r.claims = append(r.claims, claim{created, s.creates})
+		return effect(r)
+	})
 	return s
 }
 

@@ -109,6 +109,9 @@ func (c Case) claims(s statement) (claims []claim) {
 	for _, key := range s.keys {
 		claims = append(claims, claim{locked, key})
 	}
+	if s.creates != "" {
+		claims = append(claims, claim{created, s.creates})
+	}
 	for _, e := range links {
 		for _, end := range e.ends() {
 			claims = append(claims, claim{linked, entityKey(end)})
