@@ -26,7 +26,6 @@ var (
 	unknownOutcome = granted("HTTP.md", "| 409 `UNKNOWN_OUTCOME`, 500, a broken connection | unknown |")
 	unavailable    = granted("HTTP.md", "| 503 | this attempt was not applied |")
 	timedOut       = granted("HTTP.md", "A query that reaches a limit ends at once with 422 `QUERY_LIMIT_EXCEEDED`, and its write is not applied.")
-	lostStatement  = granted("TRANSACTIONS.md", "A *statement* can be `UNKNOWN_OUTCOME` too, when its response was lost between two nodes.")
 	// After an outage, log time follows a clock back. The hub's answers then look old.
 	hubExpired = granted("HIVEHUB_INTEGRATION.md", "By default reads continue and writes get 403 `CONTROL_PLANE_EXPIRED`.")
 )

@@ -137,7 +137,7 @@ func (c *contest) judge(w *world, t *tenant, how string, lostAt time.Time) {
 			fail("locks", "a transaction at another node fails")
 		case r.at != holder.at && r.ended.Sub(lostAt) > releaseTime:
 			fail("locks", "a transaction at another node ends only after "+r.ended.Sub(lostAt).String())
-		case r.at == holder.at && !r.mayFollowLoss(w):
+		case r.at == holder.at && !r.mayFollowLoss():
 			fail("locks", "a transaction fails with an error that drivers do not retry")
 		}
 	}
@@ -145,12 +145,12 @@ func (c *contest) judge(w *world, t *tenant, how string, lostAt time.Time) {
 
 // mayFollowLoss reports whether a Bolt client may get its error from a node that is lost. Drivers must retry it, unless the outcome
 // is unknown.
-func (r *racer) mayFollowLoss(w *world) bool {
+func (r *racer) mayFollowLoss() bool {
 	switch failure, answered := errors.AsType[*site.BoltFailure](r.err); {
 	case !answered:
 		return true
 	case failure.Code == "Neo.DatabaseError.Transaction.TransactionCommitFailed":
-		return len(r.Results) == len(r.Steps) || w.allow(lostStatement, true)
+		return len(r.Results) == len(r.Steps)
 	default:
 		return strings.HasPrefix(failure.Code, "Neo.TransientError.") || failure.Code == "Neo.ClientError.Cluster.NotALeader"
 	}

@@ -62,6 +62,9 @@ func (c *client) begin(ctx context.Context, node string, term uint64, p tenancy.
 	return TxInfo{}, refusal.New(refusal.NoLeader, "The leader's response was lost: begin again. If the leader did begin a transaction, it will expire").Because(err)
 }
 
+// errStatementLost ends a held transaction. Only its connection could commit it, so it is certain that nothing is applied.
+var errStatementLost = refusal.New(refusal.Conflict, "The leader's response to a statement was lost, and the transaction was rolled back. Nothing was applied: begin again")
+
 // execute runs a statement on the node where its transaction lives. If the response is lost, the statement may have become part
 // of the transaction, so it is not sent again.
 func (c *client) execute(ctx context.Context, id tx.ID, request statement.Input, writes bool, sink statement.Sink) (statement.Summary, error) {
@@ -80,6 +83,8 @@ func (c *client) execute(ctx context.Context, id tx.ID, request statement.Input,
 		return response.Summary, err
 	case c.machine.AppliedTerm() > id.Term, errors.Is(err, leader.ErrNotTaken):
 		return statement.Summary{}, c.outcomes.endedTermError(ctx, request.Principal, id)
+	case writes && id.Held:
+		return statement.Summary{}, errStatementLost
 	case writes:
 		return statement.Summary{}, refusal.New(refusal.UnknownOutcome, "The statement's response was lost, and the statement may or may not be part of the transaction: roll back and begin again")
 	}

@@ -3,6 +3,7 @@ package transaction
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"github.com/hivellm/nexus/api/leader"
@@ -157,6 +158,10 @@ func (t *HeldTx) run(ctx context.Context, query *cypher.Query, request statement
 	summary, err := statement.Summary{}, errMoveToLeader
 	if t.onLeader() {
 		summary, err = t.coordinator.route(ctx, t.leaderID, query, request, sink)
+		if errors.Is(err, errStatementLost) { // the statement may be part of the transaction
+			t.abandon()
+			t.end(ctx)
+		}
 	} else if t.readsLocally(query, request) {
 		summary, err = t.read(ctx, request, sink)
 	}
