@@ -71,6 +71,13 @@ check_package() {
 	machine systemctl kill --signal=KILL --kill-whom=main nexus
 	await unit_is NRestarts 1
 	await three_voters "${operator[@]}"
+	machine grep -E '^Max core file size +0 +0 ' "/proc/$(unit MainPID)/limits"
+	machine grep -x 00000000 "/proc/$(unit MainPID)/coredump_filter"
+	machine systemctl kill --signal=SEGV --kill-whom=main nexus # Go handles it, as it does a panic
+	await unit_is NRestarts 2
+	grep SIGSEGV $log
+	test -z "$(find root/var/lib -name 'core*' -type f -newer root/nexus.deb -not -path '*/dpkg/*')"
+	await three_voters "${operator[@]}"
 	machine systemctl stop nexus
 	unit_is ExecMainStatus 0
 	grep 'node is stopping' $log
