@@ -89,8 +89,12 @@ func (c *Config) oauthIdentity() string {
 		return "none"
 	}
 	s := c.Tokens.Settings().WithDefaults()
-	return fmt.Sprintf("the issuer %s, the audience %s, tenants by %s, and the claims %q", s.Issuer, s.Audience, s.TenantBy,
+	identity := fmt.Sprintf("the issuer %s, the audience %s, tenants by %s, and the claims %q", s.Issuer, s.Audience, s.TenantBy,
 		[]string{s.TenantClaim, s.PermissionsClaim, s.DatabasesClaim, s.MemoryScopeClaim})
+	if s.AcceptAtHash {
+		identity += ", also with at_hash"
+	}
+	return identity
 }
 
 // checkCanBeCell returns the cluster's description if it can be a cell.

@@ -65,6 +65,9 @@ func (s Settings) grantOf(payload []byte, registered jwt.Claims) (Grant, error) 
 	if c.ofIDToken() {
 		return Grant{}, errors.New("it is an ID token: send the access token")
 	}
+	if c["at_hash"] != nil && !s.AcceptAtHash {
+		return Grant{}, errors.New("it has the claim at_hash, like an ID token: send the access token. If the issuer's access tokens have it too, as Dex's do, the operator can set oauth.accept_at_hash")
+	}
 	if _, bound := c["cnf"]; bound {
 		return Grant{}, errors.New("it is bound to a client's key or certificate (DPoP, mutual TLS), which is not supported")
 	}
@@ -114,10 +117,10 @@ func decodeClaims(payload []byte) (c claims, err error) {
 	return c, nil
 }
 
-// ofIDToken reports whether the claims are an ID token's, whose audience may include the API's. OpenID Connect defines the hashes only for
+// ofIDToken reports whether the claims are an ID token's, whose audience may include the API's. OpenID Connect defines c_hash only for
 // those. Zitadel gives only them auth_time, while other providers put it into access tokens too.
 func (c claims) ofIDToken() bool {
-	if c["at_hash"] != nil || c["c_hash"] != nil {
+	if c["c_hash"] != nil {
 		return true
 	}
 	for name := range c {

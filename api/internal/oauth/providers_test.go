@@ -85,6 +85,21 @@ func TestExplain_ReadsProvidersClaimsAsVerifyDoes(t *testing.T) {
 	}
 }
 
+func TestVerify_AcceptsAtHashWithTheSetting(t *testing.T) {
+	t.Parallel()
+	p := oidctest.Start(t, nil)
+	s := settingsOf(p.URL)
+	if _, err := start(t, s).Verify(p.Token(usual("at_hash", "a"))); !strings.Contains(fmt.Sprint(err), "oauth.accept_at_hash") {
+		t.Errorf("without the setting: got %v, want its name", err)
+	}
+	s.AcceptAtHash = true
+	for claim, accepted := range map[string]bool{"at_hash": true, "c_hash": false} {
+		if _, err := start(t, s).Verify(p.Token(usual(claim, "a"))); (err == nil) != accepted {
+			t.Errorf("with the setting and %s: got %v", claim, err)
+		}
+	}
+}
+
 func TestScopesFor_AddsOneThatGrantsThePermission(t *testing.T) {
 	s := Settings{Scopes: []string{"api://n/nexus.read", "openid"}}
 	for permission, added := range map[string][]string{

@@ -35,6 +35,8 @@ type Settings struct {
 	PermissionsClaim string
 	// DatabasesClaim and MemoryScopeClaim, if set, bind every token.
 	DatabasesClaim, MemoryScopeClaim string
+	// AcceptAtHash accepts tokens with the claim at_hash, which otherwise marks an ID token. Dex's access tokens have it.
+	AcceptAtHash bool
 }
 
 // WithDefaults returns the effective settings.

@@ -36,9 +36,13 @@ func (c *Config) checkOAuth(where string) error {
 // sharedOAuth returns what Shared adds while OAuth is on.
 func (c *Config) sharedOAuth() map[string]any {
 	o := c.OAuth.WithDefaults()
-	return map[string]any{
+	values := map[string]any{
 		"oauth.jwks_url": o.KeysURL, "oauth.resource": o.Resource, "oauth.audience": o.Audience, "oauth.metadata_url": o.MetadataURL,
 		"oauth.scopes": append([]string{}, o.Scopes...), "oauth.tenant_claim": o.TenantClaim, "oauth.tenant_by": o.TenantBy,
 		"oauth.permissions_claim": o.PermissionsClaim, "oauth.databases_claim": o.DatabasesClaim, "oauth.memory_scope_claim": o.MemoryScopeClaim,
 	}
+	if o.AcceptAtHash { // earlier releases do not know the key
+		values["oauth.accept_at_hash"] = true
+	}
+	return values
 }

@@ -22,6 +22,7 @@ func TestSettings_EachIsTheNodesOrTheClusters(t *testing.T) {
 	c := defaults()
 	c.HiveHub.URL, c.HiveHub.Contract, c.OAuth.Issuer = "https://hub.example", hivehub.ContractPublished, "https://issuer.example"
 	c.Cypher, c.Isolation = "neo4j", "read-committed"
+	c.OAuth.AcceptAtHash = true
 	shared := c.Shared()
 	for _, s := range settings {
 		_, clusters := shared[s.key]
