@@ -87,6 +87,8 @@ func checkDisk(f *facts, m raft.Member) Finding {
 	if m.DiskTotal > 0 {
 		free += " of " + Size(m.DiskTotal)
 	}
+	room := m.DiskFree - min(m.DiskFree, m.DiskNeeded)
+	capacity := m.DiskTotal - min(m.DiskTotal, m.DiskNeeded)
 	switch {
 	case m.DiskStall > 0:
 		return Failure.Because("%s", diskStall(m)).Next(remedyStall)
@@ -97,8 +99,8 @@ func checkDisk(f *facts, m raft.Member) Finding {
 	case lacksRoomForSnapshot(f, m) > 0:
 		return Warning.Because("%s: after a long absence it would have no room for a snapshot, even without its store; %s are missing", free, Size(lacksRoomForSnapshot(f, m))).
 			Next("enlarge its disk, or make the others' stores smaller: nexus cluster erase")
-	case m.DiskFree < m.DiskTotal/100*leastFreePercent:
-		return Warning.Because("%s, less than %d %%", free, leastFreePercent).Next("free space on its disk or enlarge it")
+	case room < capacity/100*leastFreePercent:
+		return Warning.Because("%s, of which data can take %s: less than %d %% of its space", free, Size(room), leastFreePercent).Next("free space on its disk or enlarge it")
 	}
 	return OK.Because("%s", free)
 }

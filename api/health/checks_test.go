@@ -96,6 +96,7 @@ func TestChecks_NameEachFault(t *testing.T) {
 			w.e.Issuer = oauth.IssuerStatus{URL: "id", Keys: 1, Age: time.Hour, Error: "404"}
 		}},
 		{"warning disks n1", func(w *world) { w.m.DiskFree = 100 }},
+		{"warning disks n1", func(w *world) { w.m.DiskNeeded = 450 }},
 		{"writes that add data are refused\nfailure disks n1", func(w *world) { w.m.Disk = reserve.Low }},
 		{"failure disks n1", func(w *world) { w.e.AuditFails = true }},
 		{"warning clocks n1", func(w *world) { w.m.ClockOffset = -time.Second }},

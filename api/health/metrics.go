@@ -63,6 +63,7 @@ func (g gauges) own(status raft.Status, m raft.Member) {
 		add("nexus_build_info", "Always 1; the labels name the node and its binary.", 1)
 	g.add("nexus_disk_free_bytes", "Free space on the disk of the data directory.", float64(m.DiskFree))
 	g.add("nexus_disk_total_bytes", "Size of that disk.", float64(m.DiskTotal))
+	g.add("nexus_disk_needed_bytes", "Free space below which writes that add data are refused.", float64(m.DiskNeeded))
 	g.add("nexus_disk_stall_seconds", "How long a stalled call to this node's disk has taken so far; 0 if there is none.", m.DiskStall.Seconds())
 	g.flag("nexus_disk_short", "1 while this node's disk is below its reserve.", m.Disk.Short())
 	g.add("nexus_clock_offset_seconds", "How far this node's clock is ahead of the members' median.", clockOffset(status, m).Seconds())

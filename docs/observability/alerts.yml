@@ -60,11 +60,11 @@ groups:
           summary: "{{ $labels.peer }} is {{ $value }} entries behind"
           runbook: docs/observability/RUNBOOKS.md#nexusnodebehind
       - alert: NexusDiskFilling
-        expr: nexus_disk_free_bytes / nexus_disk_total_bytes < 0.2
+        expr: (nexus_disk_free_bytes - nexus_disk_needed_bytes) / (nexus_disk_total_bytes - nexus_disk_needed_bytes) < 0.2 or nexus_disk_free_bytes / nexus_disk_total_bytes < 0.2
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Less than 20 % of the disk of {{ $labels.instance }} is free"
+          summary: "Less than 20 % of the space for data on {{ $labels.instance }} is left"
           runbook: docs/observability/RUNBOOKS.md#nexusdiskfilling
       - alert: NexusDiskShort
         expr: nexus_disk_short == 1

@@ -102,6 +102,9 @@ func (r *Reserve) Measured() (freeBytes, totalBytes uint64) {
 	return space.FreeBytes, space.TotalBytes
 }
 
+// NeededBytes returns the free space below which data must not grow. It never waits for the disk.
+func (r *Reserve) NeededBytes() uint64 { return r.mark(r.State()) }
+
 // Pledge sets how much of the free space is promised to files that will grow even while the disk is short. It counts as used where
 // data or spare files could take it. It does not make the disk Full, and a compaction or a snapshot may borrow it.
 func (r *Reserve) Pledge(sizeBytes uint64) { r.pledgedBytes.Store(sizeBytes) }

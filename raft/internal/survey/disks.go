@@ -58,6 +58,14 @@ func (m *Monitor) tight() bool {
 	return measured && disk.Tight()
 }
 
+// neededBytes returns the free space below which this node's data must not grow; 0 if its disk is not watched.
+func (m *Monitor) neededBytes() uint64 {
+	if disk, measured := m.config.Disk.(interface{ NeededBytes() uint64 }); measured {
+		return disk.NeededBytes()
+	}
+	return 0
+}
+
 // SlowestApplied returns the lowest applied index of the other healthy members in the last survey; the largest number for none.
 func (m *Monitor) SlowestApplied() uint64 {
 	lowest := uint64(math.MaxUint64)

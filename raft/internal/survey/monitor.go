@@ -145,6 +145,7 @@ func (m *Monitor) describe(server hraft.Server, answer *Report, status Status) M
 		member.State, member.Name, member.HTTP, member.Version = StateAlive, answer.Name, answer.HTTP, answer.Version
 		member.Bolt, member.Revision, member.ClockOffset = answer.Bolt, answer.Revision, answer.clockOffset
 		member.Disk, member.DiskTotal, member.diskTight = answer.Disk, answer.DiskTotal, answer.DiskTight
+		member.DiskNeeded = answer.DiskNeeded
 		member.CertificateExpiry, member.AuthorityExpiry = answer.CertificateExpiry, answer.AuthorityExpiry
 		member.Peer, member.AppliedIndex, member.DiskFree = answer.Peer, answer.Applied, answer.DiskFree
 		member.ResidentBytes, member.Level = answer.Resident, max(firstLevel, answer.Level)

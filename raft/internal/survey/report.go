@@ -34,6 +34,7 @@ type Report struct {
 	Revision          string                          `msgpack:"revision"`
 	Disk              reserve.State                   `msgpack:"disk"`
 	DiskTotal         uint64                          `msgpack:"disk_total"`
+	DiskNeeded        uint64                          `msgpack:"disk_needed,omitempty"`
 	DiskTight         bool                            `msgpack:"disk_tight,omitempty"`
 	DiskStall         time.Duration                   `msgpack:"disk_stall,omitempty"`
 	Damaged           bool                            `msgpack:"damaged,omitempty"`
@@ -98,6 +99,7 @@ func (m *Monitor) ownReport() Report {
 	status.Term, status.Followers = m.engine.Raft().CurrentTerm(), m.followers()
 	status.CertificateExpiry, status.AuthorityExpiry = m.config.TLS.Expiry()
 	status.DiskFree, status.DiskTotal = m.config.Space()
+	status.DiskNeeded = m.neededBytes()
 	status.Damaged = m.config.Damaged != nil && m.config.Damaged()
 	if m.config.ResidentBytes != nil {
 		status.Resident = m.config.ResidentBytes()

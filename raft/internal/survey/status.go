@@ -38,6 +38,7 @@ type Member struct {
 	Revision                           string
 	Disk                               reserve.State
 	DiskTotal                          uint64 // bytes
+	DiskNeeded                         uint64 // the free bytes below which data must not grow
 	diskTight                          bool
 	ClockOffset                        time.Duration // how far its clock is ahead of this node's
 	CertificateExpiry, AuthorityExpiry time.Time
