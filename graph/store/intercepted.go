@@ -153,6 +153,16 @@ func (f *interceptedFile) WriteAt(data []byte, offset int64) (int, error) {
 	return files.Get(f.system, f.call(files.Write, offset, int64(len(data))), func() (int, error) { return f.File.WriteAt(data, offset) })
 }
 
+// Preallocate implements vfs.File.
+func (f *interceptedFile) Preallocate(offset, length int64) error {
+	return f.system.Do(f.call(files.Allocate, offset, length), func() error { return f.File.Preallocate(offset, length) })
+}
+
+// Prefetch implements vfs.File.
+func (f *interceptedFile) Prefetch(offset, length int64) error {
+	return f.system.Do(f.call(files.Read, offset, length), func() error { return f.File.Prefetch(offset, length) })
+}
+
 // Stat implements vfs.File.
 func (f *interceptedFile) Stat() (vfs.FileInfo, error) {
 	return files.Get(f.system, f.call(files.Stat, 0, 0), f.File.Stat)

@@ -51,7 +51,8 @@ func (o Options) AwaitRoom(await func() bool) Options {
 		for waits := 0; ; waits++ {
 			err := run()
 			final := call.Op == files.Sync || call.Op == files.WriteBack || call.Op == files.Close // the kernel may have dropped the data
-			if final || waits == maxRoomWaits || !errors.Is(err, syscall.ENOSPC) && !errors.Is(err, syscall.EDQUOT) || !await() {
+			optional := call.Op == files.Allocate                                                  // Pebble goes on without it
+			if final || optional || waits == maxRoomWaits || !errors.Is(err, syscall.ENOSPC) && !errors.Is(err, syscall.EDQUOT) || !await() {
 				return err
 			}
 		}
