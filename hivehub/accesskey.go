@@ -101,8 +101,12 @@ func (c *Client) ValidateKey(ctx context.Context, key AccessKey) (ValidatedKey, 
 			return wait(ctx)
 		})
 	}
-	data, err := c.do(ctx, request{
-		call: callValidate, path: callTable[callValidate].path, body: map[string]string{"access_key": key.Text.Reveal()}, idempotency: rand.Text(),
+	var data []byte
+	err := c.confirmed(ctx, func() (err error) {
+		data, err = c.do(ctx, request{
+			call: callValidate, path: callTable[callValidate].path, body: map[string]string{"access_key": key.Text.Reveal()}, idempotency: rand.Text(),
+		})
+		return err
 	})
 	if failed, ok := errors.AsType[*CallError](err); ok {
 		failed.Message = ""
@@ -111,7 +115,7 @@ func (c *Client) ValidateKey(ctx context.Context, key AccessKey) (ValidatedKey, 
 				return ValidatedKey{}, err
 			}
 		}
-		if rejectsKey(failed.Status) {
+		if failed.Kind != ErrServiceUnavailable && rejectsKey(failed.Status) {
 			failed.Cause = ErrKeyRejected
 		}
 	}

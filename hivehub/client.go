@@ -1,9 +1,11 @@
 package hivehub
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -304,7 +306,13 @@ func (c *Client) Key(ctx context.Context, keyID string) (Key, error) {
 	done := make(chan outcome, 1)
 	go func() {
 		defer c.finish()
-		value, err, _ := c.flights.Do(keyID, func() (any, error) { return c.getKey(c.lifetime, keyID) })
+		value, err, _ := c.flights.Do(keyID, func() (any, error) {
+			key, err := c.getKey(c.lifetime, keyID)
+			if errors.Is(err, ErrNotFound) { // which is remembered, and may be a proxy's
+				err = cmp.Or(c.CheckReached(c.lifetime), err)
+			}
+			return key, err
+		})
 		key, _ := value.(Key)
 		done <- outcome{key, err}
 	}()

@@ -59,6 +59,9 @@ func (s *testReconciler) respond(r *http.Request) (int, string, error) {
 	if s.failStatus != 0 {
 		return s.failStatus, `{"error":"down"}`, nil
 	}
+	if r.URL.Path == "/health" {
+		return 200, `{"status":"ok"}`, nil
+	}
 	body, ok := s.responses[r.URL.RequestURI()]
 	if !ok {
 		return 404, `{"error":"none"}`, nil

@@ -61,7 +61,7 @@ func (p *Plane) PlanOf(ctx context.Context, userID string) (string, error) {
 		route = p.poller.Route
 	}
 	switch quota, err := p.config.Client.UserLimits(ctx, route, userID); {
-	case errors.Is(err, hivehub.ErrNotFound):
+	case errors.Is(err, hivehub.ErrNotFound) && p.config.Client.CheckReached(ctx) == nil:
 		return "", tenancy.ErrInvalidToken
 	case err != nil:
 		return "", fmt.Errorf("%w: %v", ErrNotAsked, err)

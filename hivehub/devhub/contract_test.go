@@ -71,8 +71,8 @@ func TestContract_EveryCall(t *testing.T) {
 		t.Errorf("another hub's cursor: got %v, want ErrBadRequest", err)
 	}
 	calls := r.must(200, "GET", "/dev/calls", serviceKey, "")
-	if calls["GET /api/internal/nexus/user/{userId}/quota"] != 3.0 || calls["GET /health"] != 1.0 {
-		t.Errorf("counted %v, want 3 calls for quotas and 1 for health", calls)
+	if calls["GET /api/internal/nexus/user/{userId}/quota"] != 3.0 || calls["GET /health"] != 2.0 {
+		t.Errorf("counted %v, want 3 calls for quotas and 2 for health, one of them after the unknown key", calls)
 	}
 }
 

@@ -198,6 +198,10 @@ func (t *term) readUser(ctx context.Context, c class, userID string) (hivehub.Us
 			return known, fmt.Errorf("%w: %w", err, errUnconfirmed)
 		}
 		quota, err = t.readLimits(ctx, c, userID) // the route may have come back in between
+	} else if errors.Is(err, hivehub.ErrNotFound) && !isKnown {
+		if err := t.Client.CheckReached(t.pacer.paced(ctx, c)); err != nil {
+			return known, err
+		}
 	}
 	ended := errors.Is(err, hivehub.ErrNotFound) || errors.Is(err, hivehub.ErrNoLimits) && quota.Status != "" && quota.Status != tenancy.StatusActive
 	switch {
