@@ -130,8 +130,14 @@ func (g *Gate) Count(p tenancy.Principal, traffic Traffic) {
 	g.count(p, meter.RequestCost{BytesIn: traffic.BytesIn, BytesOut: traffic.BytesOut})
 }
 
-// CountRun records the rows and the time of a query that began at began. A query that failed counts its time only if a limit
-// ended it.
+// CountWork records the rows that a query has returned, and the time for which it ran.
+func (g *Gate) CountWork(p tenancy.Principal, rows uint64, ran time.Duration) {
+	g.count(p, meter.RequestCost{RowsOut: rows, ComputeUs: uint64(ran.Microseconds())})
+}
+
+// CountRun is CountWork, but counts all time since began for a query that has reached a limit, and nothing for another error.
+//
+// Deprecated: that includes waits. Use CountWork.
 func (g *Gate) CountRun(p tenancy.Principal, rows uint64, compute time.Duration, began time.Time, err error) {
 	done := meter.RequestCost{RowsOut: rows, ComputeUs: uint64(compute.Microseconds())}
 	if err != nil {

@@ -94,7 +94,7 @@ type Result struct {
 	Summary  cypher.Summary
 	Index    uint64
 	Replayed bool
-	// Compute is the duration of the query's last execution. It is zero for a replayed result.
+	// Compute is the duration of the query's last execution, with its waits for time slices. It is zero for a replayed result.
 	Compute time.Duration
 }
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/lane"
@@ -59,13 +58,13 @@ func (e *Engine) writeInBatches(ctx context.Context, r *statement.Run, term uint
 	defer base.Release()
 	b := &batches{engine: e, ctx: ctx, run: r, term: term, index: max(index, base.Index)}
 	defer func() { b.newest.Release() }()
-	rows, began := lane.NewRowBuffer(r.Encoder().AppendRow, r.Options.Limits.MaxMemoryBytes), time.Now()
+	rows := lane.NewRowBuffer(r.Encoder().AppendRow, r.Options.Limits.MaxMemoryBytes)
 	summary, err := cypher.Transact(ctx, r.Query, base.Graph, r.Options, b, rows)
 	if err != nil {
 		return Summary{}, b.after(r.EndCause(ctx, err))
 	}
 	result := rows.Result()
-	result.Summary, result.Index, result.Compute = summary, b.index, time.Since(began)
+	result.Summary, result.Index = summary, b.index
 	delivered, err := e.deliver(r, result, sink)
 	if err != nil {
 		return Summary{}, b.after(err)

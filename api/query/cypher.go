@@ -38,7 +38,6 @@ func (e *Engine) cypher(ctx context.Context, request Request, sink Sink) (Summar
 		return Summary{}, err
 	}
 	if err := r.StageFiles(ctx, false); err != nil {
-		e.gate.CountRun(request.Principal, 0, 0, r.Started, err)
 		r.Count(&Summary{}, err)
 		return Summary{}, err
 	}
@@ -51,10 +50,10 @@ func (e *Engine) cypher(ctx context.Context, request Request, sink Sink) (Summar
 			summary, err = Summary{Consistency: r.Consistency(), Node: e.node.Self().Name, Leader: e.leader.Name(), Rows: enough.Rows}, nil
 		}
 	}
-	e.gate.CountRun(request.Principal, summary.Rows, summary.Compute, r.Started, err)
 	if r.Count(&summary, err); err != nil {
 		return Summary{}, r.EndCause(ctx, err)
 	}
+	e.gate.CountWork(request.Principal, summary.Rows, summary.Compute)
 	summary.Notifications = append(summary.Notifications, r.Notifications...)
 	summary.Elapsed, summary.Effect = time.Since(r.Started), r.Query.Effect()
 	return summary, nil

@@ -110,7 +110,7 @@ func (e *Engine) evaluate(ctx context.Context, r *statement.Run, index uint64, s
 		return Summary{}, err
 	}
 	defer func() { pinned.Release() }()
-	rows, began := statement.NewRowSink(sink, r.Encoder()), time.Now()
+	rows := statement.NewRowSink(sink, r.Encoder())
 	rows.ChargeVersionTo(r, e.machine)
 	done, err := cypher.Read(ctx, r.Query, pinned.Graph, r.Options, rows)
 	if errors.Is(err, graph.ErrBuilding) && !rows.Started() { // the query needs an index that this node is still building
@@ -125,7 +125,7 @@ func (e *Engine) evaluate(ctx context.Context, r *statement.Run, index uint64, s
 	} else if err != nil {
 		return Summary{}, err
 	}
-	summary.Rows, summary.Compute = done.Rows, time.Since(began)
+	summary.Rows, summary.Compute = done.Rows, r.Running.Ran()
 	summary.Stats, summary.Notifications, summary.Plan = done.Stats, done.Notifications, done.Plan
 	summary.Bookmark = e.consistency.Bookmark(r.Input.Principal.Tenant(), max(index, pinned.Index))
 	summary.Leader = e.leader.Name()

@@ -72,6 +72,7 @@ func (e *Engine) runRemote(ctx context.Context, remote Hop, sink Sink) (Summary,
 	}
 	summary, err := e.runForwarded(ctx, r, remote, sink)
 	if err != nil {
+		r.BillFailure(err)
 		return Summary{}, r.EndCause(ctx, err)
 	}
 	summary.Notifications = append(summary.Notifications, r.Notifications...)

@@ -3,7 +3,6 @@ package query
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/graph"
@@ -29,13 +28,13 @@ func (e *Engine) View(ctx context.Context, request Request, view Viewer) error {
 		return e.Explain(err)
 	}
 	if err = e.catchUp(ctx, r); err == nil {
-		began := time.Now()
 		err = e.view(ctx, r, view)
-		e.gate.CountRun(request.Principal, 0, time.Since(began), r.Started, err)
 	}
 	if err != nil {
+		r.BillFailure(err)
 		return e.Explain(r.EndCause(ctx, err))
 	}
+	e.gate.CountWork(request.Principal, 0, r.Running.Ran())
 	return nil
 }
 

@@ -118,7 +118,7 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink Sink) (Summa
 		Consistency: Strong,
 		Replayed:    result.Replayed,
 		Rows:        uint64(len(result.Rows)),
-		Compute:     result.Compute,
+		Compute:     r.Running.Ran(),
 	}, nil
 }
 

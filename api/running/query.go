@@ -153,6 +153,9 @@ func (q *Query) Over() { q.work.stop() }
 // State returns the query's current activity.
 func (q *Query) State() State { return State(q.state.Load()) }
 
+// Ran returns the query's processor time, without its waits for time slices or anything else. Over must have followed its last checkpoint.
+func (q *Query) Ran() time.Duration { return time.Duration(q.used.Load()) }
+
 // Cost returns when the query began, its processor time so far, and the most memory that a checkpoint has seen.
 func (q *Query) Cost() (began time.Time, processor time.Duration, peakBytes int64) {
 	return q.started, time.Duration(q.used.Load()), q.peak.Load()

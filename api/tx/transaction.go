@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -116,6 +117,7 @@ type Transaction struct {
 	giveBack   func(unused [2]graph.Block)
 	reserved   [2]uint64       // size of the last block, by kind
 	statement  context.Context // the running statement's
+	pacer      exec.Pacer      // the running statement's; may be nil
 	busy       time.Duration
 	defined    int // schema commands that changed something
 	stats      cypher.Stats
@@ -186,6 +188,9 @@ const (
 // block reserves the draft's next ids.
 func (t *Transaction) block(kind graph.EntityKind) (graph.Block, error) {
 	size := min(max(2*t.reserved[kind], firstBlock), lastBlock)
+	if t.pacer != nil {
+		t.pacer.Over() // the lane may be busy
+	}
 	began := time.Now()
 	block, err := t.reserve(t.statement, kind, size)
 	t.waited += time.Since(began)
@@ -246,8 +251,11 @@ func (t *Transaction) write(ctx context.Context, q *cypher.Query, opts cypher.Op
 	ctx, cancel := context.WithTimeout(ctx, MaxBusy-t.busy)
 	defer cancel()
 	started := time.Now()
-	t.statement = ctx
-	defer func() { t.statement, t.busy = nil, t.busy+time.Since(started) }()
+	t.statement, t.pacer = ctx, opts.Pacer
+	defer func() {
+		t.statement, t.pacer = nil, nil
+		t.busy += time.Since(started)
+	}()
 	saved, before := t.draft.Savepoint(), t.draft.Operations()
 	summary, err := recovered(func() (cypher.Summary, error) { return cypher.Write(ctx, q, t.draft, opts, sink) })
 	if err == nil && check != nil {

@@ -70,6 +70,8 @@ const (
 	LevelTemporaryKeys = 22
 	// LevelPartialMonths deletes the past months of a returning tenant that lack its usage in other cells.
 	LevelPartialMonths = 22
+	// LevelBilledWhereRun says that no node bills a query that it has forwarded and that has failed. Apply decides as before.
+	LevelBilledWhereRun = 23
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 23

@@ -3,8 +3,8 @@ package bulk
 import (
 	"context"
 	"io"
-	"time"
 
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/transfer/export"
 	"github.com/hivellm/nexus/fsm"
@@ -22,7 +22,7 @@ func (x *Transfers) Export(ctx context.Context, t Transfer, what export.Export, 
 }
 
 func (x *Transfers) export(ctx context.Context, t Transfer, what export.Export, out io.Writer) (uint64, error) {
-	p, began := t.Principal, time.Now()
+	p := t.Principal
 	_, database, err := x.findDatabase(ctx, t, tenancy.FunctionDataExport)
 	if err != nil {
 		return 0, err
@@ -47,22 +47,21 @@ func (x *Transfers) export(ctx context.Context, t Transfer, what export.Export, 
 	q.PinVersion(fsm.PinnedVersion{Machine: x.machine, Place: fsm.Place{Tenant: p.Tenant(), Database: database.Number}, Graph: pinned.Graph})
 	client := &yieldingWriter{out: out, query: q}
 	items, err := what.Write(ctx, client, pinned.Graph, func() error { return q.Pace(0, 0) })
-	x.gate.CountRun(p, items, time.Since(began)-client.waited, began, err)
+	if err == nil || refusal.CodeOf(err) == refusal.QueryLimitExceeded {
+		q.Over()
+		x.gate.CountWork(p, items, q.Ran())
+	}
 	return items, err
 }
 
-// yieldingWriter gives up the query's time slice during each write, which may block on the client, and measures that wait.
+// yieldingWriter gives up the query's time slice during each write, which may block on the client.
 type yieldingWriter struct {
-	out    io.Writer
-	query  *running.Query
-	waited time.Duration
+	out   io.Writer
+	query *running.Query
 }
 
 // Write implements io.Writer.
 func (w *yieldingWriter) Write(p []byte) (int, error) {
 	w.query.Over()
-	began := time.Now()
-	n, err := w.out.Write(p)
-	w.waited += time.Since(began)
-	return n, err
+	return w.out.Write(p)
 }

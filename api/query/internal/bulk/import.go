@@ -99,10 +99,11 @@ func (x *Transfers) sendStep(ctx context.Context, t Transfer, s step.Step) (rece
 		return receipt, statement.ErrSystemWrite
 	}
 	summary, err := x.write(ctx, r, new(lastRow))
-	x.gate.CountRun(t.Principal, 0, summary.Compute, r.Started, err)
 	if err != nil {
+		r.BillFailure(err)
 		return receipt, r.EndCause(ctx, err)
 	}
+	x.gate.CountWork(t.Principal, 0, summary.Compute)
 	written, err := stepRecordOf(summary.Notifications)
 	if err != nil {
 		return receipt, err

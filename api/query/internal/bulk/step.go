@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/query/internal/relay"
@@ -64,7 +63,7 @@ func NewStepWriter(machine *fsm.Machine, lanes *lane.Lanes, preparer *statement.
 
 // Write applies the step that r carries, in this node's lane for term. The result's only notification is the stepRecord.
 func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.RequestID, term uint64) (lane.Result, error) {
-	s, sent, compute := stepOf(r), 0, time.Duration(0)
+	s, sent := stepOf(r), 0
 	in := step.Lane{Pace: func() error { return r.Running.Pace(0, 0) }, PartsSent: func() int { return sent }}
 	var ids footprinter
 	in.Created = ids.create
@@ -91,9 +90,8 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 			return cypher.Summary{}, errImportRestored
 		}
 		in.Draft, ids = draft, footprinter{} // the lane may run a job again
-		began := time.Now()
 		receipt, err := step.Apply(s, in)
-		if compute = time.Since(began); err != nil {
+		if err != nil {
 			return cypher.Summary{}, err
 		}
 		after := &counter{graph: draft.Graph(), pace: in.Pace}
@@ -111,7 +109,6 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 	if err != nil {
 		return lane.Result{}, err
 	}
-	result.Compute = compute
 	return result, nil
 }
 

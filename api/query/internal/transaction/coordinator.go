@@ -153,10 +153,10 @@ func (c *Coordinator) runCharged(ctx context.Context, given statement.Request, q
 	if enough := (*statement.EnoughError)(nil); errors.As(err, &enough) && !query.Writes() { // another node served the read, and its summary was not received
 		summary, err = statement.Summary{Node: c.node.Self().Name, Leader: c.leader.Name(), Rows: enough.Rows}, nil
 	}
-	c.gate.CountRun(request.Principal, summary.Rows, summary.Compute, started, err)
 	if err != nil {
 		return statement.Summary{}, c.explainer.Explain(err)
 	}
+	c.gate.CountWork(request.Principal, summary.Rows, summary.Compute)
 	summary.Elapsed, summary.Effect = time.Since(started), query.Effect()
 	return summary, nil
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"sync/atomic"
-	"time"
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/internal/lock"
@@ -211,7 +210,6 @@ func (h *host) runPrepared(ctx context.Context, r *statement.Run, transaction *t
 	if err := r.StageFiles(ctx, true); err != nil {
 		return statement.Summary{}, err
 	}
-	began, waited := time.Now(), transaction.Waited()
 	done, err := transaction.Run(ctx, r.Query, r.Options, rows)
 	if enough := (*statement.EnoughError)(nil); errors.As(err, &enough) && !r.Query.Writes() {
 		done.Rows = enough.Rows
@@ -219,7 +217,7 @@ func (h *host) runPrepared(ctx context.Context, r *statement.Run, transaction *t
 		return statement.Summary{}, r.EndCause(ctx, err)
 	}
 	return statement.Summary{
-		Rows: done.Rows, Compute: time.Since(began) - (transaction.Waited() - waited),
+		Rows: done.Rows, Compute: r.Running.Ran(),
 		Stats: done.Stats, Notifications: append(done.Notifications, r.Notifications...), Plan: done.Plan,
 		Node: h.node.Self().Name, Leader: h.leader.Name(),
 	}, nil

@@ -1,0 +1,37 @@
+package api_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// In virtual time work takes no time, so all that these statements could be billed is their waiting.
+func TestCompute_LeavesWaitsOut(t *testing.T) {
+	withIsolation(t, apitest.Options{}, tenancy.ReadCommitted, map[string]func(locking){"ann": func(l locking) {
+		const sleep = "CALL apoc.util.sleep(500) "
+		h := l.hold(query.TxSpec{})
+		for name, got := range map[string]*answer{
+			"a read":                       must(l.T, l.at, l.key, sleep+"RETURN 1"),
+			"a write":                      must(l.T, l.at, l.key, sleep+"CREATE ()"),
+			"batches":                      must(l.T, l.at, l.key, sleep+"CALL () { CREATE () } IN TRANSACTIONS"),
+			"a statement of a transaction": h.mustRun(sleep+raiseFirst, "[1]"),
+		} {
+			if got.summary.Compute != 0 {
+				l.Errorf("%s is billed %v", name, got.summary.Compute)
+			}
+		}
+		_, err := ask(l.at, l.key, query.Request{Query: raiseFirst, Timeout: time.Second})
+		wantCode(l.T, "a wait for a lock", err, refusal.QueryLimitExceeded)
+		h.mustCommit()
+		time.Sleep(time.Minute)
+		usage, err := l.leader.Service.UsageOf(l.Context(), apitest.Authenticate(l, l.leader, l.key))
+		if err != nil || usage.Running().Totals.Writes == 0 || usage.Running().Totals.ComputeMs != 0 {
+			l.Errorf("got %+v and error %v, want no compute time", usage, err)
+		}
+	}})
+}
