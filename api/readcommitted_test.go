@@ -114,6 +114,24 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 			holder.mustCommit()
 			l.single("MATCH (p:Post) RETURN count(p)", "[0]")
 		},
+		"two link and update in one statement": func(l locking) {
+			const follow = "MATCH (a:Counter {id: %d}), (b:Counter {id: %d}) CREATE (a)-[:F]->(b) SET a.n = a.n + 1"
+			first, second := l.begin(fmt.Sprintf(follow, 1, 2), ""), l.hold(query.TxSpec{})
+			waiting := l.waitsIn(second, fmt.Sprintf(follow, 2, 1))
+			first.mustCommit()
+			waiting.returns("")
+			second.mustCommit()
+		},
+		"a creation under the locks of both ends": func(l locking) {
+			const ends = "MATCH (t:Tag), (c:Counter {id: 1}) "
+			holder, merger := l.begin(ends+"CALL apoc.lock.nodes([t, c])", ""), l.hold(query.TxSpec{})
+			waiting := l.waitsIn(merger, ends+"MERGE (t)-[:HAS]->(c)")
+			holder.mustRun(ends+"WHERE NOT (t)--(c) CREATE (t)-[:HAS]->(c)", "")
+			holder.mustCommit()
+			waiting.returns("")
+			merger.mustCommit()
+			l.single(tagUses, "[1]")
+		},
 		"a commit gives up": func(l locking) {
 			holder, adder := l.hold(query.TxSpec{Idle: 5 * time.Minute}), l.hold(query.TxSpec{Idle: 5 * time.Minute})
 			holder.mustRun(lockTag, "")
@@ -138,8 +156,17 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 		"a deleted neighbour": {"MATCH (p:Post) DETACH DELETE p", "[0]"},
 	} {
 		for how, start := range map[string]func(locking) *pending{
-			" alone":            func(l locking) *pending { return l.waitsAlone(query.Request{Query: change.text}) },
-			" in a transaction": func(l locking) *pending { return l.waitsAtCommit(l.begin(change.text, "")) },
+			" alone": func(l locking) *pending { return l.waitsAlone(query.Request{Query: change.text}) },
+			" in a transaction": func(l locking) *pending {
+				h := l.hold(query.TxSpec{})
+				return l.waits(func() (*answer, error) {
+					got, err := h.run(change.text)
+					if err == nil {
+						_, err = h.commit()
+					}
+					return got, err
+				})
+			},
 		} {
 			tests[name+how] = func(l locking) {
 				l.single(attachTag, "")

@@ -18,7 +18,7 @@
 // other variants. strict.go has the rules of read committed.
 //
 // Invariants: requests are granted in the order in which their statements first had to wait. One whose transaction holds locks
-// already waits for holders only, not for earlier requests, so every cycle of waits is a real deadlock. Only strict owners wait
+// passes those that wait for it (queue.go), so every cycle of waits is a real deadlock. Only strict owners wait
 // longer than the table's bound.
 //
 // It knows nothing of tenants, versions or queries.

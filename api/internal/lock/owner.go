@@ -131,6 +131,7 @@ func (o *Owner) Try() bool {
 	defer t.mu.Unlock()
 	stale := t.missedHolder(o)
 	t.unwatch(o)
+	t.addProbes(o)
 	free := !stale && t.availableNow(o)
 	if !free && !o.waits.expired {
 		o.waits.failed++
@@ -260,8 +261,8 @@ func (o *Owner) Status() Status {
 	if len(r.keys) == 0 {
 		return s
 	}
-	s.Awaited = r.keys[r.blocked]
-	if first := t.ahead(o, r.ticket, s.Awaited); len(s.BlockedBy) == 0 && first != nil {
+	s.Awaited = subjectOf(r.keys[r.blocked])
+	if first := t.ahead(o, r.ticket, false, r.keys[r.blocked]); len(s.BlockedBy) == 0 && first != nil {
 		s.BlockedBy = append(s.BlockedBy, first.owner.number)
 	}
 	return s

@@ -2,6 +2,8 @@ package lock
 
 import (
 	"context"
+	"math/rand/v2"
+	"sync"
 	"testing"
 	"time"
 )
@@ -123,4 +125,65 @@ func TestStrict_HasNoUnprotectedWrite(t *testing.T) {
 			t.Errorf("the last key of a large %s stays locked", name)
 		}
 	}
+}
+
+// TestStrict_RequestForTwoBusyKeysIsGranted: each key passes from one holder of other locks to the next, so that one is always held.
+func TestStrict_RequestForTwoBusyKeysIsGranted(t *testing.T) {
+	inBubble(t, func(t *testing.T, ctx context.Context, table *Table) {
+		own := Key(100)
+		worker := func(key Key) (*Owner, chan error) {
+			o := table.Transaction().Strict()
+			own++
+			started(ctx, o, own)
+			return o, started(ctx, o, key)
+		}
+		first, _ := worker(1)
+		second, _ := worker(2)
+		both := started(ctx, table.Statement().Strict(), 1, 2)
+		_, next := worker(1)
+		first.Release()
+		want(t, "after the first key", ended(both, next), false, false)
+		want(t, "a holder that the request waits for", ended(started(ctx, second, 1)), true)
+		second.Release()
+		want(t, "after the second key", ended(both, next), true, false)
+		table.Close(ErrReleased)
+	})
+}
+
+func TestStrict_WaitForAnIdleHolderKeepsNoOtherKey(t *testing.T) {
+	inBubble(t, func(t *testing.T, ctx context.Context, table *Table) {
+		started(ctx, table.Transaction().Strict(), 2)
+		both := started(ctx, table.Statement().Strict(), 1, 2)
+		want(t, "a writer of the free key", ended(both, started(ctx, table.Transaction().Strict(), 1)), false, true)
+		table.Close(ErrReleased)
+	})
+}
+
+// TestStrict_NobodyWaitsForever: the owners have no bound, so a cycle that is not found would stop the bubble.
+func TestStrict_NobodyWaitsForever(t *testing.T) {
+	inBubble(t, func(t *testing.T, ctx context.Context, table *Table) {
+		var clients sync.WaitGroup
+		for seed := range uint64(12) {
+			clients.Go(func() {
+				r := rand.New(rand.NewPCG(seed, 2))
+				for range 300 {
+					o, statements := table.Statement().Strict(), 1
+					if r.IntN(4) > 0 {
+						o, statements = table.Transaction().Strict(), 1+r.IntN(3)
+					}
+					for range statements {
+						if acquire(ctx, o, []Key{Key(r.IntN(12)), Key(r.IntN(12)), probeBit | Key(r.IntN(12))}[:1+r.IntN(3)]...) != nil {
+							break
+						}
+						time.Sleep(time.Duration(r.IntN(100)) * time.Microsecond)
+					}
+					o.Release()
+				}
+			})
+		}
+		clients.Wait()
+		if left := table.entries() + len(table.requests); left != 0 {
+			t.Errorf("%d entries are left", left)
+		}
+	})
 }

@@ -61,7 +61,7 @@ func (c claim) excludes(o *Owner, key Key) bool {
 	case key.Paired():
 		return c.key != key && (o.transaction || c.owner.transaction)
 	}
-	return !o.sharing || !c.owner.sharing
+	return !(o.sharing || isProbe(key)) || !(c.owner.sharing || isProbe(c.key))
 }
 
 // largeMap is the number of entries from which a map is large.
@@ -73,6 +73,8 @@ type request struct {
 	keys   []Key // sorted, each once
 	ticket uint64
 	alone  bool // the owner wants to run alone
+	// insists and yields are about reservations (queue.go): it keeps all its keys from others, or stands behind one that does.
+	insists, yields bool
 	// blocked is the index of the key that was last found unavailable.
 	blocked int
 	done    chan error // gets nil with the locks, or why it will never get them
@@ -96,12 +98,13 @@ func (t *Table) Close(err error) {
 
 // The methods below need mu.
 
-// available reports whether an owner with a ticket may take a lock. Ticket 0 is behind all others. An owner that is holding other
-// locks passes the queue.
+// available reports whether an owner with a ticket may take a lock. See ahead for the arguments.
 func (t *Table) available(o *Owner, ticket uint64, holding bool, key Key) bool {
-	switch holder := t.exclusive[key]; {
+	switch holder := t.exclusive[subjectOf(key)]; {
 	case t.barred(o):
 		return false
+	case isProbe(key):
+		return holder == nil || holder == o
 	case key.Paired():
 		if slices.ContainsFunc(t.paired[key.Subject()], func(c claim) bool { return c.excludes(o, key) }) {
 			return false
@@ -111,7 +114,7 @@ func (t *Table) available(o *Owner, ticket uint64, holding bool, key Key) bool {
 	case !o.sharing && t.shared[key] > 0:
 		return false
 	}
-	return holding || t.ahead(o, ticket, key) == nil
+	return t.ahead(o, ticket, holding, key) == nil
 }
 
 // holds reports whether an owner has a lock, unless that is a share of a key without variants.
@@ -122,24 +125,11 @@ func (t *Table) holds(o *Owner, key Key) bool {
 	return t.exclusive[key] == o
 }
 
-// ahead returns the first earlier request for a key that excludes the owner's; nil if there is none.
-func (t *Table) ahead(o *Owner, ticket uint64, key Key) *request {
-	for _, c := range t.queues[key.Subject()] {
-		if ticket != 0 && c.owner.waiting.ticket >= ticket {
-			break
-		}
-		if c.excludes(o, key) {
-			return c.owner.waiting
-		}
-	}
-	return nil
-}
-
 // take gives an owner locks that are available. See MaxHeld for their number.
 func (t *Table) take(o *Owner, keys []Key) {
 	for _, key := range keys {
 		switch {
-		case t.holds(o, key), !o.strict && len(o.held) >= MaxHeld:
+		case isProbe(key), t.holds(o, key), !o.strict && len(o.held) >= MaxHeld:
 			continue
 		case o.strict && o.sharing && len(o.held)-o.kept >= MaxHeld:
 			t.alone = o
@@ -193,7 +183,7 @@ func (t *Table) dropAll(o *Owner, waiting []*request) []*request {
 }
 
 func removeClaim(from map[Key][]claim, c claim) {
-	subject := c.key.Subject()
+	subject := subjectOf(c.key)
 	claims := from[subject]
 	if len(claims) == 1 {
 		delete(from, subject)
@@ -203,14 +193,16 @@ func removeClaim(from map[Key][]claim, c claim) {
 	from[subject] = slices.Delete(claims, at, at+1)
 }
 
-// queuedFor adds the requests for the subjects of some keys to a list for wake.
+// queuedFor adds the requests for the subjects of some keys, which were given up, to a list for wake.
 func (t *Table) queuedFor(keys []Key, list []*request) []*request {
 	if len(t.queues) == 0 {
 		return list
 	}
 	for _, key := range keys {
-		for _, c := range t.queues[key.Subject()] {
-			list = c.owner.waiting.addTo(list)
+		for _, c := range t.queues[subjectOf(key)] {
+			r := c.owner.waiting
+			r.insists = r.insists || c.key == r.keys[r.blocked]
+			list = r.addTo(list)
 		}
 	}
 	return list
@@ -234,21 +226,36 @@ func (r *request) addTo(list []*request) []*request {
 
 // wake grants those of some requests whose locks are available, the oldest first.
 func (t *Table) wake(list []*request) {
-	slices.SortFunc(list, func(a, b *request) int { return cmp.Compare(a.ticket, b.ticket) })
-	for _, r := range list {
-		r.woken = false
-		if r.owner.waiting == r && t.grantable(r) {
-			t.dequeue(r)
-			t.take(r.owner, r.keys)
-			if r.alone {
-				t.alone = r.owner
+	for len(list) > 0 {
+		slices.SortFunc(list, func(a, b *request) int { return cmp.Compare(a.ticket, b.ticket) })
+		var behind []*request
+		for _, r := range list {
+			r.woken = false
+			if r.owner.waiting == r && t.grantable(r) {
+				behind = t.grant(r, behind)
 			}
-			r.done <- nil
 		}
+		list = behind
 	}
 	if t.peak > largeMap && t.entries() <= t.peak/4 {
 		t.exclusive, t.shared, t.paired, t.queues, t.peak = fitted(t.exclusive), fitted(t.shared), fitted(t.paired), fitted(t.queues), t.entries()
 	}
+}
+
+// grant gives a request its locks. It adds the requests that stood behind its probes, which nobody will release, to a list for wake.
+func (t *Table) grant(r *request, behind []*request) []*request {
+	t.dequeue(r)
+	t.take(r.owner, r.keys)
+	if r.alone {
+		t.alone = r.owner
+	}
+	for i, key := range r.keys {
+		if isProbe(key) {
+			behind = t.queuedFor(r.keys[i:i+1], behind)
+		}
+	}
+	r.done <- nil
+	return behind
 }
 
 func (t *Table) entries() int {
@@ -291,9 +298,9 @@ func (t *Table) enqueue(r *request) {
 		t.loneRequests++
 	}
 	for _, key := range r.keys {
-		queue := t.queues[key.Subject()]
+		queue := t.queues[subjectOf(key)]
 		at, _ := slices.BinarySearchFunc(queue, r.ticket, func(c claim, ticket uint64) int { return cmp.Compare(c.owner.waiting.ticket, ticket) })
-		t.queues[key.Subject()] = slices.Insert(queue, at, claim{r.owner, key})
+		t.queues[subjectOf(key)] = slices.Insert(queue, at, claim{r.owner, key})
 	}
 	t.peak = max(t.peak, t.entries())
 }
@@ -317,7 +324,7 @@ func (t *Table) holders(o *Owner, keys []Key) (list []*Owner) {
 		}
 	}
 	for _, key := range keys {
-		add(t.exclusive[key])
+		add(t.exclusive[subjectOf(key)])
 		for _, c := range t.paired[key.Subject()] {
 			if c.key != key {
 				add(c.owner)
@@ -325,23 +332,4 @@ func (t *Table) holders(o *Owner, keys []Key) (list []*Owner) {
 		}
 	}
 	return list
-}
-
-// closesCycle reports whether a request would wait, through holders that wait themselves, for its own transaction.
-func (t *Table) closesCycle(r *request) bool {
-	if len(r.owner.held) == 0 {
-		return false
-	}
-	seen := map[*Owner]bool{}
-	for next := []*request{r}; len(next) > 0; next = next[1:] {
-		for _, holder := range t.holders(next[0].owner, next[0].keys) {
-			if holder == r.owner {
-				return true
-			}
-			if holder.waiting != nil && !seen[holder] {
-				seen[holder], next = true, append(next, holder.waiting)
-			}
-		}
-	}
-	return false
 }

@@ -117,7 +117,7 @@ func (t *Table) request(r *request) (holders []*Owner, err error) {
 	r.ticket = o.ticket
 	t.enqueue(r) // before the others are woken, or later ones would get the locks that it has just given up
 	holders = t.holders(o, r.keys)
-	t.wake(r.addTo(waiting))
+	t.wake(t.yielding(r.addTo(waiting)))
 	return holders, nil
 }
 

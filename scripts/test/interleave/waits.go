@@ -80,13 +80,12 @@ func (h History) needed(w waiter) (claims []claim) {
 	p := h.programs[w.client]
 	if w.at < len(p.statements) {
 		claims = h.claims(p.statements[w.at])
+		if slices.ContainsFunc(claims, func(c claim) bool { return c.mode == locked }) { // it does not only add, so it waits for its ends at once
+			claims = append(claims, published(claims)...)
+		}
 	}
 	if p.ending == autoCommit || p.ending == commit && w.at == len(p.statements) {
-		for _, c := range h.held(waiter{w.client, len(p.statements)}) {
-			if c.mode == linked {
-				claims = append(claims, claim{publishing, c.key})
-			}
-		}
+		claims = append(claims, published(h.held(waiter{w.client, len(p.statements)}))...)
 	}
 	for at, s := range p.statements[:w.at] { // nobody waits for a lock that they have
 		if s.locks != none && h.requests[w.client][at].result != none {
@@ -94,6 +93,16 @@ func (h History) needed(w waiter) (claims []claim) {
 		}
 	}
 	return claims
+}
+
+// published returns what a commit needs for some claims.
+func published(claims []claim) (needed []claim) {
+	for _, c := range claims {
+		if c.mode == linked {
+			needed = append(needed, claim{publishing, c.key})
+		}
+	}
+	return needed
 }
 
 // claims returns all that a statement may claim in a case.
