@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher"
 )
 
 // errLocked means that a job tried to write data that a transaction has locked. The job has no effect, and Run waits
@@ -99,7 +100,7 @@ func (l *lane) runLocking(m *member, current *graph.Graph, draft *graph.Draft) e
 	switch {
 	case job.locked: // a part of a large write hit a lock; the query may have wrapped or replaced that error
 		return errLocked
-	case job.locks.IsStrict() && isViolation(err): // a transaction may be giving the value up
+	case job.locks.IsStrict() && (isViolation(err) || errors.As(err, new(*cypher.Error))): // it may not fail on what the holder commits
 		return cmp.Or(job.tryLocks(), err)
 	case err != nil:
 		return err
