@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 )
 
@@ -29,6 +31,27 @@ func TestReadCommitted_LocksEndWithTheirNode(t *testing.T) {
 			_, err := h.commit()
 			wantCode(l.T, "the commit", err, refusal.Conflict)
 			l.single(counters, "[1][0]")
+		},
+		"its client leaves while a commit waits": func(l locking) {
+			holder, adder := l.begin(lockTag, ""), l.begin(attachTag, "")
+			waiting := l.waitsAtCommit(adder)
+			adder.held.Disown()
+			wantCode(l.T, "the commit", waiting.ends(), refusal.Conflict)
+			holder.mustCommit()
+			l.single(tagUses, "[0]")
+		},
+		"its client rolls back while a commit waits": func(l locking) {
+			holder, adder := l.begin(lockTag, ""), mustBegin(l.T, l.cluster, l.key, query.TxSpec{})
+			adder.mustRun(l.T, attachTag, "")
+			waiting := l.waits(func() (*answer, error) {
+				_, err := adder.commit()
+				return nil, err
+			})
+			defer l.within(time.Second)()
+			wantCode(l.T, "the rollback", l.at.Service.Transactions().Rollback(l.Context(), apitest.Authenticate(l, l.at, l.key), adder.id), "")
+			wantCode(l.T, "the commit", waiting.ends(), refusal.NotFound)
+			holder.mustCommit()
+			l.single(tagUses, "[0]")
 		},
 		"it is restarted at once": func(l locking) {
 			l.begin(raiseFirst, "[1]")
@@ -58,6 +81,18 @@ func TestReadCommitted_LocksEndWithTheirNode(t *testing.T) {
 			l.single(tagUses, "[0]")
 			l.at.Terminate(l.T)
 			l.at.Restart(l.T)
+		},
+	})
+	atReadCommitted(t, map[string]func(locking){
+		"it freezes while a single write waits": func(l locking) {
+			holder := atLeader(l).begin(raiseFirst, "[1]")
+			waiting := l.waitsAlone(query.Request{Query: raiseFirst})
+			l.cluster.Links.Freeze(l.at.Name) // for good, so this case has a cluster of its own
+			time.Sleep(7 * time.Second)
+			holder.mustCommit()
+			atLeader(l).single(raiseFirst, "[2]")
+			l.cluster.Links.Isolate(l.at.Name)
+			<-waiting.done
 		},
 	})
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // A relay that loses power, freezes or is cut off does not close its connections, and its clients' transactions would keep their
-// locks. So it sends empty chunks while a transaction is open, and the owner closes a connection that falls silent. Both sides
+// locks. So it sends empty chunks while a transaction is open or a RUN is unanswered, and the owner closes a connection that falls silent. Both sides
 // agree on that in the greeting.
 
 const (

@@ -64,6 +64,7 @@ var errDeserted = errors.New("the client has ended the result")
 // Columns implements query.Sink: it answers RUN.
 func (r *result) Columns(names []string) error {
 	r.columns, r.answered = len(names), true
+	r.session.watchdog.set(r.inTx)
 	f := r.session.fields()
 	f.key("fields")
 	f.bytes = packstream.AppendListSize(f.bytes, len(names))

@@ -33,6 +33,7 @@ func (s *session) run(f []value.Value) error {
 		request.ReadOnly, request.Timeout = options.readOnly, options.timeout
 		request.Metadata, r.filter = options.metadata, options.filter.over(s.filter)
 	}
+	s.watchdog.set(true)
 	return s.execute(r, request, options.bookmarks)
 }
 

@@ -115,8 +115,9 @@ func (s *session) commit([]value.Value) error {
 	}
 	s.tx, s.stage = nil, ready
 	var done query.TxCommit
-	err := s.during(func(context.Context) (err error) {
-		done, err = ending.held.Commit(s.patience) // a client that goes away does not change its outcome
+	err := s.during(func(ctx context.Context) (err error) {
+		defer context.AfterFunc(ctx, ending.held.Disown)()
+		done, err = ending.held.Commit(s.patience) // a client that goes away does not end a commit that has begun
 		return err
 	})
 	if s.usage.active = true; err != nil && s.patience.Err() != nil {

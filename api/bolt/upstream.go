@@ -174,6 +174,10 @@ func (s *session) relay(m message) (again bool, err error) {
 	m.load.Yield()
 	var last []byte
 	err = s.during(func(ctx context.Context) (err error) {
+		if tag == tagRun && !u.inTx { // a single statement is a transaction until it is answered
+			u.heartbeats.set(true)
+			defer u.heartbeats.set(false)
+		}
 		if tag == tagCommit {
 			ctx = s.patience
 		}

@@ -14,7 +14,7 @@ import (
 )
 
 // serveCypher handles MethodCypher. A write is accepted only in the term for which it was sent.
-func (e *Engine) serveCypher(ctx context.Context, _ string, stream *peer.ServerStream) error {
+func (e *Engine) serveCypher(ctx context.Context, from string, stream *peer.ServerStream) error {
 	defer e.group.Begin()()
 	return forward.Serve(stream, func(encoded []byte, sink forward.Sink) (end, failure []byte, err error) {
 		var request Hop
@@ -24,7 +24,7 @@ func (e *Engine) serveCypher(ctx context.Context, _ string, stream *peer.ServerS
 		if term := e.leader.Term(); term == 0 || term != request.Term && !request.ID.IsZero() { // any leader may serve a read
 			return nil, nil, leader.NotHere("this node leads term %d, but the request is for term %d", term, request.Term)
 		}
-		summary, err := e.runRemote(ctx, request, sink)
+		summary, err := e.runRemote(ctx, from, request, sink)
 		if errors.Is(err, leader.ErrNotTaken) {
 			return nil, nil, leader.NotHere("leadership of term %d ended", request.Term)
 		}
@@ -38,7 +38,7 @@ func (e *Engine) serveCypher(ctx context.Context, _ string, stream *peer.ServerS
 }
 
 // runRemote authorizes, prepares and runs a forwarded query.
-func (e *Engine) runRemote(ctx context.Context, remote Hop, sink Sink) (Summary, error) {
+func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, sink Sink) (Summary, error) {
 	principal, err := e.gate.Forwarded(ctx, remote.KeyID, remote.AuthVersion)
 	if err != nil {
 		return Summary{}, err
@@ -55,7 +55,7 @@ func (e *Engine) runRemote(ctx context.Context, remote Hop, sink Sink) (Summary,
 	}
 	files := e.files.Remote(principal, remote.More.Files)
 	defer files.Close()
-	ctx, r, err := e.preparer.Prepare(ctx, statement.Input{Forwarded: true, Files: files, Request: Request{
+	ctx, r, err := e.preparer.Prepare(ctx, statement.Input{Forwarded: true, From: from, Files: files, Request: Request{
 		Principal: principal, Function: function, ReadOnly: remote.ReadOnly, Query: remote.Query, Parameters: parameters, Database: remote.Database,
 		Consistency: remote.Consistency, Timeout: time.Duration(remote.TimeoutMs) * time.Millisecond,
 		IdempotencyKey: remote.IdempotencyKey, Route: remote.Route, ArrivedMs: remote.ArrivedMs, Format: remote.More.Format,

@@ -81,12 +81,22 @@ func (t *Table) Terminate(keyID string, chosen func(number uint64) bool, stop fu
 // Abort rolls a transaction back, unless it has ended or its commit has begun. Its locks end at once. A step that waits for a lock
 // gets the error, and so do later steps.
 func (t *Table) Abort(id ID, err error) {
-	t.mu.Lock()
-	transaction := t.open[id.Text]
-	t.mu.Unlock()
-	if transaction != nil {
+	if transaction := t.find(id); transaction != nil {
 		t.terminate(transaction, func() {}, err)
 	}
+}
+
+// AbortWaitingCommit is Abort for a transaction whose commit waits for locks. It leaves any other as it is.
+func (t *Table) AbortWaitingCommit(id ID, err error) {
+	if transaction := t.find(id); transaction != nil && transaction.commitWaits.Load() {
+		t.terminate(transaction, func() {}, err)
+	}
+}
+
+func (t *Table) find(id ID) *Transaction {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.open[id.Text]
 }
 
 // explainRelease replaces lock.ErrReleased by the reason for which the transaction was terminated.

@@ -118,6 +118,8 @@ func (m readCommitted) awaitLocksOfCommit(ctx context.Context, began time.Time) 
 	ctx, cancel := context.WithDeadline(ctx, began.Add(patience))
 	defer cancel()
 	t.table.setCommitting(t, false)
+	t.commitWaits.Store(true)
+	defer t.commitWaits.Store(false)
 	err := t.locks.Wait(ctx, noQuery{})
 	switch open := t.table.setCommitting(t, true); {
 	case !open:

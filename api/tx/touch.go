@@ -10,8 +10,4 @@ func (t *Table) Touch(id ID) error {
 }
 
 // IsOpen reports whether a transaction is open here. It does not restart its idle timer.
-func (t *Table) IsOpen(id ID) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.open[id.Text] != nil
-}
+func (t *Table) IsOpen(id ID) bool { return t.find(id) != nil }

@@ -78,15 +78,16 @@ type Spec struct {
 
 // Transaction is an open transaction. Between Table.Take and Release or End it belongs to the caller of Take.
 type Transaction struct {
-	id       ID
-	place    fsm.Place
-	database string
-	readOnly bool
-	idleFor  time.Duration
-	release  func()
-	began    value.Instant
-	locks    *lock.Owner            // nil if it takes none
-	client   atomic.Pointer[client] // nil before the first statement, and without locks
+	id          ID
+	place       fsm.Place
+	database    string
+	readOnly    bool
+	idleFor     time.Duration
+	release     func()
+	began       value.Instant
+	locks       *lock.Owner            // nil if it takes none
+	client      atomic.Pointer[client] // nil before the first statement, and without locks
+	commitWaits atomic.Bool            // its commit waits for locks
 
 	turn chan struct{} // full while a step runs
 

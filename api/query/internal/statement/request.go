@@ -89,6 +89,8 @@ type Input struct {
 	Files *loadcsv.Files
 	// Forwarded is set if the request came from another node.
 	Forwarded bool
+	// From is the id of that node, for a single query.
+	From string
 	// Repeated is set if the leader runs a transaction's read again, which another node has answered.
 	Repeated bool
 	// Now is the statement's time for Cypher's temporal functions; zero = when it started.

@@ -57,6 +57,7 @@ type Coordinator struct {
 	leader     *leader.Leader
 	gate       *admission.Gate
 	ids        *tx.Sealer
+	running    *running.Table
 	preparer   *statement.Preparer
 	explainer  *refusal.Explainer
 	autoCommit AutoCommitter
@@ -88,7 +89,7 @@ func New(c Config) *Coordinator {
 	return &Coordinator{
 		node: c.Node, leader: c.Leader, gate: c.Gate, ids: c.IDs, preparer: c.Preparer, explainer: c.Explainer, autoCommit: c.AutoCommit,
 		validator: checks, host: local, client: &client{machine: c.Machine, node: c.Node, outcomes: outcomes}, outcomes: outcomes,
-		claims: own, abandoned: make(chan abandoned, maxAbandoned),
+		running: c.Running, claims: own, abandoned: make(chan abandoned, maxAbandoned),
 	}
 }
 

@@ -206,6 +206,10 @@ func (t *HeldTx) Commit(ctx context.Context) (TxCommit, error) {
 	return commit, nil
 }
 
+// Disown says that the client is gone. A commit that has begun is not affected; one that still waits for a lock fails within about a
+// second. Unlike the other methods, it may be called during Commit.
+func (t *HeldTx) Disown() { t.coordinator.claims.release(t.claim) }
+
 // lastBookmark returns the bookmark of a transaction without changes. One without a statement has seen nothing beyond its client's.
 func (t *HeldTx) lastBookmark() string {
 	if known := cmp.Or(t.bookmark, t.spec.Bookmark); known != "" {

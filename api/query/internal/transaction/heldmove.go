@@ -41,7 +41,7 @@ func (t *HeldTx) move(ctx context.Context, query *cypher.Query, request statemen
 		if t.claim, err = c.claims.take(); err != nil {
 			return response, err
 		}
-		first.from = origin{c.node.Self().ID, t.claim}
+		first.from = origin{node: c.node.Self().ID, claim: t.claim}
 		return run(first)
 	}
 	begun, err := leader.Do(ctx, c.leader, func(term uint64) (stepResponse, error) {
@@ -78,7 +78,7 @@ func (h *host) runFirst(ctx context.Context, term uint64, first firstStep, sink 
 	if err != nil {
 		return response, err
 	}
-	h.orphans.add(begun.ID(), first.from)
+	h.orphans.addTransaction(begun.ID(), first.from)
 	transaction, err := h.txs.Take(ctx, begun.ID())
 	if errors.Is(err, tx.ErrGone) {
 		return response, leader.ErrNotTaken

@@ -96,6 +96,7 @@ func notBegun(err error) bool {
 
 // rollback rolls back a transaction that should live on this node. It succeeds if the transaction has already ended.
 func (h *host) rollback(ctx context.Context, p tenancy.Principal, id tx.ID) error {
+	h.txs.AbortWaitingCommit(id, tx.ErrEnded)
 	transaction, err := h.txs.Take(ctx, id)
 	switch {
 	case errors.Is(err, tx.ErrGone):

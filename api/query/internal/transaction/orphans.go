@@ -18,7 +18,7 @@ import (
 // open transactions whether it still has their claims, and rolls back those that it has not, or all if the node stays silent.
 //
 // Being wrong about a silent node costs a retry: the transaction has left the table, so its commit finds nothing and is refused. A
-// commit that has begun is never disturbed.
+// commit that has begun is never disturbed. A forwarded write that waits for a lock ends with its node too.
 
 const (
 	// askEvery and maxSilence add up to the time for which the transactions of a dead node keep their locks.
@@ -31,23 +31,27 @@ var (
 	errNodeSilent = refusal.New(refusal.Conflict, "The transaction was rolled back because the leader could not reach the node of its connection. Nothing was applied: begin again")
 )
 
-// origin says where the connection of a held transaction is.
+// origin says where the client of a held transaction or a forwarded write is.
 type origin struct {
 	node  string
 	claim claim
+	// connected takes the place of the claim for a transaction from a node of 0.22.0 or earlier, which may restart unnoticed. It reports
+	// whether the connection of its first step still exists.
+	connected func() bool
 }
 
-// claimed is a held transaction on the leader.
-type claimed struct {
-	id    tx.ID
-	claim claim
+// remoteWork is a held transaction, or a forwarded write that waits for a lock.
+type remoteWork struct {
+	origin
+	open  func() bool
+	abort func(error)
 }
 
-// holder is a node whose connections have transactions on this one.
+// holder is a node whose clients have work on this one.
 type holder struct {
-	transactions []claimed // some may have ended since the last round
-	asking       bool
-	silentSince  time.Time // zero if it has answered last; belongs to the goroutine that asks
+	work        []remoteWork // some may have ended since the last round
+	asking      bool
+	silentSince time.Time // zero if it has answered last; belongs to the goroutine that asks
 }
 
 // orphans ends the held transactions that no connection holds. It is safe for concurrent use.
@@ -57,20 +61,24 @@ type orphans struct {
 	leader *leader.Leader
 	txs    *tx.Table
 
-	mu      sync.Mutex // guards holders, and their transactions and asking
+	mu      sync.Mutex // guards holders, and their work and asking
 	holders map[string]*holder
 }
 
-// add notes a held transaction that has begun on this node.
-func (o *orphans) add(id tx.ID, from origin) {
+// addTransaction notes a held transaction that has begun on this node.
+func (o *orphans) addTransaction(id tx.ID, from origin) {
+	o.add(remoteWork{from, func() bool { return o.txs.IsOpen(id) }, func(err error) { o.txs.Abort(id, err) }})
+}
+
+func (o *orphans) add(w remoteWork) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	h := o.holders[from.node]
+	h := o.holders[w.node]
 	if h == nil {
 		h = new(holder)
-		o.holders[from.node] = h
+		o.holders[w.node] = h
 	}
-	h.transactions = append(h.transactions, claimed{id, from.claim})
+	h.work = append(h.work, w)
 }
 
 // watch asks the holders until ctx ends. One that is silent does not delay the others.
@@ -87,14 +95,14 @@ func (o *orphans) watch(ctx context.Context) {
 		}
 		o.mu.Lock()
 		for node, h := range o.holders {
-			h.transactions = slices.DeleteFunc(h.transactions, func(c claimed) bool { return !o.txs.IsOpen(c.id) })
+			h.work = slices.DeleteFunc(h.work, func(w remoteWork) bool { return !w.open() })
 			switch {
 			case h.asking:
-			case len(h.transactions) == 0:
+			case len(h.work) == 0:
 				delete(o.holders, node)
 			default:
 				h.asking = true
-				open := slices.Clone(h.transactions)
+				open := slices.Clone(h.work)
 				asking.Go(func() { o.check(ctx, node, h, open) })
 			}
 		}
@@ -102,8 +110,8 @@ func (o *orphans) watch(ctx context.Context) {
 	}
 }
 
-// check asks a node about its open transactions, and rolls back the orphans.
-func (o *orphans) check(ctx context.Context, node string, h *holder, open []claimed) {
+// check asks a node about its open work, and rolls back the orphans.
+func (o *orphans) check(ctx context.Context, node string, h *holder, open []remoteWork) {
 	if h.silentSince.IsZero() {
 		h.silentSince = time.Now()
 	}
@@ -111,11 +119,11 @@ func (o *orphans) check(ctx context.Context, node string, h *holder, open []clai
 	gone, answered := o.ask(ctx, node, open, deadline)
 	dead := !answered && ctx.Err() == nil && !time.Now().Before(deadline)
 	slices.Sort(gone)
-	for _, c := range open {
-		if _, released := slices.BinarySearch(gone, c.claim); released {
-			o.txs.Abort(c.id, errNodeStops)
-		} else if dead {
-			o.txs.Abort(c.id, errNodeSilent)
+	for _, w := range open {
+		if _, released := slices.BinarySearch(gone, w.claim); released && w.claim != 0 {
+			w.abort(errNodeStops)
+		} else if dead || w.connected != nil && !w.connected() {
+			w.abort(errNodeSilent)
 		}
 	}
 	if answered || dead {
@@ -127,7 +135,7 @@ func (o *orphans) check(ctx context.Context, node string, h *holder, open []clai
 }
 
 // ask returns the claims that a node has given up. A node of 0.22.0 or earlier refuses the method, which shows only that it lives.
-func (o *orphans) ask(ctx context.Context, node string, open []claimed, deadline time.Time) (gone []claim, answered bool) {
+func (o *orphans) ask(ctx context.Context, node string, open []remoteWork, deadline time.Time) (gone []claim, answered bool) {
 	asked := make([]claim, len(open))
 	for i, c := range open {
 		asked[i] = c.claim

@@ -41,7 +41,11 @@ func (s *server) serve(ctx context.Context, from string, stream *peer.ServerStre
 		if err := wire.Unmarshal(encoded, &step); err != nil {
 			return nil, nil, peer.Refuse(peer.CodeRefused, "malformed transaction step: %v", err)
 		}
-		response, err := s.dispatch(ctx, from, step, sink)
+		client := origin{node: from, claim: claim(step.More.Claim)}
+		if step.Step == StepFirst && client.claim == 0 {
+			client.connected = stream.Connected()
+		}
+		response, err := s.dispatch(ctx, client, step, sink)
 		switch {
 		case (step.Step == StepBegin || step.Step == StepFirst) && errors.Is(err, leader.ErrNotTaken):
 			return nil, nil, leader.NotHere("this node does not lead term %d", step.Term)
@@ -55,7 +59,7 @@ func (s *server) serve(ctx context.Context, from string, stream *peer.ServerStre
 }
 
 // dispatch authorizes the API key of a step again, and runs the step.
-func (s *server) dispatch(ctx context.Context, from string, step TxHop, sink statement.Sink) (response stepResponse, err error) {
+func (s *server) dispatch(ctx context.Context, from origin, step TxHop, sink statement.Sink) (response stepResponse, err error) {
 	p, err := s.gate.Forwarded(ctx, step.KeyID, step.AuthVersion)
 	if err != nil {
 		return response, err
@@ -113,7 +117,7 @@ func (s *server) execute(ctx context.Context, p tenancy.Principal, step TxHop, s
 }
 
 // runFirst begins a held transaction that moves here from another node.
-func (s *server) runFirst(ctx context.Context, p tenancy.Principal, from string, step TxHop, sink statement.Sink) (stepResponse, error) {
+func (s *server) runFirst(ctx context.Context, p tenancy.Principal, from origin, step TxHop, sink statement.Sink) (stepResponse, error) {
 	load := s.running.Load(ctx, p.Tenant())
 	defer load.Release()
 	request, err := s.decodeStatement(p, step, load)
@@ -131,7 +135,7 @@ func (s *server) runFirst(ctx context.Context, p tenancy.Principal, from string,
 		step.More.Reads[i].Basis = step.More.Bases[i]
 	}
 	start := txStart{TxSpec: step.Spec, at: time.Unix(0, step.More.BeganNs), held: true, readCommitted: step.More.ReadCommitted}
-	first := firstStep{start: start, from: origin{from, claim(step.More.Claim)}, reads: step.More.Reads, request: request, stoppable: step.More.Stoppable}
+	first := firstStep{start: start, from: from, reads: step.More.Reads, request: request, stoppable: step.More.Stoppable}
 	return s.host.runFirst(ctx, step.Term, first, sink)
 }
 

@@ -165,7 +165,10 @@ func (x *Exchange) commit(ctx context.Context) error {
 	if _, err := t.left(); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), commitTimeout) // a client that goes away does not change the outcome
+	if t.held != nil {
+		defer context.AfterFunc(ctx, t.held.Disown)()
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), commitTimeout) // a client that goes away does not end a commit that has begun
 	defer cancel()
 	var done query.TxCommit
 	var err error
