@@ -32,6 +32,8 @@ const (
 var (
 	// ErrSetUnknown says that the tenant has no such prepared or retained set.
 	ErrSetUnknown = errors.New("the tenant has no such restore: it was swapped in, discarded or superseded by another, or it has expired")
+	// ErrTargetWritten says that a guarded swap would replace other data than it expects.
+	ErrTargetWritten = errors.New("the database was written while its copy was prepared, and stays as it is")
 	// ErrTooManySets says that a restore would exceed MaxRetainedSets.
 	ErrTooManySets = fmt.Errorf("the tenant already has %d replaced states: discard one with `nexus tenant restores discard`", MaxRetainedSets)
 )
@@ -161,6 +163,10 @@ func (b *restoreBatch) swap(c *SwapRestore) Result {
 	verified := func(d *database, stamp graph.Stamp) bool { return d.current().meta.Stamp == stamp }
 	if !set.Retained() && !slices.EqualFunc(incoming, c.Verified, verified) {
 		return Result{Err: ErrConflict}
+	}
+	unchanged := func(d *database, v command.DatabaseVersion) bool { return d.Number == v.Number && verified(d, v.Stamp) }
+	if c.Guard != nil && !slices.EqualFunc(outgoing, c.Guard.Replaces, unchanged) {
+		return Result{Err: ErrTargetWritten}
 	}
 	sizes := make([]tenancy.Usage, len(incoming))
 	for i, d := range incoming {

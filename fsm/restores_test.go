@@ -123,6 +123,26 @@ func TestSwap_OfOneDatabaseLeavesTheOthers(t *testing.T) {
 	r.wantSameElsewhere(t, id, "[default:5 later:2]")
 }
 
+func TestSwap_WithAGuardFailsAfterAWrite(t *testing.T) {
+	r := newRig(t)
+	id := r.shop()
+	set := r.prepared(r.planOf(id, "default", 5, "default"))
+	guarded := func() *SwapRestore {
+		c := r.swapOf(id, set)
+		meta, _ := r.m.Meta(id, 0)
+		c.Guard = &command.SwapGuard{Replaces: []command.DatabaseVersion{{Stamp: meta.Stamp}}}
+		return c
+	}
+	early, missing := guarded(), guarded()
+	missing.Guard.Replaces = nil
+	r.must(r.write(id, 0, create(1, 50)))
+	r.refuse(early, ErrTargetWritten)
+	r.refuse(missing, ErrTargetWritten)
+	r.wantSameElsewhere(t, id, "[default:4 later:2]")
+	r.must(guarded())
+	r.wantSameElsewhere(t, id, "[default:5 later:2]")
+}
+
 func TestSwap_RejectsWritesComputedBeforeIt(t *testing.T) {
 	r := newRig(t)
 	id := r.shop()

@@ -61,6 +61,7 @@ var sentinels = []struct {
 	{fsm.ErrDatabaseUnknown, NotFound},
 	{fsm.ErrSetUnknown, NotFound},
 	{fsm.ErrTooManySets, AlreadyExists},
+	{fsm.ErrTargetWritten, AlreadyExists},
 	{fsm.ErrDamaged, DatabaseUnavailable},
 	{fsm.ErrReadOnly, DatabaseUnavailable},
 	{fsm.ErrKeyUnknown, NotFound},

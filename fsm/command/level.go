@@ -72,6 +72,10 @@ const (
 	LevelPartialMonths = 22
 	// LevelBilledWhereRun says that no node bills a query that it has forwarded and that has failed. Apply decides as before.
 	LevelBilledWhereRun = 23
+	// LevelGuardedSwaps adds SwapRestore.Guard.
+	LevelGuardedSwaps = 23
+	// LevelKeyOrigins lets the directory remember the keys of deleted tenants, and an import give a new key for one that is taken.
+	LevelKeyOrigins = 23
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 23

@@ -62,9 +62,25 @@ type SwapRestore struct {
 	KeepMs int64
 	// IgnoreLimits accepts data that exceeds the tenant's limits.
 	IgnoreLimits bool
+	// Guard, unless it is nil, makes the swap fail if a database that it would replace has changed.
+	Guard *SwapGuard
 }
 
-func (*SwapRestore) kind() kind { return kindSwapRestore }
+// SwapGuard lists the live databases that a swap may replace, by number.
+type SwapGuard struct{ Replaces []DatabaseVersion }
+
+// DatabaseVersion names a version of one of a tenant's databases.
+type DatabaseVersion struct {
+	Number tenancy.DatabaseID
+	Stamp  graph.Stamp
+}
+
+func (c *SwapRestore) kind() kind {
+	if c.Guard != nil {
+		return kindGuardedSwap
+	}
+	return kindSwapRestore
+}
 
 func (c *SwapRestore) fields(f *fields.Codec) {
 	TenantNumber(f, &c.Tenant)
@@ -72,6 +88,12 @@ func (c *SwapRestore) fields(f *fields.Codec) {
 	fields.List(f, &c.Verified, MaxRestoreDatabases, Stamp)
 	f.Int(&c.KeepMs)
 	f.Bool(&c.IgnoreLimits)
+	if c.Guard != nil {
+		fields.List(f, &c.Guard.Replaces, MaxRestoreDatabases, func(f *fields.Codec, v *DatabaseVersion) {
+			f.Uint32((*uint32)(&v.Number))
+			Stamp(f, &v.Stamp)
+		})
+	}
 }
 
 // DiscardRestore deletes a prepared or retained set with its data.

@@ -88,6 +88,8 @@ func samples() []struct {
 		{"prepare-restore", &PrepareRestore{Header: h, Tenant: account.ID, Only: "second", AsOfMs: testTimeMs - 9, IgnoreLimits: true,
 			Databases: []RestoreDatabase{{Name: "second", CreatedAtMs: 5, Digest: graph.Digest{1, 15: 2}, Size: Size{Nodes: 5, Relationships: 4, Bytes: 300}}}}},
 		{"swap-restore", &SwapRestore{Header: h, Tenant: account.ID, Set: 3, Verified: []graph.Stamp{changes.Stamp}, KeepMs: 604_800_000}},
+		{"guarded-swap", &SwapRestore{Header: h, Tenant: account.ID, Set: 3, Verified: []graph.Stamp{changes.Stamp}, KeepMs: 60_000,
+			Guard: &SwapGuard{Replaces: []DatabaseVersion{{Number: 300, Stamp: changes.Stamp}}}}},
 		{"discard-restore", &DiscardRestore{Header: h, Tenant: account.ID, Set: 300}},
 		{"graph-write", &GraphWrite{Header: h, Tenant: account.ID, Database: 1, Changes: changes, Stats: []byte("stats")}},
 		{"graph-write-kept", &GraphWrite{Header: h, Tenant: account.ID, Idempotency: kept, Changes: changes, Stats: []byte("stats"), Rows: []byte("rows")}},

@@ -53,6 +53,7 @@ const (
 	kindHubChangeWithSettings kind = 45
 	kindHubPollWithSettings   kind = 46
 	kindExpectBackups         kind = 47
+	kindGuardedSwap           kind = 48
 )
 
 // row holds the properties of one kind of command.
@@ -113,6 +114,7 @@ var table = [...]row{
 	kindHubChangeWithSettings: {make: func() Command { return &HubChange{Settings: someSettings()} }, level: LevelCypher, administrative: true},
 	kindHubPollWithSettings:   {make: func() Command { return &HubPoll{Settings: someSettings()} }, level: LevelCypher, administrative: true},
 	kindExpectBackups:         {make: func() Command { return &ExpectBackups{} }, level: LevelExpectBackups},
+	kindGuardedSwap:           {make: func() Command { return &SwapRestore{Guard: &SwapGuard{}} }, level: LevelGuardedSwaps, administrative: true},
 }
 
 // known returns the row of a kind.
