@@ -239,6 +239,9 @@ func (b *directoryBatch) publishTenant(news *Publication, facts *command.TenantF
 		if !has[route] {
 			b.deleteRoute(route, p.Tenant)
 		}
+		if deleted { // the route of a name or a user is never asked for
+			b.noteKeyOrigin(route, true)
+		}
 	}
 	for _, route := range news.Routes {
 		if !had[route] && b.mayTake(&p, news, b.placementOf(route)) {
@@ -248,6 +251,8 @@ func (b *directoryBatch) publishTenant(news *Publication, facts *command.TenantF
 	p.aliases = slices.DeleteFunc(p.aliases, func(route tenancy.Route) bool {
 		if deleted {
 			b.deleteRoute(route, p.Tenant)
+		} else if has[route] { // a key is an alias first only if it comes from outside
+			b.noteKeyOrigin(route, false)
 		}
 		return deleted || has[route]
 	})

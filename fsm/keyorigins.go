@@ -1,0 +1,51 @@
+package fsm
+
+import (
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// A deleted tenant's routes go, but its keys stay in backups. From command.LevelKeyOrigins on, the directory remembers which of
+// them the service has issued, so that no copy gets them (docs/specs/cells.md#keys-of-copies). A key that was imported may be
+// imported again.
+
+// originPrefix is that of the records of kind store.Directory which say, by a key's route, whether the service has issued it.
+const originPrefix = "i"
+
+func keyOriginSuffix(key tenancy.Route) []byte { return append([]byte(originPrefix), key[:]...) }
+
+// Retired reports whether the service has issued a key to a tenant that has been deleted since.
+func (d Directory) Retired(key tenancy.Route) (retired bool, err error) {
+	err = d.read(func(sys store.System) error {
+		raw, found, err := sys.Read(store.Directory, keyOriginSuffix(key))
+		if err == nil && found {
+			err = sysrecord.Decode(raw, 1, func(f *fields.Codec) { f.Bool(&retired) })
+		}
+		return err
+	})
+	return retired, err
+}
+
+// noteKeyOrigin stores a key's origin at the home, unless it is known already.
+func (b *batchContext) noteKeyOrigin(key tenancy.Route, issuedHere bool) {
+	if b.state.cells.Self != tenancy.HomeCell || !b.atLevel(command.LevelKeyOrigins) {
+		return
+	}
+	sys := b.records.System()
+	_, known, err := sys.Read(store.Directory, keyOriginSuffix(key))
+	if b.must(err); !known {
+		sys.Set(store.Directory, keyOriginSuffix(key), sysrecord.Encode(1, func(f *fields.Codec) { f.Bool(&issuedHere) }))
+	}
+}
+
+// retire notes the keys of a tenant that is being deleted. The home's first tenants have no routes that would tell them.
+func (b *keyBatch) retire(tenant tenancy.ID) {
+	for _, id := range valuesOf(b.state.tenantKeys, tenant.Number()) {
+		if key, _ := b.state.keys.Get(id); key.Narrowing.Parent == "" {
+			b.noteKeyOrigin(tenancy.RouteOfKey(id), true)
+		}
+	}
+}
