@@ -81,6 +81,15 @@ func (c *call) query(name string) (string, error) {
 	return "", refusal.New(refusal.BadRequest, "The query parameter %q is repeated %d times", name, len(values))
 }
 
+// boolQuery returns a query parameter that is true, false or absent.
+func (c *call) boolQuery(name string) (bool, error) {
+	text, err := c.query(name)
+	if err == nil && text != "" && text != "true" && text != "false" {
+		err = refusal.New(refusal.BadRequest, "The query parameter %s must be true or false", name)
+	}
+	return text == "true", err
+}
+
 // admit authenticates every request, whether or not a route matches, and turns errors into responses.
 func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) (err error) {

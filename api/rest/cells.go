@@ -208,9 +208,6 @@ func cellName(router *cells.Router) string {
 
 // force returns the query parameter of that name, for a request without a body.
 func (c *call) force() (bool, error) {
-	text, err := c.query("force")
-	if err == nil && text != "" && text != "true" && text != "false" {
-		err = refusal.New(refusal.BadRequest, "The query parameter force must be true or false")
-	}
-	return text == "true", cmp.Or(err, c.noBody())
+	force, err := c.boolQuery("force")
+	return force, cmp.Or(err, c.noBody())
 }

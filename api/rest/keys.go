@@ -224,12 +224,16 @@ func (h keyHandlers) rotate(c *call) error {
 }
 
 func (h keyHandlers) adopt(c *call) error {
-	record, err := h.keys.Adopt(c.context, c.principal, c.body)
+	returning, err := c.boolQuery("returning")
 	if err != nil {
 		return err
 	}
-	lifecycleOf(c.echo).Object = record.ID
-	return c.answer(http.StatusCreated, keyRowOf(record))
+	made, err := h.keys.Import(c.context, c.principal, keys.Imported{Record: c.body, Returning: returning})
+	if err != nil {
+		return err
+	}
+	lifecycleOf(c.echo).Object = made.Record.ID
+	return c.answer(http.StatusCreated, newKeyRow(made))
 }
 
 // derive is POST /keys/derived.

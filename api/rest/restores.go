@@ -116,13 +116,19 @@ func completePlan(plan *restores.Plan, request types.RestoreRequest) error {
 		if err := tenancy.CheckDatabaseName(d.Name); err != nil {
 			return refusal.New(refusal.BadRequest, "%s", err)
 		}
-		digest, err := hex.DecodeString(d.Digest)
-		if err != nil || len(digest) != len(graph.Digest{}) {
+		digest, ok := parseDigest(d.Digest)
+		if !ok {
 			return refusal.New(refusal.BadRequest, "The digest of the database %q must be 32 hexadecimal digits", d.Name)
 		}
-		plan.Databases[i].Digest = graph.Digest(digest)
+		plan.Databases[i].Digest = digest
 	}
 	return nil
+}
+
+func parseDigest(text string) (digest graph.Digest, ok bool) {
+	raw, err := hex.DecodeString(text)
+	copy(digest[:], raw)
+	return digest, err == nil && len(raw) == len(digest)
 }
 
 // fill is importTenant for a prepared database.
@@ -152,6 +158,16 @@ func (h restoreHandlers) swap(c *call) error {
 	}
 	keep := cmp.Or(time.Duration(request.KeepSeconds)*time.Second, restores.DefaultRetention)
 	swap := restores.Swap{Restore: id, Keep: keep, IgnoreLimits: request.IgnoreLimits}
+	if swap.Terms.ExactKeep, err = c.boolQuery("exact_keep"); err != nil {
+		return err
+	}
+	if request.IfDigest != "" {
+		digest, ok := parseDigest(request.IfDigest)
+		if !ok {
+			return refusal.New(refusal.BadRequest, "The field if_digest must be 32 hexadecimal digits")
+		}
+		swap.Terms.IfDigest = &digest
+	}
 	info, err := h.restores.Swap(c.context, c.principal, swap)
 	if err != nil {
 		return err

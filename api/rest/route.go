@@ -253,7 +253,7 @@ var routes = []route{
 	{method: http.MethodPost, path: "/admin/restore/tenants", function: tenancy.FunctionTenantWrite, handle: on(tenantHandlers.adopt), about: aboutAdoptedTenant, places: true,
 		doc: openapi.Describe("adoptTenant", "Create a tenant from its account in a backup").TakesMedia(mediaBinary).Returns(201, types.Tenant{})},
 	{method: http.MethodPost, path: "/admin/restore/keys", function: tenancy.FunctionKeyWrite, handle: on(keyHandlers.adopt), about: aboutAdoptedKey,
-		doc: openapi.Describe("adoptKey", "Add a tenant's key from its record in a backup").TakesMedia(mediaBinary).Returns(201, types.Key{})},
+		doc: openapi.Describe("adoptKey", "Add a tenant's key from its record in a backup, or a new one if another tenant has had it").Query("returning").TakesMedia(mediaBinary).Returns(201, types.Key{})},
 	{method: http.MethodGet, path: "/admin/tenants/:id/restores", function: tenancy.FunctionTenantRead, handle: on(restoreHandlers.list),
 		doc: openapi.Describe("listRestores", "List a tenant's prepared and replaced databases").Returns(200, types.RestoreList{})},
 	{method: http.MethodPost, path: "/admin/tenants/:id/restores", function: tenancy.FunctionTenantWrite, handle: on(restoreHandlers.prepare),
@@ -261,7 +261,7 @@ var routes = []route{
 	{method: http.MethodPost, path: "/admin/tenants/:id/restores/:restore/import", function: tenancy.FunctionTenantWrite, handle: on(restoreHandlers.fill),
 		doc: openapi.Describe("fillRestore", "Import a chunk into a prepared database").Query("database").TakesMedia(mediaBinary).Returns(200, types.Copy{})},
 	{method: http.MethodPost, path: "/admin/tenants/:id/restores/:restore/swap", function: tenancy.FunctionTenantWrite, handle: on(restoreHandlers.swap),
-		doc: openapi.Describe("swapRestore", "Make prepared or replaced databases the live ones").Takes(types.SwapRequest{}).Returns(200, types.Restore{})},
+		doc: openapi.Describe("swapRestore", "Make prepared or replaced databases the live ones").Query("exact_keep").Takes(types.SwapRequest{}).Returns(200, types.Restore{})},
 	{method: http.MethodDelete, path: "/admin/tenants/:id/restores/:restore", function: tenancy.FunctionTenantWrite, handle: on(restoreHandlers.discard),
 		doc: openapi.Describe("discardRestore", "Delete prepared or replaced databases").Returns(204, nil)},
 

@@ -37,6 +37,7 @@ func (a *Admin) Overview(ctx context.Context) Overview {
 	cells := a.cells()
 	o := Overview{Service: cells.Service, Self: cells.Self, Unconfirmed: cells.Unconfirmed, Removed: cells.Member() && cells.Removed()}
 	if !cells.Member() {
+		o.Service = cmp.Or(a.Machine.History().Root, a.Machine.ClusterID())
 		return o
 	}
 	var err error

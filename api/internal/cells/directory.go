@@ -59,6 +59,7 @@ func (d *directory) serve(l *links) {
 	place.serve(l, d.place)
 	publish.serve(l, d.publish)
 	announce.serve(l, d.announce)
+	claimKey.serve(l, d.claimKey)
 	revoked.serve(l, d.revoked)
 	grant.serve(l, d.grant)
 	placements.serve(l, d.placements)

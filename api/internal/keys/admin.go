@@ -34,7 +34,7 @@ type Admin struct {
 	operatorKeys sync.Mutex
 
 	create operation.Operation[Spec, Issued]
-	adopt  operation.Operation[[]byte, tenancy.KeyRecord]
+	adopt  operation.Operation[adoption, adopted]
 	rotate operation.Operation[Rotation, Issued]
 	derive operation.Operation[DerivedSpec, Issued]
 

@@ -128,24 +128,3 @@ func (a *Admin) proposeKey(ctx context.Context, record tenancy.KeyRecord, rotati
 	})
 	return Issued{Record: kept, Text: key.Reveal()}, index, err
 }
-
-// Adopt adds a tenant's key as a backup has it (tenancy.EncodeKeyRecord), so that its text works here too. A key that any
-// cell has revoked since is added as revoked.
-func (a *Admin) Adopt(ctx context.Context, p tenancy.Principal, encoded []byte) (tenancy.KeyRecord, error) {
-	return a.adopt.Do(ctx, p, encoded)
-}
-
-func (a *Admin) adoptKey(ctx context.Context, _ tenancy.Principal, encoded []byte) (tenancy.KeyRecord, uint64, error) {
-	record, err := tenancy.DecodeKeyRecord(encoded)
-	if err != nil || record.Role != tenancy.RoleTenant {
-		return tenancy.KeyRecord{}, 0, refusal.New(refusal.BadRequest, "The body is not a valid record of a tenant's API key")
-	}
-	if ended, err := a.config.Placer.EndedSince(ctx, *record); err != nil {
-		return tenancy.KeyRecord{}, 0, err
-	} else if ended {
-		*record = record.Revoked(a.config.Node.NowMs())
-	}
-	return operation.Made[tenancy.KeyRecord](a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.CreateKey{Header: h, Record: *record}
-	}))
-}

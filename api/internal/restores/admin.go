@@ -9,6 +9,8 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -51,7 +53,19 @@ type Swap struct {
 	Keep time.Duration
 	// IgnoreLimits accepts data that exceeds the tenant's limits.
 	IgnoreLimits bool
+	Terms        SwapTerms `msgpack:"-"`
 }
+
+// SwapTerms say what a swap may do to the data that it replaces.
+type SwapTerms struct {
+	// IfDigest, unless it is nil, is the digest that the one database which the set replaces must have; zero if it is empty or missing.
+	IfDigest *graph.Digest
+	// ExactKeep says that the caller means Keep even where it looks like a fill of release 0.22.0 (see isUnguardedFill).
+	ExactKeep bool
+}
+
+// Extension implements wire.Extended.
+func (s *Swap) Extension() any { return &s.Terms }
 
 // Info describes a prepared or retained set, with what its databases hold now.
 type Info struct {
@@ -124,6 +138,14 @@ func (a *Admin) Fill(ctx context.Context, p tenancy.Principal, piece Piece) (Imp
 // Swap makes a prepared or retained set the tenant's live databases by one log entry, and returns the set that retains
 // the replaced ones. A prepared set must have the announced digests. Repeating a swap has no effect.
 func (a *Admin) Swap(ctx context.Context, p tenancy.Principal, swap Swap) (Info, error) {
+	if swap.Terms.IfDigest != nil && a.FeatureLevel() < command.LevelGuardedSwaps { // an older leader would not see the condition
+		if _, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantWrite); err != nil { // the level may just have been raised
+			return Info{}, err
+		}
+		if level := a.FeatureLevel(); level < command.LevelGuardedSwaps {
+			return Info{}, a.config.Gate.Explain(&fsm.LevelError{What: "a swap with if_digest", Needs: command.LevelGuardedSwaps, Has: level})
+		}
+	}
 	return doRestore(ctx, a, a.swap, p, swap)
 }
 

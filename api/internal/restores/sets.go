@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -54,8 +55,8 @@ func (a *Admin) findSet(id ID) (tenancy.ID, *fsm.DatabaseSet, error) {
 }
 
 // commandSet proposes a command whose result is a set.
-func (a *Admin) commandSet(ctx context.Context, tenant tenancy.ID, command func(fsm.Header) fsm.Command) (Info, uint64, error) {
-	set, index, err := operation.Made[fsm.DatabaseSet](a.config.Leader.Command(ctx, command))
+func (a *Admin) commandSet(ctx context.Context, tenant tenancy.ID, build func(fsm.Header) fsm.Command) (Info, uint64, error) {
+	set, index, err := operation.Made[fsm.DatabaseSet](a.config.Leader.Command(ctx, build))
 	if errors.As(err, new(*tenancy.QuotaError)) {
 		refused := *a.config.Gate.Explain(err)
 		refused.Hint = "nothing was replaced: raise the tenant's limits, or accept the excess with --ignore-limits"
@@ -140,16 +141,30 @@ func (a *Admin) swapRestore(ctx context.Context, _ tenancy.Principal, in Swap) (
 		return Info{}, 0, err
 	}
 	var verified []graph.Stamp
+	var guard *command.SwapGuard
 	if set != nil && !set.Retained() { // Apply knows whether a missing set was swapped in before
 		if verified, err = a.verifySet(ctx, tenant, set); err != nil {
 			return Info{}, 0, explainRestoreMemory(err)
 		}
 	}
-	return a.commandSet(ctx, tenant, func(h fsm.Header) fsm.Command {
+	if set != nil && in.Terms.IfDigest != nil {
+		if guard, err = a.guardOf(tenant, set, *in.Terms.IfDigest); err != nil {
+			return Info{}, 0, err
+		}
+	}
+	unguarded := isUnguardedFill(in, set)
+	if unguarded {
+		in.Keep = DefaultRetention
+	}
+	replaced, index, err := a.commandSet(ctx, tenant, func(h fsm.Header) fsm.Command {
 		return &fsm.SwapRestore{
-			Header: h, Tenant: tenant, Set: in.Restore.Set, Verified: verified, KeepMs: in.Keep.Milliseconds(), IgnoreLimits: in.IgnoreLimits,
+			Header: h, Tenant: tenant, Set: in.Restore.Set, Verified: verified, KeepMs: in.Keep.Milliseconds(), IgnoreLimits: in.IgnoreLimits, Guard: guard,
 		}
 	})
+	if err == nil && unguarded && a.hasOwnData(tenant, replaced) {
+		replaced.Set.ID = withheldID
+	}
+	return replaced, index, err
 }
 
 // verifySet compares the databases of a prepared set with the digests of their backup, and returns the versions that it has
@@ -175,7 +190,7 @@ func (a *Admin) verifySet(ctx context.Context, tenant tenancy.ID, set *fsm.Datab
 
 func (a *Admin) discardRestore(ctx context.Context, _ tenancy.Principal, id ID) (struct{}, uint64, error) {
 	tenant, _, err := setsOf(a.config.Machine.Registry(), id.Tenant)
-	if err != nil {
+	if err != nil || id.Set == withheldID {
 		return struct{}{}, 0, err
 	}
 	result, err := a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {

@@ -1,0 +1,105 @@
+package cells
+
+import (
+	"context"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// A key that is created is random. One that is imported may be that of another tenant, so it is taken at the directory, like a name
+// (docs/specs/cells.md#keys-of-copies).
+
+// claimKey gives a key's route to a tenant, and reports whether the tenant may have the key.
+var claimKey = method[KeyClaim, bool]{name: "claimKey", remembers: true}
+
+// KeyClaim asks for an imported key.
+type KeyClaim struct {
+	Tenant tenancy.ID
+	Key    string
+	// Returning accepts the key of a tenant that the service no longer has.
+	Returning bool
+}
+
+// ErrKeyTaken says that another tenant of the service has a key, or has had it.
+var ErrKeyTaken = refusal.New(refusal.AlreadyExists, "The key is that of another tenant of this service: create a new one")
+
+// TakeKey runs add, which gives one of this cell's tenants an imported key, unless it returns ErrKeyTaken. It runs on the leader.
+func (p *Placer) TakeKey(ctx context.Context, c KeyClaim, add func() error) error {
+	registry := p.Machine.Registry()
+	held, known := registry.Key(c.Key)
+	_, exists := registry.Account(c.Tenant)
+	switch {
+	case exists && known && held.Tenant != c.Tenant:
+		return ErrKeyTaken
+	case !exists, known, !registry.Cells().Member(): // Apply decides
+		return add()
+	case registry.Location(c.Tenant).Epoch == 0 && registry.Cells().Self == tenancy.HomeCell:
+		return p.directory.takeKeyFirst(ctx, c, add)
+	}
+	granted, err := claimKey.call(ctx, p.links, tenancy.HomeCell, c)
+	if isUnknownCall(err) { // a home of an earlier release tells only who has the key now
+		var found []tenancy.Location
+		found, err = locate.call(ctx, p.links, tenancy.HomeCell, []Name{{Key: c.Key}})
+		granted = len(found) == 1 && (found[0].Cell == 0 || found[0].Tenant == c.Tenant)
+	}
+	if err != nil {
+		return err
+	} else if !granted {
+		return ErrKeyTaken
+	}
+	return add()
+}
+
+// takeKeyFirst is TakeKey for one of the home's first tenants, which have no routes.
+func (d *directory) takeKeyFirst(ctx context.Context, c KeyClaim, add func() error) error {
+	if err := d.naming.Acquire(ctx, allNames); err != nil {
+		return err
+	}
+	defer d.naming.Release(allNames)
+	if free, err := d.mayHaveKey(c); err != nil {
+		return err
+	} else if !free {
+		return ErrKeyTaken
+	}
+	return add()
+}
+
+func (d *directory) claimKey(ctx context.Context, _ tenancy.CellID, c KeyClaim) (bool, error) {
+	release, err := d.shareNames(ctx)
+	if err != nil {
+		return false, err
+	}
+	defer release()
+	if free, err := d.mayHaveKey(c); err != nil || !free {
+		return false, err
+	}
+	// Of two claims, Apply gives the route to the first. The alias lasts until the tenant's cell publishes the key.
+	if _, err := d.propose(ctx, &fsm.PublishTenants{Aliases: []fsm.Alias{{Route: tenancy.RouteOfKey(c.Key), Tenant: c.Tenant}}}); err != nil {
+		return false, err
+	}
+	return d.mayHaveKey(c)
+}
+
+// mayHaveKey reports whether no other tenant has a key, or has had it. A lost tenant keeps its routes.
+func (d *directory) mayHaveKey(c KeyClaim) (bool, error) {
+	cells, err := d.check(1)
+	if err != nil {
+		return false, err
+	}
+	if own, known := d.machine.Registry().Key(c.Key); known && own.Tenant != c.Tenant {
+		return false, nil
+	}
+	route, directory := tenancy.RouteOfKey(c.Key), d.machine.Directory()
+	holder, err := directory.Tenant(route)
+	if err != nil || holder == c.Tenant {
+		return true, err
+	}
+	if !holder.IsZero() {
+		p, err := directory.Placement(holder)
+		return c.Returning && isRemoved(cells, p.Cell), err
+	}
+	retired, err := directory.Retired(route)
+	return c.Returning || !retired, err
+}
