@@ -1,13 +1,11 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -85,7 +83,7 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 	if err != nil {
 		return err
 	}
-	t := tenantImport{program: p, cluster: cluster}
+	t := tenantImport{program: p, cluster: cluster, service: cluster.InCell("")}
 	if err := t.readCluster(ctx); err != nil { // before the long part, so that a wrong address or key fails early
 		return err
 	}
@@ -101,6 +99,9 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		if err := t.choose(argument); err != nil {
 			return err
 		}
+		if err := t.checkOrigin(ctx, o); err != nil {
+			return err
+		}
 		if lost, err := t.restoreIfLost(ctx, o); lost || err != nil {
 			return err
 		}
@@ -113,6 +114,9 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		}
 		if err = t.fill(ctx, to, o); err != nil && o.into == "" {
 			resume := "--into " + to.ID
+			if _, byID := explicitTenantID(argument); !byID && to.Name == t.account.Name { // the name now means the new tenant
+				resume += " --tenant id:" + t.account.ID.String()
+			}
 			if t.aboveLimits || exceedsLimits(err) {
 				resume += " --ignore-limits"
 			}
@@ -126,23 +130,15 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 type tenantImport struct {
 	*program
 	cluster     *client.Client
+	service     *client.Client // finds tenants and keys in any cell, whatever --cell says
 	clusterID   string
 	askedCell   string // "" in a single cluster
 	lost        bool   // the tenant is restored under its id and keys
 	aboveLimits bool   // its data exceeds them
 	features    fsm.Features
-	keys        []types.Key // of the running cluster
+	own         bool // the image is known to be of this service
 	image       *restore.Image
 	account     tenancy.Account
-}
-
-// importedKey is a key in the command's output.
-type importedKey struct {
-	ID        string `json:"key_id"`
-	Name      string `json:"name"`
-	Tenant    string `json:"tenant_id"`
-	Text      string `json:"key,omitempty"` // of a new key
-	RevokedAt any    `json:"revoked_at,omitempty"`
 }
 
 func (t *tenantImport) readCluster(ctx context.Context) error {
@@ -151,41 +147,22 @@ func (t *tenantImport) readCluster(ctx context.Context) error {
 		return err
 	}
 	t.clusterID, t.askedCell, t.features = status.ClusterID, status.Cell, fsm.Features(status.FeatureLevel)
-	if _, err := t.nameTaken(ctx, "any"); err != nil { // checks the permission
+	admin := t.cluster.API().Admin()
+	if _, err := found(admin.TenantByName(ctx, "any")); err != nil { // both check a permission
 		return err
 	}
-	t.keys, err = t.cluster.Keys(ctx)
+	_, err = found(admin.Key(ctx, "any"))
 	return err
 }
 
-func (t *tenantImport) nameTaken(ctx context.Context, name string) (bool, error) {
-	_, err := t.cluster.API().Admin().TenantByName(ctx, name)
+// found returns the result of a look-up, or nil if there is no such thing.
+func found[T any](value T, err error) (*T, error) {
 	if apiclient.ErrorCode(err) == types.CodeNotFound {
-		return false, nil
+		return nil, nil
+	} else if err != nil {
+		return nil, err
 	}
-	return err == nil, err
-}
-
-// choose selects the tenant of the image that an argument names.
-func (t *tenantImport) choose(name string) error {
-	if name == "" {
-		return usage("this is a backup of a whole cluster: choose with --tenant")
-	}
-	accounts := t.image.Registry().Tenants()
-	id, explicit := explicitTenantID(name)
-	at := slices.IndexFunc(accounts, func(a tenancy.Account) bool { return a.ID.String() == id })
-	switch named := slices.IndexFunc(accounts, func(a tenancy.Account) bool { return a.Name == name }); {
-	case explicit || named < 0:
-	case at >= 0 && at != named:
-		return ambiguousTenant(name, accounts[named].ID.String())
-	default:
-		at = named
-	}
-	if at < 0 {
-		return &client.Problem{Code: refusal.NotFound, Detail: fmt.Sprintf(`there was no tenant %q at %s; "nexus backup verify" lists them`, name, restore.Format(t.image.Time))}
-	}
-	t.account = accounts[at]
-	return nil
+	return &value, nil
 }
 
 // target finds or creates the tenant to fill.
@@ -200,12 +177,13 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		return to, err
 	}
 	account := t.account
-	if taken, err := t.nameTaken(ctx, account.Name); err != nil {
-		return to, err
-	} else if taken {
+	if o.name != "" {
+		account.Name = o.name
+	} else if holder, err := found(t.service.API().Admin().TenantByName(ctx, account.Name)); err != nil {
+		return to, fmt.Errorf("look up the name %q (--name chooses another): %w", account.Name, err)
+	} else if holder != nil {
 		account.Name += "-restored"
 	}
-	account.Name = cmp.Or(o.name, account.Name)
 	placing, err := t.placing(ctx)
 	if err != nil {
 		return to, err
@@ -252,7 +230,7 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 			return err
 		}
 	}
-	keys, err := t.copyKeys(ctx, to)
+	keys, err := t.copyKeys(ctx, to, o)
 	if err == nil && t.lost {
 		err = resolve(ctx, t.cluster, to.ID, types.Resolution{Action: types.ResolveServe})
 	}
@@ -262,48 +240,4 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 	t.printer().Note("tenant %s (%s) holds what %s held at %s; the digests of its databases are equal", to.ID, to.Name, t.account.ID, restore.Format(t.image.Time))
 	return t.printValue(map[string]any{"id": to.ID, "name": to.Name, "time": restore.Format(t.image.Time), "databases": databases, "keys": keys},
 		"keys", []string{"tenant_id", "key_id", "name", "key"})
-}
-
-// copyKeys gives the tenant those of its keys that still count. Beside its original, and without the hub that could revoke them,
-// it gets new ones with the same rights. Derived keys are left out: their parents derive new ones.
-func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant) ([]importedKey, error) {
-	keys := []importedKey{}
-	for _, record := range t.image.Registry().Keys() {
-		if record.Tenant != t.account.ID || record.Narrowing.Parent != "" || record.RevokedAtMs != 0 || !record.Live(time.Now().UnixMilli()) || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
-			continue
-		}
-		at := slices.IndexFunc(t.keys, func(k types.Key) bool { return k.KeyID == record.ID })
-		// A lost tenant's key may still be listed by the cell that it moved from.
-		if at >= 0 && (t.keys[at].RevokedAt != nil || !t.lost && t.keys[at].TenantID != nil && *t.keys[at].TenantID == to.ID) {
-			continue
-		}
-		key, err := t.copyKey(ctx, record, to, !t.lost && (at >= 0 || t.clusterID == t.image.ClusterID() || t.account.UserID != ""))
-		if t.lost && apiclient.ErrorCode(err) == types.CodeAlreadyExists { // HiveHub has brought it
-			continue
-		} else if err != nil {
-			return nil, fmt.Errorf("key %s: %w", record.ID, err)
-		}
-		if key.RevokedAt != nil {
-			t.printer().Note("key %s was revoked after the backup, and stays revoked", key.ID)
-			continue
-		}
-		keys = append(keys, key)
-	}
-	return keys, nil
-}
-
-func (t *tenantImport) copyKey(ctx context.Context, record tenancy.KeyRecord, to types.Tenant, renew bool) (key importedKey, err error) {
-	if record.Tenant, err = tenancy.ParseID(to.ID); err != nil {
-		return key, err
-	}
-	if renew {
-		if key.Text, err = newSecretFor(&record); err != nil {
-			return key, err
-		}
-	}
-	encoded, err := tenancy.EncodeKeyRecord(&record)
-	if err == nil {
-		err = t.cluster.Into(ctx, http.MethodPost, "/admin/restore/keys", client.Raw(encoded), &key)
-	}
-	return key, err
 }

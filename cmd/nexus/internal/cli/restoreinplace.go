@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/migrate"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -68,22 +69,26 @@ func (t *tenantImport) mayExceedLimits(to types.Tenant, o tenantOptions) bool {
 	return t.features.CheckRestoreInPlace() == nil && (t.lost || o.swap.ignoreLimits || o.into == "" && same)
 }
 
-// fillAboveLimits fills a tenant by restores in place, whose swap can ignore the limits. Each replaces one database, which holds
-// at most a part of the same data, so the tenant's other databases stay.
+// fillAboveLimits fills a tenant by restores in place, whose swap can ignore the limits. Each replaces one database, so the tenant's
+// other databases stay.
 func (t *tenantImport) fillAboveLimits(ctx context.Context, to types.Tenant) (all []migratedDatabase, err error) {
 	t.aboveLimits = true
 	from := sourceOf(t.image.Machine, t.account.ID)
 	for _, d := range slices.Clone(from.databases) {
 		from.databases = []fsm.Database{d}
-		request := types.RestoreRequest{AsOf: t.image.Time.UTC().Format(time.RFC3339Nano), Database: d.Name, IgnoreLimits: true}
-		id, filled, err := t.prepare(ctx, from, to, request)
-		if err != nil {
+		has, err := tenantTarget(t.cluster, to.ID, d.Name).send(ctx, nil)
+		if err == nil {
+			err = from.checkTarget(ctx, d, has.Digest, 0) // a swap brings its own ids
+		}
+		if errors.Is(err, migrate.ErrDiffers) {
+			return nil, errWritten(to, d.Name, "is unchanged", replaceHint)
+		} else if err != nil {
 			return nil, err
 		}
-		// What it replaces expires by itself if the command is interrupted.
-		replaced, err := t.swapIn(ctx, t.cluster, to.ID, id, swapOptions{keep: retention(time.Minute), ignoreLimits: true})
+		request := types.RestoreRequest{AsOf: t.image.Time.UTC().Format(time.RFC3339Nano), Database: d.Name, IgnoreLimits: true}
+		id, filled, err := t.prepare(ctx, from, to, request)
 		if err == nil {
-			_, err = t.cluster.Do(ctx, http.MethodDelete, fmt.Sprintf("%s/%d", restoresPath(to.ID), replaced.ID), nil)
+			err = t.swapIfUnchanged(ctx, to, id, d.Name, has)
 		}
 		if err != nil {
 			return nil, err
@@ -92,6 +97,33 @@ func (t *tenantImport) fillAboveLimits(ctx context.Context, to types.Tenant) (al
 	}
 	t.printer().Note("tenant %s is above its limits: it can read and delete, but not add", to.ID)
 	return all, nil
+}
+
+const replaceHint = "--replace replaces it, and keeps what it holds for an undo"
+
+func errWritten(to types.Tenant, database, outcome, hint string) error {
+	return &client.Problem{Code: refusal.AlreadyExists, Status: http.StatusConflict, Hint: hint,
+		Detail: fmt.Sprintf("database %s of tenant %s was written meanwhile, and %s", database, to.ID, outcome)}
+}
+
+// swapIfUnchanged swaps a restore in for a database that had at most a part of the same data, and discards that. A cluster that cannot
+// refuse the swap after a write retains the database as for --replace.
+func (t *tenantImport) swapIfUnchanged(ctx context.Context, to types.Tenant, id uint32, database string, had types.Copy) error {
+	admin, o := t.cluster.API().Admin(), swapOptions{ignoreLimits: true}
+	if had.FeatureLevel >= command.LevelGuardedSwaps {
+		o.ifDigest, o.keep = had.Digest, retention(time.Minute) // what it replaces expires by itself if the command is interrupted
+	}
+	replaced, err := t.swapIn(ctx, t.cluster, to.ID, id, o)
+	if problem, ok := errors.AsType[*client.Problem](err); ok && problem.Code == refusal.AlreadyExists {
+		return errors.Join(errWritten(to, database, "is unchanged", replaceHint), admin.DiscardRestore(ctx, to.ID, id))
+	} else if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(replaced.Databases, func(d types.RestoreDatabase) bool { return d.Digest != had.Digest }) {
+		return errWritten(to, database, fmt.Sprintf("was replaced, as only feature level %d can prevent", command.LevelGuardedSwaps), undoHint(to.ID, replaced))
+	}
+	_, err = t.cluster.Do(ctx, http.MethodDelete, fmt.Sprintf("%s/%d", restoresPath(to.ID), replaced.ID), nil)
+	return err
 }
 
 // replaceTarget returns the tenant that --into names, or else the one with the id of the backup's tenant. In an unrelated cluster
@@ -109,14 +141,8 @@ func (t *tenantImport) replaceTarget(ctx context.Context, into string) (types.Te
 		return to, err
 	}
 	sameUser := to.UserID != nil && *to.UserID == t.account.UserID
-	if t.clusterID == t.image.ClusterID() || to.Name == t.account.Name || sameUser {
+	if t.clusterID == t.image.ClusterID() || to.Name == t.account.Name || sameUser || t.askedCell != "" && t.own || isSameTenant(to, &t.account) {
 		return to, nil
-	}
-	if t.askedCell != "" {
-		var cells types.CellList
-		if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil || t.isOfService(cells) {
-			return to, err
-		}
 	}
 	return to, usage("the backup is of another cluster, where %s is %q; here it is %q: name the tenant to replace with --into", to.ID, t.account.Name, to.Name)
 }
@@ -164,12 +190,7 @@ func (t *tenantImport) checkUnused(ctx context.Context, to types.Tenant) error {
 		if err != nil {
 			return err
 		}
-		pinned, err := from.machine.Pin(ctx, from.tenant, d.Number)
-		if err != nil {
-			return err
-		}
-		err = migrate.Check(ctx, pinned.Graph, has.Digest, has.UsedSchemaIDs)
-		pinned.Release()
+		err = from.checkTarget(ctx, d, has.Digest, has.UsedSchemaIDs)
 		if errors.Is(err, migrate.ErrDiffers) || errors.Is(err, migrate.ErrUsed) {
 			return &client.Problem{Code: refusal.AlreadyExists, Status: http.StatusConflict,
 				Detail: fmt.Sprintf("nothing was copied: database %s: %v; --replace replaces what tenant %s holds", d.Name, err, to.ID)}
@@ -179,4 +200,14 @@ func (t *tenantImport) checkUnused(ctx context.Context, to types.Tenant) error {
 		}
 	}
 	return nil
+}
+
+// checkTarget is migrate.Check for one of the source's databases.
+func (s *source) checkTarget(ctx context.Context, d fsm.Database, digest string, usedSchemaIDs uint64) error {
+	pinned, err := s.machine.Pin(ctx, s.tenant, d.Number)
+	if err != nil {
+		return err
+	}
+	defer pinned.Release()
+	return migrate.Check(ctx, pinned.Graph, digest, usedSchemaIDs)
 }

@@ -22,6 +22,8 @@ import (
 type swapOptions struct {
 	keep         retention
 	ignoreLimits bool
+	// ifDigest is no flag: see types.SwapRequest.
+	ifDigest string
 }
 
 func (o *swapOptions) addFlags(command *cobra.Command) {
@@ -55,9 +57,9 @@ func (*retention) Type() string { return "duration" }
 
 // swapIn makes a restore the tenant's live databases, and returns the restore that holds the replaced ones.
 func (p *program) swapIn(ctx context.Context, cluster *client.Client, tenant string, id uint32, o swapOptions) (replaced types.Restore, err error) {
-	request := types.SwapRequest{KeepSeconds: int64(time.Duration(o.keep) / time.Second), IgnoreLimits: o.ignoreLimits}
+	request := types.SwapRequest{KeepSeconds: int64(time.Duration(o.keep) / time.Second), IgnoreLimits: o.ignoreLimits, IfDigest: o.ifDigest}
 	err = untilKnown(ctx, func() error {
-		return cluster.Into(ctx, http.MethodPost, fmt.Sprintf("%s/%d/swap", restoresPath(tenant), id), request, &replaced)
+		return cluster.Into(ctx, http.MethodPost, fmt.Sprintf("%s/%d/swap?exact_keep=true", restoresPath(tenant), id), request, &replaced)
 	})
 	if errors.As(err, new(*migrate.Unknown)) || err != nil && ctx.Err() != nil {
 		p.printer().Note(`restore %d may have been swapped in: if so, "nexus tenant restores ls %s" no longer lists it`, id, tenant)

@@ -1,0 +1,79 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	apiclient "github.com/hivellm/nexus/api/client"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// importedKey is a key in the command's output.
+type importedKey struct {
+	ID        string `json:"key_id"`
+	Name      string `json:"name"`
+	Tenant    string `json:"tenant_id"`
+	Text      string `json:"key,omitempty"` // of a new key
+	RevokedAt any    `json:"revoked_at,omitempty"`
+}
+
+// copyKeys gives the tenant those of its keys that still count. A copy from the service's own backup, and a tenant without the hub
+// that could revoke them, get new ones with the same rights. Derived keys are left out: their parents derive new ones.
+func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOptions) ([]importedKey, error) {
+	// A cluster that was restored from an earlier backup may lack the tenant, which then comes back under its id.
+	itself := to.ID == t.account.ID.String() && o.name == "" && t.clusterID != t.image.ClusterID()
+	renew := !t.lost && (t.own && !itself || t.account.UserID != "")
+	keys := []importedKey{}
+	for _, record := range t.image.Registry().KeysOf(t.account.ID) {
+		if record.Narrowing.Parent != "" || record.RevokedAtMs != 0 || !record.Live(time.Now().UnixMilli()) || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
+			continue
+		}
+		held, err := found(t.service.API().Admin().Key(ctx, record.ID))
+		if err != nil && !renew { // a new key is safe also while the original's cell is down
+			return nil, fmt.Errorf("key %s: %w", record.ID, err)
+		}
+		elsewhere := held != nil && (held.TenantID == nil || *held.TenantID != to.ID)
+		// A lost tenant's key may still be found in the cell that it moved from.
+		if held != nil && (held.RevokedAt != nil || !t.lost && !elsewhere) {
+			continue
+		}
+		key, err := t.copyKey(ctx, record, to, renew || elsewhere)
+		if t.lost && apiclient.ErrorCode(err) == types.CodeAlreadyExists { // HiveHub has brought it
+			continue
+		} else if err != nil {
+			return nil, fmt.Errorf("key %s: %w", record.ID, err)
+		}
+		if key.RevokedAt != nil {
+			t.printer().Note("key %s was revoked after the backup, and stays revoked", key.ID)
+			continue
+		}
+		keys = append(keys, key)
+	}
+	return keys, nil
+}
+
+// copyKey adds a key, or a new one in its place. The cluster also gives a new one for the key of another tenant.
+func (t *tenantImport) copyKey(ctx context.Context, record tenancy.KeyRecord, to types.Tenant, renew bool) (key importedKey, err error) {
+	path := "/admin/restore/keys"
+	if !t.own && record.CreatedAtMs < t.account.CreatedAtMs { // the other service has imported it too, perhaps from this one
+		path += "?returning=true"
+	}
+	if record.Tenant, err = tenancy.ParseID(to.ID); err != nil {
+		return key, err
+	}
+	if renew {
+		if key.Text, err = newSecretFor(&record); err != nil {
+			return key, err
+		}
+	}
+	encoded, err := tenancy.EncodeKeyRecord(&record)
+	if err == nil {
+		err = t.cluster.Into(ctx, http.MethodPost, path, client.Raw(encoded), &key)
+	}
+	return key, err
+}

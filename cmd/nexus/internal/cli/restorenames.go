@@ -1,0 +1,85 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/restore"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Which tenants the arguments of a restore mean, in the backup and now.
+
+// choose selects the tenant of the image that an argument names.
+func (t *tenantImport) choose(name string) error {
+	if name == "" {
+		return usage("this is a backup of a whole cluster: choose with --tenant")
+	}
+	accounts := t.image.Registry().Tenants()
+	id, explicit := explicitTenantID(name)
+	at := slices.IndexFunc(accounts, func(a tenancy.Account) bool { return a.ID.String() == id })
+	switch named := slices.IndexFunc(accounts, func(a tenancy.Account) bool { return a.Name == name }); {
+	case explicit || named < 0:
+	case at >= 0 && at != named:
+		return ambiguousTenant(name, accounts[named].ID.String())
+	default:
+		at = named
+	}
+	if at < 0 {
+		return &client.Problem{Code: refusal.NotFound, Detail: fmt.Sprintf(`there was no tenant %q at %s; "nexus backup verify" lists them`, name, restore.Format(t.image.Time))}
+	}
+	t.account = accounts[at]
+	return nil
+}
+
+// checkOrigin finds out whether the image is of this service, and if so refuses a name that has passed to another tenant. The ids
+// of another service say nothing about this one's tenants.
+func (t *tenantImport) checkOrigin(ctx context.Context, o tenantOptions) error {
+	var cells types.CellList
+	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil && t.askedCell != "" {
+		return err
+	}
+	if t.own = t.clusterID == t.image.ClusterID() || t.isOfService(cells); !t.own { // an export names only its cluster, which a restore renames
+		original, err := found(t.service.API().Admin().Tenant(ctx, t.account.ID.String()))
+		if err != nil && (o.replace || o.into != "") && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable {
+			return err
+		}
+		t.own = original != nil && isSameTenant(*original, &t.account)
+	}
+	if !t.own {
+		return nil
+	}
+	if err := t.checkName(ctx, "--tenant", o.tenant, o); err != nil {
+		return err
+	}
+	return t.checkName(ctx, "--into", o.into, o)
+}
+
+// isSameTenant reports whether an account is that of a tenant: an import keeps the id where it can, but never the time of creation.
+func isSameTenant(now types.Tenant, then *tenancy.Account) bool {
+	return now.ID == then.ID.String() && now.CreatedAt != nil && *now.CreatedAt == restore.Format(time.UnixMilli(then.CreatedAtMs))
+}
+
+// checkName refuses a name that means one tenant in the image and another one now.
+func (t *tenantImport) checkName(ctx context.Context, flag, name string, o tenantOptions) error {
+	then, had := t.image.Registry().AccountNamed(name)
+	if _, byID := explicitTenantID(name); byID || !had {
+		return nil
+	}
+	now, err := found(t.service.API().Admin().TenantByName(ctx, name))
+	switch {
+	case err != nil && !o.replace && o.into == "" && t.exitCode(client.Adapt(err)) == refusal.ExitUnavailable:
+		return nil // a copy touches no tenant, and is wanted most while its original's cell is down
+	case err != nil:
+		return fmt.Errorf("look up %q, which is %s in the backup (%s id:%[2]s needs no lookup): %[4]w", name, then.ID, flag, err)
+	case now != nil && now.ID != then.ID.String():
+		return usage("nothing was changed: %q is tenant %s in the backup, and tenant %s now; use %s id:%[2]s or %[4]s id:%[3]s", name, then.ID, now.ID, flag)
+	}
+	return nil
+}
