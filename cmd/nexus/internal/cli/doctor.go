@@ -105,7 +105,8 @@ func (p *program) doctorCommand() *cobra.Command {
 		Use:   "doctor",
 		Short: "Check the cluster and every node, and say how to repair what is wrong",
 		Long: "Checks quorum, lag, disks, clocks, certificates, snapshots, the log archive, erasure, the hub, settings, versions, the stored bytes,\n" +
-			"digests and the systems' limits. It needs one node that responds, and no quorum. Exit code: 0 all ok, 8 warnings, 1 failures, 5 no node reached.",
+			"digests, the systems' limits, and keys that tenants of two cells share. It needs one node that responds, and no quorum.\n" +
+			"Exit code: 0 all ok, 8 warnings, 1 failures, 5 no node reached.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var found health.Diagnosis
@@ -122,6 +123,11 @@ func (p *program) doctorCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			cluster, err := p.client()
+			if err != nil {
+				return err
+			}
+			p.addSharedKeys(c.Context(), cluster.Within(lookTimeout), &found)
 			return p.printDiagnosis(found)
 		},
 	}
