@@ -3,6 +3,8 @@ package api
 import (
 	"context"
 	"encoding/hex"
+	"fmt"
+	"math"
 	"time"
 
 	"github.com/hivellm/nexus/api/members"
@@ -85,4 +87,36 @@ func (s *Service) AuditHeads(p tenancy.Principal) (heads []fsm.AuditHead, seq ui
 	}
 	seq, chain = s.machine.AdminChain()
 	return s.machine.AuditHeads(), seq, chain, nil
+}
+
+// AuditHeirs returns, by the id of each node that has left, the member with the longest copy of its audit log. Other members may have
+// shorter ones from a drain that was called off, so it returns none while a member does not answer. Errors are *refusal.Error.
+func (s *Service) AuditHeirs(ctx context.Context, p tenancy.Principal) (map[string]string, error) {
+	if err := s.Allow(p, tenancy.FunctionAuditAdmin); err != nil {
+		return nil, err
+	}
+	request := auditRequest{From: map[string]uint64{}, Limit: 1}
+	for _, head := range s.machine.AuditHeads() {
+		request.From[head.NodeID] = math.MaxUint64 // only the ends of the chains are wanted
+	}
+	encoded, err := wire.Marshal(&request)
+	if err != nil {
+		return nil, s.Explain(fmt.Errorf("encode a request for audit records: %w", err))
+	}
+	answers, missing := members.Everyone(ctx, s.node, methodAudit, encoded, func(context.Context) (auditAnswer, error) { return s.readAudit(request) })
+	heirs, longest := map[string]string{}, map[string]uint64{}
+	if len(missing) > 0 {
+		return heirs, nil
+	}
+	for _, member := range answers {
+		for _, chain := range member.inherited {
+			if chain.kept.Last > longest[chain.NodeID] {
+				heirs[chain.NodeID], longest[chain.NodeID] = member.NodeID, chain.kept.Last
+			}
+		}
+	}
+	for _, member := range answers { // its drain is not over
+		delete(heirs, member.NodeID)
+	}
+	return heirs, nil
 }

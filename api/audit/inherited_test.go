@@ -1,7 +1,11 @@
 package audit
 
 import (
+	"bytes"
+	"errors"
+	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 )
@@ -65,6 +69,42 @@ func TestInherit_DisplacesTheOldestBeyondItsLimit(t *testing.T) {
 	for _, id := range []string{"", "c", "..", "../x", "x/y"} {
 		if _, err := to.Inherit(Piece{NodeID: id, First: 1, Lines: []byte("\n")}); err == nil {
 			t.Errorf("a piece of the node %q was taken", id)
+		}
+	}
+}
+
+func TestVerifyInherited_FindsChanges(t *testing.T) {
+	for name, test := range map[string]struct {
+		edit func(lines [][]byte) [][]byte // nil deletes the directory
+		// Whether the change is found in a copy that may be incomplete, and in one that may not.
+		inPartial, inComplete bool
+	}{
+		"none":         {func(l [][]byte) [][]byte { return l }, false, false},
+		"first line":   {func(l [][]byte) [][]byte { return l[1:] }, true, true},
+		"swapped":      {func(l [][]byte) [][]byte { return slices.Concat(l[:1], l[2:3], l[1:2], l[3:]) }, true, true},
+		"cut":          {func(l [][]byte) [][]byte { return l[:3] }, false, true},
+		"no directory": {nil, false, true},
+	} {
+		from, to := openWithRecords(t, "a", 4, 5), openWithRecords(t, "b", 4, 0)
+		handOver(t, from, to, 0)
+		if ids, err := InheritedFrom(to.config.Dir); err != nil || !slices.Equal(ids, []string{"a"}) {
+			t.Fatalf("inherited from %v, %v", ids, err)
+		}
+		path := to.Inherited()[0].files[0].path
+		content, err := os.ReadFile(path)
+		if test.edit == nil {
+			err = os.RemoveAll(filepath.Dir(path))
+		} else if err == nil {
+			err = os.WriteFile(path, bytes.Join(test.edit(slices.Collect(bytes.Lines(content))), nil), 0o600)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		for complete, want := range map[bool]bool{false: test.inPartial, true: test.inComplete} {
+			_, err := VerifyInherited(to.config.Dir, "a", complete, from.Head())
+			if _, broken := errors.AsType[*BrokenError](err); broken != want || !broken && err != nil {
+				t.Errorf("%s, complete %v: got %v", name, complete, err)
+			}
 		}
 	}
 }

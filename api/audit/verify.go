@@ -3,6 +3,7 @@ package audit
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 
 	"github.com/hivellm/nexus/raft/files"
@@ -47,11 +48,46 @@ func Verify(dir, nodeID string, known ...Head) (Report, error) {
 	}
 	for _, head := range known {
 		if head.Seq > v.report.Head.Seq {
-			return v.report, &BrokenError{"the last file", v.report.Head.Seq + 1, fmt.Sprintf("the log ends here, although record %d was written", head.Seq)}
+			return v.report, &BrokenError{lastFile, v.report.Head.Seq + 1, fmt.Sprintf("the log ends here, although record %d was written", head.Seq)}
 		}
 	}
 	return v.report, nil
 }
+
+// InheritedFrom returns the ids of the nodes whose records a log's directory has inherited, in order.
+func InheritedFrom(dir string) (nodeIDs []string, err error) {
+	entries, err := files.System{}.List(filepath.Join(dir, inheritedDir))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("list inherited audit files: %w", err)
+	}
+	for _, entry := range entries {
+		if entry.IsDir() {
+			nodeIDs = append(nodeIDs, entry.Name())
+		}
+	}
+	return nodeIDs, nil
+}
+
+// VerifyInherited is Verify for the records that a log's directory has inherited from a node. Unless the copy should be complete, it
+// may end before the known heads: that node may have written more since, or have given the rest to another one.
+func VerifyInherited(dir, nodeID string, complete bool, known ...Head) (Report, error) {
+	report, err := Verify(filepath.Join(dir, inheritedDir, nodeID), nodeID, known...)
+	if errors.Is(err, fs.ErrNotExist) && report.Files == 0 {
+		err = &BrokenError{lastFile, 1, "all files are missing"}
+	}
+	broken, ok := errors.AsType[*BrokenError](err)
+	switch {
+	case !ok:
+		return report, err
+	case broken.File == lastFile && !complete:
+		return report, nil
+	}
+	broken.File = fmt.Sprintf("%s of %s/%s", broken.File, inheritedDir, nodeID)
+	return report, broken
+}
+
+// lastFile is the File of a BrokenError about records that are missing at the end.
+const lastFile = "the last file"
 
 // verifier holds the state of a check.
 type verifier struct {

@@ -95,9 +95,15 @@ func (h auditHandlers) heads(c *call) error {
 	if err != nil {
 		return err
 	}
+	heirs, err := h.service.AuditHeirs(c.context, c.principal)
+	if err != nil {
+		return err
+	}
 	rows := make([]types.AuditHead, 0, len(heads))
 	for _, head := range heads {
-		rows = append(rows, types.AuditHead{NodeID: head.NodeID, Seq: head.Seq, Hash: hex.EncodeToString(head.Hash[:]), NotedAt: timestamp(head.NotedMs)})
+		rows = append(rows, types.AuditHead{
+			NodeID: head.NodeID, Seq: head.Seq, Hash: hex.EncodeToString(head.Hash[:]), NotedAt: timestamp(head.NotedMs), Heir: heirs[head.NodeID],
+		})
 	}
 	return c.answer(http.StatusOK, types.AuditHeadList{
 		Heads: rows, AdminSeq: seq,

@@ -44,6 +44,7 @@ type AuditHead struct {
 	Seq     uint64  `json:"seq" doc:"The number of its latest record that the cluster knows of."`
 	Hash    string  `json:"hash" doc:"That record's hash."`
 	NotedAt *string `json:"noted_at" doc:"When the cluster stored this head."`
+	Heir    string  `json:"heir,omitempty" doc:"The id of the member that holds the records of a node that has left."`
 }
 
 // AuditHeadList is the response to GET /admin/audit/heads.

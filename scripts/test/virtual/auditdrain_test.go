@@ -83,6 +83,13 @@ func TestAudit_OutlivesDrainedNodesAndNamesLostOnes(t *testing.T) {
 				t.Fatalf("after %d drains: %d writes and the gaps %v, want 40 and the lost node", i, writes, gaps)
 			}
 		}
+		var list types.AuditHeadList
+		check(t, json.Unmarshal(last.Do("GET", "/admin/audit/heads", c.OperatorKey, "").Body.Bytes(), &list))
+		for _, head := range list.Heads {
+			if (head.Heir == ids[4]) != slices.Contains(ids[1:4], head.NodeID) {
+				t.Errorf("node %s has the heir %q", head.NodeID, head.Heir)
+			}
+		}
 		last.Stop(t)
 		for _, id := range ids[1:4] {
 			if _, err := audit.Verify(filepath.Join(last.AuditDir(), "inherited", id), id); err != nil {

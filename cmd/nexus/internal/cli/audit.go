@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -45,8 +46,8 @@ func (p *program) auditVerifyCommand() *cobra.Command {
 	var offline bool
 	command := &cobra.Command{
 		Use: "verify --data DIR", Short: "Find changed, deleted, reordered or truncated records in a node's audit log",
-		Long: "Verifies the hash chain in DIR/audit and compares its end with the node's latest record known to the cluster. No key needs to be\n" +
-			"on the node: nexus audit heads | ssh NODE nexus audit verify --data DIR --heads -\n" +
+		Long: "Verifies the hash chains in DIR/audit, the node's own and those that it has inherited, and compares their ends with the latest records\n" +
+			"known to the cluster. No key needs to be on the node: nexus audit heads | ssh NODE nexus audit verify --data DIR --heads -\n" +
 			"Without --heads it asks the cluster, with an operator key. With --offline, records missing at the end are not detected.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -73,32 +74,65 @@ func (p *program) verifyAudit(ctx context.Context, data, headsFile string, offli
 	if id == "" {
 		return fmt.Errorf("%s is not the data directory of a node: it has no %s", data, provision.FileNodeID)
 	}
-	var heads []audit.Head
+	var known []types.AuditHead
 	if !offline {
-		if heads, err = p.auditHeads(ctx, headsFile, id); err != nil {
+		if known, err = p.auditHeads(ctx, headsFile); err != nil {
 			return fmt.Errorf("get the node's latest record from the cluster (without a key here, pass the output of nexus audit heads with --heads, or use --offline to skip this): %w", err)
 		}
 	}
-	report, err := audit.Verify(filepath.Join(data, provision.FolderAudit), id, heads...)
-	var broken *audit.BrokenError
-	if errors.As(err, &broken) {
-		return broken
-	}
+	dir, heads := filepath.Join(data, provision.FolderAudit), headsOf(known, id)
+	report, err := audit.Verify(dir, id, heads...)
 	if err != nil {
 		return err
 	}
 	if len(heads) == 0 {
 		fmt.Fprintln(p.notes, "nexus: not compared with the cluster: records missing at the end would not be detected")
 	}
-	chain := map[string]any{
-		"node_id": id, "files": report.Files, "records": report.Records, "first": report.First, "last": report.Head.Seq,
-		"hash": report.Head.Hash, "held_against": len(heads),
+	inherited, err := p.verifyInherited(dir, id, known)
+	if err != nil {
+		return err
 	}
-	return p.printValue(map[string]any{"chains": []any{chain}}, "chains", []string{"node_id", "files", "records", "first", "last", "held_against", "hash"})
+	chains := append([]any{chainRow(id, report, len(heads))}, inherited...)
+	return p.printValue(map[string]any{"chains": chains}, "chains", []string{"node_id", "files", "records", "first", "last", "held_against", "hash"})
 }
 
-// auditHeads returns the heads of a node's audit log that the cluster has recorded.
-func (p *program) auditHeads(ctx context.Context, file, id string) ([]audit.Head, error) {
+// verifyInherited checks the chains that a node has inherited, and that it still has those of which the cluster names it the heir.
+func (p *program) verifyInherited(dir, self string, known []types.AuditHead) (chains []any, err error) {
+	ids, err := audit.InheritedFrom(dir)
+	if err != nil {
+		return nil, err
+	}
+	heirOf := map[string]bool{}
+	for _, h := range known {
+		if h.Heir == self {
+			ids, heirOf[h.NodeID] = append(ids, h.NodeID), true
+		}
+	}
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
+		heads := headsOf(known, id)
+		report, err := audit.VerifyInherited(dir, id, heirOf[id], heads...)
+		if err != nil {
+			return nil, err
+		}
+		heads = slices.DeleteFunc(heads, func(h audit.Head) bool { return h.Seq > report.Head.Seq })
+		if len(heads) == 0 {
+			fmt.Fprintf(p.notes, "nexus: the inherited records of %s were not compared with the cluster: records missing at the end would not be detected\n", id)
+		}
+		chains = append(chains, chainRow(id, report, len(heads)))
+	}
+	return chains, nil
+}
+
+func chainRow(id string, report audit.Report, heads int) map[string]any {
+	return map[string]any{
+		"node_id": id, "files": report.Files, "records": report.Records, "first": report.First, "last": report.Head.Seq,
+		"hash": report.Head.Hash, "held_against": heads,
+	}
+}
+
+// auditHeads returns the heads of the audit logs that the cluster has recorded.
+func (p *program) auditHeads(ctx context.Context, file string) ([]types.AuditHead, error) {
 	text, err := p.readHeads(ctx, file)
 	if err != nil {
 		return nil, err
@@ -107,13 +141,16 @@ func (p *program) auditHeads(ctx context.Context, file, id string) ([]audit.Head
 	if json.Unmarshal(text, &answer) != nil || answer.Heads == nil {
 		return nil, errors.New("this is not the output of nexus audit heads -o json")
 	}
-	var heads []audit.Head
-	for _, h := range answer.Heads {
+	return answer.Heads, nil
+}
+
+func headsOf(known []types.AuditHead, id string) (heads []audit.Head) {
+	for _, h := range known {
 		if h.NodeID == id {
 			heads = append(heads, audit.Head{Seq: h.Seq, Hash: h.Hash})
 		}
 	}
-	return heads, nil
+	return heads
 }
 
 // readHeads reads the heads from a file or standard input, or asks the cluster if no file is named.
