@@ -68,6 +68,23 @@ func (b *auditBatch) setHeads(c *AuditHeads) Result {
 	return Result{}
 }
 
+// noteLoss is the part of a fork that lets pages name the records which it loses: those of a head that no member holds. Nodes may
+// have written records until the fork, whatever the heads say. A restore loses all chains, also those of nodes that its backup does
+// not know, so one head under the old cluster's name stands for them.
+func (b *auditBatch) noteLoss(f Fork) {
+	nowMs, heads := max(f.NowMs, b.state.clock.logTimeMs), slices.Clone(b.state.audit.heads)
+	if old := b.state.cluster.id; f.ClusterID != old {
+		name := "cluster " + old
+		heads = []AuditHead{{NodeID: name[:min(len(name), command.MaxNodeID)], Seq: 1, NotedMs: nowMs}}
+	}
+	for i := range heads {
+		if slices.Contains(f.Lost, heads[i].NodeID) {
+			heads[i].NotedMs = nowMs
+		}
+	}
+	b.state.audit.heads, b.changed = heads, true
+}
+
 func byNode(a, b AuditHead) int { return cmp.Compare(a.NodeID, b.NodeID) }
 
 // AuditHeads returns the latest replicated head of each node's audit log, sorted by node id. The caller must not modify

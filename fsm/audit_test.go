@@ -39,3 +39,17 @@ func TestAudit_ChainAndHeadsAreKept(t *testing.T) {
 		t.Errorf("heads %+v", heads)
 	}
 }
+
+func TestFork_LeavesAHeadForTheRecordsThatItLoses(t *testing.T) {
+	for clusterID, lost := range map[string]string{testCluster: "n2", "restored": "cluster " + testCluster} {
+		r := newRig(t)
+		r.must(&AuditHeads{Header: r.header(), Heads: []AuditHead{{NodeID: "n2", Seq: 7}}})
+		nowMs := r.m.AuditHeads()[0].NotedMs + 3_600_000
+		if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: clusterID, Lost: []string{"n2"}, NowMs: nowMs}); err != nil {
+			t.Fatal(err)
+		}
+		if heads := r.m.AuditHeads(); len(heads) != 1 || heads[0].NodeID != lost || heads[0].NotedMs != nowMs {
+			t.Errorf("got the heads %+v, want one of %q that reaches up to the fork", heads, lost)
+		}
+	}
+}

@@ -95,6 +95,7 @@ func (b *clusterBatch) fork(f Fork) {
 		}
 		b.billing.beginSeries(series)
 	}
+	b.audit.noteLoss(f)
 	if f.ClusterID != b.state.cluster.id {
 		b.changeID(f.ClusterID)
 	}
@@ -112,7 +113,7 @@ func (b *clusterBatch) fork(f Fork) {
 	}
 }
 
-// changeID changes the cluster id, and deletes the old cluster's idempotency records and audit log heads.
+// changeID changes the cluster id, and deletes the old cluster's idempotency records.
 func (b *clusterBatch) changeID(id string) {
 	sys := b.records.System()
 	b.state.cluster.origin = b.state.cluster.billedAs()
@@ -120,5 +121,4 @@ func (b *clusterBatch) changeID(id string) {
 	b.state.cluster.id = id
 	sys.DropPrefix(store.IdempotencyRecords, nil)
 	sys.DropPrefix(store.IdempotencyExpiry, nil)
-	b.state.audit.heads, b.audit.changed = nil, true
 }

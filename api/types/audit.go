@@ -33,7 +33,7 @@ type AuditPage struct {
 // AuditGap names records of a node that no page has. Reason is "displaced" or "lost". All of them are older than Before, which is nil
 // if that is unknown.
 type AuditGap struct {
-	Node   string  `json:"node" doc:"The node or cell whose records are gone."`
+	Node   string  `json:"node" doc:"The node, cell or restored cluster whose records are gone."`
 	Reason string  `json:"reason" doc:"displaced if newer records took their space, or lost."`
 	Before *string `json:"before" doc:"All those records are older than this time; null if that is unknown."`
 }
