@@ -6,7 +6,7 @@
 //	Operations on every node: checks an operator's permission, and calls the leader's Admin (operations.go)
 //	Admin      what operators do: invite, join, change, remove, move (admin.go, join.go)
 //	home       on the home's leader: the records of cells (home.go), the directory (directory.go), who has a name (announce.go),
-//	           the choice of a cell (choose.go)
+//	           the choice of a cell (choose.go), calling cells that have lost its addresses (findhome.go)
 //	member     on each cell's leader: heartbeats (member.go), publishing (publish.go), operator keys (operators.go), plans (plans.go),
 //	           reconciling with the directory (reconcile.go, differences.go, revocations.go;
 //	           at the home examine.go, rejoin.go; the operator's part resolve.go)

@@ -49,6 +49,7 @@ func newMember(c *Config, l *links) *member {
 	recheck.serve(l, func(ctx context.Context, _ tenancy.CellID, at tenancy.Location) (struct{}, error) {
 		return struct{}{}, m.compare(ctx, []tenancy.Location{at}, &differences{})
 	})
+	remind.serve(l, m.serveReminder)
 	return m
 }
 

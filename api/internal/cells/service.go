@@ -127,6 +127,7 @@ func (s *Service) Lead(ctx context.Context) {
 	for _, loop := range []func(context.Context){s.member.beat, s.member.publishChanges, s.member.reconcile, s.mover.run, s.receiver.run} {
 		work.Go(func() { loop(ctx) })
 	}
+	work.Go(func() { s.home.remindSilent(ctx, s.member.links) })
 	work.Wait()
 }
 
