@@ -73,7 +73,8 @@ func readRoute(sys store.System, route tenancy.Route) (tenancy.ID, error) {
 	return tenancy.IDFromNumber(binary.BigEndian.Uint64(raw)), nil
 }
 
-// Directory reads the home's directory as of the last applied entry. It is safe for concurrent use.
+// Directory reads the home's directory as of the last applied entry, and the tombstones of keys and statuses of tenants that every
+// cluster keeps. It is safe for concurrent use.
 type Directory struct{ machine *Machine }
 
 // Directory returns a reader of the directory.
@@ -260,6 +261,7 @@ func (b *directoryBatch) publishTenant(news *Publication, facts *command.TenantF
 	b.setPlacement(&p)
 	if deleted && b.atLevel(command.LevelRestores) {
 		b.records.System().Delete(store.Directory, tenantKeyed(factsPrefix, p.Tenant))
+		b.forgetStatus(p.Tenant)
 	} else if facts.Name != "" {
 		b.setFacts(p.Tenant, facts)
 	}

@@ -73,10 +73,15 @@ func (d Directory) Facts(id tenancy.ID) (facts PlacementFacts, err error) {
 	return facts, err
 }
 
-// Revocation reports whether any cell has revoked or rotated a key, and whether the key has no grace period.
+// Revocation reports whether any cell has revoked or rotated a key, and whether the key has no grace period. A cluster that is not
+// the home knows only of its own tombstones.
 func (d Directory) Revocation(key tenancy.Route) (revoked, final bool, err error) {
 	err = d.read(func(sys store.System) error {
-		revoked, final, err = readRevocation(sys, key)
+		if revoked, final, err = readRevocation(sys, key); err != nil || final {
+			return err
+		}
+		t, found, err := readTombstone(sys, tombstoneSuffix(key))
+		revoked, final = revoked || found, t.Final
 		return err
 	})
 	return revoked, final, err
@@ -142,7 +147,7 @@ func (r *Registry) Facts(id tenancy.ID, settledMs int64) (facts command.TenantFa
 	facts.Name = t.account.Name
 	for _, keyID := range valuesOf(r.tenantKeys, id.Number()) {
 		if key, _ := r.keys.Get(keyID); key.RevokedAtMs != 0 && (key.ExpiresAtMs == 0 || key.ExpiresAtMs > settledMs) {
-			facts.Revoked = append(facts.Revoked, command.Revocation{Key: tenancy.RouteOfKey(keyID), Final: key.GraceUntilMs == 0, ExpiresAtMs: key.ExpiresAtMs})
+			facts.Revoked = append(facts.Revoked, RevocationOf(key))
 		}
 	}
 	if len(facts.Revoked) > command.MaxRoutes {

@@ -111,7 +111,11 @@ func (b *hubBatch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) e
 	t, ok := b.state.tenants.Get(u.tenant.Number())
 	switch {
 	case ok:
-		return b.syncAccount(u, t, statusChanged, out)
+		err := b.syncAccount(u, t, statusChanged, out)
+		if err == nil && statusChanged {
+			b.cells.stampStatus(u.tenant, u.row.Status)
+		}
+		return err
 	case u.row.Status == tenancy.StatusDeleted, u.droppedPeriod != "" && u.row.Period <= u.droppedPeriod:
 		return nil // the user is deleted, or its tenant was dropped in this billing period and still holds the period's usage
 	}
@@ -138,7 +142,7 @@ func (b *hubBatch) syncAccount(u *hubUser, t *tenant, statusChanged bool, out *H
 		account.Limits = account.Explicit.Over(u.row.Limits)
 	}
 	account.Limits = b.state.plans.LimitsOf(&account)
-	if statusChanged {
+	if statusChanged && (u.row.Status != tenancy.StatusActive || !b.cells.suspendedSinceHubResumed(t.account)) {
 		account.Status = u.row.Status
 	}
 	if account.Plan != t.account.Plan || account.Limits != t.account.Limits || account.Explicit != t.account.Explicit {

@@ -75,6 +75,7 @@ func (b *keyBatch) deletes(record *tenancy.KeyRecord) bool {
 }
 
 func (b *keyBatch) delete(tenant tenancy.ID, id string) {
+	b.addTombstone(id)
 	b.records.System().Delete(store.Keys, []byte(id))
 	b.state.deleteKey(tenant, id)
 }
@@ -100,6 +101,9 @@ func (b *keyBatch) revoke(c *RevokeKey) Result {
 }
 
 func (b *keyBatch) deleteAll(tenant tenancy.ID) {
+	for _, id := range valuesOf(b.state.tenantKeys, tenant.Number()) {
+		b.addTombstone(id)
+	}
 	for _, id := range b.state.deleteKeys(tenant) {
 		b.records.System().Delete(store.Keys, []byte(id))
 	}

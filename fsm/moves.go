@@ -98,6 +98,9 @@ func (b *moveBatch) step(c *MoveTenant) Result {
 	if next.Phase.Owns() != before.Owns() {
 		b.ledger.resample(t)
 	}
+	if next.Phase.Owns() && !before.Owns() && !b.state.cells.Unconfirmed { // supersedes what any cell has kept of an earlier stay
+		b.cells.stampStatus(c.Tenant, b.cells.hubStatus(t.account))
+	}
 	if next.Phase.Owns() != before.Owns() || kind == tenancy.StepRelocate {
 		b.cells.markUnpublished(c.Tenant)
 	}

@@ -169,6 +169,9 @@ func (b *tenantBatch) replaceAccount(t *tenant, next tenancy.Account) Result {
 	if next.Name != old.Name {
 		b.cells.markUnpublished(next.ID)
 	}
+	if next.Status != old.Status {
+		b.cells.stampOperatorStatus(&next)
+	}
 	return Result{Value: &next}
 }
 
@@ -210,6 +213,7 @@ func (b *tenantBatch) drop(t *tenant) Result {
 	}
 	b.ledger.closeBook(t.account)
 	b.hub.detachUser(t.account)
+	b.forgetStatus(t.account.ID)
 	b.cells.markUnpublished(t.account.ID)
 	return Result{Value: t.account}
 }

@@ -9,12 +9,23 @@ import (
 )
 
 // Withdrawals lists the keys that were revoked and the tenants that were deleted after a backup was taken, so that a
-// restore does not revive them. It also follows the names of tenants, so that none leads back to its former owner.
+// restore does not revive them. It also follows the names of tenants, so that none leads back to its former owner, and their
+// suspensions and resumptions, so that the last one holds.
 type Withdrawals struct {
 	Keys    []string
 	Tenants []tenancy.ID
 
 	names []Rename // in the order of the log. A new tenant has no id, and a deleted one no name
+	// statuses has the operator's last suspension or resumption of each tenant, and userEnded HiveHub's last suspension or deletion
+	// of each user. Both count positions in noted commands.
+	statuses  map[tenancy.ID]statusChange
+	userEnded map[string]int
+	noted     int
+}
+
+type statusChange struct {
+	status   tenancy.AccountStatus
+	position int
 }
 
 // Rename gives a tenant a name.
@@ -23,8 +34,11 @@ type Rename struct {
 	Name   string
 }
 
-// Note adds the keys that a command revokes or rotates, and the tenant that it creates, renames or deletes.
+// Note adds the keys that a command revokes or rotates, and the tenant that it creates, renames, suspends, resumes or deletes.
 func (w *Withdrawals) Note(c Command) {
+	if w.noted++; w.statuses == nil {
+		w.statuses, w.userEnded = map[tenancy.ID]statusChange{}, map[string]int{}
+	}
 	switch c := c.(type) {
 	case *RevokeKey:
 		w.Keys = append(w.Keys, c.KeyID)
@@ -44,8 +58,17 @@ func (w *Withdrawals) Note(c Command) {
 		if c.Name != nil {
 			w.names = append(w.names, Rename{c.Tenant, *c.Name})
 		}
+		// The log has refused commands too. A resumption that a taken name or a changed plan may have refused does not count.
+		if c.Status != nil && (*c.Status == tenancy.StatusSuspended || c.Name == nil && c.Reset == nil) {
+			w.statuses[c.Tenant] = statusChange{*c.Status, w.noted}
+		}
 	case *HubChange:
 		// Deleted users need no entry: HiveHub reports them again when it is read from the backup's cursor.
+		for _, row := range c.Change.Users {
+			if row.Status == tenancy.StatusSuspended || row.Status == tenancy.StatusDeleted {
+				w.userEnded[row.UserID] = w.noted
+			}
+		}
 		for _, row := range c.Change.Keys {
 			if row.RevokedAtMs != 0 {
 				w.Keys = append(w.Keys, row.KeyID)
@@ -87,13 +110,15 @@ func (w *Withdrawals) Renames(restored *Registry) (list []Rename) {
 			holders[change.Name], names[change.Tenant] = change.Tenant, change.Name
 		}
 	}
-	for _, id := range slices.SortedFunc(maps.Keys(displaced), func(a, b tenancy.ID) int { return cmp.Compare(a.Number(), b.Number()) }) {
+	for _, id := range slices.SortedFunc(maps.Keys(displaced), byNumber) {
 		if name, exists := names[id]; exists {
 			list = append(list, Rename{id, name})
 		}
 	}
 	return list
 }
+
+func byNumber(a, b tenancy.ID) int { return cmp.Compare(a.Number(), b.Number()) }
 
 // withdraw repeats the withdrawals in a fork. Those that concern later keys and tenants fail harmlessly.
 func (b *clusterBatch) withdraw(w *Withdrawals) {
@@ -102,6 +127,12 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 	}
 	for _, id := range w.Tenants {
 		b.tenants.delete(&DeleteTenant{Tenant: id})
+	}
+	for _, id := range slices.SortedFunc(maps.Keys(w.statuses), byNumber) {
+		// If HiveHub has had the last word, it has it again when its changes are read.
+		if t, ok := b.tenants.find(id); ok && w.statuses[id].position > w.userEnded[t.account.UserID] {
+			b.tenants.change(&ChangeTenant{Tenant: id, Status: new(w.statuses[id].status)})
+		}
 	}
 	renames := w.Renames(b.committed.Registry())
 	for _, r := range renames { // first all give up their names, since they may have swapped them

@@ -45,3 +45,24 @@ func TestFork_LeavesNoNameWithItsFormerTenant(t *testing.T) {
 		}
 	}
 }
+
+func TestFork_KeepsTheLastSuspensionOrResumption(t *testing.T) {
+	r := newRig(t)
+	suspended, resumed, both := r.tenant("suspended"), r.tenant("resumed"), r.tenant("both")
+	r.must(&ChangeTenant{Header: r.header(), Tenant: resumed, Status: new(tenancy.StatusSuspended)})
+	var withdrawn Withdrawals
+	for _, id := range []tenancy.ID{suspended, both} {
+		withdrawn.Note(&ChangeTenant{Tenant: id, Status: new(tenancy.StatusSuspended)})
+	}
+	for _, id := range []tenancy.ID{resumed, both} {
+		withdrawn.Note(&ChangeTenant{Tenant: id, Status: new(tenancy.StatusActive)})
+	}
+	if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: testCluster, Withdrawn: withdrawn}); err != nil {
+		t.Fatal(err)
+	}
+	for _, account := range r.m.Registry().Tenants() {
+		if (account.Status == tenancy.StatusSuspended) != (account.ID == suspended) {
+			t.Errorf("tenant %s is %s", account.Name, account.Status)
+		}
+	}
+}

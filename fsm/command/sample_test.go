@@ -102,6 +102,9 @@ func samples() []struct {
 		{"digest-mark", &DigestMark{Header: h, Digests: []StampedDigest{{account.ID, 4, changes.Stamp, graph.Digest{1, 15: 2}}}}},
 		{"set-database-limit", &SetDatabaseLimit{Header: h, MaxBytes: 5 << 30}},
 		{"expect-backups", &ExpectBackups{Header: h, Expected: true}},
+		{"note-statuses", &NoteStatuses{Header: h, Statuses: []TenantStatus{
+			{Tenant: tenancy.IDFromNumber(7), Status: tenancy.StatusSuspended, HubStatus: tenancy.StatusActive, Epoch: 3, RevisionMs: 1_700_000_000_000},
+		}}},
 		{"set-clock", &SetClock{Header: h, NowMs: -1}},
 		{"remove-member", &RemoveMember{Header: h, NodeID: "n3"}},
 		{"ledger-tick", &LedgerTick{Header: h, Resident: []tenancy.ID{account.ID, tenancy.IDFromNumber(300)}, Tick: &ledger.Tick{

@@ -54,6 +54,7 @@ const (
 	kindHubPollWithSettings   kind = 46
 	kindExpectBackups         kind = 47
 	kindGuardedSwap           kind = 48
+	kindNoteStatuses          kind = 49
 )
 
 // row holds the properties of one kind of command.
@@ -115,6 +116,7 @@ var table = [...]row{
 	kindHubPollWithSettings:   {make: func() Command { return &HubPoll{Settings: someSettings()} }, level: LevelCypher, administrative: true},
 	kindExpectBackups:         {make: func() Command { return &ExpectBackups{} }, level: LevelExpectBackups},
 	kindGuardedSwap:           {make: func() Command { return &SwapRestore{Guard: &SwapGuard{}} }, level: LevelGuardedSwaps, administrative: true},
+	kindNoteStatuses:          {make: func() Command { return &NoteStatuses{} }, level: LevelLastingRevocations},
 }
 
 // known returns the row of a kind.

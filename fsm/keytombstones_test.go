@@ -1,0 +1,56 @@
+package fsm
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+func (r *rig) hasTombstone(keyID string) bool {
+	revoked, _, err := r.m.Directory().Revocation(tenancy.RouteOfKey(keyID))
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return revoked
+}
+
+func TestTombstones_OutliveTheTenantFromTheirLevelOn(t *testing.T) {
+	for level, want := range map[uint32]bool{command.LevelLastingRevocations - 1: false, command.LevelLastingRevocations: true} {
+		r := newRigAt(t, vfs.NewMem(), level)
+		id := r.tenant("shop")
+		revoked, live := tenantKey(numberedKey(1), id), tenantKey(numberedKey(2), id)
+		r.must(&CreateKey{Header: r.header(), Record: revoked})
+		r.must(&CreateKey{Header: r.header(), Record: live})
+		r.must(&RevokeKey{Header: r.header(), KeyID: revoked.ID})
+		r.must(&DeleteTenant{Header: r.header(), Tenant: id})
+		if r.hasTombstone(revoked.ID) != want || r.hasTombstone(live.ID) {
+			t.Errorf("at level %d, the revoked key has a tombstone: %v; the other one: %v", level, r.hasTombstone(revoked.ID), r.hasTombstone(live.ID))
+		}
+	}
+}
+
+func numberedKey(n int) string { return fmt.Sprintf("%0*d", len(operatorKey().ID), n) }
+
+func TestTombstones_TheOldestMakeRoom(t *testing.T) {
+	r := newRig(t)
+	const together = 1024
+	for n := 0; n <= maxTombstones; n += together {
+		id := r.tenant("shop")
+		var commands []Command
+		for i := range together {
+			commands = append(commands, &CreateKey{Header: r.header(), Record: tenantKey(numberedKey(n+i), id).Revoked(1)})
+		}
+		r.apply(append(commands, &DeleteTenant{Header: r.header(), Tenant: id})...)
+	}
+	list, after, err := r.m.Directory().Tombstones(TombstoneCursor{}, 2*maxTombstones)
+	if err != nil || len(list) != maxTombstones || r.hasTombstone(numberedKey(together-1)) || !r.hasTombstone(numberedKey(together)) {
+		t.Errorf("got %d tombstones (%v), want the newest %d", len(list), err, maxTombstones)
+	}
+	if list, _, err = r.m.Directory().Tombstones(after, 1); err != nil || len(list) != 0 {
+		t.Errorf("after the last one: %v, %v", list, err)
+	}
+}

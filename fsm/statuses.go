@@ -1,0 +1,100 @@
+package fsm
+
+import (
+	"bytes"
+
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// A backup has a tenant's status of its time, so a restore would undo a later suspension or resumption. From
+// command.LevelLastingRevocations on, a cell therefore stamps each change of a status, and keeps the last one also after the tenant
+// has left. The home keeps the latest of all cells, and a restored cell takes it from there (docs/specs/cells.md#suspensions).
+
+// statusPrefix begins the records of kind store.Directory that hold a command.TenantStatus.
+const statusPrefix = "s"
+
+func readStatus(sys store.System, id tenancy.ID) (status command.TenantStatus, err error) {
+	raw, found, err := sys.Read(store.Directory, tenantKeyed(statusPrefix, id))
+	if err == nil && found {
+		err = sysrecord.Decode(bytes.Clone(raw), command.TenantStatusFields, status.Fields)
+	}
+	return status, err
+}
+
+// Status returns the latest change of a tenant's status that this cell knows; zero if there is none. Every cell may call it.
+func (d Directory) Status(id tenancy.ID) (status command.TenantStatus, err error) {
+	err = d.read(func(sys store.System) error {
+		status, err = readStatus(sys, id)
+		return err
+	})
+	return status, err
+}
+
+func (b *cellBatch) status(id tenancy.ID) command.TenantStatus {
+	status, err := readStatus(b.records.System().System, id)
+	b.must(err)
+	return status
+}
+
+func (b *cellBatch) setStatus(s *command.TenantStatus) {
+	b.records.System().Set(store.Directory, tenantKeyed(statusPrefix, s.Tenant), sysrecord.Encode(command.TenantStatusFields, s.Fields))
+}
+
+// stampStatus records the present status of a tenant. That of a lost tenant comes from a backup, and is not a change.
+func (b *cellBatch) stampStatus(id tenancy.ID, hubStatus tenancy.AccountStatus) {
+	t, ok := b.state.tenants.Get(id.Number())
+	if !b.atLevel(command.LevelLastingRevocations) || !b.state.cells.Member() || !ok || !t.phase().Owns() || b.state.cells.LostAt(id) != 0 {
+		return
+	}
+	before := b.status(id)
+	b.setStatus(&command.TenantStatus{
+		Tenant: id, Status: t.account.Status, HubStatus: hubStatus,
+		Epoch: max(t.residenceOrZero().Epoch, before.Epoch), RevisionMs: max(b.state.clock.time.RevisionMs, before.RevisionMs+1),
+	})
+	b.markUnpublished(id)
+}
+
+// stampOperatorStatus records an operator's suspension or resumption, unless it only repeats the latest one after a restore.
+func (b *cellBatch) stampOperatorStatus(account *tenancy.Account) {
+	if latest := b.status(account.ID); latest.Status != account.Status || latest.ByHub() {
+		b.stampStatus(account.ID, b.hubStatus(account))
+	}
+}
+
+func (b *cellBatch) hubStatus(account *tenancy.Account) tenancy.AccountStatus {
+	if user, known := b.state.hub.users.Get(account.UserID); known {
+		return user.row.Status
+	}
+	return ""
+}
+
+// suspendedSinceHubResumed reports whether the operator has suspended a tenant while HiveHub had its user as active. If that user
+// becomes active, a restored cell is only reading the hub's earlier changes again.
+func (b *cellBatch) suspendedSinceHubResumed(account *tenancy.Account) bool {
+	latest := b.status(account.ID)
+	return account.Status == tenancy.StatusSuspended && latest.Status == tenancy.StatusSuspended && latest.HubStatus == tenancy.StatusActive
+}
+
+func (b *cellBatch) noteStatuses(c *command.NoteStatuses) Result {
+	if !b.state.cells.Member() {
+		return Result{Err: ErrNotPlaced}
+	}
+	for _, news := range c.Statuses {
+		p, err := readPlacement(b.records.System().System, news.Tenant)
+		b.must(err)
+		if before := b.status(news.Tenant); news.Status.Known() && news.After(&before) && !p.Deleted() {
+			b.setStatus(&news)
+		}
+	}
+	return Result{}
+}
+
+// forgetStatus deletes the status of a deleted tenant.
+func (b *batchContext) forgetStatus(id tenancy.ID) {
+	if b.atLevel(command.LevelLastingRevocations) && b.state.cells.Member() {
+		b.records.System().Delete(store.Directory, tenantKeyed(statusPrefix, id))
+	}
+}
