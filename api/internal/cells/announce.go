@@ -22,6 +22,8 @@ type announcement struct {
 	Restored, Complete bool
 	// Claim is a name that the one tenant is about to take. The tenant keeps its route until its next publication.
 	Claim string
+	// Statuses has the last changes of status that the cell knows of these tenants.
+	Statuses []command.TenantStatus `msgpack:",omitempty"`
 }
 
 // allNames is the weight of the whole of directory.naming.
@@ -138,7 +140,10 @@ func (d *directory) record(ctx context.Context, a *announcement, c *fsm.PublishT
 	if d.machine.FeatureLevel() < command.LevelRestores {
 		c.Facts = nil
 	}
-	return d.proposePublications(ctx, c)
+	if err := d.proposePublications(ctx, c); err != nil {
+		return err
+	}
+	return d.noteStatuses(ctx, a.Statuses)
 }
 
 // freeName takes a name from the tenants that must give way to a publication. before is the record of the publication's tenant.

@@ -4,14 +4,16 @@ import (
 	"context"
 
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // differences is what a comparison with the directory finds about the tenants that stay in this cell. They are settled together,
 // after the copies that must go have freed their names.
 type differences struct {
-	// renames are those of a restored cell. Any other cell is right about its tenants, and only reports namesakes.
+	// renames and statuses are those of a restored cell. Any other cell is right about its tenants, and only reports namesakes.
 	renames   []fsm.Rename
+	statuses  []command.TenantStatus
 	namesakes [][2]tenancy.ID
 	outdated  []tenancy.ID
 }
@@ -41,6 +43,9 @@ func (m *member) settleDifferences(ctx context.Context, d *differences) error {
 			return err
 		}
 		if err := m.repeatRevocations(ctx); err != nil {
+			return err
+		}
+		if err := m.takeStatuses(ctx, d.statuses); err != nil {
 			return err
 		}
 	}

@@ -39,6 +39,8 @@ type placement struct {
 	Named, Superseded bool
 	// Naming is nil unless the call has named the tenant, and the home's release compares names.
 	Naming *naming
+	// Status is the latest change of its status; zero if the home knows of none.
+	Status command.TenantStatus
 }
 
 func (p *placement) deleted() bool { return p.RevisionMs != 0 && !p.Named }

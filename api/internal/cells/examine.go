@@ -100,6 +100,9 @@ func (d *directory) examine(_ context.Context, from tenancy.CellID, copies []own
 		if list[i].Superseded, err = d.superseded(c); err != nil {
 			return nil, err
 		}
+		if list[i].Status, err = d.machine.Directory().Status(c.Tenant); err != nil {
+			return nil, err
+		}
 		if c.Name != "" {
 			if list[i].Naming, err = d.compareName(c, &p); err != nil {
 				return nil, err

@@ -65,13 +65,14 @@ func (m *member) note(into *atomic.Pointer[string], err error) {
 // beat reports to the home until ctx ends.
 func (m *member) beat(ctx context.Context) {
 	var logged string
+	var sent sentRevocations
 	for again := true; again; again = pause(ctx, beatEvery, m.wakeup) {
 		if !m.cells().Member() {
 			continue
 		}
 		n, err := m.sync(ctx)
 		if m.away.Store(err != nil); err == nil {
-			err = m.catchUpWith(ctx, n)
+			err = m.catchUpWith(ctx, n, &sent)
 		} else {
 			err = errors.Join(err, m.fenceIfReplaced(ctx))
 		}
@@ -152,13 +153,16 @@ func (c *Config) describe(members []raft.Member) Report {
 }
 
 // catchUpWith does what a restore of the home, or of this cell, has left to do.
-func (m *member) catchUpWith(ctx context.Context, n news) error {
+func (m *member) catchUpWith(ctx context.Context, n news, sent *sentRevocations) error {
 	cells := m.cells()
 	membership := cells.Membership
 	if cells.Removed() {
 		return nil
 	}
 	if err := m.syncPlans(ctx, n.PlanRevision); err != nil && transient(err) { // the next report has any other error
+		return err
+	}
+	if err := m.shareRevocations(ctx, n, sent); err != nil { // before a restored home takes this cell's report for complete
 		return err
 	}
 	switch {

@@ -116,5 +116,10 @@ func (a *Admin) EndOperatorKey(ctx context.Context, id string, successor *tenanc
 	if err := m.shareEndedKeys(ctx); err != nil && !transient(err) {
 		return err
 	}
+	if key, known := m.Machine.Registry().Key(id); known && key.Tenant.IsZero() && !m.isHomeKey(id) {
+		ctx, cancel := context.WithTimeout(ctx, publishPatience)
+		defer cancel()
+		_ = m.sendRevocations(ctx, revocationsOf([]tenancy.KeyRecord{*key})) // the next heartbeat sends it too
+	}
 	return nil
 }

@@ -161,6 +161,13 @@ func (b *batch) send(ctx context.Context, l *links, complete bool) error {
 
 func (b *batch) announce(ctx context.Context, l *links, a announcement) (err error) {
 	a.Restored = b.registry.Cells().Unconfirmed
+	for _, p := range b.Publications {
+		if status, err := l.Machine.Directory().Status(p.Tenant); err != nil {
+			return err
+		} else if status.Status != "" {
+			a.Statuses = append(a.Statuses, status)
+		}
+	}
 	if a.Command, err = pack(&b.PublishTenants); err == nil {
 		_, err = announce.call(ctx, l, tenancy.HomeCell, a)
 	}

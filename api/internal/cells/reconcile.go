@@ -96,7 +96,7 @@ func (m *member) compare(ctx context.Context, tenants []tenancy.Location, found 
 		if tenants[i].Epoch > p.At.Epoch {
 			p.At = tenants[i]
 		}
-		err = cmp.Or(err, m.correct(ctx, copies[i].Tenant, p))
+		err = cmp.Or(err, m.correct(ctx, copies[i].Tenant, p), m.compareStatus(copies[i].Tenant, &p.Status, found))
 		found.add(m.Machine, copies[i], &p)
 	}
 	return err

@@ -39,7 +39,9 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 	case r.Action == types.ResolveRecreate:
 		return none, a.recreate(ctx, r)
 	case r.Action == types.ResolveServe && exists && residence.Phase.Owns():
-		err = a.rereadHub(ctx, r.Tenant)
+		if err = a.rereadHub(ctx, r.Tenant); err == nil {
+			err = a.member.takeLatestStatus(ctx, r.Tenant)
+		}
 	case r.Action == types.ResolveServe:
 		err = refusal.New(refusal.Conflict, "Tenant %s has not been recreated", r.Tenant)
 	case r.Action != types.ResolveDiscard:

@@ -2,9 +2,11 @@ package cells
 
 import (
 	"context"
+	"crypto/sha256"
 	"slices"
 
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -17,15 +19,24 @@ type backedKey struct {
 	Rotated bool
 }
 
+func backedKeyOf(key *tenancy.KeyRecord) backedKey {
+	return backedKey{tenancy.RouteOfKey(key.ID), key.RevokedAtMs != 0}
+}
+
+// ended reports whether a cluster knows that the key has ended since the backup.
+func (k backedKey) ended(machine *fsm.Machine) (bool, error) {
+	revoked, final, err := machine.Directory().Revocation(k.Route)
+	return revoked && (final || !k.Rotated), err
+}
+
 func (d *directory) revoked(_ context.Context, from tenancy.CellID, keys []backedKey) (ended []int, err error) {
 	if err := d.checkFor(from, 0); err != nil {
 		return nil, err
 	}
 	for i, key := range keys {
-		revoked, final, err := d.machine.Directory().Revocation(key.Route)
-		if err != nil {
+		if yes, err := key.ended(d.machine); err != nil {
 			return nil, err
-		} else if revoked && (final || !key.Rotated) {
+		} else if yes {
 			ended = append(ended, i)
 		}
 	}
@@ -38,7 +49,7 @@ func (m *member) endedSince(ctx context.Context, keys []tenancy.KeyRecord) (ende
 	for some := range slices.Chunk(keys, routesTogether) {
 		question := make([]backedKey, len(some))
 		for i, key := range some {
-			question[i] = backedKey{tenancy.RouteOfKey(key.ID), key.RevokedAtMs != 0}
+			question[i] = backedKeyOf(&key)
 		}
 		positions, err := revoked.call(ctx, m.links, tenancy.HomeCell, question)
 		if isUnknownCall(err) {
@@ -53,12 +64,12 @@ func (m *member) endedSince(ctx context.Context, keys []tenancy.KeyRecord) (ende
 	return ended, nil
 }
 
-// repeatRevocations revokes the keys of restored tenants that have ended since the backup. A key that was rotated gets no grace
-// period, as its successor is lost.
+// repeatRevocations revokes the keys of operators and of restored tenants that have ended since the backup. A key that was rotated
+// gets no grace period, as its successor is lost.
 func (m *member) repeatRevocations(ctx context.Context) error {
 	registry := m.Machine.Registry()
 	ended, err := m.endedSince(ctx, slices.DeleteFunc(registry.Keys(), func(key tenancy.KeyRecord) bool {
-		return key.Tenant.IsZero() || registry.CheckOwned(key.Tenant) != nil
+		return registry.CheckOwned(key.Tenant) != nil
 	}))
 	for _, key := range ended {
 		if err := m.amend(ctx, key.Tenant, &fsm.RevokeKey{KeyID: key.ID}); err != nil {
@@ -71,9 +82,78 @@ func (m *member) repeatRevocations(ctx context.Context) error {
 // EndedSince reports whether any cell has revoked or rotated a key since the backup that has its record. It runs on the leader.
 // Errors are *refusal.Error.
 func (p *Placer) EndedSince(ctx context.Context, key tenancy.KeyRecord) (bool, error) {
-	if !p.cells().Member() {
-		return false, nil
+	if ended, err := backedKeyOf(&key).ended(p.Machine); err != nil {
+		return false, p.Explainer.Explain(err)
+	} else if ended || !p.cells().Member() {
+		return ended, nil
 	}
 	ended, err := p.member.endedSince(ctx, []tenancy.KeyRecord{key})
 	return len(ended) > 0, err
+}
+
+// sentRevocations is what a cell's leader has sent to one history of the home, of the revocations that no publication has.
+type sentRevocations struct {
+	generation string
+	operators  [sha256.Size]byte
+	tombstones fsm.TombstoneCursor
+}
+
+// shareRevocations tells the home of the revocations that belong to none of this cell's tenants: those of operators' keys, and of
+// keys that the cell has deleted or passed on. The home reads its own from its store.
+func (m *member) shareRevocations(ctx context.Context, n news, sent *sentRevocations) error {
+	registry := m.Machine.Registry() // before the tombstones, which replace its keys
+	if registry.Cells().Self == tenancy.HomeCell || n.Level < command.LevelRestores {
+		return nil
+	}
+	if sent.generation != n.Generation {
+		*sent = sentRevocations{}
+	}
+	if registry.Cells().Generation != n.Generation {
+		passedOn := slices.DeleteFunc(registry.Keys(), func(key tenancy.KeyRecord) bool { return registry.CheckOwned(key.Tenant) == nil })
+		if err := m.sendRevocations(ctx, revocationsOf(passedOn)); err != nil {
+			return err
+		}
+	}
+	sent.generation = n.Generation
+	operators := slices.DeleteFunc(registry.KeysOf(tenancy.ID{}), func(key tenancy.KeyRecord) bool { return key.RevokedAtMs == 0 })
+	if hash := hashOf(operators); hash != sent.operators {
+		if err := m.sendRevocations(ctx, revocationsOf(operators)); err != nil {
+			return err
+		}
+		sent.operators = hash
+	}
+	for {
+		some, after, err := m.Machine.Directory().Tombstones(sent.tombstones, routesTogether)
+		if err != nil || len(some) == 0 {
+			return err
+		}
+		if err := m.sendRevocations(ctx, some); err != nil {
+			return err
+		}
+		sent.tombstones = after
+	}
+}
+
+func revocationsOf(keys []tenancy.KeyRecord) (list []command.Revocation) {
+	for i := range keys {
+		if keys[i].RevokedAtMs != 0 {
+			list = append(list, fsm.RevocationOf(&keys[i]))
+		}
+	}
+	return list
+}
+
+// sendRevocations sends revocations as the facts of no tenant, which every home of command.LevelRestores stores.
+func (m *member) sendRevocations(ctx context.Context, list []command.Revocation) error {
+	for some := range slices.Chunk(list, routesTogether) {
+		facts := &command.Facts{Tenants: []command.TenantFacts{{Revoked: some}}}
+		request, err := pack(&fsm.PublishTenants{Publications: make([]fsm.Publication, 1), Facts: facts})
+		if err == nil {
+			_, err = announce.call(ctx, m.links, tenancy.HomeCell, announcement{Command: request})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
@@ -14,10 +15,12 @@ type facts struct {
 	name    string
 	deleted bool
 	ended   model.Keys
+	// status is "" unless the home survives, and the restored cell has told it of every suspension and resumption.
+	status string
 }
 
 func factsOf(t *tenant) facts {
-	return facts{t.serviceName, t.Status == model.Deleted, filter(t.Keys, func(k model.Key) bool { return k.Ended(time.Now()) })}
+	return facts{name: t.serviceName, deleted: t.Status == model.Deleted, ended: filter(t.Keys, func(k model.Key) bool { return k.Ended(time.Now()) })}
 }
 
 // restoration is the backups from which cells are restored together. Either may be nil.
@@ -35,7 +38,10 @@ const now = math.MaxInt
 // newestFacts returns the newest that the home or the tenant's cell knows after the restore, and the number of the backup that has them.
 func (r restoration) newestFacts(t *tenant) (newest facts, since int) {
 	if r.home == nil || t.cell != r.home.cell && (r.other == nil || t.cell != r.other.cell) {
-		return factsOf(t), now
+		if newest = factsOf(t); r.home == nil && r.other.level >= command.LevelLastingRevocations {
+			newest.status = t.Status
+		}
+		return newest, now
 	}
 	for _, b := range r.backups() {
 		if known, has := b.facts[t]; has && b.number > since && (b == r.home || b.cell == t.cell) {
@@ -187,7 +193,9 @@ func rollBack(w *world, r restoration, b *backup, t *tenant) {
 
 func rollBackTo(w *world, t *tenant, then model.Account, newest facts) {
 	if t.user == "" {
-		t.Status, t.Plan = then.Status, w.current(then.Plan)
+		if t.Status, t.Plan = newest.status, w.current(then.Plan); t.Status == "" { // the model does not tell which cells know of which change
+			t.Status = decode[types.Tenant](w, w.must("tenant", "show", "id:"+t.ID)).Status
+		}
 	}
 	t.Content, t.Keys = then.Content, unchanged(t.Keys, slices.Concat(then.Keys, newest.ended))
 	t.announced, t.open, t.importing, t.undo = true, nil, nil, nil

@@ -1,0 +1,98 @@
+package cells
+
+import (
+	"context"
+	"slices"
+
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Of a suspension and a resumption, the later one holds after a restore (docs/specs/cells.md#suspensions). Publications take each
+// change to the home, and a comparison brings the latest one back.
+
+// noteStatuses stores the statuses that another cell has sent, if the feature level has a place for them.
+func (d *directory) noteStatuses(ctx context.Context, statuses []command.TenantStatus) error {
+	if d.machine.FeatureLevel() < command.LevelLastingRevocations {
+		return nil
+	}
+	var news []command.TenantStatus
+	for _, status := range statuses {
+		known, err := d.machine.Directory().Status(status.Tenant)
+		if err != nil {
+			return err
+		} else if status.After(&known) {
+			news = append(news, status)
+		}
+	}
+	for some := range slices.Chunk(news, command.MaxPlacements) {
+		if _, err := d.propose(ctx, &command.NoteStatuses{Statuses: some}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// compareStatus has a restored tenant take the home's status, and any other published again if the home lacks its last change.
+func (m *member) compareStatus(id tenancy.ID, home *command.TenantStatus, found *differences) error {
+	own, err := m.Machine.Directory().Status(id)
+	switch {
+	case err != nil:
+		return err
+	case own.After(home):
+		if m.homeLevel.Load() >= command.LevelLastingRevocations && !m.cells().Unconfirmed && m.Machine.Registry().CheckOwned(id) == nil {
+			found.outdated = append(found.outdated, id)
+		}
+	case m.cells().Unconfirmed && home.Status != "":
+		found.statuses = append(found.statuses, *home)
+	}
+	return nil
+}
+
+// takeStatuses gives tenants from a backup their latest statuses.
+func (m *member) takeStatuses(ctx context.Context, latest []command.TenantStatus) error {
+	for some := range slices.Chunk(latest, command.MaxPlacements) {
+		if m.Machine.FeatureLevel() >= command.LevelLastingRevocations { // first, so that the changes below get no stamps of their own
+			if _, err := m.propose(ctx, &command.NoteStatuses{Statuses: some}); err != nil {
+				return err
+			}
+		}
+		for _, status := range some {
+			if !m.mustTake(&status) {
+				continue
+			}
+			if err := m.amend(ctx, status.Tenant, &fsm.ChangeTenant{Tenant: status.Tenant, Status: &status.Status}); err != nil {
+				return err
+			}
+			m.Logger.Warn("a restored tenant was suspended or resumed since the backup", "tenant", status.Tenant, "status", status.Status)
+		}
+	}
+	return nil
+}
+
+// mustTake reports whether a tenant lacks a status that HiveHub's changes will not give it when the cell reads them again.
+func (m *member) mustTake(latest *command.TenantStatus) bool {
+	h, owned := m.Machine.Holding(latest.Tenant)
+	if !owned || h.Account.Status == latest.Status || h.Account.Status == tenancy.StatusDeleted || latest.ByHub() {
+		return false
+	}
+	user, followed := m.Machine.Hub().User(h.Account.UserID)
+	return latest.Status == tenancy.StatusSuspended || !followed || user.Status == tenancy.StatusActive
+}
+
+// takeLatestStatus gives a lost tenant that was imported the status that it had last.
+func (m *member) takeLatestStatus(ctx context.Context, id tenancy.ID) error {
+	record, err := m.examine(ctx, []ownCopy{{Tenant: id}})
+	if err != nil {
+		return err
+	}
+	latest, err := m.Machine.Directory().Status(id)
+	if record[0].Status.After(&latest) {
+		latest = record[0].Status
+	}
+	if err != nil || latest.Status == "" {
+		return err
+	}
+	return m.takeStatuses(ctx, []command.TenantStatus{latest})
+}

@@ -1,0 +1,198 @@
+package virtual
+
+import (
+	"encoding/hex"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// post sends an operator's request that has to succeed.
+func (s *service) post(via *cell, path string, in any) {
+	s.t.Helper()
+	if got := s.operate(via, http.MethodPost, path, in); !got.ok() {
+		s.t.Fatalf("POST %s: %s", path, got)
+	}
+}
+
+// backedUp returns a key's record as a backup would have it now.
+func backedUp(t *testing.T, c *cell, key types.Key) tenancy.KeyRecord {
+	record, _ := c.Leader(t).Machine.Registry().Key(key.KeyID)
+	return *record
+}
+
+// importKey adds a key from a backup to a tenant, as "nexus tenant import" does.
+func (s *service) importKey(c *cell, record tenancy.KeyRecord, tenant string) {
+	s.t.Helper()
+	var err error
+	record.Tenant, err = tenancy.ParseID(tenant)
+	check(s.t, err)
+	encoded, err := tenancy.EncodeKeyRecord(&record)
+	check(s.t, err)
+	if got := c.Nodes[0].Do(http.MethodPost, "/admin/restore/keys", s.cells[0].OperatorKey, string(encoded)); got.Code/100 != 2 {
+		s.t.Fatalf("the import of a key: %d %s", got.Code, got.Body)
+	}
+}
+
+func TestCells_ACellsOwnOperatorKeyStaysRevoked(t *testing.T) {
+	for _, homeFirst := range []bool{false, true} {
+		withCells(t, func(t *testing.T, s *service, home, east *cell) {
+			revoked, rotated, kept := s.operatorKey(east), s.operatorKey(east), s.operatorKey(east)
+			oldHome, oldEast := home.copyOf(t), east.copyOf(t)
+			s.post(east, "/admin/keys/"+rotated.KeyID+"/rotate", map[string]int{"grace_seconds": 3600})
+			s.post(east, "/admin/keys/"+revoked.KeyID+"/revoke", nil)
+			if homeFirst {
+				home.recoverFrom(t, oldHome)
+				time.Sleep(untilSilent)
+			}
+			east.recoverFrom(t, oldEast)
+			expect(t, "the revoked key", east.send(0, revoked.Key, http.MethodGet, "/admin/keys", nil), refusal.InvalidToken)
+			expect(t, "the rotated key", east.send(0, rotated.Key, http.MethodGet, "/admin/keys", nil), refusal.InvalidToken)
+			expect(t, "the other key", east.send(0, kept.Key, http.MethodGet, "/admin/keys", nil), "")
+		})
+	}
+}
+
+func TestCells_AFormerCellTellsARestoredHomeOfRevocations(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		returns, returnsKey := s.createIn(home, "returns")
+		deleted, deletedKey := s.createIn(east, "deleted")
+		record, oldHome := backedUp(t, east, deletedKey), home.copyOf(t)
+		s.move(returns.ID, east)
+		s.post(east, "/admin/keys/"+returnsKey.KeyID+"/revoke", nil)
+		s.post(east, "/admin/keys/"+deletedKey.KeyID+"/revoke", nil)
+		s.move(returns.ID, home)
+		s.says(east, "DELETE /admin/tenants/"+deleted.ID, "", `^20`)
+		home.recoverFrom(t, oldHome)
+		time.Sleep(untilSilent)
+		expect(t, "the key of a tenant that has returned", home.query(0, returnsKey.Key, "RETURN 1"), refusal.InvalidToken)
+		again, _ := s.createIn(home, "again")
+		s.importKey(home, record, again.ID)
+		expect(t, "the imported key of a deleted tenant", home.query(0, deletedKey.Key, "RETURN 1"), refusal.InvalidToken)
+	})
+}
+
+func TestImport_KeepsTheRevocationsOfADeletedTenant(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		single := s.cells[0]
+		shop, key := s.tenantIn(single, "shop", "")
+		record := backedUp(t, single, key)
+		s.post(single, "/admin/keys/"+key.KeyID+"/revoke", nil)
+		s.says(single, "DELETE /admin/tenants/"+shop.ID, "", `^20`)
+		again, _ := s.tenantIn(single, "shop", "")
+		s.importKey(single, record, again.ID)
+		expect(t, "the imported key", single.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+	})
+}
+
+func TestCells_TheLaterOfASuspensionAndAResumptionHolds(t *testing.T) {
+	for name, test := range map[string]struct {
+		owner    int
+		away     bool // the changes are made during a stay in the other cell
+		restored []int
+	}{
+		"cell":                {owner: 1, restored: []int{1}},
+		"home, then cell":     {owner: 1, restored: []int{0, 1}},
+		"cell after a return": {owner: 1, away: true, restored: []int{1}},
+		"home after a return": {owner: 0, away: true, restored: []int{0}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withCells(t, func(t *testing.T, s *service, home, east *cell) {
+				owner, other := s.cells[test.owner], s.cells[1-test.owner]
+				suspended, suspendedKey := s.createIn(owner, "suspended")
+				resumed, resumedKey := s.createIn(owner, "resumed")
+				s.post(owner, "/admin/tenants/"+resumed.ID+"/suspend", nil)
+				backups := []string{home.copyOf(t), east.copyOf(t)}
+				moveBoth := func(to *cell) {
+					if test.away {
+						s.move(suspended.ID, to)
+						s.move(resumed.ID, to)
+					}
+				}
+				moveBoth(other)
+				s.post(owner, "/admin/tenants/"+suspended.ID+"/suspend", nil)
+				s.post(owner, "/admin/tenants/"+resumed.ID+"/resume", nil)
+				moveBoth(owner)
+				for _, at := range test.restored {
+					s.cells[at].recoverFrom(t, backups[at])
+					time.Sleep(untilSilent)
+				}
+				expect(t, "the suspended tenant", owner.query(0, suspendedKey.Key, "RETURN 1"), refusal.TenantSuspended)
+				expect(t, "the resumed tenant", owner.query(0, resumedKey.Key, "RETURN 1"), "")
+			})
+		})
+	}
+}
+
+func TestCells_ALostTenantComesBackWithItsLatestStatus(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		s.says(home, "PATCH /admin/cells/east", `{"labels":["plan:pro"]}`, `^200`)
+		oldHome, ann := home.copyOf(t), s.register("ann", "pro")
+		id, err := tenancy.ParseID(ann.tenant)
+		check(t, err)
+		account, _ := east.Leader(t).Machine.Registry().Account(id)
+		encoded, err := tenancy.EncodeAccount(account)
+		check(t, err)
+		s.post(east, "/admin/tenants/"+ann.tenant+"/suspend", nil)
+		s.move(ann.tenant, home)
+		home.recoverFrom(t, oldHome)
+		time.Sleep(untilSilent)
+		s.post(home, "/admin/tenants/"+ann.tenant+"/resolve", types.Resolution{Action: types.ResolveRecreate, Account: hex.EncodeToString(encoded)})
+		s.post(home, "/admin/tenants/"+ann.tenant+"/resolve", types.Resolution{Action: types.ResolveServe})
+		time.Sleep(untilSilent)
+		expect(t, "the imported tenant", home.query(0, ann.key, "RETURN 1"), refusal.TenantSuspended)
+	})
+}
+
+// The restored cell reads the hub's resumption again, which is older than the operator's suspension.
+func TestCells_TheHubsEarlierResumptionDoesNotEndASuspension(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		s.says(home, "PATCH /admin/cells/east", `{"labels":["plan:pro"]}`, `^200`)
+		ann, bob := s.register("ann", "pro"), s.register("bob", "pro")
+		atHub := func(u *customer, status string) {
+			s.hub.Change(u.id, `{"status":"`+status+`"}`)
+			time.Sleep(3 * time.Second)
+		}
+		atHub(ann, "suspended")
+		oldEast := east.copyOf(t)
+		atHub(ann, "active")
+		s.post(east, "/admin/tenants/"+ann.tenant+"/suspend", nil)
+		atHub(bob, "suspended")
+		east.Links.Isolate(east.Nodes[0].Name)
+		east.recoverFrom(t, oldEast)
+		atHub(bob, "active")
+		east.Links.Heal(east.Nodes[0].Name)
+		time.Sleep(3 * untilSilent)
+		expect(t, "suspended by the operator", east.query(0, ann.key, "RETURN 1"), refusal.TenantSuspended)
+		expect(t, "resumed by the hub", east.query(0, bob.key, "RETURN 1"), "")
+		atHub(ann, "suspended")
+		atHub(ann, "active")
+		expect(t, "resumed by the hub later", east.query(0, ann.key, "RETURN 1"), "")
+	})
+}
+
+func TestCells_ACellFindsAHomeWithOtherNodes(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		shop, key := s.createIn(home, "shop")
+		cells := east.Leader(t).Machine.Registry().Cells()
+		current, _ := cells.Cell(tenancy.HomeCell)
+		self, _ := cells.Cell(cells.Self)
+		outdated := *current
+		outdated.Addresses, outdated.Revision = self.Addresses, current.Revision-1 // no node of the home listens there
+		proposeFor(t, east, shop.ID, func(h fsm.Header, _ tenancy.ID) fsm.Command {
+			return &fsm.SetCells{Header: h, Cells: []tenancy.Cell{outdated}}
+		})
+		east.kill(t, 0)
+		time.Sleep(time.Minute)
+		east.restart(t, 0)
+		time.Sleep(30 * time.Second)
+		expect(t, "a tenant of the home", east.query(0, key.Key, "RETURN 1"), "")
+	})
+}
