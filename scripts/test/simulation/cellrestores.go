@@ -187,15 +187,26 @@ func rollBack(w *world, r restoration, b *backup, t *tenant) {
 	case !held || t.ID != then.ID || t.Status == model.Deleted || then.Status == model.Deleted || t.user != "" && w.hub.published && t.Status != model.Active:
 		w.forget(afterBackup, t)
 	default:
-		rollBackTo(w, t, then, newest)
+		rollBackTo(w, r, t, then, newest)
 	}
 }
 
-func rollBackTo(w *world, t *tenant, then model.Account, newest facts) {
+// restoredStatus returns a tenant's status after a restore. Unless the home has certainly seen its last change, a surviving cell or
+// the home's backup may know a later one than the tenant's own backup.
+func restoredStatus(w *world, r restoration, t *tenant, newest facts) string {
+	if newest.status != "" {
+		return newest.status
+	}
+	shown := decode[types.Tenant](w, w.must("tenant", "show", "id:"+t.ID)).Status
+	if shown != t.Status && !slices.ContainsFunc(r.backups(), func(b *backup) bool { return b.accounts[t].Status == shown }) {
+		w.fail("backup", "%s is %s after a restore, which it was neither before nor in a backup", t, shown)
+	}
+	return shown
+}
+
+func rollBackTo(w *world, r restoration, t *tenant, then model.Account, newest facts) {
 	if t.user == "" {
-		if t.Status, t.Plan = newest.status, w.current(then.Plan); t.Status == "" { // the model does not tell which cells know of which change
-			t.Status = decode[types.Tenant](w, w.must("tenant", "show", "id:"+t.ID)).Status
-		}
+		t.Status, t.Plan = restoredStatus(w, r, t, newest), w.current(then.Plan)
 	}
 	t.Content, t.Keys = then.Content, unchanged(t.Keys, slices.Concat(then.Keys, newest.ended))
 	t.announced, t.open, t.importing, t.undo = true, nil, nil, nil

@@ -63,7 +63,7 @@ func resolveLosses(w *world, r restoration, restored *backup) (others []*tenant)
 		}
 		if !marked {
 			others = append(others, t)
-		} else if t.works() && restoreLost(w, t, newest) {
+		} else if t.works() && restoreLost(w, r, t, newest) {
 			lost = without(lost, t.ID)
 		} else {
 			w.forget(lostTenant, t)
@@ -75,7 +75,7 @@ func resolveLosses(w *world, r restoration, restored *backup) (others []*tenant)
 	return others
 }
 
-func restoreLost(w *world, t *tenant, newest facts) bool {
+func restoreLost(w *world, r restoration, t *tenant, newest facts) bool {
 	if lines, o := readLines(w, t, w.next(w.hosts())); o.OK() {
 		w.fail("lost", "%s is lost, and is served as %q", t, lines)
 	}
@@ -87,7 +87,7 @@ func restoreLost(w *world, t *tenant, newest facts) bool {
 		w.must(w.backups[at].restoreCommand("--tenant", t.argument())...)
 		then := w.backups[at].accounts[t]
 		then.Keys = filter(then.Keys, func(k model.Key) bool { return k.Parent == "" }) // their parents derive new ones
-		rollBackTo(w, t, then, newest)
+		rollBackTo(w, r, t, then, newest)
 		time.Sleep(spreadTime)
 		compare(w, "lost", t, w.hosts()...)
 	}
