@@ -102,7 +102,9 @@ func closeWhenSilent(in *inbox, from *watchedReader) (tick func()) {
 // setInTx follows the owner's transaction. No heartbeat is sent after its end: on a released connection, that would be read as a
 // greeting.
 func (u *upstream) setInTx(open bool) {
-	u.inTx = open
+	if u.inTx = open; !open {
+		u.first = firstQuery{}
+	}
 	u.heartbeats.set(open)
 }
 

@@ -68,3 +68,32 @@ func TestRelay_KeepsAHealthyTransaction(t *testing.T) {
 		w.wantCounter(2)
 	})
 }
+
+const incrementInBatches = "UNWIND [1] AS one CALL () { " + increment + " } IN TRANSACTIONS"
+
+func TestRelay_CommittedBatchesAreNotRetryable(t *testing.T) {
+	onRoutes(t, []route{atRelay}, func(w *routed, _ route) {
+		c := w.login()
+		c.send(tagBegin, options())
+		c.expect("SUCCESS")
+		c.runWhole(incrementInBatches)
+		w.cluster.Links.Freeze(w.subject.Name)
+		<-time.After(3 * time.Second)
+		c.send(tagCommit)
+		c.expect("Neo.DatabaseError.Transaction.TransactionCommitFailed")
+		w.wantCounter(1)
+	})
+}
+
+func TestStop_WaitsForTheCommitOfCommittedBatches(t *testing.T) {
+	onRoutes(t, []route{atLeader, atRelay}, func(w *routed, _ route) {
+		c := w.login()
+		c.send(tagBegin, options())
+		c.expect("SUCCESS")
+		c.runWhole(incrementInBatches)
+		defer w.terminate(w.subject)()
+		<-time.After(2 * time.Second)
+		c.send(tagCommit)
+		c.expect("SUCCESS")
+	})
+}

@@ -63,10 +63,11 @@ func (p *stopper) awaitRequest() message {
 // windDown rolls the transaction back, and decides when the connection is closed.
 func (p *stopper) windDown() {
 	s := p.session
-	if s.tx != nil && !s.tx.held.Committed() { // such a one has no locks, and must not be retried
-		s.endTx() // the stage stays, and COMMIT fails
-	}
 	u := s.upstream
+	if s.tx != nil && s.tx.held.Committed() || u != nil && u.first.mayCommit() {
+		return // it has no locks, and a driver would repeat its batches after a lost connection
+	}
+	s.endTx()                                                           // the stage stays, and COMMIT fails
 	if len(s.results.all) > 0 || u != nil && u.results > 0 && !u.inTx { // a relay can only roll back by closing
 		return
 	}

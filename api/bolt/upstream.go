@@ -36,7 +36,8 @@ type upstream struct {
 	// reusable is that of the greeting's answer.
 	reusable   bool
 	inTx       bool
-	sent       time.Time // of the last request
+	first      firstQuery // of that transaction
+	sent       time.Time  // of the last request
 	heartbeats ticker
 	results    int // that the client has not read to their end
 	// ahead says that the client's next message, a PULL, has been sent with the RUN before it.
@@ -216,6 +217,9 @@ func (s *session) sendUpstream(m message) {
 	u.sent = time.Now()
 	_ = u.out.add(m.body)
 	if m.tag() == tagRun {
+		if u.inTx {
+			u.first.note(m.body)
+		}
 		if next, waiting := s.in.ready(); waiting {
 			if u.ahead = next.tag() == tagPull && next.err == nil && next.refused == nil; u.ahead {
 				_ = u.out.add(next.body)
@@ -302,7 +306,7 @@ func (u *upstream) receive(ctx context.Context, record func([]byte) error) ([]by
 
 // lost returns the failure for a request that the owner has not answered; tag is 0 if it was not sent.
 func (s *session) lost(u *upstream, tag byte) error {
-	mayHaveWritten := tag == tagCommit || !u.inTx && tag != tagBegin && tag != tagRoute
+	mayHaveWritten := tag == tagCommit || !u.inTx && tag != tagBegin && tag != tagRoute || u.first.mayCommit()
 	return s.server.config.Service.Router().Lost(u.at, mayHaveWritten, errors.Join(errUpstreamLost, u.err))
 }
 

@@ -1,0 +1,49 @@
+package bolt
+
+import (
+	"strings"
+
+	"github.com/hivellm/nexus/api/packstream"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// A relayed transaction that is lost before its COMMIT had no effect, and drivers may repeat it. The exception is one whose query commits
+// by itself, as CALL { … } IN TRANSACTIONS does. The owner may not get to say so, so the relay keeps the text, and parses it if it must know.
+
+// maxKeptQuery bounds that text. A longer one counts as committing by itself.
+const maxKeptQuery = 64 << 10
+
+// firstQuery is the first query of a relayed transaction, which is the only one that may commit by itself.
+type firstQuery struct {
+	sent bool
+	text string // "" if it is too long or malformed
+}
+
+// note keeps the query of a RUN, if it is the first.
+func (q *firstQuery) note(run []byte) {
+	if q.sent {
+		return
+	}
+	q.sent = true
+	reader := packstream.NewReader(run, nil)
+	if _, _, err := reader.Struct(); err != nil {
+		return
+	}
+	if text, err := reader.Value(); err == nil && text.Kind() == value.KindString && len(text.Str()) <= maxKeptQuery {
+		q.text = strings.Clone(text.Str())
+	}
+}
+
+// mayCommit reports whether the query may have committed by itself. Which dialect its tenant has is not known here.
+func (q *firstQuery) mayCommit() bool {
+	if !q.sent {
+		return false
+	}
+	for _, dialect := range []cypher.Dialect{cypher.Nexus, cypher.Neo4j} {
+		if prepared, err := cypher.PrepareIn(dialect, q.text); err == nil {
+			return prepared.InTransactions()
+		}
+	}
+	return true
+}
