@@ -38,6 +38,7 @@ type Owner struct {
 	ticket   uint64 // the statement's place in all queues; 0 before it had to wait
 	took     uint64 // the place of the last statement that has taken a lock
 	waiting  *request
+	granted  bool // held[kept:] are the keys of a request, in their order
 	missed   missed
 	pins     int
 	released bool
@@ -133,6 +134,7 @@ func (o *Owner) Try() bool {
 	t.unwatch(o)
 	t.addProbes(o)
 	free := !stale && t.availableNow(o)
+	o.granted = false
 	if !free && !o.waits.expired {
 		o.waits.failed++
 		if stale || o.strict && t.overtaken(o) {
@@ -165,7 +167,18 @@ func (t *Table) availableNow(o *Owner) bool {
 		return false
 	}
 	holding := o.kept > 0 || !o.replaces && len(o.held) > 0
-	return !slices.ContainsFunc(o.wanted, func(key Key) bool { return !t.holds(o, key) && !t.available(o, o.ticket, holding, key) })
+	return !slices.ContainsFunc(o.wanted, func(key Key) bool {
+		return !t.holds(o, key) && !o.wasGranted(key) && !t.available(o, o.ticket, holding, key)
+	})
+}
+
+// wasGranted reports whether the last Wait has got a lock, which the table cannot tell for a share. It needs the table's mu.
+func (o *Owner) wasGranted(key Key) bool {
+	if !o.granted {
+		return false
+	}
+	_, found := slices.BinarySearch(o.held[o.kept:], key)
+	return found
 }
 
 // Keep ends a statement that has succeeded. Its locks stay until Release. A nil Owner has none.

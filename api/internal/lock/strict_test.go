@@ -187,3 +187,21 @@ func TestStrict_NobodyWaitsForever(t *testing.T) {
 		}
 	})
 }
+
+// TestStrict_GrantedShareIsKept: a commit passes a request that waits for it through the queue. Once granted, it is in no queue.
+func TestStrict_GrantedShareIsKept(t *testing.T) {
+	inBubble(t, func(t *testing.T, ctx context.Context, table *Table) {
+		commit, holder := table.Transaction().Strict(), table.Transaction().Strict()
+		started(ctx, commit, 9)
+		started(ctx, holder, 1)
+		started(ctx, table.Transaction().Strict(), 2)
+		started(ctx, table.Transaction().Strict(), 1, 2)
+		holder.Release() // the request for both keys insists
+		commit.BeginCommit()
+		commit.ticket, commit.held, commit.granted, table.shared = 100, append(commit.held, 1), true, map[Key]int{1: 1}
+		if commit.Want(1); !commit.Try() {
+			t.Error("the commit has lost the share that it was granted")
+		}
+		table.Close(ErrReleased)
+	})
+}

@@ -246,6 +246,7 @@ func (t *Table) wake(list []*request) {
 func (t *Table) grant(r *request, behind []*request) []*request {
 	t.dequeue(r)
 	t.take(r.owner, r.keys)
+	r.owner.granted = true
 	if r.alone {
 		t.alone = r.owner
 	}
