@@ -215,6 +215,14 @@ func TestReadCommitted_MergesOfOneRelationshipTakeTurns(t *testing.T) {
 			first.mustCommit()
 		}
 	}
+	tests["two kinds of children, in one order"] = func(l locking) {
+		const merge = "MATCH (t:Tag) MERGE (t)-[:IN]->(:%s {id: %d})"
+		first, second := l.begin(fmt.Sprintf(merge, "Email", 1), ""), l.begin(fmt.Sprintf(merge, "Email", 2), "")
+		first.mustRun(fmt.Sprintf(merge, "Phone", 1), "")
+		second.mustRun(fmt.Sprintf(merge, "Phone", 2), "")
+		first.mustCommit()
+		second.mustCommit()
+	}
 	atReadCommitted(t, tests)
 }
 

@@ -20,7 +20,7 @@ import (
 //     (pairLock). It has both keys then, and so waits for any creation of a possible match, by MERGE or not.
 //   - For each such end, a variant of the subject "this type at this node". The variant is the pattern's shape: its labels, types and
 //     property keys. So writers that merge different children of one parent in the same way do not wait for each other. All patterns
-//     without a new node have one shape, since the first key decides between them.
+//     without a new node have one shape, since the first key decides between them. The variants of shapes are above 1.
 type MergeLock struct {
 	draft      *Draft
 	sum, shape uint64
@@ -86,9 +86,9 @@ func hashWith(hash uint64, id NodeID) uint64 {
 
 // Report reports the remaining keys.
 func (l *MergeLock) Report() {
-	locking, variant := &l.draft.m.locking, uint64(0)
+	locking, variant := &l.draft.m.locking, uint64(2) // 0 and 1 are the variants of a pair
 	if l.newNodes {
-		variant = l.shape | 1
+		variant = l.shape | 3
 	}
 	if l.newNodes || !locking.all {
 		locking.locker.Want(hashLock(l.sum))

@@ -106,6 +106,9 @@ func (t *Table) available(o *Owner, ticket uint64, holding bool, key Key) bool {
 	case isProbe(key):
 		return holder == nil || holder == o
 	case key.Paired():
+		if t.hasShape(o, key) {
+			return true
+		}
 		if slices.ContainsFunc(t.paired[key.Subject()], func(c claim) bool { return c.excludes(o, key) }) {
 			return false
 		}
@@ -115,6 +118,14 @@ func (t *Table) available(o *Owner, ticket uint64, holding bool, key Key) bool {
 		return false
 	}
 	return t.ahead(o, ticket, holding, key) == nil
+}
+
+// hasShape reports whether a key is that of a shape of MERGE at a node where the owner's earlier statements have merged already. It
+// then needs no wait: two transactions that merge an email and then a phone at one node share the first shape, and would deadlock.
+func (t *Table) hasShape(o *Owner, key Key) bool {
+	return o.kept > 0 && key-key.Subject() > 1 && slices.ContainsFunc(t.paired[key.Subject()], func(c claim) bool {
+		return c.owner == o && !o.wasGranted(c.key)
+	})
 }
 
 // holds reports whether an owner has a lock, unless that is a share of a key without variants.
@@ -325,6 +336,9 @@ func (t *Table) holders(o *Owner, keys []Key) (list []*Owner) {
 		}
 	}
 	for _, key := range keys {
+		if t.hasShape(o, key) {
+			continue
+		}
 		add(t.exclusive[subjectOf(key)])
 		for _, c := range t.paired[key.Subject()] {
 			if c.key != key {
