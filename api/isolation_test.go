@@ -160,6 +160,7 @@ func TestReadCommitted_ChecksWait(t *testing.T) {
 		"a key is deleted":         {"MATCH (c:Counter {id: 1}) DETACH DELETE c", "", "CREATE (:Counter {id: 1, n: 7})", "", counters, "[7][0]"},
 		"a pattern is merged":      {"MERGE (:Tag {name: 'new'})", "", "MERGE (:Tag {name: 'new'})", "", "MATCH (t:Tag) RETURN count(t)", "[2]"},
 		"a guard is satisfied":     {raiseFirst, "[1]", "MATCH (c:Counter {id: 1}) SET c += {} WITH c CALL apoc.util.validate(c.n = 0, 'empty', []) SET c.n = c.n - 1", "", counters, "[0][0]"},
+		"a divisor is raised":      {raiseFirst, "[1]", "MATCH (c:Counter {id: 1}) SET c.n = 10 / c.n", "", counters, "[10][0]"},
 		"a constraint comes first": {constrain, "", double, refusal.ConstraintViolation, "MATCH (t:Tag) RETURN count(t)", "[1]"},
 		"a constraint comes last":  {double, "", constrain, refusal.ConstraintViolation, "MATCH (t:Tag) RETURN count(t)", "[2]"},
 	} {

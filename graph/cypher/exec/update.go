@@ -104,6 +104,7 @@ func (u *updater) write(r *run) error {
 	if len(u.writes) == 1 {
 		one, err := u.writes[0].evaluate(r)
 		if err != nil {
+			r.lockTargets(one)
 			return err
 		}
 		return u.writes[0].apply(r, one)
@@ -112,6 +113,7 @@ func (u *updater) write(r *run) error {
 	for i := range u.writes {
 		one, err := u.writes[i].evaluate(r)
 		if err != nil {
+			r.lockTargets(append(all, one)...)
 			return err
 		}
 		all = append(all, one)
@@ -123,6 +125,15 @@ func (u *updater) write(r *run) error {
 		}
 	}
 	return nil
+}
+
+// lockTargets reports the locks of items that write nothing. If their values cannot be computed, they may be after the holder's commit.
+func (r *run) lockTargets(items ...written) {
+	for _, item := range items {
+		if entity, id, isEntity := kindAndID(item.target); isEntity {
+			r.draft.Lock(entity, id)
+		}
+	}
 }
 
 func (w *write) evaluate(r *run) (one written, err error) {
@@ -224,8 +235,8 @@ func (r *run) addLabels(node value.Value, labels []string) error {
 
 func (w *write) properties(r *run, target, v value.Value) error {
 	m := v.Map()
-	if entity, id, isEntity := kindAndID(target); isEntity && m.Len() == 0 { // programs lock with SET n += {}
-		r.draft.Lock(entity, id)
+	if m.Len() == 0 { // programs lock with SET n += {}
+		r.lockTargets(written{target: target})
 	}
 	if w.Kind == bind.ReplaceProperties {
 		if err := r.writeAssigned(); err != nil {
