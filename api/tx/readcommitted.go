@@ -115,15 +115,17 @@ func (m readCommitted) awaitLocksOfCommit(ctx context.Context, began time.Time) 
 	if deadline, limited := ctx.Deadline(); limited {
 		patience = min(patience, deadline.Sub(began)*3/4)
 	}
-	ctx, cancel := context.WithDeadline(ctx, began.Add(patience))
+	waiting, cancel := context.WithDeadline(ctx, began.Add(patience))
 	defer cancel()
 	t.table.setCommitting(t, false)
 	t.commitWaits.Store(true)
 	defer t.commitWaits.Store(false)
-	err := t.locks.Wait(ctx, noQuery{})
+	err := t.locks.Wait(waiting, noQuery{})
 	switch open := t.table.setCommitting(t, true); {
 	case !open:
 		return t.explainRelease(lock.ErrReleased)
+	case errors.As(err, new(*lock.StoppedError)) && ctx.Err() != nil && !t.id.Held: // its client may send it again
+		return lane.ErrExpired
 	case errors.As(err, new(*lock.StoppedError)):
 		return ErrLockedAtCommit
 	}

@@ -28,7 +28,7 @@ const (
 
 var (
 	errNodeStops  = refusal.New(refusal.Conflict, "The transaction was rolled back because the node of its connection is stopping or has ended it. Nothing was applied: begin again")
-	errNodeSilent = refusal.New(refusal.Conflict, "The transaction was rolled back because the leader could not reach the node of its connection. Nothing was applied: begin again")
+	errNodeSilent = refusal.New(refusal.Conflict, "The transaction was rolled back because the leader could not reach the node of its connection: begin again")
 )
 
 // origin says where the client of a held transaction or a forwarded write is.
