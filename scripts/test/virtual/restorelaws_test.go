@@ -324,3 +324,23 @@ func TestRestore_StopsAtANameThatHasPassedToAnotherTenant(t *testing.T) {
 		s.wantNodes(secondKey.Key, 0)
 	})
 }
+
+func TestRestore_BesideALostTenant(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		home := s.cells[0]
+		east := s.addCell("east")
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		first, key := s.tenantIn(home, "shop", "home")
+		backup := cli.save("backup", "create")
+		cli.run(0, "tenant", "set", "id:"+first.ID, "--name", "former")
+		s.tenantIn(home, first.Name, "east")
+		east.recoverFrom(t, earlier)
+		home.must(t, key.Key, "CREATE ()")
+
+		cli.run(2, "backup", "restore", backup, "--tenant", first.Name, "--replace")
+		s.wantNodes(key.Key, 1)
+		cli.run(0, "backup", "restore", backup, "--tenant", "id:"+first.ID, "--replace")
+		s.wantNodes(key.Key, 0)
+	})
+}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	apiclient "github.com/hivellm/nexus/api/client"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/tenancy"
@@ -38,7 +38,7 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 		return false, err
 	}
 	err = resolve(ctx, t.cluster, id, types.Resolution{Action: types.ResolveRecreate, Account: hex.EncodeToString(account), Force: o.into != "" || t.isOfService(cells)})
-	if apiclient.ErrorCode(err) == types.CodeNotFound {
+	if hasCode(err, refusal.NotFound) {
 		return false, nil
 	} else if err != nil {
 		return false, err

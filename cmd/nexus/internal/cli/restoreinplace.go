@@ -54,9 +54,12 @@ func (t *tenantImport) replace(ctx context.Context, o tenantOptions) error {
 		"databases", []string{"database", "nodes", "relationships", "bytes", "digest"})
 }
 
-func exceedsLimits(err error) bool {
-	problem, refused := errors.AsType[*client.Problem](err)
-	return refused && problem.Code == refusal.StorageQuotaExceeded || apiclient.ErrorCode(err) == types.CodeStorageQuotaExceeded
+func exceedsLimits(err error) bool { return hasCode(err, refusal.StorageQuotaExceeded) }
+
+// hasCode reports whether an error is a response with a code, from either of the two clients.
+func hasCode(err error, code refusal.Code) bool {
+	problem, refused := errors.AsType[*client.Problem](client.Adapt(err))
+	return refused && problem.Code == code
 }
 
 // mayExceedLimits reports whether the tenant may hold more than its limits allow. A new one may if they are those of the

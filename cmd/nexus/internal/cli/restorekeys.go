@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	apiclient "github.com/hivellm/nexus/api/client"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/tenancy"
@@ -43,7 +43,7 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOp
 			continue
 		}
 		key, err := t.copyKey(ctx, record, to, renew || elsewhere)
-		if t.lost && apiclient.ErrorCode(err) == types.CodeAlreadyExists { // HiveHub has brought it
+		if t.lost && hasCode(err, refusal.AlreadyExists) { // HiveHub or an interrupted import has brought it
 			continue
 		} else if err != nil {
 			return nil, fmt.Errorf("key %s: %w", record.ID, err)

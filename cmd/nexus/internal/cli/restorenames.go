@@ -55,10 +55,11 @@ func (t *tenantImport) checkOrigin(ctx context.Context, o tenantOptions) error {
 	if !t.own {
 		return nil
 	}
-	if err := t.checkName(ctx, "--tenant", o.tenant, o); err != nil {
+	someLost := slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.Lost > 0 })
+	if err := t.checkName(ctx, "--tenant", o.tenant, o, someLost); err != nil {
 		return err
 	}
-	return t.checkName(ctx, "--into", o.into, o)
+	return t.checkName(ctx, "--into", o.into, o, someLost)
 }
 
 // isSameTenant reports whether an account is that of a tenant: an import keeps the id where it can, but never the time of creation.
@@ -66,8 +67,9 @@ func isSameTenant(now types.Tenant, then *tenancy.Account) bool {
 	return now.ID == then.ID.String() && now.CreatedAt != nil && *now.CreatedAt == restore.Format(time.UnixMilli(then.CreatedAtMs))
 }
 
-// checkName refuses a name that means one tenant in the image and another one now.
-func (t *tenantImport) checkName(ctx context.Context, flag, name string, o tenantOptions) error {
+// checkName refuses a name that means one tenant in the image and another one now. someLost says that the service has lost
+// tenants, which no lookup finds.
+func (t *tenantImport) checkName(ctx context.Context, flag, name string, o tenantOptions, someLost bool) error {
 	then, had := t.image.Registry().AccountNamed(name)
 	if _, byID := explicitTenantID(name); byID || !had {
 		return nil
@@ -80,6 +82,12 @@ func (t *tenantImport) checkName(ctx context.Context, flag, name string, o tenan
 		return fmt.Errorf("look up %q, which is %s in the backup (%s id:%[2]s needs no lookup): %[4]w", name, then.ID, flag, err)
 	case now != nil && now.ID != then.ID.String():
 		return usage("nothing was changed: %q is tenant %s in the backup, and tenant %s now; use %s id:%[2]s or %[4]s id:%[3]s", name, then.ID, now.ID, flag)
+	case now == nil && someLost && (o.replace || o.into != ""):
+		renamed, err := found(t.service.API().Admin().Tenant(ctx, then.ID.String()))
+		if err != nil || renamed == nil || renamed.Name == name {
+			return err
+		}
+		return usage("nothing was changed: %q is tenant %s in the backup, which is now named %q, and a lost tenant may have taken the name; use %s id:%[2]s, or the lost one's id from nexus doctor", name, then.ID, renamed.Name, flag)
 	}
 	return nil
 }
