@@ -111,6 +111,9 @@ var actions = []action{
 	{"reads", "disks", 6, 0, readOften},
 	{"concurrent", "transactions", 8, command.LevelBoltRows, runConcurrently},
 	{"holders-lose", "transactions", 4, newest, loseHolders},
+	{"restore-flags", "backups", 8, command.LevelRestoreInPlace, restoreWithFlags},
+	{"cell-key", "cells", 3, newest, createCellKey},
+	{"cell-key-end", "cells", 3, newest, endCellKey},
 }
 
 // Actions returns the names of the actions that are drawn.

@@ -46,6 +46,16 @@ var (
 	lostTenant  = granted("CELLS.md", "| **lost**: it came to the cell after the backup | get 503, which says so |")
 )
 
+// The restore of a tenant may be refused.
+var (
+	userHasTenant    = granted("CELLS.md", "If the HiveHub user of an imported tenant already has a tenant in the target, the import asks for `--into`.")
+	lowerLimits      = granted("BACKUP.md", "If the limits are lower than in the backup, the command asks for `--ignore-limits`.")
+	writtenMeanwhile = granted("BACKUP.md", "if the tenant writes to one during the copy, the command fails with exit code 7.")
+)
+
+// An operator key is not checked any more.
+var unknownRevocation = granted("CELLS.md", "A revoked key stays revoked, an operator's too, while any surviving cell knows it.")
+
 // A step is left out, or does something first.
 var (
 	earlyLevelClock = granted("UPGRADE.md", "below it, a wrong clock can push the time ahead for good")

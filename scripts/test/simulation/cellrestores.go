@@ -109,10 +109,10 @@ func restore(s step, r restoration) {
 		// Other backups of the cell belong to a history that has ended.
 		s.backups = filter(s.backups, func(other *backup) bool { return other.cell != b.cell })
 	}
-	if r.home == nil {
+	if rollBackOperatorKeys(s.world, r); r.home == nil {
 		joinCell(s.world, r.other.cell, "--replace")
 	} else {
-		s.level, s.operatorKeys = r.home.level, unchanged(s.operatorKeys, r.home.operatorKeys)
+		s.level = r.home.level
 		if len(s.cells) == len(r.backups()) { // other cells have the newer plans
 			s.ownNodes = slices.MaxFunc(r.backups(), func(a, b *backup) int { return a.number - b.number }).ownNodes
 		}
@@ -212,5 +212,5 @@ func rollBackTo(w *world, r restoration, t *tenant, then model.Account, newest f
 	t.announced, t.open, t.importing, t.undo = true, nil, nil, nil
 	t.unmetered = w.allow(usageOfBackup, t.user == "" || w.hub.published)
 	clear(t.months)
-	t.restores = len(decode[types.RestoreList](w, w.must("tenant", "restores", "ls", t.argument())).Restores)
+	t.restores = len(w.restoresOf(t))
 }

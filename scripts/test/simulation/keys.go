@@ -172,6 +172,7 @@ func checkOperatorKeys(w *world) {
 // checkKeys tries every credential at every node. There must be no faults.
 func checkKeys(w *world) {
 	checkOperatorKeys(w)
+	checkCellKeys(w)
 	for _, h := range w.hosts() {
 		for _, t := range w.tenants {
 			for _, key := range t.Keys {

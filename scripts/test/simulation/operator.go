@@ -19,8 +19,9 @@ type terminal struct {
 	hosts []*site.Host
 	key   string
 	input string
-	// changes is as in site.Command.
+	// changes and before are as in site.Command.
 	changes int
+	before  func(route string)
 	// done is the exit code with which a repeated command says that its first run had the effect.
 	done int
 }
@@ -38,10 +39,12 @@ func (t terminal) reading(input []byte) terminal    { t.input = string(input); r
 func (t terminal) interrupted(changes int) terminal { t.changes = changes; return t }
 func (t terminal) doneIf(exit int) terminal         { t.done = exit; return t }
 
+func (t terminal) observed(before func(route string)) terminal { t.before = before; return t }
+
 // try runs a command once.
 func (t terminal) try(arguments ...string) site.Result {
 	w, at := t.w, "offline"
-	c := site.Command{Arguments: arguments, Input: t.input, Timeout: commandTimeout, Changes: t.changes}
+	c := site.Command{Arguments: arguments, Input: t.input, Timeout: commandTimeout, Changes: t.changes, Before: t.before}
 	if len(t.hosts) > 0 {
 		h, keyFile := w.next(t.hosts), w.path(w.unique("key"))
 		w.check(os.WriteFile(keyFile, []byte(t.key), 0o600))

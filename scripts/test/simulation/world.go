@@ -42,6 +42,7 @@ type world struct {
 	tenants      []*tenant
 	copies       []*tenant // all that were made, also only to check a backup
 	operatorKeys model.Keys
+	cellKeys     []*cellKey
 	backups      []*backup
 	bearers      map[string][]*tenant // those that have ever had a name
 	moveCount    int                  // changes with the cell of any tenant

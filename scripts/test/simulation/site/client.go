@@ -65,7 +65,7 @@ func (s *Site) Call(address, key, route string, body any, headers ...string) Res
 	for i := 0; i < len(headers); i += 2 {
 		request.Header.Set(headers[i], headers[i+1])
 	}
-	response, err := (&http.Transport{DialContext: s.clientDialer(ctx, func() {})}).RoundTrip(request)
+	response, err := (&http.Transport{DialContext: s.clientDialer(ctx, nil, func() {})}).RoundTrip(request)
 	if err == nil {
 		defer response.Body.Close()
 		content, err = io.ReadAll(response.Body)
@@ -93,6 +93,8 @@ type Command struct {
 	Timeout time.Duration
 	// Changes is the number of its successful requests, other than GET, at which it is interrupted; 0 = none.
 	Changes int
+	// Before is called with the route of each request other than GET, which waits for it. It may be nil.
+	Before func(route string)
 }
 
 // Result is the end of a Command.
@@ -111,7 +113,7 @@ func (s *Site) Run(c Command) Result {
 	ctx, cancel := context.WithTimeout(context.Background(), c.Timeout)
 	defer cancel()
 	var changes atomic.Int64
-	dial := s.clientDialer(ctx, func() {
+	dial := s.clientDialer(ctx, c.Before, func() {
 		if changes.Add(1) == int64(c.Changes) {
 			cancel()
 		}
@@ -121,15 +123,23 @@ func (s *Site) Run(c Command) Result {
 	return Result{exit, out.Bytes(), notes.String()}
 }
 
-// clientDialer returns a dialer whose connections end with a process. changed is called for each request that Site.Seen lists.
-func (s *Site) clientDialer(process context.Context, changed func()) func(context.Context, string, string) (net.Conn, error) {
+// Complete returns the lines that "nexus" offers a shell for the last of some arguments.
+func Complete(arguments []string) string {
+	var out bytes.Buffer
+	clitest.Run(context.Background(), append([]string{"__completeNoDesc"}, arguments...), strings.NewReader(""), &out, io.Discard)
+	return out.String()
+}
+
+// clientDialer returns a dialer whose connections end with a process. before is as in Command, and changed is called for each
+// request that Site.Seen lists.
+func (s *Site) clientDialer(process context.Context, before func(route string), changed func()) func(context.Context, string, string) (net.Conn, error) {
 	return func(_ context.Context, _, address string) (net.Conn, error) {
 		connection, err := s.dial(process, nil, address)
 		if err != nil {
 			return nil, err
 		}
 		context.AfterFunc(process, func() { _ = connection.Close() })
-		return &observedConn{Conn: connection, succeeded: func(route string) { s.see(route); changed() }}, nil
+		return &observedConn{Conn: connection, before: before, succeeded: func(route string) { s.see(route); changed() }}, nil
 	}
 }
 
@@ -138,7 +148,7 @@ var mutatingRequest = regexp.MustCompile(`^(POST|PUT|PATCH|DELETE) /[^ ?]*`)
 // observedConn reads the first lines of the requests and responses on a connection.
 type observedConn struct {
 	net.Conn
-	succeeded func(route string)
+	before, succeeded func(route string)
 
 	mu    sync.Mutex
 	route string // guarded by mu: of the request that awaits its response
@@ -146,6 +156,9 @@ type observedConn struct {
 
 func (c *observedConn) Write(data []byte) (int, error) {
 	if route := mutatingRequest.Find(data); route != nil {
+		if c.before != nil {
+			c.before(string(route))
+		}
 		c.mu.Lock()
 		c.route = string(route)
 		c.mu.Unlock()

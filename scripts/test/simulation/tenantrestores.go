@@ -1,0 +1,190 @@
+package simulation
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/scripts/test/simulation/model"
+	"github.com/hivellm/nexus/scripts/test/simulation/site"
+)
+
+// lowNodeLimit is below what a new tenant is populated with.
+const lowNodeLimit = 3
+
+// tenantRestore is one run of "backup restore --tenant" or "tenant import", with any flags.
+type tenantRestore struct {
+	step
+	backup *backup
+	// source is the tenant to restore, and then its account in the backup.
+	source *tenant
+	then   model.Account
+	flags  flagSet
+	// target is the existing tenant that the command is to fill or replace, or nil.
+	target *tenant
+	// temporary is the tenant that the step or the command has created, or nil. The step deletes it at last.
+	temporary *tenant
+	// earlier has the restores in place that the written tenant had before the command.
+	earlier []types.Restore
+	result  site.Result
+}
+
+// restoreWithFlags restores a tenant with any flags, from any cell, beside a writer. No key may then reach two tenants, no revoked
+// key may work, and no acknowledged write may be beyond undo.
+func restoreWithFlags(s step) {
+	b := choose(s, "backup", s.backups...)
+	s.need(b.advertised(s.world))
+	source := choose(s, "tenant", filter(s.tenants, func(t *tenant) bool {
+		then := b.accounts[t]
+		return then.Status == model.Active && then.ID == t.ID && len(then.Possible) == 0 &&
+			(t.works() && t.restores < 7 || t.Status == model.Deleted && t.user == "")
+	})...)
+	verb, at := choose(s, "command", "restore", "import"), choose(s, "at", s.cells...)
+	r := &tenantRestore{step: s, backup: b, source: source, then: b.accounts[source], flags: chooseFlags(s, b, verb)}
+	if r.flags.has("replace") && source.works() {
+		r.target = source
+	}
+	from := choose(s, "writer", "none", "1", "2", "3", "4", "6", "swap", "swap")
+	for _, name := range r.flags.names() {
+		if value := drawnFlags[name]; value != nil && name != "into" {
+			r.flags[name] = value(r)
+		}
+	}
+	if r.flags.has("into") { // the last, as it may create a tenant, and the step must then not be left out
+		r.flags["into"] = drawnFlags["into"](r)
+	}
+
+	writes := newWriter(r, from)
+	if writes.tenant != nil {
+		r.earlier = s.restoresOf(writes.tenant)
+	}
+	arguments := slices.Concat(restoreCommands[verb], b.source, r.flags.arguments())
+	r.result = s.at(at.hosts...).observed(writes.beforeRequest).try(arguments...)
+	writes.stop()
+
+	if !r.allows(verb, writes) {
+		s.fail("command", "nexus %s: %s", strings.Join(arguments, " "), r.result)
+	} else if r.result.Exit == 0 {
+		b.checkMoment(s.world, r.result.Out)
+	}
+	checkKeyListings(s.world)
+	r.checkWrites(writes)
+	r.checkCopy()
+	r.checkIssuedKeys()
+	checkKeyOwners(s.world)
+	checkKeys(s.world)
+	if r.temporary != nil {
+		setStatus(s.world, r.temporary, model.Deleted)
+	}
+	checkOwners(s.world)
+}
+
+// chooseInto chooses the target: an empty tenant, one with low limits, or any tenant whose data the model can tell afterwards.
+func (r *tenantRestore) chooseInto() string {
+	kind := choose(r.step, "into", "empty", "small", "small", "existing")
+	if kind == "existing" {
+		r.target = choose(r.step, "target", filter(r.tenants, func(t *tenant) bool {
+			unchanged := r.level >= command.LevelGuardedSwaps && slices.Equal(t.Content.Lines(), r.then.Content.Lines())
+			return t.works() && t.restores < 7 && (r.flags.has("replace") || r.holdsOtherData(t) || unchanged)
+		})...)
+		return r.target.argument()
+	}
+	t, c := newTenant(r.name("empty")), choose(r.step, "target_cell", r.cells...)
+	arguments := []string{"tenant", "create", t.name, "--plan", t.Plan.Name}
+	if c.member {
+		arguments = append(arguments, "--cell", c.name)
+	}
+	if r.must(arguments...); kind == "small" {
+		t.Plan.Nodes = lowNodeLimit
+		r.must("tenant", "set", t.name, "--max-nodes", strconv.Itoa(t.Plan.Nodes))
+	}
+	adopt(r.world, t)
+	r.target, r.temporary = t, t
+	return t.argument()
+}
+
+// holdsOtherData reports whether a tenant's default database has an item that the backup lacks, so that it cannot be filled.
+func (r *tenantRestore) holdsOtherData(t *tenant) bool {
+	for key := range t.Content[model.DefaultDatabase].Items {
+		if _, has := r.then.Content[model.DefaultDatabase].Items[key]; !has {
+			return true
+		}
+	}
+	return false
+}
+
+// restored returns what a successful command makes of the target's content.
+func (r *tenantRestore) restored(content model.Content) model.Content {
+	if r.flags.has("replace") && !r.flags.has("database") {
+		return r.then.Content
+	}
+	next := maps.Clone(content)
+	for name, d := range r.then.Content {
+		if cmp.Or(r.flags["database"], name) == name {
+			next[name] = d
+		}
+	}
+	return next
+}
+
+// allows reports whether the command may have ended with its exit code.
+func (r *tenantRestore) allows(verb string, writes *writer) bool {
+	t, exit, creates := r.target, r.result.Exit, !r.flags.has("into", "replace")
+	if r.flags.has("cell") && (!r.cells[0].member || t != nil && t.cell.name != r.flags["cell"]) && exit == refusal.ExitNotFound {
+		return true // --cell names no cell, or one without the target
+	}
+	switch {
+	case r.flags.misused(r.backup, verb):
+		return exit == refusal.ExitUsage
+	case creates && exit == refusal.ExitConflict:
+		return r.allow(userHasTenant, r.source.user != "" && !r.flags.has("name"))
+	case creates && exit == refusal.ExitPartlyDone:
+		plan := r.current(r.then.Plan)
+		return r.allow(lowerLimits, !r.flags.has("ignore-limits") && plan != r.then.Plan && r.then.Content.Nodes() > plan.Nodes)
+	case creates:
+		return exit == 0
+	case t == nil: // the tenant to replace was deleted
+		return exit == refusal.ExitNotFound
+	case !r.flags.has("replace") && r.holdsOtherData(t):
+		return exit == refusal.ExitConflict
+	case exit == refusal.ExitConflict:
+		return r.allow(writtenMeanwhile, !r.flags.has("replace") && len(writes.acknowledged) > 0)
+	case exit == refusal.ExitQuota:
+		most := writes.applied(r.restored(t.Content), 0, len(writes.acknowledged))
+		return !r.flags.has("ignore-limits") && (most.Nodes() > t.Plan.Nodes || len(most) > t.Plan.Databases)
+	case exit == refusal.ExitUsage: // nothing may show that it is the same tenant
+		return !r.flags.has("into") && r.backup.facts[t].name != t.serviceName && !slices.Contains(r.cells, r.backup.cell)
+	}
+	return exit == 0
+}
+
+var incompleteTenant = regexp.MustCompile(`tenant (t\d+) is incomplete`)
+
+// checkCopy compares the tenant that the command has created, if any.
+func (r *tenantRestore) checkCopy() {
+	if match := incompleteTenant.FindStringSubmatch(r.result.Notes); match != nil {
+		r.must("tenant", "delete", "id:"+match[1], "--yes")
+	}
+	if r.result.Exit != 0 || r.target != nil {
+		return
+	}
+	made := decode[types.Tenant](r.world, r.result.Out)
+	copied := newTenant(made.Name)
+	copied.Plan, copied.Content = r.current(r.then.Plan), r.then.Content
+	if r.bearerOf(made.Name) != nil || made.Name != cmp.Or(r.flags["name"], made.Name) {
+		r.fail("name", "the copy of %s is named %s", r.source, made.Name)
+	} else if _, used := r.bearers[made.Name]; used {
+		r.setName(copied, made.Name)
+	}
+	if adopt(r.world, copied); copied.cell.name != cmp.Or(r.flags["cell"], copied.cell.name) {
+		r.fail("placement", "the copy of %s is in %s, want %s", r.source, copied.cell, r.flags["cell"])
+	}
+	compare(r.world, "backup", copied, r.hosts()...)
+	r.temporary = copied
+}
