@@ -362,6 +362,12 @@ var table = []row{
 	{"departure-frees-name", "restores", "./scripts/test/virtual", "TestCells_AMovingTenantKeepsItsName"},
 	// A restore to a moment goes by the times of commands. Trigger: a fast clock was corrected, and cluster time is still ahead.
 	{"moment-by-cluster-time", "restores", "./scripts/test/simulation", "TestSimulation/moment_after_corrected_clock"},
+	// A copy in another cell takes its original's keys, and no claim stops it. Trigger: a restore with --name and --cell.
+	{"copy-keeps-keys", "restores", "./scripts/test/simulation", "TestSimulation/copy_in_other_cell_shares_key"},
+	// A fill above the limits swaps whatever the target holds, and discards that. Trigger: the target writes before the swap.
+	{"fill-erases-writes", "restores", "./scripts/test/simulation", "TestSimulation/fill_above_limits_erases_write"},
+	// A restored cell repeats only the revocations of its tenants' keys. Trigger: its own operator key was revoked after the backup.
+	{"restore-revives-operator-key", "restores", "./scripts/test/simulation", "TestSimulation/restored_cell_revives_operator_key"},
 	// Standby units keep the feature level of the node's start. Trigger: a quiet tenant's read in a new cluster waits for the log.
 	{"standby-level-of-start", "budgets", "./scripts/test/budget", "TestBudgets_Requests"},
 	// Every query is parsed and planned again. Trigger: the allocations of a read.
