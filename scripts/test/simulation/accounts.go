@@ -152,6 +152,9 @@ func setStatus(w *world, t *tenant, status string) {
 	}
 	arguments := map[string][]string{model.Active: {"resume"}, model.Suspended: {"suspend"}, model.Deleted: {"delete", "--yes"}}[status]
 	w.at().doneIf(refusal.ExitNotFound).must(slices.Concat([]string{"tenant"}, arguments, []string{t.argument()})...)
+	if status == model.Suspended {
+		t.suspendedAt = time.Now()
+	}
 	if t.Status, t.announced = status, true; !w.disturbed() {
 		awaitAccount(w, t)
 	}

@@ -58,6 +58,7 @@ var unknownRevocation = granted("CELLS.md", "A revoked key stays revoked, an ope
 
 // A step is left out, or does something first.
 var (
+	laterSuspension = granted("BACKUP.md", "the operator's last suspension or resumption in the archive holds, also one after `--to`")
 	earlyLevelClock = granted("UPGRADE.md", "below it, a wrong clock can push the time ahead for good")
 	uncappedLoss    = granted("specs/ledger.md", "from level 22 lost units count for at most 1 % of a limit that has been lowered")
 	smallClockStep  = granted("specs/backup.md", "Nor can an unmeasured step that is smaller than the pause in which it happened.")

@@ -196,6 +196,9 @@ func openBeside(s step, b *backup, standalone bool) (c *cell) {
 	}
 	for _, t := range b.active(s.world) {
 		then := &tenant{name: fmt.Sprintf("%s of the %s backup %s", t, b.kind, b), Account: b.accounts[t]}
+		if s.allow(laterSuspension, b.kind == "moment" && t.suspendedAt.After(b.time)) {
+			operator.must("tenant", "resume", t.argument())
+		}
 		if !strings.HasPrefix(then.Keys[0].Text, "nx_") { // only the hub knows that key
 			then.Keys = model.Keys{issuedKey(s.world, "first", operator.must("key", "create", "--name", "first", "--tenant", t.argument()))}
 		}

@@ -91,6 +91,8 @@ type tenant struct {
 	// announced says that the hub has a change which the service may not know yet.
 	announced bool
 	deletedAt time.Time
+	// suspendedAt is when the operator last suspended it.
+	suspendedAt time.Time
 	// slowed says that its rate was lowered since its last burst.
 	slowed bool
 	// lostUnits says that units which a node held may count against its monthly limit.
