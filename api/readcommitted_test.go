@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
@@ -180,6 +181,40 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 		}
 	}
 	atReadCommitted(t, tests)
+}
+
+// TestReadCommitted_SerializableWriterEndsTheHolder: around a change of the setting, a serializable writer passes a node's lock.
+func TestReadCommitted_SerializableWriterEndsTheHolder(t *testing.T) {
+	set := func(l locking, isolation tenancy.Isolation) {
+		change := api.TenantChange{ID: apitest.Authenticate(l, l.at, l.key).Tenant().String(), Settings: tenancy.Settings{Isolation: &isolation}}
+		_, err := l.leader.Service.UpdateTenant(l.Context(), l.cluster.Operator(l, l.leader), change)
+		wantCode(l.T, "the change", err, "")
+	}
+	deletes := func(l locking, holder *heldTx) {
+		holder.mustRun("MATCH (t:Tag) DETACH DELETE t", "")
+		_, err := holder.commit()
+		wantCode(l.T, "the holder's commit", err, refusal.Conflict)
+		l.single(tagUses, "[1]")
+	}
+	atReadCommitted(t, map[string]func(locking){
+		"to read committed": func(l locking) {
+			l.at = l.leader
+			set(l, tenancy.Serializable)
+			adder := l.begin(attachTag, "")
+			set(l, tenancy.ReadCommitted)
+			holder := l.begin(lockTag, "")
+			adder.mustCommit()
+			deletes(l, holder)
+		},
+		"to serializable and back": func(l locking) {
+			l.at = l.leader
+			holder := l.begin(lockTag, "")
+			set(l, tenancy.Serializable)
+			l.single(attachTag, "")
+			set(l, tenancy.ReadCommitted)
+			deletes(l, holder)
+		},
+	})
 }
 
 func TestReadCommitted_MergesOfOneRelationshipTakeTurns(t *testing.T) {

@@ -81,6 +81,7 @@ func (l *lane) compute() *batch {
 		}
 		b.members = append(b.members, m)
 		if m.write != nil {
+			l.locks.NoteWrite(t.job.locks)
 			last, current = m, built
 			size += len(m.encoded)
 		}

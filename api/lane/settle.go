@@ -112,6 +112,7 @@ func (l *lane) applied(m *member, r fsm.Result) (again bool) {
 		m.ticket.answer(Result{}, r.Err)
 	default:
 		m.applied = true
+		l.locks.NoteWrite(m.ticket.job.locks)
 		m.ticket.job.locks.Applied()
 		m.result.Index = r.Index
 		m.ticket.answer(m.result, m.err)

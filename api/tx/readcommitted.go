@@ -7,11 +7,12 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 )
 
 // readCommitted is the mode without a read set. Its locks are strict: package lock has the rules by which they protect what a
-// statement reads. The commit needs no validation, but its replay still fails if a writer without locks has changed the same entities.
+// statement reads. The commit only checks that all writers since its beginning have obeyed them.
 type readCommitted struct {
 	snapshot
 	transaction *Transaction
@@ -94,6 +95,13 @@ func (s *readCommittedStatement) beforeRepeat(ctx context.Context, a *attempt) e
 	}
 	if lacksTime(ctx, took) {
 		return lock.ErrStarved
+	}
+	return nil
+}
+
+func (m readCommitted) validate(_, _ *graph.Graph) error {
+	if m.transaction.locks.Bypassed() {
+		return &lane.ConflictError{About: "possibly what it has locked, by a serializable write around a change of the tenant's isolation"}
 	}
 	return nil
 }

@@ -21,6 +21,7 @@ type Owner struct {
 	table       *Table
 	transaction bool
 	strict      bool
+	unprotected uint64 // the table's count when a strict owner began
 
 	wanted []Key
 	// compacted is the length of wanted after its duplicates were last removed.
@@ -69,7 +70,7 @@ func (t *Table) owner(transaction bool) *Owner {
 // Strict makes a new owner one of read committed, and returns it. It takes all kinds of locks, never loses them, and waits for as
 // long as its context allows.
 func (o *Owner) Strict() *Owner {
-	o.strict = true
+	o.strict, o.unprotected = true, o.table.unprotected.Load()
 	return o
 }
 

@@ -115,6 +115,17 @@ func (o *Owner) Applied() {
 	t.wake(t.dropAll(o, nil))
 }
 
+// NoteWrite is called for each write of the database, when it has run in the lane and again when it is applied. Its owner may be nil.
+// Writes that are not strict pass the locks of strict owners. The two meet around a change of the tenant's isolation.
+func (t *Table) NoteWrite(o *Owner) {
+	if o == nil || !o.strict {
+		t.unprotected.Add(1)
+	}
+}
+
+// Bypassed reports whether a write that is not strict may have passed the locks of a strict owner. Any goroutine may call it.
+func (o *Owner) Bypassed() bool { return o.table.unprotected.Load() != o.unprotected }
+
 func (m *missed) add(keys []Key) {
 	m.keys += len(keys)
 	if m.keys > maxMissed {

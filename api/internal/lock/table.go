@@ -29,6 +29,8 @@ type Settings struct {
 // Table holds the locks of one database in one term. It is safe for concurrent use.
 type Table struct {
 	settings *Settings
+	// unprotected counts the calls of NoteWrite for writes without strict locks.
+	unprotected atomic.Uint64
 
 	mu        sync.Mutex // guards all below, and the marked fields of its owners
 	exclusive map[Key]*Owner
