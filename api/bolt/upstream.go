@@ -162,7 +162,7 @@ func (s *session) dropUpstream() {
 func (s *session) relay(m message) (again bool, err error) {
 	u, tag := s.upstream, m.tag()
 	if !u.ahead {
-		if u.ended() || tag == tagCommit && u.confirmTx(s.grace) != nil {
+		if u.ended() || tag == tagCommit && u.confirmTx(s.patience) != nil {
 			if s.dropUpstream(); u.inTx || tag == tagPull || tag == tagDiscard {
 				return false, s.lost(u, 0)
 			}
