@@ -80,7 +80,7 @@ func TestRelay_CommittedBatchesAreNotRetryable(t *testing.T) {
 		w.cluster.Links.Freeze(w.subject.Name)
 		<-time.After(3 * time.Second)
 		c.send(tagCommit)
-		c.expect("Neo.DatabaseError.Transaction.TransactionCommitFailed")
+		c.expect("FAILURE Neo.DatabaseError.Transaction.TransactionCommitFailed")
 		w.wantCounter(1)
 	})
 }
