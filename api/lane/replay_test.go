@@ -9,6 +9,7 @@ import (
 
 	"github.com/klauspost/compress/s2"
 
+	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
@@ -90,7 +91,7 @@ func TestOutcome_WhatTheClientIsTold(t *testing.T) {
 		{name: "a damaged copy", outcome: fsm.WatchOutcome{Kind: fsm.OutcomeDamaged}, want: leader.ErrUnknownOutcome},
 	} {
 		m := &member{ticket: newTicket(context.Background(), &Job{})}
-		if again := (&lane{}).outcome(m, c.outcome); again != c.again {
+		if again := (&lane{locks: lock.NewTable(new(lock.Settings))}).outcome(m, c.outcome); again != c.again {
 			t.Errorf("%s: to run again: %v", c.name, again)
 		}
 		if c.again {

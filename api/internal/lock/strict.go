@@ -118,7 +118,7 @@ func (o *Owner) Applied() {
 // NoteWrite is called for each write of the database, when it has run in the lane and again when it is applied. Its owner may be nil.
 // Writes that are not strict pass the locks of strict owners. The two meet around a change of the tenant's isolation.
 func (t *Table) NoteWrite(o *Owner) {
-	if t != nil && (o == nil || !o.strict) {
+	if o == nil || !o.strict {
 		t.unprotected.Add(1)
 	}
 }
