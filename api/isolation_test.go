@@ -183,6 +183,21 @@ func TestReadCommitted_ChecksWait(t *testing.T) {
 	withIsolation(t, apitest.Options{}, tenancy.ReadCommitted, tests)
 }
 
+// TestReadCommitted_ConstraintWaitsForARepair has a transaction remove the duplicate that would refuse a new constraint.
+func TestReadCommitted_ConstraintWaitsForARepair(t *testing.T) {
+	tests := map[string]func(locking){}
+	for _, repair := range []string{"DELETE t", "REMOVE t:Tag", "SET t.name = 'new'"} {
+		tests[repair] = func(l locking) {
+			l.single("CREATE (:Tag {name: 'old', double: true})", "")
+			first := l.begin("MATCH (t:Tag {double: true}) "+repair, "")
+			waiting := l.waitsAlone(query.Request{Query: "CREATE CONSTRAINT FOR (t:Tag) REQUIRE t.name IS UNIQUE"})
+			first.mustCommit()
+			wantCode(l.T, "the constraint", waiting.ends(), "")
+		}
+	}
+	withIsolation(t, apitest.Options{}, tenancy.ReadCommitted, tests)
+}
+
 func TestReadCommitted_LocksLast(t *testing.T) {
 	tests := map[string]func(locking){
 		"beyond the bound": func(l locking) {

@@ -79,6 +79,7 @@ func (d *Draft) CreateConstraint(definition ConstraintDefinition) (ConstraintDef
 	if err := cmp.Or(d.m.g.readExisting(d.m.g.checkConstraint(&definition)), d.checkSchemaLevel()); err != nil {
 		return ConstraintDefinition{}, err
 	}
+	d.m.locking.lockConstrained(definition.Entity, definition.LabelOrType) // before the check, which a holder may be about to satisfy
 	if err := d.m.validate(&definition); err != nil {
 		return ConstraintDefinition{}, err
 	}
@@ -94,7 +95,6 @@ func (d *Draft) CreateConstraint(definition ConstraintDefinition) (ConstraintDef
 		return ConstraintDefinition{}, err
 	}
 	d.m.locking.lockDefinition(&index)
-	d.m.locking.lockConstrained(definition.Entity, definition.LabelOrType)
 	s := &d.m.g.schema
 	if built != nil {
 		s.complete(s.index(index.Name), built, d.m.g.token)

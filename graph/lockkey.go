@@ -189,9 +189,11 @@ func (l *locking) lockDefinition(x *IndexDefinition) {
 
 // lockNode reports the further keys of ReportAllLocks for a change of a node's record. Either record may be nil.
 func (m *mutation) lockNode(old, record []byte) {
-	labels := scanLabels(record)
-	for l, ok := labels.next(); ok; l, ok = labels.next() {
-		m.lockName(NodeEntity, uint32(l))
+	for _, one := range [...][]byte{old, record} {
+		labels := scanLabels(one)
+		for l, ok := labels.next(); ok; l, ok = labels.next() {
+			m.lockName(NodeEntity, uint32(l))
+		}
 	}
 	if old == nil {
 		return
