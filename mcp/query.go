@@ -70,6 +70,10 @@ func (w *work) query(a arguments, text string, parameters *value.Map, limit int)
 
 // runCypher is read_cypher, write_cypher and execute_cypher. They differ only in what the query may do.
 func runCypher(w *work, a arguments) (*result, error) {
+	// A stop may refuse the one statement. It does not cancel other tools, which may have written by then.
+	var release func()
+	w.context, release = w.service.Pipeline().Stopping().WithGrace(w.context)
+	defer release()
 	out, err := w.query(a, a.text("query"), a.object("parameters"), int(a.integer("limit", defaultRows)))
 	if err != nil {
 		return nil, advised(err, a.text("query"))

@@ -204,10 +204,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		if !principal.Tenant().IsZero() {
 			request.response.Before(request.setCost)
 			defer s.countTraffic(principal, request)
-			// The load keeps the client's context: it also paces the response to a write that has been applied.
-			grace, release := s.service.Pipeline().Stopping().WithGrace(request.context)
-			defer release()
-			request.context = grace
+			defer s.limitToGrace(request)()
 		}
 		if err := s.checkRate(request, record, r); err != nil {
 			return err
@@ -231,7 +228,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 			}
 			defer pass.Leave()
 		}
-		return r.handle(s, request)
+		return request.blameStop(r.handle(s, request))
 	}
 }
 

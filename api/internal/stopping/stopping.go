@@ -51,9 +51,16 @@ func (s *Stages) GiveUp() { s.giveUp(context.Canceled) }
 // WithGrace returns a context that ends with its parent, or with the cause Err when the grace period is over. The caller must
 // call release.
 func (s *Stages) WithGrace(parent context.Context) (ctx context.Context, release func()) {
+	ctx, _, release = s.WithExemptibleGrace(parent)
+	return ctx, release
+}
+
+// WithExemptibleGrace is WithGrace for a request that cannot be refused at every point. After exempt, the context ends only with
+// its parent.
+func (s *Stages) WithExemptibleGrace(parent context.Context) (ctx context.Context, exempt, release func()) {
 	ctx, cancel := context.WithCancelCause(parent)
 	unregister := context.AfterFunc(s.grace, func() { cancel(Err) })
-	return ctx, func() {
+	return ctx, func() { unregister() }, func() {
 		unregister()
 		cancel(nil)
 	}

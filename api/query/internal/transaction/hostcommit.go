@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/tx"
@@ -76,6 +77,8 @@ func (h *host) commitRetryable(ctx context.Context, p tenancy.Principal, transac
 		h.txs.Release(transaction)
 		if retry { // an earlier attempt may have begun
 			err = leader.ErrUnknownOutcome
+		} else if context.Cause(ctx) == stopping.Err {
+			err = stopping.Err
 		}
 		return TxCommit{}, err
 	case errors.Is(err, leader.ErrUnknownOutcome) && ctx.Err() != nil:
