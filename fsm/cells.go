@@ -134,6 +134,9 @@ func (b *cellBatch) set(c *SetCells) Result {
 		if cells.Self == tenancy.HomeCell {
 			cell.Revision = b.entry
 		}
+		if known, ok := cells.Cell(cell.ID); ok && known.ClusterID != cell.ClusterID && b.atLevel(command.LevelKeyOrigins) {
+			b.noteFormerCluster(known.ClusterID)
+		}
 		cells.records.Set(cell.ID, &cell)
 		suffix := binary.BigEndian.AppendUint32([]byte(cellPrefix), uint32(cell.ID))
 		sys.Set(store.Cells, suffix, sysrecord.Encode(command.CellFields, func(f *fields.Codec) { command.Cell(f, &cell) }))

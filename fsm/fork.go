@@ -118,6 +118,7 @@ func (b *clusterBatch) changeID(id string) {
 	sys := b.records.System()
 	b.state.cluster.origin = b.state.cluster.billedAs()
 	sys.Set(store.Cluster, originSuffix, []byte(b.state.cluster.origin))
+	b.noteFormerCluster(b.state.cluster.id)
 	b.state.cluster.id = id
 	sys.DropPrefix(store.IdempotencyRecords, nil)
 	sys.DropPrefix(store.IdempotencyExpiry, nil)

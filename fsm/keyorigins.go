@@ -29,9 +29,9 @@ func (d Directory) Retired(key tenancy.Route) (retired bool, err error) {
 	return retired, err
 }
 
-// noteKeyOrigin stores a key's origin at the home, unless it is known already.
+// noteKeyOrigin stores a key's origin at the home or in a single cluster, unless it is known already.
 func (b *batchContext) noteKeyOrigin(key tenancy.Route, issuedHere bool) {
-	if b.state.cells.Self != tenancy.HomeCell || !b.atLevel(command.LevelKeyOrigins) {
+	if b.state.cells.Self > tenancy.HomeCell || !b.atLevel(command.LevelKeyOrigins) {
 		return
 	}
 	sys := b.records.System()
@@ -41,11 +41,12 @@ func (b *batchContext) noteKeyOrigin(key tenancy.Route, issuedHere bool) {
 	}
 }
 
-// retire notes the keys of a tenant that is being deleted. The home's first tenants have no routes that would tell them.
-func (b *keyBatch) retire(tenant tenancy.ID) {
-	for _, id := range valuesOf(b.state.tenantKeys, tenant.Number()) {
+// retire notes the keys of a tenant that is being deleted. A single cluster and the home's first tenants have no routes that would
+// tell them, and no claims that would tell an import, so there a key counts as imported if it is older than its tenant.
+func (b *keyBatch) retire(t *tenant) {
+	for _, id := range valuesOf(b.state.tenantKeys, t.account.ID.Number()) {
 		if key, _ := b.state.keys.Get(id); key.Narrowing.Parent == "" {
-			b.noteKeyOrigin(tenancy.RouteOfKey(id), true)
+			b.noteKeyOrigin(tenancy.RouteOfKey(id), t.published(b.state.cells.Self) || key.CreatedAtMs >= t.account.CreatedAtMs)
 		}
 	}
 }

@@ -206,7 +206,7 @@ func (b *tenantBatch) delete(c *DeleteTenant) Result {
 
 // drop deletes a tenant for good, and ends its move if it is leaving.
 func (b *tenantBatch) drop(t *tenant) Result {
-	b.keys.retire(t.account.ID)
+	b.keys.retire(t)
 	t = b.dropData(t)
 	if stays, err := t.residenceOrZero().After(tenancy.Step{Kind: tenancy.StepGiveUp, Epoch: t.residenceOrZero().Move}); err == nil {
 		t = b.moves.setResidence(t, &stays)

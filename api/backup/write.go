@@ -27,6 +27,8 @@ type Header struct {
 	Time  time.Time `json:"time"`
 	// Tenant is set if the backup has only that one.
 	Tenant string `json:"tenant_id,omitempty"`
+	// Service is the fsm.Machine.Service of an export, whose records do not tell it. Release 0.22.0 and earlier leave it empty.
+	Service string `json:"service,omitempty"`
 	// Entities is about how many records follow.
 	Entities uint64 `json:"entities"`
 }
@@ -50,10 +52,14 @@ func Write(out io.Writer, machine *fsm.Machine, only tenancy.ID, now func() time
 		return err
 	}
 	defer func() { err = errors.Join(err, dump.Close()) }()
-	return write(out, Header{
+	header := Header{
 		ID: rand.Text(), ClusterID: machine.ClusterID(), Epoch: machine.Epoch(), Index: dump.Index,
 		Time: now().UTC().Truncate(time.Millisecond), Tenant: only.String(), Entities: dump.Entities,
-	}, dump.Records)
+	}
+	if !only.IsZero() {
+		header.Service = machine.Service()
+	}
+	return write(out, header, dump.Records)
 }
 
 func write(out io.Writer, header Header, records func(fsm.VisitRecord) error) error {

@@ -45,7 +45,7 @@ func (h cellHandlers) list(c *call) error {
 	if err != nil {
 		return err
 	}
-	list := types.CellList{Cells: []types.Cell{}, Service: overview.Service, HomeError: overview.HomeError}
+	list := types.CellList{Cells: []types.Cell{}, Service: overview.Service, FormerClusters: overview.FormerClusters, HomeError: overview.HomeError}
 	for _, cell := range overview.Cells {
 		row := cellRowOf(cell, overview.Self)
 		if overview.HomeError != "" {

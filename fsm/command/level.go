@@ -74,7 +74,7 @@ const (
 	LevelBilledWhereRun = 23
 	// LevelGuardedSwaps adds SwapRestore.Guard.
 	LevelGuardedSwaps = 23
-	// LevelKeyOrigins lets the directory remember the keys of deleted tenants, and an import give a new key for one that is taken.
+	// LevelKeyOrigins lets a service remember the keys of deleted tenants and its cells' former cluster ids, and an import give a new key for one that is taken.
 	LevelKeyOrigins = 23
 	// LevelLastingRevocations keeps tombstones of revoked keys and the last change of each tenant's status, and adds NoteStatuses.
 	LevelLastingRevocations = 23

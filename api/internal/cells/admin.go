@@ -30,14 +30,15 @@ type Overview struct {
 	// Unconfirmed says that this cell was restored, and serves no tenant yet.
 	Unconfirmed bool
 	Removed     bool
+	// FormerClusters is set only by Operations.List.
+	FormerClusters []string
 }
 
 // Overview lists the cells; none in a single cluster. Any node answers, also without the home.
 func (a *Admin) Overview(ctx context.Context) Overview {
 	cells := a.cells()
-	o := Overview{Service: cells.Service, Self: cells.Self, Unconfirmed: cells.Unconfirmed, Removed: cells.Member() && cells.Removed()}
+	o := Overview{Service: a.Machine.Service(), Self: cells.Self, Unconfirmed: cells.Unconfirmed, Removed: cells.Member() && cells.Removed()}
 	if !cells.Member() {
-		o.Service = cmp.Or(a.Machine.History().Root, a.Machine.ClusterID())
 		return o
 	}
 	var err error

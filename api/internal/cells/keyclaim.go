@@ -33,7 +33,14 @@ func (p *Placer) TakeKey(ctx context.Context, c KeyClaim, add func() error) erro
 	switch {
 	case exists && known && held.Tenant != c.Tenant:
 		return ErrKeyTaken
-	case !exists, known, !registry.Cells().Member(): // Apply decides
+	case !exists, known: // Apply decides
+		return add()
+	case !registry.Cells().Member():
+		if retired, err := p.Machine.Directory().Retired(tenancy.RouteOfKey(c.Key)); err != nil {
+			return err
+		} else if retired && !c.Returning {
+			return ErrKeyTaken
+		}
 		return add()
 	case registry.Location(c.Tenant).Epoch == 0 && registry.Cells().Self == tenancy.HomeCell:
 		return p.directory.takeKeyFirst(ctx, c, add)

@@ -70,7 +70,13 @@ func (o *Operations) List(ctx context.Context, p tenancy.Principal) (Overview, e
 	if err := o.gate.Allow(p, tenancy.FunctionClusterRead); err != nil {
 		return Overview{}, err
 	}
-	return o.admin.Overview(ctx), nil
+	overview := o.admin.Overview(ctx)
+	former, err := o.admin.Machine.FormerClusters()
+	if err != nil {
+		return Overview{}, o.admin.Explainer.Explain(err)
+	}
+	overview.FormerClusters = former
+	return overview, nil
 }
 
 // allowNewCell refuses a key that could not read tenants' data otherwise: cells trust each other with all of it.

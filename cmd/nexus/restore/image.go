@@ -56,6 +56,7 @@ type Image struct {
 
 	// ending is set if the backup was chosen by it.
 	ending     *ending
+	service    string // from the header of an export
 	config     fsm.Config
 	supervisor *supervise.Supervisor
 }
@@ -106,6 +107,14 @@ func build(ctx context.Context, work string, skip []uint64, fill func(*Image) er
 	return i, nil
 }
 
+// Service returns the id of the service that the image is of. An export of release 0.22.0 or earlier does not tell it.
+func (i *Image) Service() (id string, known bool) {
+	if i.Tenant == "" {
+		return i.Offline.Service(), true
+	}
+	return i.service, i.service != ""
+}
+
 // Close deletes the image.
 func (i *Image) Close() (err error) {
 	if i.Offline != nil {
@@ -125,7 +134,7 @@ func (i *Image) read(ctx context.Context, source Source) (err error) {
 	i.Offline, err = fsm.Rebuild(i.config, func(put fsm.VisitRecord) error {
 		c := chain{ctx: ctx, source: source, records: backup.Restore{Put: put}}
 		err := c.read()
-		i.Time, i.Tenant, i.ending = c.newest.Time, c.newest.Tenant, c.ending
+		i.Time, i.Tenant, i.service, i.ending = c.newest.Time, c.newest.Tenant, c.newest.Service, c.ending
 		return err
 	})
 	return err

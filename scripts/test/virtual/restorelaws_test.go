@@ -3,13 +3,17 @@ package virtual
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"net"
 	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -342,5 +346,66 @@ func TestRestore_BesideALostTenant(t *testing.T) {
 		s.wantNodes(key.Key, 1)
 		cli.run(0, "backup", "restore", backup, "--tenant", "id:"+first.ID, "--replace")
 		s.wantNodes(key.Key, 0)
+	})
+}
+
+// asOfRelease22 rewrites an export without the name of its service.
+func asOfRelease22(t *testing.T, path string) string {
+	const magicBytes, prefixBytes = 9, 9 // before the first frame, and before a frame's body
+	table, content := crc32.MakeTable(crc32.Castagnoli), succeeded(os.ReadFile(path))
+	out, sum := slices.Clone(content[:magicBytes]), sha256.New()
+	for rest := content[magicBytes:]; len(rest) > 0; {
+		end := prefixBytes + int(binary.BigEndian.Uint32(rest[1:]))
+		body := rest[prefixBytes:end]
+		switch rest[0] {
+		case 'H':
+			body = bytes.Replace(body, []byte(`"service"`), []byte(`"unknown"`), 1)
+		case 'E':
+			body = sum.Sum(nil)
+		}
+		sum.Write(body)
+		out = binary.BigEndian.AppendUint32(slices.Concat(out, rest[:prefixBytes], body), crc32.Checksum(body, table))
+		rest = rest[end+4:]
+	}
+	check(t, os.WriteFile(path+".22", out, 0o600))
+	return path + ".22"
+}
+
+func TestRestore_KnowsTheExportOfARemovedCell(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+		cli := commandLine{s: s, via: home}
+		first, _ := s.tenantIn(home, "shop", "east")
+		export := cli.save("tenant", "export", "shop")
+		s.deleteTenant(first.ID)
+		s.operate(home, "PATCH", "/admin/cells/east", types.CellChange{Draining: new(true), Labels: &[]string{}}).into(t, new(types.Cell))
+		apitest.WaitFor(t, "the removal", func() bool { return s.operate(home, "DELETE", "/admin/cells/east", nil).ok() })
+		s.tenantIn(home, "shop", "home")
+		for _, file := range []string{export, asOfRelease22(t, export)} {
+			if _, notes := cli.run(refusal.ExitUsage, "tenant", "import", file, "--into", "shop", "--replace"); !strings.Contains(notes, "id:"+first.ID) {
+				t.Errorf("%s: got %q, want the first tenant's id", file, notes)
+			}
+		}
+	})
+}
+
+func TestRestore_ASingleClusterRemembersTheKeysOfDeletedTenants(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s, abroad := newService(t, 1), newService(t, 1)
+		only := s.cells[0]
+		shop, own := s.tenantIn(only, "shop", "")
+		_, foreign := abroad.tenantIn(abroad.cells[0], "foreign", "")
+		issued, imported := recordOf(only, own), recordOf(abroad.cells[0], foreign)
+		s.deleteTenant(shop.ID)
+		<-time.After(time.Second) // a tenant that is imported is younger than its keys
+		for _, name := range []string{"trial", "final"} {
+			tenant, _ := s.tenantIn(only, name, "")
+			if got, status := s.adopt(only, issued, tenant.ID); got.KeyID == own.KeyID || got.Key == "" {
+				t.Errorf("the %s import of a deleted tenant's key: got %d and %+v, want a new key", name, status, got)
+			}
+			if got, status := s.adopt(only, imported, tenant.ID); got.KeyID != foreign.KeyID {
+				t.Errorf("the %s import of another service's key: got %d and %+v, want key %s", name, status, got, foreign.KeyID)
+			}
+			s.deleteTenant(tenant.ID)
+		}
 	})
 }

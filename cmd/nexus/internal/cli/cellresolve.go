@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -56,8 +55,11 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 
 // isOfService reports whether the image is known to be of these cells, in which an id has only ever meant one tenant.
 func (t *tenantImport) isOfService(cells types.CellList) bool {
-	return cmp.Or(t.image.Registry().Cells().Service, t.image.History().Root, t.image.ClusterID()) == cells.Service ||
-		slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.ClusterID == t.image.ClusterID() })
+	if service, known := t.image.Service(); known && service == cells.Service {
+		return true
+	}
+	id := t.image.ClusterID()
+	return id == cells.Service || slices.Contains(cells.FormerClusters, id) || slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.ClusterID == id })
 }
 
 // placing returns the client that creates a copy. Unless --cell says otherwise, that of a tenant in a cell with labels, or in a

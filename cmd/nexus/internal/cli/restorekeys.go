@@ -60,7 +60,8 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOp
 // copyKey adds a key, or a new one in its place. The cluster also gives a new one for the key of another tenant.
 func (t *tenantImport) copyKey(ctx context.Context, record tenancy.KeyRecord, to types.Tenant, renew bool) (key importedKey, err error) {
 	path := "/admin/restore/keys"
-	if !t.own && record.CreatedAtMs < t.account.CreatedAtMs { // the other service has imported it too, perhaps from this one
+	// Where the image does not name its service, a key that is older than its tenant was imported there, perhaps from here.
+	if _, named := t.image.Service(); !t.own && (named || record.CreatedAtMs < t.account.CreatedAtMs) {
 		path += "?returning=true"
 	}
 	if record.Tenant, err = tenancy.ParseID(to.ID); err != nil {

@@ -45,7 +45,7 @@ func (t *tenantImport) checkOrigin(ctx context.Context, o tenantOptions) error {
 	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil && t.askedCell != "" {
 		return err
 	}
-	if t.own = t.clusterID == t.image.ClusterID() || t.isOfService(cells); !t.own { // an export names only its cluster, which a restore renames
+	if t.own = t.clusterID == t.image.ClusterID() || t.isOfService(cells); !t.own { // release 0.22.0 forgets a restored cluster's id
 		original, err := found(t.service.API().Admin().Tenant(ctx, t.account.ID.String()))
 		if err != nil && (o.replace || o.into != "") && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable {
 			return err

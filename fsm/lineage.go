@@ -1,0 +1,55 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
+	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// An import must know whether its file is of this service. Exports of release 0.22.0 and earlier name only their cluster, whose id
+// a restore replaces, so a cluster remembers the ids that it and the other cells have had. They are only in the store.
+
+// maxFormerClusters bounds those ids. The oldest make room.
+const maxFormerClusters = 256
+
+var formerClustersSuffix = []byte("former-clusters")
+
+type formerClusters []string
+
+func (ids *formerClusters) fields(f *fields.Codec) {
+	fields.List(f, (*[]string)(ids), maxFormerClusters, func(f *fields.Codec, id *string) { fields.Text(f, id, command.MaxClusterID) })
+}
+
+// noteFormerCluster remembers an id that a restore has replaced.
+func (b *batchContext) noteFormerCluster(id string) {
+	var ids formerClusters
+	sys := b.records.System()
+	if b.must(sysrecord.Load(sys.System, formerClustersSuffix, 1, ids.fields)); id != "" && !slices.Contains(ids, id) {
+		ids = append(ids[max(0, len(ids)+1-maxFormerClusters):], id)
+		sys.Set(store.Cluster, formerClustersSuffix, sysrecord.Encode(1, ids.fields))
+	}
+}
+
+// Service returns the id that the cluster, or its home, had at first. Restores do not change it.
+func (m *Machine) Service() string {
+	return cmp.Or(m.Registry().Cells().Service, m.History().Root, m.ClusterID())
+}
+
+// FormerClusters returns the ids that this cluster and its service's cells had before a restore, and those of removed cells.
+func (m *Machine) FormerClusters() ([]string, error) {
+	var ids formerClusters
+	err := m.Directory().read(func(sys store.System) error { return sysrecord.Load(sys, formerClustersSuffix, 1, ids.fields) })
+	if cells := m.Registry().Cells(); cells.Member() {
+		for _, cell := range cells.All() {
+			if cell.State == tenancy.CellRemoved && cell.ClusterID != "" {
+				ids = append(ids, cell.ClusterID)
+			}
+		}
+	}
+	return ids, err
+}
