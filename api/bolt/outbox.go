@@ -6,6 +6,8 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"github.com/hivellm/nexus/api/running"
 )
 
 const (
@@ -29,8 +31,14 @@ type outbox struct {
 }
 
 // add appends a message. It sends the buffer when that is large.
-func (o *outbox) add(message []byte) error {
-	o.mu.Lock()
+func (o *outbox) add(message []byte) error { return o.addFor(nil, message) }
+
+// addFor is add for the row of a running query, whose request is told of waits for the client.
+func (o *outbox) addFor(request *running.Load, message []byte) error {
+	if !o.mu.TryLock() { // another goroutine may be sending
+		defer request.AwaitClient()()
+		o.mu.Lock()
+	}
 	defer o.mu.Unlock()
 	if o.buffer == nil {
 		o.buffer = *buffers.Get().(*[]byte)
@@ -43,6 +51,7 @@ func (o *outbox) add(message []byte) error {
 	if len(o.buffer) < flushBytes {
 		return o.err
 	}
+	defer request.AwaitClient()()
 	return o.send()
 }
 

@@ -130,7 +130,7 @@ func (r *result) pass(row []byte) error {
 		r.credit--
 	}
 	if !r.discard {
-		return r.session.out.add(row)
+		return r.session.out.addFor(r.load, row)
 	}
 	if r.credit == everything && r.session.current.Permission == tenancy.FunctionCypherRead {
 		return &query.EnoughError{Rows: r.count}
@@ -140,6 +140,7 @@ func (r *result) pass(row []byte) error {
 
 // more ends the answer to a request for rows: there are others.
 func (r *result) more() error {
+	defer r.load.AwaitClient()()
 	r.serving = false
 	f := r.session.fields()
 	f.bool("has_more", true)
@@ -163,6 +164,7 @@ func (r *result) listen() error {
 // await waits for the client's next request. The query's time stands still meanwhile, but it can be ended: then it lets go
 // of its version, and the client learns why after the rows that are kept.
 func (r *result) await() error {
+	defer r.load.AwaitClient()()
 	if err := r.session.out.flush(); err != nil {
 		return err
 	}
@@ -187,6 +189,7 @@ func (r *result) await() error {
 
 // take handles a request that came while the query runs.
 func (r *result) take(m message) error {
+	defer r.load.AwaitClient()()
 	s := r.session
 	switch tag := m.tag(); {
 	case m.err == nil && (tag == tagPull || tag == tagDiscard):

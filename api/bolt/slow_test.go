@@ -4,11 +4,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // A client that stops reading keeps a version. Once writes have replaced more of it than queries may hold, its query ends
@@ -40,4 +42,28 @@ func TestDriver_PaysForTheVersionThatItKeeps(t *testing.T) {
 	if _, err := stalled.Collect(w.context); !neo4j.IsRetryable(err) || !strings.Contains(err.Error(), "memory") {
 		t.Errorf("got %v, want a failure that names memory and may be retried", err)
 	}
+}
+
+// In virtual time work takes no time, so all that the query could be billed is its waiting.
+func TestCompute_LeavesOutTheWaitsForAClient(t *testing.T) {
+	onRoutes(t, []route{atLeader, atFollower}, func(w *routed, _ route) {
+		const rows = 600 // more than are kept for a client
+		c := w.login()
+		c.send(tagRun, value.String("UNWIND range(1, 600) AS i RETURN $text"), options("text", strings.Repeat("x", 4000)), options())
+		c.expect("SUCCESS")
+		for range 3 {
+			<-time.After(2 * time.Second)
+			c.send(tagPull, options("n", rows/3))
+			for range rows / 3 {
+				c.receive()
+			}
+			c.expect("SUCCESS")
+		}
+		<-time.After(time.Minute)
+		leader := w.cluster.Leader(w.t)
+		usage, err := leader.Service.UsageOf(w.t.Context(), apitest.Authenticate(w.t, leader, w.key))
+		if totals := usage.Running().Totals; err != nil || totals.Requests < 2 || totals.ComputeMs != 0 {
+			w.t.Errorf("got %+v and error %v, want no compute time", totals, err)
+		}
+	})
 }

@@ -186,6 +186,15 @@ type packer struct {
 	stream   *peer.ServerStream
 	frame    []byte
 	tooLarge error // set once an item exceeded MaxItemBytes
+	// await marks a send, which blocks while the other node's client is slow; nil for nothing.
+	await func() (resume func())
+}
+
+// MarkSends makes the sink that Serve has passed on call await around each send.
+func MarkSends(sink Sink, await func() (resume func())) {
+	if p, ok := sink.(*packer); ok {
+		p.await = await
+	}
 }
 
 // Columns implements Sink.
@@ -223,6 +232,9 @@ func (p *packer) pack(kind byte, body []byte) error {
 		p.frame = make([]byte, 0, max(firstFrameBytes, len(body)+1+binary.MaxVarintLen64))
 	}
 	if len(p.frame) > 0 && len(p.frame)+len(body) > packBytes {
+		if p.await != nil {
+			defer p.await()()
+		}
 		if err := p.stream.Send(p.frame); err != nil {
 			return err
 		}

@@ -110,7 +110,7 @@ func (e *Engine) evaluate(ctx context.Context, r *statement.Run, index uint64, s
 		return Summary{}, err
 	}
 	defer func() { pinned.Release() }()
-	rows := statement.NewRowSink(sink, r.Encoder())
+	rows := statement.NewRowSink(sink, r)
 	rows.ChargeVersionTo(r, e.machine)
 	done, err := cypher.Read(ctx, r.Query, pinned.Graph, r.Options, rows)
 	if errors.Is(err, graph.ErrBuilding) && !rows.Started() { // the query needs an index that this node is still building

@@ -45,6 +45,7 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, sink Si
 	}
 	load, since := e.running.Load(ctx, principal.Tenant()), time.Now()
 	defer load.Release()
+	forward.MarkSends(sink, load.AwaitClient)
 	parameters, err := relay.DecodeParameters(remote.Parameters, load)
 	if err != nil {
 		return Summary{}, err

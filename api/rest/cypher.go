@@ -85,7 +85,7 @@ func (s *Server) answerJSON(c *call, run func(query.Sink) (query.Summary, error)
 
 // answerNDJSON runs a query and answers with NDJSON. An error after the first row is the last line.
 func (s *Server) answerNDJSON(c *call, run func(query.Sink) (query.Summary, error)) error {
-	answer := newNDJSONAnswer(c.response)
+	answer := newNDJSONAnswer(c.response, c.load)
 	defer answer.close()
 	summary, err := run(answer)
 	a := lifecycleOf(c.echo)

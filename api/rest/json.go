@@ -103,6 +103,7 @@ var jsonType = []string{echo.MIMEApplicationJSON}
 
 // send writes the buffer. From then on the response is chunked.
 func (r *jsonAnswer) send() error {
+	defer r.load.AwaitClient()()
 	if !r.started {
 		r.started = true
 		r.response.Header()[echo.HeaderContentType] = jsonType

@@ -11,6 +11,7 @@ import (
 
 	encode "github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -26,6 +27,7 @@ const (
 type ndjsonAnswer struct {
 	response *echo.Response
 	control  *http.ResponseController
+	load     *running.Load
 
 	mu         sync.Mutex // guards all fields below: the timer flushes concurrently
 	buffer     []byte
@@ -37,8 +39,8 @@ type ndjsonAnswer struct {
 	closed     bool
 }
 
-func newNDJSONAnswer(response *echo.Response) *ndjsonAnswer {
-	return &ndjsonAnswer{response: response, control: http.NewResponseController(response), buffer: make([]byte, 0, 4<<10)}
+func newNDJSONAnswer(response *echo.Response, load *running.Load) *ndjsonAnswer {
+	return &ndjsonAnswer{response: response, load: load, control: http.NewResponseController(response), buffer: make([]byte, 0, 4<<10)}
 }
 
 // close stops the timer. Nothing is written after it.
@@ -71,7 +73,10 @@ func (l *ndjsonAnswer) Columns(names []string) error {
 
 // Row implements query.Sink.
 func (l *ndjsonAnswer) Row(encoded []byte) error {
-	l.mu.Lock()
+	if !l.mu.TryLock() { // the timer is sending
+		defer l.load.AwaitClient()()
+		l.mu.Lock()
+	}
 	defer l.mu.Unlock()
 	if l.flushErr != nil {
 		return l.flushErr
@@ -82,6 +87,7 @@ func (l *ndjsonAnswer) Row(encoded []byte) error {
 	l.buffer = append(l.buffer, encoded...)
 	l.buffer = append(l.buffer, '\n')
 	if first || len(l.buffer) >= flushBytes {
+		defer l.load.AwaitClient()()
 		return l.flush()
 	}
 	if l.timer == nil {

@@ -13,6 +13,7 @@
 //	Query.End       releases the slot
 //	Table.Load      accounts for the rest of a request: memory for its body, parameters and response, and the processor
 //	                time to decode them
+//	Load.AwaitClient marks the waits for a slow client, which are not processor time
 //	Table.Retain    accounts for memory that outlives a request
 //
 // A time slice is the right to use one processor for up to a millisecond. A query starts without one, for a short head

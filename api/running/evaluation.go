@@ -24,6 +24,7 @@ type evaluation struct {
 	until   time.Time          // when the head start or the current time slice ends
 	granted chan time.Duration // receives the length of each granted time slice; nil during the head start
 	held    time.Duration      // total time spent in time slices; guarded by scheduler.mu
+	wait    clientWait
 }
 
 // nextSlice returns the length of the evaluation's next time slice. Slices start short and grow with the time already

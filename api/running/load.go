@@ -34,6 +34,8 @@ type Load struct {
 	wanted int64       // bytes that the request has allocated
 	held   int64       // bytes that are charged to the tenant
 	work   *evaluation // scheduling state; nil before the first Pace and after Yield
+	// delivering is the query whose rows are being sent; nil during AwaitClient.
+	delivering *Query
 
 	// evict is set while the request can give its memory back, and evicted once it was told to. The table guards both.
 	evict   *func() // a pointer, so that a Load is comparable

@@ -162,7 +162,7 @@ func (s *scheduler) endSlice(e *evaluation, now time.Time) bool {
 	}
 	own := &e.tenant.share
 	held := now.Sub(s.holders[i].since)
-	e.count(now, held)
+	e.count(now, max(0, held-e.wait.take(now)))
 	e.held += held
 	own.held += held
 	own.holding--

@@ -39,12 +39,17 @@ type Run struct {
 	// registry is no newer than the one in which Database was looked up.
 	registry *fsm.Registry
 	limit    *refusal.TimeLimitError // nil if the time is unlimited
+	// delivers says that the request's Load refers to the run.
+	delivers bool
 	// imported has recent statements of an import step, by their text.
 	imported map[string]*cypher.Query
 }
 
 // End releases the run's execution slot, and adds the run to the statistics.
 func (r *Run) End() {
+	if r.delivers {
+		r.Input.Load.Deliver(nil)
+	}
 	if r.Running != nil {
 		r.Running.End()
 		r.record()

@@ -55,10 +55,12 @@ type RowSink struct {
 	machine *fsm.Machine
 }
 
-// NewRowSink returns a RowSink that encodes rows in format and passes them to sink.
-func NewRowSink(sink Sink, format answer.Encoder) *RowSink {
+// NewRowSink returns a RowSink that encodes the rows of a run and passes them to sink. The calling goroutine must evaluate the run.
+func NewRowSink(sink Sink, run *Run) *RowSink {
 	direct, _ := sink.(DirectSink)
-	return &RowSink{sink: sink, format: format, direct: direct}
+	run.delivers = true
+	run.Input.Load.Deliver(run.Running)
+	return &RowSink{sink: sink, format: run.Encoder(), direct: direct}
 }
 
 // ChargeVersionTo counts the version that is being read as memory of run, once the result is so large that a slow client could

@@ -102,7 +102,7 @@ func (t *HeldTx) read(ctx context.Context, request statement.Input, sink stateme
 		return statement.Summary{}, r.EndCause(ctx, err)
 	}
 	defer h.reads.Release(transaction)
-	rows := statement.NewRowSink(sink, r.Encoder())
+	rows := statement.NewRowSink(sink, r)
 	var result *readResult
 	if recorded {
 		seen := &readResult{RowDigest: *statement.NewRowDigest()}

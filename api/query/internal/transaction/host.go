@@ -174,7 +174,7 @@ func (h *host) runStatement(ctx context.Context, transaction *tx.Transaction, re
 	if err := checkDatabase(r.Input.Database, transaction.Database()); err != nil { // a USE clause may have changed it
 		return statement.Summary{}, err
 	}
-	return h.runPrepared(ctx, r, transaction, statement.NewRowSink(sink, r.Encoder()))
+	return h.runPrepared(ctx, r, transaction, statement.NewRowSink(sink, r))
 }
 
 // stayOnSnapshot handles a statement whose database is no longer the one on which its transaction began. After a restore, a

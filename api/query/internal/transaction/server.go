@@ -103,6 +103,7 @@ func (s *server) begin(ctx context.Context, p tenancy.Principal, step TxHop) (Tx
 func (s *server) execute(ctx context.Context, p tenancy.Principal, step TxHop, sink statement.Sink, database *string) (statement.Summary, error) {
 	load := s.running.Load(ctx, p.Tenant())
 	defer load.Release()
+	forward.MarkSends(sink, load.AwaitClient)
 	request, err := s.decodeStatement(p, step, load)
 	if err != nil {
 		return statement.Summary{}, err
@@ -120,6 +121,7 @@ func (s *server) execute(ctx context.Context, p tenancy.Principal, step TxHop, s
 func (s *server) runFirst(ctx context.Context, p tenancy.Principal, from origin, step TxHop, sink statement.Sink) (stepResponse, error) {
 	load := s.running.Load(ctx, p.Tenant())
 	defer load.Release()
+	forward.MarkSends(sink, load.AwaitClient)
 	request, err := s.decodeStatement(p, step, load)
 	if err != nil {
 		return stepResponse{}, err

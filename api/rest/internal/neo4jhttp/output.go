@@ -62,6 +62,7 @@ func (o *output) grow(size int) bool {
 }
 
 func (o *output) send(data []byte) {
+	defer o.load.AwaitClient()()
 	if !o.started {
 		o.started = true
 		o.response.Header().Set("Content-Type", o.mediaType)
