@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
@@ -88,10 +89,16 @@ func (b *moveBatch) addArrivingRecords(c *AddArrivingRecords) Result {
 	if !ok {
 		return Result{Err: tenancy.ErrStep}
 	}
+	arriving := make([]*tenancy.KeyRecord, 0, len(c.Keys))
 	for _, key := range c.Keys {
-		if known, found := b.state.keys.Get(key.ID); key.Tenant != c.Tenant || found && known.Tenant != c.Tenant {
+		switch known, found := b.state.keys.Get(key.ID); {
+		case key.Tenant != c.Tenant:
 			return Result{Err: ErrKeyExists}
-		}
+		case !found || known.Tenant == c.Tenant:
+			arriving = append(arriving, &key)
+		case !b.atLevel(command.LevelKeyOrigins) || !revokedForGood(known) || !revokedForGood(&key):
+			return Result{Err: ErrKeyExists}
+		} // otherwise release 0.22.0 has given the key to two tenants, and one record of its revocation will do
 	}
 	keys, records := make([]*IdempotencyKey, len(c.Outcomes)), make([]*IdempotencyRecord, len(c.Outcomes))
 	for i, o := range c.Outcomes {
@@ -103,8 +110,8 @@ func (b *moveBatch) addArrivingRecords(c *AddArrivingRecords) Result {
 			return Result{Err: &InvalidError{Err: err}}
 		}
 	}
-	for _, key := range c.Keys {
-		b.must(b.keys.set(&key))
+	for _, key := range arriving {
+		b.must(b.keys.set(key))
 	}
 	for _, key := range c.HubKeys {
 		if key.UserID == t.account.UserID && key.ID != "" {
@@ -119,6 +126,10 @@ func (b *moveBatch) addArrivingRecords(c *AddArrivingRecords) Result {
 		}
 	}
 	return Result{}
+}
+
+func revokedForGood(key *tenancy.KeyRecord) bool {
+	return key.RevokedAtMs != 0 && key.GraceUntilMs == 0
 }
 
 func (b *moveBatch) sealArrival(c *SealArrival) Result {
