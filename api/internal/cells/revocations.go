@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"slices"
 
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -89,6 +90,28 @@ func (p *Placer) EndedSince(ctx context.Context, key tenancy.KeyRecord) (bool, e
 	}
 	ended, err := p.member.endedSince(ctx, []tenancy.KeyRecord{key})
 	return len(ended) > 0, err
+}
+
+// RevokeLostKey revokes a key of a tenant that this cell has lost, so that its import does not bring the key back. The cell has no
+// record of the key, so only the home stores that. It returns the tenant, or zero for any other key, and runs on the leader.
+func (p *Placer) RevokeLostKey(ctx context.Context, id string) (tenancy.ID, error) {
+	cells := p.cells()
+	if _, lost := cells.Lost(1); lost == 0 {
+		return tenancy.ID{}, nil
+	}
+	found, err := locate.call(ctx, p.links, tenancy.HomeCell, []Name{{Key: id}})
+	if err != nil || len(found) != 1 || cells.LostAt(found[0].Tenant) == 0 {
+		return tenancy.ID{}, err
+	}
+	if err := p.member.sendRevocations(ctx, []command.Revocation{{Key: tenancy.RouteOfKey(id), Final: true}}); err != nil {
+		return tenancy.ID{}, err
+	}
+	if ended, err := p.member.endedSince(ctx, []tenancy.KeyRecord{{ID: id}}); err != nil {
+		return tenancy.ID{}, err
+	} else if len(ended) == 0 {
+		return tenancy.ID{}, refusal.New(refusal.Conflict, "Tenant %s is lost, and the home is below feature level %d: revoke the key after its import", found[0].Tenant, command.LevelRestores)
+	}
+	return found[0].Tenant, nil
 }
 
 // sentRevocations is what a cell's leader has sent to one history of the home, of the revocations that no publication has.

@@ -81,7 +81,13 @@ func (a *Admin) createKey(ctx context.Context, _ tenancy.Principal, spec Spec) (
 
 func (a *Admin) revokeKey(ctx context.Context, _ tenancy.Principal, id string) (tenancy.KeyRecord, uint64, error) {
 	if _, known := a.config.Machine.Registry().Key(id); !known { // only ids of existing keys go into the log, never arbitrary input
-		return tenancy.KeyRecord{}, 0, fsm.ErrKeyUnknown
+		lost, err := a.config.Placer.RevokeLostKey(ctx, id)
+		if err != nil || lost.IsZero() {
+			return tenancy.KeyRecord{}, 0, cmp.Or(err, fsm.ErrKeyUnknown)
+		}
+		if _, imported := a.config.Machine.Registry().Key(id); !imported {
+			return tenancy.KeyRecord{ID: id, Tenant: lost, Role: tenancy.RoleTenant, RevokedAtMs: a.config.Node.NowMs()}, 0, nil
+		}
 	}
 	return a.endKey(ctx, id, nil, func(h fsm.Header) fsm.Command { return &fsm.RevokeKey{Header: h, KeyID: id} })
 }

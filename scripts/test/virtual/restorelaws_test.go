@@ -229,6 +229,11 @@ func TestDoctor_FindsAKeyOfTwoTenants(t *testing.T) {
 		if out, _ := (commandLine{s: s, via: east}).run(refusal.ExitFailure, "doctor"); !bytes.Contains(out, []byte(want)) {
 			t.Errorf("got %s, want %q", out, want)
 		}
+		for _, c := range s.cells { // as doctor advises
+			commandLine{s: s, via: home}.run(0, "key", "revoke", key.KeyID, "--cell", c.name)
+		}
+		s.move(shop.ID, home)
+		expect(t, "the shared key", home.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
 	})
 }
 
@@ -407,5 +412,35 @@ func TestRestore_ASingleClusterRemembersTheKeysOfDeletedTenants(t *testing.T) {
 			}
 			s.deleteTenant(tenant.ID)
 		}
+	})
+}
+
+func TestRestore_ResumesALostTenantWithoutTheKeysRevokedMeanwhile(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		shop, revoked := s.tenantIn(home, "shop", "east")
+		keys := make([]types.Key, 3)
+		for i := range keys {
+			s.operate(home, "POST", "/admin/keys", map[string]string{"tenant_id": shop.ID, "name": "more"}).into(t, &keys[i])
+		}
+		east.must(t, revoked.Key, "CREATE ()")
+		export := cli.save("tenant", "export", "shop")
+		east.recoverFrom(t, earlier)
+		cli.run(0, "key", "revoke", revoked.KeyID)
+
+		interrupted, imported := cli, 0
+		interrupted.before = func(r *http.Request) {
+			if strings.HasSuffix(r.URL.Path, "/restore/keys") {
+				if imported++; imported > 2 {
+					r.Header.Del("Authorization")
+				}
+			}
+		}
+		interrupted.run(refusal.ExitPartlyDone, "tenant", "import", export)
+		cli.run(0, "tenant", "import", export)
+		for _, key := range keys {
+			s.wantNodes(key.Key, 1)
+		}
+		expect(t, "the revoked key", east.query(0, revoked.Key, "RETURN 1"), refusal.InvalidToken)
 	})
 }
