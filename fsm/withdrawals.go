@@ -16,17 +16,30 @@ type Withdrawals struct {
 	Tenants []tenancy.ID
 
 	names []Rename // in the order of the log. A new tenant has no id, and a deleted one no name
-	// statuses has the operator's last suspension or resumption of each tenant, and userEnded HiveHub's last suspension or deletion
-	// of each user. Both count positions in noted commands.
-	statuses  map[tenancy.ID]statusChange
+	// statuses has the operator's suspensions and resumptions, and userEnded HiveHub's last suspension or deletion of each user. Both
+	// count positions in noted commands.
+	statuses  []statusChange
 	userEnded map[string]int
 	noted     int
 }
 
+// statusChange is from the log, which has refused commands too.
 type statusChange struct {
+	tenant   tenancy.ID
 	status   tenancy.AccountStatus
 	position int
+	rename   int  // the index in names of the command's new name; -1 for none
+	resets   bool // a change of the plan may have refused the command
 }
+
+// nameOutcome is what the log tells of a command that asks for a name.
+type nameOutcome uint8
+
+const (
+	nameGranted nameOutcome = iota
+	nameRefused
+	nameInDoubt
+)
 
 // Rename gives a tenant a name.
 type Rename struct {
@@ -36,8 +49,8 @@ type Rename struct {
 
 // Note adds the keys that a command revokes or rotates, and the tenant that it creates, renames, suspends, resumes or deletes.
 func (w *Withdrawals) Note(c Command) {
-	if w.noted++; w.statuses == nil {
-		w.statuses, w.userEnded = map[tenancy.ID]statusChange{}, map[string]int{}
+	if w.noted++; w.userEnded == nil {
+		w.userEnded = map[string]int{}
 	}
 	switch c := c.(type) {
 	case *RevokeKey:
@@ -55,12 +68,12 @@ func (w *Withdrawals) Note(c Command) {
 	case *UpdateTenant:
 		w.names = append(w.names, Rename{c.Account.ID, c.Account.Name})
 	case *ChangeTenant:
+		rename := -1
 		if c.Name != nil {
-			w.names = append(w.names, Rename{c.Tenant, *c.Name})
+			rename, w.names = len(w.names), append(w.names, Rename{c.Tenant, *c.Name})
 		}
-		// The log has refused commands too. A resumption that a taken name or a changed plan may have refused does not count.
-		if c.Status != nil && (*c.Status == tenancy.StatusSuspended || c.Name == nil && c.Reset == nil) {
-			w.statuses[c.Tenant] = statusChange{*c.Status, w.noted}
+		if c.Status != nil {
+			w.statuses = append(w.statuses, statusChange{c.Tenant, *c.Status, w.noted, rename, c.Reset != nil})
 		}
 	case *HubChange:
 		// Deleted users need no entry: HiveHub reports them again when it is read from the backup's cursor.
@@ -82,15 +95,29 @@ func (w *Withdrawals) Note(c Command) {
 //
 // The log has refused commands too, and not the ids of new tenants. So a name that a new tenant has had may or may not have become
 // free again, and a tenant that has asked for it gets its Unnamed name.
-func (w *Withdrawals) Renames(restored *Registry) (list []Rename) {
+func (w *Withdrawals) Renames(restored *Registry) []Rename {
+	list, _ := w.followNames(restored)
+	return list
+}
+
+// followNames returns the Renames, and the outcome of each element of names.
+func (w *Withdrawals) followNames(restored *Registry) (list []Rename, outcomes []nameOutcome) {
+	outcomes = make([]nameOutcome, len(w.names))
 	holders, names, displaced := map[string]tenancy.ID{}, map[tenancy.ID]string{}, map[tenancy.ID]bool{}
 	for _, account := range restored.Tenants() {
 		holders[account.Name], names[account.ID] = account.ID, account.Name
 	}
-	for _, change := range w.names {
+	for i, change := range w.names {
 		holder, taken := holders[change.Name]
-		if !holder.IsZero() {
-			continue // refused, or no change
+		switch {
+		case holder.IsZero() && taken:
+			outcomes[i] = nameInDoubt
+		case holder.IsZero():
+		case holder != change.Tenant:
+			outcomes[i] = nameRefused
+			continue
+		default: // no change
+			continue
 		}
 		if former, had := restored.AccountNamed(change.Name); had && former.ID != change.Tenant {
 			displaced[former.ID] = true
@@ -115,7 +142,28 @@ func (w *Withdrawals) Renames(restored *Registry) (list []Rename) {
 			list = append(list, Rename{id, name})
 		}
 	}
-	return list
+	return list, outcomes
+}
+
+// Statuses returns the operator's last suspension or resumption of the tenants of a restored state. Of commands that may have been
+// refused, only suspensions count. If HiveHub has had the last word, it has it again when its changes are read.
+func (w *Withdrawals) Statuses(restored *Registry) map[tenancy.ID]tenancy.AccountStatus {
+	_, outcomes := w.followNames(restored)
+	last := map[tenancy.ID]tenancy.AccountStatus{}
+	for _, change := range w.statuses {
+		result := nameGranted
+		if change.rename >= 0 {
+			result = outcomes[change.rename]
+		}
+		account, exists := restored.Account(change.tenant)
+		if !exists || change.position < w.userEnded[account.UserID] || result == nameRefused {
+			continue
+		}
+		if change.status == tenancy.StatusSuspended || result == nameGranted && !change.resets {
+			last[change.tenant] = change.status
+		}
+	}
+	return last
 }
 
 func byNumber(a, b tenancy.ID) int { return cmp.Compare(a.Number(), b.Number()) }
@@ -128,11 +176,9 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 	for _, id := range w.Tenants {
 		b.tenants.delete(&DeleteTenant{Tenant: id})
 	}
-	for _, id := range slices.SortedFunc(maps.Keys(w.statuses), byNumber) {
-		// If HiveHub has had the last word, it has it again when its changes are read.
-		if t, ok := b.tenants.find(id); ok && w.statuses[id].position > w.userEnded[t.account.UserID] {
-			b.tenants.change(&ChangeTenant{Tenant: id, Status: new(w.statuses[id].status)})
-		}
+	statuses := w.Statuses(b.committed.Registry())
+	for _, id := range slices.SortedFunc(maps.Keys(statuses), byNumber) {
+		b.tenants.change(&ChangeTenant{Tenant: id, Status: new(statuses[id])})
 	}
 	renames := w.Renames(b.committed.Registry())
 	for _, r := range renames { // first all give up their names, since they may have swapped them

@@ -54,9 +54,11 @@ func TestFork_KeepsTheLastSuspensionOrResumption(t *testing.T) {
 	for _, id := range []tenancy.ID{suspended, both} {
 		withdrawn.Note(&ChangeTenant{Tenant: id, Status: new(tenancy.StatusSuspended)})
 	}
-	for _, id := range []tenancy.ID{resumed, both} {
-		withdrawn.Note(&ChangeTenant{Tenant: id, Status: new(tenancy.StatusActive)})
-	}
+	withdrawn.Note(&ChangeTenant{Tenant: both, Status: new(tenancy.StatusActive)})
+	withdrawn.Note(&ChangeTenant{Tenant: resumed, Status: new(tenancy.StatusActive), Name: new("free")})
+	// A name that is taken refuses the whole command.
+	withdrawn.Note(&ChangeTenant{Tenant: both, Status: new(tenancy.StatusSuspended), Name: new("suspended")})
+	withdrawn.Note(&ChangeTenant{Tenant: suspended, Status: new(tenancy.StatusActive), Name: new("both")})
 	if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: testCluster, Withdrawn: withdrawn}); err != nil {
 		t.Fatal(err)
 	}

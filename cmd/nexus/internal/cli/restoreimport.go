@@ -225,10 +225,8 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 	if err != nil {
 		return err
 	}
-	if t.account.Status == tenancy.StatusSuspended {
-		if _, err := t.cluster.API().Admin().SuspendTenant(ctx, to.ID); err != nil {
-			return err
-		}
+	if err := t.copyStatus(ctx, to, o); err != nil {
+		return err
 	}
 	keys, err := t.copyKeys(ctx, to, o)
 	if err == nil && t.lost {
@@ -240,4 +238,19 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 	t.printer().Note("tenant %s (%s) holds what %s held at %s; the digests of its databases are equal", to.ID, to.Name, t.account.ID, restore.Format(t.image.Time))
 	return t.printValue(map[string]any{"id": to.ID, "name": to.Name, "time": restore.Format(t.image.Time), "databases": databases, "keys": keys},
 		"keys", []string{"tenant_id", "key_id", "name", "key"})
+}
+
+// copyStatus suspends the tenant if it was suspended in the image. Unless it is a copy, a later change in the archive holds.
+func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenantOptions) (err error) {
+	status := t.account.Status
+	if later, changed := t.image.Withdrawn.Statuses(t.image.Registry())[t.account.ID]; changed && !t.isCopy(to, o) {
+		status = later
+	}
+	switch admin := t.cluster.API().Admin(); {
+	case status == tenancy.StatusSuspended:
+		_, err = admin.SuspendTenant(ctx, to.ID)
+	case status != t.account.Status && o.into == "": // the new tenant has the status of the image
+		_, err = admin.ResumeTenant(ctx, to.ID)
+	}
+	return err
 }

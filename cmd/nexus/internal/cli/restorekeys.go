@@ -22,12 +22,17 @@ type importedKey struct {
 	RevokedAt any    `json:"revoked_at,omitempty"`
 }
 
+// isCopy reports whether the tenant that is filled is a second one of its service, and not the one of the image.
+func (t *tenantImport) isCopy(to types.Tenant, o tenantOptions) bool {
+	// A cluster that was restored from an earlier backup may lack the tenant, which then comes back under its id.
+	itself := to.ID == t.account.ID.String() && o.name == "" && t.clusterID != t.image.ClusterID()
+	return t.own && !t.lost && !itself
+}
+
 // copyKeys gives the tenant those of its keys that still count. A copy from the service's own backup, and a tenant without the hub
 // that could revoke them, get new ones with the same rights. Derived keys are left out: their parents derive new ones.
 func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOptions) ([]importedKey, error) {
-	// A cluster that was restored from an earlier backup may lack the tenant, which then comes back under its id.
-	itself := to.ID == t.account.ID.String() && o.name == "" && t.clusterID != t.image.ClusterID()
-	renew := !t.lost && (t.own && !itself || t.account.UserID != "")
+	renew := t.isCopy(to, o) || !t.lost && t.account.UserID != ""
 	keys := []importedKey{}
 	for _, record := range t.image.Registry().KeysOf(t.account.ID) {
 		if record.Narrowing.Parent != "" || record.RevokedAtMs != 0 || !record.Live(time.Now().UnixMilli()) || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
