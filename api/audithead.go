@@ -5,11 +5,13 @@ import (
 	"encoding/hex"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -21,14 +23,29 @@ type auditHead struct {
 	NodeID string
 	Seq    uint64
 	Hash   string // hexadecimal
+	// More has the ends of the chains that the node has inherited. Their last records came after their own node's last head.
+	More struct{ Inherited []inheritedHead } `msgpack:"-"`
 }
+
+type inheritedHead struct {
+	NodeID string
+	Seq    uint64
+	Hash   string
+}
+
+// Extension implements wire.Extended.
+func (h *auditHead) Extension() any { return &h.More }
 
 func (s *Service) ownAuditHead(context.Context) (auditHead, error) {
 	if s.audit == nil {
 		return auditHead{NodeID: s.node.Self().ID}, nil
 	}
 	head := s.audit.Head()
-	return auditHead{s.node.Self().ID, head.Seq, head.Hash}, nil
+	own := auditHead{NodeID: s.node.Self().ID, Seq: head.Seq, Hash: head.Hash}
+	for _, chain := range s.audit.Inherited() {
+		own.More.Inherited = append(own.More.Inherited, inheritedHead{chain.NodeID, chain.Last, chain.LastHash})
+	}
+	return own, nil
 }
 
 // noteHeads writes the heads of the nodes' audit logs into the replicated log while this node leads. An audit log that ends
@@ -55,12 +72,22 @@ func (s *Service) noteHeadsOnce(ctx context.Context) error {
 		known[h.NodeID] = h.Seq
 	}
 	var heads []fsm.AuditHead
-	for _, a := range answers {
-		var hash fsm.AuditHash
-		if n, err := hex.Decode(hash[:], []byte(a.Hash)); a.Seq <= known[a.NodeID] || err != nil || n != len(hash) {
-			continue // nothing new
+	note := func(nodeID string, seq uint64, hexHash string) {
+		if hash, err := hex.DecodeString(hexHash); seq > known[nodeID] && err == nil && len(hash) == len(fsm.AuditHash{}) {
+			heads = slices.DeleteFunc(heads, func(h fsm.AuditHead) bool { return h.NodeID == nodeID })
+			heads, known[nodeID] = append(heads, fsm.AuditHead{NodeID: nodeID, Seq: seq, Hash: fsm.AuditHash(hash)}), seq
 		}
-		heads = append(heads, fsm.AuditHead{NodeID: a.NodeID, Seq: a.Seq, Hash: hash})
+	}
+	for _, a := range answers {
+		note(a.NodeID, a.Seq, a.Hash)
+	}
+	for _, a := range answers {
+		for _, h := range a.More.Inherited {
+			// A head that has made room for others stays away. One of another cell's node comes with that cell's removal.
+			if known[h.NodeID] > 0 || len(known) < command.MaxAuditHeads && s.machine.RemovedMember(h.NodeID) {
+				note(h.NodeID, h.Seq, h.Hash)
+			}
+		}
 	}
 	if len(heads) == 0 {
 		return nil
@@ -89,8 +116,9 @@ func (s *Service) AuditHeads(p tenancy.Principal) (heads []fsm.AuditHead, seq ui
 	return s.machine.AuditHeads(), seq, chain, nil
 }
 
-// AuditHeirs returns, by the id of each node that has left, the member with the longest copy of its audit log. Other members may have
-// shorter ones from a drain that was called off, so it returns none while a member does not answer. Errors are *refusal.Error.
+// AuditHeirs returns, by the id of each node that has left, the member with the longest copy of its audit log, or "" if none has one.
+// Other members may have shorter ones from a drain that was called off, so it returns nothing while a member does not answer.
+// Errors are *refusal.Error.
 func (s *Service) AuditHeirs(ctx context.Context, p tenancy.Principal) (map[string]string, error) {
 	if err := s.Allow(p, tenancy.FunctionAuditAdmin); err != nil {
 		return nil, err
@@ -107,6 +135,9 @@ func (s *Service) AuditHeirs(ctx context.Context, p tenancy.Principal) (map[stri
 	heirs, longest := map[string]string{}, map[string]uint64{}
 	if len(missing) > 0 {
 		return heirs, nil
+	}
+	for id := range request.From {
+		heirs[id] = ""
 	}
 	for _, member := range answers {
 		for _, chain := range member.inherited {

@@ -88,7 +88,11 @@ func (l *Log) readInherited(nodeID string) (c Chain, err error) {
 	}
 	last := c.files[len(c.files)-1]
 	c.Last = last.first - 1
-	_, _, err = last.lines(func([]byte) error { c.Last++; return nil })
+	var final []byte
+	_, _, err = last.lines(func(line []byte) error { c.Last, final = c.Last+1, append(final[:0], line...); return nil })
+	if entry, err := parseLine(final); err == nil && entry.Seq == c.Last { // Verify reports the others
+		c.LastHash = entry.Hash
+	}
 	c.describe()
 	return c, err
 }

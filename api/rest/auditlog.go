@@ -101,8 +101,9 @@ func (h auditHandlers) heads(c *call) error {
 	}
 	rows := make([]types.AuditHead, 0, len(heads))
 	for _, head := range heads {
+		heir, left := heirs[head.NodeID]
 		rows = append(rows, types.AuditHead{
-			NodeID: head.NodeID, Seq: head.Seq, Hash: hex.EncodeToString(head.Hash[:]), NotedAt: timestamp(head.NotedMs), Heir: heirs[head.NodeID],
+			NodeID: head.NodeID, Seq: head.Seq, Hash: hex.EncodeToString(head.Hash[:]), NotedAt: timestamp(head.NotedMs), Heir: heir, Lost: left && heir == "",
 		})
 	}
 	return c.answer(http.StatusOK, types.AuditHeadList{

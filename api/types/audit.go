@@ -45,6 +45,7 @@ type AuditHead struct {
 	Hash    string  `json:"hash" doc:"That record's hash."`
 	NotedAt *string `json:"noted_at" doc:"When the cluster stored this head."`
 	Heir    string  `json:"heir,omitempty" doc:"The id of the member that holds the records of a node that has left."`
+	Lost    bool    `json:"lost,omitempty" doc:"The node has left, and no member holds its records."`
 }
 
 // AuditHeadList is the response to GET /admin/audit/heads.

@@ -83,11 +83,18 @@ func TestAudit_OutlivesDrainedNodesAndNamesLostOnes(t *testing.T) {
 				t.Fatalf("after %d drains: %d writes and the gaps %v, want 40 and the lost node", i, writes, gaps)
 			}
 		}
+		<-time.After(15 * time.Second) // the heads are in the log
 		var list types.AuditHeadList
 		check(t, json.Unmarshal(last.Do("GET", "/admin/audit/heads", c.OperatorKey, "").Body.Bytes(), &list))
 		for _, head := range list.Heads {
-			if (head.Heir == ids[4]) != slices.Contains(ids[1:4], head.NodeID) {
-				t.Errorf("node %s has the heir %q", head.NodeID, head.Heir)
+			if (head.Heir == ids[4]) != slices.Contains(ids[1:4], head.NodeID) || head.Lost != (head.NodeID == ids[0]) {
+				t.Errorf("got the head %+v", head)
+			}
+			if head.Heir == "" {
+				continue
+			}
+			if report, err := audit.Verify(filepath.Join(last.AuditDir(), "inherited", head.NodeID), head.NodeID); err != nil || report.Head.Seq != head.Seq {
+				t.Errorf("the head of %s is at record %d, and its chain ends at %d (%v)", head.NodeID, head.Seq, report.Head.Seq, err)
 			}
 		}
 		last.Stop(t)

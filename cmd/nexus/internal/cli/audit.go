@@ -106,6 +106,8 @@ func (p *program) verifyInherited(dir, self string, known []types.AuditHead) (ch
 	for _, h := range known {
 		if h.Heir == self {
 			ids, heirOf[h.NodeID] = append(ids, h.NodeID), true
+		} else if h.Lost {
+			fmt.Fprintf(p.notes, "nexus: no member holds the records of %s: they were lost with it, displaced by newer ones, or deleted\n", h.NodeID)
 		}
 	}
 	slices.Sort(ids)
