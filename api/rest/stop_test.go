@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -152,4 +153,25 @@ func TestStop_RefusesAWaitingTool(t *testing.T) {
 		s.node.Terminate(t)
 		requests.Wait()
 	})
+}
+
+func TestStop_RefusesAWaitingCommitOfNeo4jsInterfaces(t *testing.T) {
+	const link = `{"statement": "MATCH (t:Tag) CREATE (:Post)-[:HAS]->(t)"}`
+	for path, body := range map[string]string{"/db/neo4j/query/v2/tx": link, "/db/neo4j/tx": `{"statements": [` + link + `]}`} {
+		bubble.Test(t, func(t *testing.T) {
+			s := startStopping(t)
+			s.post("/cypher", `{"query": "CREATE (:Tag)"}`)
+			s.begin("MATCH (t:Tag) SET t += {}")
+			id := regexp.MustCompile(`(?:"id":"|/tx/)([^"/]+)`).FindStringSubmatch(s.post(path, body))[1]
+			var requests sync.WaitGroup
+			requests.Go(func() {
+				if got := s.post(path+"/"+id+"/commit", ""); !strings.Contains(got, "DatabaseUnavailable") {
+					t.Errorf("%s: got %s, want DatabaseUnavailable", path, got)
+				}
+			})
+			<-time.After(100 * time.Millisecond)
+			s.node.Terminate(t)
+			requests.Wait()
+		})
+	}
 }

@@ -175,6 +175,8 @@ func (x *Exchange) commit(ctx context.Context) error {
 	if t.held != nil {
 		done, err = t.held.Commit(ctx)
 	} else {
+		ctx, release := x.Service.Pipeline().Stopping().WithGrace(ctx)
+		defer release()
 		done, err = x.Service.Transactions().Commit(ctx, x.Lifecycle.Principal, t.id, x.Lifecycle.Started.UnixMilli())
 	}
 	t.bookmark = done.Bookmark
