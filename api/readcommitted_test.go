@@ -3,6 +3,7 @@ package api_test
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -306,6 +307,32 @@ func TestReadCommitted_StatementEndsBesideWriters(t *testing.T) {
 			})
 		}
 		all.Wait()
+	}
+	atReadCommitted(t, tests)
+}
+
+// TestReadCommitted_WaitsEndWithTheirGrounds has an idle transaction hold a lock while an operator acts.
+func TestReadCommitted_WaitsEndWithTheirGrounds(t *testing.T) {
+	tests := map[string]func(locking){}
+	for name, one := range map[string]struct {
+		method, path, body string
+		want               refusal.Code
+	}{
+		"revoked":   {"POST", "/admin/keys/KEY/revoke", "", refusal.InvalidToken},
+		"suspended": {"PATCH", "/admin/tenants/TENANT", `{"status": "suspended"}`, refusal.TenantSuspended},
+		"deleted":   {"DELETE", "/admin/tenants/TENANT", "", refusal.NotFound},
+	} {
+		tests[name] = func(l locking) {
+			p := apitest.Authenticate(l, l.leader, l.key)
+			l.begin(lockTag, "")
+			commit := l.waitsAtCommit(l.begin(attachTag, ""))
+			defer l.within(time.Second)()
+			path := strings.NewReplacer("KEY", p.KeyID(), "TENANT", p.Tenant().String()).Replace(one.path)
+			if r := l.leader.Do(one.method, path, l.cluster.OperatorKey, one.body); r.Code/100 != 2 {
+				l.Fatalf("%s: got %d %s", path, r.Code, r.Body)
+			}
+			wantCode(l.T, "the commit", commit.ends(), one.want)
+		}
 	}
 	atReadCommitted(t, tests)
 }

@@ -54,6 +54,7 @@ func newLane(set *Lanes, place fsm.Place, term uint64) *lane {
 	alive, end := context.WithCancel(context.Background())
 	l := &lane{set: set, place: place, term: term, alive: alive, end: end, batchJobs: maxBatchJobs, batchTime: minBatchTime}
 	l.locks = lock.NewTable(&set.locks)
+	l.locks.Obsolete = l.checkWritable
 	return l
 }
 

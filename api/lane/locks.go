@@ -76,6 +76,20 @@ func (l *Lanes) Run(ctx context.Context, term uint64, place fsm.Place, job *Job)
 	}
 }
 
+// checkWritable returns why no write of the lane can be applied: its database was replaced or dropped, or its tenant has left.
+func (l *lane) checkWritable() error {
+	registry := l.set.config.Machine.Registry()
+	switch _, exists := registry.Account(l.place.Tenant); {
+	case registry.Retained(l.place):
+		return ErrReplaced
+	case registry.CheckOwned(l.place.Tenant) != nil:
+		return fsm.ErrTenantMoving
+	case !exists || !registry.Has(l.place.Tenant, l.place.Database):
+		return fsm.ErrDatabaseUnknown
+	}
+	return nil
+}
+
 // runLocking executes the job and acquires the locks for its changes. It returns errLocked if a transaction holds one
 // of them. The locks stay until the end of the batch, even if the job's caller gives up: its write may still be applied.
 func (l *lane) runLocking(m *member, current *graph.Graph, draft *graph.Draft) error {

@@ -26,6 +26,10 @@ func (t *Transaction) SetClient(keyID string, metadata *value.Map, query lock.Wa
 	}
 }
 
+// SetCommitter precedes Table.Commit. While the commit waits for a lock, it fails with the error of recheck, as a running statement
+// does when its key is revoked.
+func (t *Transaction) SetCommitter(recheck func() error) { t.recheck = recheck }
+
 // TakesLocks reports whether its statements take locks.
 func (t *Transaction) TakesLocks() bool { return t.locks != nil }
 

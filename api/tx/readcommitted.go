@@ -128,7 +128,11 @@ func (m readCommitted) awaitLocksOfCommit(ctx context.Context, began time.Time) 
 	t.table.setCommitting(t, false)
 	t.commitWaits.Store(true)
 	defer t.commitWaits.Store(false)
-	err := t.locks.Wait(waiting, noQuery{})
+	committer := noQuery{t.recheck}
+	err := t.locks.Wait(waiting, committer)
+	if err == nil {
+		err = committer.Recheck()
+	}
 	switch open := t.table.setCommitting(t, true); {
 	case !open:
 		return t.explainRelease(lock.ErrReleased)
@@ -141,7 +145,14 @@ func (m readCommitted) awaitLocksOfCommit(ctx context.Context, began time.Time) 
 }
 
 // noQuery is the lock.Waiter of a commit, which has no place among the running queries. Its keys count as its transaction's locks.
-type noQuery struct{}
+type noQuery struct{ recheck func() error }
+
+func (q noQuery) Recheck() error {
+	if q.recheck == nil {
+		return nil
+	}
+	return q.recheck()
+}
 
 func (noQuery) Number() uint64 { return 0 }
 

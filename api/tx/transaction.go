@@ -87,6 +87,7 @@ type Transaction struct {
 	began       value.Instant
 	locks       *lock.Owner            // nil if it takes none
 	client      atomic.Pointer[client] // nil before the first statement, and without locks
+	recheck     func() error           // see SetCommitter; nil for none
 	commitWaits atomic.Bool            // its commit waits for locks
 
 	turn chan struct{} // full while a step runs

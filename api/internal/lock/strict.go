@@ -26,13 +26,16 @@ import (
 //
 // The next attempt holds the keys of the last one, but may want others, which later statements can take first. After aloneAfter
 // such losses, it runs alone: Wait returns when no write is in the lane, and until its Try nobody else takes a lock or commits. Such
-// an attempt fails only at a lock that an open transaction holds, for which it waits without holding anybody back.
+// an attempt fails only at a lock that an open transaction holds, for which it waits without holding anybody back. If others wait
+// at its end, the next such attempt pauses for them: their tickets may be later than those of a whole queue of lone attempts.
 
 const (
 	// aloneAfter is how often a statement may be overtaken before its attempts run alone.
 	aloneAfter = 3
 	// maxAlone is for how long the failed attempts of a statement may have held others back. So a slow one runs alone only once.
 	maxAlone = time.Second
+	// The pause between two lone attempts is as long as the first one was, within these bounds.
+	minOpen, maxOpen = 5 * time.Millisecond, 100 * time.Millisecond
 	// MaxRuns bounds the attempts of a statement, including those that only found an earlier statement ahead of them. Workers that
 	// all take the first job of a queue need one attempt for each worker ahead, so it is above a tenant's open transactions.
 	MaxRuns = 1 << 10
@@ -179,5 +182,23 @@ func (t *Table) admitOthers(o *Owner, waiting []*request) []*request {
 		return waiting
 	}
 	t.alone = nil
+	if len(t.requests) > t.loneRequests {
+		pause := min(max(time.Since(t.aloneSince), minOpen), maxOpen)
+		t.openUntil = time.Now().Add(pause)
+		time.AfterFunc(pause, t.wakeAll)
+	}
 	return t.allQueued(waiting)
+}
+
+func (t *Table) runAlone(o *Owner) {
+	if t.alone != o {
+		t.alone, t.aloneSince = o, time.Now()
+	}
+}
+
+// wakeAll ends a pause between lone attempts. It takes mu.
+func (t *Table) wakeAll() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.wake(t.allQueued(nil))
 }

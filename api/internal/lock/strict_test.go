@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -81,6 +82,32 @@ func TestStrict_OvertakenStatementRunsAlone(t *testing.T) {
 		}
 		if runs != aloneAfter+1 || !applies(table, 100) {
 			t.Errorf("attempt %d counts, want %d, and that others write again", runs, aloneAfter+1)
+		}
+	})
+}
+
+// TestStrict_LoneAttemptsLetOthersPass: statements that run alone one after another all have earlier tickets than a later writer.
+func TestStrict_LoneAttemptsLetOthersPass(t *testing.T) {
+	const takes = 20 * time.Millisecond
+	inBubble(t, func(t *testing.T, ctx context.Context, table *Table) {
+		var workers sync.WaitGroup
+		defer workers.Wait()
+		for i := range 30 {
+			o, key := table.Transaction().Strict(), Key(i+1)
+			o.waits.overtaken = aloneAfter
+			attempt(o, func() { o.missed.add([]Key{key}) }, key)
+			workers.Go(func() {
+				defer o.Release()
+				if err := o.Wait(ctx, query(1)); err != nil || !attempt(o, func() { <-time.After(takes) }, key) {
+					t.Errorf("a lone attempt has failed: %v", err)
+				}
+			})
+		}
+		synctest.Wait()
+		began, writer := time.Now(), table.Statement().Strict()
+		defer writer.Release()
+		if err := acquire(ctx, writer, 100); err != nil || time.Since(began) > takes {
+			t.Errorf("the writer has waited for %v (%v), want one attempt's %v", time.Since(began), err, takes)
 		}
 	})
 }

@@ -28,6 +28,10 @@ type Settings struct {
 
 // Table holds the locks of one database in one term. It is safe for concurrent use.
 type Table struct {
+	// Obsolete, unless it is nil, returns why the database can no longer be written here. Waits then end with that error, since an idle
+	// holder would not notice. Set it before the first use.
+	Obsolete func() error
+
 	settings *Settings
 	// unprotected counts the calls of NoteWrite for writes without strict locks.
 	unprotected atomic.Uint64
@@ -44,9 +48,11 @@ type Table struct {
 
 	// For strict owners:
 	watchers     []*Owner
-	pins         int    // of all owners
-	alone        *Owner // if not nil, no other owner takes a lock or commits
-	loneRequests int    // how many of requests want to run alone
+	pins         int       // of all owners
+	alone        *Owner    // if not nil, no other owner takes a lock or commits
+	loneRequests int       // how many of requests want to run alone
+	aloneSince   time.Time // when alone was set
+	openUntil    time.Time // no request runs alone before
 }
 
 // claim is an owner's hold on a key, or its wait for one.
@@ -145,7 +151,7 @@ func (t *Table) take(o *Owner, keys []Key) {
 		case isProbe(key), t.holds(o, key), !o.strict && len(o.held) >= MaxHeld:
 			continue
 		case o.strict && o.sharing && len(o.held)-o.kept >= MaxHeld:
-			t.alone = o
+			t.runAlone(o)
 			continue
 		case key.Paired():
 			if t.paired == nil {
@@ -261,7 +267,7 @@ func (t *Table) grant(r *request, behind []*request) []*request {
 	t.take(r.owner, r.keys)
 	r.owner.granted = true
 	if r.alone {
-		t.alone = r.owner
+		t.runAlone(r.owner)
 	}
 	for i, key := range r.keys {
 		if isProbe(key) {
@@ -288,7 +294,7 @@ func fitted[V any](m map[Key]V) map[Key]V {
 
 // grantable reports whether all locks of a request are available. It begins with the one that was not, which mostly still is not.
 func (t *Table) grantable(r *request) bool {
-	if t.barred(r.owner) || r.alone && t.pins > 0 {
+	if t.barred(r.owner) || r.alone && (t.pins > 0 || time.Now().Before(t.openUntil)) {
 		return false
 	}
 	for range r.keys {

@@ -34,10 +34,19 @@ type Waiter interface {
 	Unblock()
 }
 
+// Rechecker is a Waiter that nothing else cancels when it loses its permission.
+type Rechecker interface {
+	// Recheck returns why the wait must end, or nil.
+	Recheck() error
+}
+
+// recheckInterval is how often a wait asks whether it still makes sense.
+const recheckInterval = 250 * time.Millisecond
+
 // Wait waits for the locks that Try could not take. It returns nil once it has them, and also when the bound has passed: then the
 // transactions that were in its way all the time lose their locks, so that the next statement need not wait for them again. A strict
 // owner has no such bound, and loses nothing. Errors are ErrDeadlock, ErrStarved, ErrReleased, a *StoppedError, and those of
-// Table.Close and the waiter.
+// Table.Close, Table.Obsolete and the waiter.
 func (o *Owner) Wait(ctx context.Context, waiter Waiter) error {
 	settings := o.table.settings
 	if !o.waits.aloneSince.IsZero() {
@@ -75,13 +84,8 @@ func (o *Owner) Wait(ctx context.Context, waiter Waiter) error {
 	if o.strict {
 		bound.Stop()
 	}
-	select {
-	case err := <-r.done:
+	if expired, err := o.table.await(ctx, r, waiter, bound.C); !expired {
 		return err
-	case <-ctx.Done():
-		o.table.withdraw(r, nil)
-		return &StoppedError{context.Cause(ctx)}
-	case <-bound.C:
 	}
 	o.waits.expired = true
 	settings.Expired.Add(1)
@@ -95,6 +99,31 @@ func (o *Owner) Wait(ctx context.Context, waiter Waiter) error {
 	default:
 		return nil
 	}
+}
+
+// await waits until a request is granted, fails or reaches its bound.
+func (t *Table) await(ctx context.Context, r *request, waiter Waiter, bound <-chan time.Time) (expired bool, err error) {
+	recheck := time.NewTicker(recheckInterval)
+	defer recheck.Stop()
+	for err == nil {
+		select {
+		case err := <-r.done:
+			return false, err
+		case <-bound:
+			return true, nil
+		case <-ctx.Done():
+			err = &StoppedError{context.Cause(ctx)}
+		case <-recheck.C:
+			if t.Obsolete != nil {
+				err = t.Obsolete()
+			}
+			if rechecker, ok := waiter.(Rechecker); ok && err == nil {
+				err = rechecker.Recheck()
+			}
+		}
+	}
+	t.withdraw(r, nil)
+	return false, err
 }
 
 // request puts a request into the queues, and returns the transactions that hold its keys. The statement's other locks are released.

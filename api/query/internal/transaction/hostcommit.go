@@ -7,6 +7,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
@@ -25,7 +26,15 @@ func (h *host) commit(ctx context.Context, p tenancy.Principal, id tx.ID, arrive
 	case !transaction.Changed(): // it read one version, which was the newest when it began
 		h.txs.End(transaction, tx.End{Kind: tx.Committed, Index: transaction.Index()})
 		return h.outcomes.commitResult(p, lane.Result{Index: transaction.Index()}), nil
-	case id.Held:
+	}
+	transaction.SetCommitter(func() error {
+		place := transaction.Place()
+		return h.activity.Recheck(running.Spec{
+			Tenant: place.Tenant, Database: place.Database, DatabaseName: transaction.Database(),
+			KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Function: tenancy.FunctionAnyKey,
+		})
+	})
+	if id.Held {
 		return h.commitHeld(ctx, p, transaction)
 	}
 	return h.commitRetryable(ctx, p, transaction, arrivedMs)
