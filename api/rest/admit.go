@@ -15,6 +15,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/internal/connections"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
@@ -51,6 +52,7 @@ type call struct {
 	uploaded    uint64 // the bytes of a body that the handler has read
 	load        *running.Load
 	charge      admission.Charge
+	grace       stopping.Grace // of a tenant's request
 	request     *http.Request
 	response    *echo.Response
 	echo        echo.Context
@@ -202,9 +204,11 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		request.load = s.service.Load(request.context, principal)
 		defer request.release()
 		if !principal.Tenant().IsZero() {
-			request.response.Before(request.setCost)
+			request.response.Before(request.beginResponse)
 			defer s.countTraffic(principal, request)
-			defer s.limitToGrace(request)()
+			// The load keeps the client's context: it also paces the response to a write that has been applied.
+			request.context, request.grace = s.service.Pipeline().Stopping().Limit(request.context)
+			defer request.grace.Release()
 		}
 		if err := s.checkRate(request, record, r); err != nil {
 			return err

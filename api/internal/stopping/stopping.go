@@ -51,19 +51,29 @@ func (s *Stages) GiveUp() { s.giveUp(context.Canceled) }
 // WithGrace returns a context that ends with its parent, or with the cause Err when the grace period is over. The caller must
 // call release.
 func (s *Stages) WithGrace(parent context.Context) (ctx context.Context, release func()) {
-	ctx, _, release = s.WithExemptibleGrace(parent)
-	return ctx, release
+	ctx, grace := s.Limit(parent)
+	return ctx, grace.Release
 }
 
-// WithExemptibleGrace is WithGrace for a request that cannot be refused at every point. After exempt, the context ends only with
-// its parent.
-func (s *Stages) WithExemptibleGrace(parent context.Context) (ctx context.Context, exempt, release func()) {
+// Limit is WithGrace for a request that cannot be refused at every point.
+func (s *Stages) Limit(parent context.Context) (context.Context, Grace) {
 	ctx, cancel := context.WithCancelCause(parent)
-	unregister := context.AfterFunc(s.grace, func() { cancel(Err) })
-	return ctx, func() { unregister() }, func() {
-		unregister()
-		cancel(nil)
-	}
+	return ctx, Grace{cancel, context.AfterFunc(s.grace, func() { cancel(Err) })}
+}
+
+// Grace ties a context to the grace period.
+type Grace struct {
+	cancel     context.CancelCauseFunc
+	unregister func() bool
+}
+
+// Exempt lets the context end only with its parent.
+func (g Grace) Exempt() { g.unregister() }
+
+// Release ends the context. It must be called.
+func (g Grace) Release() {
+	g.unregister()
+	g.cancel(nil)
 }
 
 // Patience returns a context for waits whose end leaves an outcome unknown. It ends just before the connections are closed.
