@@ -187,6 +187,8 @@ func (b *batch) applyCommand(c Command) Result {
 		return b.directory.grantMove(c)
 	case *NoteDirectory:
 		return b.cells.noteDirectory(c)
+	case *command.ReassignKey:
+		return b.keys.reassign(c, &b.directory)
 	case *command.NoteStatuses:
 		return b.cells.noteStatuses(c)
 	case *MoveTenant:

@@ -17,16 +17,16 @@ const originPrefix = "i"
 
 func keyOriginSuffix(key tenancy.Route) []byte { return append([]byte(originPrefix), key[:]...) }
 
-// Retired reports whether the service has issued a key to a tenant that has been deleted since.
-func (d Directory) Retired(key tenancy.Route) (retired bool, err error) {
-	err = d.read(func(sys store.System) error {
-		raw, found, err := sys.Read(store.Directory, keyOriginSuffix(key))
-		if err == nil && found {
-			err = sysrecord.Decode(raw, 1, func(f *fields.Codec) { f.Bool(&retired) })
+// KeyOrigin reports whether the service has issued a key. It knows those of deleted tenants, and those that a cell has imported.
+func (d Directory) KeyOrigin(key tenancy.Route) (issuedHere, known bool, err error) {
+	err = d.read(func(sys store.System) (err error) {
+		var raw []byte
+		if raw, known, err = sys.Read(store.Directory, keyOriginSuffix(key)); err == nil && known {
+			err = sysrecord.Decode(raw, 1, func(f *fields.Codec) { f.Bool(&issuedHere) })
 		}
 		return err
 	})
-	return retired, err
+	return issuedHere, known, err
 }
 
 // noteKeyOrigin stores a key's origin at the home or in a single cluster, unless it is known already.
@@ -49,4 +49,24 @@ func (b *keyBatch) retire(t *tenant) {
 			b.noteKeyOrigin(tenancy.RouteOfKey(id), t.published(b.state.cells.Self) || key.CreatedAtMs >= t.account.CreatedAtMs)
 		}
 	}
+}
+
+func (b *keyBatch) reassign(c *command.ReassignKey, directory *directoryBatch) Result {
+	key, known := b.state.keys.Get(c.KeyID)
+	switch {
+	case b.state.cells.Self != tenancy.HomeCell:
+		return Result{Err: errNotHome}
+	case !known || key.Tenant.IsZero() || key.Tenant == c.To || directory.placement(c.To).Cell == 0:
+		return Result{Err: ErrKeyUnknown}
+	}
+	for _, id := range valuesOf(b.state.tenantKeys, key.Tenant.Number()) {
+		if other, _ := b.state.keys.Get(id); id == key.ID || other.Narrowing.Parent == key.ID {
+			b.records.System().Delete(store.Keys, []byte(id))
+			b.state.deleteKey(key.Tenant, id)
+		}
+	}
+	directory.setRoute(tenancy.RouteOfKey(key.ID), c.To)
+	b.cells.markUnpublished(key.Tenant)
+	b.registryChanged = true
+	return Result{}
 }

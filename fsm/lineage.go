@@ -40,16 +40,19 @@ func (m *Machine) Service() string {
 	return cmp.Or(m.Registry().Cells().Service, m.History().Root, m.ClusterID())
 }
 
-// FormerClusters returns the ids that this cluster and its service's cells had before a restore, and those of removed cells.
-func (m *Machine) FormerClusters() ([]string, error) {
-	var ids formerClusters
-	err := m.Directory().read(func(sys store.System) error { return sysrecord.Load(sys, formerClustersSuffix, 1, ids.fields) })
-	if cells := m.Registry().Cells(); cells.Member() {
-		for _, cell := range cells.All() {
-			if cell.State == tenancy.CellRemoved && cell.ClusterID != "" {
-				ids = append(ids, cell.ClusterID)
-			}
-		}
-	}
+// FormerClusters returns the ids that this cluster and its service's cells had before a restore.
+func (m *Machine) FormerClusters() (ids []string, err error) {
+	err = m.Directory().read(func(sys store.System) error {
+		return sysrecord.Load(sys, formerClustersSuffix, 1, (*formerClusters)(&ids).fields)
+	})
 	return ids, err
+}
+
+// FormerAccount is Account, but also finds a tenant that was deleted or has left.
+func (r *Registry) FormerAccount(id tenancy.ID) (*tenancy.Account, bool) {
+	t, ok := r.tenants.Get(id.Number())
+	if !ok {
+		return nil, false
+	}
+	return t.account, true
 }

@@ -45,8 +45,21 @@ func (b *cellBatch) setStatus(s *command.TenantStatus) {
 
 // stampStatus records the present status of a tenant. That of a lost tenant comes from a backup, and is not a change.
 func (b *cellBatch) stampStatus(id tenancy.ID, hubStatus tenancy.AccountStatus) {
+	if b.state.cells.Member() && b.state.cells.LostAt(id) == 0 {
+		b.stamp(id, hubStatus)
+	}
+}
+
+// stampLostStatus records that an operator has set the status of a lost tenant during its import, even to the one that it had.
+func (b *cellBatch) stampLostStatus(account *tenancy.Account) {
+	if b.state.cells.Member() && b.state.cells.LostAt(account.ID) != 0 {
+		b.stamp(account.ID, b.hubStatus(account))
+	}
+}
+
+func (b *cellBatch) stamp(id tenancy.ID, hubStatus tenancy.AccountStatus) {
 	t, ok := b.state.tenants.Get(id.Number())
-	if !b.atLevel(command.LevelLastingRevocations) || !b.state.cells.Member() || !ok || !t.phase().Owns() || b.state.cells.LostAt(id) != 0 {
+	if !b.atLevel(command.LevelLastingRevocations) || !ok || !t.phase().Owns() {
 		return
 	}
 	before := b.status(id)

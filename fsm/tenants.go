@@ -192,7 +192,11 @@ func (b *tenantBatch) change(c *ChangeTenant) Result {
 		}
 		next.Operator = c.Choice(next.Operator, sent)
 	}
-	return b.replaceAccount(t, next)
+	result := b.replaceAccount(t, next)
+	if result.Err == nil && c.Status != nil {
+		b.cells.stampLostStatus(&next)
+	}
+	return result
 }
 
 // delete keeps the account as a tombstone and deletes everything else at once (R20).

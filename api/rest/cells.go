@@ -45,7 +45,8 @@ func (h cellHandlers) list(c *call) error {
 	if err != nil {
 		return err
 	}
-	list := types.CellList{Cells: []types.Cell{}, Service: overview.Service, FormerClusters: overview.FormerClusters, HomeError: overview.HomeError}
+	list := types.CellList{Cells: []types.Cell{}, Service: overview.Service, HomeError: overview.HomeError}
+	list.FormerClusters, list.RemovedClusters = overview.FormerClusters, overview.RemovedClusters
 	for _, cell := range overview.Cells {
 		row := cellRowOf(cell, overview.Self)
 		if overview.HomeError != "" {
@@ -120,7 +121,8 @@ func (h cellHandlers) resolveTenant(c *call) error {
 	if err != nil {
 		return refusal.New(refusal.BadRequest, "The account is not in hexadecimal")
 	}
-	if err := h.cells.Resolve(c.context, c.principal, cells.Resolution{Tenant: id, Action: r.Action, Account: account, Force: r.Force}); err != nil {
+	resolution := cells.Resolution{Tenant: id, Action: r.Action, Account: account, Force: r.Force, Serve: cells.ServeTerms{Suspended: r.Suspended}}
+	if err := h.cells.Resolve(c.context, c.principal, resolution); err != nil {
 		return err
 	}
 	return c.done()

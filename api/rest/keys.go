@@ -228,7 +228,11 @@ func (h keyHandlers) adopt(c *call) error {
 	if err != nil {
 		return err
 	}
-	made, err := h.keys.Import(c.context, c.principal, keys.Imported{Record: c.body, Returning: returning})
+	own, err := c.boolQuery("own")
+	if err != nil {
+		return err
+	}
+	made, err := h.keys.Import(c.context, c.principal, keys.Imported{Record: c.body, Returning: returning, Own: own})
 	if err != nil {
 		return err
 	}

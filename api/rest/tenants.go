@@ -130,7 +130,13 @@ func (h tenantHandlers) show(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	account, err := h.tenants.Get(c.context, c.principal, c.parameter("id"))
+	get := h.tenants.Get
+	if deleted, err := c.boolQuery("deleted"); err != nil {
+		return err
+	} else if deleted {
+		get = h.tenants.GetFormer
+	}
+	account, err := get(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
 	}

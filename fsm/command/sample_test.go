@@ -102,6 +102,7 @@ func samples() []struct {
 		{"digest-mark", &DigestMark{Header: h, Digests: []StampedDigest{{account.ID, 4, changes.Stamp, graph.Digest{1, 15: 2}}}}},
 		{"set-database-limit", &SetDatabaseLimit{Header: h, MaxBytes: 5 << 30}},
 		{"expect-backups", &ExpectBackups{Header: h, Expected: true}},
+		{"reassign-key", &ReassignKey{Header: h, KeyID: "k1", To: tenancy.IDFromNumber(7)}},
 		{"note-statuses", &NoteStatuses{Header: h, Statuses: []TenantStatus{
 			{Tenant: tenancy.IDFromNumber(7), Status: tenancy.StatusSuspended, HubStatus: tenancy.StatusActive, Epoch: 3, RevisionMs: 1_700_000_000_000},
 		}}},

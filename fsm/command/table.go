@@ -55,6 +55,7 @@ const (
 	kindExpectBackups         kind = 47
 	kindGuardedSwap           kind = 48
 	kindNoteStatuses          kind = 49
+	kindReassignKey           kind = 50
 )
 
 // row holds the properties of one kind of command.
@@ -116,6 +117,7 @@ var table = [...]row{
 	kindHubPollWithSettings:   {make: func() Command { return &HubPoll{Settings: someSettings()} }, level: LevelCypher, administrative: true},
 	kindExpectBackups:         {make: func() Command { return &ExpectBackups{} }, level: LevelExpectBackups},
 	kindGuardedSwap:           {make: func() Command { return &SwapRestore{Guard: &SwapGuard{}} }, level: LevelGuardedSwaps, administrative: true},
+	kindReassignKey:           {make: func() Command { return &ReassignKey{} }, level: LevelKeyOrigins},
 	kindNoteStatuses:          {make: func() Command { return &NoteStatuses{} }, level: LevelLastingRevocations},
 }
 

@@ -217,3 +217,18 @@ type DropDatabase struct {
 
 func (*DropDatabase) kind() kind               { return kindDropDatabase }
 func (c *DropDatabase) fields(f *fields.Codec) { place(f, &c.Tenant, &c.Database) }
+
+// ReassignKey deletes a restored home's record of a key, with the keys derived from it, and routes the key to the tenant of another
+// cell that has imported it since the backup. It revokes nothing.
+type ReassignKey struct {
+	Header
+	KeyID string
+	To    tenancy.ID
+}
+
+func (*ReassignKey) kind() kind { return kindReassignKey }
+
+func (c *ReassignKey) fields(f *fields.Codec) {
+	fields.Text(f, &c.KeyID, MaxTextBytes)
+	TenantNumber(f, &c.To)
+}

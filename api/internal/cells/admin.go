@@ -30,8 +30,8 @@ type Overview struct {
 	// Unconfirmed says that this cell was restored, and serves no tenant yet.
 	Unconfirmed bool
 	Removed     bool
-	// FormerClusters is set only by Operations.List.
-	FormerClusters []string
+	// FormerClusters and RemovedClusters are set only by Operations.List.
+	FormerClusters, RemovedClusters []string
 }
 
 // Overview lists the cells; none in a single cluster. Any node answers, also without the home.

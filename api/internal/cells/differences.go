@@ -42,6 +42,9 @@ func (m *member) settleDifferences(ctx context.Context, d *differences) error {
 		if err := m.takeNames(ctx, d.renames); err != nil {
 			return err
 		}
+		if err := m.yieldKeys(ctx); err != nil {
+			return err
+		}
 		if err := m.repeatRevocations(ctx); err != nil {
 			return err
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -20,6 +21,14 @@ type KeyClaim struct {
 	Key    string
 	// Returning accepts the key of a tenant that the service no longer has.
 	Returning bool
+	// Own refuses the key of any deleted tenant, also if that one had imported it.
+	Own bool
+}
+
+// retired reports whether the key is that of a deleted tenant, and must stay so.
+func (c KeyClaim) retired(machine *fsm.Machine) (bool, error) {
+	issuedHere, known, err := machine.Directory().KeyOrigin(tenancy.RouteOfKey(c.Key))
+	return !c.Returning && (issuedHere || known && c.Own), err
 }
 
 // ErrKeyTaken says that another tenant of the service has a key, or has had it.
@@ -36,9 +45,9 @@ func (p *Placer) TakeKey(ctx context.Context, c KeyClaim, add func() error) erro
 	case !exists, known: // Apply decides
 		return add()
 	case !registry.Cells().Member():
-		if retired, err := p.Machine.Directory().Retired(tenancy.RouteOfKey(c.Key)); err != nil {
+		if retired, err := c.retired(p.Machine); err != nil {
 			return err
-		} else if retired && !c.Returning {
+		} else if retired {
 			return ErrKeyTaken
 		}
 		return add()
@@ -107,6 +116,38 @@ func (d *directory) mayHaveKey(c KeyClaim) (bool, error) {
 		p, err := directory.Placement(holder)
 		return c.Returning && isRemoved(cells, p.Cell), err
 	}
-	retired, err := directory.Retired(route)
-	return c.Returning || !retired, err
+	retired, err := c.retired(d.machine)
+	return !retired, err
+}
+
+// yieldKeys takes from a restored home's tenants the keys that other cells publish for theirs. Such a tenant was deleted after the
+// backup, which only the home knew, and its key was imported again.
+func (m *member) yieldKeys(ctx context.Context) error {
+	registry := m.Machine.Registry()
+	if registry.Cells().Self != tenancy.HomeCell || m.Machine.FeatureLevel() < command.LevelKeyOrigins {
+		return nil
+	}
+	own := map[tenancy.Route]tenancy.KeyRecord{}
+	for _, key := range registry.Keys() {
+		if !key.Tenant.IsZero() && key.Narrowing.Parent == "" && key.RevokedAtMs == 0 && registry.CheckOwned(key.Tenant) == nil {
+			own[tenancy.RouteOfKey(key.ID)] = key
+		}
+	}
+	var taken []*command.ReassignKey
+	err := m.Machine.Directory().Scan(0, func(p *fsm.Placement) bool {
+		for _, route := range p.Routes {
+			if key, ok := own[route]; ok && key.Tenant != p.Tenant && p.Cell != tenancy.HomeCell && !isRemoved(registry.Cells(), p.Cell) {
+				taken = append(taken, &command.ReassignKey{KeyID: key.ID, To: p.Tenant})
+				delete(own, route)
+			}
+		}
+		return true
+	})
+	for _, c := range taken {
+		if _, err := m.propose(ctx, c); err != nil {
+			return err
+		}
+		m.Logger.Warn("a key of a restored tenant belongs to another one now", "key", c.KeyID, "tenant", c.To)
+	}
+	return err
 }

@@ -76,6 +76,13 @@ func (o *Operations) List(ctx context.Context, p tenancy.Principal) (Overview, e
 		return Overview{}, o.admin.Explainer.Explain(err)
 	}
 	overview.FormerClusters = former
+	if cells := o.admin.cells(); cells.Member() {
+		for _, cell := range cells.All() {
+			if cell.State == tenancy.CellRemoved && cell.ClusterID != "" {
+				overview.RemovedClusters = append(overview.RemovedClusters, cell.ClusterID)
+			}
+		}
+	}
 	return overview, nil
 }
 

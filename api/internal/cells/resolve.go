@@ -18,7 +18,17 @@ type Resolution struct {
 	// Account is that of a backup, for types.ResolveRecreate. Force accepts it under any name and user.
 	Account []byte
 	Force   bool
+	Serve   ServeTerms `msgpack:"-"`
 }
+
+// ServeTerms belong to types.ResolveServe.
+type ServeTerms struct {
+	// Suspended is the status of the tenant's backup.
+	Suspended bool
+}
+
+// Extension implements wire.Extended.
+func (r *Resolution) Extension() any { return &r.Serve }
 
 // Resolve carries out a decision, in the cell that has lost the tenant or keeps the copy. Each action may be repeated; once the
 // matter is settled, the error is NOT_FOUND.
@@ -40,7 +50,7 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 		return none, a.recreate(ctx, r)
 	case r.Action == types.ResolveServe && exists && residence.Phase.Owns():
 		if err = a.rereadHub(ctx, r.Tenant); err == nil {
-			err = a.member.takeLatestStatus(ctx, r.Tenant)
+			err = a.member.takeLatestStatus(ctx, r.Tenant, r.Serve.Suspended)
 		}
 	case r.Action == types.ResolveServe:
 		err = refusal.New(refusal.Conflict, "Tenant %s has not been recreated", r.Tenant)

@@ -81,8 +81,8 @@ func (m *member) mustTake(latest *command.TenantStatus) bool {
 	return latest.Status == tenancy.StatusSuspended || !followed || user.Status == tenancy.StatusActive
 }
 
-// takeLatestStatus gives a lost tenant that was imported the status that it had last.
-func (m *member) takeLatestStatus(ctx context.Context, id tenancy.ID) error {
+// takeLatestStatus gives a lost tenant that was imported the status that it had last: that of its backup if no cell knows.
+func (m *member) takeLatestStatus(ctx context.Context, id tenancy.ID, suspended bool) error {
 	record, err := m.examine(ctx, []ownCopy{{Tenant: id}})
 	if err != nil {
 		return err
@@ -90,6 +90,9 @@ func (m *member) takeLatestStatus(ctx context.Context, id tenancy.ID) error {
 	latest, err := m.Machine.Directory().Status(id)
 	if record[0].Status.After(&latest) {
 		latest = record[0].Status
+	}
+	if err == nil && latest.Status == "" && suspended {
+		return m.amend(ctx, id, &fsm.ChangeTenant{Tenant: id, Status: new(tenancy.StatusSuspended)})
 	}
 	if err != nil || latest.Status == "" {
 		return err

@@ -19,12 +19,14 @@ type Imported struct {
 	Record []byte
 	// Returning says that the key comes back from another service, and so may have been that of a deleted tenant of this one.
 	Returning bool
+	// Own says that it comes from a backup of this service.
+	Own bool
 }
 
 // Import adds a key from a backup, so that its text works here too. If another tenant of the service has the key, or has had it, the
 // tenant gets a new one with the same rights, and the result has its text. A key that any cell has revoked since is returned as revoked.
 func (a *Admin) Import(ctx context.Context, p tenancy.Principal, key Imported) (Issued, error) {
-	made, err := a.adopt.Do(ctx, p, adoption{key.Record, adoptionTerms{Renew: true, Returning: key.Returning}})
+	made, err := a.adopt.Do(ctx, p, adoption{key.Record, adoptionTerms{Renew: true, Returning: key.Returning, Own: key.Own}})
 	return made.issued(), err
 }
 
@@ -46,7 +48,7 @@ func (a *Admin) adoptKey(ctx context.Context, _ tenancy.Principal, in adoption) 
 	}
 	var made Issued
 	var index uint64
-	err = a.config.Placer.TakeKey(ctx, cells.KeyClaim{Tenant: record.Tenant, Key: record.ID, Returning: in.terms.Returning}, func() (err error) {
+	err = a.config.Placer.TakeKey(ctx, cells.KeyClaim{Tenant: record.Tenant, Key: record.ID, Returning: in.terms.Returning, Own: in.terms.Own}, func() (err error) {
 		made.Record, index, err = operation.Made[tenancy.KeyRecord](a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
 			return &fsm.CreateKey{Header: h, Record: *record}
 		}))
@@ -79,7 +81,7 @@ type adoption struct {
 
 type adoptionTerms struct {
 	// Renew says that the caller passes on the text of a new key.
-	Renew, Returning bool
+	Renew, Returning, Own bool
 }
 
 // EncodeMsgpack implements msgpack.CustomEncoder.

@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -97,6 +98,17 @@ func (a *Admin) Get(ctx context.Context, p tenancy.Principal, id string) (tenanc
 		return tenancy.Account{}, a.config.Gate.Explain(err)
 	}
 	return *account, nil
+}
+
+// GetFormer is Get, but also returns a deleted tenant, as long as the cluster has its record.
+func (a *Admin) GetFormer(ctx context.Context, p tenancy.Principal, id string) (tenancy.Account, error) {
+	account, err := a.Get(ctx, p, id)
+	if parsed, malformed := tenancy.ParseID(id); malformed == nil && refusal.CodeOf(err) == refusal.NotFound {
+		if former, known := a.config.Machine.Registry().FormerAccount(parsed); known {
+			return *former, nil
+		}
+	}
+	return account, err
 }
 
 // Delete deletes a tenant and all its data. Its keys stop working at once.

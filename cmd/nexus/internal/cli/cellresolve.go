@@ -53,13 +53,14 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 	return true, nil
 }
 
-// isOfService reports whether the image is known to be of these cells, in which an id has only ever meant one tenant.
+// isOfService reports whether the image is known to be of these cells, in which an id has only ever meant one tenant. The name that
+// an export gives its service does not count: a cluster that was restored beside its original has that name too.
 func (t *tenantImport) isOfService(cells types.CellList) bool {
-	if service, known := t.image.Service(); known && service == cells.Service {
-		return true
-	}
-	id := t.image.ClusterID()
-	return id == cells.Service || slices.Contains(cells.FormerClusters, id) || slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.ClusterID == id })
+	return t.image.Offline.Service() == cells.Service || t.isOfCell(cells)
+}
+
+func (t *tenantImport) isOfCell(cells types.CellList) bool {
+	return slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.ClusterID == t.image.ClusterID() })
 }
 
 // placing returns the client that creates a copy. Unless --cell says otherwise, that of a tenant in a cell with labels, or in a

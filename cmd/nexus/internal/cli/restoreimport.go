@@ -15,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -137,6 +138,7 @@ type tenantImport struct {
 	aboveLimits bool   // its data exceeds them
 	features    fsm.Features
 	own         bool // the image is known to be of this service
+	missing     bool // it is, but a restore of its cluster has left no trace of the tenant
 	image       *restore.Image
 	account     tenancy.Account
 }
@@ -225,12 +227,13 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 	if err != nil {
 		return err
 	}
-	if err := t.copyStatus(ctx, to, o); err != nil {
+	serve, err := t.copyStatus(ctx, to, o)
+	if err != nil {
 		return err
 	}
 	keys, err := t.copyKeys(ctx, to, o)
 	if err == nil && t.lost {
-		err = resolve(ctx, t.cluster, to.ID, types.Resolution{Action: types.ResolveServe})
+		err = resolve(ctx, t.cluster, to.ID, serve)
 	}
 	if err != nil {
 		return err
@@ -240,17 +243,26 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 		"keys", []string{"tenant_id", "key_id", "name", "key"})
 }
 
-// copyStatus suspends the tenant if it was suspended in the image. Unless it is a copy, a later change in the archive holds.
-func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenantOptions) (err error) {
+// copyStatus suspends the tenant if it was suspended in the image. Unless it is a copy, a later change in the archive holds, and the
+// original keeps its own status. The result ends the loss of a lost tenant.
+func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenantOptions) (serve types.Resolution, err error) {
+	serve.Action = types.ResolveServe
 	status := t.account.Status
 	if later, changed := t.image.Withdrawn.Statuses(t.image.Registry())[t.account.ID]; changed && !t.isCopy(to, o) {
 		status = later
 	}
+	if t.lost && status == tenancy.StatusSuspended { // its cell would take a suspension for the operator's newest
+		cell, err := t.cluster.InCell(to.Cell).API().Cluster().Status(ctx)
+		if serve.Suspended = cell.FeatureLevel >= command.LevelLastingRevocations; err != nil || serve.Suspended {
+			return serve, err
+		}
+	}
 	switch admin := t.cluster.API().Admin(); {
+	case !t.lost && isSameTenant(to, &t.account):
 	case status == tenancy.StatusSuspended:
 		_, err = admin.SuspendTenant(ctx, to.ID)
-	case status != t.account.Status && o.into == "": // the new tenant has the status of the image
+	case status != t.account.Status && o.into == "" && !t.lost: // the new tenant has the status of the image
 		_, err = admin.ResumeTenant(ctx, to.ID)
 	}
-	return err
+	return serve, err
 }

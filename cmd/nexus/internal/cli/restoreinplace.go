@@ -144,7 +144,7 @@ func (t *tenantImport) replaceTarget(ctx context.Context, into string) (types.Te
 		return to, err
 	}
 	sameUser := to.UserID != nil && *to.UserID == t.account.UserID
-	if t.clusterID == t.image.ClusterID() || to.Name == t.account.Name || sameUser || t.askedCell != "" && t.own || isSameTenant(to, &t.account) {
+	if t.clusterID == t.image.ClusterID() || to.Name == t.account.Name || sameUser || isSameTenant(to, &t.account) {
 		return to, nil
 	}
 	return to, usage("the backup is of another cluster, where %s is %q; here it is %q: name the tenant to replace with --into", to.ID, t.account.Name, to.Name)

@@ -24,9 +24,8 @@ type importedKey struct {
 
 // isCopy reports whether the tenant that is filled is a second one of its service, and not the one of the image.
 func (t *tenantImport) isCopy(to types.Tenant, o tenantOptions) bool {
-	// A cluster that was restored from an earlier backup may lack the tenant, which then comes back under its id.
-	itself := to.ID == t.account.ID.String() && o.name == "" && t.clusterID != t.image.ClusterID()
-	return t.own && !t.lost && !itself
+	asItself := to.Name == t.account.Name || o.name == "" && (o.into == "" || to.ID == t.account.ID.String())
+	return t.own && !t.lost && !(t.missing && asItself)
 }
 
 // copyKeys gives the tenant those of its keys that still count. A copy from the service's own backup, and a tenant without the hub
@@ -68,6 +67,8 @@ func (t *tenantImport) copyKey(ctx context.Context, record tenancy.KeyRecord, to
 	// Where the image does not name its service, a key that is older than its tenant was imported there, perhaps from here.
 	if _, named := t.image.Service(); !t.own && (named || record.CreatedAtMs < t.account.CreatedAtMs) {
 		path += "?returning=true"
+	} else if t.own && !t.lost {
+		path += "?own=true"
 	}
 	if record.Tenant, err = tenancy.ParseID(to.ID); err != nil {
 		return key, err

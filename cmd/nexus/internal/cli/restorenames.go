@@ -45,14 +45,23 @@ func (t *tenantImport) checkOrigin(ctx context.Context, o tenantOptions) error {
 	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil && t.askedCell != "" {
 		return err
 	}
-	if t.own = t.clusterID == t.image.ClusterID() || t.isOfService(cells); !t.own { // release 0.22.0 forgets a restored cluster's id
-		original, err := found(t.service.API().Admin().Tenant(ctx, t.account.ID.String()))
-		if err != nil && (o.replace || o.into != "") && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable {
+	id := t.image.ClusterID()
+	service, named := t.image.Service()
+	current, removed := id == t.clusterID || t.isOfCell(cells), slices.Contains(cells.RemovedClusters, id)
+	t.own = current || service == cells.Service && named || !named && (id == cells.Service || slices.Contains(cells.FormerClusters, id))
+	inDoubt := false
+	if !current && (t.own || !named) {
+		var now types.Tenant
+		err := t.service.Into(ctx, http.MethodGet, "/admin/tenants/"+t.account.ID.String()+"?deleted=true", nil, &now)
+		unknown, same := hasCode(err, refusal.NotFound), err == nil && isSameTenant(now, &t.account)
+		if err != nil && !unknown && !t.own && (o.replace || o.into != "") && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable {
 			return err
 		}
-		t.own = original != nil && isSameTenant(*original, &t.account)
+		t.missing = t.own && !removed && !same && (err == nil || unknown)
+		t.own = t.own || same
+		inDoubt = removed && err != nil // its cluster may have gone on by itself, and given out the id again
 	}
-	if !t.own {
+	if !t.own && !inDoubt {
 		return nil
 	}
 	someLost := slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.Lost > 0 })

@@ -1,0 +1,103 @@
+package virtual
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+)
+
+func TestRestore_TheExportOfAFormerCellIsAStrangers(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1, func(o *apitest.Options) { o.Settings = func(_ string, c *config.Config) { c.AwaitJoin = false } })
+		home := s.cells[0]
+		alice, aliceKey := s.tenantIn(home, "alice", "")
+		east := s.addCell("east")
+		home.must(t, aliceKey.Key, "CREATE ()")
+		s.operate(home, "PATCH", "/admin/cells/east", types.CellChange{Draining: new(true)}).into(t, new(types.Cell))
+		apitest.WaitFor(t, "the removal", func() bool { return s.operate(home, "DELETE", "/admin/cells/east", nil).ok() })
+		<-time.After(5 * time.Second)
+		alone := &service{t: t, cells: []*cell{east}}
+		there := commandLine{s: alone, via: east}
+		there.run(0, "cell", "leave", "--force")
+		carol, carolKey := alone.tenantIn(east, "carol", "")
+		if carol.ID != alice.ID {
+			t.Fatalf("carol is %s, want alice's id %s", carol.ID, alice.ID)
+		}
+		here, export := commandLine{s: s, via: home}, there.save("tenant", "export", "carol")
+		for _, file := range []string{export, asOfRelease22(t, export)} {
+			here.run(refusal.ExitUsage, "tenant", "import", file, "--replace")
+		}
+		s.cells = s.cells[:1]
+		s.wantNodes(aliceKey.Key, 1)
+		if got := here.importKey(export); got.KeyID != carolKey.KeyID {
+			t.Errorf("got key %s, want carol's %s", got.KeyID, carolKey.KeyID)
+		}
+	})
+}
+
+func TestRestore_ARestoredHomeYieldsAKeyThatWasImportedAgain(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		abroad := newService(t, 1)
+		_, key := abroad.tenantIn(abroad.cells[0], "shop", "")
+		here, export := commandLine{s: s, via: home}, commandLine{s: abroad, via: abroad.cells[0]}.save("tenant", "export", "shop")
+		first := here.importKey(export, "--cell", "home")
+		<-time.After(2 * time.Second)
+		earlier := home.copyOf(t)
+		s.deleteTenant(*first.TenantID)
+		<-time.After(2 * time.Second)
+		here.importKey(export, "--cell", "east")
+		east.must(t, key.Key, "CREATE ()")
+		home.recoverFrom(t, earlier)
+		<-time.After(untilSilent)
+		s.wantNodes(key.Key, 1)
+		s.wantDoctor("belongs to", false)
+	})
+}
+
+func TestRestore_OfALostTenantKeepsTheLastStatus(t *testing.T) {
+	for name, want := range map[string]refusal.Code{"suspended in the export": refusal.TenantSuspended, "resumed since": "", "suspended meanwhile": refusal.TenantSuspended} {
+		t.Run(name, func(t *testing.T) {
+			withCells(t, func(t *testing.T, s *service, home, east *cell) {
+				earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+				shop, key := s.tenantIn(home, "shop", "home")
+				s.move(shop.ID, east)
+				if name != "suspended meanwhile" {
+					cli.run(0, "tenant", "suspend", "shop")
+				}
+				export := cli.save("tenant", "export", "shop")
+				if name == "resumed since" {
+					cli.run(0, "tenant", "resume", "shop")
+				}
+				<-time.After(2 * time.Second)
+				east.recoverFrom(t, earlier)
+				importing := cli
+				importing.before = func(r *http.Request) {
+					if name == "suspended meanwhile" && strings.HasSuffix(r.URL.Path, "/restore/keys") {
+						expect(t, "the suspension", s.operate(home, "PATCH", "/admin/tenants/"+shop.ID, map[string]string{"status": "suspended"}), "")
+					}
+				}
+				importing.run(0, "tenant", "import", export)
+				expect(t, "a query", east.query(0, key.Key, "RETURN 1"), want)
+			})
+		})
+	}
+}
+
+func TestRestore_IntoTheOriginalLeavesItsStatus(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+		cli := commandLine{s: s, via: home}
+		_, key := s.tenantIn(home, "shop", "home")
+		cli.run(0, "tenant", "suspend", "shop")
+		export := cli.save("tenant", "export", "shop")
+		cli.run(0, "tenant", "resume", "shop")
+		cli.run(0, "tenant", "import", export, "--into", "shop")
+		s.wantNodes(key.Key, 0)
+	})
+}
