@@ -114,6 +114,7 @@ var actions = []action{
 	{"restore-flags", "backups", 8, command.LevelRestoreInPlace, restoreWithFlags},
 	{"cell-key", "cells", 3, newest, createCellKey},
 	{"cell-key-end", "cells", 3, newest, endCellKey},
+	{"key-return", "backups", 1, newest, returnKey},
 }
 
 // Actions returns the names of the actions that are drawn.
