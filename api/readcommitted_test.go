@@ -336,3 +336,16 @@ func TestReadCommitted_WaitsEndWithTheirGrounds(t *testing.T) {
 	}
 	atReadCommitted(t, tests)
 }
+
+// TestTransactions_EndWhenTheirLeaderFallsSilent cuts the leader off while a statement waits there, without closing a connection.
+func TestTransactions_EndWhenTheirLeaderFallsSilent(t *testing.T) {
+	atReadCommitted(t, map[string]func(locking){"ann": func(l locking) {
+		l.begin(lockTag, "")
+		first := l.waitsIn(l.hold(query.TxSpec{}), lockTag)
+		later := l.waitsIn(l.begin(raiseFirst, "[1]"), lockTag)
+		defer l.within(10 * time.Second)()
+		l.cluster.Links.Freeze(l.leader.Name)
+		wantCode(l.T, "a later statement", later.ends(), refusal.Conflict)
+		wantCode(l.T, "a first statement, which the next leader runs", first.ends(), "")
+	}})
+}

@@ -128,7 +128,10 @@ func (e *Engine) forwardBatches(ctx context.Context, r *statement.Run, id fsm.Re
 	r.Running.Set(running.Elsewhere)
 	ctx, giveUp := withResponseGrace(ctx)
 	defer giveUp()
-	end, err := forward.Do(ctx, e.node, node, MethodCypher, request, sink)
+	guarded := &relay.GuardedSink{Sink: sink}
+	ctx, release := relay.WhileTermLasts(ctx, e.machine, term, guarded.Abandon)
+	defer release()
+	end, err := forward.Do(ctx, e.node, node, MethodCypher, request, guarded)
 	var failure *forward.Failure
 	switch {
 	case err == nil:

@@ -51,9 +51,20 @@ func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Pr
 	return response, nil
 }
 
+// sendInTerm is send for a step of a transaction that ends with a term. Its response is of no use after that.
+func (c *client) sendInTerm(ctx context.Context, node string, term uint64, step TxHop, p tenancy.Principal, sink statement.Sink) (stepResponse, error) {
+	sending, release := relay.WhileTermLasts(ctx, c.machine, term, func() bool { return true })
+	defer release()
+	response, err := c.send(sending, node, step, p, sink)
+	if err != nil && sending.Err() != nil && ctx.Err() == nil {
+		err = leader.ErrNotTaken // whatever it has done has ended with the term
+	}
+	return response, err
+}
+
 // begin starts a transaction on the leader. If the response is lost, a transaction that did start is left to expire.
 func (c *client) begin(ctx context.Context, node string, term uint64, p tenancy.Principal, spec TxSpec) (TxInfo, error) {
-	response, err := c.send(ctx, node, TxHop{Step: StepBegin, Term: term, Spec: spec, More: TxHopMore{Locks: spec.Locks, Current: spec.Current}}, p, noRows{})
+	response, err := c.sendInTerm(ctx, node, term, TxHop{Step: StepBegin, Term: term, Spec: spec, More: TxHopMore{Locks: spec.Locks, Current: spec.Current}}, p, noRows{})
 	response.Info.Locks = response.More.Locks
 	var refused *refusal.Error
 	if err == nil || errors.As(err, &refused) || errors.Is(err, leader.ErrNotTaken) || ctx.Err() != nil {
@@ -73,7 +84,7 @@ func (c *client) execute(ctx context.Context, id tx.ID, request statement.Input,
 		return statement.Summary{}, err
 	}
 	step.ID = id.Text
-	response, err := c.send(ctx, id.Node, step, request.Principal, sink)
+	response, err := c.sendInTerm(ctx, id.Node, id.Term, step, request.Principal, sink)
 	if response.More.Database != "" {
 		statement.NoteDatabase(&request.Request, response.More.Database)
 	}
@@ -93,7 +104,7 @@ func (c *client) execute(ctx context.Context, id tx.ID, request statement.Input,
 
 // rollback rolls a transaction back on the node where it lives. It is idempotent.
 func (c *client) rollback(ctx context.Context, p tenancy.Principal, id tx.ID) error {
-	_, err := c.send(ctx, id.Node, TxHop{Step: StepRollback, ID: id.Text}, p, noRows{})
+	_, err := c.sendInTerm(ctx, id.Node, id.Term, TxHop{Step: StepRollback, ID: id.Text}, p, noRows{})
 	var refused *refusal.Error
 	if err == nil || errors.As(err, &refused) {
 		return err
@@ -145,7 +156,7 @@ func (c *client) runFirst(ctx context.Context, node string, term uint64, first f
 	step.More.Stoppable, step.More.Claim = first.stoppable, uint64(first.from.claim)
 	draining := &drainingSink{Sink: sink, stoppable: first.stoppable}
 	guarded := &relay.GuardedSink{Sink: draining}
-	response, err := c.send(ctx, node, step, first.request.Principal, guarded)
+	response, err := c.sendInTerm(ctx, node, term, step, first.request.Principal, guarded)
 	var refused *refusal.Error
 	if err != nil && draining.id != "" && !errors.As(err, &refused) {
 		if draining.enough != nil {
