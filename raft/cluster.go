@@ -23,6 +23,14 @@ func (n *Node) Members(ctx context.Context) []Member { return n.Status(ctx).Memb
 // it asks them, which takes at most half a second.
 func (n *Node) Live(ctx context.Context) []Contact { return n.monitor.Live(ctx) }
 
+// WithdrawBolt takes this node out of the other nodes' routing tables for good, if there is gossip. Call it before Close.
+func (n *Node) WithdrawBolt() error {
+	if gossiping := n.peers.Gossip(); gossiping != nil {
+		return gossiping.WithdrawBolt()
+	}
+	return nil
+}
+
 // Surveyed returns the status from the last periodic survey, a few seconds ago, without asking any node. The caller must not
 // modify it.
 func (n *Node) Surveyed() Status { return n.monitor.Last() }

@@ -3,6 +3,7 @@ package bolt_test
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -264,6 +265,19 @@ func TestStop_EndsWhatOutlastsTheGrace(t *testing.T) {
 		}
 		if took := wait(); took < 7*time.Second || took > 11*time.Second {
 			w.t.Errorf("the stop took %v", took)
+		}
+	})
+}
+
+func TestStop_RoutesWritesAroundALeaderThatWaits(t *testing.T) {
+	onRoutes(t, []route{atLeader}, func(w *routed, _ route) {
+		w.login().runAndPull(longSleep)
+		follower := w.cluster.Follower(w.t)
+		_, before := follower.Service.BoltAddresses(w.t.Context())
+		w.terminate(w.subject)
+		<-time.After(2 * time.Second)
+		if _, writers := follower.Service.BoltAddresses(w.t.Context()); len(before) != 1 || len(writers) != 2 || slices.Contains(writers, before[0]) {
+			w.t.Errorf("got the writers %v, want the two beside %v", writers, before)
 		}
 	})
 }

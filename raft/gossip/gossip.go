@@ -11,6 +11,7 @@ import (
 	"sort"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -56,7 +57,8 @@ type Node struct {
 // Gossip is this node's gossip member. Its methods may be called from any goroutine.
 type Gossip struct {
 	list    memberList
-	meta    []byte
+	own     Meta
+	meta    atomic.Pointer[[]byte] // what is announced
 	address string
 	mu      sync.Mutex
 	nodes   map[string]Node // guarded by mu, by node id
@@ -67,6 +69,7 @@ type Gossip struct {
 type memberList interface {
 	Join(addresses []string) (int, error)
 	LocalNode() *memberlist.Node
+	UpdateNode(timeout time.Duration) error
 	Leave(timeout time.Duration) error
 	Shutdown() error
 }
@@ -81,7 +84,8 @@ func Start(config Config, changed func()) (*Gossip, error) {
 	if len(config.Key) == 0 {
 		return nil, errors.New("gossip: a key is required")
 	}
-	g := &Gossip{meta: meta, nodes: map[string]Node{}, changed: changed}
+	g := &Gossip{own: config.Meta, nodes: map[string]Node{}, changed: changed}
+	g.meta.Store(&meta)
 	settings, err := settings(config, g)
 	if err != nil {
 		return nil, err
@@ -91,6 +95,18 @@ func Start(config Config, changed func()) (*Gossip, error) {
 	}
 	g.address = net.JoinHostPort(settings.AdvertiseAddr, strconv.Itoa(settings.AdvertisePort))
 	return g, nil
+}
+
+// WithdrawBolt announces that this node has no Bolt address any more, and waits briefly until that has been sent.
+func (g *Gossip) WithdrawBolt() error {
+	without := g.own
+	without.Bolt = ""
+	meta, err := without.encode()
+	if err != nil {
+		return err
+	}
+	g.meta.Store(&meta)
+	return g.list.UpdateNode(leaveTimeout)
 }
 
 // Address is the host:port of this node's gossip, for others to join.
@@ -239,7 +255,7 @@ func (g *Gossip) remember(node *memberlist.Node, alive bool) {
 // delegate is the part of Gossip that memberlist calls, holding its own locks.
 type delegate struct{ g *Gossip }
 
-func (d delegate) NodeMeta(int) []byte                { return d.g.meta }
+func (d delegate) NodeMeta(int) []byte                { return *d.g.meta.Load() }
 func (d delegate) NotifyMsg([]byte)                   {}
 func (d delegate) GetBroadcasts(_, _ int) [][]byte    { return nil }
 func (d delegate) LocalState(bool) []byte             { return nil }

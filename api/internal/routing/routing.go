@@ -9,9 +9,12 @@ import (
 )
 
 // BoltAddresses returns the addresses of the live nodes that are not draining, and that of the leader by itself. Both may be empty.
+// While the leader has no address, as during its stop, all nodes stand in for it: they forward writes.
 func BoltAddresses(ctx context.Context, self *raft.Node, machine *fsm.Machine) (all, leader []string) {
 	leads, known := self.Leader()
+	withdrawn := false
 	for _, node := range self.Live(ctx) {
+		withdrawn = withdrawn || known && node.ID == leads.ID && node.Bolt == ""
 		if node.Bolt == "" || machine.DrainingMember(node.ID) {
 			continue
 		}
@@ -19,6 +22,9 @@ func BoltAddresses(ctx context.Context, self *raft.Node, machine *fsm.Machine) (
 		if known && node.ID == leads.ID {
 			leader = []string{node.Bolt}
 		}
+	}
+	if withdrawn {
+		return all, all
 	}
 	return all, leader
 }

@@ -9,6 +9,8 @@ import (
 
 // The stages of a stop, from its beginning.
 const (
+	// withdrawAfter is how long a stop may take before the node leaves the routing tables. Most are over by then.
+	withdrawAfter = 100 * time.Millisecond
 	// graceTimeout is how long running statements may continue. Then they are cancelled.
 	graceTimeout = 7 * time.Second
 	// outcomeTimeout is how long commits and other cells are waited for. Then their outcome is reported as unknown.
@@ -68,6 +70,7 @@ func (n *Node) closeFrontends() {
 		stages := n.service.Pipeline().Stopping()
 		stages.Begin()
 		frontends.Go(stages.Wait)
+		others.Go(func() { runAfter(ctx, withdrawAfter, n.withdrawBolt) })
 		others.Go(func() { runAfter(ctx, graceTimeout, n.endGrace) })
 		others.Go(func() { runAfter(ctx, outcomeTimeout, stages.GiveUp) })
 	}
@@ -85,6 +88,13 @@ func (n *Node) closeFrontends() {
 	cancel()
 	others.Wait()
 	n.serving.Wait()
+}
+
+// withdrawBolt sends routing clients to other nodes while the stop takes its time. They would wait for a leader that has no port.
+func (n *Node) withdrawBolt() {
+	if err := n.raft.WithdrawBolt(); err != nil {
+		n.logger.Debug("the other nodes were not told that Bolt is closed", "error", err)
+	}
 }
 
 // endGrace ends what still runs or waits when the grace period is over, so that its clients can be answered.
