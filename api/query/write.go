@@ -36,7 +36,7 @@ func (e *Engine) write(ctx context.Context, r *statement.Run, sink Sink) (Summar
 // writeHere runs a write in this node's lane for the given term.
 func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id fsm.RequestID, term uint64, sink Sink) (Summary, error) {
 	if r.Input.IsImportStep() {
-		result, err := e.steps.Write(ctx, r, id, term)
+		result, err := e.steps.Write(ctx, r, id, term, e.transactions.WaiterOf(r))
 		if err != nil {
 			return Summary{}, err
 		}

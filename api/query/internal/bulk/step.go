@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/internal/statement"
@@ -61,8 +62,9 @@ func NewStepWriter(machine *fsm.Machine, lanes *lane.Lanes, preparer *statement.
 	return &StepWriter{machine: machine, lanes: lanes, preparer: preparer}
 }
 
-// Write applies the step that r carries, in this node's lane for term. The result's only notification is the stepRecord.
-func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.RequestID, term uint64) (lane.Result, error) {
+// Write applies the step that r carries, in this node's lane for term. At read committed it waits for locks as waiter. The
+// result's only notification is the stepRecord.
+func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.RequestID, term uint64, waiter lock.Waiter) (lane.Result, error) {
 	s, sent := stepOf(r), 0
 	in := step.Lane{Pace: func() error { return r.Running.Pace(0, 0) }, PartsSent: func() int { return sent }}
 	var ids footprinter
@@ -75,7 +77,7 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 	key := IdempotencyKey(r, w.machine.Registry().Origin(r.Place()))
 	job := &lane.Job{Options: r.Options, Request: id, Idempotency: key, NewIDs: true, FreeIDs: &in.Free, Patience: relay.OutcomeWait}
 	if w.machine.Registry().ReadCommitted(r.Place().Tenant) {
-		job.Waiter = r.Running
+		job.Waiter = waiter
 	}
 	job.Wrote = func(operations int) {
 		sent++
