@@ -1,6 +1,7 @@
 package lock
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -47,12 +48,13 @@ type Owner struct {
 
 // waits is what a statement's failed attempts have left.
 type waits struct {
-	deadline   time.Time // zero before the first wait
-	expired    bool
-	failed     int           // attempts
-	overtaken  int           // of those, the ones that lost against a later statement
-	aloneSince time.Time     // when the last attempt began to run alone; zero if it did not
-	alone      time.Duration // for how long the earlier ones did
+	deadline    time.Time // zero before the first wait
+	expired     bool
+	failed      int           // attempts
+	overtaken   int           // of those, the ones that lost against a later statement
+	aloneSince  time.Time     // when the last attempt began to run alone; zero if it did not
+	alone       time.Duration // for how long the earlier ones did
+	failedAlone bool          // one of them has failed, and has waited since
 }
 
 // Transaction returns an owner of exclusive locks.
@@ -270,7 +272,7 @@ func (o *Owner) Status() Status {
 		s.BlockedBy = append(s.BlockedBy, holder.number)
 	}
 	if len(s.BlockedBy) == 0 && t.barred(o) {
-		s.BlockedBy = append(s.BlockedBy, t.alone.number)
+		s.BlockedBy = append(s.BlockedBy, cmp.Or(t.alone, t.closedBy).number)
 	}
 	if len(r.keys) == 0 {
 		return s

@@ -29,7 +29,7 @@ func (t *Table) ahead(o *Owner, ticket uint64, holding bool, key Key) *request {
 		switch {
 		case ticket != 0 && r.ticket >= ticket:
 			return nil
-		case !c.excludes(o, key) || !r.reserves(c.key):
+		case !c.excludes(o, key) || !r.reserves(c.key) || t.keptOut(r.owner):
 		case !holding:
 			return r
 		case r.owner.strict && r.insists && !t.waitsFor(r, o):

@@ -26,13 +26,15 @@ import (
 //
 // The next attempt holds the keys of the last one, but may want others, which later statements can take first. After aloneAfter
 // such losses, it runs alone: Wait returns when no write is in the lane, and until its Try nobody else takes a lock or commits. Such
-// an attempt fails only at a lock that an open transaction holds, for which it waits without holding anybody back. If others wait
-// at its end, the next such attempt pauses for them: their tickets may be later than those of a whole queue of lone attempts.
+// an attempt fails only at a lock that an open transaction holds. The first time, it waits for that with the table closed to owners
+// without locks, who would create and lock more of what it wants; later it waits without holding anybody back. If others wait when
+// the table opens, the next lone attempt pauses for them: their tickets may be later than those of a whole queue of such attempts.
 
 const (
 	// aloneAfter is how often a statement may be overtaken before its attempts run alone.
 	aloneAfter = 3
-	// maxAlone is for how long the failed attempts of a statement may have held others back. So a slow one runs alone only once.
+	// maxAlone is for how long the failed attempts of a statement may have held others back, and for how long it may close the
+	// table. So a slow one runs alone only twice.
 	maxAlone = time.Second
 	// The pause between two lone attempts is as long as the first one was, within these bounds.
 	minOpen, maxOpen = 5 * time.Millisecond, 100 * time.Millisecond
@@ -173,15 +175,39 @@ func (t *Table) overtaken(o *Owner) bool {
 	return o.ticket != 0 && slices.ContainsFunc(t.holders(o, o.wanted), func(holder *Owner) bool { return holder.took > o.ticket })
 }
 
-// barred reports whether another owner runs alone.
-func (t *Table) barred(o *Owner) bool { return t.alone != nil && t.alone != o }
+// barred reports whether another owner runs alone, or keeps this one out until it can.
+func (t *Table) barred(o *Owner) bool { return t.alone != nil && t.alone != o || t.keptOut(o) }
+
+func (t *Table) keptOut(o *Owner) bool { return t.closedBy != nil && t.closedBy != o && o.kept == 0 }
+
+// afterAttempt ends the time alone of a failed attempt, if it has one. It returns the requests that wake must look at.
+func (t *Table) afterAttempt(r *request) []*request {
+	o := r.owner
+	first := t.alone == o && !o.waits.failedAlone
+	if o.waits.failedAlone = o.waits.failedAlone || first; !first || t.closedBy != nil || !r.alone {
+		return t.admitOthers(o, nil)
+	}
+	t.alone, t.closedBy = nil, o
+	time.AfterFunc(maxAlone, func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		if o.waiting == r {
+			t.wake(t.admitOthers(o, nil))
+		}
+	})
+	return t.allQueued(nil)
+}
 
 // admitOthers ends an owner's time alone, if it has one, and adds the requests that wake must look at.
 func (t *Table) admitOthers(o *Owner, waiting []*request) []*request {
-	if t.alone != o {
+	switch o {
+	case t.alone:
+		t.alone = nil
+	case t.closedBy:
+		t.closedBy = nil
+	default:
 		return waiting
 	}
-	t.alone = nil
 	if len(t.requests) > t.loneRequests {
 		pause := min(max(time.Since(t.aloneSince), minOpen), maxOpen)
 		t.openUntil = time.Now().Add(pause)
@@ -191,6 +217,9 @@ func (t *Table) admitOthers(o *Owner, waiting []*request) []*request {
 }
 
 func (t *Table) runAlone(o *Owner) {
+	if t.closedBy == o {
+		t.closedBy = nil
+	}
 	if t.alone != o {
 		t.alone, t.aloneSince = o, time.Now()
 	}

@@ -112,9 +112,32 @@ func TestStrict_LoneAttemptsLetOthersPass(t *testing.T) {
 	})
 }
 
+// TestStrict_LoneAttemptOutwaitsTheHolders: a worker holds a key of the lone attempt, and would be followed by others for ever.
+func TestStrict_LoneAttemptOutwaitsTheHolders(t *testing.T) {
+	inBubble(t, func(t *testing.T, ctx context.Context, table *Table) {
+		o, worker, next := table.Transaction().Strict(), table.Transaction().Strict(), table.Transaction().Strict()
+		started(ctx, worker, 2)
+		o.waits.overtaken = aloneAfter
+		attempt(o, func() { applies(table, 1) }, 1)
+		if err := o.Wait(ctx, query(1)); err != nil || attempt(o, func() {}, 1, 2) {
+			t.Fatalf("the lone attempt has passed the worker (%v)", err)
+		}
+		waited := make(chan error, 1)
+		go func() { waited <- o.Wait(ctx, query(1)) }()
+		synctest.Wait()
+		later := started(ctx, next, 3)
+		want(t, "the worker's next statement and a newcomer", ended(started(ctx, worker, 4), later), true, false)
+		worker.Release()
+		if err := <-waited; err != nil || !attempt(o, func() {}, 1, 2) {
+			t.Errorf("the second lone attempt has failed (%v)", err)
+		}
+		want(t, "the newcomer", ended(later), true)
+	})
+}
+
 // TestStrict_OvertakenStatementFails: each attempt wants a key that a later transaction has taken during the wait before.
 func TestStrict_OvertakenStatementFails(t *testing.T) {
-	for run, most := range map[time.Duration]Key{0: MaxRuns, maxAlone: aloneAfter + 2} {
+	for run, most := range map[time.Duration]Key{0: MaxRuns, maxAlone: aloneAfter + 3} {
 		inBubble(t, func(t *testing.T, ctx context.Context, table *Table) {
 			o, holder := table.Transaction().Strict(), table.Transaction().Strict()
 			started(ctx, holder, 1)
@@ -127,6 +150,7 @@ func TestStrict_OvertakenStatementFails(t *testing.T) {
 					}
 					return
 				}
+				<-time.After(maxAlone) // the table is open again
 				next := table.Transaction().Strict()
 				want(t, "a statement beside the wait", ended(started(ctx, next, runs+1)), true)
 				holder.Release()

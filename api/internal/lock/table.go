@@ -50,6 +50,7 @@ type Table struct {
 	watchers     []*Owner
 	pins         int       // of all owners
 	alone        *Owner    // if not nil, no other owner takes a lock or commits
+	closedBy     *Owner    // if not nil, it waits to run alone, and only owners that have locks go on
 	loneRequests int       // how many of requests want to run alone
 	aloneSince   time.Time // when alone was set
 	openUntil    time.Time // no request runs alone before

@@ -52,7 +52,7 @@ func (o *Owner) Wait(ctx context.Context, waiter Waiter) error {
 	if !o.waits.aloneSince.IsZero() {
 		o.waits.alone += time.Since(o.waits.aloneSince)
 	}
-	if o.strict && (o.waits.failed >= MaxRuns || o.waits.alone >= maxAlone) {
+	if o.strict && (o.waits.failed >= MaxRuns || o.waits.alone >= maxAlone && o.waits.failedAlone) {
 		return ErrStarved
 	}
 	o.compact()
@@ -137,7 +137,7 @@ func (t *Table) request(r *request) (holders []*Owner, err error) {
 	case o.released:
 		return nil, ErrReleased
 	}
-	waiting := t.drop(o, o.kept, t.admitOthers(o, nil))
+	waiting := t.drop(o, o.kept, t.afterAttempt(r))
 	if t.closesCycle(r) {
 		t.wake(waiting)
 		t.settings.Deadlocks.Add(1)
