@@ -84,11 +84,11 @@ func (b *cellBatch) hubStatus(account *tenancy.Account) tenancy.AccountStatus {
 	return ""
 }
 
-// suspendedSinceHubResumed reports whether the operator has suspended a tenant while HiveHub had its user as active. If that user
-// becomes active, a restored cell is only reading the hub's earlier changes again.
+// suspendedSinceHubResumed reports whether the operator has suspended a tenant while HiveHub had its user as active, or the cell had
+// not read it. If that user becomes active, a restored cell is only reading the hub's earlier changes again.
 func (b *cellBatch) suspendedSinceHubResumed(account *tenancy.Account) bool {
 	latest := b.status(account.ID)
-	return account.Status == tenancy.StatusSuspended && latest.Status == tenancy.StatusSuspended && latest.HubStatus == tenancy.StatusActive
+	return account.Status == tenancy.StatusSuspended && latest.Status == tenancy.StatusSuspended && !latest.ByHub()
 }
 
 func (b *cellBatch) noteStatuses(c *command.NoteStatuses) Result {
@@ -100,9 +100,31 @@ func (b *cellBatch) noteStatuses(c *command.NoteStatuses) Result {
 		b.must(err)
 		if before := b.status(news.Tenant); news.Status.Known() && news.After(&before) && !p.Deleted() {
 			b.setStatus(&news)
+			if b.state.cells.Unconfirmed && news.ByHub() {
+				b.suspendUser(news.Tenant)
+			}
 		}
 	}
 	return Result{}
+}
+
+// suspendUser suspends a restored tenant whose user HiveHub has suspended or deleted since the backup, since the hub may not answer
+// now. The user's row loses its version and all changes are read again, so whatever the hub reports next decides.
+func (b *cellBatch) suspendUser(id tenancy.ID) {
+	t, ok := b.tenants.find(id)
+	if !ok {
+		return
+	}
+	known, followed := b.state.hub.users.Get(t.account.UserID)
+	if !followed || known.row.Status != tenancy.StatusActive {
+		return
+	}
+	user, account := *known, *t.account
+	user.row.Status, user.row.LimitVersion, account.Status = tenancy.StatusSuspended, 0, tenancy.StatusSuspended
+	b.must(b.tenants.set(t.with(func(t *tenant) { t.account = &account })))
+	b.hub.setUser(&user)
+	b.state.hub.cursors.Users = ""
+	b.hub.storeCursors()
 }
 
 // forgetStatus deletes the status of a deleted tenant.

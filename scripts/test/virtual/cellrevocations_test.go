@@ -178,6 +178,29 @@ func TestCells_TheHubsEarlierResumptionDoesNotEndASuspension(t *testing.T) {
 	})
 }
 
+func TestCells_ARestoredCellSuspendsUsersWhileTheHubIsDown(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		s.says(home, "PATCH /admin/cells/east", `{"labels":["plan:pro"]}`, `^200`)
+		ann, bob := s.register("ann", "pro"), s.register("bob", "pro")
+		oldEast := east.copyOf(t)
+		for _, u := range []*customer{ann, bob} {
+			s.hub.Change(u.id, `{"status":"suspended"}`)
+		}
+		<-time.After(3 * time.Second)
+		s.hub.Faults(`{"status":503}`)
+		east.recoverFrom(t, oldEast)
+		<-time.After(untilSilent)
+		for _, u := range []*customer{ann, bob} {
+			expect(t, "without the hub", east.query(0, u.key, "RETURN 1"), refusal.TenantSuspended)
+		}
+		s.hub.Faults(`{}`)
+		s.hub.Change(bob.id, `{"status":"active"}`)
+		<-time.After(2 * time.Minute)
+		expect(t, "still suspended", east.query(0, ann.key, "RETURN 1"), refusal.TenantSuspended)
+		expect(t, "resumed", east.query(0, bob.key, "RETURN 1"), "")
+	})
+}
+
 func TestCells_ACellFindsAHomeWithOtherNodes(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		shop, key := s.createIn(home, "shop")
