@@ -244,8 +244,10 @@ func (b *directoryBatch) publishTenant(news *Publication, facts *command.TenantF
 			b.noteKeyOrigin(route, true)
 		}
 	}
+	// In a restored home, a tenant of the backup may have had a route when another one first published it.
+	again := b.state.cells.Unconfirmed && b.atLevel(command.LevelKeyOrigins)
 	for _, route := range news.Routes {
-		if !had[route] && b.mayTake(&p, news, b.placementOf(route)) {
+		if (!had[route] || again) && b.mayTake(&p, news, b.placementOf(route)) {
 			b.setRoute(route, news.Tenant)
 		}
 	}

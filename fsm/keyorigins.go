@@ -52,12 +52,15 @@ func (b *keyBatch) retire(t *tenant) {
 }
 
 func (b *keyBatch) reassign(c *command.ReassignKey, directory *directoryBatch) Result {
+	if !b.state.cells.Member() {
+		return Result{Err: ErrNotPlaced}
+	}
+	if b.state.cells.Self == tenancy.HomeCell && directory.placement(c.To).Cell != 0 { // its first tenants have no routes
+		directory.setRoute(tenancy.RouteOfKey(c.KeyID), c.To)
+	}
 	key, known := b.state.keys.Get(c.KeyID)
-	switch {
-	case b.state.cells.Self != tenancy.HomeCell:
-		return Result{Err: errNotHome}
-	case !known || key.Tenant.IsZero() || key.Tenant == c.To || directory.placement(c.To).Cell == 0:
-		return Result{Err: ErrKeyUnknown}
+	if !known || key.Tenant.IsZero() || key.Tenant == c.To {
+		return Result{}
 	}
 	for _, id := range valuesOf(b.state.tenantKeys, key.Tenant.Number()) {
 		if other, _ := b.state.keys.Get(id); id == key.ID || other.Narrowing.Parent == key.ID {
@@ -65,7 +68,6 @@ func (b *keyBatch) reassign(c *command.ReassignKey, directory *directoryBatch) R
 			b.state.deleteKey(key.Tenant, id)
 		}
 	}
-	directory.setRoute(tenancy.RouteOfKey(key.ID), c.To)
 	b.cells.markUnpublished(key.Tenant)
 	b.registryChanged = true
 	return Result{}

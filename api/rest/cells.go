@@ -47,6 +47,7 @@ func (h cellHandlers) list(c *call) error {
 	}
 	list := types.CellList{Cells: []types.Cell{}, Service: overview.Service, HomeError: overview.HomeError}
 	list.FormerClusters, list.RemovedClusters = overview.FormerClusters, overview.RemovedClusters
+	list.RestoredAt = timestamp(overview.RestoredMs)
 	for _, cell := range overview.Cells {
 		row := cellRowOf(cell, overview.Self)
 		if overview.HomeError != "" {

@@ -10,6 +10,7 @@ type CellList struct {
 	Service         string   `json:"service,omitempty" doc:"The id that the home's cluster had at first. Restores do not change it."`
 	FormerClusters  []string `json:"former_clusters,omitempty" doc:"The ids that its clusters had before a restore."`
 	RemovedClusters []string `json:"removed_clusters,omitempty" doc:"The cluster ids of its removed cells."`
+	RestoredAt      *string  `json:"restored_at,omitempty" doc:"When the cluster that answers was last restored or recovered."`
 }
 
 // Cell is one of the clusters of a service. The figures are those of its last report to the home.

@@ -218,8 +218,8 @@ type DropDatabase struct {
 func (*DropDatabase) kind() kind               { return kindDropDatabase }
 func (c *DropDatabase) fields(f *fields.Codec) { place(f, &c.Tenant, &c.Database) }
 
-// ReassignKey deletes a restored home's record of a key, with the keys derived from it, and routes the key to the tenant of another
-// cell that has imported it since the backup. It revokes nothing.
+// ReassignKey leaves a key to one of two tenants that have it after a restore. A cell deletes its record of the other tenant's key, with
+// the keys derived from it, and the home routes the key. It revokes nothing.
 type ReassignKey struct {
 	Header
 	KeyID string

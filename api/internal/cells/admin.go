@@ -32,12 +32,14 @@ type Overview struct {
 	Removed     bool
 	// FormerClusters and RemovedClusters are set only by Operations.List.
 	FormerClusters, RemovedClusters []string
+	// RestoredMs is when this cluster was last restored or recovered; 0 if it does not know of that.
+	RestoredMs int64
 }
 
 // Overview lists the cells; none in a single cluster. Any node answers, also without the home.
 func (a *Admin) Overview(ctx context.Context) Overview {
 	cells := a.cells()
-	o := Overview{Service: a.Machine.Service(), Self: cells.Self, Unconfirmed: cells.Unconfirmed, Removed: cells.Member() && cells.Removed()}
+	o := Overview{Service: a.Machine.Service(), RestoredMs: int64(a.Machine.History().FirstEpoch), Self: cells.Self, Unconfirmed: cells.Unconfirmed, Removed: cells.Member() && cells.Removed()}
 	if !cells.Member() {
 		return o
 	}

@@ -38,11 +38,14 @@ func (d *differences) add(machine *fsm.Machine, asked ownCopy, p *placement) {
 
 func (m *member) settleDifferences(ctx context.Context, d *differences) error {
 	m.namesakes.Store(&d.namesakes)
+	if err := m.yieldKeys(ctx); err != nil {
+		return err
+	}
 	if m.cells().Unconfirmed {
 		if err := m.takeNames(ctx, d.renames); err != nil {
 			return err
 		}
-		if err := m.yieldKeys(ctx); err != nil {
+		if err := m.restoreRoutes(ctx); err != nil {
 			return err
 		}
 		if err := m.repeatRevocations(ctx); err != nil {

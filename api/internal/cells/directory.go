@@ -62,6 +62,7 @@ func (d *directory) serve(l *links) {
 	publish.serve(l, d.publish)
 	announce.serve(l, d.announce)
 	claimKey.serve(l, d.claimKey)
+	cedeKeys.serve(l, d.cedeKeys)
 	revoked.serve(l, d.revoked)
 	grant.serve(l, d.grant)
 	placements.serve(l, d.placements)

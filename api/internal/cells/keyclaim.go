@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -118,36 +117,4 @@ func (d *directory) mayHaveKey(c KeyClaim) (bool, error) {
 	}
 	retired, err := c.retired(d.machine)
 	return !retired, err
-}
-
-// yieldKeys takes from a restored home's tenants the keys that other cells publish for theirs. Such a tenant was deleted after the
-// backup, which only the home knew, and its key was imported again.
-func (m *member) yieldKeys(ctx context.Context) error {
-	registry := m.Machine.Registry()
-	if registry.Cells().Self != tenancy.HomeCell || m.Machine.FeatureLevel() < command.LevelKeyOrigins {
-		return nil
-	}
-	own := map[tenancy.Route]tenancy.KeyRecord{}
-	for _, key := range registry.Keys() {
-		if !key.Tenant.IsZero() && key.Narrowing.Parent == "" && key.RevokedAtMs == 0 && registry.CheckOwned(key.Tenant) == nil {
-			own[tenancy.RouteOfKey(key.ID)] = key
-		}
-	}
-	var taken []*command.ReassignKey
-	err := m.Machine.Directory().Scan(0, func(p *fsm.Placement) bool {
-		for _, route := range p.Routes {
-			if key, ok := own[route]; ok && key.Tenant != p.Tenant && p.Cell != tenancy.HomeCell && !isRemoved(registry.Cells(), p.Cell) {
-				taken = append(taken, &command.ReassignKey{KeyID: key.ID, To: p.Tenant})
-				delete(own, route)
-			}
-		}
-		return true
-	})
-	for _, c := range taken {
-		if _, err := m.propose(ctx, c); err != nil {
-			return err
-		}
-		m.Logger.Warn("a key of a restored tenant belongs to another one now", "key", c.KeyID, "tenant", c.To)
-	}
-	return err
 }

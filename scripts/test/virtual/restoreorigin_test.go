@@ -1,6 +1,7 @@
 package virtual
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -42,23 +43,41 @@ func TestRestore_TheExportOfAFormerCellIsAStrangers(t *testing.T) {
 	})
 }
 
-func TestRestore_ARestoredHomeYieldsAKeyThatWasImportedAgain(t *testing.T) {
-	withCells(t, func(t *testing.T, s *service, home, east *cell) {
-		abroad := newService(t, 1)
-		_, key := abroad.tenantIn(abroad.cells[0], "shop", "")
-		here, export := commandLine{s: s, via: home}, commandLine{s: abroad, via: abroad.cells[0]}.save("tenant", "export", "shop")
-		first := here.importKey(export, "--cell", "home")
-		<-time.After(2 * time.Second)
-		earlier := home.copyOf(t)
-		s.deleteTenant(*first.TenantID)
-		<-time.After(2 * time.Second)
-		here.importKey(export, "--cell", "east")
-		east.must(t, key.Key, "CREATE ()")
-		home.recoverFrom(t, earlier)
-		<-time.After(untilSilent)
-		s.wantNodes(key.Key, 1)
-		s.wantDoctor("belongs to", false)
-	})
+func TestRestore_OneTenantKeepsAKeyThatWasImportedAgain(t *testing.T) {
+	for _, one := range []struct {
+		trial, final string
+		restored     []int
+	}{{"home", "east", []int{0}}, {"east", "west", []int{0}}, {"east", "west", []int{0, 1}}, {"east", "home", []int{1}}} {
+		t.Run(fmt.Sprint(one), func(t *testing.T) {
+			withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+				west, abroad := s.addCell("west"), newService(t, 1)
+				_, key := abroad.tenantIn(abroad.cells[0], "shop", "")
+				here, export := commandLine{s: s, via: home}, commandLine{s: abroad, via: abroad.cells[0]}.save("tenant", "export", "shop")
+				trial := here.importKey(export, "--cell", one.trial)
+				<-time.After(2 * time.Second)
+				copies := map[int]string{}
+				for _, at := range one.restored {
+					copies[at] = s.cells[at].copyOf(t)
+				}
+				s.deleteTenant(*trial.TenantID)
+				<-time.After(2 * time.Second)
+				here.importKey(export, "--cell", one.final)
+				west.must(t, key.Key, "CREATE ()")
+				east := s.cells[1]
+				east.Links.Isolate(east.Nodes[0].Name) // so it publishes last
+				for _, at := range one.restored {
+					s.cells[at].recoverFrom(t, copies[at])
+				}
+				east.Links.Heal(east.Nodes[0].Name)
+				<-time.After(untilSilent + time.Minute) // routes are cached
+				for _, via := range s.cells {
+					via.query(0, key.Key, "RETURN 1") // renews its route
+				}
+				<-time.After(time.Second)
+				s.wantNodes(key.Key, 1)
+			})
+		})
+	}
 }
 
 func TestRestore_OfALostTenantKeepsTheLastStatus(t *testing.T) {

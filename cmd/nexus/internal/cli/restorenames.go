@@ -48,6 +48,9 @@ func (t *tenantImport) checkOrigin(ctx context.Context, o tenantOptions) error {
 	id := t.image.ClusterID()
 	service, named := t.image.Service()
 	current, removed := id == t.clusterID || t.isOfCell(cells), slices.Contains(cells.RemovedClusters, id)
+	if !current && t.isOfSister(cells) {
+		return nil
+	}
 	t.own = current || service == cells.Service && named || !named && (id == cells.Service || slices.Contains(cells.FormerClusters, id))
 	inDoubt := false
 	if !current && (t.own || !named) {
@@ -69,6 +72,19 @@ func (t *tenantImport) checkOrigin(ctx context.Context, o tenantOptions) error {
 		return err
 	}
 	return t.checkName(ctx, "--into", o.into, o, someLost)
+}
+
+// isOfSister reports whether the image of another cluster is newer than the restore that made a single cluster. One of the two was
+// then made from the other's backup, and both have gone on, as two services.
+func (t *tenantImport) isOfSister(cells types.CellList) bool {
+	if t.askedCell != "" {
+		return false
+	}
+	if cells.RestoredAt == nil {
+		service, named := t.image.Service()
+		return named && service == cells.Service && cells.Service == t.clusterID
+	}
+	return restore.Format(t.image.Time) > *cells.RestoredAt
 }
 
 // isSameTenant reports whether an account is that of a tenant: an import keeps the id where it can, but never the time of creation.

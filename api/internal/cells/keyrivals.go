@@ -1,0 +1,125 @@
+package cells
+
+import (
+	"context"
+	"slices"
+
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// A key that was imported may be imported again once its tenant is deleted. A restore can bring that tenant back, or the route to
+// it, and a restored home can import a key that a cell which it does not know yet has. The side that was restored then gives the key
+// up (docs/specs/cells.md#keys-of-copies).
+
+// cedeKeys offers keys to the tenants of other cells that have them too. The home routes those keys there, and returns them.
+var cedeKeys = method[[]heldKey, []heldKey]{name: "cedeKeys", remembers: true}
+
+type heldKey struct {
+	ID     string
+	Tenant tenancy.ID
+}
+
+// keysOffered bounds the keys of one call, for which the home reads its whole directory.
+const keysOffered = 16_384
+
+func (d *directory) cedeKeys(ctx context.Context, from tenancy.CellID, keys []heldKey) (ceded []heldKey, err error) {
+	if err := d.checkFor(from, 0); err != nil || d.machine.FeatureLevel() < command.LevelKeyOrigins {
+		return nil, err
+	}
+	registry, offered := d.machine.Registry(), map[tenancy.Route]heldKey{}
+	for _, key := range keys {
+		if own, known := registry.Key(key.ID); known && own.Tenant != key.Tenant && !own.Tenant.IsZero() && registry.CheckOwned(own.Tenant) == nil {
+			ceded = append(ceded, heldKey{key.ID, own.Tenant})
+		} else {
+			offered[tenancy.RouteOfKey(key.ID)] = key
+		}
+	}
+	err = d.machine.Directory().Scan(0, func(p *fsm.Placement) bool {
+		for _, route := range p.Routes {
+			if key, ok := offered[route]; ok && key.Tenant != p.Tenant && p.Cell != from && !isRemoved(registry.Cells(), p.Cell) {
+				ceded = append(ceded, heldKey{key.ID, p.Tenant})
+				delete(offered, route)
+			}
+		}
+		return true
+	})
+	for _, key := range ceded {
+		if _, err := d.propose(ctx, &command.ReassignKey{KeyID: key.ID, To: key.Tenant}); err != nil {
+			return nil, err
+		}
+	}
+	return ceded, err
+}
+
+// yieldKeys gives up the keys that another cell's tenant has too: all of them before a restored cell serves, and afterwards those of
+// the tenants that a restored home has created.
+func (m *member) yieldKeys(ctx context.Context) error {
+	registry, history := m.Machine.Registry(), m.Machine.History()
+	cells := registry.Cells()
+	if m.Machine.FeatureLevel() < command.LevelKeyOrigins || !cells.Unconfirmed && (cells.Self != tenancy.HomeCell || history.FirstTenant == 0) {
+		return nil
+	}
+	var keys []heldKey
+	for _, key := range registry.Keys() {
+		if key.Tenant.IsZero() || key.Narrowing.Parent != "" || key.RevokedAtMs != 0 || registry.CheckOwned(key.Tenant) != nil {
+			continue
+		}
+		account, exists := registry.Account(key.Tenant)
+		if cells.Unconfirmed || exists && key.Tenant.Number() >= history.FirstTenant && key.CreatedAtMs < account.CreatedAtMs {
+			keys = append(keys, heldKey{key.ID, key.Tenant})
+		}
+	}
+	for some := range slices.Chunk(keys, keysOffered) {
+		ceded, err := cedeKeys.call(ctx, m.links, tenancy.HomeCell, some)
+		if isUnknownCall(err) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		for _, key := range ceded {
+			if _, err := m.propose(ctx, &command.ReassignKey{KeyID: key.ID, To: key.Tenant}); err != nil {
+				return err
+			}
+			m.Logger.Warn("a key belongs to the tenant of another cell, and is deleted here", "key", key.ID, "tenant", key.Tenant)
+		}
+	}
+	return nil
+}
+
+// restoreRoutes gives a restored home's tenants the routes that they have published while a tenant of its backup still had them.
+func (m *member) restoreRoutes(ctx context.Context) error {
+	if m.cells().Self != tenancy.HomeCell || m.Machine.FeatureLevel() < command.LevelKeyOrigins {
+		return nil
+	}
+	directory := m.Machine.Directory()
+	for after, more := uint64(0), true; more; {
+		var page []fsm.Publication
+		if err := directory.Scan(after, func(p *fsm.Placement) bool {
+			page, after = append(page, p.Publication), p.Tenant.Number()
+			return len(page) < command.MaxPlacements
+		}); err != nil {
+			return err
+		}
+		more = len(page) == command.MaxPlacements
+		for _, p := range page {
+			if err := m.restoreRoutesOf(ctx, p); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (m *member) restoreRoutesOf(ctx context.Context, p fsm.Publication) error {
+	for _, route := range p.Routes {
+		if holder, err := m.Machine.Directory().Tenant(route); err != nil {
+			return err
+		} else if holder.IsZero() && !isRemoved(m.cells(), p.Cell) {
+			_, err := m.propose(ctx, &fsm.PublishTenants{Publications: []fsm.Publication{p}})
+			return err
+		}
+	}
+	return nil
+}
