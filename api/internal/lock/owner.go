@@ -170,6 +170,7 @@ func (t *Table) availableNow(o *Owner) bool {
 		return false
 	}
 	holding := o.kept > 0 || !o.replaces && len(o.held) > 0
+	defer t.endCheck()
 	return !slices.ContainsFunc(o.wanted, func(key Key) bool {
 		return !t.holds(o, key) && !o.wasGranted(key) && !t.available(o, o.ticket, holding, key)
 	})

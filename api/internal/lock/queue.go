@@ -32,7 +32,7 @@ func (t *Table) ahead(o *Owner, ticket uint64, holding bool, key Key) *request {
 		case !c.excludes(o, key) || !r.reserves(c.key) || t.keptOut(r.owner):
 		case !holding:
 			return r
-		case r.owner.strict && r.insists && !t.waitsFor(r, o):
+		case r.owner.strict && r.insists && !t.passes(o, r):
 			if o.waiting != nil {
 				o.waiting.yields = true
 			}
@@ -41,6 +41,20 @@ func (t *Table) ahead(o *Owner, ticket uint64, holding bool, key Key) *request {
 	}
 	return nil
 }
+
+// passes is waitsFor, which walks all keys of the request, once for all keys of the owner. endCheck must follow their check.
+func (t *Table) passes(o *Owner, r *request) bool {
+	if slices.Contains(t.passed, r) {
+		return true
+	}
+	waits := t.waitsFor(r, o)
+	if waits {
+		t.passed = append(t.passed, r)
+	}
+	return waits
+}
+
+func (t *Table) endCheck() { t.passed = nil }
 
 // waitsFor reports whether a request may wait for an owner, through holders and through earlier requests.
 func (t *Table) waitsFor(r *request, o *Owner) bool {

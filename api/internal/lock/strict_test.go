@@ -135,6 +135,31 @@ func TestStrict_LoneAttemptOutwaitsTheHolders(t *testing.T) {
 	})
 }
 
+// TestStrict_HolderPassesALargeRequestAtOnce counts allocations, which each walk over the request's keys has.
+func TestStrict_HolderPassesALargeRequestAtOnce(t *testing.T) {
+	inBubble(t, func(t *testing.T, ctx context.Context, table *Table) {
+		first, second, bulk := table.Transaction().Strict(), table.Transaction().Strict(), table.Transaction().Strict()
+		keys := make([]Key, 2000)
+		for i := range keys {
+			keys[i] = Key(i + 1)
+		}
+		started(ctx, first, 1)
+		started(ctx, second, 2)
+		started(ctx, bulk, keys...)
+		defer bulk.Release()
+		first.Release() // the bulk request insists from now on
+		allocations := testing.AllocsPerRun(1, func() {
+			if !attempt(second, func() {}, keys[2:]...) {
+				t.Error("the holder does not pass the request that waits for it")
+			}
+			second.Undo()
+		})
+		if allocations > float64(len(keys)/4) {
+			t.Errorf("got %v allocations for %d keys", allocations, len(keys))
+		}
+	})
+}
+
 // TestStrict_OvertakenStatementFails: each attempt wants a key that a later transaction has taken during the wait before.
 func TestStrict_OvertakenStatementFails(t *testing.T) {
 	for run, most := range map[time.Duration]Key{0: MaxRuns, maxAlone: aloneAfter + 3} {

@@ -45,6 +45,7 @@ type Table struct {
 	peak      int    // the most entries since the maps were made; a map never shrinks by itself
 	tickets   uint64 // the last one given
 	closed    error
+	passed    []*request // those that wait for the owner whose keys are being checked
 
 	// For strict owners:
 	watchers     []*Owner
@@ -298,6 +299,7 @@ func (t *Table) grantable(r *request) bool {
 	if t.barred(r.owner) || r.alone && (t.pins > 0 || time.Now().Before(t.openUntil)) {
 		return false
 	}
+	defer t.endCheck()
 	for range r.keys {
 		if !t.available(r.owner, r.ticket, len(r.owner.held) > 0, r.keys[r.blocked]) {
 			return false
