@@ -223,6 +223,7 @@ func (s *Service) openParts(c Config) (err error) {
 	s.Engine, err = query.New(query.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Group: s.Group, Lanes: s.lanes, Txs: s.txs, Reads: s.reads, Running: s.running,
 		Sealer: sealer, Secret: c.Secret, ClusterID: c.ClusterID, MaxStaleness: c.MaxStaleness, Explainer: s.Explainer, Databases: s, Files: c.Files,
+		Stopping: s.pipeline.Stopping(),
 	})
 	return err
 }

@@ -281,3 +281,14 @@ func TestStop_RoutesWritesAroundALeaderThatWaits(t *testing.T) {
 		}
 	})
 }
+
+func TestStop_OfALeaderFinishesTheBatchesOfAFollower(t *testing.T) {
+	onRoutes(t, []route{atFollower}, func(w *routed, _ route) {
+		c := w.login()
+		c.runAndPull("UNWIND range(1, 20) AS i CALL () { CALL apoc.util.sleep(200) " + increment + " } IN TRANSACTIONS OF 1 ROW")
+		stopped := w.terminate(w.cluster.Leader(w.t))
+		c.expect("SUCCESS", "SUCCESS")
+		stopped()
+		w.wantCounter(20)
+	})
+}

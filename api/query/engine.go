@@ -1,11 +1,13 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/bookmark"
+	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
@@ -44,6 +46,8 @@ type Config struct {
 	Databases    Databases
 	// Files says what LOAD CSV may read; the zero value is valid.
 	Files FileSettings
+	// Stopping is the node's stop; nil if nothing stops it in order.
+	Stopping *stopping.Stages
 }
 
 // Databases creates and drops databases. Errors are *refusal.Error.
@@ -64,6 +68,7 @@ type Engine struct {
 	running      *running.Table
 	databases    Databases
 	maxStaleness time.Duration
+	stopping     *stopping.Stages
 
 	preparer     *statement.Preparer
 	consistency  *consistency.Resolver
@@ -86,7 +91,7 @@ func New(c Config) (*Engine, error) {
 	}
 	e := &Engine{
 		Explainer: c.Explainer, machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, group: c.Group, lanes: c.Lanes,
-		running: c.Running, databases: c.Databases, maxStaleness: c.MaxStaleness, files: files,
+		running: c.Running, databases: c.Databases, maxStaleness: c.MaxStaleness, files: files, stopping: cmp.Or(c.Stopping, stopping.New()),
 		consistency: consistency.New(c.Machine, c.Node, c.Leader, c.Sealer),
 	}
 	e.activity = activity.New(activity.Config{

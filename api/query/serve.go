@@ -16,6 +16,8 @@ import (
 // serveCypher handles MethodCypher. A write is accepted only in the term for which it was sent.
 func (e *Engine) serveCypher(ctx context.Context, from string, stream *peer.ServerStream) error {
 	defer e.group.Begin()()
+	leave, held := e.stopping.Hold()
+	defer leave()
 	return forward.Serve(stream, func(encoded []byte, sink forward.Sink) (end, failure []byte, err error) {
 		var request Hop
 		if err := wire.Unmarshal(encoded, &request); err != nil {
@@ -24,7 +26,7 @@ func (e *Engine) serveCypher(ctx context.Context, from string, stream *peer.Serv
 		if term := e.leader.Term(); term == 0 || term != request.Term && !request.ID.IsZero() { // any leader may serve a read
 			return nil, nil, leader.NotHere("this node leads term %d, but the request is for term %d", term, request.Term)
 		}
-		summary, err := e.runRemote(ctx, from, request, sink)
+		summary, err := e.runRemote(ctx, from, request, held, sink)
 		if errors.Is(err, leader.ErrNotTaken) {
 			return nil, nil, leader.NotHere("leadership of term %d ended", request.Term)
 		}
@@ -37,8 +39,8 @@ func (e *Engine) serveCypher(ctx context.Context, from string, stream *peer.Serv
 	})
 }
 
-// runRemote authorizes, prepares and runs a forwarded query.
-func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, sink Sink) (Summary, error) {
+// runRemote authorizes, prepares and runs a forwarded query. held says that a stop of this node waits for it.
+func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bool, sink Sink) (Summary, error) {
 	principal, err := e.gate.Forwarded(ctx, remote.KeyID, remote.AuthVersion)
 	if err != nil {
 		return Summary{}, err
@@ -67,6 +69,9 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, sink Si
 		return Summary{}, err
 	}
 	defer r.End()
+	if !held && r.Query.InTransactions() { // the change of leader would leave it half done
+		return Summary{}, leader.ErrNotTaken
+	}
 	r.Notifications = nil // the forwarding node adds these notifications
 	if err := r.StageFiles(ctx, false); err != nil {
 		return Summary{}, err

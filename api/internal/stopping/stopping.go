@@ -22,9 +22,9 @@ type Stages struct {
 	grace, patience  context.Context
 	endGrace, giveUp context.CancelCauseFunc
 
-	mu       sync.Mutex // guards begun, and orders additions to requests before Wait
-	begun    bool
-	requests sync.WaitGroup
+	mu                  sync.Mutex // guards begun, and orders additions to both groups before Wait
+	begun               bool
+	requests, forwarded sync.WaitGroup
 }
 
 // New returns the stages of a node that is not stopping.
@@ -90,5 +90,28 @@ func (s *Stages) Enter() (leave func(), err error) {
 	return s.requests.Done, nil
 }
 
-// Wait waits for the requests of Enter, which must end with the grace period. Call it after Begin.
-func (s *Stages) Wait() { s.requests.Wait() }
+// Hold keeps the node from handing over its leadership while it runs another node's request, until leave is called. After Begin it
+// holds nothing, and held is false.
+func (s *Stages) Hold() (leave func(), held bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.begun {
+		return func() {}, false
+	}
+	s.forwarded.Add(1)
+	return s.forwarded.Done, true
+}
+
+// Wait waits for the requests of Enter, which must end with the grace period, and until GiveUp for those of Hold. Call it after Begin.
+func (s *Stages) Wait() {
+	s.requests.Wait()
+	done := make(chan struct{})
+	go func() { // ends with the node's streams at the latest
+		s.forwarded.Wait()
+		close(done)
+	}()
+	select {
+	case <-done:
+	case <-s.patience.Done():
+	}
+}
