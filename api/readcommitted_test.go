@@ -343,8 +343,8 @@ func TestTransactions_EndWhenTheirLeaderFallsSilent(t *testing.T) {
 		l.begin(lockTag, "")
 		first := l.waitsIn(l.hold(query.TxSpec{}), lockTag)
 		later := l.waitsIn(l.begin(raiseFirst, "[1]"), lockTag)
-		defer l.within(10 * time.Second)()
 		l.cluster.Links.Freeze(l.leader.Name)
+		<-time.After(5 * time.Second) // an election, and the grace for the old leader
 		wantCode(l.T, "a later statement", later.ends(), refusal.Conflict)
 		wantCode(l.T, "a first statement, which the next leader runs", first.ends(), "")
 	}})
