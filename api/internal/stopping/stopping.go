@@ -11,6 +11,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"time"
 )
 
 // Err refuses a request, or is the cause of its cancellation. It is a plain error, so that an unknown outcome which wraps it takes
@@ -87,8 +88,19 @@ func (s *Stages) Enter() (leave func(), err error) {
 		return nil, Err
 	}
 	s.requests.Add(1)
-	return s.requests.Done, nil
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if s.begun {
+			time.AfterFunc(answerTime, s.requests.Done)
+		} else {
+			s.requests.Done()
+		}
+	}, nil
 }
+
+// answerTime is how long a stop waits after a request of Enter, whose answer is only sent once it has left.
+const answerTime = 100 * time.Millisecond
 
 // Hold keeps the node from handing over its leadership while it runs another node's request, until leave is called. After Begin it
 // holds nothing, and held is false.
