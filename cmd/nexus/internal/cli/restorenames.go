@@ -48,9 +48,6 @@ func (t *tenantImport) checkOrigin(ctx context.Context, o tenantOptions) error {
 	id := t.image.ClusterID()
 	service, named := t.image.Service()
 	current, removed := id == t.clusterID || t.isOfCell(cells), slices.Contains(cells.RemovedClusters, id)
-	if !current && t.isOfSister(cells) {
-		return nil
-	}
 	t.own = current || service == cells.Service && named || !named && (id == cells.Service || slices.Contains(cells.FormerClusters, id))
 	inDoubt := false
 	if !current && (t.own || !named) {
@@ -60,9 +57,11 @@ func (t *tenantImport) checkOrigin(ctx context.Context, o tenantOptions) error {
 		if err != nil && !unknown && !t.own && (o.replace || o.into != "") && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable {
 			return err
 		}
+		sister := t.own && (err == nil || unknown) && t.isOfSister(cells)
+		t.own = t.own && !sister
 		t.missing = t.own && !removed && !same && (err == nil || unknown)
 		t.own = t.own || same
-		inDoubt = removed && err != nil // its cluster may have gone on by itself, and given out the id again
+		inDoubt = sister || removed && err != nil // its cluster may have gone on by itself, and given out the id again
 	}
 	if !t.own && !inDoubt {
 		return nil
