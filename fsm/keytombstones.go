@@ -85,19 +85,28 @@ func RevocationOf(key *tenancy.KeyRecord) command.Revocation {
 	return command.Revocation{Key: tenancy.RouteOfKey(key.ID), Final: key.GraceUntilMs == 0, ExpiresAtMs: key.ExpiresAtMs}
 }
 
+func tombstoneQueueOf(key *tenancy.KeyRecord) byte {
+	if key.Temporary() || key.Narrowing.Parent != "" {
+		return shortLivedQueue
+	}
+	return lastingQueue
+}
+
 // addTombstone precedes the deletion of a key's record. It does nothing unless the key was revoked or rotated, and has not expired.
 func (b *keyBatch) addTombstone(id string) {
-	key, ok := b.state.keys.Get(id)
-	if !b.atLevel(command.LevelLastingRevocations) || !ok || key.RevokedAtMs == 0 || b.expired(key.ExpiresAtMs) {
+	if key, ok := b.state.keys.Get(id); ok && key.RevokedAtMs != 0 {
+		b.queueTombstone(tombstoneQueueOf(key), RevocationOf(key))
+	}
+}
+
+func (b *keyBatch) queueTombstone(queue byte, r command.Revocation) {
+	if !b.atLevel(command.LevelLastingRevocations) || b.expired(r.ExpiresAtMs) {
 		return
 	}
-	sys, t, queue := b.records.System(), tombstone{Revocation: RevocationOf(key)}, lastingQueue
+	sys, t := b.records.System(), tombstone{Revocation: r}
 	known, found, err := readTombstone(sys.System, tombstoneSuffix(t.Key))
 	if b.must(err); found && (known.Final || !t.Final) {
 		return
-	}
-	if key.Temporary() || key.Narrowing.Parent != "" {
-		queue = shortLivedQueue
 	}
 	ends, err := readQueueEnds(sys.System, queue)
 	b.must(err)

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -21,6 +22,15 @@ type Withdrawals struct {
 	statuses  []statusChange
 	userEnded map[string]int
 	noted     int
+	// laterKeys has the keys that were created or have arrived after the backup. An export may have them.
+	laterKeys map[string]laterKey
+}
+
+type laterKey struct {
+	tenant      tenancy.ID
+	expiresAtMs int64
+	queue       byte // of its tombstone
+	derived     bool
 }
 
 // statusChange is from the log, which has refused commands too.
@@ -50,14 +60,18 @@ type Rename struct {
 // Note adds the keys that a command revokes or rotates, and the tenant that it creates, renames, suspends, resumes or deletes.
 func (w *Withdrawals) Note(c Command) {
 	if w.noted++; w.userEnded == nil {
-		w.userEnded = map[string]int{}
+		w.userEnded, w.laterKeys = map[string]int{}, map[string]laterKey{}
 	}
 	switch c := c.(type) {
 	case *RevokeKey:
 		w.Keys = append(w.Keys, c.KeyID)
 	case *CreateKey:
-		if c.Rotation != nil {
+		if w.noteKey(&c.Record); c.Rotation != nil {
 			w.Keys = append(w.Keys, c.Rotation.KeyID)
+		}
+	case *AddArrivingRecords:
+		for i := range c.Keys {
+			w.noteKey(&c.Keys[i])
 		}
 	case *DeleteTenant:
 		w.Tenants, w.names = append(w.Tenants, c.Tenant), append(w.names, Rename{Tenant: c.Tenant})
@@ -87,6 +101,13 @@ func (w *Withdrawals) Note(c Command) {
 				w.Keys = append(w.Keys, row.KeyID)
 			}
 		}
+	}
+}
+
+func (w *Withdrawals) noteKey(key *tenancy.KeyRecord) {
+	w.laterKeys[key.ID] = laterKey{key.Tenant, key.ExpiresAtMs, tombstoneQueueOf(key), key.Narrowing.Parent != ""}
+	if key.RevokedAtMs != 0 {
+		w.Keys = append(w.Keys, key.ID)
 	}
 }
 
@@ -168,13 +189,23 @@ func (w *Withdrawals) Statuses(restored *Registry) map[tenancy.ID]tenancy.Accoun
 
 func byNumber(a, b tenancy.ID) int { return cmp.Compare(a.Number(), b.Number()) }
 
-// withdraw repeats the withdrawals in a fork. Those that concern later keys and tenants fail harmlessly.
+// withdraw repeats the withdrawals in a fork. Of later keys it stores what an import is checked against.
 func (b *clusterBatch) withdraw(w *Withdrawals) {
 	for _, id := range w.Keys {
-		b.keys.revoke(&RevokeKey{KeyID: id})
+		if b.keys.revoke(&RevokeKey{KeyID: id}).Err != nil {
+			key := w.laterKeys[id]
+			b.keys.queueTombstone(key.queue, command.Revocation{Key: tenancy.RouteOfKey(id), Final: true, ExpiresAtMs: key.expiresAtMs})
+		}
 	}
+	deleted := map[tenancy.ID]bool{}
 	for _, id := range w.Tenants {
 		b.tenants.delete(&DeleteTenant{Tenant: id})
+		deleted[id] = true
+	}
+	for _, id := range slices.Sorted(maps.Keys(w.laterKeys)) {
+		if key := w.laterKeys[id]; deleted[key.tenant] && !key.derived {
+			b.noteKeyOrigin(tenancy.RouteOfKey(id), true)
+		}
 	}
 	statuses := w.Statuses(b.committed.Registry())
 	for _, id := range slices.SortedFunc(maps.Keys(statuses), byNumber) {

@@ -68,3 +68,31 @@ func TestFork_KeepsTheLastSuspensionOrResumption(t *testing.T) {
 		}
 	}
 }
+
+func TestFork_RemembersTheEndOfKeysThatItsStateLacks(t *testing.T) {
+	r := newRig(t)
+	restored := r.tenant("restored")
+	late, deleted, arrived := tenancy.IDFromNumber(100), tenancy.IDFromNumber(101), tenancy.IDFromNumber(102)
+	revoked, live, ofDeleted, ofRestored := tenantKey(numberedKey(1), late), tenantKey(numberedKey(2), late), tenantKey(numberedKey(3), deleted), tenantKey(numberedKey(4), restored)
+	arrivedRevoked := tenantKey(numberedKey(5), arrived).Revoked(1)
+	var withdrawn Withdrawals
+	for _, c := range []Command{
+		&CreateKey{Record: revoked}, &CreateKey{Record: live}, &CreateKey{Record: ofDeleted}, &CreateKey{Record: ofRestored},
+		&AddArrivingRecords{Tenant: arrived, Keys: []tenancy.KeyRecord{arrivedRevoked}},
+		&RevokeKey{KeyID: revoked.ID}, &DeleteTenant{Tenant: deleted}, &DeleteTenant{Tenant: restored},
+	} {
+		withdrawn.Note(c)
+	}
+	if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: testCluster, Withdrawn: withdrawn}); err != nil {
+		t.Fatal(err)
+	}
+	for _, key := range []tenancy.KeyRecord{revoked, live, ofDeleted, ofRestored, arrivedRevoked} {
+		if want := key.ID == revoked.ID || key.ID == arrivedRevoked.ID; r.hasTombstone(key.ID) != want {
+			t.Errorf("key %s has a tombstone: %v, want %v", key.ID, !want, want)
+		}
+		retired, _, err := r.m.Directory().KeyOrigin(tenancy.RouteOfKey(key.ID))
+		if want := key.Tenant == deleted || key.Tenant == restored; err != nil || retired != want {
+			t.Errorf("key %s is known as a deleted tenant's: %v (%v), want %v", key.ID, retired, err, want)
+		}
+	}
+}
