@@ -43,21 +43,22 @@ func (b *cellBatch) setStatus(s *command.TenantStatus) {
 	b.records.System().Set(store.Directory, tenantKeyed(statusPrefix, s.Tenant), sysrecord.Encode(command.TenantStatusFields, s.Fields))
 }
 
-// stampStatus records the present status of a tenant. That of a lost tenant comes from a backup, and is not a change.
+// stampStatus records the present status of a tenant. That of a lost tenant comes from a backup, and is not a change. A single
+// cluster only keeps up the records that stampOperatorStatus has begun.
 func (b *cellBatch) stampStatus(id tenancy.ID, hubStatus tenancy.AccountStatus) {
-	if b.state.cells.Member() && b.state.cells.LostAt(id) == 0 {
-		b.stamp(id, hubStatus)
+	if b.state.cells.LostAt(id) == 0 && (b.state.cells.Member() || b.status(id).Status != "") {
+		b.stamp(id, hubStatus, 0)
 	}
 }
 
 // stampLostStatus records that an operator has set the status of a lost tenant during its import, even to the one that it had.
 func (b *cellBatch) stampLostStatus(account *tenancy.Account) {
 	if b.state.cells.Member() && b.state.cells.LostAt(account.ID) != 0 {
-		b.stamp(account.ID, b.hubStatus(account))
+		b.stamp(account.ID, b.hubStatus(account), 0)
 	}
 }
 
-func (b *cellBatch) stamp(id tenancy.ID, hubStatus tenancy.AccountStatus) {
+func (b *cellBatch) stamp(id tenancy.ID, hubStatus tenancy.AccountStatus, notBeforeMs int64) {
 	t, ok := b.state.tenants.Get(id.Number())
 	if !b.atLevel(command.LevelLastingRevocations) || !ok || !t.phase().Owns() {
 		return
@@ -65,16 +66,30 @@ func (b *cellBatch) stamp(id tenancy.ID, hubStatus tenancy.AccountStatus) {
 	before := b.status(id)
 	b.setStatus(&command.TenantStatus{
 		Tenant: id, Status: t.account.Status, HubStatus: hubStatus,
-		Epoch: max(t.residenceOrZero().Epoch, before.Epoch), RevisionMs: max(b.state.clock.time.RevisionMs, before.RevisionMs+1),
+		Epoch: max(t.residenceOrZero().Epoch, before.Epoch), RevisionMs: max(b.state.clock.time.RevisionMs, before.RevisionMs+1, notBeforeMs),
 	})
 	b.markUnpublished(id)
 }
 
-// stampOperatorStatus records an operator's suspension or resumption, unless it only repeats the latest one after a restore.
+// stampOperatorStatus records an operator's suspension or resumption, unless it only repeats the latest one after a restore. A single
+// cluster needs the record only after a restore, when it may be a home that does not know its cells yet.
 func (b *cellBatch) stampOperatorStatus(account *tenancy.Account) {
-	if latest := b.status(account.ID); latest.Status != account.Status || latest.ByHub() {
-		b.stampStatus(account.ID, b.hubStatus(account))
+	var restoredMs int64
+	if history := &b.state.cluster.history; b.term > history.Term { // a fork only repeats changes from the archive
+		restoredMs = int64(history.FirstEpoch)
 	}
+	latest := b.status(account.ID)
+	if (latest.Status != account.Status || latest.ByHub()) && b.state.cells.LostAt(account.ID) == 0 && (b.state.cells.Member() || restoredMs != 0) {
+		b.stamp(account.ID, b.hubStatus(account), restoredMs)
+	}
+}
+
+// changedSinceRestore reports whether a tenant of this cell has had a change of its status since the cell's restore, and news of
+// another cell is older than that restore. Its epoch is then that of the backup, and does not tell the order.
+func (b *cellBatch) changedSinceRestore(own, news *command.TenantStatus) bool {
+	t, ok := b.state.tenants.Get(own.Tenant.Number())
+	restoredMs := int64(b.state.cluster.history.FirstEpoch)
+	return ok && t.phase().Owns() && restoredMs != 0 && news.RevisionMs < restoredMs && restoredMs <= own.RevisionMs
 }
 
 func (b *cellBatch) hubStatus(account *tenancy.Account) tenancy.AccountStatus {
@@ -98,7 +113,7 @@ func (b *cellBatch) noteStatuses(c *command.NoteStatuses) Result {
 	for _, news := range c.Statuses {
 		p, err := readPlacement(b.records.System().System, news.Tenant)
 		b.must(err)
-		if before := b.status(news.Tenant); news.Status.Known() && news.After(&before) && !p.Deleted() {
+		if before := b.status(news.Tenant); news.Status.Known() && news.After(&before) && !p.Deleted() && !b.changedSinceRestore(&before, &news) {
 			b.setStatus(&news)
 			if b.state.cells.Unconfirmed && news.ByHub() {
 				b.suspendUser(news.Tenant)
@@ -129,7 +144,7 @@ func (b *cellBatch) suspendUser(id tenancy.ID) {
 
 // forgetStatus deletes the status of a deleted tenant.
 func (b *batchContext) forgetStatus(id tenancy.ID) {
-	if b.atLevel(command.LevelLastingRevocations) && b.state.cells.Member() {
+	if b.atLevel(command.LevelLastingRevocations) {
 		b.records.System().Delete(store.Directory, tenantKeyed(statusPrefix, id))
 	}
 }

@@ -155,7 +155,7 @@ func (a *Admin) becomeHome(ctx context.Context, r Report) error {
 	}
 	id := a.Machine.ClusterID()
 	_, err := a.propose(ctx, &fsm.SetCells{
-		Membership: &fsm.Membership{Service: cmp.Or(a.Machine.History().Root, id), Self: tenancy.HomeCell, Generation: a.home.generation()},
+		Membership: &fsm.Membership{Service: a.Machine.Service(), Self: tenancy.HomeCell, Generation: a.home.generation()},
 		Cells: []tenancy.Cell{{
 			ID: tenancy.HomeCell, Name: homeName, State: tenancy.CellOpen, ClusterID: id, Authority: a.Node.Identity().Authority(),
 			Addresses: r.Addresses, RemovedNodes: r.RemovedNodes,
@@ -264,7 +264,11 @@ func (h *home) enroll(ctx context.Context, from tenancy.CellID, app application)
 		return nil, errNoPlans("This cluster")
 	}
 	cursors := h.Machine.Hub().Cursors() // before the cell can get a user
-	if _, err := h.propose(ctx, &fsm.SetCells{Cells: []tenancy.Cell{cell}}); err != nil {
+	joined := &fsm.SetCells{Cells: []tenancy.Cell{cell}}
+	if _, known := h.cells().Cell(cell.ID); !known && !fresh {
+		h.awaitCell(joined, cell.Name)
+	}
+	if _, err := h.propose(ctx, joined); err != nil {
 		return nil, err
 	}
 	h.mu.Lock()

@@ -60,14 +60,20 @@ func (h *home) recall(ctx context.Context, from tenancy.CellID, records []tenanc
 			if other, err := cellNamed(cells, cell.Name); err == nil && !removed[other.ID] {
 				cell.Name = fmt.Sprintf("%.50s-%d", cell.Name, cell.ID)
 			}
-			c.Membership = new(cells.Membership)
-			c.Membership.Unconfirmed = true
-			h.Logger.Warn("the home has learnt of a cell that its backup lacks, and waits for it", "cell", cell.Name)
+			h.awaitCell(c, cell.Name)
 		}
 		c.Cells = append(c.Cells, cell)
 	}
 	_, err := h.propose(ctx, c)
 	return err
+}
+
+// awaitCell makes the command that adds a cell which the home's backup lacks also unconfirm the home: that cell may know of later
+// revocations and statuses of the home's own tenants.
+func (h *home) awaitCell(c *fsm.SetCells, name string) {
+	c.Membership = new(h.cells().Membership)
+	c.Membership.Unconfirmed = true
+	h.Logger.Warn("the home has learnt of a cell that its backup lacks, and waits for it", "cell", name)
 }
 
 // withoutRevived drops the records by which a restored home would undo a removal.

@@ -120,3 +120,37 @@ func TestRestore_IntoTheOriginalLeavesItsStatus(t *testing.T) {
 		s.wantNodes(key.Key, 0)
 	})
 }
+
+func TestRestore_OfAHomeFromBeforeItsFirstCellLearnsWhatEndedThere(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		home := s.cells[0]
+		cli, ids, keys := commandLine{s: s, via: home}, map[string]string{}, map[string]types.Key{}
+		want := map[string]refusal.Code{
+			"untouched": "", "revoked": refusal.InvalidToken, "suspended": refusal.TenantSuspended, "suspended-since": refusal.TenantSuspended, "resumed-since": "",
+		}
+		for name := range want {
+			tenant, key := s.tenantIn(home, name, "")
+			ids[name], keys[name] = tenant.ID, key
+		}
+		cli.run(0, "tenant", "suspend", "resumed-since")
+		earlier, east := home.copyOf(t), s.addCell("east")
+		for _, id := range ids {
+			s.move(id, east)
+		}
+		cli.run(0, "key", "revoke", keys["revoked"].KeyID)
+		cli.run(0, "tenant", "suspend", "suspended")
+		for _, id := range ids {
+			s.move(id, home)
+		}
+		home.recoverFrom(t, earlier)
+		cli.run(0, "tenant", "suspend", "suspended-since")
+		cli.run(0, "tenant", "resume", "resumed-since")
+		s.rejoin(east)
+		for name, code := range want {
+			for _, via := range s.cells {
+				expect(t, name+" through "+via.name, via.query(0, keys[name].Key, "RETURN 1"), code)
+			}
+		}
+	})
+}
