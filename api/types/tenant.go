@@ -43,6 +43,7 @@ type TenantList struct {
 	Tenants    []Tenant `json:"tenants" doc:"The tenants, in the order of their ids."`
 	OtherCells []string `json:"other_cells,omitempty" doc:"The cells whose tenants the list lacks. The header X-Nexus-Cell asks one."`
 	Next       string   `json:"next,omitempty" doc:"The value of after for the next page. Absent on the last one."`
+	Lost       string   `json:"lost,omitempty" doc:"With name: the id of the lost tenant that has the name."`
 }
 
 // Copy is the response to POST /admin/tenants/{id}/import: the contents of the target database so far.

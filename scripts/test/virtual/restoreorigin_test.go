@@ -154,3 +154,27 @@ func TestRestore_OfAHomeFromBeforeItsFirstCellLearnsWhatEndedThere(t *testing.T)
 		}
 	})
 }
+
+func TestRestore_StopsAtANameThatHasPassedBetweenLostTenants(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		first, key := s.tenantIn(home, "shop", "home")
+		second, _ := s.tenantIn(home, "store", "home")
+		backup := cli.save("backup", "create")
+		s.move(first.ID, east)
+		s.move(second.ID, east)
+		cli.run(0, "tenant", "set", "shop", "--name", "former")
+		cli.run(0, "tenant", "set", "store", "--name", "shop")
+		<-time.After(2 * time.Second)
+		east.recoverFrom(t, earlier)
+		s.tenantIn(home, "interim", "home")
+		for _, flags := range [][]string{nil, {"--into", "interim"}, {"--name", "look"}} {
+			_, notes := cli.run(refusal.ExitUsage, append([]string{"tenant", "import", backup, "--tenant", "shop"}, flags...)...)
+			if !strings.Contains(notes, "id:"+first.ID) || !strings.Contains(notes, "id:"+second.ID) {
+				t.Errorf("with %q, the message does not name both tenants: %s", flags, notes)
+			}
+		}
+		cli.run(0, "tenant", "import", backup, "--tenant", "id:"+first.ID)
+		s.wantNodes(key.Key, 0)
+	})
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"time"
 
@@ -66,11 +67,10 @@ func (t *tenantImport) checkOrigin(ctx context.Context, o tenantOptions) error {
 	if !t.own && !inDoubt {
 		return nil
 	}
-	someLost := slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.Lost > 0 })
-	if err := t.checkName(ctx, "--tenant", o.tenant, o, someLost); err != nil {
+	if err := t.checkName(ctx, "--tenant", o.tenant, o); err != nil {
 		return err
 	}
-	return t.checkName(ctx, "--into", o.into, o, someLost)
+	return t.checkName(ctx, "--into", o.into, o)
 }
 
 // isOfSister reports whether the image of another cluster is newer than the restore that made a single cluster. One of the two was
@@ -91,27 +91,30 @@ func isSameTenant(now types.Tenant, then *tenancy.Account) bool {
 	return now.ID == then.ID.String() && now.CreatedAt != nil && *now.CreatedAt == restore.Format(time.UnixMilli(then.CreatedAtMs))
 }
 
-// checkName refuses a name that means one tenant in the image and another one now. someLost says that the service has lost
-// tenants, which no lookup finds.
-func (t *tenantImport) checkName(ctx context.Context, flag, name string, o tenantOptions, someLost bool) error {
+// checkName refuses a name that means one tenant in the image and another one now.
+func (t *tenantImport) checkName(ctx context.Context, flag, name string, o tenantOptions) error {
 	then, had := t.image.Registry().AccountNamed(name)
 	if _, byID := explicitTenantID(name); byID || !had {
 		return nil
 	}
-	now, err := found(t.service.API().Admin().TenantByName(ctx, name))
+	now, err := t.holderOf(ctx, name)
 	switch {
 	case err != nil && !o.replace && o.into == "" && t.exitCode(client.Adapt(err)) == refusal.ExitUnavailable:
 		return nil // a copy touches no tenant, and is wanted most while its original's cell is down
 	case err != nil:
 		return fmt.Errorf("look up %q, which is %s in the backup (%s id:%[2]s needs no lookup): %[4]w", name, then.ID, flag, err)
-	case now != nil && now.ID != then.ID.String():
-		return usage("nothing was changed: %q is tenant %s in the backup, and tenant %s now; use %s id:%[2]s or %[4]s id:%[3]s", name, then.ID, now.ID, flag)
-	case now == nil && someLost && (o.replace || o.into != ""):
-		renamed, err := found(t.service.API().Admin().Tenant(ctx, then.ID.String()))
-		if err != nil || renamed == nil || renamed.Name == name {
-			return err
-		}
-		return usage("nothing was changed: %q is tenant %s in the backup, which is now named %q, and a lost tenant may have taken the name; use %s id:%[2]s, or the lost one's id from nexus doctor", name, then.ID, renamed.Name, flag)
+	case now != "" && now != then.ID.String():
+		return usage("nothing was changed: %q is tenant %s in the backup, and tenant %s now; use %s id:%[2]s or %[4]s id:%[3]s", name, then.ID, now, flag)
 	}
 	return nil
+}
+
+// holderOf returns the id of the tenant that has a name now, even a lost one; "" if there is none.
+func (t *tenantImport) holderOf(ctx context.Context, name string) (string, error) {
+	var list types.TenantList
+	err := t.service.Into(ctx, http.MethodGet, "/admin/tenants?name="+url.QueryEscape(name), nil, &list)
+	if at := slices.IndexFunc(list.Tenants, func(tenant types.Tenant) bool { return tenant.Name == name }); at >= 0 { // an earlier release lists all
+		return list.Tenants[at].ID, nil
+	}
+	return list.Lost, err
 }
