@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -122,6 +123,15 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 			waiting := l.waitsIn(second, fmt.Sprintf(follow, 2, 1))
 			first.mustCommit()
 			waiting.returns("")
+			second.mustCommit()
+		},
+		"two link the same nodes and then update one each": func(l locking) {
+			const link = "MATCH (a:Counter {id: 1}), (b:Counter {id: 2}) CREATE (a)-[:F]->(b)"
+			first, second := l.begin(link, ""), l.begin(link, "")
+			first.mustRun(raiseFirst, "[1]")
+			waiting := l.waitsIn(second, raiseSecond)
+			first.mustCommit()
+			waiting.returns("[1]")
 			second.mustCommit()
 		},
 		"a creation under the locks of both ends": func(l locking) {
@@ -263,6 +273,27 @@ func TestReadCommitted_MergesOfOneRelationshipTakeTurns(t *testing.T) {
 }
 
 // TestReadCommitted_StatementEndsBesideWriters has a slow statement whose keys other writers keep changing.
+func TestReadCommitted_DiscardedRunsCostNoRunningTime(t *testing.T) {
+	atReadCommitted(t, map[string]func(locking){"ann": func(l locking) {
+		const run = 900 * time.Millisecond
+		h := l.hold(query.TxSpec{})
+		for i := range int(tx.MaxBusy/run) - 1 {
+			l.single(fmt.Sprintf("CREATE (:Job {id: %d})", i), "")
+			lock := fmt.Sprintf("MATCH (j:Job {id: %d}) SET j.taken = true", i)
+			holder := l.begin(lock, "")
+			slow := l.starts(func() (*answer, error) {
+				return h.run(fmt.Sprintf("%s WITH j CALL apoc.util.sleep(%d)", lock, run.Milliseconds()))
+			})
+			<-time.After(run / 2)
+			holder.mustCommit()
+			if <-slow.done; slow.err != nil {
+				l.Fatalf("statement %d: %v", i, slow.err)
+			}
+		}
+		h.mustCommit()
+	}})
+}
+
 func TestReadCommitted_StatementEndsBesideWriters(t *testing.T) {
 	const run = 100 * time.Millisecond
 	tests := map[string]func(locking){}

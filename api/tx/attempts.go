@@ -50,6 +50,7 @@ func (t *Transaction) repeat(ctx context.Context, r repeater, q *cypher.Query, o
 			break
 		}
 		*a = attempt{ctx: ctx, repeater: r, sink: sink, began: time.Now()}
+		busy := t.busy
 		summary, err = t.write(ctx, q, opts, a, a.check)
 		if !a.checked && errors.As(err, new(*cypher.Error)) {
 			a.failed = true
@@ -61,6 +62,7 @@ func (t *Transaction) repeat(ctx context.Context, r repeater, q *cypher.Query, o
 			return summary, nil
 		}
 		if a.verdict == errAgain {
+			t.busy = busy // other writers have caused this run; the statement's own time limit bounds it
 			err = r.beforeRepeat(ctx, a)
 		} else if a.verdict != nil {
 			err = a.verdict

@@ -4,11 +4,15 @@ import "slices"
 
 // A commit waits for the nodes whose relationships it changes, and keeps its own locks meanwhile. Two transactions that each update one
 // end of a new relationship, as in CREATE (a)-[:FOLLOWS]->(b) SET a.n = a.n + 1 and its mirror, would then deadlock. So a statement that
-// takes a lock which excludes others also probes the ends that it changes: it waits until nobody else has locked them, but does not take
-// them. The second transaction then waits while it has nothing, and the first one commits.
+// takes a lock which excludes others also probes the ends that it and the statements before it have changed: it waits until nobody else has
+// locked them, but does not take them. The second transaction then waits before it has locked a node, and the first one commits.
 
 // probeBit turns the key of a node into a probe. No id is that high.
 const probeBit = Key(1) << 60
+
+// probedLocks bounds the earlier locks of a transaction among which a statement looks for ends, so that a long transaction does not take
+// quadratic time. An end that is left out can only cause a deadlock at the commit.
+const probedLocks = 256
 
 func isProbe(key Key) bool { return key&^(probeBit-1) == probeBit }
 
@@ -29,9 +33,11 @@ func (t *Table) addProbes(o *Owner) {
 	if !o.strict || o.sharing || !slices.ContainsFunc(o.wanted, excludesOthers) {
 		return
 	}
-	for _, key := range o.wanted {
-		if node, isEnd := key.End(); isEnd {
-			o.wanted = append(o.wanted, node|probeBit)
+	for _, keys := range [...][]Key{o.wanted, o.held[max(0, o.kept-probedLocks):o.kept]} {
+		for _, key := range keys {
+			if node, isEnd := key.End(); isEnd {
+				o.wanted = append(o.wanted, node|probeBit)
+			}
 		}
 	}
 }
