@@ -317,20 +317,24 @@ func TestLocks_SingleStatementsWaitOutsideTheLane(t *testing.T) {
 }
 
 func TestLocks_WaitersLeaveTheirPlaces(t *testing.T) {
-	withLocks(t, apitest.Options{QueriesAtOnce: 2}, map[string]func(locking){"ann": func(l locking) {
-		l.at = l.leader
+	test := func(l locking) {
 		defer l.within(lock.DefaultWait / 2)()
 		holder := l.begin(raiseFirst, "[1]")
 		var all []*pending
 		for range 4 {
 			all = append(all, l.waitsAlone(query.Request{Query: "MATCH (c:Counter {id: 1}) SET c.n = c.n + 1"}))
 		}
+		l.single("RETURN 1", "[1]")
 		holder.mustRun(raiseSecond, "[1]")
 		holder.mustCommit()
 		for _, waiting := range all {
 			waiting.returns("")
 		}
 		l.single(counters, "[5][1]")
+	}
+	withLocks(t, apitest.Options{QueriesAtOnce: 2}, map[string]func(locking){"at a follower": test, "at the leader": func(l locking) {
+		l.at = l.leader
+		test(l)
 	}})
 }
 

@@ -196,9 +196,9 @@ func TestStop_EndsAnIdleTransactionWhoseStatementWaitsForPull(t *testing.T) {
 }
 
 func TestStop_KeepsTheRowsOfAnAppliedWriteBeyondTheGrace(t *testing.T) {
-	onRoutes(t, []route{atLeader}, func(w *routed, _ route) {
+	onRoutes(t, []route{atLeader, atFollower}, func(w *routed, _ route) {
 		c := w.login()
-		c.run(increment + " WITH c UNWIND range(1, 90000) AS i RETURN i")
+		c.run(increment + " WITH c UNWIND range(1, 9000) AS i RETURN i, apoc.text.repeat('x', 1000)")
 		c.expect("SUCCESS")
 		w.terminate(w.subject)
 		<-time.After(8 * time.Second)

@@ -124,11 +124,10 @@ func (e *Engine) forwardBatches(ctx context.Context, r *statement.Run, id fsm.Re
 	if err != nil {
 		return Summary{}, fmt.Errorf("encode a forwarded write: %w", err)
 	}
-	defer r.Running.Set(running.Waiting)
-	r.Running.Set(running.Elsewhere)
-	ctx, giveUp := withResponseGrace(ctx)
-	defer giveUp()
+	defer awaitLeader(r.Running)()
 	guarded := &relay.GuardedSink{Sink: sink}
+	ctx, giveUp := e.withResponseGrace(ctx, guarded)
+	defer giveUp()
 	ctx, release := relay.WhileTermLasts(ctx, e.machine, term, guarded.Abandon)
 	defer release()
 	end, err := forward.Do(ctx, e.node, node, MethodCypher, request, guarded)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/forward"
+	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/relay"
@@ -133,8 +134,7 @@ func (e *Engine) forwardWrite(ctx context.Context, r *statement.Run, id fsm.Requ
 	watch := e.machine.Watches().AddForwarded(id, term)
 	defer watch.Cancel()
 	guarded := &relay.GuardedSink{Sink: sink}
-	defer r.Running.Set(running.Waiting)
-	r.Running.Set(running.Elsewhere)
+	defer awaitLeader(r.Running)()
 	end, err := e.sendWrite(ctx, node, request, watch, guarded)
 	var failure *forward.Failure
 	switch {
@@ -156,10 +156,24 @@ func (e *Engine) forwardWrite(ctx context.Context, r *statement.Run, id fsm.Requ
 	return e.deliverOutcome(r, outcome, sink)
 }
 
+// slowWrite is the time after which a forwarded write is taken to wait for locks.
+const slowWrite = 100 * time.Millisecond
+
+// awaitLeader marks a query whose write the leader runs, until answered is called.
+func awaitLeader(q *running.Query) (answered func()) {
+	q.Set(running.Elsewhere)
+	slow := time.AfterFunc(slowWrite, q.BlockElsewhere)
+	return func() {
+		slow.Stop()
+		q.Set(running.Waiting)
+		q.Unblock()
+	}
+}
+
 // sendWrite sends a write to the leader and receives the response. It gives up if the leader stays silent although the watch has
 // learned the outcome, so that a hung leader cannot delay the result.
 func (e *Engine) sendWrite(ctx context.Context, node string, request []byte, watch *fsm.Watch, guarded *relay.GuardedSink) ([]byte, error) {
-	ctx, giveUp := withResponseGrace(ctx)
+	ctx, giveUp := e.withResponseGrace(ctx, guarded)
 	defer giveUp()
 	timer := time.AfterFunc(relay.ResponseGrace/4, func() { // most responses arrive sooner, and need no goroutine
 		relay.AfterOutcome(ctx, watch, func() {
@@ -173,15 +187,20 @@ func (e *Engine) sendWrite(ctx context.Context, node string, request []byte, wat
 }
 
 // withResponseGrace returns a context that ends relay.ResponseGrace after the deadline of ctx, or at once if ctx is cancelled.
-// The leader has the same deadline, and its response at that deadline says more than a local timeout.
-func withResponseGrace(ctx context.Context) (context.Context, context.CancelFunc) {
+// The leader has the same deadline, and its response at that deadline says more than a local timeout. A response that has begun also
+// outlasts the grace period of a stop, since its write is applied.
+func (e *Engine) withResponseGrace(ctx context.Context, response *relay.GuardedSink) (context.Context, context.CancelFunc) {
 	longer, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
-		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-			time.AfterFunc(relay.ResponseGrace, cancel) // harmless if the call has returned by then
-			return
+		cancelSoon := func() { time.AfterFunc(relay.ResponseGrace, cancel) } // harmless if the call has returned by then
+		switch {
+		case errors.Is(ctx.Err(), context.DeadlineExceeded):
+			cancelSoon()
+		case errors.Is(context.Cause(ctx), stopping.Err) && response.Started():
+			context.AfterFunc(e.stopping.Patience(), cancelSoon)
+		default:
+			cancel()
 		}
-		cancel()
 	})
 	return longer, func() {
 		stop()

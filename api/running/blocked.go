@@ -9,6 +9,12 @@ const (
 	maxBlocked          = 16 << 10
 )
 
+// These take their place for queries that wait for another node, and leave most of the exchanges with that node to the others.
+const (
+	maxElsewherePerTenant = 1024
+	maxElsewhere          = 2048
+)
+
 // Number returns the number that identifies the query on this node.
 func (q *Query) Number() uint64 { return q.number }
 
@@ -23,11 +29,27 @@ func (q *Query) Block(o *lock.Owner, bytes int64) error {
 	q.blocked.Store(o)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if q.slotReleased = q.tenant.blocked < maxBlockedPerTenant && t.blocked < maxBlocked; q.slotReleased {
+	q.releaseSlot(maxBlockedPerTenant, maxBlocked)
+	return nil
+}
+
+// BlockElsewhere releases the slot of a query that another node takes long to answer, since it may wait for locks there. Any goroutine
+// may call it. It does nothing unless the state is Elsewhere, so Unblock must follow the end of that state.
+func (q *Query) BlockElsewhere() {
+	q.table.mu.Lock()
+	defer q.table.mu.Unlock()
+	if q.State() == Elsewhere && !q.slotReleased {
+		q.releaseSlot(maxElsewherePerTenant, maxElsewhere)
+	}
+}
+
+// releaseSlot releases the query's slot, unless that many queries have done so. The caller holds mu.
+func (q *Query) releaseSlot(perTenant, total int) {
+	t := q.table
+	if q.slotReleased = q.tenant.blocked < perTenant && t.blocked < total; q.slotReleased {
 		t.countBlocked(q.tenant, 1)
 		t.promote()
 	}
-	return nil
 }
 
 // Unblock reverses Block. The query regains a slot immediately, even if none is free, because it now holds locks that
