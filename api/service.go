@@ -188,7 +188,7 @@ func (s *Service) openParts(c Config) (err error) {
 	})
 	if c.Control != nil {
 		s.control, err = control.New(control.Config{
-			Settings: *c.Control, Machine: c.Machine, Node: c.Node, Placer: s.cells.Placer, Logger: c.Logger,
+			Settings: *c.Control, Machine: c.Machine, Node: c.Node, Placer: s.cells.Placer, Screen: s.cells.Placer.ScreenKeys, Logger: c.Logger,
 			Command: tenants.WithSettings(s.leader.Command, c.TenantSettings, c.Machine, c.Logger),
 		})
 		if err != nil {

@@ -77,14 +77,18 @@ func (d Directory) Facts(id tenancy.ID) (facts PlacementFacts, err error) {
 // the home knows only of its own tombstones.
 func (d Directory) Revocation(key tenancy.Route) (revoked, final bool, err error) {
 	err = d.read(func(sys store.System) error {
-		if revoked, final, err = readRevocation(sys, key); err != nil || final {
-			return err
-		}
-		t, found, err := readTombstone(sys, tombstoneSuffix(key))
-		revoked, final = revoked || found, t.Final
+		revoked, final, err = readAnyRevocation(sys, key)
 		return err
 	})
 	return revoked, final, err
+}
+
+func readAnyRevocation(sys store.System, key tenancy.Route) (revoked, final bool, err error) {
+	if revoked, final, err = readRevocation(sys, key); err != nil || final {
+		return revoked, final, err
+	}
+	t, found, err := readTombstone(sys, tombstoneSuffix(key))
+	return revoked || found, t.Final, err
 }
 
 // setFacts stores the facts of a publication that the directory has accepted.

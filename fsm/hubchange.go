@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"strings"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -199,6 +200,11 @@ func (b *hubBatch) applyKey(row *hivehub.KeyRow, out *HubOutcome) {
 			return
 		}
 		record = *found
+	} else if next.RevokedAtMs == 0 && b.atLevel(command.LevelLastingRevocations) { // the hub does not know of an operator's revocation
+		revoked, _, err := readAnyRevocation(b.records.System().System, tenancy.RouteOfKey(row.KeyID))
+		if b.must(err); revoked {
+			next.RevokedAtMs = max(1, b.state.clock.logTimeMs)
+		}
 	}
 	record = tenancy.KeyRecord{
 		AuthVersion: record.AuthVersion + 1, GraceUntilMs: record.GraceUntilMs, ID: next.KeyID, Kind: next.Kind, Name: next.Name,

@@ -60,6 +60,8 @@ type Config struct {
 	Command func(ctx context.Context, make func(fsm.Header) fsm.Command) (fsm.Result, error)
 	// Placer finds the cells of users; nil if all are this cluster's.
 	Placer hivehub.Placer
+	// Screen may correct a change before it is proposed; nil for none. After its error, the rest of the change is still proposed.
+	Screen func(context.Context, *hivehub.Change) error
 	Logger *slog.Logger
 }
 
@@ -161,7 +163,10 @@ func (p *Plane) Close() {
 }
 
 // Propose implements hivehub.Proposer.
-func (p *Plane) Propose(ctx context.Context, change hivehub.Change) error {
+func (p *Plane) Propose(ctx context.Context, change hivehub.Change) (withheld error) {
+	if p.config.Screen != nil {
+		withheld = p.config.Screen(ctx, &change)
+	}
 	result, err := p.config.Command(ctx, func(h fsm.Header) fsm.Command { return &fsm.HubChange{Header: h, Change: change} })
 	if err != nil {
 		return err
@@ -169,7 +174,7 @@ func (p *Plane) Propose(ctx context.Context, change hivehub.Change) error {
 	if out, ok := result.Value.(*fsm.HubOutcome); ok && out.Refused > 0 {
 		p.logger.Error("rows from the hub were rejected, keeping the previous state", "rows", out.Refused)
 	}
-	return nil
+	return withheld
 }
 
 // Lead runs the reconciler or the poller until the context ends, which must happen when this node's term ends.

@@ -105,7 +105,10 @@ func (a *Admin) rereadHub(ctx context.Context, id tenancy.ID) error {
 	if _, err := a.propose(ctx, &fsm.SetCells{Cursors: &hivehub.Cursors{}}); err != nil {
 		return err
 	}
-	return hub.PullNow(ctx)
+	if err := hub.PullNow(ctx); err != nil {
+		return refusal.New(refusal.NotReady, "HiveHub must answer before tenant %s is served, since it may have revoked keys meanwhile", id).Because(err)
+	}
+	return nil
 }
 
 // publishDeleted frees the name and the user of a tenant in the directory.
