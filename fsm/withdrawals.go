@@ -17,11 +17,11 @@ type Withdrawals struct {
 	Tenants []tenancy.ID
 
 	names []Rename // in the order of the log. A new tenant has no id, and a deleted one no name
-	// statuses has the operator's suspensions and resumptions, and userEnded HiveHub's last suspension or deletion of each user. Both
-	// count positions in noted commands.
-	statuses  []statusChange
-	userEnded map[string]int
-	noted     int
+	// statuses has the operator's suspensions and resumptions, and userEnded HiveHub's last suspension or deletion of each user.
+	// userActive has its first report after that of the user as active. All count positions in noted commands.
+	statuses              []statusChange
+	userEnded, userActive map[string]int
+	noted                 int
 	// laterKeys has the keys that were created or have arrived after the backup. An export may have them.
 	laterKeys map[string]laterKey
 }
@@ -60,7 +60,7 @@ type Rename struct {
 // Note adds the keys that a command revokes or rotates, and the tenant that it creates, renames, suspends, resumes or deletes.
 func (w *Withdrawals) Note(c Command) {
 	if w.noted++; w.userEnded == nil {
-		w.userEnded, w.laterKeys = map[string]int{}, map[string]laterKey{}
+		w.userEnded, w.userActive, w.laterKeys = map[string]int{}, map[string]int{}, map[string]laterKey{}
 	}
 	switch c := c.(type) {
 	case *RevokeKey:
@@ -94,6 +94,9 @@ func (w *Withdrawals) Note(c Command) {
 		for _, row := range c.Change.Users {
 			if row.Status == tenancy.StatusSuspended || row.Status == tenancy.StatusDeleted {
 				w.userEnded[row.UserID] = w.noted
+				delete(w.userActive, row.UserID)
+			} else if row.Status == tenancy.StatusActive && w.userActive[row.UserID] == 0 {
+				w.userActive[row.UserID] = w.noted
 			}
 		}
 		for _, row := range c.Change.Keys {
@@ -169,19 +172,30 @@ func (w *Withdrawals) followNames(restored *Registry) (list []Rename, outcomes [
 // Statuses returns the operator's last suspension or resumption of the tenants of a restored state. Of commands that may have been
 // refused, only suspensions count. If HiveHub has had the last word, it has it again when its changes are read.
 func (w *Withdrawals) Statuses(restored *Registry) map[tenancy.ID]tenancy.AccountStatus {
+	statuses := map[tenancy.ID]tenancy.AccountStatus{}
+	for id, change := range w.lastChanges(restored) {
+		if _, exists := restored.Account(id); exists {
+			statuses[id] = change.status
+		}
+	}
+	return statuses
+}
+
+// lastChanges is Statuses, with the tenants that the state lacks.
+func (w *Withdrawals) lastChanges(restored *Registry) map[tenancy.ID]statusChange {
 	_, outcomes := w.followNames(restored)
-	last := map[tenancy.ID]tenancy.AccountStatus{}
+	last := map[tenancy.ID]statusChange{}
 	for _, change := range w.statuses {
 		result := nameGranted
 		if change.rename >= 0 {
 			result = outcomes[change.rename]
 		}
 		account, exists := restored.Account(change.tenant)
-		if !exists || change.position < w.userEnded[account.UserID] || result == nameRefused {
+		if exists && change.position < w.userEnded[account.UserID] || result == nameRefused {
 			continue
 		}
 		if change.status == tenancy.StatusSuspended || result == nameGranted && !change.resets {
-			last[change.tenant] = change.status
+			last[change.tenant] = change
 		}
 	}
 	return last
@@ -207,9 +221,11 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 			b.noteKeyOrigin(tenancy.RouteOfKey(id), true)
 		}
 	}
-	statuses := w.Statuses(b.committed.Registry())
-	for _, id := range slices.SortedFunc(maps.Keys(statuses), byNumber) {
-		b.tenants.change(&ChangeTenant{Tenant: id, Status: new(statuses[id])})
+	changes := w.lastChanges(b.committed.Registry())
+	for _, id := range slices.SortedFunc(maps.Keys(changes), byNumber) {
+		if !deleted[id] {
+			b.repeatStatus(w, changes[id])
+		}
 	}
 	renames := w.Renames(b.committed.Registry())
 	for _, r := range renames { // first all give up their names, since they may have swapped them
@@ -217,5 +233,18 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 	}
 	for _, r := range renames {
 		b.tenants.change(&ChangeTenant{Tenant: r.Tenant, Name: &r.Name})
+	}
+}
+
+// repeatStatus repeats an operator's last change of a status, or stores it for the import of a tenant that the state lacks.
+func (b *clusterBatch) repeatStatus(w *Withdrawals, change statusChange) {
+	b.tenants.change(&ChangeTenant{Tenant: change.tenant, Status: &change.status})
+	t, exists := b.tenants.find(change.tenant)
+	switch {
+	case !b.atLevel(command.LevelLastingRevocations):
+	case !exists && b.cells.status(change.tenant).Status == "": // any cell's own record is later
+		b.cells.setStatus(&command.TenantStatus{Tenant: change.tenant, Status: change.status})
+	case exists && w.userActive[t.account.UserID] != 0 && w.userActive[t.account.UserID] < change.position:
+		b.cells.stamp(change.tenant, tenancy.StatusActive, 0) // so the hub's resumption, which is read again, does not undo it
 	}
 }

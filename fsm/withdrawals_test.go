@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -94,5 +95,34 @@ func TestFork_RemembersTheEndOfKeysThatItsStateLacks(t *testing.T) {
 		if want := key.Tenant == deleted || key.Tenant == restored; err != nil || retired != want {
 			t.Errorf("key %s is known as a deleted tenant's: %v (%v), want %v", key.ID, retired, err, want)
 		}
+	}
+}
+
+func TestFork_TheHubUndoesNothingThatAnOperatorDidLater(t *testing.T) {
+	r := newRig(t)
+	suspended, resumed := userRow("ann", 1, tenancy.StatusSuspended), hivehub.Change{Users: []hivehub.UserRow{userRow("ann", 2, tenancy.StatusActive)}, Keys: []hivehub.KeyRow{keyRow(1, "ann")}}
+	r.hub(hivehub.Change{Users: []hivehub.UserRow{suspended}})
+	ann, _ := r.account("ann")
+	late := tenancy.IDFromNumber(100)
+	var withdrawn Withdrawals
+	for _, c := range []Command{
+		&HubChange{Change: resumed}, &RevokeKey{KeyID: resumed.Keys[0].KeyID},
+		&ChangeTenant{Tenant: ann.ID, Status: new(tenancy.StatusSuspended)}, &ChangeTenant{Tenant: late, Status: new(tenancy.StatusSuspended)},
+	} {
+		withdrawn.Note(c)
+	}
+	if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: testCluster, Withdrawn: withdrawn}); err != nil {
+		t.Fatal(err)
+	}
+	r.log, r.term = append(r.log, nil), r.term+1 // the fork's entry
+	r.hub(resumed)
+	if ann, _ = r.account("ann"); ann.Status != tenancy.StatusSuspended {
+		t.Errorf("the tenant is %s", ann.Status)
+	}
+	if key, _ := r.m.Registry().Key(resumed.Keys[0].KeyID); key.RevokedAtMs == 0 {
+		t.Error("the revoked key works again")
+	}
+	if last, err := r.m.Directory().Status(late); last.Status != tenancy.StatusSuspended {
+		t.Errorf("the last status of a later tenant is %q (%v)", last.Status, err)
 	}
 }

@@ -214,3 +214,28 @@ func (c *call) force() (bool, error) {
 	force, err := c.boolQuery("force")
 	return force, cmp.Or(err, c.noBody())
 }
+
+// recallTenant is GET /admin/restore/tenants.
+func (h cellHandlers) recallTenant(c *call) error {
+	name, badName := c.query("named")
+	text, badID := c.query("id")
+	if err := cmp.Or(c.noBody(), badName, badID); err != nil {
+		return err
+	}
+	id, err := tenancy.ParseID(text)
+	if (name == "") == (text == "") || text != "" && err != nil {
+		return refusal.New(refusal.BadRequest, `Give either "named", or as "id" that of a tenant, such as t7`)
+	}
+	last, err := h.cells.Recall(c.context, c.principal, cells.Name{Account: name, Tenant: id})
+	if err != nil {
+		return err
+	}
+	var known types.KnownTenant
+	if !last.Tenant.IsZero() {
+		known.ID = last.Tenant.String()
+	}
+	if !last.ByHub() {
+		known.Status = string(last.Status)
+	}
+	return c.answer(http.StatusOK, known)
+}

@@ -157,6 +157,8 @@ func samples(w *world, method, path string) (sample, bool) {
 	case "GET /admin/tenants/:id/restores", "POST /admin/tenants/:id/restores", "POST /admin/tenants/:id/restores/:restore/import",
 		"POST /admin/tenants/:id/restores/:restore/swap", "DELETE /admin/tenants/:id/restores/:restore":
 		return restoreSample(w, method, path), true
+	case "GET /admin/restore/tenants":
+		return sample{path + "?id=" + w.tenantB, "", 200, func(w *world, a answer) { wantIn(w, a, `"id":"`+w.tenantB+`"`) }}, true
 	case "GET /admin/cells": // the cluster stays a single one; package scripts/test/virtual has cells
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"cells":[]`) }}, true
 	case "GET /admin/moves":

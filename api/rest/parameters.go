@@ -51,6 +51,8 @@ func parameterDescriptions() map[string]string {
 		"listAuditRecords limit":    auditLimitDescription,
 		"listAllAuditRecords limit": auditLimitDescription,
 		"revokeKey force":           "`true` also revokes the last key that can create others.",
+		"recallTenant named":        "The name of a tenant.",
+		"recallTenant id":           "The id of a tenant, in place of `named`.",
 		"adoptKey own":              "`true` says that the key comes from a backup of this service, and gives a new one if any deleted tenant had it.",
 		"getTenant deleted":         "`true` also finds a deleted tenant, as long as its cell has the record.",
 		"adoptKey returning":        "`true` says that the key comes back from another service, and keeps it even if a deleted tenant of this one had it.",

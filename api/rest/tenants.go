@@ -63,10 +63,6 @@ func (h tenantHandlers) list(c *call) error {
 	list := types.TenantList{Tenants: rows}
 	if name == "" {
 		list.OtherCells = h.router.Others()
-	} else if len(rows) == 0 {
-		if list.Lost, err = h.router.LostTenantNamed(c.context, name); err != nil {
-			return err
-		}
 	}
 	if more {
 		list.Next = rows[len(rows)-1].ID

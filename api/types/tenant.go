@@ -43,7 +43,12 @@ type TenantList struct {
 	Tenants    []Tenant `json:"tenants" doc:"The tenants, in the order of their ids."`
 	OtherCells []string `json:"other_cells,omitempty" doc:"The cells whose tenants the list lacks. The header X-Nexus-Cell asks one."`
 	Next       string   `json:"next,omitempty" doc:"The value of after for the next page. Absent on the last one."`
-	Lost       string   `json:"lost,omitempty" doc:"With name: the id of the lost tenant that has the name."`
+}
+
+// KnownTenant is what a service knows of a tenant without asking its cell. The tenant may be lost, or gone with its cell or in a restore.
+type KnownTenant struct {
+	ID     string `json:"id,omitempty" doc:"Absent if no tenant has the name."`
+	Status string `json:"status,omitempty" doc:"The result of its last suspension or resumption. Absent if none is known, or if HiveHub has suspended its user."`
 }
 
 // Copy is the response to POST /admin/tenants/{id}/import: the contents of the target database so far.

@@ -88,21 +88,6 @@ func (r *Router) findNew(ctx context.Context, name Name, request *Request, homeE
 	return r.cache.put(name, at), err
 }
 
-// LostTenantNamed returns the id of the tenant that this cell has lost under a name, or "". Only the directory has its name.
-func (r *Router) LostTenantNamed(ctx context.Context, name string) (string, error) {
-	cells := r.cells()
-	if _, lost := cells.Lost(1); lost == 0 {
-		return "", nil
-	}
-	at, err := r.ask(ctx, Name{Account: name})
-	if err != nil {
-		return "", errNoHome(err)
-	} else if cells.LostAt(at.Tenant) == 0 {
-		return "", nil
-	}
-	return at.Tenant.String(), nil
-}
-
 func errNoHome(cause error) error {
 	return refusal.New(refusal.NotReady, "This cell does not know the caller or the tenant, and the home cell cannot be asked").Because(cause)
 }

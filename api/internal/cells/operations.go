@@ -6,6 +6,7 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -84,6 +85,37 @@ func (o *Operations) List(ctx context.Context, p tenancy.Principal) (Overview, e
 		}
 	}
 	return overview, nil
+}
+
+// Recall returns the last known status of a tenant, without asking its cell. For a name it returns only the tenant, or zero.
+func (o *Operations) Recall(ctx context.Context, p tenancy.Principal, name Name) (last command.TenantStatus, err error) {
+	registry, err := o.gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	if err != nil {
+		return last, err
+	}
+	member := registry.Cells().Member()
+	if name.Account == "" {
+		last, err = o.admin.Machine.Directory().Status(name.Tenant)
+		var records []placement
+		if err == nil && member {
+			records, err = placements.call(ctx, o.admin.links, tenancy.HomeCell, []tenancy.ID{name.Tenant})
+		}
+		if len(records) == 1 && (records[0].Status.After(&last) || last.Status == "") {
+			last = records[0].Status
+		}
+		last.Tenant = name.Tenant
+	} else if account, found := registry.AccountNamed(name.Account); found && registry.CheckOwned(account.ID) == nil {
+		last.Tenant = account.ID
+	} else if member {
+		var found []tenancy.Location
+		if found, err = locate.call(ctx, o.admin.links, tenancy.HomeCell, []Name{name}); len(found) == 1 {
+			last.Tenant = found[0].Tenant
+		}
+	}
+	if err != nil {
+		return last, o.admin.Explainer.Explain(err)
+	}
+	return last, nil
 }
 
 // allowNewCell refuses a key that could not read tenants' data otherwise: cells trust each other with all of it.

@@ -178,3 +178,16 @@ func TestRestore_StopsAtANameThatHasPassedBetweenLostTenants(t *testing.T) {
 		s.wantNodes(key.Key, 0)
 	})
 }
+
+func TestRestore_ChecksANameWhileItsCellIsDown(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		s.tenantIn(home, "shop", "home")
+		s.tenantIn(home, "store", "east")
+		backup := cli.save("backup", "create")
+		cli.run(0, "tenant", "set", "shop", "--name", "former")
+		cli.run(0, "tenant", "set", "store", "--name", "shop")
+		east.Links.Isolate(east.Nodes[0].Name)
+		cli.run(refusal.ExitUsage, "backup", "restore", backup, "--tenant", "shop", "--name", "yesterday")
+	})
+}

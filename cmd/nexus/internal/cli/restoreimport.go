@@ -15,7 +15,6 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -241,28 +240,4 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 	t.printer().Note("tenant %s (%s) holds what %s held at %s; the digests of its databases are equal", to.ID, to.Name, t.account.ID, restore.Format(t.image.Time))
 	return t.printValue(map[string]any{"id": to.ID, "name": to.Name, "time": restore.Format(t.image.Time), "databases": databases, "keys": keys},
 		"keys", []string{"tenant_id", "key_id", "name", "key"})
-}
-
-// copyStatus suspends the tenant if it was suspended in the image. Unless it is a copy, a later change in the archive holds, and the
-// original keeps its own status. The result ends the loss of a lost tenant.
-func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenantOptions) (serve types.Resolution, err error) {
-	serve.Action = types.ResolveServe
-	status := t.account.Status
-	if later, changed := t.image.Withdrawn.Statuses(t.image.Registry())[t.account.ID]; changed && !t.isCopy(to, o) {
-		status = later
-	}
-	if t.lost && status == tenancy.StatusSuspended { // its cell would take a suspension for the operator's newest
-		cell, err := t.cluster.InCell(to.Cell).API().Cluster().Status(ctx)
-		if serve.Suspended = cell.FeatureLevel >= command.LevelLastingRevocations; err != nil || serve.Suspended {
-			return serve, err
-		}
-	}
-	switch admin := t.cluster.API().Admin(); {
-	case !t.lost && isSameTenant(to, &t.account):
-	case status == tenancy.StatusSuspended:
-		_, err = admin.SuspendTenant(ctx, to.ID)
-	case status != t.account.Status && o.into == "" && !t.lost: // the new tenant has the status of the image
-		_, err = admin.ResumeTenant(ctx, to.ID)
-	}
-	return serve, err
 }

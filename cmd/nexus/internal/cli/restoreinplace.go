@@ -26,6 +26,10 @@ func (t *tenantImport) replace(ctx context.Context, o tenantOptions) error {
 	if err != nil {
 		return err
 	}
+	status, err := t.inheritedStatus(ctx, to, o)
+	if err != nil {
+		return err
+	}
 	from := sourceOf(t.image.Machine, t.account.ID)
 	request := types.RestoreRequest{AsOf: t.image.Time.UTC().Format(time.RFC3339Nano), IgnoreLimits: o.swap.ignoreLimits}
 	if o.database != "" {
@@ -44,6 +48,11 @@ func (t *tenantImport) replace(ctx context.Context, o tenantOptions) error {
 	replaced, err := t.swapIn(ctx, t.cluster, to.ID, id, o.swap)
 	if err != nil {
 		return err
+	}
+	if status == tenancy.StatusSuspended {
+		if _, err := t.cluster.API().Admin().SuspendTenant(ctx, to.ID); err != nil {
+			return &partlyDone{fmt.Sprintf("tenant %s was replaced, but is not suspended as %s was: %v", to.ID, t.account.ID, err)}
+		}
 	}
 	what := fmt.Sprintf("tenant %s (%s)", to.ID, to.Name)
 	if o.database != "" {

@@ -67,10 +67,10 @@ func (t *tenantImport) checkOrigin(ctx context.Context, o tenantOptions) error {
 	if !t.own && !inDoubt {
 		return nil
 	}
-	if err := t.checkName(ctx, "--tenant", o.tenant, o); err != nil {
+	if err := t.checkName(ctx, "--tenant", o.tenant); err != nil {
 		return err
 	}
-	return t.checkName(ctx, "--into", o.into, o)
+	return t.checkName(ctx, "--into", o.into)
 }
 
 // isOfSister reports whether the image of another cluster is newer than the restore that made a single cluster. One of the two was
@@ -92,15 +92,13 @@ func isSameTenant(now types.Tenant, then *tenancy.Account) bool {
 }
 
 // checkName refuses a name that means one tenant in the image and another one now.
-func (t *tenantImport) checkName(ctx context.Context, flag, name string, o tenantOptions) error {
+func (t *tenantImport) checkName(ctx context.Context, flag, name string) error {
 	then, had := t.image.Registry().AccountNamed(name)
 	if _, byID := explicitTenantID(name); byID || !had {
 		return nil
 	}
 	now, err := t.holderOf(ctx, name)
 	switch {
-	case err != nil && !o.replace && o.into == "" && t.exitCode(client.Adapt(err)) == refusal.ExitUnavailable:
-		return nil // a copy touches no tenant, and is wanted most while its original's cell is down
 	case err != nil:
 		return fmt.Errorf("look up %q, which is %s in the backup (%s id:%[2]s needs no lookup): %[4]w", name, then.ID, flag, err)
 	case now != "" && now != then.ID.String():
@@ -109,12 +107,24 @@ func (t *tenantImport) checkName(ctx context.Context, flag, name string, o tenan
 	return nil
 }
 
-// holderOf returns the id of the tenant that has a name now, even a lost one; "" if there is none.
+// holderOf returns the id of the tenant that has a name now, even if it is lost or its cell is down; "" if there is none.
 func (t *tenantImport) holderOf(ctx context.Context, name string) (string, error) {
-	var list types.TenantList
-	err := t.service.Into(ctx, http.MethodGet, "/admin/tenants?name="+url.QueryEscape(name), nil, &list)
-	if at := slices.IndexFunc(list.Tenants, func(tenant types.Tenant) bool { return tenant.Name == name }); at >= 0 { // an earlier release lists all
-		return list.Tenants[at].ID, nil
+	known, answered, err := t.recall(ctx, "named", name)
+	if answered || err != nil {
+		return known.ID, err
 	}
-	return list.Lost, err
+	tenant, err := found(t.service.API().Admin().TenantByName(ctx, name))
+	if tenant == nil {
+		return "", err
+	}
+	return tenant.ID, nil
+}
+
+// recall asks what the service knows of a tenant. A node of release 0.22.0 or earlier does not answer that.
+func (t *tenantImport) recall(ctx context.Context, parameter, value string) (known types.KnownTenant, answered bool, err error) {
+	err = t.service.Into(ctx, http.MethodGet, "/admin/restore/tenants?"+parameter+"="+url.QueryEscape(value), nil, &known)
+	if hasCode(err, refusal.NotFound) || hasCode(err, refusal.MethodNotAllowed) {
+		return known, false, nil
+	}
+	return known, err == nil, err
 }

@@ -1,0 +1,93 @@
+package virtual
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+)
+
+// HiveHub knows nothing of what an operator does to its keys and tenants, and offers them again after every restore.
+
+func TestRestore_AKeyOfTheHubStaysRevoked(t *testing.T) {
+	for name, lose := range map[string]func(s *service, ann *customer, revoke func()){
+		"its cell is restored": func(s *service, _ *customer, revoke func()) {
+			earlier := s.cells[1].copyOf(s.t)
+			revoke()
+			s.cells[1].recoverFrom(s.t, earlier)
+		},
+		"the home is restored": func(s *service, ann *customer, revoke func()) {
+			home := s.cells[0]
+			s.move(ann.tenant, home)
+			earlier := home.copyOf(s.t)
+			s.move(ann.tenant, s.cells[1])
+			revoke()
+			s.move(ann.tenant, home)
+			home.recoverFrom(s.t, earlier)
+		},
+		"its cell is given up": func(s *service, _ *customer, revoke func()) {
+			revoke()
+			s.giveUp(s.cells[1])
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withCells(t, func(t *testing.T, s *service, home, east *cell) {
+				ann := s.registerIn(east, "ann")
+				var id, leaked string
+				lose(s, ann, func() {
+					id, leaked = s.hub.Key(ann.token, "")
+					<-time.After(3 * time.Second)
+					s.operate(home, http.MethodPost, "/admin/keys/"+id+"/revoke", nil).into(t, new(types.Key))
+					<-time.After(3 * time.Second)
+				})
+				<-time.After(untilSilent)
+				for _, via := range s.cells {
+					via.must(t, ann.key, "RETURN 1")
+					<-time.After(3 * time.Second)
+					expect(t, "the revoked key through "+via.name, via.query(0, leaked, "RETURN 1"), refusal.InvalidToken)
+				}
+			})
+		})
+	}
+}
+
+// registerIn is register for a user whose tenant is in a cell.
+func (s *service) registerIn(c *cell, name string) *customer {
+	u := s.register(name, "pro")
+	if s.settle(u.tenant) != c {
+		s.move(u.tenant, c)
+	}
+	return u
+}
+
+// giveUp removes the last cell by force.
+func (s *service) giveUp(c *cell) {
+	c.Links.Isolate(c.Nodes[0].Name)
+	<-time.After(untilSilent)
+	s.says(s.cells[0], "DELETE /admin/cells/"+c.name+"?force=true", "", `^204`)
+	s.cells = s.cells[:len(s.cells)-1]
+}
+
+func TestRestore_AUsersNewTenantTakesTheLastStatusOfTheLostOne(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		suspended, replaced, resumed := s.registerIn(east, "suspended"), s.registerIn(east, "replaced"), s.registerIn(east, "resumed")
+		cli.run(0, "tenant", "suspend", resumed.tenant)
+		backup := commandLine{s: s, via: east}.save("backup", "create")
+		cli.run(0, "tenant", "resume", resumed.tenant)
+		cli.run(0, "tenant", "suspend", suspended.tenant)
+		cli.run(0, "tenant", "suspend", replaced.tenant)
+		s.giveUp(east)
+		for u, want := range map[*customer]refusal.Code{suspended: refusal.TenantSuspended, replaced: refusal.TenantSuspended, resumed: ""} {
+			home.must(t, u.key, "RETURN 1")
+			arguments := []string{"tenant", "import", backup, "--tenant", "id:" + u.tenant, "--into", home.Nodes[0].Machine.Registry().TenantOfUser(u.id).String()}
+			if u == replaced {
+				arguments = append(arguments, "--replace")
+			}
+			cli.run(0, arguments...)
+			expect(t, "a query of "+u.tenant, home.query(0, u.key, "RETURN 1"), want)
+		}
+	})
+}
