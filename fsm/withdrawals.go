@@ -173,9 +173,10 @@ func (w *Withdrawals) followNames(restored *Registry) (list []Rename, outcomes [
 // refused, only suspensions count. If HiveHub has had the last word, it has it again when its changes are read.
 func (w *Withdrawals) Statuses(restored *Registry) map[tenancy.ID]tenancy.AccountStatus {
 	statuses := map[tenancy.ID]tenancy.AccountStatus{}
-	for id, change := range w.lastChanges(restored) {
+	changes := w.lastChanges(restored)
+	for _, id := range slices.SortedFunc(maps.Keys(changes), byNumber) {
 		if _, exists := restored.Account(id); exists {
-			statuses[id] = change.status
+			statuses[id] = changes[id].status
 		}
 	}
 	return statuses
