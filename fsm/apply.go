@@ -189,6 +189,9 @@ func (b *batch) applyCommand(c Command) Result {
 		return b.cells.noteDirectory(c)
 	case *command.ReassignKey:
 		return b.keys.reassign(c, &b.directory)
+	case *command.AddTombstone:
+		b.keys.queueTombstone(lastingQueue, command.Revocation{Key: c.Key, Final: true})
+		return Result{}
 	case *command.NoteStatuses:
 		return b.cells.noteStatuses(c)
 	case *MoveTenant:

@@ -58,7 +58,8 @@ func (b *cellBatch) stampLostStatus(account *tenancy.Account) {
 	}
 }
 
-func (b *cellBatch) stamp(id tenancy.ID, hubStatus tenancy.AccountStatus, notBeforeMs int64) {
+// stamp records a status. A history's first epoch is also the time of its beginning, so leastEpoch bounds the revision too.
+func (b *cellBatch) stamp(id tenancy.ID, hubStatus tenancy.AccountStatus, leastEpoch uint64) {
 	t, ok := b.state.tenants.Get(id.Number())
 	if !b.atLevel(command.LevelLastingRevocations) || !ok || !t.phase().Owns() {
 		return
@@ -66,30 +67,23 @@ func (b *cellBatch) stamp(id tenancy.ID, hubStatus tenancy.AccountStatus, notBef
 	before := b.status(id)
 	b.setStatus(&command.TenantStatus{
 		Tenant: id, Status: t.account.Status, HubStatus: hubStatus,
-		Epoch: max(t.residenceOrZero().Epoch, before.Epoch), RevisionMs: max(b.state.clock.time.RevisionMs, before.RevisionMs+1, notBeforeMs),
+		Epoch: max(t.residenceOrZero().Epoch, before.Epoch, leastEpoch), RevisionMs: max(b.state.clock.time.RevisionMs, before.RevisionMs+1, int64(leastEpoch)),
 	})
 	b.markUnpublished(id)
 }
 
-// stampOperatorStatus records an operator's suspension or resumption, unless it only repeats the latest one after a restore. A single
-// cluster needs the record only after a restore, when it may be a home that does not know its cells yet.
+// stampOperatorStatus records an operator's suspension or resumption, unless it only repeats the latest one after a restore. A restored
+// home may serve before it knows all cells, so its record has an epoch above those of the lost history. A single cluster needs the
+// record only then: it may be such a home.
 func (b *cellBatch) stampOperatorStatus(account *tenancy.Account) {
-	var restoredMs int64
-	if history := &b.state.cluster.history; b.term > history.Term { // a fork only repeats changes from the archive
-		restoredMs = int64(history.FirstEpoch)
+	var restored uint64
+	if history := &b.state.cluster.history; b.term > history.Term && b.state.cells.Self <= tenancy.HomeCell { // a fork only repeats changes from the archive
+		restored = history.FirstEpoch
 	}
 	latest := b.status(account.ID)
-	if (latest.Status != account.Status || latest.ByHub()) && b.state.cells.LostAt(account.ID) == 0 && (b.state.cells.Member() || restoredMs != 0) {
-		b.stamp(account.ID, b.hubStatus(account), restoredMs)
+	if (latest.Status != account.Status || latest.ByHub()) && b.state.cells.LostAt(account.ID) == 0 && (b.state.cells.Member() || restored != 0) {
+		b.stamp(account.ID, b.hubStatus(account), restored)
 	}
-}
-
-// changedSinceRestore reports whether a tenant of this cell has had a change of its status since the cell's restore, and news of
-// another cell is older than that restore. Its epoch is then that of the backup, and does not tell the order.
-func (b *cellBatch) changedSinceRestore(own, news *command.TenantStatus) bool {
-	t, ok := b.state.tenants.Get(own.Tenant.Number())
-	restoredMs := int64(b.state.cluster.history.FirstEpoch)
-	return ok && t.phase().Owns() && restoredMs != 0 && news.RevisionMs < restoredMs && restoredMs <= own.RevisionMs
 }
 
 func (b *cellBatch) hubStatus(account *tenancy.Account) tenancy.AccountStatus {
@@ -113,7 +107,7 @@ func (b *cellBatch) noteStatuses(c *command.NoteStatuses) Result {
 	for _, news := range c.Statuses {
 		p, err := readPlacement(b.records.System().System, news.Tenant)
 		b.must(err)
-		if before := b.status(news.Tenant); news.Status.Known() && news.After(&before) && !p.Deleted() && !b.changedSinceRestore(&before, &news) {
+		if before := b.status(news.Tenant); news.Status.Known() && news.After(&before) && !p.Deleted() {
 			b.setStatus(&news)
 			if b.state.cells.Unconfirmed && news.ByHub() {
 				b.suspendUser(news.Tenant)
@@ -142,9 +136,9 @@ func (b *cellBatch) suspendUser(id tenancy.ID) {
 	b.hub.storeCursors()
 }
 
-// forgetStatus deletes the status of a deleted tenant.
+// forgetStatus deletes the status of a deleted tenant. The home keeps it beside the tenant's record, for an import in its place.
 func (b *batchContext) forgetStatus(id tenancy.ID) {
-	if b.atLevel(command.LevelLastingRevocations) {
+	if b.atLevel(command.LevelLastingRevocations) && b.state.cells.Self != tenancy.HomeCell {
 		b.records.System().Delete(store.Directory, tenantKeyed(statusPrefix, id))
 	}
 }

@@ -76,7 +76,8 @@ const (
 	LevelGuardedSwaps = 23
 	// LevelKeyOrigins lets a service remember the keys of deleted tenants and its cells' former cluster ids, and an import give a new key for one that is taken.
 	LevelKeyOrigins = 23
-	// LevelLastingRevocations keeps tombstones of revoked keys and the last change of each tenant's status, and adds NoteStatuses.
+	// LevelLastingRevocations keeps tombstones of revoked keys and the last change of each tenant's status, and adds NoteStatuses and
+	// AddTombstone.
 	LevelLastingRevocations = 23
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.

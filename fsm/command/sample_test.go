@@ -103,6 +103,7 @@ func samples() []struct {
 		{"set-database-limit", &SetDatabaseLimit{Header: h, MaxBytes: 5 << 30}},
 		{"expect-backups", &ExpectBackups{Header: h, Expected: true}},
 		{"reassign-key", &ReassignKey{Header: h, KeyID: "k1", To: tenancy.IDFromNumber(7)}},
+		{"add-tombstone", &AddTombstone{Header: h, Key: tenancy.RouteOfKey("k1")}},
 		{"note-statuses", &NoteStatuses{Header: h, Statuses: []TenantStatus{
 			{Tenant: tenancy.IDFromNumber(7), Status: tenancy.StatusSuspended, HubStatus: tenancy.StatusActive, Epoch: 3, RevisionMs: 1_700_000_000_000},
 		}}},

@@ -56,6 +56,7 @@ const (
 	kindGuardedSwap           kind = 48
 	kindNoteStatuses          kind = 49
 	kindReassignKey           kind = 50
+	kindAddTombstone          kind = 51
 )
 
 // row holds the properties of one kind of command.
@@ -118,6 +119,7 @@ var table = [...]row{
 	kindExpectBackups:         {make: func() Command { return &ExpectBackups{} }, level: LevelExpectBackups},
 	kindGuardedSwap:           {make: func() Command { return &SwapRestore{Guard: &SwapGuard{}} }, level: LevelGuardedSwaps, administrative: true},
 	kindReassignKey:           {make: func() Command { return &ReassignKey{} }, level: LevelKeyOrigins},
+	kindAddTombstone:          {make: func() Command { return &AddTombstone{} }, level: LevelLastingRevocations},
 	kindNoteStatuses:          {make: func() Command { return &NoteStatuses{} }, level: LevelLastingRevocations},
 }
 

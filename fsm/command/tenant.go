@@ -232,3 +232,12 @@ func (c *ReassignKey) fields(f *fields.Codec) {
 	fields.Text(f, &c.KeyID, MaxTextBytes)
 	TenantNumber(f, &c.To)
 }
+
+// AddTombstone remembers that a key is revoked of which the cluster has no record, since it has lost the key's tenant.
+type AddTombstone struct {
+	Header
+	Key tenancy.Route
+}
+
+func (*AddTombstone) kind() kind               { return kindAddTombstone }
+func (c *AddTombstone) fields(f *fields.Codec) { f.Fixed(c.Key[:]) }

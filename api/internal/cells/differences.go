@@ -11,7 +11,7 @@ import (
 // differences is what a comparison with the directory finds about the tenants that stay in this cell. They are settled together,
 // after the copies that must go have freed their names.
 type differences struct {
-	// renames and statuses are those of a restored cell. Any other cell is right about its tenants, and only reports namesakes.
+	// renames are those of a restored cell. Any other cell is right about its names, and only reports namesakes.
 	renames   []fsm.Rename
 	statuses  []command.TenantStatus
 	namesakes [][2]tenancy.ID
@@ -48,12 +48,12 @@ func (m *member) settleDifferences(ctx context.Context, d *differences) error {
 		if err := m.restoreRoutes(ctx); err != nil {
 			return err
 		}
-		if err := m.repeatRevocations(ctx); err != nil {
-			return err
-		}
-		if err := m.takeStatuses(ctx, d.statuses); err != nil {
-			return err
-		}
+	}
+	if err := m.repeatRevocations(ctx); err != nil {
+		return err
+	}
+	if err := m.takeStatuses(ctx, d.statuses); err != nil {
+		return err
 	}
 	if len(d.outdated) == 0 {
 		return nil

@@ -29,6 +29,8 @@ type Report struct {
 	Revision   uint64
 	Operators  [sha256.Size]byte
 	Generation string
+	// OwnKeys are its operator keys that work, and that the home lacks.
+	OwnKeys []backedKey `msgpack:",omitempty"`
 	// OAuth has the settings by which tokens are accepted; "" from an earlier release.
 	OAuth string
 	// Lost and Diverged have up to namedTenants ids.
@@ -64,6 +66,8 @@ type news struct {
 	PlanRevision uint64
 	Level        uint32                // 0 from an earlier release
 	Update       packed[*fsm.SetCells] // nil if the cell has everything
+	// Ended has the positions of the report's own keys that another cell has revoked or rotated.
+	Ended []int `msgpack:",omitempty"`
 }
 
 var (
@@ -137,6 +141,9 @@ func (h *home) serveHeartbeat(ctx context.Context, from tenancy.CellID, r Report
 	if from == tenancy.HomeCell {
 		n.Unconfirmed = slices.ContainsFunc(h.statuses(), func(s Status) bool { return s.Report == nil || s.Report.Generation != n.Generation })
 		return n, nil
+	}
+	if n.Ended, err = endedAmong(h.Machine, r.OwnKeys); err != nil {
+		return n, err
 	}
 	revision := r.Revision
 	if r.Generation != n.Generation {

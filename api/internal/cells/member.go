@@ -107,6 +107,10 @@ func (m *member) sync(ctx context.Context) (news, error) {
 	report.Unnamed, report.Namesakes = registry.UnnamedTenants(namedTenants), *m.namesakes.Load()
 	report.ActiveUsers, report.Disagreement = m.activeUsers(), *cmp.Or(m.unreconciled.Load(), m.unshared.Load(), m.planFault.Load(), new(""))
 	m.reportMoves(&report)
+	own := m.ownKeys()
+	for i := range own {
+		report.OwnKeys = append(report.OwnKeys, backedKeyOf(&own[i]))
+	}
 	n, err := heartbeat.call(ctx, m.links, tenancy.HomeCell, report)
 	if err == nil {
 		m.homeLevel.Store(n.Level)
@@ -114,6 +118,11 @@ func (m *member) sync(ctx context.Context) (news, error) {
 	}
 	if err == nil && n.Update != nil {
 		err = m.applyNews(ctx, n)
+	}
+	for _, i := range n.Ended {
+		if err == nil {
+			_, err = m.propose(ctx, &fsm.RevokeKey{KeyID: own[i].ID})
+		}
 	}
 	if err == nil && !m.cells().Removed() {
 		_ = m.shareEndedKeys(ctx) // the next report has the error, and tries again

@@ -64,6 +64,17 @@ func (m *member) shareEndedKeys(ctx context.Context) (err error) {
 	return m.sendKeys(ctx, ended...)
 }
 
+// ownKeys returns the operator keys that work here, and that the home lacks. Other cells have them too if a restore of the home has
+// lost them. The caller holds syncing.
+func (m *member) ownKeys() []tenancy.KeyRecord {
+	if m.homeKeys == nil { // this is the home, or the first report
+		return nil
+	}
+	return slices.DeleteFunc(m.Machine.Registry().KeysOf(tenancy.ID{}), func(key tenancy.KeyRecord) bool {
+		return !key.Live(m.Node.NowMs()) || m.isHomeKey(key.ID)
+	})
+}
+
 // followsHome reports whether the cluster gets its operator keys from another one.
 func (m *member) followsHome() bool {
 	cells := m.cells()

@@ -121,6 +121,9 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 			return err
 		}
 	}
+	if err := m.reportLoss(ctx, id, p); err != nil {
+		return err
+	}
 	holding, owned := m.Machine.Holding(id)
 	c := copyState{self: cells.Self, revisionMs: m.revisionMs(), revived: cells.Unconfirmed && owned}
 	c.Residence, _ = registry.Residence(id)
@@ -172,6 +175,18 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 		return err
 	}
 	return cmp.Or(err, m.discardUnwritten(ctx, id))
+}
+
+// reportLoss gives the location of a lost tenant to a restored home that has never heard of it, so that its import finds this cell.
+func (m *member) reportLoss(ctx context.Context, id tenancy.ID, p placement) error {
+	at := tenancy.Location{Tenant: id, Cell: m.cells().Self, Epoch: m.cells().LostAt(id)}
+	if at.Epoch == 0 || p.At.Cell != 0 {
+		return nil
+	}
+	if found, err := locate.call(ctx, m.links, tenancy.HomeCell, []Name{{Tenant: id}}); err != nil || found[0].Cell != 0 { // one of the home's first tenants
+		return err
+	}
+	return m.links.publish(ctx, &fsm.PublishTenants{Publications: []fsm.Publication{{Location: at}}, NextTenant: id.Number() + 1})
 }
 
 // askTarget returns a tenant's location after a move that this cell may have decided, and the home has not heard of.

@@ -30,12 +30,17 @@ func (k backedKey) ended(machine *fsm.Machine) (bool, error) {
 	return revoked && (final || !k.Rotated), err
 }
 
-func (d *directory) revoked(_ context.Context, from tenancy.CellID, keys []backedKey) (ended []int, err error) {
+func (d *directory) revoked(_ context.Context, from tenancy.CellID, keys []backedKey) ([]int, error) {
 	if err := d.checkFor(from, 0); err != nil {
 		return nil, err
 	}
+	return endedAmong(d.machine, keys)
+}
+
+// endedAmong returns the positions of the keys that a cluster knows to have ended.
+func endedAmong(machine *fsm.Machine, keys []backedKey) (ended []int, err error) {
 	for i, key := range keys {
-		if yes, err := key.ended(d.machine); err != nil {
+		if yes, err := key.ended(machine); err != nil {
 			return nil, err
 		} else if yes {
 			ended = append(ended, i)
@@ -65,8 +70,8 @@ func (m *member) endedSince(ctx context.Context, keys []tenancy.KeyRecord) (ende
 	return ended, nil
 }
 
-// repeatRevocations revokes the keys of operators and of restored tenants that have ended since the backup. A key that was rotated
-// gets no grace period, as its successor is lost.
+// repeatRevocations revokes the keys of operators and tenants that have ended since this cell's backup, or at a restored home that
+// did not know this cell. A key that was rotated gets no grace period, as its successor is lost.
 func (m *member) repeatRevocations(ctx context.Context) error {
 	registry := m.Machine.Registry()
 	ended, err := m.endedSince(ctx, slices.DeleteFunc(registry.Keys(), func(key tenancy.KeyRecord) bool {
@@ -93,7 +98,7 @@ func (p *Placer) EndedSince(ctx context.Context, key tenancy.KeyRecord) (bool, e
 }
 
 // RevokeLostKey revokes a key of a tenant that this cell has lost, so that its import does not bring the key back. The cell has no
-// record of the key, so only the home stores that. It returns the tenant, or zero for any other key, and runs on the leader.
+// record of the key, so it keeps a tombstone. It returns the tenant, or zero for any other key, and runs on the leader.
 func (p *Placer) RevokeLostKey(ctx context.Context, id string) (tenancy.ID, error) {
 	cells := p.cells()
 	if _, lost := cells.Lost(1); lost == 0 {
@@ -102,6 +107,11 @@ func (p *Placer) RevokeLostKey(ctx context.Context, id string) (tenancy.ID, erro
 	found, err := locate.call(ctx, p.links, tenancy.HomeCell, []Name{{Key: id}})
 	if err != nil || len(found) != 1 || cells.LostAt(found[0].Tenant) == 0 {
 		return tenancy.ID{}, err
+	}
+	if p.Machine.FeatureLevel() >= command.LevelLastingRevocations {
+		if _, err := p.propose(ctx, &command.AddTombstone{Key: tenancy.RouteOfKey(id)}); err != nil {
+			return tenancy.ID{}, err
+		}
 	}
 	if err := p.member.sendRevocations(ctx, []command.Revocation{{Key: tenancy.RouteOfKey(id), Final: true}}); err != nil {
 		return tenancy.ID{}, err

@@ -46,11 +46,25 @@ func (m *member) compareStatus(id tenancy.ID, home *command.TenantStatus, found 
 		}
 	case m.cells().Unconfirmed && home.Status != "":
 		found.statuses = append(found.statuses, *home)
+	case home.After(&own) && m.missedByRestoredHome(id, home):
+		if own.RevisionMs > home.RevisionMs { // both have served the tenant, and only their clocks order the changes
+			own.Epoch, home = home.Epoch, &own
+			found.outdated = append(found.outdated, id)
+		}
+		found.statuses = append(found.statuses, *home)
 	}
 	return nil
 }
 
-// takeStatuses gives tenants from a backup their latest statuses.
+// missedByRestoredHome reports whether a restored home has set the status of a tenant that this cell has served all along. Only that
+// gives a status a higher epoch than the owner's.
+func (m *member) missedByRestoredHome(id tenancy.ID, home *command.TenantStatus) bool {
+	registry := m.Machine.Registry()
+	residence, _ := registry.Residence(id)
+	return m.Machine.FeatureLevel() >= command.LevelLastingRevocations && residence.Phase.Owns() && registry.Cells().LostAt(id) == 0 && home.Epoch > residence.Epoch
+}
+
+// takeStatuses gives tenants their latest statuses.
 func (m *member) takeStatuses(ctx context.Context, latest []command.TenantStatus) error {
 	for some := range slices.Chunk(latest, command.MaxPlacements) {
 		if m.Machine.FeatureLevel() >= command.LevelLastingRevocations { // first, so that the changes below get no stamps of their own
@@ -65,7 +79,7 @@ func (m *member) takeStatuses(ctx context.Context, latest []command.TenantStatus
 			if err := m.amend(ctx, status.Tenant, &fsm.ChangeTenant{Tenant: status.Tenant, Status: &status.Status}); err != nil {
 				return err
 			}
-			m.Logger.Warn("a restored tenant was suspended or resumed since the backup", "tenant", status.Tenant, "status", status.Status)
+			m.Logger.Warn("a tenant takes the later status that the home knows", "tenant", status.Tenant, "status", status.Status)
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
@@ -84,6 +85,7 @@ func restoreLost(w *world, r restoration, t *tenant, newest facts) bool {
 		return b.kind == "full" && slices.Contains(b.copyable(w), t) && then.ID == t.ID && then.Status == model.Active && len(then.Possible) == 0
 	})
 	if at >= 0 {
+		newest.ended = slices.Concat(newest.ended, revokeLostKey(w, r, t, w.backups[at].accounts[t].Keys))
 		w.must(w.backups[at].restoreCommand("--tenant", t.argument())...)
 		then := w.backups[at].accounts[t]
 		then.Keys = filter(then.Keys, func(k model.Key) bool { return k.Parent == "" }) // their parents derive new ones
@@ -92,4 +94,16 @@ func restoreLost(w *world, r restoration, t *tenant, newest facts) bool {
 		compare(w, "lost", t, w.hosts()...)
 	}
 	return at >= 0
+}
+
+// revokeLostKey revokes a spare key that a lost tenant has in a backup, unless the home was restored too. It returns the keys that the
+// import must leave out.
+func revokeLostKey(w *world, r restoration, t *tenant, backedUp model.Keys) model.Keys {
+	spare := filter(lasting(t.Keys), func(k model.Key) bool { return !k.FromHub && k.Parent == "" && slices.Contains(backedUp, k) })
+	if r.home != nil || len(spare) < 2 || w.level < command.LevelLastingRevocations {
+		return nil
+	}
+	w.must("key", "revoke", spare[1].ID)
+	t.Keys = t.Keys.Ending(spare[1].Name, time.Now(), time.Now())
+	return filter(t.Keys, func(k model.Key) bool { return k.Name == spare[1].Name })
 }

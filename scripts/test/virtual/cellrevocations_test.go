@@ -219,3 +219,88 @@ func TestCells_ACellFindsAHomeWithOtherNodes(t *testing.T) {
 		expect(t, "a tenant of the home", east.query(0, key.Key, "RETURN 1"), "")
 	})
 }
+
+// A restored home has lost one of its operator keys, which two cells still have.
+func TestCells_AnOperatorKeyThatTheHomeLacksEndsInAllCells(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		west := s.addCell("west")
+		earlier := home.copyOf(t)
+		revoked, kept := s.operatorKey(home), s.operatorKey(home)
+		time.Sleep(untilSilent)
+		home.recoverFrom(t, earlier)
+		time.Sleep(untilSilent)
+		s.post(east, "/admin/keys/"+revoked.KeyID+"/revoke", nil)
+		time.Sleep(untilSilent)
+		expect(t, "the revoked key", west.send(0, revoked.Key, http.MethodGet, "/admin/keys", nil), refusal.InvalidToken)
+		expect(t, "the other key", west.send(0, kept.Key, http.MethodGet, "/admin/keys", nil), "")
+	})
+}
+
+func TestCells_ALostTenantAndItsRevocationsOutlastTheHome(t *testing.T) {
+	for _, homeKnows := range []bool{false, true} {
+		withCells(t, func(t *testing.T, s *service, home, east *cell) {
+			oldHome, oldEast, cli := home.copyOf(t), east.copyOf(t), commandLine{s: s, via: home}
+			shop, revoked := s.tenantIn(home, "shop", "east")
+			var kept types.Key
+			s.operate(home, "POST", "/admin/keys", map[string]string{"tenant_id": shop.ID, "name": "kept"}).into(t, &kept)
+			east.must(t, kept.Key, "CREATE ()")
+			export := cli.save("tenant", "export", "shop")
+			if homeKnows {
+				oldHome = home.copyOf(t)
+			}
+			east.recoverFrom(t, oldEast)
+			cli.run(0, "key", "revoke", revoked.KeyID)
+			home.recoverFrom(t, oldHome)
+			time.Sleep(untilSilent)
+			cli.run(0, "tenant", "import", export)
+			s.wantNodes(kept.Key, 1)
+			expect(t, "the revoked key", east.query(0, revoked.Key, "RETURN 1"), refusal.InvalidToken)
+			if _, lost := east.Leader(t).Machine.Registry().Cells().Lost(1); lost != 0 {
+				t.Errorf("the tenant is still lost")
+			}
+		})
+	}
+}
+
+// The home serves its outdated copies until it learns of the cell that has the tenants.
+func TestCells_AJoiningCellTakesWhatEndedAtTheRestoredHome(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		home := s.cells[0]
+		cli, ids, keys := commandLine{s: s, via: home}, map[string]string{}, map[string]types.Key{}
+		want := map[string]refusal.Code{
+			"untouched": "", "revoked": refusal.InvalidToken, "written": refusal.InvalidToken, "suspended": refusal.TenantSuspended, "resumed": "", "resumed-last": "",
+		}
+		for name := range want {
+			tenant, key := s.tenantIn(home, name, "")
+			ids[name], keys[name] = tenant.ID, key
+		}
+		cli.run(0, "tenant", "suspend", "resumed")
+		earlier, east := home.copyOf(t), s.addCell("east")
+		for _, id := range ids {
+			s.move(id, east)
+		}
+		cli.run(0, "tenant", "suspend", "resumed-last")
+		home.recoverFrom(t, earlier)
+		home.must(t, keys["written"].Key, "CREATE ()")
+		for _, name := range []string{"revoked", "written"} {
+			cli.run(0, "key", "revoke", keys[name].KeyID)
+		}
+		cli.run(0, "tenant", "suspend", "suspended")
+		cli.run(0, "tenant", "resume", "resumed")
+		cli.run(0, "tenant", "suspend", "resumed-last")
+		time.Sleep(time.Minute)
+		s.post(east, "/admin/tenants/"+ids["resumed-last"]+"/resume", nil)
+		earlier = east.copyOf(t)
+		s.rejoin(east)
+		for range 2 {
+			time.Sleep(untilSilent)
+			for name, code := range want {
+				for _, via := range s.cells {
+					expect(t, name+" through "+via.name, via.query(0, keys[name].Key, "RETURN 1"), code)
+				}
+			}
+			east.recoverFrom(t, earlier)
+		}
+	})
+}
