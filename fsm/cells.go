@@ -178,9 +178,28 @@ func (b *cellBatch) leaveService() {
 		}
 		b.moves.setResidence(t, nil)
 	}
+	for _, cell := range b.state.cells.All() {
+		if cell.State == tenancy.CellRemoved && b.state.cells.Self == tenancy.HomeCell && b.atLevel(command.LevelKeyOrigins) {
+			b.noteCluster(removedClustersSuffix, cell.ClusterID)
+		}
+	}
 	b.records.System().DropPrefix(store.Cells, nil)
-	b.records.System().DropPrefix(store.Directory, nil)
+	for _, prefix := range b.serviceRecords() {
+		b.records.System().DropPrefix(store.Directory, []byte(prefix))
+	}
 	b.state.cells, b.registryChanged = newCells(), true
+}
+
+// serviceRecords returns the prefixes of what a cluster forgets of the directory when it leaves. What it knows of keys stays, since
+// backups still have them. A former cell gives out tenant ids of its own, so only the home keeps statuses.
+func (b *cellBatch) serviceRecords() []string {
+	switch {
+	case !b.atLevel(command.LevelLastingRevocations):
+		return []string{""}
+	case b.state.cells.Self == tenancy.HomeCell:
+		return []string{placementPrefix, routePrefix, factsPrefix}
+	}
+	return []string{statusPrefix}
 }
 
 // unconfirm follows a restore or a recovery: tenants may have moved away since the state was saved.

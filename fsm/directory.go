@@ -263,7 +263,6 @@ func (b *directoryBatch) publishTenant(news *Publication, facts *command.TenantF
 	b.setPlacement(&p)
 	if deleted && b.atLevel(command.LevelRestores) {
 		b.records.System().Delete(store.Directory, tenantKeyed(factsPrefix, p.Tenant))
-		b.forgetStatus(p.Tenant)
 	} else if facts.Name != "" {
 		b.setFacts(p.Tenant, facts)
 	}

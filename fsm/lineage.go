@@ -17,7 +17,8 @@ import (
 // maxFormerClusters bounds those ids. The oldest make room.
 const maxFormerClusters = 256
 
-var formerClustersSuffix = []byte("former-clusters")
+// The suffixes of two such lists: the ids that restores have replaced, and those of the cells of a home that has left its service.
+var formerClustersSuffix, removedClustersSuffix = []byte("former-clusters"), []byte("removed-clusters")
 
 type formerClusters []string
 
@@ -26,12 +27,14 @@ func (ids *formerClusters) fields(f *fields.Codec) {
 }
 
 // noteFormerCluster remembers an id that a restore has replaced.
-func (b *batchContext) noteFormerCluster(id string) {
+func (b *batchContext) noteFormerCluster(id string) { b.noteCluster(formerClustersSuffix, id) }
+
+func (b *batchContext) noteCluster(suffix []byte, id string) {
 	var ids formerClusters
 	sys := b.records.System()
-	if b.must(sysrecord.Load(sys.System, formerClustersSuffix, 1, ids.fields)); id != "" && !slices.Contains(ids, id) {
+	if b.must(sysrecord.Load(sys.System, suffix, 1, ids.fields)); id != "" && !slices.Contains(ids, id) {
 		ids = append(ids[max(0, len(ids)+1-maxFormerClusters):], id)
-		sys.Set(store.Cluster, formerClustersSuffix, sysrecord.Encode(1, ids.fields))
+		sys.Set(store.Cluster, suffix, sysrecord.Encode(1, ids.fields))
 	}
 }
 
@@ -41,9 +44,22 @@ func (m *Machine) Service() string {
 }
 
 // FormerClusters returns the ids that this cluster and its service's cells had before a restore.
-func (m *Machine) FormerClusters() (ids []string, err error) {
+func (m *Machine) FormerClusters() ([]string, error) { return m.clusters(formerClustersSuffix) }
+
+// RemovedClusters returns the cluster ids of the service's removed cells, also after its home has become a single cluster again.
+func (m *Machine) RemovedClusters() ([]string, error) {
+	ids, err := m.clusters(removedClustersSuffix)
+	for _, cell := range m.Registry().Cells().All() {
+		if cell.State == tenancy.CellRemoved && cell.ClusterID != "" {
+			ids = append(ids, cell.ClusterID)
+		}
+	}
+	return ids, err
+}
+
+func (m *Machine) clusters(suffix []byte) (ids []string, err error) {
 	err = m.Directory().read(func(sys store.System) error {
-		return sysrecord.Load(sys, formerClustersSuffix, 1, (*formerClusters)(&ids).fields)
+		return sysrecord.Load(sys, suffix, 1, (*formerClusters)(&ids).fields)
 	})
 	return ids, err
 }

@@ -1,6 +1,7 @@
 package cells
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/hivellm/nexus/api/admission"
@@ -72,18 +73,12 @@ func (o *Operations) List(ctx context.Context, p tenancy.Principal) (Overview, e
 		return Overview{}, err
 	}
 	overview := o.admin.Overview(ctx)
-	former, err := o.admin.Machine.FormerClusters()
-	if err != nil {
+	former, badFormer := o.admin.Machine.FormerClusters()
+	removed, badRemoved := o.admin.Machine.RemovedClusters()
+	if err := cmp.Or(badFormer, badRemoved); err != nil {
 		return Overview{}, o.admin.Explainer.Explain(err)
 	}
-	overview.FormerClusters = former
-	if cells := o.admin.cells(); cells.Member() {
-		for _, cell := range cells.All() {
-			if cell.State == tenancy.CellRemoved && cell.ClusterID != "" {
-				overview.RemovedClusters = append(overview.RemovedClusters, cell.ClusterID)
-			}
-		}
-	}
+	overview.FormerClusters, overview.RemovedClusters = former, removed
 	return overview, nil
 }
 

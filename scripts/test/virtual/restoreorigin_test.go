@@ -191,3 +191,53 @@ func TestRestore_ChecksANameWhileItsCellIsDown(t *testing.T) {
 		cli.run(refusal.ExitUsage, "backup", "restore", backup, "--tenant", "shop", "--name", "yesterday")
 	})
 }
+
+func TestRestore_AHomeThatLeavesRemembersKeys(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		shop, revoked := s.tenantIn(home, "shop", "east")
+		var other types.Key
+		s.operate(home, "POST", "/admin/keys", map[string]string{"tenant_id": shop.ID, "name": "other"}).into(t, &other)
+		export := cli.save("tenant", "export", "shop")
+		cli.run(0, "key", "revoke", revoked.KeyID)
+		s.says(home, "DELETE /admin/tenants/"+shop.ID, "", `^20`)
+		time.Sleep(untilSilent)
+		s.giveUp(east)
+		cli.run(0, "cell", "leave")
+		cli.run(0, "tenant", "import", export)
+		for _, key := range []types.Key{revoked, other} {
+			expect(t, "the key "+key.Name, home.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+		}
+	})
+}
+
+func TestRestore_ATenantInThePlaceOfAFormerOneTakesItsLastStatus(t *testing.T) {
+	for _, discarded := range []bool{false, true} {
+		withCells(t, func(t *testing.T, s *service, home, east *cell) {
+			cli, earlier, ids := commandLine{s: s, via: home}, east.copyOf(t), map[string]string{}
+			for _, name := range []string{"suspended", "active"} {
+				tenant, _ := s.tenantIn(home, name, "east")
+				ids[name] = tenant.ID
+			}
+			cli.run(0, "tenant", "suspend", "active")
+			backup := commandLine{s: s, via: east}.save("backup", "create")
+			cli.run(0, "tenant", "suspend", "suspended")
+			cli.run(0, "tenant", "resume", "active")
+			if discarded {
+				east.recoverFrom(t, earlier)
+				for _, id := range ids {
+					cli.run(0, "cell", "discard", "east", id, "--yes")
+				}
+				time.Sleep(untilSilent)
+			} else {
+				s.giveUp(east)
+			}
+			for name := range ids {
+				cli.run(0, "tenant", "import", backup, "--tenant", name)
+				var known types.KnownTenant
+				s.operate(home, "GET", "/admin/restore/tenants?named="+name, nil).into(t, &known)
+				s.says(home, "GET /admin/tenants/"+known.ID, "", `"status":"`+name+`"`)
+			}
+		})
+	}
+}

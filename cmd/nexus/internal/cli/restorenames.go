@@ -58,7 +58,7 @@ func (t *tenantImport) checkOrigin(ctx context.Context, o tenantOptions) error {
 		if err != nil && !unknown && !t.own && (o.replace || o.into != "") && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable {
 			return err
 		}
-		sister := t.own && (err == nil || unknown) && t.isOfSister(cells)
+		sister := t.own && !removed && (err == nil || unknown) && t.isOfSister(cells)
 		t.own = t.own && !sister
 		t.missing = t.own && !removed && !same && (err == nil || unknown)
 		t.own = t.own || same

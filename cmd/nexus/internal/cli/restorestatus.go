@@ -39,10 +39,10 @@ func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenant
 }
 
 // inheritedStatus returns the last status of the image's tenant if that is gone, and another one takes its place: the new tenant of its
-// HiveHub user, or itself after a restore. That one's own suspension or resumption is later. It returns "" if neither is known.
+// HiveHub user, or one with its name. That one's own suspension or resumption is later. It returns "" if neither is known.
 func (t *tenantImport) inheritedStatus(ctx context.Context, to types.Tenant, o tenantOptions) (tenancy.AccountStatus, error) {
 	sameUser := to.UserID != nil && *to.UserID == t.account.UserID
-	if !t.own || t.lost || isSameTenant(to, &t.account) || !sameUser && t.isCopy(to, o) {
+	if !t.own || t.lost || isSameTenant(to, &t.account) || !sameUser && !t.takesItsPlace(to, o) {
 		return "", nil
 	}
 	var statuses [2]string
