@@ -142,7 +142,7 @@ func (q *Query) Parameters() []string {
 }
 
 // Dialect returns the dialect in which the query was prepared.
-func (q *Query) Dialect() Dialect { return q.bound.Dialect }
+func (q *Query) Dialect() Dialect { return q.bound.Dialect.In25(false) }
 
 // Text returns the text of the query.
 func (q *Query) Text() string {
@@ -179,7 +179,7 @@ func Write(ctx context.Context, q *Query, d *graph.Draft, opts Options, sink Sin
 }
 
 func run(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, opts Options, sink Sink) (Summary, error) {
-	summary, err := runWith(ctx, q, g, d, opts.inputs(q.Dialect()), sink)
+	summary, err := runWith(ctx, q, g, d, opts.inputs(q.bound.Dialect), sink)
 	if err == nil && opts.WarnOfUnknownNames && !q.bound.Updates && !q.bound.ReadsSchema {
 		summary.Notifications = appendUnknownNames(summary.Notifications, q, g, d)
 	}

@@ -25,7 +25,7 @@ type Query struct {
 	Statement Statement
 	// Unbatched is true if USING PERIODIC COMMIT is written, but could not become CALL { … } IN TRANSACTIONS.
 	Unbatched bool
-	// Dialect is the one in which the text was read.
+	// Dialect is the one in which the text was read, and knows its prefix CYPHER 25.
 	Dialect dialect.Dialect
 }
 

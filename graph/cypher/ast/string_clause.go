@@ -5,6 +5,9 @@ import (
 )
 
 func (p *printer) query(q *Query) {
+	if q.Dialect.Is25() {
+		p.write("CYPHER 25 ")
+	}
 	switch q.Mode {
 	case ModeExplain:
 		p.write("EXPLAIN ")

@@ -21,7 +21,7 @@ type binder struct {
 	grouping *grouping
 	// enclosing describes the query around the clauses that are being bound.
 	enclosing enclosing
-	// correlated is true in EXISTS, COUNT or COLLECT that uses an outer variable, if the dialect cares.
+	// correlated is true directly in EXISTS, COUNT or COLLECT that uses an outer variable, if the dialect cares.
 	correlated bool
 	// shows is true after SHOW.
 	shows bool

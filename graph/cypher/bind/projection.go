@@ -45,6 +45,7 @@ func (b *binder) checkLet(items []*ast.ReturnItem, s *scope) error {
 // afterItems is what ORDER BY and WHERE see after the items of a projection.
 type afterItems struct {
 	*scope
+	redefinitions redefinitions
 	// grouping is nil unless the projection aggregates or is DISTINCT.
 	grouping *grouping
 }
@@ -52,7 +53,11 @@ type afterItems struct {
 // withWhere binds the WHERE of a WITH, which sees the same names as ORDER BY.
 func (b *binder) withWhere(p *Project, where ast.Expr, sorted afterItems) error {
 	p.Where = where
-	if where == nil || sorted.grouping == nil {
+	if where == nil || sorted.redefinitions.readItem(where, false) {
+		return nil
+	}
+	if sorted.grouping == nil {
+		defer sorted.redefinitions.readParts(where)
 		return b.predicate(where, sorted.scope)
 	}
 	sorted.grouping.filtering = true
@@ -129,6 +134,7 @@ func (b *binder) items(g grouping, c *ast.Projection) error {
 	}
 	if b.correlated && !p.Returns && len(p.Items) == 0 { // Neo4j groups by the outer variables, which are constant
 		p.Items = []Item{{Expr: &ast.BooleanLiteral{Value: true}, Out: b.symbol("", kinds(fn.Boolean))}}
+		b.query.Warnings.Add(aggregateWithoutRow)
 	}
 	return g.aggregatingItems(c.Items, p.Out[first:])
 }
@@ -189,10 +195,12 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 	p := g.project
 	sorted := afterItems{scope: &scope{parent: g.rows}}
 	grouped := p.Aggregating || p.Distinct
+	if with, ok := at.(*ast.With); len(c.OrderBy) > 0 || ok && with.Where != nil {
+		sorted.redefinitions = g.redefinitions(c)
+	} else if grouped {
+		return sorted, nil
+	}
 	if grouped {
-		if with, ok := at.(*ast.With); len(c.OrderBy) == 0 && (!ok || with.Where == nil) {
-			return sorted, nil
-		}
 		sorted.grouping, sorted.parent = g.forSorting()
 	}
 	var subjects []projectedColumn
@@ -204,12 +212,10 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 			sorted.add(out)
 		}
 	}
-	redefinitions := b.redefinitions(c, g.rows)
 	for _, key := range c.OrderBy {
 		var err error
-		switch item := redefinitions.repeatedBy(key.Expr); {
-		case item != nil:
-			b.query.Slots[key.Expr] = item.Slot
+		switch {
+		case sorted.redefinitions.readItem(key.Expr, true):
 		case grouped:
 			_, err = sorted.grouping.sortKey(key.Expr, sorted.scope)
 		case aggregates(key.Expr):
@@ -219,6 +225,7 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 			for _, column := range subjects {
 				column.redirect(key.Expr, b.query.Refs)
 			}
+			sorted.redefinitions.readParts(key.Expr)
 		}
 		if err != nil {
 			return sorted, err
@@ -226,46 +233,6 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 		p.OrderBy = append(p.OrderBy, SortKey{Expr: key.Expr, Descending: key.Descending})
 	}
 	return sorted, nil
-}
-
-// redefinitions maps the structure of the items that read a variable which a column hides to their columns. A sort key that repeats
-// one, as in `RETURN n.name AS n, n.year AS year ORDER BY n.year`, means that column.
-type redefinitions map[string]*Symbol
-
-func (b *binder) redefinitions(c *ast.Projection, rows *scope) (found redefinitions) {
-	if len(c.OrderBy) == 0 {
-		return nil
-	}
-	hidden := map[*Symbol]bool{}
-	for _, item := range c.Items {
-		if item.Alias == nil {
-			continue
-		}
-		if old := rows.lookup(item.Alias.Name); old != nil && b.symbolAt(item.Expr) != old {
-			hidden[old] = true
-		}
-	}
-	for _, item := range c.Items {
-		reads := false
-		ast.Walk(item.Expr, func(n ast.Node) bool {
-			reads = reads || hidden[b.symbolAt(n)]
-			return !reads && len(hidden) > 0
-		})
-		if _, plain := item.Expr.(*ast.Variable); reads && !plain && item.Alias != nil {
-			if found == nil {
-				found = redefinitions{}
-			}
-			found[ast.Structure(item.Expr, nameOf)] = b.query.Refs[item.Alias]
-		}
-	}
-	return found
-}
-
-func (r redefinitions) repeatedBy(key ast.Expr) *Symbol {
-	if r == nil {
-		return nil
-	}
-	return r[ast.Structure(key, nameOf)]
 }
 
 func nameOf(v *ast.Variable) string { return ast.Backtick(v.Name) }
@@ -279,16 +246,11 @@ func (b *binder) skipAndLimit(c *ast.Projection) error {
 		if e == nil {
 			continue
 		}
-		matches := false
-		ast.WalkExpr(e, func(x ast.Expr) bool {
-			matches = matches || searches(x)
-			return !matches
-		})
 		g := b.grouping
 		b.grouping = nil
 		t, err := b.expr(e, &scope{}) // an empty scope: only variables that e itself declares are defined
 		b.grouping = g
-		if undefined := (*ast.Error)(nil); matches || errors.As(err, &undefined) && undefined.Detail == "UndefinedVariable" {
+		if undefined := (*ast.Error)(nil); containsSearch(e) || errors.As(err, &undefined) && undefined.Detail == "UndefinedVariable" {
 			return b.fail(e, ast.SyntaxError, "NonConstantExpression", "SKIP and LIMIT cannot use variables or patterns")
 		}
 		if err != nil {

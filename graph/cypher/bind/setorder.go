@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
-// In Neo4j the items of SET run from left to right, in groups. Adjacent items `x.key = …` of one variable are a group, and are computed
+// In Neo4j the items of SET run from left to right, in groups. Adjacent items `x.key = …` or `x['key'] = …` of one target are a group, and are computed
 // together, so that they can swap values. Every other item is a group by itself. In Nexus's dialect a whole SET is one group.
 
 // WriteOrder says what an item of SET sees of the items before it.
@@ -109,8 +109,40 @@ func (w *Write) writes() *access {
 
 // continues reports whether an item belongs to the group of the one before it.
 func (b *binder) continues(before, w *Write) bool {
-	named := func(w *Write) bool { return w.Kind == SetProperty && w.KeyValue == nil }
-	return named(before) && named(w) && b.symbolAt(w.Target) != nil && b.symbolAt(w.Target) == b.symbolAt(before.Target)
+	named := func(w *Write) bool {
+		_, literal := w.KeyValue.(*ast.StringLiteral)
+		return w.Kind == SetProperty && (w.KeyValue == nil || literal)
+	}
+	if !named(before) || !named(w) {
+		return false
+	} else if symbol := b.symbolAt(w.Target); symbol != nil {
+		return symbol == b.symbolAt(before.Target)
+	}
+	return ast.Structure(w.Target, nameOf) == ast.Structure(before.Target, nameOf)
+}
+
+// readsIndirectly reports whether an item may read an entity that no variable names, such as one in a map.
+func readsIndirectly(w *Write) (found bool) {
+	_, written := w.Value.(*ast.MapLiteral)
+	found = (w.Kind == ReplaceProperties || w.Kind == AddProperties) && !written
+	for _, e := range []ast.Expr{w.KeyValue, w.Value} {
+		if e == nil {
+			continue
+		}
+		ast.Walk(e, func(n ast.Node) bool {
+			switch x := n.(type) {
+			case *ast.Property:
+				_, direct := x.Target.(*ast.Variable)
+				found = found || !direct
+			case *ast.Index:
+				found = true
+			case *ast.FunctionCall:
+				found = found || len(x.Args) > 0
+			}
+			return !found
+		})
+	}
+	return found
 }
 
 // orderWrites sets the order of the items that read what an earlier group writes, or write what it reads. In Nexus's dialect it warns of them instead.
@@ -146,7 +178,7 @@ func (b *binder) orderWrites(items []Write) {
 			}
 		case depends || writes.meets(&readEarlier):
 			items[first].Order = AfterRows
-		case b.reads(w, possible).meets(&earlier):
+		case first > 0 && readsIndirectly(w), b.reads(w, possible).meets(&earlier):
 			items[first].Order = max(items[first].Order, AfterItems)
 		}
 	}

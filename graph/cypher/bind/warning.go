@@ -23,6 +23,11 @@ func (l *Warnings) Add(w Warning) {
 	}
 }
 
+var aggregateWithoutRow = Warning{
+	"AGGREGATE_WITHOUT_ROW", "An aggregate in a subquery expression may give no row",
+	"As in Neo4j 5.26, its WITH gives no row if nothing has matched, and not a count of 0. Begin the query with CYPHER 25 to get that row",
+}
+
 // checkUnion warns of a union of which only some types are NOT NULL, or refuses it.
 func (b *binder) checkUnion(x *ast.TypeTest) error {
 	switch {

@@ -153,7 +153,7 @@ func operation(x *ast.Binary, d dialect.Dialect) func(a, b value.Value) (value.V
 	case ast.OpMultiply:
 		return value.Mul
 	case ast.OpDivide:
-		if d.Has(dialect.FloatByZero) {
+		if d.Has(dialect.FloatByZero) && !isArithmeticOfLiterals(x) { // Neo4j computes that beforehand, by other rules
 			return divideStrictly
 		}
 		return value.Div
@@ -182,6 +182,18 @@ func addWithShortFractions(a, b value.Value) (value.Value, error) {
 		a = value.String(fn.ShortTemporal(a))
 	}
 	return value.Add(a, b)
+}
+
+func isArithmeticOfLiterals(e ast.Expr) bool {
+	switch x := e.(type) {
+	case *ast.IntegerLiteral, *ast.FloatLiteral:
+		return true
+	case *ast.Unary:
+		return isArithmeticOfLiterals(x.Operand)
+	case *ast.Binary:
+		return isArithmeticOfLiterals(x.Right) && isArithmeticOfLiterals(x.Left)
+	}
+	return false
 }
 
 func divideStrictly(a, b value.Value) (value.Value, error) {

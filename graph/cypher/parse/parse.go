@@ -33,7 +33,7 @@ func ParseIn(d dialect.Dialect, text string) (*ast.Query, error) {
 	if p.finish(); p.err != nil {
 		return nil, p.err
 	}
-	query.Dialect = d
+	query.Dialect = p.dialect
 	return query, nil
 }
 

@@ -34,7 +34,7 @@ func (p *parser) preamble() ast.Mode {
 	}
 }
 
-// version reads the version of the language, if one comes next. What is written for either version means the same here.
+// version reads the version of the language, if one comes next.
 func (p *parser) version() {
 	if !p.is(kindInteger) && !p.is(kindFloat) {
 		return
@@ -43,6 +43,7 @@ func (p *parser) version() {
 		p.unsupported("Cypher "+p.text[p.peek().start:p.peek().end], "write CYPHER 5 or CYPHER 25")
 		return
 	}
+	p.dialect = p.dialect.In25(p.isText("25"))
 	p.step()
 }
 

@@ -4,6 +4,8 @@
 // The dialect is a part of a prepared query: the parser puts it into the tree, the binder into the bound query, and a run into the
 // context of its functions. The code for a rule asks Dialect.Has.
 //
+// Where Cypher 5 and Cypher 25 differ, a rule holds for only one of them, and the prefix CYPHER 25 of a query chooses.
+//
 // To add a rule: a constant and its row in Table. `go test ./graph/cypher -run Dialect -rewrite` updates docs/CYPHER.md.
 package dialect
 
@@ -44,10 +46,32 @@ const (
 	// Nexus and Neo4j are the values of the setting.
 	Nexus Dialect = 0
 	Neo4j         = APOC<<1 - 1
+
+	// prefixed is no rule. It says that the query begins with CYPHER 25.
+	prefixed Dialect = 1 << 31
+	// only5 and only25 are the rules of one language.
+	only5  = SubqueryAggregates
+	only25 = Dialect(0)
 )
 
 // Has reports whether the dialect follows Neo4j in a rule.
-func (d Dialect) Has(rule Dialect) bool { return d&rule != 0 }
+func (d Dialect) Has(rule Dialect) bool {
+	if d.Is25() {
+		return d&rule&^only5 != 0
+	}
+	return d&rule&^only25 != 0
+}
+
+// In25 returns the dialect for a query with the prefix CYPHER 25, or for one without.
+func (d Dialect) In25(yes bool) Dialect {
+	if yes {
+		return d | prefixed
+	}
+	return d &^ prefixed
+}
+
+// Is25 reports whether the query has the prefix CYPHER 25.
+func (d Dialect) Is25() bool { return d&prefixed != 0 }
 
 // Row describes a rule in Markdown. Its example, on an empty graph, has another outcome with that rule alone.
 type Row struct {
@@ -79,7 +103,7 @@ var Table = []Row{
 	{Milliseconds, "RETURN datetime().nanosecond % 1000000", "the times of the statement and the transaction have nanoseconds", "they have milliseconds"},
 	{Fractions, "RETURN toString(localtime('09:30:00.5'))", "a fraction has 3, 6 or 9 digits", "it ends with no zero"},
 	{ZoneBesideParts, "RETURN date({year: 2024, timezone: 'UTC'})", "a value without a zone ignores `timezone`", "fails"},
-	{FloatByZero, "RETURN 1.0 / 0", "infinity", "fails. `1.0 / 0.0` is infinity"},
+	{FloatByZero, "WITH 1.0 AS x RETURN x / 0", "infinity", "fails. `x / 0.0` and `1.0 / 0` are infinity"},
 	{Conditions, "WITH {a: 'x'} AS m RETURN CASE WHEN m.a THEN 1 END", "`WHEN` takes a string or a number for false", "fails"},
 	{IntegerConversion, "RETURN toInteger(0.0 / 0.0), toInteger('２')", "null and null", "0 and 2"},
 	{WhiteSpace, `RETURN trim('\u00A0a')`, "removes no-break spaces too", "keeps them"},
@@ -97,13 +121,14 @@ var Table = []Row{
 	},
 	{
 		SubqueryAggregates, "CREATE (a) RETURN COUNT { MATCH (a)-->(b) WITH count(b) AS n RETURN n }",
-		"`WITH` and an aggregate give a row even if nothing matched", "not in `EXISTS`, `COUNT` or `COLLECT` that uses an outer variable",
+		"`WITH` and an aggregate give a row even if nothing matched",
+		"not directly in `EXISTS`, `COUNT` or `COLLECT` that uses an outer variable, with the notification `AGGREGATE_WITHOUT_ROW`. They do with `CYPHER 25`",
 	},
 	{Shadowing, "WITH 1 AS x RETURN COUNT { WITH 2 AS x RETURN x }", "a subquery declares an outer name again, with the notification `SHADOWED_VARIABLE`", "is refused"},
 	{
 		ProjectionColumns, "WITH {a: 1} AS m RETURN m, m {.a}",
 		"names the map's column after its expression. `RETURN m {.a} ORDER BY m.b` sorts by the original's `b`",
-		"is refused, since both columns are `m`. `ORDER BY` reads the new map",
+		"is refused, since both columns are `m`. `ORDER BY` and `WHERE` read the new map, unless they [repeat an item](#names-in-order-by-and-where)",
 	},
 	{
 		StaticTypes, "WITH 1 AS x RETURN 1 IN x",
