@@ -79,6 +79,8 @@ const (
 	// LevelLastingRevocations keeps tombstones of revoked keys and the last change of each tenant's status, and adds NoteStatuses and
 	// AddTombstone.
 	LevelLastingRevocations = 23
+	// LevelGuardedSeeks lets a read that the leader repeats use an index for a condition with a guard.
+	LevelGuardedSeeks = 23
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 23

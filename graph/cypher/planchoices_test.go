@@ -1,6 +1,8 @@
 package cypher_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/hivellm/nexus/graph"
@@ -87,5 +89,68 @@ func TestSearch_BeginsWithTheCheaperOfFilterAndIndex(t *testing.T) {
 	}
 	if hits := profiledHits(t, g, call+"node.owner = 290 RETURN 1", &plan.Basis{Rules: plan.AllRules, Level19: true}); hits < 2000 {
 		t.Errorf("%d hits at level 19, which must search as earlier releases do", hits)
+	}
+}
+
+// profiled returns the rows and the hits of a query.
+func profiled(t *testing.T, g *graph.Graph, d cypher.Dialect, text string, parameters map[string]value.Value) (rows string, hits uint64) {
+	q, err := cypher.PrepareIn(d, "PROFILE "+text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out lines
+	summary, err := cypher.Read(t.Context(), q, g, cypher.Options{Parameters: named(parameters)}, &out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var add func(*cypher.PlanNode)
+	add = func(n *cypher.PlanNode) {
+		hits += n.Hits
+		for _, child := range n.Children {
+			add(child)
+		}
+	}
+	add(summary.Plan)
+	_, rows, _ = strings.Cut(out.String(), "\n")
+	return strings.Join(strings.Fields(rows), " "), hits
+}
+
+func TestOrderedStart_TheLastPageOfAShortListIsCheap(t *testing.T) {
+	g := write(t, graph.Empty(), nil, "CREATE INDEX FOR (t:Ticket) ON (t.at)", "CREATE CONSTRAINT FOR (s:Status) REQUIRE s.name IS UNIQUE",
+		"CREATE (open:Status {name: 'open'}), (:Status {name: 'done'}), (:Note {id: -1, at: 1})-[:IS]->(open)",
+		`UNWIND range(0, 9999) AS i MATCH (s:Status {name: CASE WHEN i >= 9940 AND i % 2 = 0 OR i = 7 THEN 'open' ELSE 'done' END})
+		 CREATE (:Ticket {id: i, at: i / 4})-[:IS]->(s)`)
+	const page = "MATCH (t:Ticket)-[:IS]->(:Status {name: 'open'}) RETURN t.id ORDER BY t.at DESC SKIP $skip LIMIT 20"
+	first, _ := profiled(t, g, cypher.Nexus, page, map[string]value.Value{"skip": value.Int(0)})
+	last, hits := profiled(t, g, cypher.Nexus, page, map[string]value.Value{"skip": value.Int(20)})
+	ids := slices.Compact(slices.Sorted(strings.FieldsSeq(first + " " + last)))
+	if len(ids) != 31 || !strings.HasSuffix(last, " 7") || hits > 2000 {
+		t.Errorf("the pages are %s and %s, and the last one takes %d hits", first, last, hits)
+	}
+}
+
+func TestGuard_LeavesTheIndexToItsCondition(t *testing.T) {
+	g := write(t, graph.Empty(), nil, "CREATE INDEX FOR (d:D) ON (d.id)", "UNWIND range(1, 2000) AS i CREATE (:D {id: i})")
+	const text = "MATCH (d:D) WHERE $id IS NULL OR d.id = $id AND apoc.util.validatePredicate(NOT $allowed, 'forbidden', []) RETURN d.id"
+	for id, want := range map[int64]string{7: "7", -1: ""} {
+		if rows, hits := profiled(t, g, cypher.Nexus, text, map[string]value.Value{"id": value.Int(id), "allowed": value.Bool(id > 0)}); rows != want || hits > 100 {
+			t.Errorf("for %d: got %q in %d hits, want %q", id, rows, hits, want)
+		}
+	}
+}
+
+func TestElementID_EqualsAStoredOneOfEitherForm(t *testing.T) {
+	g := write(t, graph.Empty(), nil, "CREATE INDEX FOR (l:Link) ON (l.target)", "CREATE INDEX FOR (d:D) ON (d.id)",
+		"UNWIND range(1, 1000) AS i CREATE (d:D {id: i}) CREATE (:Link {id: i, target: elementId(d)}), (:Link {id: -i, target: '4:nexus:' + id(d)})",
+		"CREATE INDEX FOR (l:Link) ON (l.id)")
+	for _, d := range []cypher.Dialect{cypher.Nexus, cypher.Neo4j} {
+		for text, want := range map[string]string{
+			"MATCH (d:D {id: 5}) MATCH (l:Link) WHERE l.target = elementId(d) RETURN l.id ORDER BY l.id":             "-5 5",
+			"MATCH (l:Link) WHERE l.id IN [5, -6] MATCH (d) WHERE elementId(d) = l.target RETURN d.id ORDER BY d.id": "5 6",
+		} {
+			if rows, hits := profiled(t, g, d, text, nil); rows != want || hits > 100 {
+				t.Errorf("%s: got %q in %d hits, want %q", text, rows, hits, want)
+			}
+		}
 	}
 }

@@ -57,16 +57,10 @@ func (b *binder) binary(x *ast.Binary, s *scope) (Type, error) {
 	return kinds(fn.Boolean), nil
 }
 
-// noteElementIDs notes the other operand of a comparison with elementId(). A property of a node or relationship is compared as it is
-// stored, since an index may answer for it.
+// noteElementIDs notes the other operand of a comparison with elementId().
 func (b *binder) noteElementIDs(call, other ast.Expr) {
 	if f, ok := call.(*ast.FunctionCall); !ok || !strings.EqualFold(f.FullName(), "elementId") {
 		return
-	}
-	if p, ok := other.(*ast.Property); ok {
-		if of := b.symbolAt(p.Target); of != nil && of.Type.is(fn.Entity) {
-			return
-		}
 	}
 	if b.query.ElementIDs == nil {
 		b.query.ElementIDs = map[ast.Expr]bool{}

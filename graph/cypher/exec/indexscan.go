@@ -24,6 +24,7 @@ type indexing struct {
 	// temporal is false in the plans of earlier feature levels, which scan everything for a range of dates or times.
 	temporal  bool
 	narrowers []*indexing
+	reaching  pipeline
 }
 
 func (c *compiler) indexScan(o *plan.IndexScan) stage {
@@ -52,6 +53,7 @@ func (c *compiler) indexing(o *plan.IndexScan) *indexing {
 	for _, narrower := range o.Narrowers {
 		x.narrowers = append(x.narrowers, c.indexing(narrower))
 	}
+	x.reaching = c.pipeline(o.Reaching)
 	x.equal, x.looseOrder = c.exprs(o.Equal), o.In != nil || o.IfComplete
 	if o.In != nil {
 		x.in = c.expr(o.In)
@@ -240,7 +242,7 @@ func (o *indexScan) each(r *run, index *graph.Index, p part) error {
 
 // walk passes on what a part of the index contains.
 func (o *indexScan) walk(r *run, index *graph.Index, p part) error {
-	if o.shared.narrowers != nil && !r.graph().Tracked() { // a transaction would conflict over what was only counted
+	if (o.shared.narrowers != nil || o.shared.reaching != nil) && !r.graph().Tracked() { // a transaction would conflict over what was only counted
 		return o.walkNarrowing(r, index, p)
 	}
 	descending := o.shared.order == plan.Descending

@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
@@ -89,18 +91,64 @@ func (x *indexing) narrowed(r *run, index *graph.Index, current uint64, most int
 		if !few {
 			continue
 		}
-		subset, add := r.graph().IndexSubset(index)
-		for id, ok := current, true; ok; id, _, ok = x.next(&cursor) {
-			size := add(id)
-			if err := r.visit(); err != nil || r.checkMemory(3*held) != nil || !r.tryHold(size) {
-				r.release(held)
-				return nil, 0, err
-			}
-			held += size
-		}
-		return subset, held, nil
+		return subsetOf(r, index, current, func() (uint64, bool) {
+			id, _, ok := x.next(&cursor)
+			return id, ok
+		})
 	}
-	return nil, 0, nil
+	ids, few, err := x.reachedIfFew(r, most)
+	if !few || err != nil {
+		return nil, 0, err
+	}
+	return subsetOf(r, index, current, func() (id uint64, ok bool) {
+		if ok = len(ids) > 0; ok {
+			id, ids = ids[0], ids[1:]
+		}
+		return id, ok
+	})
+}
+
+func subsetOf(r *run, index *graph.Index, first uint64, next func() (uint64, bool)) (subset *graph.Index, held int64, err error) {
+	subset, add := r.graph().IndexSubset(index)
+	for id, ok := first, true; ok; id, ok = next() {
+		size := add(id)
+		if err := r.visit(); err != nil || r.checkMemory(3*held) != nil || !r.tryHold(size) {
+			r.release(held)
+			return nil, 0, err
+		}
+		held += size
+	}
+	return subset, held, nil
+}
+
+// reachedIfFew returns the nodes with the scan's label that plan.IndexScan.Reaching finds, if none of its operators gives more than most rows.
+func (x *indexing) reachedIfFew(r *run, most int) (ids []uint64, few bool, _ error) {
+	if x.reaching == nil {
+		return nil, false, nil
+	}
+	label, known := r.label(x.over)
+	if !known || r.checkMemory(3*8*int64(most)) != nil {
+		return nil, false, nil
+	}
+	tooMany := &pipe{}
+	var bounded pipeline
+	for _, s := range x.reaching {
+		rows := 0
+		bounded = append(bounded, s, check(func(*run) (bool, error) {
+			if rows++; rows > most {
+				return false, tooMany
+			}
+			return true, nil
+		}))
+	}
+	err := bounded.run(r, tailFunc(func(r *run) error {
+		if id := r.row[x.slot].NodeID(); r.graph().HasLabel(id, label) {
+			ids = append(ids, uint64(id))
+		}
+		return nil
+	}))
+	slices.Sort(ids)
+	return slices.Compact(ids), err == nil, tooMany.absorb(err)
 }
 
 // ifFew returns the cursor of a scan, and whether it finds at most so many entities.

@@ -20,6 +20,8 @@ type Basis struct {
 	Level20 bool `msgpack:"-"`
 	// Level21 asks for the plans of level 21, likewise. The other three imply it.
 	Level21 bool `msgpack:"-"`
+	// Level22 asks for the plans of level 22, likewise. The other four imply it.
+	Level22 bool `msgpack:"-"`
 	// Settings make a plan that is only correct for parameters that give them, so each run replaces them with its own.
 	Settings []Setting `msgpack:"-"`
 }
@@ -27,10 +29,10 @@ type Basis struct {
 // SameButForFacts reports whether two bases differ at most in their facts.
 func (b *Basis) SameButForFacts(other *Basis) bool {
 	return b.Rules == other.Rules && b.Level14 == other.Level14 && b.Level19 == other.Level19 && b.Level20 == other.Level20 &&
-		b.Level21 == other.Level21 && slices.EqualFunc(b.Settings, other.Settings, sameSetting)
+		b.Level21 == other.Level21 && b.Level22 == other.Level22 && slices.EqualFunc(b.Settings, other.Settings, sameSetting)
 }
 
-// Earlier reports whether the basis asks for the plans of an earlier release.
+// Earlier reports whether the basis asks for the plans of level 21 or below.
 func (b *Basis) Earlier() bool { return b.Level14 || b.Level19 || b.Level20 || b.Level21 }
 
 // Fact is one statistic. Its kinds are sent between nodes, and keep their numbers.

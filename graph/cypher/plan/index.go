@@ -44,6 +44,8 @@ type IndexScan struct {
 	Rivals []*IndexScan
 	// Narrowers are scans of other indexes, without In, that also find every match. If one finds far less, the run skips all else.
 	Narrowers []*IndexScan
+	// Reaching is a narrower too: the seek of another node of the pattern, and the expansions from there to this one. It may be nil.
+	Reaching Pipeline
 }
 
 // Bound is the lower or upper bound of a range.
@@ -265,9 +267,10 @@ func (o *ordering) isProperty(e ast.Expr, symbol *bind.Symbol, key string) bool 
 	return of == symbol && found == key
 }
 
-// propertyOf returns the symbol and the key of a property, or nil for any other expression.
+// propertyOf returns the symbol and the key of a property, or nil for any other expression. A property that is compared
+// with elementId() is converted first, so it is not what an index or a column has.
 func (p *planner) propertyOf(e ast.Expr) (*bind.Symbol, string) {
-	if x, ok := e.(*ast.Property); ok {
+	if x, ok := e.(*ast.Property); ok && !p.query.ElementIDs[e] {
 		if v, ok := x.Target.(*ast.Variable); ok {
 			return p.ref(v), x.Key.Text
 		}

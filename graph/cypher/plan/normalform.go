@@ -111,12 +111,27 @@ func (p *planner) normalConjuncts(where ast.Expr) (list []ast.Expr) {
 		if parts > maxNormalized || p.draws(e) || isConstant(e) {
 			list = append(list, e)
 		} else if simple := p.simplify(e); p.detachesGuard(e, simple) {
-			list = append(list, e)
+			list = append(append(list, p.beforeGuard(simple)...), e)
 		} else if !isBoolean(simple, true) {
 			list = append(list, p.comparisons(simple)...)
 		}
 	}
+	for _, e := range list {
+		if stored := p.storedElementIDs(e); stored != nil {
+			list = append(list, stored)
+		}
+	}
 	return list
+}
+
+// beforeGuard returns the terms of a simplified condition before its first guard that cannot fail. They follow from the written
+// condition, so they may choose an index beside it.
+func (p *planner) beforeGuard(simple ast.Expr) []ast.Expr {
+	terms := p.comparisons(simple)
+	if p.level22 {
+		return nil
+	}
+	return terms[:slices.IndexFunc(terms, not(p.isTotalCondition))]
 }
 
 // detachesGuard reports whether simplifying a condition leaves a guard without a variable that the condition reads. placeGuards might

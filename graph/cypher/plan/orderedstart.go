@@ -11,7 +11,8 @@ import (
 
 // An ordered start begins a query graph at the index that has the order of ORDER BY, so that LIMIT ends it early. If few entries
 // lead to a match it reads the whole index, so wherever other conditions decide that, a probe tries it first. The choice ignores SKIP:
-// two plans order ties differently, so pages from both would repeat some rows and lose others.
+// two plans order ties differently, so pages from both would repeat some rows and lose others. The last page of a short
+// list never fills, so the scan narrows itself to what the other plan would reach (IndexScan.Reaching).
 
 const (
 	// sortCost is that of a row in a TopK, and minOrderedGain the least cost of a plan that an ordered start replaces.
@@ -146,8 +147,35 @@ func (p *planner) planInOrder(q *queryGraph) Pipeline {
 	if o.from(start); !o.prefersOrdered(start, other, total) {
 		return other.ops
 	}
+	if scan, ok := start.scan.(*IndexScan); ok && scan.Node != nil && !p.query.Writes {
+		scan.Reaching = reaching(other.ops, scan.Node)
+	}
 	delete(p.weights, q.consumer) // the other plan may have counted branches
 	return o.ops
+}
+
+// reaching returns the seek and the expansions by which a plan reaches a node, without their conditions; nil if it has another way.
+func reaching(ops Pipeline, node *bind.Node) (way Pipeline) {
+	for _, op := range ops {
+		switch o := op.(type) {
+		case *Filter, *PropertyFilter, *NodeFilter:
+		case *IndexScan:
+			if way != nil || o.Node == nil {
+				return nil
+			}
+			way = Pipeline{o}
+		case *Expand:
+			if way == nil || o.Into {
+				return nil
+			}
+			if way = append(way, o); o.To.Symbol == node.Symbol {
+				return way
+			}
+		default:
+			return nil
+		}
+	}
+	return nil
 }
 
 // prefersOrdered reports whether the ordering, which is planned from an ordered start, replaces another plan with a total cost.

@@ -147,6 +147,9 @@ func (o *IndexScan) line() string {
 	for _, narrower := range o.Narrowers {
 		text += " narrowed by" + strings.TrimPrefix(narrower.line(), narrower.word())
 	}
+	if o.Reaching != nil {
+		text += " narrowed from" + strings.TrimPrefix(o.Reaching[0].line(), o.Reaching[0].(*IndexScan).word())
+	}
 	for _, rival := range o.Rivals {
 		text += " or" + strings.TrimPrefix(rival.line(), rival.word())
 	}

@@ -55,6 +55,7 @@ func (h *host) commonBasis(basis cypher.PlanBasis) *cypher.PlanBasis {
 	basis.Level19 = h.machine.FeatureLevel() < command.LevelLargeBatches
 	basis.Level20 = h.machine.FeatureLevel() < command.LevelPlans
 	basis.Level21 = h.machine.FeatureLevel() < command.LevelDegrees
+	basis.Level22 = h.machine.FeatureLevel() < command.LevelGuardedSeeks
 	return &basis
 }
 

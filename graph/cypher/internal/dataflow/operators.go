@@ -146,6 +146,9 @@ func (w *walker) soughtValues(o *plan.IndexScan) {
 
 func (w *walker) indexScan(o *plan.IndexScan) {
 	w.soughtValues(o)
+	if o.Reaching != nil {
+		w.inner(o.Reaching, o.Node.Symbol)
+	}
 	if o.Node != nil {
 		w.write(o.Node.Symbol)
 	} else {
