@@ -6,6 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/internal/schemagraph"
 	"github.com/hivellm/nexus/graph/describe"
 	"github.com/hivellm/nexus/graph/value"
@@ -19,7 +20,7 @@ func schemaProcedures() []*fn.Procedure {
 			Columns: []string{"nodeType", "nodeLabels", "propertyName", "propertyTypes", "mandatory"},
 			Yields:  []fn.Types{fn.Text, fn.List, fn.Text, fn.List, fn.Boolean},
 			Call: func(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
-				groups, err := describe.Nodes(c.Graph, javaType, pauseOf(c))
+				groups, err := describe.Nodes(c.Graph, typeNames(c), pauseOf(c))
 				return eachProperty(c, graph.NodeEntity, groups, err, func(g describe.Group, property []value.Value) error {
 					return yield(append([]value.Value{typeText(g.Names), value.List(textValues(g.Names))}, property...))
 				})
@@ -30,7 +31,7 @@ func schemaProcedures() []*fn.Procedure {
 			Columns: []string{"relType", "propertyName", "propertyTypes", "mandatory"},
 			Yields:  []fn.Types{fn.Text, fn.Text, fn.List, fn.Boolean},
 			Call: func(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
-				groups, err := describe.Relationships(c.Graph, javaType, pauseOf(c))
+				groups, err := describe.Relationships(c.Graph, typeNames(c), pauseOf(c))
 				return eachProperty(c, graph.RelationshipEntity, groups, err, func(g describe.Group, property []value.Value) error {
 					return yield(append([]value.Value{typeText(g.Names)}, property...))
 				})
@@ -88,6 +89,21 @@ func textValues(list []string) []value.Value {
 		values[i] = value.String(one)
 	}
 	return values
+}
+
+// typeNames returns the function that names the type of a property.
+func typeNames(c *fn.Context) func(value.Value) string {
+	if c.Dialect.Has(dialect.Listings) {
+		valueType, _ := fn.Lookup("valueType")
+		return func(v value.Value) string {
+			name, err := valueType.Eval(c, []value.Value{v})
+			if err != nil { // the budget has ended, which the next pause reports
+				return ""
+			}
+			return name.Str()
+		}
+	}
+	return javaType
 }
 
 // javaTypes names the types of properties as Neo4j's schema procedures do.

@@ -18,12 +18,24 @@ type PathPattern struct {
 	Shortest Shortest
 	// Selector is nil if all paths are wanted.
 	Selector *Selector
+	// Mode is the path mode as it is written.
+	Mode PathMode
 	// Where is the condition in the parentheses around the path, nil when absent.
 	Where Expr
 	// Nodes has one element more than Relationships; Relationships[i] connects Nodes[i] and Nodes[i+1].
 	Nodes         []*NodePattern
 	Relationships []*RelationshipPattern
 }
+
+// PathMode says what a path may repeat, within what the mode of its MATCH allows.
+type PathMode string
+
+// The path modes. The zero value says that none is written, and means PathWalk.
+const (
+	PathWalk    PathMode = "WALK"    // anything
+	PathTrail   PathMode = "TRAIL"   // no relationship
+	PathAcyclic PathMode = "ACYCLIC" // no node
+)
 
 // Selector keeps the shortest paths between each pair of end nodes. ANY k is read as SHORTEST k, and ALL SHORTEST as
 // SHORTEST 1 GROUP.

@@ -25,11 +25,20 @@ type Projection struct {
 	// Star is true when the items begin with `*`.
 	Star  bool
 	Items []*ReturnItem
+	// GroupBy is nil when absent.
+	GroupBy *GroupBy
 	// OrderBy is empty when absent.
 	OrderBy []*SortItem
 	// Skip and Limit are nil when absent.
 	Skip  Expr
 	Limit Expr
+}
+
+// GroupBy is `GROUP BY key, …`, `GROUP BY ()` or `GROUP BY ALL`.
+type GroupBy struct {
+	// All makes the items without aggregates the keys. Keys is then empty.
+	All  bool
+	Keys []Expr
 }
 
 // ReturnItem is `expr` or `expr AS alias`.

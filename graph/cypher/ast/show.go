@@ -3,8 +3,7 @@ package ast
 // Terminate is the Listing of TERMINATE TRANSACTIONS, which is written like SHOW.
 const Terminate = "TERMINATE TRANSACTIONS"
 
-// Show is SHOW. It is the first clause of its query, and only RETURN can follow. Those about transactions can also follow
-// each other.
+// Show is SHOW. Beside other clauses it has YIELD.
 type Show struct {
 	Span
 	// Listing is what it lists, in upper case and in the plural: "RANGE INDEXES".

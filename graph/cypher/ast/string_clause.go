@@ -213,6 +213,7 @@ func (p *printer) projection(projection *Projection) {
 		}
 		p.returnItem(item)
 	}
+	p.groupBy(projection.GroupBy)
 	for i, key := range projection.OrderBy {
 		if i == 0 {
 			p.write(" ORDER BY ")
@@ -222,6 +223,19 @@ func (p *printer) projection(projection *Projection) {
 	}
 	p.bound(" SKIP ", projection.Skip)
 	p.bound(" LIMIT ", projection.Limit)
+}
+
+func (p *printer) groupBy(g *GroupBy) {
+	switch {
+	case g == nil:
+	case g.All:
+		p.write(" GROUP BY ALL")
+	case len(g.Keys) == 0:
+		p.write(" GROUP BY ()")
+	default:
+		p.write(" GROUP BY ")
+		p.list(g.Keys)
+	}
 }
 
 func (p *printer) bound(keyword string, e Expr) {

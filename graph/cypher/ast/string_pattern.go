@@ -23,7 +23,15 @@ func (p *printer) path(path *PathPattern) {
 		p.write(" = ")
 	}
 	if path.Selector != nil {
-		p.write(path.Selector.String(), " ")
+		p.write("SHORTEST ")
+		p.expr(path.Selector.Count)
+		p.write(" ")
+	}
+	if path.Mode != "" {
+		p.write(string(path.Mode), " ")
+	}
+	if path.Selector != nil && path.Selector.Groups {
+		p.write("GROUPS ")
 	}
 	switch path.Shortest {
 	case ShortestOne:

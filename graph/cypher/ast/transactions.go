@@ -9,6 +9,11 @@ type InTransactions struct {
 	// Rows is the size of a batch, nil when absent.
 	Rows    Expr
 	OnError OnError
+	// RetryFor is the seconds of ON ERROR RETRY, nil when absent. No batch fails for a cause that a retry could end.
+	RetryFor Expr
+	// Disjoint is true if DISJOINT BY is written, with the expressions DisjointBy. Batches never overlap, so they are only checked.
+	Disjoint   bool
+	DisjointBy []Expr
 	// Status is nil when absent.
 	Status *Variable
 }
@@ -46,7 +51,15 @@ func (p *printer) inTransactions(t *InTransactions) {
 		p.expr(t.Rows)
 		p.write(" ROWS")
 	}
-	if t.OnError != OnErrorFail {
+	if t.DisjointBy != nil {
+		p.write(" DISJOINT BY (")
+		p.list(t.DisjointBy)
+		p.write(")")
+	}
+	if t.RetryFor != nil {
+		p.bound(" ON ERROR RETRY FOR ", t.RetryFor)
+		p.write(" SECONDS THEN ", t.OnError.String())
+	} else if t.OnError != OnErrorFail {
 		p.write(" ON ERROR ", t.OnError.String())
 	}
 	if t.Status != nil {

@@ -155,6 +155,8 @@ func clauseChildren(clause Clause, visit func(Node)) {
 		if c.Transactions != nil {
 			visitExpr(c.Transactions.Workers, visit)
 			visitExpr(c.Transactions.Rows, visit)
+			visitExprs(c.Transactions.DisjointBy, visit)
+			visitExpr(c.Transactions.RetryFor, visit)
 		}
 	}
 }
@@ -162,6 +164,9 @@ func clauseChildren(clause Clause, visit func(Node)) {
 func projectionChildren(p *Projection, visit func(Node)) {
 	for _, item := range p.Items {
 		visit(item)
+	}
+	if p.GroupBy != nil {
+		visitExprs(p.GroupBy.Keys, visit)
 	}
 	for _, key := range p.OrderBy {
 		visit(key)

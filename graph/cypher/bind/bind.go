@@ -23,8 +23,9 @@ type binder struct {
 	enclosing enclosing
 	// correlated is true directly in EXISTS, COUNT or COLLECT that uses an outer variable, if the dialect cares.
 	correlated bool
-	// shows is true after SHOW.
-	shows bool
+	// shows is true after SHOW. listsTransactions is the last one that is about transactions, or nil.
+	shows             bool
+	listsTransactions *ast.Show
 	// inAggregate is true in the arguments of an aggregate.
 	inAggregate bool
 	// inProcedure is true in the query of a procedure, which is not the user's text.
@@ -80,6 +81,11 @@ func Bind(tree *ast.Query, procedures fn.Procedures, given ...string) (*Query, e
 	}
 	if err := b.checkTransactions(union); err != nil {
 		return nil, err
+	}
+	if b.shows {
+		if err := b.checkShows(root); err != nil {
+			return nil, err
+		}
 	}
 	if b.defining != nil {
 		if err := b.checkDefining(root); err != nil {

@@ -221,7 +221,7 @@ func (b *binder) imports(clauses []ast.Clause, outer *scope) (*scope, []ast.Clau
 		return s, clauses, nil
 	}
 	p := &with.Projection
-	if p.Distinct || len(p.OrderBy) > 0 || p.Skip != nil || p.Limit != nil || with.Where != nil {
+	if p.Distinct || p.GroupBy != nil || len(p.OrderBy) > 0 || p.Skip != nil || p.Limit != nil || with.Where != nil {
 		return nil, nil, b.invalidImport(with)
 	}
 	if p.Star {

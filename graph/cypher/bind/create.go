@@ -33,7 +33,7 @@ func (k *creator) path(path *ast.PathPattern) error {
 	if path.Shortest != ast.ShortestNone {
 		return k.fail(path, ast.SyntaxError, "UnexpectedSyntax", "shortestPath and allShortestPaths cannot be used in CREATE or MERGE")
 	}
-	if path.Selector != nil || path.Where != nil || slices.ContainsFunc(path.Relationships, func(r *ast.RelationshipPattern) bool { return r.Repeated != nil }) {
+	if path.Selector != nil || path.Mode != "" || path.Where != nil || slices.ContainsFunc(path.Relationships, func(r *ast.RelationshipPattern) bool { return r.Repeated != nil }) {
 		return k.fail(path, ast.SyntaxError, "UnexpectedSyntax", "selectors, quantifiers and WHERE cannot be used in the pattern of CREATE or MERGE")
 	}
 	use := &PathUse{}

@@ -66,8 +66,8 @@ func (g *grouping) keys(parent *scope) *scope {
 	return s
 }
 
-// aggregatingItems binds the items that have aggregates. out holds the symbols of all items; theirs have no slot yet.
-func (g grouping) aggregatingItems(items []*ast.ReturnItem, out []*Symbol) error {
+// aggregatingItems binds the items that are computed later, for each group. out holds the symbols of all items; theirs have no slot yet.
+func (g grouping) aggregatingItems(items []*ast.ReturnItem, later []bool, out []*Symbol) error {
 	p := g.project
 	var s *scope
 	for i, item := range items {
@@ -78,7 +78,7 @@ func (g grouping) aggregatingItems(items []*ast.ReturnItem, out []*Symbol) error
 			g.binder.collect = &p.Aggregates
 			t, err = g.expr(item.Expr, g.rows)
 			g.binder.collect = nil
-		case aggregates(item.Expr):
+		case later[i]:
 			if s == nil {
 				s = g.keys(g.constants())
 			}
@@ -137,7 +137,7 @@ func (g *grouping) bind(e ast.Expr, s *scope, collect *[]Aggregate) (Type, error
 // such names are tried with their old meaning.
 func (g *grouping) sortKey(e ast.Expr, s *scope) (Type, error) {
 	g.key, g.locals = e, g.query.Width
-	collect := &[]Aggregate{} // share finds each among those of the items
+	collect := &[]Aggregate{} // share finds each among those of the items, or adds it
 	t, err := g.bind(e, s, collect)
 	if failed := (*ast.Error)(nil); errors.As(err, &failed) && failed.Detail == "InvalidArgumentType" || err == nil && g.readsPropertyOfProperty(e) {
 		if old := g.oldNames(e, s); old != nil {

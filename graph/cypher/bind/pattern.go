@@ -102,6 +102,11 @@ func (m *matcher) path(path *ast.PathPattern) error {
 		nodes[0].Wheres = append(nodes[0].Wheres, path.Where)
 		m.later = append(m.later, func() error { return m.predicate(path.Where, m.scope) })
 	}
+	if path.Mode == ast.PathAcyclic {
+		if err := m.acyclic(path, use, nodes[0]); err != nil {
+			return err
+		}
+	}
 	m.pattern.Paths = append(m.pattern.Paths, use)
 	return m.selector(path, use)
 }

@@ -102,8 +102,12 @@ func (b *binder) items(g grouping, c *ast.Projection) error {
 	}
 	names := columnNames{binder: b, of: c, returns: p.Returns}
 	defer b.forbidAggregates()()
-	for _, item := range c.Items {
-		aggregating, t := aggregates(item.Expr), AnyType
+	later, otherKeys := afterGrouping(c)
+	if err := g.checkStarIsGrouped(c); err != nil {
+		return err
+	}
+	for i, item := range c.Items {
+		aggregating, t := later[i], AnyType
 		if !aggregating {
 			var err error
 			if t, err = b.expr(item.Expr, g.rows); err != nil {
@@ -129,14 +133,20 @@ func (b *binder) items(g grouping, c *ast.Projection) error {
 			b.query.Refs[item.Alias] = p.Out[first+i]
 		}
 	}
-	if !p.Aggregating {
+	if p.Aggregating = p.Aggregating || c.GroupBy != nil; !p.Aggregating {
 		return nil
 	}
-	if b.correlated && !p.Returns && len(p.Items) == 0 { // Neo4j groups by the outer variables, which are constant
-		p.Items = []Item{{Expr: &ast.BooleanLiteral{Value: true}, Out: b.symbol("", kinds(fn.Boolean))}}
-		b.query.Warnings.Add(aggregateWithoutRow)
+	if err := g.addKeys(otherKeys); err != nil {
+		return err
 	}
-	return g.aggregatingItems(c.Items, p.Out[first:])
+	keyless := len(p.Items) == 0
+	if err := g.aggregatingItems(c.Items, later, p.Out[first:]); err != nil {
+		return err
+	}
+	if keyless && g.givesNoRowForNone(c) {
+		p.Items = []Item{{Expr: &ast.BooleanLiteral{Value: true}, Out: b.symbol("", kinds(fn.Boolean))}}
+	}
+	return nil
 }
 
 // passedOn returns the source of a column that is only a variable, or nil. Within one sequence of clauses all copies of a
@@ -164,6 +174,9 @@ func (b *binder) star(p *Project, c *ast.Projection, s *scope, returns bool, at 
 		replaced[names.name(item)] = true
 	}
 	symbols := s.all()
+	if b.enclosing.scope != nil && b.query.Dialect.Has(dialect.ImportedKeys) && slices.ContainsFunc(c.Items, func(item *ast.ReturnItem) bool { return aggregates(item.Expr) }) {
+		symbols = slices.DeleteFunc(slices.Clone(symbols), b.isImported)
+	}
 	if !b.shows || !b.query.Dialect.Has(dialect.ShowOrder) {
 		symbols = sortedByName(symbols)
 	}

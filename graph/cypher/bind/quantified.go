@@ -76,6 +76,30 @@ func (m *matcher) selector(path *ast.PathPattern, use *PathUse) error {
 	return nil
 }
 
+// acyclic adds the condition that a path repeats no node to its first one.
+func (m *matcher) acyclic(path *ast.PathPattern, use *PathUse, first *Node) error {
+	for _, r := range use.Relationships {
+		if r.Acyclic = r.Variable && !r.Bound; r.Acyclic && r.Body == nil {
+			r.Body = m.bodyOf(r)
+		}
+	}
+	if use.Symbol == nil {
+		use.Symbol = m.symbol(pathName, kinds(fn.Path))
+	}
+	call := func(name string, arg ast.Expr) *ast.FunctionCall {
+		return &ast.FunctionCall{Span: path.Span, Name: ast.Name{Span: path.Span, Text: name}, Args: []ast.Expr{arg}}
+	}
+	whole := func() ast.Expr { return &ast.Variable{Span: path.Span, Name: use.Symbol.Name} }
+	distinct := call("distinct", call("nodes", whole()))
+	distinct.Namespace = []ast.Name{{Span: path.Span, Text: "coll"}}
+	condition := &ast.Binary{Span: path.Span, Operator: ast.OpGreater, Left: call("size", distinct), Right: call("length", whole())}
+	first.Wheres = append(first.Wheres, condition)
+	return m.predicate(condition, &scope{symbols: []*Symbol{use.Symbol}})
+}
+
+// pathName is that of a path which only its mode reads. It is in no scope.
+const pathName = " path"
+
 // bodyOf returns a pattern for a single step along a relationship pattern, between any two nodes.
 func (b *binder) bodyOf(r *Relationship) *Pattern {
 	left, right := &Node{Symbol: b.symbol("", kinds(fn.Node))}, &Node{Symbol: b.symbol("", kinds(fn.Node))}
@@ -99,6 +123,11 @@ func (b *binder) matchOptions(c *ast.Match, pattern *Pattern, s *scope) error {
 	}
 	if !c.Repeatable {
 		return nil
+	}
+	for _, path := range c.Paths {
+		if path.Mode == ast.PathTrail || path.Mode == ast.PathAcyclic {
+			return b.unsupported(path, "REPEATABLE ELEMENTS with the path mode "+string(path.Mode), "leave one of them out")
+		}
 	}
 	for _, r := range pattern.Relationships {
 		switch {

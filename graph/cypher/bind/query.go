@@ -392,6 +392,8 @@ type Relationship struct {
 	// Body is one repetition of a quantified path, as a pattern of one path; Min and Max then count repetitions, and Symbol
 	// lists the relationships of them all. Under a selector every relationship has a body.
 	Body *Pattern
+	// Acyclic says that its path repeats no node. A condition of the path ensures that, and a search may leave such paths out early.
+	Acyclic bool
 	// Groups are the variables of the body, as they are seen from outside.
 	Groups []Group
 }

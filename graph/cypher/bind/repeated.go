@@ -5,6 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // After grouping, ORDER BY and WHERE may repeat an item whose variable a column has redefined, as in
@@ -25,7 +26,7 @@ type repetitions struct {
 func (g *grouping) findRepetitions() (found repetitions) {
 	items := g.project.all()
 	for _, item := range items {
-		if old := g.rows.lookup(item.Out.Name); old != nil && old.root() != item.Out.root() {
+		if old := g.rows.lookup(item.Out.Name); old != nil && item.Out.Name != "" && old.root() != item.Out.root() {
 			if found.redefined == nil {
 				found.redefined, found.texts = map[string]Item{}, map[string]*Symbol{}
 			}
@@ -56,6 +57,7 @@ func (g *grouping) scopeFor(e ast.Expr, s *scope) *scope {
 		if column, ok := g.redefined[v.Name]; ok && symbol == column.Out {
 			was := g.rows.lookup(v.Name)
 			old.add(was)
+			local = local || g.readsColumnInPart(e, column)
 			sameTypes = sameTypes && was.Type.is(fn.Entity) && symbol.Type.Kinds == was.Type.Kinds
 			meansItem = meansItem || !g.canReplace(column, key)
 		}
@@ -85,6 +87,13 @@ func (g *grouping) scopeFor(e ast.Expr, s *scope) *scope {
 		g.query.Repeated[e] = item
 	}
 	return s
+}
+
+// readsColumnInPart reports whether a part of a condition reads a column although it repeats an item. In Neo4j it does, except for
+// a map projection without an alias in Cypher 5.
+func (g *grouping) readsColumnInPart(e ast.Expr, column Item) bool {
+	d := g.query.Dialect
+	return g.filtering && e != g.key && d.Has(dialect.ProjectionColumns) && (d.Is25() || column.Out.declaration != nil)
 }
 
 // canReplace reports whether a column can stand for the variable that it redefines, where a key is read of it, or for "" all of it.

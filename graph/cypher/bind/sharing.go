@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -83,7 +84,9 @@ func (g *grouping) slotOf(e ast.Expr) (int, bool) {
 // share makes a bound expression read what the projection has computed, and fails if it still reads an ungrouped symbol.
 func (g *grouping) share(e ast.Expr) error {
 	s := sharing{grouping: g, aggregating: aggregates(e) && !g.filtering}
-	s.visit(e, false, false)
+	if s.visit(e, false, false); s.err == nil && s.added != nil {
+		g.project.Aggregates, g.project.Aggregating = append(g.project.Aggregates, s.added...), true
+	}
 	return s.err
 }
 
@@ -92,7 +95,9 @@ type sharing struct {
 	*grouping
 	// aggregating is true if the whole expression has an aggregate, and is no WHERE.
 	aggregating bool
-	err         error
+	// added are the aggregates of a sort key or condition that no item has.
+	added []Aggregate
+	err   error
 }
 
 // visit shares a part of the expression. inSearch is true within a pattern or subquery, and inSubquery within the latter, which has
@@ -162,11 +167,14 @@ func (s *sharing) aggregate(call ast.Expr) {
 		s.readFrom(call, slot)
 		return
 	}
-	if s.filtering {
-		s.err = s.fail(call, ast.SyntaxError, "InvalidAggregation", "WHERE can only use aggregates that are also in its WITH")
-		return
+	switch at := slices.IndexFunc(*s.collect, func(a Aggregate) bool { return a.Call == call && a.Slot == s.query.Slots[call] }); {
+	case s.query.Dialect.Is25() && at >= 0: // openCypher's tests demand the refusal otherwise
+		s.added = append(s.added, (*s.collect)[at])
+	case s.filtering:
+		s.err = s.fail(call, ast.SyntaxError, "InvalidAggregation", "WHERE can only use aggregates that are also in its WITH, unless the query begins with CYPHER 25")
+	default:
+		s.err = s.fail(call, ast.SyntaxError, "UndefinedVariable", "ORDER BY can only use aggregates that are also in its WITH or RETURN, unless the query begins with CYPHER 25")
 	}
-	s.err = s.fail(call, ast.SyntaxError, "UndefinedVariable", "ORDER BY can only use aggregates that are also in its WITH or RETURN")
 }
 
 // readFrom makes an expression read a slot. Its patterns and subqueries then need no plan.
@@ -191,8 +199,7 @@ func (s *sharing) variable(v *ast.Variable) {
 	case s.sorting:
 		s.err = s.undefined(v)
 	default:
-		s.err = s.fail(v, ast.SyntaxError, "AmbiguousAggregationExpression",
-			"`%s` is combined with an aggregate but is not a grouping key: add it as a column of its own", v.Name)
+		s.err = s.notAKey(v)
 	}
 }
 

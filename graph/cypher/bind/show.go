@@ -2,6 +2,7 @@ package bind
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -9,12 +10,14 @@ import (
 )
 
 func (b *binder) show(c *ast.Show, s *scope) (Clause, *scope, error) {
-	listing, ok := show.Lookup(c.Listing)
+	listing, ok := show.LookupIn(b.query.Dialect, c.Listing)
 	if !ok {
 		return nil, nil, b.unsupported(c, "SHOW "+c.Listing, "")
 	}
-	b.query.ReadsSchema, b.query.ReadsGraph, b.query.Volatile = listing.Schema, listing.Graph, true
-	b.shows = true
+	b.query.ReadsSchema, b.query.ReadsGraph, b.query.Volatile = b.query.ReadsSchema || listing.Schema, b.query.ReadsGraph || listing.Graph, true
+	if b.shows = true; strings.HasSuffix(c.Listing, "TRANSACTIONS") {
+		b.listsTransactions = c
+	}
 	bound, rows := &Show{Listing: listing, Names: c.Names}, s.inner()
 	if c.Names != nil {
 		t, err := b.expr(c.Names, s)
@@ -45,7 +48,24 @@ func (b *binder) show(c *ast.Show, s *scope) (Clause, *scope, error) {
 	}
 	yield.Out = slices.Concat(s.all(), yield.Out)
 	bound.Yield = yield
-	return bound, &scope{symbols: yield.Out}, b.withWhere(yield, c.Where, sorted)
+	return bound, &scope{symbols: yield.Out, imported: s.imported}, b.withWhere(yield, c.Where, sorted)
+}
+
+// checkShows checks a whole query with SHOW. One that also reads or writes data needs the permission for that, and ReadsSchema is
+// false: its listings check the permission for the schema when they run.
+func (b *binder) checkShows(root ast.Node) error {
+	if b.listsTransactions != nil && b.query.Writes {
+		return b.unsupported(b.listsTransactions, "SHOW TRANSACTIONS or TERMINATE in a query that writes", "use a query of its own")
+	}
+	ast.Walk(root, func(n ast.Node) bool {
+		switch n.(type) {
+		case *ast.PathPattern, *ast.Call, *ast.LoadCSV:
+			b.query.ReadsSchema = false
+		}
+		return b.query.ReadsSchema
+	})
+	b.query.ReadsSchema = b.query.ReadsSchema && !b.query.Writes
+	return nil
 }
 
 // shownColumns checks the columns after YIELD, and adds them if they are not named: those of `*`, or the usual ones.
@@ -62,7 +82,7 @@ func (b *binder) shownColumns(c *ast.Show, listing *show.Listing, columns *ast.P
 	switch {
 	case columns.Star:
 		columns.Star = false
-		for i := range listing.Columns {
+		for _, i := range listing.Starred {
 			add(i)
 		}
 	case c.AsNeo4j:

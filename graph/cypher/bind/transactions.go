@@ -1,6 +1,8 @@
 package bind
 
 import (
+	"cmp"
+
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 )
@@ -37,6 +39,9 @@ func (b *binder) transactions(t *ast.InTransactions, s *scope) (*Transactions, e
 			return nil, err
 		}
 	}
+	if err := cmp.Or(b.retryFor(t.RetryFor), b.exprs(s, t.DisjointBy...)); err != nil {
+		return nil, err
+	}
 	bound := &Transactions{Rows: t.Rows, OnError: t.OnError, At: t}
 	if t.Status == nil {
 		return bound, nil
@@ -49,6 +54,22 @@ func (b *binder) transactions(t *ast.InTransactions, s *scope) (*Transactions, e
 	}
 	bound.Status = b.declare(s, t.Status, kinds(fn.Map))
 	return bound, nil
+}
+
+// retryFor binds the seconds of ON ERROR RETRY, which may be nil.
+func (b *binder) retryFor(e ast.Expr) error {
+	if e == nil {
+		return nil
+	}
+	t, err := b.expr(e, &scope{})
+	if err != nil {
+		return err
+	}
+	whole, _ := e.(*ast.IntegerLiteral)
+	if fraction, _ := e.(*ast.FloatLiteral); whole != nil && whole.Value < 0 || fraction != nil && fraction.Value < 0 {
+		return b.fail(e, ast.SyntaxError, "InvalidArgumentValue", "the seconds of RETRY must not be negative")
+	}
+	return b.requireType(e, t, fn.Integer|fn.Float, "the seconds of RETRY")
 }
 
 // commits returns where a clause says that it commits by itself, or nil.

@@ -61,7 +61,7 @@ func (s *searching) Spend(bytes int64) error {
 }
 
 func legOf(r *bind.Relationship) trail.Leg {
-	return trail.Leg{Length: len(r.Body.Relationships), Min: r.Min, Max: r.Max}
+	return trail.Leg{Length: len(r.Body.Relationships), Min: r.Min, Max: r.Max, Acyclic: r.Acyclic}
 }
 
 // relationshipsOf lists the relationships of moves from left to right.

@@ -12,15 +12,20 @@ type listing struct {
 	through
 	clause *bind.Show
 	names  eval
+	// guarded is true if the query's own permission does not cover the listing.
+	guarded bool
 }
 
 func (c *compiler) show(o *plan.Show) stage {
-	names := c.optionalExpr(o.Clause.Names)
-	return func(next operator, _ *pipe) operator { return &listing{through{next}, o.Clause, names} }
+	names, guarded := c.optionalExpr(o.Clause.Names), o.Clause.Listing.Schema && !c.query.ReadsSchema
+	return func(next operator, _ *pipe) operator { return &listing{through{next}, o.Clause, names, guarded} }
 }
 
 func (o *listing) push(r *run) error {
 	names, err := o.chosen(r)
+	if err == nil && o.guarded {
+		err = r.fn.CheckSchemaAccess()
+	}
 	if err != nil {
 		return err
 	}

@@ -18,6 +18,8 @@ func (p *parser) atom() ast.Expr {
 		return p.float(int(t.start), false)
 	case kindString:
 		return p.stringLiteral()
+	case kindInterpolated:
+		return p.interpolated()
 	case kindParameter:
 		return p.parameter()
 	case '(':
@@ -65,6 +67,9 @@ func (p *parser) named(t token) ast.Expr {
 			p.unexpected("an expression")
 			return p.missing()
 		}
+	}
+	if p.isText("PROPERTY_EXISTS") && p.peekAt(1).kind == '(' {
+		return p.propertyExists()
 	}
 	if p.callFollows() {
 		return p.function()
@@ -129,6 +134,19 @@ func (p *parser) countStar() ast.Expr {
 	return &ast.CountStar{Span: p.span(start)}
 }
 
+// propertyExists reads property_exists(n, key), which is `n.key IS NOT NULL`, but null if n is.
+func (p *parser) propertyExists() ast.Expr {
+	start := p.start()
+	p.at += 2
+	of := p.variable()
+	p.expect(',')
+	key := p.name("a property key without quotes")
+	p.expect(')')
+	span := p.span(start)
+	has := &ast.IsNull{Span: span, Operand: &ast.Property{Span: span, Target: of, Key: key}, Negated: true}
+	return &ast.Case{Span: span, Alternatives: []ast.CaseAlternative{{When: &ast.IsNull{Span: span, Operand: new(*of), Negated: true}, Then: has}}}
+}
+
 // existsPattern reads exists(pattern).
 func (p *parser) existsPattern() ast.Expr {
 	start := p.start()
@@ -189,7 +207,7 @@ func (p *parser) trimArguments(f *ast.FunctionCall) {
 // operandFollows reports whether the token after the next one begins an operand, so that the next one is no variable.
 func (p *parser) operandFollows() bool {
 	t := p.peekAt(1)
-	return isName(t) || t.kind == kindString || t.kind == kindParameter || t.kind == '('
+	return isName(t) || t.kind == kindString || t.kind == kindInterpolated || t.kind == kindParameter || t.kind == '('
 }
 
 // keywordArguments holds the functions with an argument that is a keyword, and its position.

@@ -7,7 +7,7 @@ import (
 )
 
 // createDatabase reads what follows CREATE DATABASE.
-func (p *parser) createDatabase(start int) ast.Statement {
+func (p schemaParser) createDatabase(start int) ast.Statement {
 	s := &ast.CreateDatabase{Name: p.schemaName("a database name"), IfNotExists: p.ifNotExists()}
 	p.refuseOptions()
 	p.wait()
@@ -16,7 +16,7 @@ func (p *parser) createDatabase(start int) ast.Statement {
 }
 
 // dropDatabase reads what follows DROP DATABASE.
-func (p *parser) dropDatabase(start int) ast.Statement {
+func (p schemaParser) dropDatabase(start int) ast.Statement {
 	s := &ast.DropDatabase{Name: p.schemaName("a database name"), IfExists: p.ifExists()}
 	if p.acceptWord("DUMP") {
 		p.unsupported("DUMP DATA", "leave it out")
@@ -30,7 +30,7 @@ func (p *parser) dropDatabase(start int) ast.Statement {
 }
 
 // wait reads WAIT or NOWAIT. They mean nothing here: an answered command has taken effect on a majority of the nodes.
-func (p *parser) wait() {
+func (p schemaParser) wait() {
 	if p.acceptWord("NOWAIT") || !p.acceptWord("WAIT") {
 		return
 	}

@@ -188,7 +188,7 @@ func (p *parser) infixPredicate(start int, left ast.Expr) ast.Expr {
 	return &ast.Binary{Span: p.span(start), Operator: operator, Left: left, Right: right}
 }
 
-// afterIs reads what follows IS: [NOT] NULL, [NOT] :: and a type, [NOT] [form] NORMALIZED, or labels.
+// afterIs reads what follows IS: [NOT] NULL, [NOT] :: and a type, [NOT] [form] NORMALIZED, or [NOT] [LABELED] and labels.
 func (p *parser) afterIs(start int, operand ast.Expr) ast.Expr {
 	negated := p.acceptKeyword(keywordNot)
 	_, variable := operand.(*ast.Variable)
@@ -201,9 +201,13 @@ func (p *parser) afterIs(start int, operand ast.Expr) ast.Expr {
 	case p.acceptKeyword(keywordNull):
 	case p.isText("NORMALIZED") || slices.ContainsFunc(normalForms, p.isText):
 		return p.normalized(start, operand, negated)
-	case variable && !negated && !reserved[p.peek().keyword] && !p.is(kindEnd):
+	case p.acceptLabeled(), variable && !reserved[p.peek().keyword] && !p.is(kindEnd):
 		labels := p.labelExpr("NULL, NOT NULL, :: and a type, or a label")
-		return &ast.LabelTest{Span: p.span(start), Target: operand, Labels: labels}
+		test := &ast.LabelTest{Span: p.span(start), Target: operand, Labels: labels}
+		if negated {
+			return &ast.Unary{Span: test.Span, Operator: ast.OpNot, Operand: test}
+		}
+		return test
 	default:
 		p.unexpected("NULL, NOT NULL or :: and a type", keywordNull, keywordNot)
 	}

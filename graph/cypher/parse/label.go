@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -101,6 +102,24 @@ func (p *parser) dynamicLabel() *ast.LabelDynamic {
 	p.expect(')')
 	label.Span = p.span(start)
 	return label
+}
+
+// acceptLabeled reads LABELED if labels follow. Otherwise it is a label itself, as in `n IS LABELED AND n.x > 1`.
+func (p *parser) acceptLabeled() bool {
+	continues := func(t token) bool {
+		return afterOperand[t.keyword] || startsClause(t.keyword) || t.keyword == keywordWhen
+	}
+	label, after := p.peekAt(1), p.peekAt(2)
+	switch label.kind {
+	case kindName:
+		if continues(label) && !continues(after) && !slices.Contains([]kind{kindEnd, ';', ',', ')', ']', '}', '|', '&'}, after.kind) {
+			return false
+		}
+	case kindQuoted, kindParameter, '$', '(', '!', '%':
+	default:
+		return false
+	}
+	return p.acceptWord("LABELED")
 }
 
 // isText reports whether the next token has this text, in any case.

@@ -14,6 +14,9 @@ type lexer struct {
 	tokens []token
 	// err is the error of the token of kindBad, which is always the last but one.
 	err *ast.Error
+	// open has the interpolated strings around the offset, and resumes says that the text of the last one goes on there.
+	open    []interpolation
+	resumes bool
 }
 
 // bytesPerToken is a low estimate of the length of a token and the space around it. It sizes the slice of tokens, with
@@ -39,6 +42,8 @@ func (l *lexer) skipSpace() bool {
 	for l.offset < len(l.text) {
 		c := l.text[l.offset]
 		switch {
+		case l.resumes:
+			return true
 		case c == ' ' || c >= '\t' && c <= '\r' || c >= 0x1c && c <= 0x1f:
 			l.offset++
 		case c == '/' && l.follows('/'):
@@ -94,6 +99,10 @@ func isSpace(r rune) bool {
 func (l *lexer) next() {
 	c := l.text[l.offset]
 	switch {
+	case l.resumes:
+		l.interpolatedText(kindResumed, l.offset)
+	case l.atInterpolation():
+		l.beginInterpolation()
 	case c >= utf8.RuneSelf:
 		l.nonASCII()
 	case ast.IsNameStart(rune(c)):
@@ -234,11 +243,6 @@ func (l *lexer) parameter() {
 		l.bad(start, l.offset, detailSyntax, "expected a parameter name after $", "")
 		return
 	}
-	first, _ := utf8.DecodeRuneInString(l.text[l.offset:])
-	if !ast.IsNameStart(first) && strings.Trim(l.text[l.offset:end], "0123456789") != "" {
-		l.bad(start, end, detailSyntax, "a parameter name cannot start with a digit", "put it in backticks: $`"+l.text[l.offset:end]+"`")
-		return
-	}
 	l.add(kindParameter, start, end)
 }
 
@@ -276,7 +280,10 @@ func (l *lexer) punctuation(c byte) {
 			return
 		}
 		l.add('!', start, start+1)
-	case '(', ')', '[', ']', '{', '}', ',', ':', ';', '&', '-', '*', '/', '%', '^':
+	case '{', '}':
+		l.countBrace(c)
+		l.add(kind(c), start, start+1)
+	case '(', ')', '[', ']', ',', ':', ';', '&', '-', '*', '/', '%', '^':
 		l.add(kind(c), start, start+1)
 	default:
 		l.bad(start, start+1, detailSyntax, "unexpected "+quoteRune(rune(c)), "")

@@ -38,7 +38,7 @@ func (m *masker) add(t token, text string) {
 	case t.start > m.previous.end && len(m.out) > 0 && t.kind != ',':
 		m.out = append(m.out, ' ')
 	}
-	if number || t.kind == kindString || t.kind == kindBad || m.isConstant(t) {
+	if number || t.kind == kindString || t.kind == kindInterpolated || t.kind == kindResumed || t.kind == kindBad || m.isConstant(t) {
 		m.out = append(m.out, '?')
 	} else {
 		m.out = append(m.out, text[t.start:t.end]...)

@@ -5,7 +5,7 @@ import "github.com/hivellm/nexus/graph/cypher/ast"
 // The schema commands of Neo4j 3 and 4, with which many import scripts begin. They give the same trees as today's forms.
 
 // oldIndex reads `ON :Label(a, b)` after CREATE INDEX.
-func (p *parser) oldIndex(start int) ast.Statement {
+func (p schemaParser) oldIndex(start int) ast.Statement {
 	p.step()
 	s := &ast.CreateIndex{Target: ast.Target{Variable: &ast.Variable{Span: p.spanOf(p.step()), Name: "n"}}}
 	s.Target.Labels = []ast.Name{p.name("a label")}
@@ -19,7 +19,7 @@ func (p *parser) oldIndex(start int) ast.Statement {
 }
 
 // constraintPattern reads `FOR pattern REQUIRE`, or `ON pattern ASSERT`.
-func (p *parser) constraintPattern(t *ast.Target) {
+func (p schemaParser) constraintPattern(t *ast.Target) {
 	if !p.acceptKeyword(keywordOn) {
 		p.expectKeyword(keywordFor)
 	}
@@ -29,7 +29,7 @@ func (p *parser) constraintPattern(t *ast.Target) {
 }
 
 // oldExistence reads `exists(n.a)` after ASSERT, if it comes next.
-func (p *parser) oldExistence(s *ast.CreateConstraint) bool {
+func (p schemaParser) oldExistence(s *ast.CreateConstraint) bool {
 	if !p.isKeyword(keywordExists) || p.peekAt(1).kind != '(' {
 		return false
 	}

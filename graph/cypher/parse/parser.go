@@ -30,6 +30,8 @@ type parser struct {
 	cases    int
 	// readOnly is true in a subquery expression, where writing clauses are not allowed.
 	readOnly bool
+	// statementAt is the first token after the preamble.
+	statementAt int
 	// database is the one after USE at the start of the query, nil without.
 	database *ast.SchemaName
 	// barePatterns are patterns that were read as expressions and that no predicate has claimed yet.

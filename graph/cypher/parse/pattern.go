@@ -28,10 +28,9 @@ func (p *parser) anonymousPath() *ast.PathPattern {
 		return p.shortest()
 	}
 	start := p.start()
-	selector := p.selector()
-	p.pathMode()
+	selector, mode := p.selector()
 	path := p.element()
-	path.Selector, path.Span = selector, p.span(start)
+	path.Selector, path.Mode, path.Span = selector, mode, p.span(start)
 	return path
 }
 

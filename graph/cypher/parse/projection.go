@@ -74,7 +74,28 @@ func (p *parser) projection(c *ast.Projection) {
 			c.Items = append(c.Items, p.returnItem())
 		}
 	}
+	c.GroupBy = p.groupBy()
 	p.sortAndLimit(c)
+}
+
+// groupBy reads GROUP BY, or returns nil.
+func (p *parser) groupBy() *ast.GroupBy {
+	if p.peekAt(1).keyword != keywordBy || !p.acceptWord("GROUP") {
+		return nil
+	}
+	p.step()
+	g := &ast.GroupBy{}
+	switch next := p.peekAt(1); {
+	case p.is('(') && next.kind == ')' && !p.patternFollows(0):
+		p.at += 2
+	case p.isKeyword(keywordAll) && next.kind != '(' && next.kind != '.' && next.kind != ',':
+		g.All = p.acceptKeyword(keywordAll)
+	default:
+		for more := true; more; more = p.accept(',') {
+			g.Keys = append(g.Keys, p.expr())
+		}
+	}
+	return g
 }
 
 // sortAndLimit reads ORDER BY, SKIP and LIMIT.

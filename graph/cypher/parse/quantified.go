@@ -16,8 +16,8 @@ func (p *parser) parenthesizedPath() *ast.PathPattern {
 	start := p.start()
 	p.step()
 	path := p.path()
-	if path.Selector != nil || path.Shortest != ast.ShortestNone {
-		p.failAt(path.Start, detailSyntax, "a path selector or shortestPath cannot be in parentheses", "")
+	if path.Selector != nil || path.Mode != "" || path.Shortest != ast.ShortestNone {
+		p.failAt(path.Start, detailSyntax, "a path selector, a path mode or shortestPath cannot be in parentheses", "")
 	}
 	if where := p.optionalWhere(); path.Where == nil {
 		path.Where = where
@@ -94,10 +94,14 @@ func (p *parser) atSelector() bool {
 	return p.is(kindName) && (p.isKeyword(keywordAny) || p.isKeyword(keywordAll) || p.isText("SHORTEST"))
 }
 
-// selector reads a path selector. It returns nil if there is none, and for ALL.
-func (p *parser) selector() *ast.Selector {
+// selector reads a path selector and a path mode. The selector is nil if there is none, and for ALL.
+func (p *parser) selector() (*ast.Selector, ast.PathMode) {
 	if !p.atSelector() {
-		return nil
+		mode := p.pathMode()
+		if mode != "" {
+			p.acceptAny("PATH", "PATHS")
+		}
+		return nil, mode
 	}
 	first := p.step()
 	s := &ast.Selector{Count: &ast.IntegerLiteral{Span: p.spanOf(first), Value: 1}, Groups: first.keyword == keywordAll}
@@ -109,20 +113,28 @@ func (p *parser) selector() *ast.Selector {
 	case p.is(kindInteger) || p.is(kindParameter):
 		s.Count, counted = p.atom(), true
 	}
+	mode := p.pathMode()
 	p.acceptAny("PATH", "PATHS")
 	if first.keyword == notKeyword {
 		if s.Groups = p.acceptAny("GROUP", "GROUPS"); !s.Groups && !counted {
 			p.unexpected("the number of paths, as in SHORTEST 1")
 		}
 	}
-	return s
+	return s, mode
 }
 
-// pathMode refuses the path modes of GQL.
-func (p *parser) pathMode() {
-	if p.is(kindName) && slices.ContainsFunc([]string{"WALK", "TRAIL", "ACYCLIC", "SIMPLE"}, p.isText) {
-		p.unsupported("the path mode "+p.textOf(p.peek()), "a path repeats no relationship unless MATCH REPEATABLE ELEMENTS allows it; test its nodes with WHERE")
+func (p *parser) atPathMode() bool {
+	return p.is(kindName) && slices.ContainsFunc([]string{"WALK", "TRAIL", "ACYCLIC", "SIMPLE"}, p.isText)
+}
+
+func (p *parser) pathMode() ast.PathMode {
+	if !p.atPathMode() {
+		return ""
 	}
+	if p.isText("SIMPLE") {
+		p.unsupported("the path mode SIMPLE", "use ACYCLIC, or test the nodes with WHERE")
+	}
+	return ast.PathMode(p.textOf(p.step()))
 }
 
 // matchMode reads DIFFERENT RELATIONSHIPS or REPEATABLE ELEMENTS, and reports whether it was the latter.

@@ -23,9 +23,10 @@ func (p *parser) query() *ast.Query {
 }
 
 func (p *parser) statement() ast.Statement {
-	if s := p.schemaStatement(); s != nil {
+	if s := (schemaParser{p}).schemaStatement(); s != nil {
 		return s
 	}
+	p.statementAt = p.at
 	query := p.regularQuery(endReturning)
 	p.checkCalls(query)
 	return query
@@ -126,7 +127,7 @@ func (p *parser) singleQuery(end ending) *ast.SingleQuery {
 		return p.braced(end)
 	}
 	q := &ast.SingleQuery{}
-	start := p.start()
+	start, whole := p.start(), p.at == p.statementAt
 	for {
 		clause := p.clause()
 		if clause == nil {
@@ -141,6 +142,7 @@ func (p *parser) singleQuery(end ending) *ast.SingleQuery {
 			break
 		}
 	}
+	p.checkShows(q, whole && !p.isKeyword(keywordUnion) && !p.isText("NEXT")) // the caller refuses any other word
 	p.checkEnding(q, end)
 	q.Span = p.span(start)
 	return q
@@ -188,7 +190,7 @@ func startsClause(k keyword) bool {
 	switch k {
 	case keywordMatch, keywordOptional, keywordUnwind, keywordWith, keywordReturn, keywordCreate, keywordMerge,
 		keywordSet, keywordRemove, keywordDelete, keywordDetach, keywordForeach, keywordCall, keywordUse, keywordLoad,
-		keywordInsert, keywordNodetach, keywordFinish, keywordLet, keywordFilter, keywordOrder, keywordSkip, keywordOffset, keywordLimit:
+		keywordFor, keywordInsert, keywordNodetach, keywordFinish, keywordLet, keywordFilter, keywordOrder, keywordSkip, keywordOffset, keywordLimit:
 		return true
 	}
 	return false
@@ -210,6 +212,8 @@ func (p *parser) clause() ast.Clause {
 		p.unsupported("USE after another clause", oneDatabaseHint)
 	case keywordUnwind:
 		return p.unwind()
+	case keywordFor:
+		return p.forClause()
 	case keywordLoad:
 		return p.loadCSV()
 	case keywordWith:
@@ -218,6 +222,9 @@ func (p *parser) clause() ast.Clause {
 		return p.returnClause()
 	case keywordCall:
 		return p.callClause()
+	}
+	if p.atShow() {
+		return p.showClause()
 	}
 	if clause := p.writingClause(); clause != nil {
 		return clause

@@ -42,10 +42,22 @@ func (p *parser) refuseClause() {
 	if t.kind != kindName {
 		return
 	}
+	if p.isText("ALTER") && p.refuseGraphType() {
+		return
+	}
 	r, ok := refusals[strings.ToUpper(p.text[t.start:t.end])]
 	if ok {
 		p.unsupported(r.name, r.hint)
 	}
+}
+
+// refuseGraphType notes an error if CURRENT GRAPH follows the next token.
+func (p *parser) refuseGraphType() bool {
+	is := p.textOf(p.peekAt(1)) == "CURRENT" && p.textOf(p.peekAt(2)) == "GRAPH"
+	if is {
+		p.unsupported("a graph type", "create each constraint with CREATE CONSTRAINT, and list them with SHOW CONSTRAINTS")
+	}
+	return is
 }
 
 // refuseSchema notes an error if the token n after the next one makes this a command that is refused by name.

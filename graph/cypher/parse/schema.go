@@ -6,8 +6,11 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 )
 
+// schemaParser reads the commands that create and drop indexes, constraints and databases.
+type schemaParser struct{ *parser }
+
 // schemaStatement reads a schema command, or returns nil if the query is not one.
-func (p *parser) schemaStatement() ast.Statement {
+func (p schemaParser) schemaStatement() ast.Statement {
 	start := p.start()
 	next := p.peekAt(1)
 	switch p.peek().keyword {
@@ -15,9 +18,6 @@ func (p *parser) schemaStatement() ast.Statement {
 		return p.createSchema(start, next)
 	case keywordDrop:
 		return p.dropSchema(start, next)
-	}
-	if p.atShow() {
-		return p.show(start)
 	}
 	return nil
 }
@@ -28,7 +28,7 @@ var indexKinds = map[keyword]ast.IndexKind{
 	keywordText: ast.IndexText, keywordPoint: ast.IndexPoint, keywordLookup: ast.IndexLookup,
 }
 
-func (p *parser) createSchema(start int, next token) ast.Statement {
+func (p schemaParser) createSchema(start int, next token) ast.Statement {
 	after := p.peekAt(2)
 	kind, named := indexKinds[next.keyword]
 	switch {
@@ -50,7 +50,7 @@ func (p *parser) createSchema(start int, next token) ast.Statement {
 	return nil
 }
 
-func (p *parser) createIndex(start int, kind ast.IndexKind) ast.Statement {
+func (p schemaParser) createIndex(start int, kind ast.IndexKind) ast.Statement {
 	if kind == ast.IndexRange && p.isKeyword(keywordOn) && p.peekAt(1).kind == ':' {
 		return p.oldIndex(start)
 	}
@@ -77,7 +77,7 @@ func (p *parser) createIndex(start int, kind ast.IndexKind) ast.Statement {
 }
 
 // lookedUp reads `EACH labels(n)` or `EACH type(r)`.
-func (p *parser) lookedUp(t *ast.Target) {
+func (p schemaParser) lookedUp(t *ast.Target) {
 	p.acceptWord("EACH")
 	p.expectWord([...]string{ast.EntityNode: "labels", ast.EntityRelationship: "type"}[t.Entity])
 	p.expect('(')
@@ -85,7 +85,7 @@ func (p *parser) lookedUp(t *ast.Target) {
 	p.expect(')')
 }
 
-func (p *parser) createConstraint(start int) ast.Statement {
+func (p schemaParser) createConstraint(start int) ast.Statement {
 	s := &ast.CreateConstraint{}
 	if !p.isKeyword(keywordOn) || p.peekAt(1).kind != '(' {
 		s.Name, s.IfNotExists = p.newSchemaName(keywordFor), p.ifNotExists()
@@ -99,7 +99,7 @@ func (p *parser) createConstraint(start int) ast.Statement {
 }
 
 // requirement reads what follows REQUIRE.
-func (p *parser) requirement(s *ast.CreateConstraint) {
+func (p schemaParser) requirement(s *ast.CreateConstraint) {
 	p.schemaProperties(&s.Target)
 	if !p.atDoubleColon() {
 		p.expectKeyword(keywordIs)
@@ -110,7 +110,7 @@ func (p *parser) requirement(s *ast.CreateConstraint) {
 }
 
 // constraintKind reads the part after IS.
-func (p *parser) constraintKind(entity ast.Entity) ast.ConstraintKind {
+func (p schemaParser) constraintKind(entity ast.Entity) ast.ConstraintKind {
 	if p.atDoubleColon() {
 		p.at += 2
 		return ast.ConstraintTyped
@@ -137,7 +137,7 @@ func (p *parser) constraintKind(entity ast.Entity) ast.ConstraintKind {
 	return ast.ConstraintUnique
 }
 
-func (p *parser) requireEntity(have, want ast.Entity) {
+func (p schemaParser) requireEntity(have, want ast.Entity) {
 	if have != want {
 		p.fail(detailSyntax, p.describe(p.peek())+" does not match the pattern after FOR", "leave it out")
 		return
@@ -145,7 +145,7 @@ func (p *parser) requireEntity(have, want ast.Entity) {
 	p.step()
 }
 
-func (p *parser) dropSchema(start int, next token) ast.Statement {
+func (p schemaParser) dropSchema(start int, next token) ast.Statement {
 	p.step()
 	switch next.keyword {
 	case keywordIndex:
@@ -182,7 +182,7 @@ func (p *parser) schemaName(what string) ast.SchemaName {
 }
 
 // newSchemaName reads the optional name of a new index or constraint; before is the keyword that follows it.
-func (p *parser) newSchemaName(before keyword) *ast.SchemaName {
+func (p schemaParser) newSchemaName(before keyword) *ast.SchemaName {
 	t := p.peek()
 	if t.keyword == before && p.peekAt(1).kind == '(' || p.isKeywords(keywordIf, keywordNot) {
 		return nil
@@ -194,7 +194,7 @@ func (p *parser) newSchemaName(before keyword) *ast.SchemaName {
 	return &name
 }
 
-func (p *parser) ifNotExists() bool {
+func (p schemaParser) ifNotExists() bool {
 	if !p.isKeywords(keywordIf, keywordNot) {
 		return false
 	}
@@ -203,7 +203,7 @@ func (p *parser) ifNotExists() bool {
 	return true
 }
 
-func (p *parser) ifExists() bool {
+func (p schemaParser) ifExists() bool {
 	if !p.acceptKeyword(keywordIf) {
 		return false
 	}
@@ -212,7 +212,7 @@ func (p *parser) ifExists() bool {
 }
 
 // schemaTarget reads `(n:Label)` or `()-[r:TYPE]-()`, with as many labels or types as an index of the kind can have.
-func (p *parser) schemaTarget(t *ast.Target, kind ast.IndexKind) {
+func (p schemaParser) schemaTarget(t *ast.Target, kind ast.IndexKind) {
 	p.expect('(')
 	if !p.accept(')') {
 		t.Variable, t.Labels = p.schemaLabels("a label", kind)
@@ -231,7 +231,7 @@ func (p *parser) schemaTarget(t *ast.Target, kind ast.IndexKind) {
 	p.expect(')')
 }
 
-func (p *parser) schemaLabels(what string, kind ast.IndexKind) (*ast.Variable, []ast.Name) {
+func (p schemaParser) schemaLabels(what string, kind ast.IndexKind) (*ast.Variable, []ast.Name) {
 	variable, several := p.variable(), kind == ast.IndexVector || kind == ast.IndexFulltext
 	if kind == ast.IndexLookup {
 		return variable, nil
@@ -248,7 +248,7 @@ func (p *parser) schemaLabels(what string, kind ast.IndexKind) (*ast.Variable, [
 }
 
 // vectorProperties reads `n.a` or `(n.a)`, and the properties to filter by: `WITH [n.b, n.c]`.
-func (p *parser) vectorProperties(t *ast.Target) {
+func (p schemaParser) vectorProperties(t *ast.Target) {
 	parentheses := p.accept('(')
 	t.Properties = append(t.Properties, p.schemaProperty(t))
 	if parentheses {
@@ -260,7 +260,7 @@ func (p *parser) vectorProperties(t *ast.Target) {
 }
 
 // listedProperties reads `[n.a, n.b]`.
-func (p *parser) listedProperties(t *ast.Target) {
+func (p schemaParser) listedProperties(t *ast.Target) {
 	p.expect('[')
 	t.Properties = append(t.Properties, p.schemaProperty(t))
 	for p.accept(',') {
@@ -270,7 +270,7 @@ func (p *parser) listedProperties(t *ast.Target) {
 }
 
 // indexOptions reads `OPTIONS {…}` or `OPTIONS $options`, or returns nil.
-func (p *parser) indexOptions() ast.Expr {
+func (p schemaParser) indexOptions() ast.Expr {
 	if !p.acceptKeyword(keywordOptions) {
 		return nil
 	}
@@ -278,7 +278,7 @@ func (p *parser) indexOptions() ast.Expr {
 }
 
 // schemaProperties reads `n.a` or `(n.a, n.b)`.
-func (p *parser) schemaProperties(t *ast.Target) {
+func (p schemaParser) schemaProperties(t *ast.Target) {
 	if !p.accept('(') {
 		p.refuseEach()
 		t.Properties = append(t.Properties, p.schemaProperty(t))
@@ -291,14 +291,14 @@ func (p *parser) schemaProperties(t *ast.Target) {
 	p.expect(')')
 }
 
-func (p *parser) refuseEach() {
+func (p schemaParser) refuseEach() {
 	t := p.peek()
 	if t.kind == kindName && strings.EqualFold(p.text[t.start:t.end], "EACH") && p.peekAt(1).kind == '[' {
 		p.unsupported("ON EACH for a range index", "write CREATE FULLTEXT INDEX")
 	}
 }
 
-func (p *parser) schemaVariable(t *ast.Target) {
+func (p schemaParser) schemaVariable(t *ast.Target) {
 	start := p.start()
 	variable := p.variable()
 	if variable.Name != t.Variable.Name && p.err == nil {
@@ -306,13 +306,13 @@ func (p *parser) schemaVariable(t *ast.Target) {
 	}
 }
 
-func (p *parser) schemaProperty(t *ast.Target) ast.Name {
+func (p schemaParser) schemaProperty(t *ast.Target) ast.Name {
 	p.schemaVariable(t)
 	p.expect('.')
 	return p.name("a property key")
 }
 
-func (p *parser) refuseOptions() {
+func (p schemaParser) refuseOptions() {
 	if p.isKeyword(keywordOptions) {
 		p.unsupported("OPTIONS", "leave it out")
 	}

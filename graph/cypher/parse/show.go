@@ -36,9 +36,10 @@ var shownNames = map[string]shownName{
 // maxShownWords is how many words the name of a listing can have.
 const maxShownWords = 4
 
-// showClause reads SHOW or TERMINATE with YIELD and WHERE. After the first one, names can be variables.
-func (p *parser) showClause(first bool) *ast.Show {
-	start, terminates := p.start(), p.isText("TERMINATE")
+// showClause reads SHOW or TERMINATE with YIELD and WHERE. Unless it begins the query, names can be variables.
+func (p *parser) showClause() *ast.Show {
+	start, terminates, first := p.start(), p.isText("TERMINATE"), p.at == p.statementAt
+	p.refuseGraphType()
 	p.step()
 	c := &ast.Show{}
 	if terminates && !p.isText("TRANSACTION") && !p.isText("TRANSACTIONS") {
@@ -65,32 +66,25 @@ func (p *parser) showClause(first bool) *ast.Show {
 
 func (p *parser) atShow() bool { return p.isKeyword(keywordShow) || p.isText("TERMINATE") }
 
-// combines reports whether a clause can stand beside others of its kind.
-func combines(c *ast.Show) bool {
-	return c.HasYield && !c.Star && (c.Listing == ast.Terminate || c.Listing == shownTransactions.plural)
-}
-
-// show reads SHOW or TERMINATE with what can follow it.
-func (p *parser) show(start int) ast.Statement {
-	c := p.showClause(true)
-	query := &ast.SingleQuery{Clauses: []ast.Clause{c}}
-	for p.atShow() {
-		p.checkInRow(len(query.Clauses), "commands")
-		next := p.showClause(false)
-		if !combines(c) || !combines(next) {
-			p.failAt(next.Start, detailComposition, "only SHOW TRANSACTIONS and TERMINATE TRANSACTIONS can be combined, and each must name its columns with YIELD", "")
+// checkShows notes an error at a SHOW or TERMINATE that does not fit among the clauses. whole says that they are the whole statement.
+func (p *parser) checkShows(q *ast.SingleQuery, whole bool) {
+	shows := 0
+	for _, clause := range q.Clauses {
+		c, ok := clause.(*ast.Show)
+		if !ok {
+			continue
 		}
-		c, query.Clauses = next, append(query.Clauses, next)
+		p.checkInRow(shows, "commands")
+		if shows++; !c.HasYield && (len(q.Clauses) > 1 || !whole) {
+			p.failAt(c.Start, detailComposition, "SHOW and TERMINATE need YIELD beside other clauses", "name the columns, as in SHOW INDEXES YIELD name RETURN name")
+		}
 	}
-	switch {
-	case p.isKeyword(keywordReturn) && c.HasYield:
-		query.Clauses = append(query.Clauses, p.returnClause())
-	case p.isKeyword(keywordReturn):
-		p.fail(detailSyntax, "RETURN can only follow SHOW with YIELD", "write SHOW "+c.Listing+" YIELD * RETURN …")
+	if shows == 0 || whole && shows == len(q.Clauses) {
+		return
 	}
-	query.Span = p.span(start)
-	p.refuseGraph(query)
-	return &ast.RegularQuery{Span: query.Span, Parts: []*ast.SingleQuery{query}}
+	if last, ok := q.Clauses[len(q.Clauses)-1].(*ast.Show); ok {
+		p.failAt(last.End, detailComposition, "a query with other clauses cannot end with SHOW or TERMINATE", "add RETURN")
+	}
 }
 
 // ownPrivileges reads USER PRIVILEGES, and reports whether that is next.
@@ -192,15 +186,4 @@ func (p *parser) shownColumn() *ast.ReturnItem {
 	}
 	item.Span = p.span(start)
 	return item
-}
-
-// refuseGraph notes an error at a pattern or subquery: SHOW needs no permission to read the graph.
-func (p *parser) refuseGraph(query *ast.SingleQuery) {
-	ast.Walk(query, func(n ast.Node) bool {
-		switch n.(type) {
-		case *ast.PatternExpr, *ast.PatternComprehension, *ast.Subquery:
-			p.failAt(n.Pos().Start, detailUnsupported, "a pattern or subquery after SHOW is not supported", "use a query of its own")
-		}
-		return p.err == nil
-	})
 }

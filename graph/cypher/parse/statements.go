@@ -15,11 +15,16 @@ type Statements struct {
 // they end, each from its first token up to its semicolon.
 func (s *Statements) Add(lines string) (ended []string) {
 	l := lexer{text: lines}
-	from := 0 // where the open statement starts or continues in lines
+	from := 0            // where the open statement starts or continues in lines
+	interpolates := true // until one fails, so that no text is read more than twice
 	s.skipWithin(&l)
 	for l.skipSpace() {
 		start := l.offset
-		l.next()
+		if l.atInterpolation() {
+			interpolates = l.skipInterpolation(interpolates)
+		} else {
+			l.next()
+		}
 		last := l.tokens[len(l.tokens)-1]
 		l.tokens = l.tokens[:0]
 		switch {

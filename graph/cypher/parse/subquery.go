@@ -38,7 +38,7 @@ func subqueryKind(k keyword) ast.SubqueryKind {
 
 // pathFollows reports whether a path pattern comes next, rather than a clause.
 func (p *parser) pathFollows() bool {
-	return p.is('(') || p.atSelector() || p.atShortest() || p.declares(0, isEqualSign) && isEqualSign(p.peekAt(1))
+	return p.is('(') || p.atSelector() || p.atPathMode() || p.atShortest() || p.declares(0, isEqualSign) && isEqualSign(p.peekAt(1))
 }
 
 // patternQuery reads `pattern, pattern WHERE where` as a query with a single Match.

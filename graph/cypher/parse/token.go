@@ -11,6 +11,8 @@ const (
 	kindInteger                  // decimal, 0x or 0o
 	kindFloat                    //
 	kindString                   //
+	kindInterpolated             // s' and the text up to the first brace or the closing quote
+	kindResumed                  // the text of such a string after an expression
 	kindParameter                // $name
 	kindDotDot                   // ..
 	kindPlusEqual                // +=

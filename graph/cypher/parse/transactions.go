@@ -37,7 +37,9 @@ func (p *parser) transactionsOption(t *ast.InTransactions) bool {
 		if !p.acceptWord("ERROR") {
 			p.unexpected("ERROR")
 		}
-		t.OnError = p.onError()
+		t.OnError = p.retry(t)
+	case !t.Disjoint && p.acceptWord("DISJOINT"):
+		p.disjointBy(t)
 	case t.Status == nil && p.acceptWord("REPORT"):
 		if !p.acceptWord("STATUS") {
 			p.unexpected("STATUS")
@@ -50,14 +52,41 @@ func (p *parser) transactionsOption(t *ast.InTransactions) bool {
 	return true
 }
 
+// disjointBy reads `BY (expression, …)`, `BY AUTO` or `BY NONE`.
+func (p *parser) disjointBy(t *ast.InTransactions) {
+	if t.Disjoint = true; !t.Concurrent {
+		p.fail(detailComposition, "DISJOINT BY needs IN CONCURRENT TRANSACTIONS", "")
+	}
+	if p.expectKeyword(keywordBy); !p.acceptAny("AUTO", "NONE") {
+		p.expect('(')
+		t.DisjointBy = p.arguments(')')
+	}
+}
+
+// retry reads what follows ON ERROR, which may begin with `RETRY FOR 3 SECONDS THEN`.
+func (p *parser) retry(t *ast.InTransactions) ast.OnError {
+	if !p.acceptWord("RETRY") {
+		return p.onError()
+	}
+	next := p.peek().kind
+	isClause := p.isKeyword(keywordFor) && isIn(p.peekAt(2))
+	if !isClause && p.acceptKeyword(keywordFor) || next == kindInteger || next == kindFloat || next == kindParameter || next == '-' || next == '(' {
+		if t.RetryFor = p.expr(); !p.acceptAny("SEC", "SECOND", "SECONDS") {
+			p.unexpected("SECONDS")
+		}
+	}
+	if p.acceptKeyword(keywordThen) {
+		return p.onError()
+	}
+	return ast.OnErrorFail
+}
+
 func (p *parser) onError() ast.OnError {
 	switch {
 	case p.acceptWord("CONTINUE"):
 		return ast.OnErrorContinue
 	case p.acceptWord("BREAK"):
 		return ast.OnErrorBreak
-	case p.isText("RETRY"):
-		p.unsupported("ON ERROR RETRY", "leave it out: a batch that conflicts with another write runs again by itself")
 	case !p.acceptWord("FAIL"):
 		p.unexpected("CONTINUE, BREAK or FAIL")
 	}

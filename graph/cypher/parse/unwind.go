@@ -12,3 +12,14 @@ func (p *parser) unwind() ast.Clause {
 	c.Span = p.span(start)
 	return c
 }
+
+// forClause reads FOR variable IN list, which is UNWIND.
+func (p *parser) forClause() ast.Clause {
+	start := p.start()
+	p.step()
+	c := &ast.Unwind{Variable: p.variable()}
+	p.expectKeyword(keywordIn)
+	c.List = p.expr()
+	c.Span = p.span(start)
+	return c
+}

@@ -81,23 +81,11 @@ func (p *parser) nullability(types []ast.ValueType) []ast.ValueType {
 	return types
 }
 
-// vectorType reads the <FLOAT32>(3) of a vector's type; both parts are optional.
+// vectorType reads the <FLOAT32>(3) or (3, FLOAT32) of a vector's type; both parts are optional.
 func (p *parser) vectorType(t *ast.ValueType) {
-	if p.accept('<') {
-		words := 1
-		name := p.textOf(p.peek())
-		if name == "SIGNED" {
-			words, name = 2, name+" "+p.textOf(p.peekAt(1))
-		}
-		known := false
-		if t.Coordinates, known = value.CoordinateTypeNamed(name); !known {
-			p.unexpected("a type of coordinates such as FLOAT32")
-			return
-		}
-		p.at += words
-		if p.isKeywords(keywordNot, keywordNull) {
-			p.at += 2
-		}
+	typed := p.accept('<')
+	if typed {
+		p.coordinateType(t)
 		p.expect('>')
 	}
 	if !p.accept('(') {
@@ -113,8 +101,25 @@ func (p *parser) vectorType(t *ast.ValueType) {
 		p.failAt(start, detailSyntax, "the dimension of a vector must be from 1 to "+strconv.Itoa(value.MaxDimension), "")
 		return
 	}
-	t.Dimension = int(dimension.Value)
+	if t.Dimension = int(dimension.Value); !typed && p.accept(',') {
+		p.coordinateType(t)
+	}
 	p.expect(')')
+}
+
+func (p *parser) coordinateType(t *ast.ValueType) {
+	words, name := 1, p.textOf(p.peek())
+	if name == "SIGNED" {
+		words, name = 2, name+" "+p.textOf(p.peekAt(1))
+	}
+	known := false
+	if t.Coordinates, known = value.CoordinateTypeNamed(name); !known {
+		p.unexpected("a type of coordinates such as FLOAT32")
+		return
+	}
+	if p.at += words; p.isKeywords(keywordNot, keywordNull) {
+		p.at += 2
+	}
 }
 
 // typeName reads the longest name of a type that comes next.
@@ -128,6 +133,9 @@ func (p *parser) typeName() ast.TypeName {
 			p.at += words
 			return name
 		}
+	}
+	if p.isText("UUID") {
+		p.unsupported("the type UUID", "keep the text of randomUUID() in a STRING")
 	}
 	p.unexpected("a type such as INTEGER or LIST<STRING>")
 	return ast.TypeNothing

@@ -81,7 +81,7 @@ var afterOperand = wordSet(
 	keywordAnd, keywordOr, keywordXor, keywordIn, keywordContains, keywordStarts, keywordEnds, keywordIs, keywordAs, keywordAsc,
 	keywordAscending, keywordDesc, keywordDescending, keywordWhere, keywordThen, keywordElse, keywordEnd, keywordOrder, keywordSkip,
 	keywordLimit, keywordReturn, keywordWith, keywordMatch, keywordOptional, keywordUnwind, keywordCreate, keywordMerge, keywordSet,
-	keywordRemove, keywordDelete, keywordDetach, keywordForeach, keywordCall, keywordUnion, keywordOn, keywordYield,
+	keywordRemove, keywordDelete, keywordDetach, keywordForeach, keywordCall, keywordUnion, keywordOn, keywordYield, keywordFor,
 )
 
 func wordSet(words ...keyword) (set [len(keywordWords)]bool) {
@@ -97,7 +97,7 @@ func (p *parser) distinct() bool {
 		return p.isKeyword(keywordDistinct) && !(p.declared[keywordDistinct] && p.wordIsVariable()) && p.acceptKeyword(keywordDistinct)
 	}
 	switch next := p.peekAt(1); next.kind {
-	case kindName, kindQuoted, kindInteger, kindFloat, kindString, kindParameter:
+	case kindName, kindQuoted, kindInteger, kindFloat, kindString, kindInterpolated, kindParameter:
 		if !afterOperand[next.keyword] && !startsClause(next.keyword) {
 			p.step()
 		}

@@ -77,7 +77,7 @@ func (o *ordering) repeat(e Expand) {
 // repeating returns the operator for a quantified path.
 func (o *ordering) repeating(e Expand, body Repetition) Op {
 	r := e.Relationship
-	if o.searchesInside() && isStep(r) {
+	if o.searchesInside() && isStep(r) && !r.Acyclic {
 		step := stepOf(body, &e)
 		return o.varExpand(e, step)
 	}

@@ -100,7 +100,7 @@ func (o *ordering) selected() Pipeline {
 func (o *ordering) selectsShortest() bool {
 	count, literal := o.pattern.Selector.Count.(*ast.IntegerLiteral)
 	steps := o.pattern.Relationships
-	return o.searchesInside() && literal && count.Value == 1 && len(steps) == 1 && isStep(steps[0]) && steps[0].Min <= 1
+	return o.searchesInside() && literal && count.Value == 1 && len(steps) == 1 && isStep(steps[0]) && steps[0].Min <= 1 && !steps[0].Acyclic
 }
 
 // simplified replaces a selection between two known nodes with a ShortestPath, if no condition needs a whole path.

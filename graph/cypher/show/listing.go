@@ -5,6 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -15,6 +16,8 @@ type Listing struct {
 	// Columns are all columns in order. Brief holds the indexes of those that a command without YIELD returns.
 	Columns []string
 	Brief   []int
+	// Starred holds the indexes of those that YIELD * returns.
+	Starred []int
 	// BriefInNeo4j is set where Neo4j returns more of them than programs written for Nexus expect.
 	BriefInNeo4j []int
 	// Schema: the listing is about the schema or the language, which needs the permission to read the schema.
@@ -27,9 +30,17 @@ type Listing struct {
 }
 
 // Lookup finds a listing by the words after SHOW, in upper case and in the plural.
-func Lookup(name string) (*Listing, bool) {
+func Lookup(name string) (*Listing, bool) { return LookupIn(dialect.Nexus, name) }
+
+// LookupIn is Lookup for a dialect.
+func LookupIn(d dialect.Dialect, name string) (*Listing, bool) {
 	l, ok := listings[name]
-	return l, ok
+	if ok && d.Has(dialect.Listings) {
+		return l.in25(), true
+	} else if ok {
+		return l.in5(), true
+	}
+	return nil, false
 }
 
 // column is a column of a listing of T. Without a value it is always null.
@@ -54,7 +65,7 @@ func (s source[T]) listing(name string, keep func(T) bool) *Listing {
 	l := &Listing{Name: name, Schema: s.schema, Graph: s.graph}
 	for i, column := range s.columns {
 		l.Columns = append(l.Columns, column.name)
-		if column.brief {
+		if l.Starred = append(l.Starred, i); column.brief {
 			l.Brief = append(l.Brief, i)
 		}
 	}
@@ -96,7 +107,7 @@ var listings = index(slices.Concat(indexListings(), constraintListings(), functi
 	databases.listing("HOME DATABASES", isDefault).without("default", "home"),
 	transactions.listing("TRANSACTIONS", nil),
 	settings.listing("SETTINGS", nil),
-	{Name: ast.Terminate, Columns: []string{"transactionId", "username", "message"}, Brief: []int{0, 1, 2}, Rows: terminate},
+	{Name: ast.Terminate, Columns: []string{"transactionId", "username", "message"}, Brief: []int{0, 1, 2}, Starred: []int{0, 1, 2}, Rows: terminate},
 	users.listing("CURRENT USER", nil),
 	privileges.listing("USER PRIVILEGES", nil),
 	servers.listing("SERVERS", nil),

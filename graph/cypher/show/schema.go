@@ -101,6 +101,8 @@ var constraints = source[graph.ConstraintDefinition]{
 		{"entityType", true, func(d graph.ConstraintDefinition) value.Value { return value.String(d.Entity.String()) }},
 		{"labelsOrTypes", true, func(d graph.ConstraintDefinition) value.Value { return texts(d.LabelOrType) }},
 		{"properties", true, func(d graph.ConstraintDefinition) value.Value { return texts(d.Properties...) }},
+		{"enforcedLabel", true, nil},
+		{"classification", false, constant[graph.ConstraintDefinition](value.String("undesignated"))},
 		{"ownedIndex", true, func(d graph.ConstraintDefinition) value.Value { return textOrNull(d.OwnedIndex) }},
 		{"propertyType", true, func(d graph.ConstraintDefinition) value.Value { return textOrNull(d.PropertyType.String()) }},
 		{"options", false, func(d graph.ConstraintDefinition) value.Value {

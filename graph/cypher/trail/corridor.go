@@ -20,7 +20,7 @@ func (p *partition) open() bool { return p.found < p.Count && p.offered < p.Rout
 // detours offers the paths that are a little longer than the shortest walks. One search from both ends finds the corridor
 // of each length: the few states on walks that are no longer. The many searches of deviate then stay inside it.
 func (p *partition) detours() error {
-	near, far := p.Route.facing(nil)
+	near, far := p.Route.facing(taken{})
 	defer near.close()
 	defer far.close()
 	if err := near.begin(state{node: p.From}, nil, p.to); err != nil {
@@ -44,7 +44,7 @@ func (p *partition) detours() error {
 
 // inCorridor offers the paths of a length, which the radii of a search and its other must add up to.
 func (p *partition) inCorridor(near *frontier, length int) error {
-	before, after := p.Route.frontier(true, nil), p.Route.frontier(false, nil)
+	before, after := p.Route.frontier(true, taken{}), p.Route.frontier(false, taken{})
 	defer before.close()
 	defer after.close()
 	if err := before.retrace(near, length); err != nil {

@@ -54,7 +54,7 @@ func (p *partition) deviate(r *Route) error {
 
 // search returns a branch with its shortest walk, or nothing.
 func (p *partition) search(r *Route, b *branch) (found []*branch, err error) {
-	_, err = r.connect(b, p.From, p.to, nil, func(rest []Move) error {
+	_, err = r.connect(b, p.From, p.to, taken{}, func(rest []Move) error {
 		walk := slices.Concat(b.prefix, rest)
 		found = append(found, &branch{b.prefix, b.except, walk, lengthOf(walk)})
 		return errEnough
@@ -64,7 +64,7 @@ func (p *partition) search(r *Route, b *branch) (found []*branch, err error) {
 
 // split offers the walk of a branch if it is a path, and returns branches for all other paths.
 func (p *partition) split(b *branch) (rest []*branch, err error) {
-	used, except := p.Route.newTaken(), slices.Clip(b.except)
+	used, except := p.Route.newTaken(p.From), slices.Clip(b.except)
 	for i, m := range b.walk {
 		if i >= len(b.prefix) {
 			rest, except = append(rest, &branch{prefix: b.walk[:i], except: append(except, m), length: b.length}), nil

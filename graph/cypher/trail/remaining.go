@@ -47,7 +47,7 @@ func (l *listed) path() (moves []Move) {
 
 // listWanted returns the paths that are longer than those which their end was offered. It goes depth first.
 func (w *sweep) listWanted(memory *account, moves int) (paths []listed, err error) {
-	used, at := w.Route.newTaken(), &listed{Move: Move{to: state{node: w.From}}}
+	used, at := w.Route.newTaken(w.From), &listed{Move: Move{to: state{node: w.From}}}
 	var waiting []*listed
 	for {
 		err := w.Route.successors(at.to, func(m Move) error {

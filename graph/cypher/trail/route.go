@@ -22,6 +22,8 @@ type Graph interface {
 type Leg struct {
 	Length   int
 	Min, Max int64
+	// Acyclic leaves out the paths of its route in which a repetition ends at the start, or where another one does.
+	Acyclic bool
 }
 
 // Move is one repetition of a leg in a path.
@@ -53,6 +55,7 @@ type Route struct {
 	// longest bounds the length of a path.
 	longest    int
 	repeatable bool
+	acyclic    bool
 	admits     filter
 }
 
@@ -67,6 +70,7 @@ func NewRoute(g Graph, legs []Leg, repeatable bool) *Route {
 	r := &Route{graph: g, legs: slices.Clone(legs), repeatable: repeatable}
 	var varying []int
 	for i, leg := range r.legs {
+		r.acyclic = r.acyclic || leg.Acyclic
 		if leg.Max < 0 || leg.Max >= int64(endless/leg.Length) {
 			r.legs[i].Max, r.longest = -1, endless
 		} else {
@@ -162,37 +166,49 @@ func (r *Route) entrances(leg int, at graph.NodeID, visit func(state) error) err
 	return nil
 }
 
-// taken is the set of the relationships in a path. It is nil, and stays empty, where they may be repeated.
-type taken map[graph.RelationshipID]struct{}
+// taken is what a path has, and may not repeat. A set is nil, and stays empty, where its elements may be repeated.
+type taken struct {
+	relationships map[graph.RelationshipID]struct{}
+	nodes         map[graph.NodeID]struct{}
+}
 
-func (r *Route) newTaken() taken {
-	if r.repeatable {
-		return nil
+// newTaken returns what a path has at its start.
+func (r *Route) newTaken(from graph.NodeID) (t taken) {
+	if !r.repeatable {
+		t.relationships = map[graph.RelationshipID]struct{}{}
 	}
-	return taken{}
+	if r.acyclic {
+		t.nodes = map[graph.NodeID]struct{}{from: {}}
+	}
+	return t
 }
 
 func (t taken) blocks(m Move) bool {
 	for _, id := range m.Over {
-		if _, has := t[id]; has {
+		if _, has := t.relationships[id]; has {
 			return true
 		}
 	}
-	return false
+	_, has := t.nodes[m.to.node]
+	return has
 }
 
 func (t taken) add(m Move) {
-	if t == nil {
+	if t.nodes != nil {
+		t.nodes[m.to.node] = struct{}{}
+	}
+	if t.relationships == nil {
 		return
 	}
 	for _, id := range m.Over {
-		t[id] = struct{}{}
+		t.relationships[id] = struct{}{}
 	}
 }
 
 func (t taken) remove(m Move) {
+	delete(t.nodes, m.to.node)
 	for _, id := range m.Over {
-		delete(t, id)
+		delete(t.relationships, id)
 	}
 }
 

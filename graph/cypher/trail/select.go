@@ -72,7 +72,7 @@ type sweep struct {
 
 // Run offers the paths.
 func (s *Selection) Run() error {
-	w := &sweep{Selection: s, frontier: s.Route.frontier(false, nil), reached: map[graph.NodeID]*partition{}}
+	w := &sweep{Selection: s, frontier: s.Route.frontier(false, taken{}), reached: map[graph.NodeID]*partition{}}
 	defer w.close()
 	if err := w.shortestPaths(); err != nil {
 		return err
@@ -137,7 +137,7 @@ func (w *sweep) arrive(m *mark) error {
 		p = w.partition(m.node)
 	}
 	p.offered = m.distance
-	return unlessEnough(w.walks(m, w.Route.newTaken(), p.offer))
+	return unlessEnough(w.walks(m, w.Route.newTaken(w.From), p.offer))
 }
 
 func (w *sweep) partition(to graph.NodeID) *partition {
@@ -152,7 +152,7 @@ func (w *sweep) connectAll(targets []graph.NodeID) (err error) {
 			continue
 		}
 		p := w.partition(to)
-		if p.offered, err = w.Route.connect(&branch{}, w.From, to, w.Route.newTaken(), p.offer); unlessEnough(err) != nil {
+		if p.offered, err = w.Route.connect(&branch{}, w.From, to, w.Route.newTaken(w.From), p.offer); unlessEnough(err) != nil {
 			return err
 		}
 	}

@@ -37,6 +37,8 @@ const (
 	MapOrder
 	Aggregates
 	SubqueryAggregates
+	ImportedKeys
+	Listings
 	Shadowing
 	ProjectionColumns
 	StaticTypes
@@ -51,7 +53,7 @@ const (
 	prefixed Dialect = 1 << 31
 	// only5 and only25 are the rules of one language.
 	only5  = SubqueryAggregates
-	only25 = Dialect(0)
+	only25 = ImportedKeys | Listings
 )
 
 // Has reports whether the dialect follows Neo4j in a rule.
@@ -123,6 +125,15 @@ var Table = []Row{
 		SubqueryAggregates, "CREATE (a) RETURN COUNT { MATCH (a)-->(b) WITH count(b) AS n RETURN n }",
 		"`WITH` and an aggregate give a row even if nothing matched",
 		"not directly in `EXISTS`, `COUNT` or `COLLECT` that uses an outer variable, with the notification `AGGREGATE_WITHOUT_ROW`. They do with `CYPHER 25`",
+	},
+	{
+		ImportedKeys, "CYPHER 25 CREATE (a) CALL (a) { MATCH (a)-->() WITH *, count(*) AS n RETURN n } RETURN n",
+		"`*` makes an imported variable a grouping key, and its use beside an aggregate does not", "with `CYPHER 25`, it is the other way round",
+	},
+	{
+		Listings, "CYPHER 25 SHOW CONSTRAINTS",
+		"the columns and types of Neo4j 5",
+		"with `CYPHER 25`, [`SHOW`](#show) has its new columns, `NODE_PROPERTY_UNIQUENESS` and times as `ZONED DATETIME`, and `db.schema.*TypeProperties` has the names of `valueType()`",
 	},
 	{Shadowing, "WITH 1 AS x RETURN COUNT { WITH 2 AS x RETURN x }", "a subquery declares an outer name again, with the notification `SHADOWED_VARIABLE`", "is refused"},
 	{

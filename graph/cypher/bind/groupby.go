@@ -1,0 +1,110 @@
+package bind
+
+import (
+	"slices"
+
+	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
+)
+
+// Without GROUP BY, the items without aggregates are the grouping keys. With it, a key is the alias of an item, repeats one, or is no
+// column at all. All other items are computed for each group, and can read the keys as an item with an aggregate does.
+
+// afterGrouping returns which items are computed for each group, and the keys of GROUP BY that are no items.
+func afterGrouping(c *ast.Projection) (later []bool, otherKeys []ast.Expr) {
+	later = make([]bool, len(c.Items))
+	listed := c.GroupBy != nil && !c.GroupBy.All
+	for i, item := range c.Items {
+		later[i] = listed || aggregates(item.Expr)
+	}
+	if !listed {
+		return later, nil
+	}
+	aliased, repeated := map[string]string{}, map[string][]int{}
+	for i, item := range c.Items {
+		if structure := ast.Structure(item.Expr, nameOf); !aggregates(item.Expr) {
+			if repeated[structure] = append(repeated[structure], i); item.Alias != nil {
+				aliased[nameOf(item.Alias)] = structure
+			}
+		}
+	}
+	for _, key := range c.GroupBy.Keys {
+		structure := ast.Structure(key, nameOf)
+		if v, ok := key.(*ast.Variable); ok && aliased[nameOf(v)] != "" {
+			structure = aliased[nameOf(v)]
+		}
+		if repeated[structure] == nil {
+			otherKeys = append(otherKeys, key)
+		}
+		for _, i := range repeated[structure] {
+			later[i] = false
+		}
+	}
+	return later, otherKeys
+}
+
+// addKeys adds grouping keys that are no columns.
+func (g *grouping) addKeys(keys []ast.Expr) error {
+	for _, key := range keys {
+		t, err := g.expr(key, g.rows)
+		if err != nil {
+			return err
+		}
+		out := g.symbol("", t)
+		out.source = g.passedOn(key)
+		g.project.Items = append(g.project.Items, Item{Expr: key, Out: out})
+	}
+	return nil
+}
+
+// checkStarIsGrouped refuses a variable of `*` that GROUP BY does not list.
+func (g *grouping) checkStarIsGrouped(c *ast.Projection) error {
+	if c.GroupBy == nil || c.GroupBy.All {
+		return nil
+	}
+	listed := map[string]bool{}
+	for _, key := range c.GroupBy.Keys {
+		if v, ok := key.(*ast.Variable); ok {
+			listed[v.Name] = true
+		}
+	}
+	for _, item := range g.project.Items {
+		if v := item.Expr.(*ast.Variable); !listed[v.Name] && g.isUngrouped(g.query.Refs[v]) {
+			return g.notAKey(v)
+		}
+	}
+	return nil
+}
+
+func (b *binder) notAKey(v *ast.Variable) error {
+	return b.fail(v, ast.SyntaxError, "AmbiguousAggregationExpression",
+		"`%s` is combined with an aggregate but is not a grouping key: add it as a column of its own, and to GROUP BY if there is one", v.Name)
+}
+
+func (b *binder) isImported(symbol *Symbol) bool {
+	return b.enclosing.scope != nil && b.enclosing.scope.lookup(symbol.Name) == symbol
+}
+
+// givesNoRowForNone reports whether a projection without keys gives no row if it gets none. It is then grouped by a constant.
+func (g *grouping) givesNoRowForNone(c *ast.Projection) bool {
+	p := g.project
+	switch {
+	case len(p.Aggregates) == 0:
+		return true
+	case g.correlated && !p.Returns: // Neo4j 5.26 groups by the outer variables
+		g.query.Warnings.Add(aggregateWithoutRow)
+		return true
+	}
+	return c.GroupBy == nil && g.query.Dialect.Has(dialect.ImportedKeys) && slices.ContainsFunc(p.After, g.readsImported)
+}
+
+// readsImported reports whether an item reads a variable of the enclosing query outside of its aggregates.
+func (g *grouping) readsImported(item Item) (found bool) {
+	ast.WalkExpr(item.Expr, func(x ast.Expr) bool {
+		if symbol := g.symbolAt(x); symbol != nil {
+			found = found || symbol.Slot < g.enclosing.slots
+		}
+		return !found && !isAggregate(x)
+	})
+	return found
+}
