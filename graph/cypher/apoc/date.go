@@ -2,9 +2,11 @@ package apoc
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -90,19 +92,17 @@ func since(v, unit value.Value) (value.Value, error) {
 	return value.Int(millis.Int() / scale), nil
 }
 
-func formatDate(_ *fn.Context, args []value.Value) (value.Value, error) {
+func formatDate(c *fn.Context, args []value.Value) (value.Value, error) {
 	v, err := instant(args[0], args[1], args[3])
 	if err != nil {
 		return value.Null, err
 	}
-	return writtenAs(v, args[2].Str(), true)
+	return written(c, v, args[2].Str(), true)
 }
 
-// written returns a temporal value in a format.
-func written(v value.Value, format string) (value.Value, error) { return writtenAs(v, format, false) }
-
-func writtenAs(v value.Value, format string, simple bool) (value.Value, error) {
-	pattern, err := parsePattern(format, simple)
+// written returns a temporal value in a format; with simple, one of SimpleDateFormat.
+func written(c *fn.Context, v value.Value, format string, simple bool) (value.Value, error) {
+	pattern, err := writingPattern(c, format, simple)
 	if err != nil {
 		return value.Null, err
 	}
@@ -123,7 +123,7 @@ func readParts(text, format, zone string, simple, loose bool) (*dateReader, erro
 	if len(text) > maxPattern || len(zone) > maxPattern {
 		return nil, invalid("a date or time zone can have at most %d characters", maxPattern)
 	}
-	pattern, err := parsePattern(format, simple)
+	pattern, err := when(loose, plainPattern, parsePattern)(format, simple)
 	if err != nil {
 		return nil, err
 	}
@@ -218,12 +218,12 @@ func dateFields(_ *fn.Context, args []value.Value) (value.Value, error) {
 	return value.MapOf(b.Map()), nil
 }
 
-func toISO8601(_ *fn.Context, args []value.Value) (value.Value, error) {
+func toISO8601(c *fn.Context, args []value.Value) (value.Value, error) {
 	v, err := instant(args[0], args[1], value.String(""))
 	if err != nil {
 		return value.Null, err
 	}
-	return written(v, "yyyy-MM-dd'T'HH:mm:ss.SSSXXX")
+	return written(c, v, "yyyy-MM-dd'T'HH:mm:ss.SSSXXX", false)
 }
 
 func fromISO8601(_ *fn.Context, args []value.Value) (value.Value, error) {
@@ -234,15 +234,31 @@ func fromISO8601(_ *fn.Context, args []value.Value) (value.Value, error) {
 	return since(v, value.String("ms"))
 }
 
-func convertFormat(_ *fn.Context, args []value.Value) (value.Value, error) {
+func convertFormat(c *fn.Context, args []value.Value) (value.Value, error) {
 	if args[0].Str() == "" {
 		return value.Null, nil
 	}
-	v, err := read(args[0].Str(), args[1].Str(), "")
+	r, err := readParts(args[0].Str(), args[1].Str(), "", false, false)
 	if err != nil {
 		return value.Null, err
 	}
-	return written(v, args[2].Str())
+	local := r.zone == ""
+	v, err := r.value(args[0].Str(), nil)
+	if err != nil {
+		return value.Null, err
+	}
+	pattern, err := writingPattern(c, args[2].Str(), false)
+	switch {
+	case err != nil:
+		return value.Null, err
+	case !c.Dialect.Has(dialect.APOC):
+	case formatName(args[2].Str()) == "iso_instant":
+		return asInstant(v), nil
+	case local:
+		pattern = slices.DeleteFunc(pattern, dateElement.optional)
+	}
+	text, err := pattern.format(v)
+	return value.String(text), err
 }
 
 func formatTemporal(c *fn.Context, args []value.Value) (value.Value, error) {
@@ -250,10 +266,9 @@ func formatTemporal(c *fn.Context, args []value.Value) (value.Value, error) {
 		return formatDurationComponents(c, args)
 	}
 	if args[0].Kind() == value.KindDateTime && formatName(args[1].Str()) == "iso_instant" {
-		t := args[0].DateTime()
-		return value.String(value.FormatTemporal(value.DateTimeOf(value.DateTime{EpochSeconds: t.EpochSeconds, Nano: t.Nano}))), nil
+		return asInstant(args[0]), nil
 	}
-	return written(args[0], args[1].Str())
+	return written(c, args[0], args[1].Str(), false)
 }
 
 func toZonedTemporal(_ *fn.Context, args []value.Value) (value.Value, error) {

@@ -107,8 +107,10 @@ func (r *dateReader) read(e dateElement, exact bool) bool {
 			r.parts["month"] = int64(r.name(monthNames, e))
 			return r.parts["month"] > 0
 		}
-	case 'z', 'V', letterZoneName, 'X', 'x', 'Z', 'O':
+	case 'z', 'V', letterZoneName, 'X', 'x', 'Z', 'O', letterGMT:
 		return r.zoneText(e)
+	case letterOffset:
+		return !strings.ContainsAny(r.left[:min(1, len(r.left))], "+-Z") || r.zoneText(e)
 	case 'Q', 'G', 'W', 'F', 'e', 'c':
 		return false // only for writing
 	}

@@ -20,21 +20,20 @@ type dateElement struct {
 	literal string
 }
 
-// Letters of our own, for what the named formats need: a fraction of as many digits as necessary, and a zone that only
-// some values have.
+// Letters of our own, for what the named formats need.
 const (
+	// letterFraction has as many digits as necessary.
 	letterFraction = 'f'
-	letterZoneName = 'N'
-)
+	// letterZoneName and letterOffset, which is like X, write nothing for a value that has none.
+	letterZoneName, letterOffset = 'N', 'o'
+	// letterGMT is like Z, but writes GMT for no offset.
+	letterGMT = 'g'
+	// letterWeekYear and letterWeek count weeks as ISO 8601 does.
+	letterWeekYear, letterWeek = 'j', 'J'
 
-// isoPatterns are the formats that have a name instead of a pattern.
-var isoPatterns = map[string]string{
-	"iso_date": "yyyy-MM-dd", "iso_local_date": "yyyy-MM-dd", "basic_iso_date": "yyyyMMdd", "iso_ordinal_date": "yyyy-DDD",
-	"iso_time": "HH:mm:ssf", "iso_local_time": "HH:mm:ssf", "iso_offset_time": "HH:mm:ssfXXX",
-	"iso_local_date_time": "yyyy-MM-dd'T'HH:mm:ssf", "iso_offset_date_time": "yyyy-MM-dd'T'HH:mm:ssfXXX",
-	"iso_date_time": "yyyy-MM-dd'T'HH:mm:ssfXXXN", "iso_zoned_date_time": "yyyy-MM-dd'T'HH:mm:ssfXXXN", "iso_instant": "yyyy-MM-dd'T'HH:mm:ssfXXX",
-	"rfc_1123_date_time": "EEE, d MMM yyyy HH:mm:ss Z",
-}
+	ownLetters = string(letterFraction) + string(letterZoneName) + string(letterOffset) + string(letterGMT) + string(letterWeekYear) + string(letterWeek) +
+		string(letterWeekday)
+)
 
 const (
 	// patternLetters are the letters with a meaning. Others are refused, as Java does.
@@ -53,7 +52,7 @@ func parsePattern(text string, simple bool) (datePattern, error) {
 		text = named
 	}
 	if named, ok := isoPatterns[formatName(text)]; ok {
-		text, letters = named, patternLetters+string(letterFraction)+string(letterZoneName)
+		text, letters = named, patternLetters+ownLetters
 	}
 	return compilePattern(text, letters, simple)
 }
@@ -128,12 +127,13 @@ var numericComponents = map[rune]string{
 	'y': "year", 'u': "year", 'M': "month", 'L': "month", 'd': "day", 'D': "ordinalDay", 'Q': "quarter", 'w': "week", 'Y': "weekYear",
 	'e': "dayOfWeek", 'c': "dayOfWeek", 'W': "day", 'F': "day",
 	'H': "hour", 'h': "hour", 'k': "hour", 'K': "hour", 'm': "minute", 's': "second", 'n': "nanosecond", letterMillis: "millisecond", letterWeekday: "dayOfWeek",
+	letterWeekYear: "weekYear", letterWeek: "week",
 }
 
 // otherComponents maps the other letters to the components that they write.
 var otherComponents = map[rune]string{
 	'G': "year", 'S': "nanosecond", letterFraction: "nanosecond", 'a': "hour", 'E': "dayOfWeek", 'z': "timezone", 'V': "timezone", letterZoneName: "timezone",
-	'X': "offsetSeconds", 'x': "offsetSeconds", 'Z': "offsetSeconds", 'O': "offsetSeconds",
+	'X': "offsetSeconds", 'x': "offsetSeconds", 'Z': "offsetSeconds", 'O': "offsetSeconds", letterOffset: "offsetSeconds", letterGMT: "offsetSeconds",
 }
 
 // format writes a temporal value.
@@ -153,9 +153,15 @@ func (p datePattern) format(v value.Value) (string, error) {
 	return b.String(), nil
 }
 
+// optional reports whether a value or a text may lack the element.
+func (e dateElement) optional() bool { return e.letter == letterOffset || e.letter == letterZoneName }
+
 func (e dateElement) format(v value.Value) (string, error) {
 	name := cmp.Or(otherComponents[e.letter], numericComponents[e.letter])
 	part, ok := value.Component(v, name)
+	if !ok && e.optional() {
+		return "", nil
+	}
 	if !ok {
 		return "", invalid("%s has no %s for the date format", v.Kind(), name)
 	}
@@ -172,6 +178,10 @@ func (e dateElement) format(v value.Value) (string, error) {
 		return e.zone(part.Str()), nil
 	case 'X', 'x', 'Z', 'O':
 		return e.offset(part.Int()), nil
+	case letterOffset:
+		return dateElement{letter: 'X', count: e.count}.offset(part.Int()), nil
+	case letterGMT:
+		return when(part.Int() == 0, "GMT", dateElement{letter: 'Z', count: 1}.offset(part.Int())), nil
 	case 'G':
 		return when(part.Int() > 0, "AD", "BC"), nil
 	case 'w', 'Y', 'W', 'e', 'c':

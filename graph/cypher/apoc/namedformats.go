@@ -6,8 +6,45 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
+
+// isoPatterns are the formats of Java's DateTimeFormatter that have a name.
+var isoPatterns = map[string]string{
+	"iso_date": "yyyy-MM-ddooo", "iso_local_date": "yyyy-MM-dd", "iso_offset_date": "yyyy-MM-ddXXX",
+	"basic_iso_date": "yyyyMMddoo", "iso_ordinal_date": "yyyy-DDDooo", "iso_week_date": "jjjj-'W'JJ-Uooo",
+	"iso_time": "HH:mm:ssfooo", "iso_local_time": "HH:mm:ssf", "iso_offset_time": "HH:mm:ssfXXX",
+	"iso_local_date_time": "yyyy-MM-dd'T'HH:mm:ssf", "iso_offset_date_time": "yyyy-MM-dd'T'HH:mm:ssfXXX",
+	"iso_date_time": "yyyy-MM-dd'T'HH:mm:ssfoooN", "iso_zoned_date_time": "yyyy-MM-dd'T'HH:mm:ssfXXXN", "iso_instant": "yyyy-MM-dd'T'HH:mm:ssfXXX",
+	"rfc_1123_date_time": "EEE, d MMM yyyy HH:mm:ss g",
+}
+
+// plainPatterns take their place where a value is written without the rule dialect.APOC, where the rest of a text is ignored,
+// and for durations.
+var plainPatterns = map[string]string{
+	"iso_date": "yyyy-MM-dd", "basic_iso_date": "yyyyMMdd", "iso_ordinal_date": "yyyy-DDD", "iso_time": "HH:mm:ssf",
+	"rfc_1123_date_time": "EEE, d MMM yyyy HH:mm:ss Z",
+}
+
+// plainPattern is parsePattern with the names of plainPatterns.
+func plainPattern(format string, simple bool) (datePattern, error) {
+	if plain, ok := plainPatterns[formatName(format)]; ok {
+		return compilePattern(plain, patternLetters+ownLetters, simple)
+	}
+	return parsePattern(format, simple)
+}
+
+// writingPattern compiles a pattern or a named format to write with.
+func writingPattern(c *fn.Context, format string, simple bool) (datePattern, error) {
+	return when(simple || !c.Dialect.Has(dialect.APOC), plainPattern, parsePattern)(format, simple)
+}
+
+// asInstant writes a date and time in UTC.
+func asInstant(v value.Value) value.Value {
+	t := v.DateTime()
+	return value.String(value.FormatTemporal(value.DateTimeOf(value.DateTime{EpochSeconds: t.EpochSeconds, Nano: t.Nano})))
+}
 
 // elasticPatterns are Elasticsearch's named formats, which APOC takes in place of a pattern. Those of weeks are left out.
 var elasticPatterns = makeElasticPatterns()
@@ -55,7 +92,7 @@ func formatDurationComponents(c *fn.Context, args []value.Value) (value.Value, e
 	if name == "iso_date_time" {
 		name = "iso_local_date_time"
 	}
-	text = cmp.Or(isoPatterns[name], elasticPatterns[name], text)
+	text = cmp.Or(plainPatterns[name], isoPatterns[name], elasticPatterns[name], text)
 	if err := c.Charge(perPatternByte * min(len(text), maxPattern)); err != nil {
 		return value.Null, err
 	}

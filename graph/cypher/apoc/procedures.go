@@ -18,6 +18,11 @@ func Procedures() []*fn.Procedure {
 		exportProcedures(), algorithmProcedures(), graphProcedures(), searchProcedures(), statisticsProcedures(), subgraphProcedures(), scriptProcedures(),
 		elementProcedures(), atomicProcedures(), distinctProcedures(), lockProcedures(),
 	)
+	for _, p := range all {
+		if refused, ok := refusedNulls[p.Name]; ok {
+			p.Check = refused.check(p)
+		}
+	}
 	slices.SortFunc(all, func(a, b *fn.Procedure) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }

@@ -29,6 +29,12 @@ func (a *arguments) evaluate(r *run) (*fn.Procedure, []value.Value, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	given := len(args)
+	if call, ok := a.At.(*ast.Call); ok && call.Implicit { // a query parameter that is missing reads as null
+		for given > len(p.Params)-p.Optional && args[given-1].IsNull() {
+			given--
+		}
+	}
 	for len(args) < len(p.Params) && len(args) >= len(p.Params)-p.Optional {
 		args = append(args, value.Null)
 	}
@@ -44,7 +50,7 @@ func (a *arguments) evaluate(r *run) (*fn.Procedure, []value.Value, error) {
 		}
 	}
 	if p.Check != nil {
-		err = convertError(a.At, p.Check(&r.fn, args))
+		err = convertError(a.At, p.Check(&r.fn, args[:given]))
 	}
 	return p, args, err
 }

@@ -1,0 +1,56 @@
+package apoc
+
+import (
+	"slices"
+
+	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// refusedNull names the parameters of a procedure that writes for which null is an error, as in APOC. Leaving an optional one out is not.
+type refusedNull struct {
+	// always has those for which null would erase data, or widen a change to the whole graph. Such a null is mostly a missing key of a
+	// parameter.
+	always []string
+	// inAPOC has those for which null only means the default, or nothing. It is an error under the rule dialect.APOC.
+	inAPOC []string
+}
+
+var refusedNulls = map[string]refusedNull{
+	"apoc.atomic.add":                      {always: []string{"number"}},
+	"apoc.atomic.subtract":                 {always: []string{"number"}},
+	"apoc.atomic.concat":                   {always: []string{"string"}},
+	"apoc.create.setLabels":                {always: []string{"labels"}},
+	"apoc.refactor.normalizeAsBoolean":     {always: []string{"trueValues", "falseValues"}},
+	"apoc.refactor.rename.label":           {always: []string{"nodes"}},
+	"apoc.refactor.rename.nodeProperty":    {always: []string{"nodes"}},
+	"apoc.refactor.rename.type":            {always: []string{"rels"}},
+	"apoc.refactor.rename.typeProperty":    {always: []string{"rels"}},
+	"apoc.schema.assert":                   {always: []string{"dropExisting"}},
+	"apoc.nodes.delete":                    {inAPOC: []string{"batchSize"}},
+	"apoc.periodic.iterate":                {inAPOC: []string{"config"}},
+	"apoc.periodic.truncate":               {inAPOC: []string{"config"}},
+	"apoc.refactor.cloneSubgraphFromPaths": {inAPOC: []string{"config"}},
+}
+
+// check returns the Check of a procedure.
+func (r refusedNull) check(p *fn.Procedure) func(c *fn.Context, args []value.Value) error {
+	return func(c *fn.Context, args []value.Value) error {
+		for i, arg := range args {
+			name := p.Params[i].Name
+			if arg.IsNull() && (slices.Contains(r.always, name) || c.Dialect.Has(dialect.APOC) && slices.Contains(r.inAPOC, name)) {
+				return invalid("the argument %s of %s cannot be null%s", name, p.Name, when(i >= len(p.Params)-p.Optional, ": leave it out for the default", ""))
+			}
+		}
+		return nil
+	}
+}
+
+// noNullKeys is the Check of a procedure whose second argument has the keys to set. Without the rule dialect.APOC, null is skipped.
+func noNullKeys(c *fn.Context, args []value.Value) error {
+	if c.Dialect.Has(dialect.APOC) && !args[1].IsNull() && slices.ContainsFunc(args[1].List(), value.Value.IsNull) {
+		return invalid("a property key cannot be null")
+	}
+	return nil
+}
