@@ -60,8 +60,8 @@ func createProcedures() []*fn.Procedure {
 			Query: `CALL apoc.nodes.get(nodes) YIELD node SET node[key] = value RETURN node`,
 		}, {
 			Name: "apoc.create.setProperties", Description: "sets several properties of nodes", Writes: true,
-			Params: []fn.Param{manyNodes, keyList, valueList}, Columns: node, Check: noNullKeys,
-			Query: `CALL apoc.nodes.get(nodes) YIELD node SET node += apoc.map.fromLists(keys, values) RETURN node`,
+			Params: []fn.Param{manyNodes, keyList, valueList}, Columns: node,
+			Query: `CALL apoc.nodes.get(nodes) YIELD node WITH * WHERE ` + noNullKeys + ` SET node += apoc.map.fromLists(keys, values) RETURN node`,
 		}, {
 			Name: "apoc.create.removeProperties", Description: "removes properties of nodes", Writes: true,
 			Params: []fn.Param{manyNodes, keyList}, Columns: node,
@@ -72,8 +72,8 @@ func createProcedures() []*fn.Procedure {
 			Query: `CALL apoc.nodes.rels(rels) YIELD rel SET rel[key] = value RETURN rel`,
 		}, {
 			Name: "apoc.create.setRelProperties", Description: "sets several properties of relationships", Writes: true,
-			Params: []fn.Param{manyRels, keyList, valueList}, Columns: rel, Check: noNullKeys,
-			Query: `CALL apoc.nodes.rels(rels) YIELD rel SET rel += apoc.map.fromLists(keys, values) RETURN rel`,
+			Params: []fn.Param{manyRels, keyList, valueList}, Columns: rel,
+			Query: `CALL apoc.nodes.rels(rels) YIELD rel WITH * WHERE ` + noNullKeys + ` SET rel += apoc.map.fromLists(keys, values) RETURN rel`,
 		}, {
 			Name: "apoc.create.removeRelProperties", Description: "removes properties of relationships", Writes: true,
 			Params: []fn.Param{manyRels, keyList}, Columns: rel,

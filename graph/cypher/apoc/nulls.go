@@ -18,20 +18,20 @@ type refusedNull struct {
 }
 
 var refusedNulls = map[string]refusedNull{
-	"apoc.atomic.add":                      {always: []string{"number"}},
-	"apoc.atomic.subtract":                 {always: []string{"number"}},
-	"apoc.atomic.concat":                   {always: []string{"string"}},
-	"apoc.create.setLabels":                {always: []string{"labels"}},
-	"apoc.refactor.normalizeAsBoolean":     {always: []string{"trueValues", "falseValues"}},
-	"apoc.refactor.rename.label":           {always: []string{"nodes"}},
-	"apoc.refactor.rename.nodeProperty":    {always: []string{"nodes"}},
-	"apoc.refactor.rename.type":            {always: []string{"rels"}},
-	"apoc.refactor.rename.typeProperty":    {always: []string{"rels"}},
-	"apoc.schema.assert":                   {always: []string{"dropExisting"}},
-	"apoc.nodes.delete":                    {inAPOC: []string{"batchSize"}},
-	"apoc.periodic.iterate":                {inAPOC: []string{"config"}},
-	"apoc.periodic.truncate":               {inAPOC: []string{"config"}},
-	"apoc.refactor.cloneSubgraphFromPaths": {inAPOC: []string{"config"}},
+	"apoc.atomic.add":                   {always: []string{"number"}},
+	"apoc.atomic.subtract":              {always: []string{"number"}},
+	"apoc.atomic.concat":                {always: []string{"string"}},
+	"apoc.create.setLabels":             {always: []string{"labels"}},
+	"apoc.refactor.normalizeAsBoolean":  {always: []string{"trueValues", "falseValues"}},
+	"apoc.refactor.rename.label":        {always: []string{"nodes"}},
+	"apoc.refactor.rename.nodeProperty": {always: []string{"nodes"}},
+	"apoc.refactor.rename.type":         {always: []string{"rels"}},
+	"apoc.refactor.rename.typeProperty": {always: []string{"rels"}},
+	"apoc.schema.assert":                {always: []string{"dropExisting"}},
+	"apoc.nodes.delete":                 {inAPOC: []string{"batchSize"}},
+	"apoc.periodic.iterate":             {inAPOC: []string{"config"}},
+	"apoc.periodic.truncate":            {inAPOC: []string{"config"}},
+	"apoc.refactor.categorize":          {inAPOC: []string{"copiedKeys", "batchSize"}},
 }
 
 // check returns the Check of a procedure.
@@ -47,10 +47,7 @@ func (r refusedNull) check(p *fn.Procedure) func(c *fn.Context, args []value.Val
 	}
 }
 
-// noNullKeys is the Check of a procedure whose second argument has the keys to set. Without the rule dialect.APOC, null is skipped.
-func noNullKeys(c *fn.Context, args []value.Value) error {
-	if c.Dialect.Has(dialect.APOC) && !args[1].IsNull() && slices.ContainsFunc(args[1].List(), value.Value.IsNull) {
-		return invalid("a property key cannot be null")
-	}
-	return nil
-}
+// noNullKeys is a condition in the query of a procedure that sets properties. Without the rule dialect.APOC, null for a key is skipped.
+const noNullKeys = `apoc.util.validatePredicate(` + followsAPOC + ` AND any(key IN coalesce(keys, []) WHERE key IS NULL), '` + nullKey + `', [])`
+
+const nullKey = "a property key cannot be null"

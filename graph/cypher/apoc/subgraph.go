@@ -6,6 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -157,6 +158,9 @@ func bridge(path *entitySet, node value.Value, strategy string, how merging) err
 func categorize(c *fn.Context, args []value.Value, _ func([]value.Value) error) error {
 	if slices.ContainsFunc(args[:5], value.Value.IsNull) {
 		return invalid("sourceKey, type, outgoing, label and targetKey cannot be null")
+	}
+	if c.Dialect.Has(dialect.APOC) && slices.ContainsFunc(args[5].List(), value.Value.IsNull) {
+		return invalid(nullKey)
 	}
 	link := "-[:" + quoted(args[1].Str()) + "]-"
 	return do(c, `MATCH (n) WHERE n[sourceKey] IS NOT NULL
