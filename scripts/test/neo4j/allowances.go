@@ -13,33 +13,42 @@ type allowance struct {
 	kinds *regexp.Regexp
 	// conditions must all hold.
 	conditions []condition
+	// write is how the row names the very case in which the graph differs. Without it, the graph must be the same.
+	write string
 }
 
+func whole(pattern string) *regexp.Regexp { return re(`^(?:` + pattern + `)$`) }
+
 func allow(row, kinds string, conditions ...condition) allowance {
-	return allowance{row, regexp.MustCompile(`^(?:` + kinds + `)$`), conditions}
+	return allowance{row: row, kinds: whole(kinds), conditions: conditions}
+}
+
+// allowWrite allows another graph, and the other rows that come with it.
+func allowWrite(row, write, kinds string, conditions ...condition) allowance {
+	return allowance{row, whole(kinds), conditions, write}
+}
+
+// covers reports whether the allowance holds for a case of its kinds.
+func (a allowance) covers(o outcome) bool {
+	return (a.write != "" || o.how != OtherGraph && o.how != AcceptedWrite) &&
+		!slices.ContainsFunc(a.conditions, func(holds condition) bool { return !holds(o) })
 }
 
 // allowed returns the row of the manual that lists a difference, or "".
 func allowed(o outcome) string {
 	for _, a := range allowances {
-		if a.kinds.MatchString(o.Kind) && !slices.ContainsFunc(a.conditions, func(holds condition) bool { return !holds(o) }) {
+		if a.kinds.MatchString(o.Kind) && a.covers(o) {
 			return a.row
 		}
 	}
 	return ""
 }
 
-// ManualRows returns the rows of the manual that the allowances name.
-func ManualRows() (rows []string) {
-	for _, a := range allowances {
-		rows = append(rows, a.row)
-	}
-	return rows
-}
-
 var (
 	rows, refused, counted = is(OtherRows), is(Refused), is(OtherCounters)
 	rowsOrRefused          = is(OtherRows, Refused)
+	refusedAnalysers       = `armenian|basque|bulgarian|catalan|czech|galician|greek|indonesian|latvian|lithuanian|thai`
+	treeIDs                = `(.*\.)?_(id|elementId)`
 	operator               = `.*\bX\b.*`
 	temporal               = `date|datetime|localdatetime`
 	patternsOfDates        = `apoc\.(date\.(convertFormat|fields|format|parse|toYears)|temporal\.(format|toZonedTemporal))`
@@ -48,9 +57,11 @@ var (
 var allowances = slices.Concat(cypherAllowances, apocAllowances)
 
 var cypherAllowances = []allowance{
-	allow("ids", `id|elementId|apoc\.((node|rel)\.id|convert\.to(Json|Tree)|paths\.toJsonTree)`, rows, mentions(`\(\[?[abcrspq]\b`)),
+	allow("ids", `id|apoc\.(node|rel)\.id`, equalAfter(anyInteger)),
+	allow("ids", `elementId|apoc\.convert\.toJson`, equalAfter(idsInText, sortedWords)),
+	allow("ids", `apoc\.(convert\.toTree|paths\.toJsonTree)`, equalAfter(without(treeIDs))),
 	allow("`keys()`", `keys`, rows, inAnotherOrder),
-	allow("unused names", `db\.propertyKeys|apoc\.meta\.stats`, rows),
+	allow("unused names", `db\.propertyKeys|apoc\.meta\.stats`, equalAfter(unusedKeys, without(`propertyKeyCount`))),
 	allow("characters above U+FFFF", `replace|split|apoc\.text\..*`, rowsOrRefused, mentions("😀")),
 	allow("characters above U+FFFF", `regular expression`, rows, onlyForText("😀")),
 	allow("regular expressions", `regular expression`, rows, mentions(`\\R[{*+]|\\R.*\\p\{Space\}|\(\?<?!.*\([^?]`)),
@@ -76,37 +87,52 @@ var cypherAllowances = []allowance{
 	allow("zones such as `GMT+08:00`", `datetime|apoc\.temporal\.toZonedTemporal`, rows, mentions(`GMT\+08:00`)),
 	allow("counters", `(apoc|db\.create)\..*`, counted, mentions(`CALL `)),
 	allow("counters", `loader`, counted, onlyPropertiesSet),
-	allow("analysers", `.*`, says(`lists, and not "(armenian|basque|bulgarian|catalan|czech|galician|greek|indonesian|latvian|lithuanian|thai)"`)),
-	allow("analysers", `db\.index\.fulltext\.listAvailableAnalyzers`, rows),
-	allow("analysers", `analyser (classic|spanish)`, rows),
+	allow("analysers", `.*`, says(`lists, and not "(`+refusedAnalysers+`)"`)),
+	allow("analysers", `db\.index\.fulltext\.listAvailableAnalyzers`, equalAfter(without(`description|stopwords`), inNeo4j(withoutRows("analyzer", refusedAnalysers)),
+		inNexus(withoutRows("analyzer", `english-folding`)))),
+	allow("analysers", `analyser classic`, equalAfter(inNeo4j(withoutOtherForms(`[-_\pM\x{200c}]`)))),
+	allow("analysers", `analyser spanish`, equalAfter(inNexus(withoutOtherForms(`[áéíóú]`)))),
 	allow("a write after `IN TRANSACTIONS`", `.*`, refused, mentions(`IN TRANSACTIONS`), givenCase),
 }
 
+const (
+	percentiles = "`apoc.agg.percentiles`, `apoc.agg.statistics`, `apoc.stats.degrees`"
+	accepted    = "accepted, where APOC gives an error or null"
+)
+
 var apocAllowances = []allowance{
-	allow("sets", `apoc\.(agg\.graph|coll\.(disjunction|intersection|subtract|union)|nodes?\.relationship\.types|graph\.from.*|neighbors\.byhop|path\.subgraphAll)`, rows, inAnotherOrder),
+	allow("sets", `apoc\.(agg\.graph|coll\.(disjunction|intersection|subtract|union)|nodes?\.relationship\.types|graph\.from.*|neighbors\.byhop|path\.subgraphAll|schema\.properties\.distinct)`, rows, inAnotherOrder),
 	allow("sets", `apoc\.coll\.duplicates`, rows, argument(`\[1, 1\.0\]`)),
 	allow("sets", `apoc\.path\.expandConfig`, rows, mentions(`RELATIONSHIP_LEVEL`)),
 	allow("null for an argument", `apoc\.(coll\.sort(Maps|Nodes)|date\.(add|convert)|map\.(fromNodes|groupBy(Multi)?|removeKey|updateTree))`, rows, argument(`null`), returns(`[null]`)),
 	allow("null for an argument", `apoc\.(agg\.percentiles|text\.(slug|sorensenDiceSimilarity))`, rows, argument(`null`)),
-	allow("null for an argument", `apoc\.(algo\.dijkstra|coll\.sortMulti|map\.values|refactor\.(extractNode|rename\..*|setType))`, says(`(?i)null|a dynamic label`), mentions(`null`)),
+	allow("null for an argument", `apoc\.(algo\.dijkstra|coll\.sortMulti|map\.values|refactor\.(categorize|extractNode|rename\..*|setType))`, says(`(?i)null|a dynamic label`), mentions(`null`)),
 	allow("values as text", `apoc\.(coll\.frequenciesAsMap|map\.(fromValues|setValues)|text\.format)`, rows, mentions(`\[\[|\[\{|null`)),
 	allow("arguments of another type", `apoc\.(label\.exists|number\.arabicToRoman)`, says(`expects|must be`)),
-	allow("arguments of another type", `apoc\.convert\.to(Node|Relationship)List`, rows),
-	allow("arguments of another type", `apoc\.convert\.to(List|Set)`, rows, mentions(`\([pq]\)`)),
+	allow("arguments of another type", `apoc\.convert\.to((Node|Relationship)?List|Set)`, rows, mentions(`\([pq]\)`)),
+	allow("arguments of another type", `apoc\.convert\.to(Node|Relationship)List`, equalAfter(inNexus(nullUnlessEntity))),
 	allow("arguments out of range", `apoc\.(coll\.partition|number\.(arabicToRoman|exact\.toInteger))`, says(`positive|1 to 3999|precision must be`)),
 	allow("arguments out of range", `apoc\.agg\.(maxItems|minItems)`, rows, argument(`0(\.0)?`)),
 	allow("arguments out of range", `apoc\.(agg\.slice|algo\.allSimplePaths)`, rows, argument(`-1`)),
 	allow("arguments out of range", `apoc\.coll\.containsAllSorted`, rows, argument(`\[3, 1, 2, 1\]|\[1\.5, -2\.5\]`)),
 	allow("arguments out of range", `apoc\.text\.indexOf`, rows, argument(`''`)),
+	allow("arguments out of range", `apoc\.atomic\.(add|subtract)`, says(`overflow`)),
 	allow("bugs of APOC", `apoc\.coll\.(pairs|dropDuplicateNeighbors)`, rows, argument(`\[(7|null)\]`)),
-	allow("bugs of APOC", `apoc\.number\.arabicToRoman|apoc\.text\.doubleMetaphone|apoc\.schema\.properties\.distinct(Count)?|apoc\.meta\.(nodes\.count|(node|rel)TypeProperties)`, rows),
 	allow("bugs of APOC", `apoc\.algo\.aStarConfig`, rows, mentions(`aStarConfig\(c, a|aStarConfig\(a, c`)),
 	allow("bugs of APOC", `apoc\.(math\.(coth|tanh)|text\.sorensenDiceSimilarity)`, rows, neo4jReturns(`[{"$float":"nan"}]`)),
+	allow("bugs of APOC", `apoc\.convert\.toTree`, equalAfter(without(treeIDs), inNeo4j(rootWithoutRelationship))),
 	allow("bugs of APOC", `apoc\.map\.unflatten`, rows, argument(`'a'`)),
 	allow("bugs of APOC", `apoc\.json\.path`, rows, mentions(`NaN`)),
+	allow("bugs of APOC", `apoc\.number\.arabicToRoman`, rows, argument(`1994`), returns(`["MCMXCIV"]`)),
+	allow("bugs of APOC", `apoc\.text\.doubleMetaphone`, equalAfter(inNeo4j(replacing(`null`, "")))),
+	allow("bugs of APOC", `apoc\.meta\.nodes\.count`, rows, argument(`\['A', ('New'|null)\]`), returns(`[2]`)),
+	allow("bugs of APOC", `apoc\.meta\.(node|rel)TypeProperties`, equalAfter(inNeo4j(countedForEachLabel))),
+	allow("bugs of APOC", `apoc\.stats\.degrees`, rows, returns(`["None","BOTH",0,0,0,0,0,0,0,0,0,0.0]`), argument(`'None'`)),
 	allow("mixed types", `apoc\.coll\.max`, rows, argument(`\['.*, 1.*`)),
-	allow("mixed types", `apoc\.atomic\.(add|subtract|concat)`, rows),
-	allow("`apoc.agg.percentiles`, `apoc.agg.statistics`, `apoc.stats.degrees`", `apoc\.(agg\.(percentiles|statistics)|stats\.degrees)`, rows),
+	allow("mixed types", `apoc\.atomic\.concat`, equalAfter(inNexus(oldValueAsText))),
+	allowWrite("mixed types", "appends to a list", `apoc\.atomic\.concat`, is(OtherGraph, OtherRows), argument(`'tags'`), writes(`"tags":\["x","y","[^"]*"\]`)),
+	allow(percentiles, `apoc\.(agg\.(percentiles|statistics)|stats\.degrees)`, equalAfter(fourDigits, without(`0\.75|p75`), withoutThirdQuartile)),
+	allow(percentiles, `apoc\.agg\.percentiles`, equalAfter(onlyNulls), neo4jReturns(`[[null,null,null,null,null,null]]`)),
 	allow("patterns of dates", patternsOfDates, says(`does not match the date format|is not a date and time|is not supported|no time zone|has no offsetSeconds`)),
 	allow("patterns of dates", patternsOfDates, rows, mentions(`\+05:30|w W F|XXX`)),
 	allow("numbers in texts", `apoc\.number\.exact\..*`, says(`"２０" is no decimal number`)),
@@ -116,8 +142,18 @@ var apocAllowances = []allowance{
 	allow("numbers in texts", `apoc\.number\.parse(Float|Int)`, rows, argument(`'1,234\.5'|'de'`), argument(`'[#0.][^']*'`)),
 	allow("numbers in texts", `apoc\.text\.format`, rows, argument(`'%x'`), argument(`\[-.*`)),
 	allow("words in texts", `apoc\.text\.((de)?capitalizeAll|snakeCase|toUpperCase)`, rows, argument(`' a,b;c '|'fooBar_baz-qux'|'Ärger ß'`)),
-	allow("`apoc.util.compress`", `apoc\.util\.compress`, rows),
-	allow("reports", `apoc\.(export\..*|cypher\.runMany(ReadOnly)?|refactor\.collapseNode|meta\.(data\.of|graph|graphSample|subGraph)|schema\.(nodes|relationships))`, rows),
+	allow("`apoc.util.compress`", `apoc\.util\.compress`, equalAfter(decompressed)),
+	allow("reports", `apoc\.export\.csv\..*`, equalAfter(idsInText, sortedLines)),
+	allow("reports", `apoc\.export\.(cypher|json)\..*`, equalAfter(without(`batchSize|batches`), idsInText, sortedWords, sortedLines)),
+	allow("reports", `apoc\.cypher\.runMany(ReadOnly)?`, equalAfter(without(`time`))),
+	allow("reports", `apoc\.refactor\.collapseNode`, equalAfter(replacing(`^[Nn]ode \d+ has .*(\d) (?:outgoing and|or incoming) (\d).*`, "$1 $2"))),
+	allow("reports", `apoc\.meta\.data\.of`, equalAfter(inNexus(withoutRows("type", `RELATIONSHIP`)), inNexus(withoutRows("elementType", `relationship`)))),
+	allow("reports", `apoc\.meta\.(graph|graphSample|subGraph)`, equalAfter(inNexus(without(`indexes|constraints`)), sortedLists)),
+	allow("reports", `apoc\.schema\.(nodes|relationships)`, equalAfter(inNeo4j(withoutRows("type", `LOOKUP`)))),
 	allow("`apoc.refactor.*`, `apoc.cypher.runMany`", `apoc\.cypher\.runMany(ReadOnly)?`, says(`a node pattern expects a node`)),
-	allow("`apoc.refactor.*`, `apoc.cypher.runMany`", `apoc\.periodic\.commit`, rows, argument(`\{.*\bn: .*`)),
+	allowWrite("`apoc.refactor.*`, `apoc.cypher.runMany`", "a pattern cannot declare one of their names", `apoc\.periodic\.commit`, is(OtherGraph, OtherRows), argument(`\{.*\bn: .*`), writesNothing),
+	allowWrite("`apoc.refactor.*`, `apoc.cypher.runMany`", "`categorize` needs no constraint", `apoc\.refactor\.categorize`, neo4jSays(`must define an unique constraint`)),
+	allowWrite(accepted, "null for the properties to set in `apoc.merge.*`", `apoc\.merge\..*`, neo4jSays(`Expected \$on(Create|Match)Props to be a map`)),
+	allowWrite(accepted, "null for `config` of `apoc.refactor.cloneSubgraphFromPaths`", `apoc\.refactor\.cloneSubgraphFromPaths`, neo4jSays(`"config" is null`)),
+	allowWrite(accepted, "a node, relationship or path in `apoc.convert.setJsonProperty`", `apoc\.convert\.setJsonProperty`, neo4jSays(`Document nesting depth`)),
 }

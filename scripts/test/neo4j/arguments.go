@@ -40,6 +40,9 @@ var (
 
 	datePatterns = values(`'yyyy-MM-dd' ¦ 'yyyy-MM-dd HH:mm:ss' ¦ "yyyy-MM-dd'T'HH:mm:ssXXX" ¦ 'dd.MM.yy' ¦ 'HH:mm:ss.SSS' ¦ 'EEE, d MMM yyyy' ¦ 'EEEE MMMM'
 		'h:mm a' ¦ 'YYYY-ww' ¦ 'D' ¦ 'yyyyMMdd' ¦ 'Z' ¦ 'M/d/y' ¦ 'w W F' ¦ 'G k K' ¦ ''`)
+	namedFormats = values(`'iso_date' ¦ 'iso_local_date' ¦ 'iso_offset_date' ¦ 'basic_iso_date' ¦ 'iso_ordinal_date' ¦ 'iso_week_date' ¦ 'iso_time' ¦ 'iso_local_time'
+		'iso_offset_time' ¦ 'ISO_DATE_TIME' ¦ 'iso_local_date_time' ¦ 'iso_offset_date_time' ¦ 'iso_zoned_date_time' ¦ 'iso_instant' ¦ 'rfc_1123_date_time'
+		'basic_date' ¦ 'date_time' ¦ 'basic_t_time_no_millis'`)
 	dateTexts = values(`'2020-09-13' ¦ '2020-09-13 01:02:03' ¦ '2020-09-13T01:02:03+02:00' ¦ '13.09.20' ¦ ' 2020-09-13' ¦ '2020-9-3' ¦ '2020-02-30'
 		'20200913' ¦ 'Sun, 13 Sep 2020' ¦ '9/13/2020' ¦ '2020-09-13T01:02:03.450Z' ¦ ''`)
 	temporalInputs = slices.Concat(values(`'2024-05-01' ¦ '2024-05-01T10:00:00Z' ¦ '2024-05-01t10:00:00z' ¦ '10:15' ¦ '10:15:30.25+02:00' ¦ '2024-W18-3' ¦ '2024122'
@@ -77,10 +80,12 @@ var byName = []struct {
 	{re(` timezone$`), zones},
 	{re(`date\.\w+ (unit|\w+Unit)`), units},
 	{re(`date\.(format|toISO8601|field|add|convert) time$|fromepoch`), values(`1600000000000 ¦ 0 ¦ -1 ¦ 1609545600 ¦ 86399.0 ¦ 18518`)},
-	{re(`temporal\.format format`), slices.Concat(datePatterns, values(`'iso_instant' ¦ 'basic_date' ¦ 'ISO_DATE_TIME' ¦ 'QQQ Q' ¦ 'e c' ¦ 'VV' ¦ 'n' ¦ 'uuuu[ HH]'`))},
+	{re(`temporal\.format format`), slices.Concat(datePatterns, namedFormats, values(`'QQQ Q' ¦ 'e c' ¦ 'VV' ¦ 'n' ¦ 'uuuu[ HH]'`))},
 	{re(`formatDuration input`), durations},
 	{re(`formatDuration format`), values(`'HH:mm:ss' ¦ 'iso_local_time' ¦ 'd' ¦ 'H' ¦ 'mm:ss.SSS'`)},
-	{re(`(date|temporal)\.\w+ (format|pattern|currentFormat|convertTo)$`), datePatterns},
+	{re(`convertFormat convertTo`), slices.Concat(datePatterns, namedFormats)},
+	{re(`convertFormat currentFormat`), slices.Concat(datePatterns, values(`'iso_date' ¦ 'iso_date_time' ¦ 'basic_iso_date'`))},
+	{re(`(date|temporal)\.\w+ (format|pattern)$`), datePatterns},
 	{re(`(date|temporal)\.\w+ (time|date|temporal|value)$`), dateTexts},
 	{re(`^to(Integer|Float|Boolean)(OrNull)? `), slices.Concat(numberTexts, floats, values(`true ¦ 1e19 ¦ [1]`))},
 	{re(`^toString(OrNull)? `), slices.Concat(floats, temporals, durations, points, values(`true ¦ 1e21 ¦ 1e7 ¦ [1]`))},
@@ -138,7 +143,9 @@ var byName = []struct {
 	{re(` (statement|query|ifQuery|elseQuery)$`), statements},
 	{re(` conditionals$`), values(`[true, 'RETURN 1 AS x'] ¦ [false, 'RETURN 1 AS x', true, 'RETURN 2 AS x'] ¦ [false, 'RETURN 1 AS x'] ¦ [] ¦ [null, 'RETURN 1 AS x']`)},
 	{re(`atomic\.update operation`), values(`'n.n * 3' ¦ '0'`)},
-	{re(`atomic\.(insert|remove) propertyName`), values(`'tags' ¦ 'none'`)},
+	{re(`atomic\.(insert|remove) propertyName`), values(`'tags' ¦ 'none' ¦ 'n'`)},
+	{re(`atomic\.\w+ propertyName`), values(`'n' ¦ 'name' ¦ 'none' ¦ 'lat' ¦ 'tags'`)},
+	{re(`atomic\.\w+ number`), values(`1 ¦ 1.0 ¦ -2 ¦ 1.5 ¦ -2.5 ¦ 9223372036854775807 ¦ 0.0 / 0.0`)},
 	{re(` (container|entity)$`), values(`a ¦ r`)},
 	{re(`^apoc\.(create|nodes|refactor|algo|path|label)\.\S+ (nodes|startNode|node)$`), nodeInputs},
 	{re(`^apoc\.(create|nodes|refactor)\.\S+ rels$`), values(`[r] ¦ [r, s] ¦ []`)},
@@ -146,6 +153,7 @@ var byName = []struct {
 	{re(` lonPropertyName$`), values(`'lon'`)},
 	{re(`^apoc\.(map|coll)\.\S+ (key|prop)$`), values(`'a' ¦ 'b' ¦ 'name' ¦ 'none' ¦ ''`)},
 	{re(` (\w*[kK]ey|prop|\w*[pP]ropertyName|property[XY]|oldName)$`), values(`'n' ¦ 'name' ¦ 'none'`)},
+	{re(`categorize label`), values(`'Category' ¦ 'None'`)},
 	{re(` (label|labelName|oldLabel)$`), values(`'A' ¦ 'C' ¦ 'None'`)},
 	{re(` (type|\w+Type|newLabel|newName)$`), values(`'R' ¦ 'New' ¦ 'two words'`)},
 	{re(` labels$|nodes\.count nodes`), values(`['B'] ¦ ['A', 'New'] ¦ [] ¦ ['A', null]`)},

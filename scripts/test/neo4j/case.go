@@ -21,12 +21,14 @@ type Case struct {
 	Parameters *Value   `json:"parameters,omitempty"`
 	// Arguments are constant expressions. The parameter $a is the list of their values.
 	Arguments []string `json:"arguments,omitempty"`
-	// After reads what Query has written.
+	// After has further queries. What Query changes in the graph is compared without them.
 	After []string `json:"after,omitempty"`
 	// Rollback runs Query and After in a transaction that is rolled back, which is faster than a new Setup.
 	Rollback bool `json:"rollback,omitempty"`
 	// Ordered is true if the order of the rows counts.
 	Ordered bool `json:"ordered,omitempty"`
+	// SortedBy has the columns that decide that order, unless all do. Rows that are equal in them may come in any order.
+	SortedBy []int `json:"sortedBy,omitempty"`
 	// Neo4j has the recorded answers to Query and After.
 	Neo4j []Answer `json:"neo4j,omitempty"`
 }
@@ -43,13 +45,40 @@ func (c *Case) String() string {
 	return text
 }
 
+// sortTies sorts the rows as far as the query leaves their order open.
+func (c *Case) sortTies(rows []Value) {
+	if !c.Ordered {
+		slices.Sort(rows)
+	}
+	if c.SortedBy == nil {
+		return
+	}
+	key := func(row Value) (key Value) {
+		cells := row.decode().([]any)
+		for _, column := range c.SortedBy {
+			key += ValueOf(cells[column]) + ","
+		}
+		return key
+	}
+	for len(rows) > 0 {
+		first, end := key(rows[0]), 1
+		for end < len(rows) && key(rows[end]) == first {
+			end++
+		}
+		slices.Sort(rows[:end])
+		rows = rows[end:]
+	}
+}
+
 // Answer is the result of a query, or the code of its error.
 type Answer struct {
 	Columns  []string       `json:"columns,omitempty"`
 	Rows     []Value        `json:"rows,omitempty"`
 	Counters map[string]int `json:"counters,omitempty"`
 	Error    string         `json:"error,omitempty"`
-	// Message is for the reader, and is not compared.
+	// Changes is what the query of a case has done to the graph, also if it has failed.
+	Changes []Value `json:"changes,omitempty"`
+	// Message is not compared. It can narrow an allowance.
 	Message string `json:"message,omitempty"`
 }
 

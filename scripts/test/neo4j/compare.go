@@ -1,6 +1,7 @@
 package neo4j
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -8,53 +9,76 @@ import (
 	"testing"
 )
 
-// Difference is the gravest way in which the answers of Nexus differ from those of Neo4j.
+// Difference is a way in which the answers of Nexus differ from those of Neo4j.
 type Difference string
 
 // The differences, the gravest first.
 const (
-	Crashed       Difference = "internal error"
+	Crashed Difference = "internal error"
+	// AcceptedWrite: Nexus runs a query that fails in Neo4j, and leaves another graph.
+	AcceptedWrite Difference = "accepted, with another graph"
+	OtherGraph    Difference = "other graph"
 	OtherRows     Difference = "other rows"
 	Refused       Difference = "refused"
 	OtherColumns  Difference = "other columns"
 	OtherCounters Difference = "other counters"
-	// Accepted: Nexus answers a query that fails in Neo4j.
+	// Accepted: Nexus answers a query that fails in Neo4j, and leaves the same graph.
 	Accepted   Difference = "accepted"
 	OtherError Difference = "other error code"
-	None       Difference = "equal"
 )
 
-// Compare returns how the answers of Nexus differ.
-func Compare(got, want []Answer) Difference {
+// Compare returns all ways in which the answers of Nexus differ, the gravest first. Each needs an allowance of its own.
+func Compare(got, want []Answer) (all []Difference) {
 	for i, a := range got {
-		switch {
-		case a.Error == lostConnection && (i >= len(want) || want[i].Error != lostConnection), strings.HasSuffix(a.Error, "General.UnknownError"):
-			return Crashed
-		case i >= len(want):
-		case a.Error != "" && want[i].Error == "":
-			return Refused
-		case a.Error == "" && want[i].Error != "":
-			return Accepted
-		case !slices.Equal(a.Rows, want[i].Rows):
-			return OtherRows
+		if a.Error == lostConnection && (i >= len(want) || want[i].Error != lostConnection) || strings.HasSuffix(a.Error, "General.UnknownError") {
+			return []Difference{Crashed}
 		}
 	}
-	switch a, b := got[0], want[0]; {
-	case !slices.Equal(a.Columns, b.Columns):
-		return OtherColumns
-	case !maps.Equal(a.Counters, b.Counters):
-		return OtherCounters
-	case a.Error != b.Error:
-		return OtherError
+	a, b := got[0], want[0]
+	otherGraph := !slices.Equal(a.Changes, b.Changes)
+	for i := 1; i < min(len(got), len(want)); i++ {
+		otherGraph = otherGraph || got[i].Error != want[i].Error || !slices.Equal(got[i].Rows, want[i].Rows)
 	}
-	return None
+	note := func(differs bool, how Difference) {
+		if differs {
+			all = append(all, how)
+		}
+	}
+	switch {
+	case a.Error == "" && b.Error != "":
+		note(otherGraph, AcceptedWrite)
+		note(!otherGraph, Accepted)
+	case a.Error != "" && b.Error == "":
+		note(otherGraph && a.Changes != nil, OtherGraph)
+		note(true, Refused)
+	default:
+		note(otherGraph, OtherGraph)
+		note(!slices.Equal(a.Rows, b.Rows), OtherRows)
+		note(!slices.Equal(a.Columns, b.Columns), OtherColumns)
+		note(!maps.Equal(a.Counters, b.Counters), OtherCounters)
+		note(a.Error != b.Error, OtherError)
+	}
+	return all
+}
+
+// judge returns the gravest difference that has no allowance. If there is none, it returns the row of the manual for the gravest
+// that has one, or "" for equal answers.
+func judge(c *Case, got []Answer) (unlisted Difference, row string) {
+	for _, how := range Compare(got, c.Neo4j) {
+		listed := allowed(outcome{c, how, got[0], c.Neo4j[0]})
+		if listed == "" || how == Crashed {
+			return how, ""
+		}
+		row = cmp.Or(row, listed)
+	}
+	return "", row
 }
 
 // Comparison compares Nexus with the answers in cases, and counts the outcomes.
 type Comparison struct {
 	t     testing.TB
 	nexus *Server
-	// Strict also fails for another error code, and for a query that only Nexus accepts.
+	// Strict also fails for another error code, and for a query that only Nexus accepts and that changes nothing.
 	Strict bool
 	// Report, if set, is told every difference that has no allowance.
 	Report   func(c *Case, how Difference, got []Answer)
@@ -81,14 +105,13 @@ func NewComparison(t testing.TB, nexus *Server) *Comparison {
 func (c *Comparison) Check(one *Case) {
 	c.t.Helper()
 	got := c.nexus.Play(one)
-	how := Compare(got, one.Neo4j)
-	c.total++
-	if how == None {
-		c.outcomes[string(how)]++
-		return
-	}
-	if row := allowed(outcome{one, how, got[0], one.Neo4j[0]}); row != "" && how != Crashed {
+	how, row := judge(one, got)
+	switch c.total++; {
+	case row != "":
 		c.outcomes["listed in the manual: "+row]++
+		return
+	case how == "":
+		c.outcomes["equal"]++
 		return
 	}
 	c.outcomes[string(how)]++
@@ -99,7 +122,7 @@ func (c *Comparison) Check(one *Case) {
 		return
 	}
 	if c.failures[one.Kind]++; c.failures[one.Kind] <= shownPerKind {
-		c.t.Errorf("%s: %s: %s\nnexus %s\nneo4j %s", one.Kind, how, one, describe(got), describe(one.Neo4j))
+		c.t.Errorf("%s: %s: %s\nnexus %s\nneo4j %s", one.Kind, how, c.nexus.inLanguage(one.String()), describe(got), describe(one.Neo4j))
 	}
 }
 
@@ -108,6 +131,9 @@ func describe(answers []Answer) string {
 	for i, a := range answers {
 		if parts[i] = fmt.Sprintf("%q %.600s %v", a.Columns, fmt.Sprint(a.Rows), a.Counters); a.Error != "" {
 			parts[i] = a.Error + ": " + a.Message
+		}
+		if a.Changes != nil {
+			parts[i] += fmt.Sprintf(", changes %.900s", fmt.Sprint(a.Changes))
 		}
 	}
 	return strings.Join(parts, "; then ")

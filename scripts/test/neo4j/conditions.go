@@ -31,6 +31,20 @@ func says(pattern string) condition {
 	return func(o outcome) bool { return o.how == Refused && matches(o.got.Message) }
 }
 
+// neo4jSays holds for a write that Neo4j refuses with a message that matches.
+func neo4jSays(pattern string) condition {
+	matches := regexp.MustCompile(pattern).MatchString
+	return func(o outcome) bool { return o.how == AcceptedWrite && matches(o.want.Message) }
+}
+
+// writes holds if what Nexus has changed matches.
+func writes(pattern string) condition {
+	matches := regexp.MustCompile(pattern).MatchString
+	return func(o outcome) bool { return matches(fmt.Sprint(o.got.Changes)) }
+}
+
+func writesNothing(o outcome) bool { return o.got.Changes == nil }
+
 // mentions holds if the query or its parameters match.
 func mentions(pattern string) condition {
 	matches := regexp.MustCompile(pattern).MatchString
@@ -39,7 +53,7 @@ func mentions(pattern string) condition {
 
 // argument holds if the whole of an argument matches.
 func argument(pattern string) condition {
-	matches := regexp.MustCompile(`^(?:` + pattern + `)$`).MatchString
+	matches := whole(pattern).MatchString
 	return func(o outcome) bool { return slices.ContainsFunc(o.Arguments, matches) }
 }
 

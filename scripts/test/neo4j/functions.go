@@ -60,14 +60,21 @@ var (
 	entityVariable = regexp.MustCompile(`^\[?(a|b|c|r|s|p|q)\b`)
 )
 
-// The graph of all calls, the pattern that binds its parts, and what shows all of it.
+// The graph of all calls, and the pattern that binds its parts.
 const (
 	callGraph = `CREATE (a:A {name: 'a', n: 1, tags: ['x', 'y'], json: '{"a": [1, 2]}', lat: 1.0, lon: 2.0})-[:R {n: 2, name: 'r'}]->` +
 		`(b:A:B {name: 'b', n: 2, lat: 1.5, lon: 2.0})-[:S {n: 3}]->(c:C {name: 'c', n: 2.5, lat: 2.0, lon: 3.0}), (a)-[:T {n: 7}]->(c)`
 	callPattern = "MATCH p = (a:A {name: 'a'})-[r:R]->(b) MATCH q = (b)-[s:S]->(c) "
 )
 
-var wholeGraph = []string{"MATCH (n) RETURN n", "MATCH (a)-[r]->(b) RETURN a.name, r, b.name"}
+// schemas has the indexes and constraints without which a procedure of APOC has nothing to do.
+var schemas = map[string][]string{
+	"apoc.schema.assert": {"CREATE INDEX FOR (n:C) ON (n.n)", "CREATE CONSTRAINT FOR (n:B) REQUIRE n.name IS UNIQUE"},
+	"apoc.schema.properties.distinct": {
+		"CREATE INDEX FOR (n:A) ON (n.n)", "CREATE INDEX FOR (n:A) ON (n.name)", "CREATE INDEX FOR (n:C) ON (n.n)", "CREATE INDEX FOR (n:C) ON (n.name)",
+	},
+	"apoc.refactor.categorize": {"CREATE CONSTRAINT FOR (n:Category) REQUIRE n.n IS UNIQUE"},
+}
 
 // Calls draws calls of every function and procedure that both servers have: each argument in turn through all its values, and then
 // up to most combinations.
@@ -109,8 +116,8 @@ func Calls(random *rand.Rand, neo4j, nexus *Server, most int) (cases []Case) {
 // combinations returns fewer for procedures, which take much longer.
 func (s *signature) combinations(most int) int {
 	switch {
-	case s.writes:
-		return 0
+	case s.writes && commitsAlone.MatchString(s.name): // each needs a new graph
+		return most / 100
 	case s.procedure:
 		return most / 20
 	}
@@ -120,6 +127,9 @@ func (s *signature) combinations(most int) int {
 // call returns the case with some arguments. Constants are passed in a parameter, so that Neo4j plans one text for them all.
 func (s *signature) call(arguments []string) Case {
 	c := Case{Kind: s.name, Setup: []string{callGraph}}
+	if schema := schemas[strings.TrimSuffix(s.name, "Count")]; schema != nil {
+		c.Setup = slices.Concat(c.Setup, schema, []string{"CALL db.awaitIndexes()"})
+	}
 	written := slices.Clone(arguments)
 	for i, argument := range arguments {
 		if entityVariable.MatchString(argument) {
@@ -147,9 +157,7 @@ func (s *signature) call(arguments []string) Case {
 	default:
 		c.Query += "CALL " + call + " YIELD " + columns + " RETURN " + columns
 	}
-	if s.writes {
-		c.After, c.Rollback = wholeGraph, !commitsAlone.MatchString(s.name)
-	}
+	c.Rollback = s.writes && !commitsAlone.MatchString(s.name)
 	return c
 }
 

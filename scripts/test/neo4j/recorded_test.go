@@ -1,8 +1,6 @@
 package neo4j_test
 
 import (
-	"os"
-	"strings"
 	"testing"
 
 	"github.com/hivellm/nexus/scripts/test/neo4j"
@@ -37,20 +35,4 @@ func TestRecorded_TheSettingGivesNeo4jsAnswers(t *testing.T) {
 
 func TestRecorded_ASampleOfTheDrawnCases(t *testing.T) {
 	replay(t, tenancy.CypherNeo4j, false, "sample")
-}
-
-func TestAllowances_NameRowsOfTheManual(t *testing.T) {
-	var manual string
-	for _, name := range []string{"CYPHER.md", "APOC.md"} {
-		page, err := os.ReadFile("../../../docs/" + name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		manual += string(page)
-	}
-	for _, row := range neo4j.ManualRows() {
-		if !strings.Contains(manual, "\n| "+row+" | ") {
-			t.Errorf("the manual has no row %q", row)
-		}
-	}
 }

@@ -5,6 +5,7 @@ package neo4j_test
 import (
 	"flag"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/hivellm/nexus/scripts/test/neo4j"
@@ -12,13 +13,14 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-var rewrite = flag.Bool("rewrite", false, "record a new sample")
+var rewrite = flag.Bool("rewrite", false, "record Neo4j's answers in testdata")
 
 // sampleEvery is which of the drawn cases the sample has.
 const sampleEvery = 67
 
 func TestNeo4j_GivesTheSameAnswers(t *testing.T) {
-	running, nexus := neo4j.Running(t), neo4j.StartNexus(t, tenancy.CypherNeo4j)
+	running := neo4j.Running(t)
+	nexus := neo4j.StartNexus(t, tenancy.CypherNeo4j).SpeakLike(running)
 	var sample []neo4j.Case
 	for _, suite := range []struct {
 		name string
@@ -32,20 +34,47 @@ func TestNeo4j_GivesTheSameAnswers(t *testing.T) {
 		{"keywords", neo4j.Keywords},
 	} {
 		t.Run(suite.name, func(t *testing.T) {
-			cases := suite.draw()
-			neo4j.CompareAll(t, suite.name, running, nexus, cases)
+			cases := neo4j.CompareAll(t, suite.name, running, nexus, suite.draw())
 			for some := range slices.Chunk(cases, sampleEvery) {
 				c := some[len(some)/2]
-				for i := range c.Neo4j {
-					c.Neo4j[i].Message = "" // it is not compared
+				if !c.Rollback && !strings.Contains(c.Query, "CALL ") { // only the allowances for writes read it
+					c.Neo4j[0].Message = ""
 				}
 				sample = append(sample, c)
 			}
 		})
 	}
-	if *rewrite {
+	if *rewrite && !running.SpeaksCypher25() {
 		if err := neo4j.WriteCases("testdata/sample.jsonl", sample); err != nil {
 			t.Fatal(err)
+		}
+	}
+}
+
+// TestNeo4j_GivesTheRecordedAnswers checks the files whose cases were written one by one. With -rewrite it records their answers.
+func TestNeo4j_GivesTheRecordedAnswers(t *testing.T) {
+	running := neo4j.Running(t)
+	if running.SpeaksCypher25() {
+		t.Skip("the answers are those of 5.26")
+	}
+	for _, name := range []string{"everyone", "dialect"} {
+		cases := read(t, name)
+		for i := range cases {
+			got := running.Play(&cases[i])
+			if differences := neo4j.Compare(got, cases[i].Neo4j); differences == nil {
+				continue
+			} else if !*rewrite {
+				t.Errorf("%s: %s: %s", name, differences, &cases[i])
+			}
+			for j := range got {
+				got[j].Message = "" // it is not compared
+			}
+			cases[i].Neo4j = got
+		}
+		if *rewrite {
+			if err := neo4j.WriteCases("testdata/"+name+".jsonl", cases); err != nil {
+				t.Fatal(err)
+			}
 		}
 	}
 }

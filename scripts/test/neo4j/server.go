@@ -19,6 +19,10 @@ type Server struct {
 	// setup has made the graph, if intact is true.
 	setup  []string
 	intact bool
+	// data and indexes are the parts of that graph.
+	data, indexes []Value
+	// prefix comes before every query.
+	prefix string
 	// constants has the values of the arguments of cases.
 	constants map[string]any
 }
@@ -46,13 +50,32 @@ func Connect(t testing.TB, address, key string) *Server {
 	return s
 }
 
+// Cypher25 is the prefix that chooses the language of Neo4j's releases since 2026.
+const Cypher25 = "CYPHER 25 "
+
+// SpeaksCypher25 reports whether queries get that prefix.
+func (s *Server) SpeaksCypher25() bool { return s.prefix == Cypher25 }
+
+// SpeakLike gives all queries the language of another server.
+func (s *Server) SpeakLike(other *Server) *Server {
+	s.prefix = other.prefix
+	return s
+}
+
+func (s *Server) inLanguage(query string) string {
+	if strings.HasPrefix(query, "CYPHER ") {
+		return query
+	}
+	return s.prefix + query
+}
+
 // runner runs a query by itself or in a transaction.
 type runner func(query string, parameters map[string]any) (driver.ResultWithContext, error)
 
 var timeLimit = driver.WithTxTimeout(20 * time.Second)
 
 func (s *Server) alone(query string, parameters map[string]any) (driver.ResultWithContext, error) {
-	return s.session.Run(s.t.Context(), query, parameters, timeLimit)
+	return s.session.Run(s.t.Context(), s.inLanguage(query), parameters, timeLimit)
 }
 
 // Records returns the rows of a query that must succeed.
@@ -66,7 +89,8 @@ func (s *Server) Records(query string, parameters map[string]any) []*driver.Reco
 	return records
 }
 
-func (s *Server) ask(run runner, query string, parameters map[string]any, ordered bool) (a Answer) {
+// ask runs a query. The case says how far the order of its rows counts.
+func (s *Server) ask(run runner, query string, parameters map[string]any, order *Case) (a Answer) {
 	result, err := run(query, parameters)
 	records, err := driver.CollectWithContext(s.t.Context(), result, err)
 	if err != nil {
@@ -82,9 +106,7 @@ func (s *Server) ask(run runner, query string, parameters map[string]any, ordere
 	for _, record := range records {
 		a.Rows = append(a.Rows, ValueOf(record.Values))
 	}
-	if !ordered {
-		slices.Sort(a.Rows)
-	}
+	order.sortTies(a.Rows)
 	a.Counters = counters(summary.Counters())
 	return a
 }
@@ -133,11 +155,11 @@ func (s *Server) prepare(c *Case) (failed []Answer) {
 	}
 	s.Empty()
 	for _, statement := range c.Setup {
-		if a := s.ask(s.alone, statement, nil, false); a.Error != "" {
+		if a := s.ask(s.alone, statement, nil, &Case{}); a.Error != "" {
 			return []Answer{{Error: "setup: " + a.Error, Message: a.Message}}
 		}
 	}
-	s.setup, s.intact = c.Setup, true
+	s.setup, s.intact, s.data, s.indexes = c.Setup, true, s.parts(s.alone, showData), nil
 	return nil
 }
 
@@ -160,29 +182,51 @@ func (s *Server) parameters(c *Case) map[string]any {
 	return parameters
 }
 
-// Play returns the answers to the query of a case and to those after it.
+// Play returns the answers to the query of a case, with its changes to the graph, and to the queries after it.
 func (s *Server) Play(c *Case) []Answer {
 	if failed := s.prepare(c); failed != nil {
 		return failed
 	}
-	run, parameters := runner(s.alone), s.parameters(c)
 	if c.Rollback {
-		tx, err := s.session.BeginTransaction(s.t.Context(), timeLimit)
-		if err != nil {
-			s.t.Fatalf("begin: %v", err)
-		}
-		defer func() { _ = tx.Close(s.t.Context()) }() // a query that failed has ended it
-		run = func(query string, parameters map[string]any) (driver.ResultWithContext, error) {
-			return tx.Run(s.t.Context(), query, parameters)
-		}
+		return s.playAndRollBack(c)
 	}
-	answers := []Answer{s.ask(run, c.Query, parameters, c.Ordered)}
-	if c.Rollback && answers[0].Error != "" {
-		return answers
+	withSchema := mayChangeSchema.MatchString(c.Query)
+	if withSchema && s.indexes == nil {
+		s.indexes = append([]Value{}, s.parts(s.alone, showIndexes)...)
 	}
+	a := s.ask(s.alone, c.Query, s.parameters(c), c)
+	if a.Changes = changes(s.data, s.parts(s.alone, showData)); withSchema {
+		a.Changes = append(a.Changes, changes(s.indexes, s.parts(s.alone, showIndexes))...)
+	}
+	s.intact = len(c.After)+len(a.Counters)+len(a.Changes) == 0
+	return append([]Answer{a}, s.after(s.alone, c)...)
+}
+
+func (s *Server) playAndRollBack(c *Case) []Answer {
+	parameters := s.parameters(c)
+	tx, err := s.session.BeginTransaction(s.t.Context(), timeLimit)
+	if err != nil {
+		s.t.Fatalf("begin: %v", err)
+	}
+	run := func(query string, parameters map[string]any) (driver.ResultWithContext, error) {
+		return tx.Run(s.t.Context(), s.inLanguage(query), parameters)
+	}
+	answers := []Answer{s.ask(run, c.Query, parameters, c)}
+	if answers[0].Error == "" {
+		answers[0].Changes = changes(s.data, s.parts(run, showData))
+		answers = append(answers, s.after(run, c)...)
+	}
+	_ = tx.Close(s.t.Context()) // a query that failed has ended it
+	if answers[0].Error != "" {
+		answers[0].Changes = changes(s.data, s.parts(s.alone, showData))
+		s.intact = answers[0].Changes == nil
+	}
+	return answers
+}
+
+func (s *Server) after(run runner, c *Case) (answers []Answer) {
 	for _, query := range c.After {
-		answers = append(answers, s.ask(run, query, nil, false))
+		answers = append(answers, s.ask(run, query, nil, &Case{}))
 	}
-	s.intact = c.Rollback || len(c.After) == 0 && len(answers[0].Counters) == 0
 	return answers
 }

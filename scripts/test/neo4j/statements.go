@@ -30,7 +30,7 @@ func Loaders(random *rand.Rand, count int) (cases []Case) {
 		parameters := ValueOf(map[string]any{"rows": rows})
 		cases = append(cases, Case{
 			Kind: "loader", Setup: []string{"CREATE (:Counter {name: 'c', n: 1}), (:Item {id: 1, v: 3, w: 4})"}, Parameters: &parameters,
-			Query: "MATCH (c:Counter) UNWIND $rows AS row MERGE (n:Item {id: row.id}) " + body, After: wholeGraph, Rollback: true,
+			Query: "MATCH (c:Counter) UNWIND $rows AS row MERGE (n:Item {id: row.id}) " + body, Rollback: true,
 		})
 	}
 	return cases
