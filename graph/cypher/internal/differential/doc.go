@@ -4,7 +4,7 @@
 //
 // graphs_test.go draws graphs. clauses_test.go, patterns_test.go, expressions_test.go, projections_test.go and spellings_test.go draw
 // queries, each in three spellings (query_test.go). A new rewrite needs queries here that reach it: the tests fail for a rule or an
-// operator that no plan has used.
+// operator that no plan has used. scopes_test.go draws queries about names and nested subqueries, for the comparison with Neo4j.
 //
 // Invariant: a generated query has one right result, whatever the order in which its matches are found.
 package differential

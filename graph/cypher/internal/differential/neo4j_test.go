@@ -37,19 +37,23 @@ func TestNeo4j_GivesTheSameAnswers(t *testing.T) {
 			setup[i] = withoutIDs(setup[i])
 		}
 		setup = append(setup, "CALL db.awaitIndexes()")
+		add := func(kind string, q query) {
+			cases = append(cases, neo4j.Case{
+				Kind: kind, Setup: setup, Query: withoutIDs(q.written), Parameters: &given, Rollback: q.writes,
+				Ordered: q.totalOrder || q.sorted != nil, SortedBy: q.sorted,
+			})
+		}
 		for i := range 40 {
 			q := g.next()
 			if i%8 == 0 {
 				q = g.pathQuery()
 			}
-			if q.total != q.plain || d.run(q.written, allRules, smallBudget).err != nil {
-				continue
+			if q.total == q.plain && !d.run(q.written, allRules, smallBudget).tooLarge {
+				add("generated query", q)
 			}
-			c := neo4j.Case{Kind: "generated query", Setup: setup, Query: withoutIDs(q.written), Parameters: &given, Rollback: q.writes}
-			if q.writes {
-				c.After = []string{checksum}
-			}
-			cases = append(cases, c)
+		}
+		for range 40 {
+			add("names and scopes", g.scopeQuery())
 		}
 	}
 	neo4j.CompareAll(t, "queries", running, nexus, cases)

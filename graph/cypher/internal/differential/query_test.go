@@ -15,7 +15,9 @@ type query struct {
 	written, plain, total string
 	// sorted are the columns of the last ORDER BY.
 	sorted []int
-	writes bool
+	// totalOrder is true if it leaves no ties between rows that differ.
+	totalOrder bool
+	writes     bool
 	// showAll makes RETURN show all variables.
 	showAll bool
 	// corrections names what the query has that 6e0b9c8 gets wrong.
