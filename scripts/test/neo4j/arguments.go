@@ -69,9 +69,12 @@ var byName = []struct {
 	pattern *regexp.Regexp
 	values  []string
 }{
-	{re(`^(date|(local)?(date)?time) input`), temporalInputs},
+	{re(`^(date|(local|zoned)?_?(date)?time) input`), temporalInputs},
+	{re(`^(date|(local|zoned)?_?(date)?time|format) pattern`), datePatterns},
+	{re(`^duration pattern`), values(`"'P'd'DT'h'H'" ¦ 'H:mm' ¦ 'y M d' ¦ 's.SSS' ¦ ''`)},
+	{re(`^format value`), slices.Concat(temporals, durations)},
 	{re(`\.truncate unit`), values(`'day' ¦ 'year' ¦ 'weekYear' ¦ 'week' ¦ 'quarter' ¦ 'month' ¦ 'hour' ¦ 'second' ¦ 'millisecond' ¦ 'century' ¦ 'DAY' ¦ ''`)},
-	{re(`\.truncate input|^duration\.\w+ (from|to)|temporal\.format temporal`), temporals},
+	{re(`\.truncate input|^duration[._]\w+ (from|to)|temporal\.format temporal`), temporals},
 	{re(`\.truncate fields`), values(`{} ¦ {day: 2} ¦ {hour: 3} ¦ {nanosecond: 2} ¦ {timezone: '+02:00'} ¦ {dayOfWeek: 3}`)},
 	{re(`^duration input`), slices.Concat(values(`'P1DT2H' ¦ 'PT01:30:00' ¦ 'P7d' ¦ 'P2W' ¦ 'PT1.5H' ¦ 'P-1M' ¦ 'P2012-02-02T14:37:21.545' ¦ 'pt1s' ¦ 'P' ¦ '' ¦ 'PT0,5S'
 		{days: 1.5} ¦ {months: 0.75} ¦ {hours: 25, minutes: -1} ¦ {weeks: 1, quarters: 1} ¦ {milliseconds: 1500} ¦ {day: 1} ¦ {days: null} ¦ {}`), durations)},
@@ -94,8 +97,8 @@ var byName = []struct {
 	{re(`^percentile\w+ percentile`), values(`0.5 ¦ 0 ¦ 1 ¦ 0.33 ¦ 1.5`)},
 	{re(` percentiles$`), values(`[0.5, 0.9] ¦ [] ¦ [0.0, 1.0]`)},
 	{re(`^(avg|sum) `), slices.Concat(numbers, values(`[duration('P1DT20H'), duration('P2DT20H')] ¦ [9223372036854775807, 1] ¦ [duration('P1M'), duration('PT1S'), duration('P1D')] ¦ ['a']`))},
-	{re(`^(stdevp?|percentile\w+) input|^apoc\.agg\.(median|percentiles|product|statistics) value`), numbers},
-	{re(`^(count|collect|min|max) input|^apoc\.agg\.(first|last|nth|slice) value|^apoc\.agg\.\w+ item`), lists},
+	{re(`^(stdev\w*|percentile\w+) input|^apoc\.agg\.(median|percentiles|product|statistics) value`), numbers},
+	{re(`^(count|collect(_list)?|min|max) input|^apoc\.agg\.(first|last|nth|slice) value|^apoc\.agg\.\w+ item`), lists},
 	{re(`agg\.graph `), values(`[p, q] ¦ [a, r] ¦ []`)},
 	{re(`^normalize normalForm|^trim trimSpecification`), nil}, // they are keywords
 	{re(`^[blr]?trim (input|trim)`), slices.Concat(texts, values(`'\u00a0a\u00a0' ¦ '\t\u2003a\n' ¦ '\u001fa\u0085'`))},
@@ -115,8 +118,8 @@ var byName = []struct {
 	{re(`romanToArabic`), values(`'MCMXCIV' ¦ '' ¦ 'IIII' ¦ 'IC' ¦ 'xiv' ¦ 'A'`)},
 	{re(`text\.format text|validate\w* message`), values(`'%s' ¦ '%d items' ¦ '%.2f' ¦ '%5s|%-5s' ¦ '%05d' ¦ '%,d' ¦ '%.0f' ¦ '%x' ¦ '%e' ¦ '%b %%' ¦ '%2$s %1$s' ¦ 'plain' ¦ '%+.1f' ¦ '%S%n'`)},
 	{re(`text\.format params|validate\w* params`), values(`[1234567] ¦ [] ¦ [2.5] ¦ [1.005] ¦ ['a', 'b'] ¦ [-3, 0] ¦ [null] ¦ [true] ¦ [[1, 'a']] ¦ [-0.05]`)},
-	{re(`text\.\w+ regex$`), values(`'b' ¦ '' ¦ '\\s+' ¦ '[,;]' ¦ '(\\w)(\\w)?' ¦ '(?<first>\\w)\\w' ¦ '^' ¦ '(' ¦ '.'`)},
-	{re(`text\.\w+ replacement`), values(`'-' ¦ '' ¦ '<$0>' ¦ '$1' ¦ '\\$'`)},
+	{re(`(text|string)\.\w+ regex$`), values(`'b' ¦ '' ¦ '\\s+' ¦ '[,;]' ¦ '(\\w)(\\w)?' ¦ '(?<first>\\w)\\w' ¦ '^' ¦ '(' ¦ '.'`)},
+	{re(`(text|string)\.\w+ replacement`), values(`'-' ¦ '' ¦ '<$0>' ¦ '$1' ¦ '\\$'`)},
 	{re(`base64\w*Decode`), values(`'aGk=' ¦ 'aGk' ¦ '' ¦ 'w6Q/Pg==' ¦ 'w6Q_Pg' ¦ 'a'`)},
 	{re(`url(en|de)code`), slices.Concat(texts, values(`'a~b*' ¦ 'a%20b+c' ¦ '%C3%A4' ¦ '%'`))},
 	{re(`data\.url`), values(`'https://ada:pw@example.com:8080/a/b?x=1#top' ¦ 'http://example.com' ¦ 'example.com/a' ¦ '' ¦ 'neo4j://example.com/a%20b'`)},

@@ -84,6 +84,9 @@ func Calls(random *rand.Rand, neo4j, nexus *Server, most int) (cases []Case) {
 		for i, p := range s.parameters {
 			choices[i] = append(slices.Clone(argumentsFor(s.name, p)), "null")
 		}
+		if isTemporal(s.name) && len(choices) > 1 { // texts that its patterns can match
+			choices[0] = append(choices[0], dateTexts...)
+		}
 		seen := map[string]bool{}
 		add := func(arguments []string) {
 			if c := s.call(arguments); !seen[c.String()] {
@@ -164,5 +167,5 @@ func (s *signature) call(arguments []string) Case {
 var commitsAlone = regexp.MustCompile(`periodic|refactor\.|nodes\.delete|schema\.assert|createNodeIndex|runMany`)
 
 func isTemporal(name string) bool {
-	return slices.Contains([]string{"date", "time", "localtime", "datetime", "localdatetime"}, name)
+	return slices.Contains([]string{"date", "time", "localtime", "datetime", "localdatetime"}, strings.NewReplacer("zoned_", "", "_", "").Replace(name))
 }

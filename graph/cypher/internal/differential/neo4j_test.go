@@ -53,7 +53,7 @@ func TestNeo4j_GivesTheSameAnswers(t *testing.T) {
 			}
 		}
 		for range 40 {
-			add("names and scopes", g.scopeQuery())
+			add("names and scopes", g.scopeQuery(running.SpeaksCypher25()))
 		}
 	}
 	neo4j.CompareAll(t, "queries", running, nexus, cases)

@@ -12,15 +12,17 @@ type scopes struct {
 	*generator
 	// imported are the variables of outer queries that stay in scope after a WITH, and that no column may hide.
 	imported []variable
+	// cypher25 adds the clauses that Neo4j 5.26 lacks.
+	cypher25 bool
 }
 
 // deepest bounds the nesting of subqueries.
 const deepest = 3
 
 // scopeQuery draws a query for the last graph, which must be small.
-func (g *generator) scopeQuery() query {
+func (g *generator) scopeQuery(cypher25 bool) query {
 	g.query, g.scope, g.names = query{}, nil, 0
-	s := &scopes{generator: g}
+	s := &scopes{generator: g, cypher25: cypher25}
 	text := "MATCH (" + g.declare(node) + g.of(":A)", ")")
 	if g.oneIn(3) {
 		text += " " + s.hop()
@@ -48,6 +50,8 @@ func (s *scopes) hop() string {
 func (s *scopes) clauses(n int) (text string) {
 	for range n {
 		switch which := s.IntN(10); {
+		case s.cypher25 && s.oneIn(3):
+			text += " " + s.clauseOf25()
 		case which < 5:
 			text += " " + s.project("WITH")
 		case which < 7 && s.depth < deepest:
@@ -59,6 +63,35 @@ func (s *scopes) clauses(n int) (text string) {
 		}
 	}
 	return text
+}
+
+func (s *scopes) clauseOf25() string {
+	switch which := s.IntN(4); {
+	case which == 0:
+		return "FILTER " + s.condition()
+	case which == 1 && s.depth == 0:
+		text := s.project("WITH")
+		if strings.Contains(text, " WHERE ") { // RETURN has none
+			return text
+		}
+		return "RETURN" + strings.TrimPrefix(text, "WITH") + " NEXT"
+	case which == 2 && s.depth < deepest:
+		name := s.name()
+		branch := func() string {
+			return "{ " + s.body(s.scope, func() string { return " RETURN " + s.result() + " AS " + name }) + " }"
+		}
+		text := "CALL (*) { WHEN " + s.number() + " > 0 THEN " + branch()
+		if s.oneIn(2) {
+			text += " ELSE " + branch()
+		}
+		s.scope = append(slices.Clip(s.scope), variable{name, integer})
+		return text + " }"
+	}
+	value := s.number()
+	if s.depth < deepest && s.oneIn(2) {
+		value = s.count()
+	}
+	return "LET " + s.declare(integer) + " = " + value
 }
 
 // number draws an integer or null that holds no subquery.
