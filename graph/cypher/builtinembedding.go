@@ -15,15 +15,29 @@ func embeddingProcedures() []*fn.Procedure {
 	return []*fn.Procedure{
 		{
 			Name: "db.create.setNodeVectorProperty", Description: "sets a property of a node to a list of floats", Writes: true,
-			Params: []fn.Param{node, key, vector}, Check: checkEmbedding, Query: `SET node[key] = toFloatList(vector)`,
+			Params: []fn.Param{node, key, vector}, Check: prepareEmbedding, Query: `SET node[key] = toFloatList(vector)`,
 		}, {
 			Name: "db.create.setRelationshipVectorProperty", Description: "sets a property of a relationship to a list of floats", Writes: true,
-			Params: []fn.Param{relationship, key, vector}, Check: checkEmbedding, Query: `SET relationship[key] = toFloatList(vector)`,
+			Params: []fn.Param{relationship, key, vector}, Check: prepareEmbedding, Query: `SET relationship[key] = toFloatList(vector)`,
 		}, {
 			Name: "db.create.setVectorProperty", Description: "sets a property of a node to a list of floats, and returns the node", Writes: true,
-			Params: []fn.Param{node, key, vector}, Columns: []string{"node"}, Check: checkEmbedding, Query: `SET node[key] = toFloatList(vector) RETURN node`,
+			Params: []fn.Param{node, key, vector}, Columns: []string{"node"}, Check: prepareEmbedding, Query: `SET node[key] = toFloatList(vector) RETURN node`,
 		},
 	}
+}
+
+// prepareEmbedding checks the vector among the arguments, and rounds its numbers if the dialect does.
+func prepareEmbedding(c *fn.Context, args []value.Value) error {
+	if err := checkEmbedding(c, args); err != nil || !c.Dialect.Has(dialect.SinglePrecision) {
+		return err
+	}
+	rounded, ok := fn.Floats(args[2])
+	if !ok {
+		return invalid("it needs a vector of numbers that are finite in 32 bits")
+	}
+	list, err := c.ListOf(len(rounded), func(i int) (value.Value, error) { return value.Float(float64(rounded[i])), nil })
+	args[2] = list
+	return err
 }
 
 // checkEmbedding refuses what is no vector, if the dialect does.

@@ -103,15 +103,15 @@ func queryVectors(entity graph.EntityKind) func(*fn.Context, []value.Value, func
 		if !ok {
 			return invalid("the vector to search for must be a list of finite numbers")
 		}
-		return nearest(c, s, vector, int(args[1].Int()), hitRows(entity, yield))
+		return nearest(c, s, vector, int(args[1].Int()), hitRows(c, entity, yield))
 	}
 }
 
 // hitRows returns a function that yields the row of a hit.
-func hitRows(entity graph.EntityKind, yield func([]value.Value) error) func(graph.Hit) error {
+func hitRows(c *fn.Context, entity graph.EntityKind, yield func([]value.Value) error) func(graph.Hit) error {
 	row := make([]value.Value, 2)
 	return func(h graph.Hit) error {
-		row[0], row[1] = entityOf(entity, h.ID), value.Float(h.Score)
+		row[0], row[1] = entityOf(entity, h.ID), value.Float(c.Dialect.Score(h.Score))
 		return yield(row)
 	}
 }
@@ -169,7 +169,7 @@ func queryTexts(entity graph.EntityKind) func(*fn.Context, []value.Value, func([
 			hits, err := s.Words(w)
 			return hits, depth > 0 && len(hits) == depth, searchFault(err)
 		}
-		return widen(w.Limit, w.Limit, find, func(h graph.Hit) uint64 { return h.ID }, hitRows(entity, yield))
+		return widen(w.Limit, w.Limit, find, func(h graph.Hit) uint64 { return h.ID }, hitRows(c, entity, yield))
 	}
 }
 

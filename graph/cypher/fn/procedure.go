@@ -46,7 +46,7 @@ type Procedure struct {
 	// Defines: it changes indexes and constraints, through Context.Schema, and nothing else. It also has Writes. It must be the
 	// first clause of its query, in which nothing else may read or write the graph.
 	Defines bool
-	// Check refuses arguments before Query or Call runs; it may be nil.
+	// Check refuses or replaces arguments before Query or Call runs; it may be nil.
 	Check func(c *Context, args []value.Value) error
 	// Query is the procedure in Cypher, instead of Call. It sees the parameters as variables, and returns the columns.
 	// It becomes a part of the query that calls the procedure.

@@ -20,6 +20,7 @@ const (
 	EmptyNames
 	MixedLists
 	EmbeddingChecks
+	SinglePrecision
 	RepeatedNames
 	ElementIDs
 	LabelOrder
@@ -75,6 +76,14 @@ func (d Dialect) In25(yes bool) Dialect {
 // Is25 reports whether the query has the prefix CYPHER 25.
 func (d Dialect) Is25() bool { return d&prefixed != 0 }
 
+// Score returns a similarity or the score of a search with the precision of the rule SinglePrecision.
+func (d Dialect) Score(x float64) float64 {
+	if d.Has(SinglePrecision) {
+		return float64(float32(x))
+	}
+	return x
+}
+
 // Row describes a rule in Markdown. Its example, on an empty graph, has another outcome with that rule alone.
 type Row struct {
 	Rule                  Dialect
@@ -94,6 +103,10 @@ var Table = []Row{
 	{
 		EmbeddingChecks, "CREATE (n) WITH n CALL db.create.setNodeVectorProperty(n, 'e', null)",
 		"stores any list, and null removes the property", "takes only finite numbers",
+	},
+	{
+		SinglePrecision, "RETURN vector.similarity.euclidean([1, 0], [1, 2])",
+		"similarities, the scores of searches, and what `db.create.set…VectorProperty` stores have 64 bits", "they are rounded to 32 bits",
 	},
 	{RepeatedNames, "CREATE INDEX FOR (n:A) ON (n.x, n.x)", "creates an index or constraint that repeats a name", "fails"},
 	{ElementIDs, "CREATE (n) RETURN elementId(n)", "`n:0` and `r:0`", "`4:nexus:0` and `5:nexus:0`"},
