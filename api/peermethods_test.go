@@ -29,6 +29,7 @@ var peerMethods = map[string]tenancy.Function{
 	"api.work": tenancy.FunctionPeerDrain, "api.queries": tenancy.FunctionPeerQuery, "api.kill": tenancy.FunctionPeerQuery, "api.terminate": tenancy.FunctionPeerQuery,
 	"api.transactions": tenancy.FunctionPeerQuery, "api.tx_number": tenancy.FunctionPeerForward, "api.file": tenancy.FunctionPeerForward,
 	"api.tx_claims": tenancy.FunctionPeerQuery, "api.shapes": tenancy.FunctionPeerQuery, "api.shape_ranking": tenancy.FunctionPeerQuery,
+	"api.shapes_collect": tenancy.FunctionPeerQuery, "api.shapes_stop": tenancy.FunctionPeerQuery,
 	"api.audit_inherit": tenancy.FunctionPeerAudit, "api.audit_flush": tenancy.FunctionPeerAudit,
 	"api.audit": tenancy.FunctionPeerAudit, "api.audit_head": tenancy.FunctionPeerAudit, "ledger.report": tenancy.FunctionPeerStatus,
 	"ledger.borrow": tenancy.FunctionPeerStatus, "ledger.rest": tenancy.FunctionPeerStatus,

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -172,7 +173,7 @@ func TestStatistics_BelongToOneDatabaseAndRankAcrossTenants(t *testing.T) {
 	for query, want := range map[string]string{
 		retrieve: "FUNCTION_NOT_ALLOWED", "CALL db.stats.clear('QUERIES')": "FUNCTION_NOT_ALLOWED", "CALL db.stats.status()": "collecting",
 		"CALL db.stats.retrieve('TOKENS')": "only the section", "CALL db.stats.collect('QUERIES', {durationSeconds: 5})": "durationSeconds",
-		"CALL db.stats.collect('QUERIES')": "ongoing", "CALL db.stats.stop('QUERIES')": "always collected",
+		"CALL db.stats.collect('QUERIES')": "ongoing", "CALL db.stats.stop('QUERIES')": "FUNCTION_NOT_ALLOWED",
 	} {
 		if text := w.post(n, "/cypher", narrow.Text, query); !strings.Contains(text, want) {
 			t.Errorf("%s: got %s, want %s", query, text, want)
@@ -183,4 +184,37 @@ func TestStatistics_BelongToOneDatabaseAndRankAcrossTenants(t *testing.T) {
 		t.Errorf("after the deletion, the operator sees %+v", got)
 	}
 	apitest.WaitFor(t, "the deleted tenant's texts to go", func() bool { return len(n.Service.Activity().Statistics().Of(big.ID, time.Now())) == 0 })
+}
+
+func TestStatistics_StopOnAllNodesButNotForTheOperator(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 3)
+	leader, follower := w.cluster.Leader(t), w.cluster.Follower(t)
+	call := func(n *apitest.Node, procedure, want string) {
+		t.Helper()
+		if text := w.post(n, "/cypher", w.key, "CALL db.stats."+procedure); !strings.Contains(text, want) {
+			t.Errorf("%s: got %s, want %s", procedure, text, want)
+		}
+	}
+	const counted = "RETURN ? AS counted"
+	count := func(want int) {
+		t.Helper()
+		w.post(leader, "/cypher", w.key, "RETURN 1 AS counted")
+		if got := w.shapes(follower, w.key)[counted].InvocationSummary.InvocationCount; int(got) != want {
+			t.Errorf("got %d calls, want %d", got, want)
+		}
+	}
+	count(1)
+	call(follower, "stop('QUERIES')", `true,"Collection stopped."`)
+	call(leader, "stop('QUERIES')", `true,"Collector is idle`)
+	call(leader, "status()", "idle")
+	call(leader, "stop('TOKENS')", "only the section")
+	count(1)
+	call(follower, "collect('QUERIES')", `true,"Collection started."`)
+	call(leader, "status()", "collecting")
+	count(2)
+	shape := w.shapes(leader, w.key)[counted].Shape
+	if !slices.ContainsFunc(w.ranking(leader).Shapes, func(q types.TopQuery) bool { return q.Shape == shape && q.Calls == 3 && q.Tenants == 1 }) {
+		t.Errorf("the operator sees %+v, want three calls of %s", w.ranking(leader).Shapes, shape)
+	}
 }

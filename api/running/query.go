@@ -83,11 +83,12 @@ type Query struct {
 	state        atomic.Uint32
 	rows, memory atomic.Int64
 	changes      atomic.Int64
-	used, peak   atomic.Int64               // processor time, as a time.Duration, and the most memory
-	version      atomic.Pointer[Version]    // the pinned graph version; nil before PinVersion
-	pinned       atomic.Int64               // bytes charged for the pinned version
-	blocked      atomic.Pointer[lock.Owner] // non-nil while the query waits for locks
-	slotReleased bool                       // the slot is released during a lock wait; guarded by Table.mu
+	used, peak   atomic.Int64                // processor time, as a time.Duration, and the most memory
+	version      atomic.Pointer[Version]     // the pinned graph version; nil before PinVersion
+	pinned       atomic.Int64                // bytes charged for the pinned version
+	blocked      atomic.Pointer[lock.Owner]  // non-nil while the query waits for locks
+	metadata     atomic.Pointer[value.Value] // replaces spec.Metadata; nil if nothing does
+	slotReleased bool                        // the slot is released during a lock wait; guarded by Table.mu
 
 	work evaluation
 
@@ -98,6 +99,16 @@ type Query struct {
 
 // Set sets the query's state.
 func (q *Query) Set(s State) { q.state.Store(uint32(s)) }
+
+// SetMetadata replaces Spec.Metadata in lists of queries.
+func (q *Query) SetMetadata(metadata *value.Map) { q.metadata.Store(new(value.MapOf(metadata))) }
+
+func (q *Query) currentMetadata() *value.Map {
+	if replaced := q.metadata.Load(); replaced != nil {
+		return replaced.Map()
+	}
+	return q.spec.Metadata
+}
 
 // Ended returns the reason why the query was cancelled, or nil.
 func (q *Query) Ended() error { return context.Cause(q.context.Context) }

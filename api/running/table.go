@@ -306,7 +306,7 @@ func (t *Table) OfKey(id string) []KeyQuery {
 	var list []KeyQuery
 	for _, q := range t.all() {
 		if q.spec.KeyID == id && q.State() != Elsewhere {
-			list = append(list, KeyQuery{q.info(), q.spec.Text, q.spec.Metadata, q.blocked.Load()})
+			list = append(list, KeyQuery{q.info(), q.spec.Text, q.currentMetadata(), q.blocked.Load()})
 		}
 	}
 	return list

@@ -26,6 +26,22 @@ func (t *Transaction) SetClient(keyID string, metadata *value.Map, query lock.Wa
 	}
 }
 
+// SetMetadata keeps the metadata with which a statement has replaced the client's. Only the running step may call it.
+func (t *Transaction) SetMetadata(metadata *value.Map) {
+	t.metadata = value.MapOf(metadata)
+	if c := t.client.Load(); c != nil {
+		t.client.Store(&client{c.keyID, metadata, c.query})
+	}
+}
+
+// Metadata returns what SetMetadata has kept, and false if it was not called.
+func (t *Transaction) Metadata() (metadata *value.Map, replaced bool) {
+	if t.metadata.IsNull() {
+		return nil, false
+	}
+	return t.metadata.Map(), true
+}
+
 // SetCommitter precedes Table.Commit. While the commit waits for a lock, it fails with the error of recheck, as a running statement
 // does when its key is revoked.
 func (t *Transaction) SetCommitter(recheck func() error) { t.recheck = recheck }

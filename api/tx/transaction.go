@@ -110,6 +110,7 @@ type Transaction struct {
 	index      uint64
 	pageBytes  int // of the draft beyond base, when it had measuredAt operations
 	measuredAt int
+	metadata   value.Value // see SetMetadata; null before
 	hasRead    bool        // a statement has run
 	waiter     lock.Waiter // the running statement's query
 	waited     time.Duration

@@ -34,12 +34,6 @@ func serverProcedures() []*fn.Procedure {
 			}
 			return []value.Value{value.String(c.Server.User()), value.List(nil), value.List(nil)}
 		}),
-		oneRow("tx.getMetaData", "what the client says about the transaction", []string{"metadata"}, func(c *fn.Context) []value.Value {
-			if c.Server == nil {
-				return nil
-			}
-			return []value.Value{value.MapOf(c.Server.Metadata())}
-		}),
 		listed("dbms.procedures", "like `SHOW PROCEDURES`", "PROCEDURES", "name", "signature", "description", "mode", "worksOnSystem"),
 		listed("dbms.functions", "like `SHOW FUNCTIONS`", "FUNCTIONS", "name", "signature", "category", "description", "aggregating"),
 		listed("dbms.clientConfig", "like `SHOW SETTINGS`", "SETTINGS", setting...),

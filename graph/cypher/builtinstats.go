@@ -11,7 +11,7 @@ import (
 // queriesSection is the only section of db.stats that exists.
 const queriesSection = "QUERIES"
 
-// statisticsProcedures read and reset the statistics of the database's queries.
+// statisticsProcedures read, reset, stop and resume the statistics of the database's queries.
 func statisticsProcedures() []*fn.Procedure {
 	section, config := fn.Param{Name: "section", Types: fn.Text}, fn.Param{Name: "config", Types: fn.Map}
 	outcome := []string{"section", "success", "message"}
@@ -22,17 +22,49 @@ func statisticsProcedures() []*fn.Procedure {
 		Name: "db.stats.clear", Description: "resets the statistics of the database's queries", Server: true, Volatile: true,
 		Params: []fn.Param{section}, Columns: outcome, Call: clearStatistics,
 	}, {
-		Name: "db.stats.collect", Description: "does nothing, since query statistics are always collected", Server: true,
-		Params: []fn.Param{section, config}, Optional: 1, Columns: outcome,
-		Call: func(_ *fn.Context, args []value.Value, yield func([]value.Value) error) error {
-			if err := checkStatisticsCall(args, ""); err != nil {
-				return err
-			}
-			return yield(statisticsOutcome(true, "Collection is already ongoing."))
-		},
-	}, oneRow("db.stats.status", "says that query statistics are being collected", []string{"section", "status", "data"}, func(*fn.Context) []value.Value {
-		return []value.Value{value.String(queriesSection), value.String("collecting"), value.MapOf(nil)}
+		Name: "db.stats.collect", Description: "resumes the collection of query statistics after `db.stats.stop`", Server: true, Volatile: true,
+		Params: []fn.Param{section, config}, Optional: 1, Columns: outcome, Call: setCollecting(true, "Collection started.", "Collection is already ongoing."),
+	}, {
+		Name: "db.stats.stop", Description: "stops the collection of query statistics, and keeps those so far", Server: true, Volatile: true,
+		Params: []fn.Param{section}, Columns: outcome, Call: setCollecting(false, "Collection stopped.", "Collector is idle, no collection ongoing."),
+	}, oneRow("db.stats.status", "whether query statistics are being collected", []string{"section", "status", "data"}, func(c *fn.Context) []value.Value {
+		status := "collecting"
+		if server, ok := c.Server.(collector); ok && !server.Collecting() {
+			status = "idle"
+		}
+		return []value.Value{value.String(queriesSection), value.String(status), value.MapOf(nil)}
 	})}
+}
+
+// collector is a server that can stop counting the queries of a database. Its errors reach the client unchanged.
+type collector interface {
+	// Collecting reports whether this node counts them.
+	Collecting() bool
+	// SetCollecting starts or stops all nodes but those in missing, and reports whether that changed any.
+	SetCollecting(on bool) (changed bool, missing []string, err error)
+}
+
+// setCollecting returns the body of a procedure that starts or stops the collection, with its two messages.
+func setCollecting(on bool, done, needless string) func(*fn.Context, []value.Value, func([]value.Value) error) error {
+	return func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
+		if err := checkStatisticsCall(args, ""); err != nil {
+			return err
+		}
+		server, counts := c.Server.(collector)
+		if !counts {
+			return yield(statisticsOutcome(true, needless))
+		}
+		changed, missing, err := server.SetCollecting(on)
+		switch {
+		case err != nil:
+			return err
+		case len(missing) > 0 && (changed || !on): // a node collects unless it was stopped
+			return yield(statisticsOutcome(false, "These nodes did not answer, and stay as they are: "+strings.Join(missing, ", ")))
+		case changed:
+			return yield(statisticsOutcome(true, done))
+		}
+		return yield(statisticsOutcome(true, needless))
+	}
 }
 
 // checkStatisticsCall refuses other sections, and all options but one.
@@ -45,7 +77,7 @@ func checkStatisticsCall(args []value.Value, option string) error {
 	}
 	for i := range args[1].Map().Len() {
 		if name, _ := args[1].Map().At(i); name != option || name == "" {
-			return invalid("the option %.80q of db.stats is not supported: queries are always counted, for the last one to two hours", name)
+			return invalid("the option %.80q of db.stats is not supported: the figures cover the last one to two hours", name)
 		}
 	}
 	return nil

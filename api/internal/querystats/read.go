@@ -1,6 +1,7 @@
 package querystats
 
 import (
+	"maps"
 	"time"
 
 	"github.com/hivellm/nexus/graph/cypher"
@@ -14,12 +15,14 @@ type Entry struct {
 	Shape        cypher.Shape
 	MissingIndex string
 	Figures      Figures
+	// Stopped says that the runs ended while the database's collection was stopped. Only the operator may see them.
+	Stopped bool
 }
 
 func (s *shard) appendEntries(entries []Entry, tenant tenancy.ID, h *holder, hour int64) []Entry {
 	s.advance(h, hour)
 	for i, r := range h.rows {
-		entries = append(entries, Entry{tenant, h.keys[i].database, h.keys[i].shape, r.missingIndex(), r.total()})
+		entries = append(entries, Entry{tenant, h.keys[i].database, h.keys[i].shape, r.missingIndex(), r.total(), h.keys[i].stopped})
 	}
 	s.dropIfEmpty(tenant, h)
 	return entries
@@ -81,6 +84,7 @@ func (t *Table) Sweep(now time.Time, live func(tenancy.ID, tenancy.DatabaseID) b
 			})
 			s.dropIfEmpty(tenant, h)
 		}
+		maps.DeleteFunc(s.stopped, func(p place, _ struct{}) bool { return !live(p.tenant, p.database) })
 		s.mu.Unlock()
 	}
 }

@@ -29,6 +29,7 @@ const (
 type key struct {
 	shape    cypher.Shape
 	database tenancy.DatabaseID
+	stopped  bool // see Entry.Stopped
 }
 
 type row struct {
@@ -54,8 +55,9 @@ type shard struct {
 	mu      sync.Mutex // guards all below
 	holders map[tenancy.ID]*holder
 	users   map[cypher.Shape]int // how many rows have each shape
+	stopped map[place]struct{}
 	bytes   int
-	_       [32]byte // keeps shards in separate cache lines
+	_       [24]byte // keeps shards in separate cache lines
 }
 
 // Table holds a node's statistics. It is safe for concurrent use.
@@ -69,6 +71,7 @@ func NewTable() *Table {
 	t := &Table{born: time.Now()}
 	for i := range t.shards {
 		t.shards[i].holders, t.shards[i].users = map[tenancy.ID]*holder{}, map[cypher.Shape]int{}
+		t.shards[i].stopped = map[place]struct{}{}
 	}
 	return t
 }
@@ -99,7 +102,8 @@ func (t *Table) Add(run *Sample, now time.Time) {
 	}
 	s.advance(h, t.hour(now))
 	count := len(h.keys)
-	r := s.row(h, key{run.Shape, run.Database})
+	_, stopped := s.stopped[place{run.Tenant, run.Database}]
+	r := s.row(h, key{run.Shape, run.Database, stopped})
 	r.generations[h.hour&1].Add(&run.Figures)
 	if run.Planned && len(run.MissingIndex) <= maxIndexBytes && r.missingIndex() != run.MissingIndex {
 		s.setIndex(h, r, run.MissingIndex)
@@ -208,7 +212,7 @@ func (h *holder) cheapest(spared *row) int {
 // fold moves the figures of a row into its database's row "other".
 func (s *shard) fold(h *holder, i int) {
 	folded := h.rows[i]
-	other := s.row(h, key{database: h.keys[i].database})
+	other := s.row(h, key{database: h.keys[i].database, stopped: h.keys[i].stopped})
 	for g := range other.generations {
 		other.generations[g].Add(&folded.generations[g])
 	}

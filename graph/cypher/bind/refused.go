@@ -17,7 +17,6 @@ var refused = []struct{ names, instead string }{
 	{"db.prepareForReplanning", "leave it out: statistics are always exact"},
 	{"db.checkpoint", "leave it out: a write is on disk when it is acknowledged"},
 	{"db.createLabel db.createProperty db.createRelationshipType", "leave it out: the first write that uses a name creates it"},
-	{"db.stats.stop", "query statistics are always collected: CALL db.stats.clear('QUERIES') resets them"},
 	{"db.stats.retrieveAllAnonymized", "CALL db.stats.retrieve('QUERIES') has the queries without their values, and apoc.meta.stats() the counts of the graph"},
 	{"dbms.queryJmx dbms.listPools", "CALL apoc.meta.stats() has the counts of the graph, and SHOW TRANSACTIONS YIELD * the time and memory of queries"},
 	{"db.listLocks dbms.listActiveLocks", "use SHOW TRANSACTIONS YIELD activeLockCount, resourceInformation"},
@@ -31,7 +30,6 @@ var refused = []struct{ names, instead string }{
 		"every node has every database: CALL dbms.cluster.overview() lists the nodes, and an operator manages them with nexus cluster",
 	},
 	{"cdc. db.cdc.", changesAdvice},
-	{"tx.setMetaData", "give the metadata to the driver when the transaction begins"},
 	{"genai.", "the server calls no other service: compute embeddings in your program, and send them as parameters"},
 }
 

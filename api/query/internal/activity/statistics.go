@@ -46,6 +46,8 @@ type Statistics struct {
 func newStatistics(c Config, key []byte) *Statistics {
 	s := &Statistics{Table: querystats.NewTable(), machine: c.Machine, node: c.Node, gate: c.Gate, key: key}
 	c.Node.HandleCall(methodShapes, tenancy.FunctionPeerQuery, serving(s.localShapes))
+	c.Node.HandleCall(methodCollect, tenancy.FunctionPeerQuery, serving(s.localSwitch(true)))
+	c.Node.HandleCall(methodStop, tenancy.FunctionPeerQuery, serving(s.localSwitch(false)))
 	c.Node.HandleCall(methodRanking, tenancy.FunctionPeerQuery, serving(s.localRanking))
 	return s
 }
@@ -133,7 +135,7 @@ func (s *Statistics) localShapes(ctx context.Context, request statisticsRequest)
 		return nil, nil
 	}
 	for _, e := range s.Of(p.Tenant(), time.Now()) {
-		if text, _ := e.Shape.Text(); e.Database == request.Database {
+		if text, _ := e.Shape.Text(); e.Database == request.Database && !e.Stopped {
 			rows = append(rows, shapeRow{s.ShapeID(e.Shape), cmp.Or(text, otherShape), e.MissingIndex, e.Figures})
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // Run is one execution of a statement on this node. Preparer.Prepare makes it, and the caller must call End.
@@ -113,6 +114,14 @@ func (r *Run) Spec() running.Spec {
 		KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Function: r.Input.permission(r.Query.Kind()), Forwarded: r.Input.Forwarded,
 		Metadata: r.Input.Metadata,
 	}
+}
+
+// ReplaceMetadata gives the run the metadata that an earlier statement of its transaction has set.
+func (r *Run) ReplaceMetadata(metadata *value.Map) { r.server.SetMetadata(metadata) }
+
+// Metadata returns that of the run, and whether it has replaced the client's.
+func (r *Run) Metadata() (metadata *value.Map, replaced bool) {
+	return r.server.metadata, r.server.replaced
 }
 
 // Pace is a checkpoint for code that runs in place of a query. It enforces the memory limit, yields to other queries, and

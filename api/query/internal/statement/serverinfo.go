@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/internal/routing"
 	"github.com/hivellm/nexus/api/query/internal/activity"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -24,7 +25,10 @@ type serverInfo struct {
 	preparer  *Preparer
 	principal tenancy.Principal
 	database  fsm.Database
-	metadata  *value.Map
+	// metadata is the client's, unless replaced says that tx.setMetaData has set it. running lists it.
+	metadata *value.Map
+	replaced bool
+	running  *running.Query
 	// notifications are those of the run. incomplete says that they name nodes which lack in the statistics.
 	notifications *[]cypher.Notification
 	incomplete    bool
@@ -89,6 +93,12 @@ func (s *serverInfo) Databases() []fn.Database {
 
 // Metadata implements fn.Server.
 func (s *serverInfo) Metadata() *value.Map { return s.metadata }
+
+// SetMetadata serves tx.setMetaData.
+func (s *serverInfo) SetMetadata(metadata *value.Map) {
+	s.metadata, s.replaced = metadata, true
+	s.running.SetMetadata(metadata)
+}
 
 // Running implements fn.Server.
 func (s *serverInfo) Running() []fn.RunningQuery {

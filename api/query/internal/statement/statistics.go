@@ -84,3 +84,13 @@ func (s *serverInfo) QueryShapes() ([]fn.QueryShape, error) {
 func (s *serverInfo) ClearQueryShapes() (missing []string, err error) {
 	return s.preparer.activity.Statistics().ClearShapes(s.ctx, s.principal, s.database.Number)
 }
+
+// Collecting serves db.stats.status.
+func (s *serverInfo) Collecting() bool {
+	return s.preparer.activity.Statistics().Collecting(s.principal.Tenant(), s.database.Number)
+}
+
+// SetCollecting serves db.stats.collect and db.stats.stop.
+func (s *serverInfo) SetCollecting(on bool) (changed bool, missing []string, err error) {
+	return s.preparer.activity.Statistics().Switch(s.ctx, s.principal, s.database.Number, on)
+}

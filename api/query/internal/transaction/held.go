@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -37,6 +38,8 @@ type HeldTx struct {
 	autoCommit, committed bool
 	// bookmark identifies the version on which the transaction began, or the result of the self-committing query.
 	bookmark string
+	// metadata is the map with which a statement on this node has replaced the client's, or null. It outlasts reading.
+	metadata value.Value
 }
 
 // Hold begins a transaction for a connection. It needs only the permissions of its statements, and is charged only for them. A
@@ -97,6 +100,9 @@ func (t *HeldTx) prepare(request *statement.Request) (*cypher.Query, error) {
 		return nil, err
 	}
 	request.Principal = t.principal
+	if !t.metadata.IsNull() {
+		request.Metadata = t.metadata.Map()
+	}
 	statement.NoteDatabase(request, t.spec.Database)
 	query, err := t.coordinator.validator.checkStatement(*request)
 	if err == nil {

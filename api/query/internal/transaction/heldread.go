@@ -117,6 +117,9 @@ func (t *HeldTx) read(ctx context.Context, request statement.Input, sink stateme
 	if result != nil {
 		t.reading.record(r, result)
 	}
+	if metadata, replaced := r.Metadata(); replaced {
+		t.metadata = value.MapOf(metadata)
+	}
 	summary.Consistency = statement.Strong
 	return summary, nil
 }

@@ -206,7 +206,11 @@ func (h *host) runPrepared(ctx context.Context, r *statement.Run, transaction *t
 	if !transaction.Changed() && !r.Query.Writes() { // else the rows come from a draft, which is not safe to share
 		rows.ChargeVersionTo(r, h.machine)
 	}
-	transaction.SetClient(r.Input.Principal.KeyID(), r.Input.Metadata, r.Running)
+	if metadata, replaced := transaction.Metadata(); replaced {
+		r.ReplaceMetadata(metadata)
+	}
+	metadata, _ := r.Metadata()
+	transaction.SetClient(r.Input.Principal.KeyID(), metadata, r.Running)
 	if err := r.StageFiles(ctx, true); err != nil {
 		return statement.Summary{}, err
 	}
@@ -215,6 +219,9 @@ func (h *host) runPrepared(ctx context.Context, r *statement.Run, transaction *t
 		done.Rows = enough.Rows
 	} else if err != nil {
 		return statement.Summary{}, r.EndCause(ctx, err)
+	}
+	if metadata, replaced := r.Metadata(); replaced {
+		transaction.SetMetadata(metadata)
 	}
 	return statement.Summary{
 		Rows: done.Rows, Compute: r.Running.Ran(),
