@@ -11,6 +11,7 @@ import (
 // stands for all that begin with it.
 var refused = []struct{ names, instead string }{
 	{"graph.names graph.propertiesByName graph.byName graph.byElementId", "there are no composite databases: SHOW DATABASES lists the databases, and USE chooses one"},
+	{"uuid uuid.mostSignificantBits uuid.leastSignificantBits", "there is no type UUID: randomUUID() returns one as a string"},
 	{"db.nameFromElementId", "an element id does not name its database: CALL db.info() names that of the query"},
 	{"dbms.checkConfigValue dbms.setConfigValue dbms.listCapabilities", "SHOW SETTINGS lists the settings that apply to you"},
 	{"db.clearQueryCaches", "leave it out: a plan is made again when the counts or indexes of the graph change"},

@@ -75,7 +75,7 @@ func LookupAggregate(name string) (*Aggregate, bool) {
 }
 
 // Aggregates returns all aggregate functions. The caller may change the slice, but not the functions.
-func Aggregates() []*Aggregate { return allAggregates() }
+func Aggregates() []*Aggregate { return aggregatesWithGQLNames(allAggregates()) }
 
 func allAggregates() []*Aggregate {
 	one := params(Param{"value", Any})
@@ -106,6 +106,9 @@ func indexAggregates(all []*Aggregate) map[string]*Aggregate {
 	index := make(map[string]*Aggregate, len(all))
 	for _, a := range all {
 		index[strings.ToLower(a.Name)] = a
+		if name, ok := gqlNames[a.Name]; ok {
+			index[name] = a
+		}
 	}
 	return index
 }

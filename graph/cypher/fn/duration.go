@@ -10,7 +10,7 @@ func durationFunctions() []*Function {
 		})
 	}
 	return []*Function{
-		define("duration", Duration, params(Param{"value", Text | Map | Duration}), makeDuration),
+		define("duration", Duration, params(Param{"value", Text | Map | Duration}, Param{"pattern", Text}), makeDuration, optional(1)),
 		between("duration.between", value.DurationBetween),
 		between("duration.inMonths", value.DurationInMonths),
 		between("duration.inDays", value.DurationInDays),
@@ -18,6 +18,9 @@ func durationFunctions() []*Function {
 	}
 }
 
-func makeDuration(_ *Context, args []value.Value) (value.Value, error) {
+func makeDuration(c *Context, args []value.Value) (value.Value, error) {
+	if len(args) == 2 {
+		return byPattern(c, value.KindDuration, args[0], args[1].Str())
+	}
 	return temporalFrom(args[0])(value.MakeDuration(args[0]))
 }

@@ -16,6 +16,7 @@ func listFunctions() []*Function {
 	bounds := params(Param{"start", Integer}, Param{"end", Integer}, Param{"step", Integer})
 	return []*Function{
 		define("size", Integer, params(Param{"value", List | Text | Vector}), size),
+		define("cardinality", Integer, params(Param{"value", List | Map | Path}), cardinality),
 		define("isEmpty", Boolean, params(Param{"value", List | Text | Map}), isEmpty),
 		define("head", Any, list, head),
 		define("last", Any, list, last),
@@ -31,6 +32,18 @@ func size(_ *Context, args []value.Value) (value.Value, error) {
 		return value.Int(int64(utf8.RuneCountInString(v.Str()))), nil
 	case value.KindVector:
 		return value.Int(int64(v.Vector().Len())), nil
+	default:
+		return value.Int(int64(v.Len())), nil
+	}
+}
+
+// cardinality counts the items of a list, the keys of a map, or the nodes and relationships of a path.
+func cardinality(_ *Context, args []value.Value) (value.Value, error) {
+	switch v := args[0]; v.Kind() {
+	case value.KindMap:
+		return value.Int(int64(v.Map().Len())), nil
+	case value.KindPath:
+		return value.Int(int64(len(v.Path().Nodes) + len(v.Path().Relationships))), nil
 	default:
 		return value.Int(int64(v.Len())), nil
 	}

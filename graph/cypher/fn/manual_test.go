@@ -30,7 +30,7 @@ func TestManual_HasEveryFunction(t *testing.T) {
 		documented[row[1]] = true
 	}
 	all := Functions()
-	for _, a := range allAggregates() {
+	for _, a := range Aggregates() {
 		all = append(all, &Function{Name: a.Name})
 	}
 	for _, f := range all {

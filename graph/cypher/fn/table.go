@@ -12,12 +12,12 @@ var (
 )
 
 func allFunctions() []*Function {
-	all := slices.Concat(
+	all := withGQLNames(slices.Concat(
 		entityFunctions(), listFunctions(), nullFunctions(), conversionFunctions(), numericFunctions(),
 		roundingFunctions(), logarithmicFunctions(), trigonometricFunctions(), randomFunctions(), stringFunctions(),
 		trimFunctions(), typeFunctions(), temporalFunctions(), truncateFunctions(), durationFunctions(), pointFunctions(),
-		vectorFunctions(), normalizeFunctions(), collFunctions(), loadCSVFunctions(),
-	)
+		vectorFunctions(), normalizeFunctions(), collFunctions(), loadCSVFunctions(), stringNamespace(),
+	))
 	slices.SortFunc(all, func(a, b *Function) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }

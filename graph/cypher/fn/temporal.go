@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/internal/datepattern"
 	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -24,9 +25,9 @@ var temporalKinds = []temporalKind{
 func temporalFunctions() []*Function {
 	var all []*Function
 	for _, k := range temporalKinds {
-		input := params(Param{"value", Text | Map | Temporal})
+		input := params(Param{"value", Text | Map | Temporal}, Param{"pattern", Text})
 		all = append(all,
-			define(k.name, k.types(), input, k.construct, optional(1)),
+			define(k.name, k.types(), input, k.construct, optional(2)),
 			k.clock("transaction", func(c *Context) value.Instant { return c.Clock.Transaction }),
 			k.clock("statement", func(c *Context) value.Instant { return c.Clock.Statement }),
 			k.clock("realtime", (*Context).realtime, volatile))
@@ -46,12 +47,29 @@ func (k temporalKind) construct(c *Context, args []value.Value) (value.Value, er
 	if len(args) == 0 {
 		return temporal(value.Now(k.kind, c.Clock.Statement, ""))
 	}
+	if len(args) == 2 {
+		return byPattern(c, k.kind, args[0], args[1].Str())
+	}
 	if k.types()&(Time|DateTime) == 0 && args[0].Kind() == value.KindMap && c.Dialect.Has(dialect.ZoneBesideParts) {
 		if m := args[0].Map(); m.Len() > 1 && has(m, "timezone") {
 			return value.Null, fault(TypeError, InvalidArgumentValue, "%s() takes a timezone only without other components", k.name)
 		}
 	}
 	return temporalFrom(args[0])(value.MakeTemporal(k.kind, args[0], c.Clock.Statement))
+}
+
+// patternByteBytes is the estimated memory for compiling and applying one byte of a pattern.
+const patternByteBytes = 1 << 10
+
+// byPattern reads a temporal value or a duration from a text.
+func byPattern(c *Context, kind value.Kind, text value.Value, pattern string) (value.Value, error) {
+	if text.Kind() != value.KindString {
+		return value.Null, fault(TypeError, InvalidArgumentValue, "a pattern can only read a STRING, found %s", text.Kind())
+	}
+	if err := c.Charge(patternByteBytes * min(len(pattern), datepattern.MaxPatternBytes)); err != nil {
+		return value.Null, err
+	}
+	return temporalFrom(text)(datepattern.Parse(kind, text.Str(), pattern))
 }
 
 // temporalFrom is temporal for a constructor. Neo4j has a code of its own for a text that it cannot read.

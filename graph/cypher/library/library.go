@@ -10,19 +10,15 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/internal/gds"
 )
 
-// format is Cypher's own, but package apoc has the code for its patterns.
-var format = fn.New(fn.Function{
-	Name: "format", MinArgs: 1, MaxArgs: 2, Result: fn.Text,
-	Params: []fn.Param{{Name: "value", Types: fn.Temporal | fn.Duration}, {Name: "pattern", Types: fn.Text}},
-}, apoc.Format)
-
 // Lookup finds a scalar function by name, in any case.
 func Lookup(name string) (*fn.Function, bool) {
 	if f, ok := fn.Lookup(name); ok {
 		return f, true
 	}
-	if strings.EqualFold(name, format.Name) {
-		return format, true
+	for _, f := range borrowing {
+		if strings.EqualFold(name, f.Name) {
+			return f, true
+		}
 	}
 	if f, ok := apoc.Lookup(name); ok {
 		return f, true
@@ -43,7 +39,7 @@ func Aggregates() []*fn.Aggregate { return append(fn.Aggregates(), gds.Project) 
 
 // Functions returns all scalar functions, sorted by name. The caller may change the slice, but not the functions.
 func Functions() []*fn.Function {
-	all := slices.Concat(fn.Functions(), apoc.Functions(), gds.Functions(), []*fn.Function{format})
+	all := slices.Concat(fn.Functions(), apoc.Functions(), gds.Functions(), borrowing)
 	slices.SortFunc(all, func(a, b *fn.Function) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }

@@ -87,11 +87,11 @@ func (o *ordering) lengthBound(e ast.Expr, path *bind.PathUse, r *bind.Relations
 		return Bound{}, elementList{}
 	}
 	length, operator, limit := b.Left, b.Operator, b.Right
-	if argumentsOf(length, "length", "size") == nil {
+	if argumentsOf(length, "length", "path_length", "size") == nil {
 		length, operator, limit = limit, mirror(operator), length
 	}
 	var list elementList
-	if args := argumentsOf(length, "length"); len(args) == 1 && o.isPath(args[0], path) {
+	if args := argumentsOf(length, "length", "path_length"); len(args) == 1 && o.isPath(args[0], path) {
 		list = elementList{symbol: path.Symbol, exact: len(path.Relationships) == 1}
 	} else if args := argumentsOf(length, "size"); len(args) == 1 {
 		list = o.elementList(args[0], path, r)

@@ -135,7 +135,7 @@ func (p *planner) leastLengths(path *bind.Symbol, aggregates []bind.Aggregate) (
 		if a.Function.Name != "min" {
 			continue
 		}
-		if args := argumentsOf(a.Args[0], "length"); len(args) == 1 {
+		if args := argumentsOf(a.Args[0], "length", "path_length"); len(args) == 1 {
 			if v, ok := args[0].(*ast.Variable); ok && p.query.Refs[v] == path {
 				n++
 			}
