@@ -39,6 +39,8 @@ type DraftLimits struct {
 	NoLargeSchema error
 	// NoPartitions is the same for creating a full-text index with the setting for partitions or terms.
 	NoPartitions error
+	// NoVectorTuning is the same for creating a vector index with a type of quantization or an expansion factor.
+	NoVectorTuning error
 	// NoCopySlack is the same for a record that ReplayCopy makes larger than MaxRecordBytes.
 	NoCopySlack error
 	// RaisesIDs allows the operation with which a Copy skips the ids of what was deleted.

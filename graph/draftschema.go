@@ -34,6 +34,9 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 	if d.limits.NoPartitions != nil && (definition.enables(settingPartitioned) || definition.enables(settingTerms)) {
 		return IndexDefinition{}, d.limits.NoPartitions
 	}
+	if d.limits.NoVectorTuning != nil && definition.hasVectorTuning() {
+		return IndexDefinition{}, d.limits.NoVectorTuning
+	}
 	if definition.Name == "" {
 		definition.Name = generatedName(indexWords[definition.Kind], definition.Entity, definition.LabelsOrTypes, definition.Properties)
 	}

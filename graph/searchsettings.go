@@ -16,6 +16,8 @@ const (
 	settingDimensions = "vector.dimensions"
 	settingSimilarity = "vector.similarity_function"
 	settingQuantized  = "vector.quantization.enabled"
+	settingQuantizer  = "vector.quantization.type"
+	settingExpansion  = "vector.default_search_expansion_factor"
 	settingAnalyzer   = "fulltext.analyzer"
 )
 
@@ -37,14 +39,16 @@ type setting struct {
 	check func(v value.Value) (kept value.Value, allowed string)
 }
 
-// searchSettings has the settings of each kind, by name. The two of HNSW are kept for programs that read them back; this
-// index has no such graph.
+// searchSettings has the settings of each kind, by name. The two of HNSW, the expansion factor and the difference between SCALAR and
+// BINARY tune Neo4j's method. They are kept for programs that read them back.
 var searchSettings = [...][]setting{
 	VectorIndex: {
+		{settingExpansion, value.Null, between(1, 10_000)},
 		{settingDimensions, value.Null, whole(1, vector.MaxDimensions)},
 		{"vector.hnsw.ef_construction", value.Int(100), whole(1, 3200)},
 		{"vector.hnsw.m", value.Int(16), whole(1, 512)},
 		{settingQuantized, value.Bool(true), yesOrNo},
+		{settingQuantizer, value.Null, oneOf(noQuantizer, "SCALAR", "BINARY")},
 		{settingSimilarity, value.String(vector.Cosine.String()), oneOf(vector.Cosine.String(), vector.Euclidean.String())},
 	},
 	FulltextIndex: {
@@ -76,6 +80,15 @@ func whole(from, to int64) func(value.Value) (value.Value, string) {
 			return v, fmt.Sprintf("an integer from %d to %d", from, to)
 		}
 		return v, ""
+	}
+}
+
+func between(from, to float64) func(value.Value) (value.Value, string) {
+	return func(v value.Value) (value.Value, string) {
+		if x, ok := v.Number(); ok && x >= from && x <= to {
+			return value.Float(x), ""
+		}
+		return v, fmt.Sprintf("a number from %g to %g", from, to)
 	}
 }
 
@@ -149,8 +162,23 @@ func (d *IndexDefinition) settle() error {
 	if d.enables(settingPartitioned) && len(d.Properties) < 2 {
 		return &SettingError{Name: settingPartitioned, Allowed: "left out of an index with one property"}
 	}
+	if at := slices.Index(keys, settingQuantizer); at >= 0 {
+		quantized := value.Bool(values[at].Str() != noQuantizer)
+		if given := settingOf(d.Settings, settingQuantized); !given.IsNull() && given.Bool() != quantized.Bool() {
+			return &SettingError{Name: settingQuantized, Allowed: fmt.Sprintf("left out, or %t with the type %s", quantized.Bool(), values[at].Str())}
+		}
+		values[slices.Index(keys, settingQuantized)] = quantized
+	}
 	d.Settings = value.NewMap(keys, values)
 	return nil
+}
+
+// noQuantizer is the type of quantization that switches it off.
+const noQuantizer = "NONE"
+
+// hasVectorTuning reports whether an index has a setting that DraftLimits.NoVectorTuning forbids.
+func (d *IndexDefinition) hasVectorTuning() bool {
+	return !settingOf(d.Settings, settingQuantizer).IsNull() || !settingOf(d.Settings, settingExpansion).IsNull()
 }
 
 // The version of a full-text index's analyser is stored after its settings. Users neither see nor give it.

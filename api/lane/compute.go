@@ -120,6 +120,7 @@ func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *lar
 	limits.NoNewAnalyzers = l.set.config.Machine.Features().CheckAnalyzers()
 	limits.NoLargeSchema = l.set.config.Machine.Features().CheckLargeSchema()
 	limits.NoPartitions = l.set.config.Machine.Features().CheckPartitions()
+	limits.NoVectorTuning = l.set.config.Machine.Features().CheckVectorTuning()
 	limits.NoCopySlack = l.set.config.Machine.Features().CheckCopySlack()
 	limits.RaisesIDs = l.set.config.Machine.Features().RaisesIDs()
 	if inParts := l.set.config.Machine.Features().Can(anyPart); !first || !inParts {

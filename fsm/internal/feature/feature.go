@@ -85,6 +85,15 @@ func (l Level) CheckPartitions() error {
 	return nil
 }
 
+// CheckVectorTuning returns a *LevelError unless all nodes know the newest settings of vector indexes. Pass the result as
+// graph.DraftLimits.NoVectorTuning.
+func (l Level) CheckVectorTuning() error {
+	if has := uint32(l); has < command.LevelIndexOptions {
+		return &LevelError{What: "the settings vector.quantization.type and vector.default_search_expansion_factor", Needs: command.LevelIndexOptions, Has: has}
+	}
+	return nil
+}
+
 // CheckCopySlack returns a *LevelError unless all nodes accept the records of any copy. Pass the result as
 // graph.DraftLimits.NoCopySlack.
 func (l Level) CheckCopySlack() error {

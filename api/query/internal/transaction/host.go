@@ -71,6 +71,7 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 		NoThirdAnalyzers: h.machine.Features().CheckThirdAnalyzers(),
 		NoNewAnalyzers:   h.machine.Features().CheckAnalyzers(), NoLargeSchema: h.machine.Features().CheckLargeSchema(),
 		NoPartitions:    h.machine.Features().CheckPartitions(),
+		NoVectorTuning:  h.machine.Features().CheckVectorTuning(),
 		NoPropertyLists: !h.machine.Features().SetsPropertyLists(),
 		Reserve: func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error) {
 			return h.lanes.Reserve(ctx, term, place, kind, count)
