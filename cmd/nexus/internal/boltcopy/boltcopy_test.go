@@ -274,6 +274,22 @@ func TestFetch_ReadsNeo4jsSchema(t *testing.T) {
 	wantEach(t, "notes", lines(d.Notes), "vector.newer")
 }
 
+func TestFetch_CopiesVectorIndexesWithFiltersAndTuning(t *testing.T) {
+	listed := func(name, label string) row {
+		return row{
+			"name": name, "type": "VECTOR", "entityType": "NODE", "labelsOrTypes": list(label), "properties": list("v", "year", "a b"),
+			"options": map[string]any{"indexConfig": map[string]any{"vector.quantization.type": "BINARY", "vector.default_search_expansion_factor": 3.0}},
+		}
+	}
+	f := withoutSchema()
+	f.listings["SHOW INDEXES YIELD *"] = []row{listed("plots", "A"), listed("known", "B")}
+	d := newDownload(t)
+	wantEach(t, "file", fetch(t, d, f, "CREATE VECTOR INDEX own FOR (n:B) ON n.v WITH [n.year, n.`a b`]"),
+		"ON (e.v) WITH [e.year, e.`a b`] OPTIONS {indexConfig: {`vector.default_search_expansion_factor`: 3.0, `vector.quantization.type`: 'BINARY'}}")
+	wantEach(t, "omitted", lines(d.Omitted))
+	wantEach(t, "notes", lines(d.Notes), "has it already as `own`")
+}
+
 func TestFetch_ListsASchemaThatItMayNotRead(t *testing.T) {
 	d, f := newDownload(t), withoutSchema(1)
 	delete(f.listings, "SHOW INDEXES YIELD *")

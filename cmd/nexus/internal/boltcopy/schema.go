@@ -51,6 +51,10 @@ func (r rule) statement(clause string) string {
 		rest = "ON EACH " + tokens
 	case "FULLTEXT":
 		rest = "ON EACH [" + list + "]"
+	case "VECTOR":
+		if len(properties) > 1 { // those after the first are for filters
+			rest = "ON (" + properties[0] + ") WITH [" + strings.Join(properties[1:], ", ") + "]"
+		}
 	}
 	if r.name != "" {
 		what += " " + ast.Backtick(r.name)
@@ -153,10 +157,21 @@ func (t *trialGraph) hasEquivalent(ctx context.Context, r rule, clash *ast.Condi
 		})
 	case ast.ConditionAlreadyIndexed, ast.ConditionIndexedByConstraint:
 		return r.index != "" && slices.ContainsFunc(t.graph.Indexes(), func(has graph.IndexDefinition) bool {
-			return has.Name == clash.Arguments[0] && value.Equivalent(value.MapOf(has.Settings), value.MapOf(alone.graph.Indexes()[0].Settings))
+			return has.Name == clash.Arguments[0] && value.Equivalent(withoutTuning(has.Settings), withoutTuning(alone.graph.Indexes()[0].Settings))
 		})
 	}
 	return false
+}
+
+// withoutTuning returns the settings of an index apart from vectorTuning.
+func withoutTuning(settings *value.Map) value.Value {
+	var rest value.MapBuilder
+	for i := range settings.Len() {
+		if name, v := settings.At(i); !slices.Contains(vectorTuning, name) {
+			rest.Set(name, v)
+		}
+	}
+	return value.MapOf(rest.Map())
 }
 
 // Columns implements cypher.Sink.

@@ -9,8 +9,14 @@ import (
 	"strings"
 )
 
+// vectorTuning are the settings that Neo4j lists for every vector index, and Nexus only if they were given. What they change in
+// Nexus shows in vector.quantization.enabled.
+var vectorTuning = []string{"vector.quantization.type", "vector.default_search_expansion_factor"}
+
 // vectorSettings are the settings of a vector index that Nexus knows. Neo4j's others only tune its search.
-var vectorSettings = []string{"vector.dimensions", "vector.similarity_function", "vector.quantization.enabled", "vector.hnsw.m", "vector.hnsw.ef_construction"}
+var vectorSettings = append([]string{
+	"vector.dimensions", "vector.similarity_function", "vector.quantization.enabled", "vector.hnsw.m", "vector.hnsw.ef_construction",
+}, vectorTuning...)
 
 // neo4jRules reads the schema of Neo4j 4.2 and later, or of Nexus. It uses the columns, as the syntax of createStatement
 // depends on the release.
