@@ -90,11 +90,20 @@ func entityOf(entity graph.EntityKind, id uint64) value.Value {
 // maxNearest is the most neighbours that one search returns.
 const maxNearest = 1_000_000
 
+// inSearch reports whether a procedure runs for the clause SEARCH. That finds nothing for null or with LIMIT 0, where a CALL fails.
+func inSearch(c *fn.Context) bool {
+	statement, ok := c.Queries.(interface{ InSearch() bool })
+	return ok && statement.InSearch()
+}
+
 func queryVectors(entity graph.EntityKind) func(*fn.Context, []value.Value, func([]value.Value) error) error {
 	return func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 		s, err := searchIn(c, args[0], graph.VectorIndex, entity)
 		if err != nil {
 			return err
+		}
+		if k := args[1]; inSearch(c) && !k.IsNull() && (k.Int() == 0 || k.Int() > 0 && args[2].IsNull()) {
+			return nil
 		}
 		if args[1].IsNull() || args[1].Int() < 1 || args[1].Int() > maxNearest {
 			return invalid("the number of neighbours must be from 1 to %d", maxNearest)
@@ -153,14 +162,14 @@ func queryTexts(entity graph.EntityKind) func(*fn.Context, []value.Value, func([
 		if err != nil {
 			return err
 		}
-		if args[1].IsNull() {
+		if args[1].IsNull() && !inSearch(c) {
 			return invalid("the query of a full-text search cannot be null")
 		}
 		w, err := textOptions(c, args[2])
 		if err != nil {
 			return err
 		}
-		if w.Limit == noHits {
+		if w.Limit == noHits || args[1].IsNull() {
 			return nil
 		}
 		w.Query, w.Charge = args[1].Str(), c.Charge

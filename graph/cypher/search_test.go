@@ -104,3 +104,22 @@ func TestSearch_NamesMistakes(t *testing.T) {
 		t.Errorf("%s: got %v", elsewhere, err)
 	}
 }
+
+func TestSearch_FindsNothingForNullOrLimitZero(t *testing.T) {
+	g := shelf(t)
+	for text, want := range map[string]string{
+		`MATCH (f) SEARCH f IN (VECTOR INDEX likeness FOR null LIMIT 2) RETURN count(*) AS n`:                                                       "n\n0\n",
+		`MATCH (f) SEARCH f IN (VECTOR INDEX likeness FOR [1, null] LIMIT 0) RETURN count(*) AS n`:                                                  "n\n0\n",
+		`MATCH ()-[r]->() SEARCH r IN (VECTOR INDEX mood FOR null LIMIT 2) RETURN count(*) AS n`:                                                    "n\n0\n",
+		`MATCH (f) SEARCH f IN (FULLTEXT INDEX plots FOR null LIMIT 2) RETURN count(*) AS n`:                                                        "n\n0\n",
+		`UNWIND [null, [1, 0]] AS v OPTIONAL MATCH (f) SEARCH f IN (VECTOR INDEX likeness FOR v LIMIT 1) RETURN f.title AS t`:                       "t\nnull\n\"Run\"\n",
+		`MATCH (f) SEARCH f IN (VECTOR INDEX nope FOR null LIMIT 0) RETURN f`:                                                                       "no index named",
+		`MATCH (f) SEARCH f IN (VECTOR INDEX likeness FOR null LIMIT -1) RETURN f`:                                                                  "must be from",
+		`MATCH (f) SEARCH f IN (VECTOR INDEX likeness FOR [1, 0] LIMIT 1) CALL db.index.vector.queryNodes('likeness', 1, null) YIELD node RETURN f`: "finite numbers",
+	} {
+		out, err := readWith(t.Context(), t, g, text, cypher.Options{})
+		if err == nil && out != want || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %q, %v, want %q", text, out, err, want)
+		}
+	}
+}

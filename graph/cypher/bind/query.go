@@ -298,7 +298,12 @@ type Call struct {
 	Where  ast.Expr
 	// Ranked: the condition belongs to the procedure's search.
 	Ranked bool
+	// search: the call stands for SEARCH.
+	search bool
 }
+
+// IsSearch reports whether the call stands for SEARCH.
+func (c *Call) IsSearch() bool { return c.search }
 
 // CallSubquery is CALL { }, or CALL of a procedure that is written in Cypher or writes.
 type CallSubquery struct {

@@ -62,7 +62,7 @@ func (b *binder) search(c *ast.Match, s *scope) (*Search, error) {
 	if err := b.predicate(x.Where, inner); err != nil {
 		return nil, err
 	}
-	out.Call = &Call{Arguments: Arguments{Name: name, Exprs: args, At: x}, Ranked: procedure.Ranked, Where: x.Where, Fields: []int{0}, Out: []*Symbol{candidate}}
+	out.Call = &Call{Arguments: Arguments{Name: name, Exprs: args, At: x}, Ranked: procedure.Ranked, search: true, Where: x.Where, Fields: []int{0}, Out: []*Symbol{candidate}}
 	if x.Score != nil {
 		if s.lookup(x.Score.Name) != nil {
 			return nil, b.alreadyBound(x.Score)

@@ -107,7 +107,7 @@ func (o *procedureCall) push(r *run) error {
 		return err
 	}
 	defer func(outer *prefilter) { r.prefilter = outer }(r.prefilter)
-	r.fn.Yielded, r.prefilter = o.clause.Fields, o.prefilter
+	r.fn.Yielded, r.prefilter, r.inSearch = o.clause.Fields, o.prefilter, o.clause.IsSearch()
 	if len(procedure.Columns) == 0 {
 		if err := r.procedure(procedure, args, func([]value.Value) error { return nil }); err != nil {
 			return convertError(o.At, err)
@@ -128,6 +128,9 @@ func (o *procedureCall) push(r *run) error {
 	})
 	return convertError(o.At, err)
 }
+
+// InSearch reports whether the current CALL stands for SEARCH, until its procedure yields the first row.
+func (r *run) InSearch() bool { return r.inSearch }
 
 // procedure calls a procedure. Only while its own code runs may queries inside this one write, if the procedure may.
 func (r *run) procedure(p *fn.Procedure, args []value.Value, yield func(row []value.Value) error) error {

@@ -157,6 +157,7 @@ type run struct {
 	suppressed error
 	// prefilter is that of the procedure whose code is running, or nil.
 	prefilter *prefilter
+	inSearch  bool // see InSearch
 	// outer is the run that this one is inside of, on the same draft. Only the outermost has mergeTables.
 	outer       *run
 	mergeTables []*mergeTable
