@@ -72,3 +72,36 @@ func TestFulltextIndex_IsNotCopiedBelowItsLevel(t *testing.T) {
 		t.Errorf("got the error %v, want %v", err, errEarly)
 	}
 }
+
+func TestFulltextIndex_HasTheDutchStemsOfItsVersion(t *testing.T) {
+	early := graph.DraftLimits{NoFourthAnalyzers: errEarly}
+	for wantHits, limits := range []graph.DraftLimits{early, {}} {
+		d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, limits)
+		if _, err := d.CreateIndex(graph.IndexDefinition{
+			Name: "f", Kind: graph.FulltextIndex, LabelsOrTypes: []string{"D"}, Properties: []string{"t"},
+			Settings: value.NewMap([]string{"fulltext.analyzer"}, []value.Value{value.String("dutch")}),
+		}); err != nil {
+			t.Fatal(err)
+		}
+		mustNode(t, d, []string{"D"}, "t", "De kinderen fietsen naar huizen")
+		if _, err := copyOf(t, d.Graph(), early); errors.Is(err, errEarly) != (wantHits == 1) {
+			t.Errorf("a copy below the level, of an index with %d hits: got the error %v", wantHits, err)
+		}
+		copied, err := copyOf(t, everyWay(t, openDisk(t).database(), graph.Empty(), d), graph.DraftLimits{})
+		if err == nil {
+			copied, err = graph.BuildAll(copied)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := copied.Search("f", graph.FulltextIndex)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for query, want := range map[string]int{"fiets": wantHits, "Kind": wantHits, "huize": 1} {
+			if hits, err := s.Words(graph.Words{Query: query}); err != nil || len(hits) != want {
+				t.Errorf("%s: got %d hits and the error %v, want %d", query, len(hits), err, want)
+			}
+		}
+	}
+}

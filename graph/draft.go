@@ -35,6 +35,8 @@ type DraftLimits struct {
 	NoNewAnalyzers error
 	// NoThirdAnalyzers is the same for version 3, and for the analysers that only it has. While it is set, new indexes get version 2.
 	NoThirdAnalyzers error
+	// NoFourthAnalyzers is the same for copying an index with version 4. While it is set, no new index gets that version.
+	NoFourthAnalyzers error
 	// NoLargeSchema is the same for exceeding MaxSchema.
 	NoLargeSchema error
 	// NoPartitions is the same for creating a full-text index with the setting for partitions or terms.

@@ -14,6 +14,8 @@ func (d *Draft) CreateIndex(definition IndexDefinition) (IndexDefinition, error)
 	if definition.Kind == FulltextIndex && d.limits.NoNewAnalyzers == nil {
 		if definition.analyzerVersion = analyzerVersion; d.limits.NoThirdAnalyzers != nil {
 			definition.analyzerVersion = 2
+		} else if d.limits.NoFourthAnalyzers == nil && fulltext.ChangesInVersion4(wordOf(definition.Settings, settingAnalyzer)) {
+			definition.analyzerVersion = 4
 		}
 	}
 	return d.copyIndex(definition)
@@ -30,6 +32,9 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 	if definition.Kind == FulltextIndex && d.limits.NoThirdAnalyzers != nil &&
 		(definition.analyzerVersion > 2 || fulltext.NeedsVersion3(wordOf(definition.Settings, settingAnalyzer))) {
 		return IndexDefinition{}, d.limits.NoThirdAnalyzers
+	}
+	if definition.analyzerVersion > 3 && d.limits.NoFourthAnalyzers != nil {
+		return IndexDefinition{}, d.limits.NoFourthAnalyzers
 	}
 	if d.limits.NoPartitions != nil && (definition.enables(settingPartitioned) || definition.enables(settingTerms)) {
 		return IndexDefinition{}, d.limits.NoPartitions

@@ -181,7 +181,8 @@ func (d *IndexDefinition) hasVectorTuning() bool {
 	return !settingOf(d.Settings, settingQuantizer).IsNull() || !settingOf(d.Settings, settingExpansion).IsNull()
 }
 
-// The version of a full-text index's analyser is stored after its settings. Users neither see nor give it.
+// The version of a full-text index's analyser is stored after its settings. Users neither see nor give it. Only the analysers that
+// version 4 changes get that version.
 const (
 	settingVersion  = "fulltext.version"
 	analyzerVersion = 3

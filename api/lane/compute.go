@@ -117,6 +117,7 @@ func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *lar
 	limits.NoPropertyLists = !l.set.config.Machine.Features().SetsPropertyLists()
 	limits.NoTypedSchema = l.set.config.Machine.Features().CheckTypedSchema()
 	limits.NoThirdAnalyzers = l.set.config.Machine.Features().CheckThirdAnalyzers()
+	limits.NoFourthAnalyzers = l.set.config.Machine.Features().CheckFourthAnalyzers()
 	limits.NoNewAnalyzers = l.set.config.Machine.Features().CheckAnalyzers()
 	limits.NoLargeSchema = l.set.config.Machine.Features().CheckLargeSchema()
 	limits.NoPartitions = l.set.config.Machine.Features().CheckPartitions()

@@ -61,8 +61,8 @@ type Spec struct {
 	InParts bool
 	// NoSearch, NoTypedSchema, NoNewAnalyzers, NoThirdAnalyzers, NoLargeSchema and NoPartitions are those of its draft.
 	NoSearch, NoTypedSchema, NoNewAnalyzers, NoThirdAnalyzers, NoLargeSchema, NoPartitions error
-	// NoVectorTuning is that of its draft too.
-	NoVectorTuning error
+	// NoVectorTuning and NoFourthAnalyzers are those of its draft too.
+	NoVectorTuning, NoFourthAnalyzers error
 	// NoPropertyLists is that of its draft.
 	NoPropertyLists bool
 	// Now is when the transaction began, for Cypher's transaction clock.
@@ -152,7 +152,7 @@ func New(s Spec) *Transaction {
 		limits.NoThirdAnalyzers = s.NoThirdAnalyzers
 		limits.NoSearch, limits.NoTypedSchema, limits.NoNewAnalyzers = s.NoSearch, s.NoTypedSchema, s.NoNewAnalyzers
 		limits.NoLargeSchema, limits.NoPartitions = s.NoLargeSchema, s.NoPartitions
-		limits.NoVectorTuning = s.NoVectorTuning
+		limits.NoVectorTuning, limits.NoFourthAnalyzers = s.NoVectorTuning, s.NoFourthAnalyzers
 		t.draft = graph.NewDraft(s.Base, s.Base.Stamp(), limits)
 		t.draft.UseBlocks(t.block)
 	}

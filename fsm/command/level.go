@@ -81,7 +81,7 @@ const (
 	LevelLastingRevocations = 23
 	// LevelGuardedSeeks lets a read that the leader repeats use an index for a condition with a guard.
 	LevelGuardedSeeks = 23
-	// LevelIndexOptions adds two settings of vector indexes.
+	// LevelIndexOptions adds two settings of vector indexes, and the fourth version of the analysers.
 	LevelIndexOptions = 23
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.

@@ -46,6 +46,8 @@ func (c *Config) analyzerTable() []analyzerEntry {
 	switch {
 	case c.Legacy:
 		return slices.Concat(legacyAnalyzers, analyzers)
+	case c.Version4:
+		return slices.Concat(fourthAnalyzers, thirdAnalyzers)
 	case c.Version3:
 		return thirdAnalyzers
 	}

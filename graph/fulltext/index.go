@@ -16,6 +16,8 @@ type Config struct {
 	Legacy bool
 	// Version3 selects the third version instead of the second. It keeps Thai and its neighbours, and has more languages.
 	Version3 bool
+	// Version4 selects the fourth version, which adds exceptions to the Dutch stemmer.
+	Version4 bool
 }
 
 // Text is a text of an entity. A field can have several, as from a list of strings.

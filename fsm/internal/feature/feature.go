@@ -67,6 +67,14 @@ func (l Level) CheckThirdAnalyzers() error {
 	return nil
 }
 
+// CheckFourthAnalyzers is CheckAnalyzers for version 4, and graph.DraftLimits.NoFourthAnalyzers.
+func (l Level) CheckFourthAnalyzers() error {
+	if has := uint32(l); has < command.LevelIndexOptions {
+		return &LevelError{What: "full-text indexes with version 4 of the analysers", Needs: command.LevelIndexOptions, Has: has}
+	}
+	return nil
+}
+
 // CheckLargeSchema returns a *LevelError unless all nodes accept more than graph.MaxSchema indexes and constraints. Pass the
 // result as graph.DraftLimits.NoLargeSchema.
 func (l Level) CheckLargeSchema() error {

@@ -70,8 +70,8 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 		InParts: h.machine.Features().Can(&fsm.GraphWrite{Part: &fsm.WritePart{}}), NoSearch: h.machine.Features().CheckSearch(), NoTypedSchema: h.machine.Features().CheckTypedSchema(),
 		NoThirdAnalyzers: h.machine.Features().CheckThirdAnalyzers(),
 		NoNewAnalyzers:   h.machine.Features().CheckAnalyzers(), NoLargeSchema: h.machine.Features().CheckLargeSchema(),
-		NoPartitions:    h.machine.Features().CheckPartitions(),
-		NoVectorTuning:  h.machine.Features().CheckVectorTuning(),
+		NoPartitions:   h.machine.Features().CheckPartitions(),
+		NoVectorTuning: h.machine.Features().CheckVectorTuning(), NoFourthAnalyzers: h.machine.Features().CheckFourthAnalyzers(),
 		NoPropertyLists: !h.machine.Features().SetsPropertyLists(),
 		Reserve: func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error) {
 			return h.lanes.Reserve(ctx, term, place, kind, count)
