@@ -35,6 +35,9 @@ func ParseTemporal(k Kind, s string) (Value, error) {
 		if err != nil {
 			return Null, err
 		}
+		if _, week := isoWeek(day); fields.week.given && int64(week) != fields.week.value { // a map may give it, but a string may not
+			return Null, missingWeekError{temporalFault("the year %d has no week %d", fields.year.value, fields.week.value)}
+		}
 		p.day.set(day)
 	}
 	if hasClock {

@@ -2,7 +2,7 @@ package value
 
 // Truncate is date.truncate(), localtime.truncate() and so on, depending on the kind of the result. It truncates the
 // value to a unit and then sets the components in the map. A time zone in the map replaces the value's zone but keeps
-// the local time.
+// the local time. For a value without a date it must be an offset.
 func Truncate(k Kind, unit string, v Value, m *Map) (Value, error) {
 	if v.kind == KindNull {
 		return Null, nil
@@ -40,7 +40,9 @@ func Truncate(k Kind, unit string, v Value, m *Map) (Value, error) {
 		if p.zone, err = parseZone(c.zoneText); err != nil {
 			return Null, err
 		}
-		p.zoned = true
+		if p.zoned = true; p.zone.location != nil && !p.day.given {
+			return Null, temporalFault("the time zone %s has no offset without a date", p.zone.name)
+		}
 	}
 	return p.to(k)
 }

@@ -1,6 +1,7 @@
 package fn
 
 import (
+	"errors"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -75,7 +76,7 @@ func byPattern(c *Context, kind value.Kind, text value.Value, pattern string) (v
 // temporalFrom is temporal for a constructor. Neo4j has a code of its own for a text that it cannot read.
 func temporalFrom(argument value.Value) func(value.Value, error) (value.Value, error) {
 	return func(v value.Value, err error) (value.Value, error) {
-		if err != nil && argument.Kind() == value.KindString {
+		if err != nil && argument.Kind() == value.KindString && !errors.As(err, new(interface{ WellFormed() })) {
 			return value.Null, &Error{Type: ArgumentError, Detail: InvalidArgumentValue, Message: err.Error(), Condition: ast.ConditionUnreadableText}
 		}
 		return temporal(v, err)
@@ -159,5 +160,31 @@ func (k temporalKind) truncate(c *Context, args []value.Value) (value.Value, err
 	if len(args) == 3 && !args[2].IsNull() {
 		components = args[2].Map()
 	}
+	if k.kind == value.KindTime && (Time | LocalTime).Has(args[1].Kind()) {
+		var err error
+		if components, err = withCurrentOffset(c, components); err != nil {
+			return value.Null, err
+		}
+	}
 	return temporal(value.Truncate(k.kind, unit, args[1], components))
+}
+
+// withCurrentOffset replaces the time zone among components by its offset at the time of the statement.
+func withCurrentOffset(c *Context, components *value.Map) (*value.Map, error) {
+	if err := c.Charge(components.Len() * grownBytes); err != nil {
+		return nil, err
+	}
+	var replaced value.MapBuilder
+	for i := range components.Len() {
+		key, v := components.At(i)
+		if strings.EqualFold(key, "timezone") && v.Kind() == value.KindString && v.Str() != "" {
+			now, err := temporal(value.Now(value.KindTime, c.Clock.Statement, v.Str()))
+			if err != nil {
+				return nil, err
+			}
+			v, _ = value.Component(now, "offset")
+		}
+		replaced.Set(key, v)
+	}
+	return replaced.Map(), nil
 }
