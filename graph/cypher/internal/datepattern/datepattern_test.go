@@ -22,6 +22,7 @@ var cases = []struct {
 	{value.KindDate, "2021 366", "yyyy D", "!contradict"},
 	{value.KindDate, "Monday 2021-02-03", "EEEE yyyy-MM-dd", "!contradict"},
 	{value.KindDate, "2021 1 1", "YYYY w e", "2020-12-27"},
+	{value.KindDate, "2027 53 3", "YYYY w e", "!contradict"},
 	{value.KindDate, "S 99 1 Feb", "EEEEE uu F MMM", "2099-02-01"},
 	{value.KindDate, "45-03-15 BC", "y-MM-dd G", "-0044-03-15"},
 	{value.KindDate, "2020-03", "yyyy-MM", "!needs a whole date"},

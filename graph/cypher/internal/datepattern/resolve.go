@@ -117,7 +117,7 @@ func (f *fields) date() (date time.Time, found bool, err error) {
 }
 
 // firstDate returns the date by the first set of fields that is complete, and those of them that need not agree with it: the 31st of
-// a shorter month is its last day, and weeks may reach into the next month or year. used is nil if no set is complete.
+// a shorter month is its last day, and the week of a month may reach beyond it. used is nil if no set is complete.
 func (f *fields) firstDate() (date time.Time, used []field) {
 	get := func(which field) int { return int(f.values[which]) }
 	dayIn := func(year, month, day int) time.Time {
@@ -130,10 +130,7 @@ func (f *fields) firstDate() (date time.Time, used []field) {
 	case f.has(julianDay):
 		return dayIn(1970, 1, 1+get(julianDay)-julianDayOf1970), []field{}
 	case f.has(weekYear, week, weekday):
-		if date = inWeek(dayIn(get(weekYear), 1, 1), get(week)); fieldsOf(date)[weekYear] > f.values[weekYear] {
-			date = date.AddDate(0, 0, -7)
-		}
-		return date, []field{week}
+		return inWeek(dayIn(get(weekYear), 1, 1), get(week)), []field{}
 	case f.has(year, month, weekOfMonth, weekday):
 		return inWeek(dayIn(get(year), get(month), 1), get(weekOfMonth)), []field{year, month, weekOfMonth}
 	case f.has(year, month, day):
