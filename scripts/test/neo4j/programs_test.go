@@ -111,6 +111,7 @@ func TestNeo4j_ProgramsPrintTheSame(t *testing.T) {
 	}{
 		{"neo4rs", buildRust},
 		{"driver", func(t *testing.T) []string { return buildJava(t, "driver", "Tour.java", "Tour") }},
+		{"springai", func(t *testing.T) []string { return buildJava(t, "springai", "Notes.java", "Notes") }},
 		{"boot3", func(t *testing.T) []string { return buildJava(t, "spring", "Shop.java", "shop.Shop") }},
 		{"boot4", func(t *testing.T) []string { return buildJava(t, "spring", "Shop.java", "shop.Shop", "-Dboot=4.2.0") }},
 	} {

@@ -1,13 +1,8 @@
 <project>
   <modelVersion>4.0.0</modelVersion>
-  <groupId>local</groupId>
-  <artifactId>notes</artifactId>
-  <version>1</version>
+  <groupId>example</groupId><artifactId>springai</artifactId><version>1</version>
+  <properties><maven.compiler.release>17</maven.compiler.release><ai>1.1.2</ai></properties>
   <dependencies>
-    <dependency>
-      <groupId>org.springframework.ai</groupId>
-      <artifactId>spring-ai-neo4j-store</artifactId>
-      <version>1.1.2</version>
-    </dependency>
+    <dependency><groupId>org.springframework.ai</groupId><artifactId>spring-ai-neo4j-store</artifactId><version>${ai}</version></dependency>
   </dependencies>
 </project>
