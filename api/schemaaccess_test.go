@@ -51,3 +51,40 @@ func TestCypher_IndexesAndConstraintsNeedSchemaRead(t *testing.T) {
 		t.Errorf("apoc.meta.schema: got %s", got)
 	}
 }
+
+func TestCypher_ShowAmongOtherClausesNeedsThePermissionsOfAll(t *testing.T) {
+	c := apitest.Start(t, 1)
+	n := c.Nodes[0]
+	account, full := c.Tenant(t, "acme")
+	must(t, n, full, "CREATE INDEX hidden FOR (a:A) ON (a.k)")
+	must(t, n, full, "CREATE (:A {k: 'secret'})")
+	keyWith := func(names ...string) string {
+		functions, err := tenancy.OnlyFunctions(names...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		key, err := n.Service.CreateKey(t.Context(), c.Operator(t, n), api.KeySpec{Tenant: account.ID.String(), Name: names[0], Functions: functions})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return key.Text
+	}
+	data, schema := keyWith("cypher.read", "cypher.write"), keyWith("schema.read")
+	must(t, n, schema, "UNWIND [1, 2] AS i SHOW INDEXES YIELD name RETURN i, name")
+	for _, text := range []string{
+		"SHOW INDEXES YIELD name MATCH (a:A) RETURN name, a.k", "MATCH (a:A) CALL () { SHOW INDEXES YIELD name RETURN name } RETURN name, a.k",
+		"SHOW INDEXES YIELD name RETURN name, COLLECT { MATCH (a:A) RETURN a.k }", "SHOW INDEXES YIELD name CREATE (:Copy {name: name})",
+		"SHOW INDEXES YIELD name CALL db.labels() YIELD label RETURN name, label", "SHOW INDEXES YIELD name RETURN name, gds.util.asNode(0).k",
+	} {
+		must(t, n, full, text)
+		_, err := ask(n, data, query.Request{Query: text})
+		wantSaid(t, text, err, refusal.FunctionNotAllowed, "schema.read")
+		_, err = ask(n, schema, query.Request{Query: text})
+		wantSaid(t, text, err, refusal.FunctionNotAllowed, "cypher.")
+	}
+	for _, function := range []string{"apoc.map.fromNodes('A', 'k')", "apoc.cypher.runFirstColumnSingle('MATCH (a:A) RETURN a.k', {})", "apoc.meta.nodes.count(['A'])"} {
+		if got, err := ask(n, schema, query.Request{Query: "SHOW INDEXES YIELD name RETURN " + function}); err == nil {
+			t.Errorf("%s reads the graph with schema.read alone: %s", function, got.text())
+		}
+	}
+}

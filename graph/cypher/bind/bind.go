@@ -23,8 +23,9 @@ type binder struct {
 	enclosing enclosing
 	// correlated is true directly in EXISTS, COUNT or COLLECT that uses an outer variable, if the dialect cares.
 	correlated bool
-	// shows is true after SHOW. listsTransactions is the last one that is about transactions, or nil.
-	shows             bool
+	// shows is true after SHOW, and showsGraph if a listing needs the graph. listsTransactions is the last one that is about
+	// transactions, or nil.
+	shows, showsGraph bool
 	listsTransactions *ast.Show
 	// inAggregate is true in the arguments of an aggregate.
 	inAggregate bool

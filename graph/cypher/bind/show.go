@@ -14,7 +14,7 @@ func (b *binder) show(c *ast.Show, s *scope) (Clause, *scope, error) {
 	if !ok {
 		return nil, nil, b.unsupported(c, "SHOW "+c.Listing, "")
 	}
-	b.query.ReadsSchema, b.query.ReadsGraph, b.query.Volatile = b.query.ReadsSchema || listing.Schema, b.query.ReadsGraph || listing.Graph, true
+	b.query.ReadsSchema, b.showsGraph, b.query.Volatile = b.query.ReadsSchema || listing.Schema, b.showsGraph || listing.Graph, true
 	if b.shows = true; strings.HasSuffix(c.Listing, "TRANSACTIONS") {
 		b.listsTransactions = c
 	}
@@ -59,12 +59,13 @@ func (b *binder) checkShows(root ast.Node) error {
 	}
 	ast.Walk(root, func(n ast.Node) bool {
 		switch n.(type) {
-		case *ast.PathPattern, *ast.Call, *ast.LoadCSV:
+		case *ast.Call, *ast.LoadCSV:
 			b.query.ReadsSchema = false
 		}
 		return b.query.ReadsSchema
 	})
-	b.query.ReadsSchema = b.query.ReadsSchema && !b.query.Writes
+	b.query.ReadsSchema = b.query.ReadsSchema && !b.query.ReadsGraph && !b.query.Writes
+	b.query.ReadsGraph = b.query.ReadsGraph || b.showsGraph
 	return nil
 }
 
