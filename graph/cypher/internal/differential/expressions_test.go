@@ -51,6 +51,7 @@ func (g *generator) anyCondition() string {
 			"@E <> 0 AND @a.x <= "+quotient, "@E > 0 AND @a.id = "+quotient, "@C AND "+quotient+" > 0", "@E > 0 AND id(@a) = "+quotient,
 			"(@E = 0 AND @a.x = 1 OR @E > 0 AND @a.y = "+quotient+")", "@a.s ENDS WITH toString("+quotient+")",
 			"(@C OR "+failing("1 / $zero = 1", "null")+")", "("+quotient+" = 1 OR @P IS NULL)",
+			"(@P IS NULL OR @a.x = @P AND "+failing("apoc.util.validatePredicate(@K = 0, 'Forbidden', [0])", "@K <> 0")+")",
 			failing("@a.m * 2 < 4", "CASE WHEN @a.m <> 'u' THEN @a.m * 2 < 4 END"),
 			failing("apoc.util.validatePredicate("+holds+", 'Forbidden', [0])", "NOT "+holds),
 			failing("apoc.util.validatePredicate("+corrected(nullGuard, "@a.x = 0", "coalesce(@a.x = 0, true)")+", 'Forbidden', [0])", "NOT @a.x = 0"),
@@ -87,6 +88,7 @@ func (g *generator) indexable() string {
 		"(@a.x = 1 OR @a.y = 2)", "(@a.x = 0 OR @a.x IN [0, 2] OR id(@a) = 1)", "(@a:A OR @a:B)", "(@a.x = @b.x OR @a.y = @b.y)",
 		"id(@a) = @I", "id(@a) IN [2, 0, 2.0, null, 'u']", "elementId(@a) IN ['n:1', 'n:2']", "id(@a) IN [@b.x, @b.y]",
 		"@r.x = @K", "@r.x > @K", "id(@r) = @K", "id(@r) IN [0, 3, 3, 1, 99999]",
+		corrected(storedElementID, "@a.e = elementId(@b)", "@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)]"),
 	)
 }
 

@@ -13,6 +13,7 @@ var indexes = []string{
 	"CREATE INDEX FOR (n:A) ON (n.s)", "CREATE TEXT INDEX FOR (n:A) ON (n.s)", "CREATE POINT INDEX FOR (n:A) ON (n.at)",
 	"CREATE INDEX FOR ()-[r:R]-() ON (r.x)", "CREATE CONSTRAINT FOR (n:B) REQUIRE n.id IS NOT NULL",
 	"CREATE INDEX FOR ()-[r:S]-() ON (r.x)", "CREATE INDEX FOR ()-[r:R]-() ON (r.y)", "CREATE INDEX FOR (n:B) ON (n.x)", "CREATE INDEX FOR (n:A) ON (n.t)",
+	"CREATE INDEX FOR (n:A) ON (n.e)",
 }
 
 func (g *generator) fewNodes() int  { return 3 + g.IntN(6) }
@@ -44,8 +45,9 @@ func (g *generator) graph(size int) (statements []string) {
 		if id%97 == 2 {
 			labels = "'A', 'C'"
 		}
-		nodes = append(nodes, fmt.Sprintf("[[%s], {%s, t: %s, m: %s, s: 'P%d', d: %s, at: point({x: %d, y: %d})}]", labels, g.properties(id), g.instant(),
-			g.of("0", "1", "1.0", "2", "2.0", "'u'", "null"), id, g.of("'2024-05-01'", "'2024-05-02'", "'2024-05-01'", "'n/a'"), g.skewed(size), g.IntN(3)))
+		nodes = append(nodes, fmt.Sprintf("[[%s], {%s, t: %s, m: %s, s: 'P%d', d: %s, at: point({x: %d, y: %d}), e: '%s%d'}]", labels, g.properties(id), g.instant(),
+			g.of("0", "1", "1.0", "2", "2.0", "'u'", "null"), id, g.of("'2024-05-01'", "'2024-05-02'", "'2024-05-01'", "'n/a'"), g.skewed(size), g.IntN(3),
+			[...]string{"n:", "4:nexus:", "r:"}[id%3], id*id%size))
 	}
 	count := size + g.IntN(size+4)
 	if g.large() {

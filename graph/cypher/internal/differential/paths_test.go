@@ -49,16 +49,21 @@ func (g *generator) pathQuery() query {
 	const paths, lengths = " RETURN k, a.id, b.id, [r IN relationships(p) | r.id]", " RETURN k, a.id, b.id, length(p), last(nodes(p)).id"
 	returned := g.of(paths, " RETURN DISTINCT k, a.id, b.id", " RETURN DISTINCT k, a.id, b.id", " RETURN k, a.id, b.id, min(length(p))", " RETURN k, count(*)",
 		" WITH DISTINCT * RETURN count(*)", " RETURN DISTINCT [e IN "+g.of(lists...)+" | e.id]")
+	mode, later := "", " WITH * WHERE "+where
+	if repeated[0] == ' ' && g.oneIn(4) {
+		const acyclic = "all(m IN nodes(p) WHERE single(n IN nodes(p) WHERE n = m))"
+		mode, where, later = spelled("ACYCLIC ", ""), spelled("", acyclic+" AND ")+where, spelled("", " WHERE "+acyclic)+later
+	}
 	switch legacy := repeated[0] != ' ' && !strings.Contains(repeated, "*2") && !strings.Contains(repeated, "*3"); {
 	case shortest && legacy:
 		text += g.of("MATCH p = shortestPath("+pattern+") WHERE "+where+lengths, "MATCH p = allShortestPaths("+pattern+") WHERE "+where+paths)
 	case shortest:
-		text += g.of("MATCH ANY SHORTEST (p = "+pattern+" WHERE "+where+")"+lengths, "MATCH ALL SHORTEST (p = "+pattern+" WHERE "+where+")"+paths)
+		text += g.of("MATCH ANY SHORTEST "+mode+"(p = "+pattern+" WHERE "+where+")"+lengths, "MATCH ALL SHORTEST "+mode+"(p = "+pattern+" WHERE "+where+")"+paths)
 	case g.oneIn(6):
-		text += "WITH * WHERE " + spelled("EXISTS", "0 < COUNT") + " { MATCH p = " + pattern + " WHERE " + where + " } RETURN count(*)"
+		text += "WITH * WHERE " + spelled("EXISTS", "0 < COUNT") + " { MATCH p = " + mode + pattern + " WHERE " + where + " } RETURN count(*)"
 	default:
-		text += g.of("", "", "OPTIONAL ") + "MATCH p = " + g.of("", "", "", "(:A)--") + pattern + g.of("", "", "", "-[:S]-()", ", (b)-[:T]-()") +
-			g.of(" WHERE ", " WHERE ", " WITH * WHERE ") + where + returned
+		text += g.of("", "", "OPTIONAL ") + "MATCH p = " + mode + g.of("", "", "", "(:A)--") + pattern + g.of("", "", "", "-[:S]-()", ", (b)-[:T]-()") +
+			g.of(" WHERE "+where, " WHERE "+where, later) + returned
 	}
 	return query{written: spelling(text, "$1"), plain: spelling(text, "$2"), total: spelling(text, "$3")}
 }

@@ -94,6 +94,7 @@ func (r *report) count(d *database, q query, got outcome) string {
 	for line := range strings.Lines(text) {
 		r.operators[strings.Fields(line)[0]]++
 	}
+	r.operators["Reaching"] += strings.Count(text, " narrowed from")
 	for i, name := range plan.RuleNames {
 		without := got.basis
 		if without.Rules &^= 1 << i; r.looksFor(i) && planFor(without).String() != text {
@@ -128,7 +129,7 @@ func (r *report) requireCoverage() {
 	}
 	for name := range strings.FieldsSeq(`DistinctNodes HashJoin PrunedExpand PrunedExpandInto CountBranches ExistsBranches NodeByID RelationshipByID
 		DynamicScan TakeList Repeat CheckRepetitions SelectPaths ShortestPathInto BuildPath SkipWorse Optional CallSubquery Create Merge Update Delete Foreach
-		Cutoff LateProject Choose DistinctRelationships`) {
+		Cutoff LateProject Choose DistinctRelationships Reaching`) {
 		if r.operators[name] == 0 {
 			r.t.Errorf("no plan has had %s", name)
 		}

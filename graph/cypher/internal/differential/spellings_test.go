@@ -74,7 +74,7 @@ func (g *generator) page() string {
 		text += g.arrow(g.declare(relationship)+g.of(":R", ":R", ":R|S", "")) + "(" + g.declare(node) + labels()
 	}
 	single := corrected(inSingleValue, "$one", "[$one]") // for which a seek falls back on a scan
-	text += g.of("", g.where(), " WHERE "+g.respelled(), g.fill(" WHERE @a.x IN [2, 1, 0] AND @a.y IS NOT NULL", " WHERE @a.x IN "+single+" AND @a.y < 9", " WHERE @a.x = 1"))
+	text += g.of("", g.where(), " WHERE "+g.respelled(), g.fill(" WHERE @a.x IN [2, 1, 0] AND @a.y IS NOT NULL", " WHERE @a.x IN "+single+" AND @a.y < 9", " WHERE @a.x = 1", " WHERE @a.id = @I"))
 	entity := variable{g.pick(node), node}
 	if g.oneIn(3) && g.pick(relationship) != "" {
 		entity = variable{g.pick(relationship), relationship}
