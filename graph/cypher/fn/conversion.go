@@ -4,6 +4,7 @@ import (
 	"errors"
 	"math"
 	"math/big"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
@@ -124,7 +125,7 @@ func toInteger(d dialect.Dialect, v value.Value) (value.Value, error) {
 		return truncated(v.Float())
 	case value.KindString:
 		if d.Has(dialect.IntegerConversion) {
-			return parseInteger(strings.Map(asciiDigit, v.Str()))
+			return parseInteger(decimalIn25(d, strings.Map(asciiDigit, v.Str())))
 		}
 		return parseInteger(v.Str())
 	}
@@ -152,6 +153,25 @@ func asciiDigit(r rune) rune {
 		zero--
 	}
 	return '0' + (r-zero)%10
+}
+
+// numberLiteral matches a number as a query has it. Its groups are the sign, and the digits in another base or in ten.
+var numberLiteral = regexp.MustCompile(`^(?:(-)\s*)?(?:(0x(?:_?[0-9a-fA-F])+|0o(?:_?[0-7])+)|((?:\d(?:_?\d)*)?(?:\.(?:_?\d)+)?(?:[eE][-+]?\d(?:_?\d)*)?))$`)
+
+// decimalIn25 returns the plain decimal form of a text that Neo4j 2026 reads as a literal, if the dialect does too.
+func decimalIn25(d dialect.Dialect, text string) string {
+	if !d.Is25() || !d.Has(dialect.IntegerConversion) || len(text) > maxNumberBytes {
+		return text
+	}
+	text = strings.TrimSpace(text)
+	parts := numberLiteral.FindStringSubmatch(text)
+	if parts == nil {
+		return text
+	}
+	if n, ok := new(big.Int).SetString(parts[2], 0); ok {
+		return parts[1] + n.String()
+	}
+	return parts[1] + strings.ReplaceAll(parts[3], "_", "")
 }
 
 // parseInteger reads a decimal number, and drops its fraction.
@@ -182,12 +202,12 @@ func parseInteger(text string) (value.Value, error) {
 // maxNumberBytes is the length up to which a number is read exactly.
 const maxNumberBytes = 400
 
-func toFloat(_ dialect.Dialect, v value.Value) (value.Value, error) {
+func toFloat(d dialect.Dialect, v value.Value) (value.Value, error) {
 	switch v.Kind() {
 	case value.KindInt:
 		return value.Float(float64(v.Int())), nil
 	case value.KindString:
-		f, ok := parseFloat(strings.TrimSpace(v.Str()))
+		f, ok := parseFloat(decimalIn25(d, strings.TrimSpace(v.Str())))
 		if !ok {
 			return value.Null, nil
 		}

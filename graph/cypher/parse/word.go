@@ -105,6 +105,14 @@ func (p *parser) distinct() bool {
 		if p.peekAt(3).keyword != keywordIn { // all(x IN …) is the predicate
 			p.step()
 		}
+	case '*':
+		if after := p.peekAt(2); after.kind == kindEnd || after.kind == ',' || after.kind == ';' || after.kind == '}' || p.dialect.Is25() && !p.declared[keywordAll] {
+			p.step()
+		}
+	case '[', '{', '-', '+': // these can also follow a variable
+		if p.dialect.Is25() && !p.declared[keywordAll] {
+			p.step()
+		}
 	}
 	return false
 }

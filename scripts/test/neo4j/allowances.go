@@ -50,7 +50,7 @@ var (
 	refusedAnalysers       = `armenian|basque|bulgarian|catalan|czech|galician|greek|indonesian|latvian|lithuanian|thai`
 	treeIDs                = `(.*\.)?_(id|elementId)`
 	operator               = `.*\bX\b.*`
-	temporal               = `date|datetime|localdatetime`
+	temporal               = `date|datetime|localdatetime|(local|zoned)_datetime`
 	patternsOfDates        = `apoc\.(date\.(convertFormat|fields|format|parse|toYears)|temporal\.(format|toZonedTemporal))`
 )
 
@@ -60,9 +60,9 @@ var cypherAllowances = []allowance{
 	allow("ids", `id|apoc\.(node|rel)\.id`, equalAfter(anyInteger)),
 	allow("ids", `elementId|apoc\.convert\.toJson`, equalAfter(idsInText, sortedWords)),
 	allow("ids", `apoc\.(convert\.toTree|paths\.toJsonTree)`, equalAfter(without(treeIDs))),
-	allow("`keys()`", `keys`, rows, inAnotherOrder),
+	allow("`keys()`", `keys|db\.schema\.visualization`, rows, inAnotherOrder),
 	allow("unused names", `db\.propertyKeys|apoc\.meta\.stats`, equalAfter(unusedKeys, without(`propertyKeyCount`))),
-	allow("characters above U+FFFF", `replace|split|apoc\.text\..*`, rowsOrRefused, mentions("😀")),
+	allow("characters above U+FFFF", `replace|split|string\.regexReplace|apoc\.text\..*`, rowsOrRefused, mentions("😀")),
 	allow("characters above U+FFFF", `regular expression`, rows, onlyForText("😀")),
 	allow("regular expressions", `regular expression`, rows, mentions(`\\R[{*+]|\\R.*\\p\{Space\}|\(\?<?!.*\([^?]`)),
 	allow("the last digits of floats", `haversin|vector\.similarity\..*|apoc\.math\..*`, rows, nearly),
@@ -83,14 +83,20 @@ var cypherAllowances = []allowance{
 	allow("bugs of Neo4j", `range`, rows, returns(`[[]]`)),
 	allow("bugs of Neo4j", `-X`, rows, argument(`0\.0`)),
 	allow("bugs of Neo4j", `split`, rows, argument(`\['a', null\]`)),
+	allow("bugs of Neo4j", `coth`, rows, neo4jReturns(`[{"$float":"nan"}]`)),
+	allow("bugs of Neo4j", `replace`, rows, mentions(`\['', '', .*, 0\]`), returns(`[""]`)),
+	allow("patterns of durations and zones", `format`, says(`has "[EXZaGF]+", which is not supported`), argument(`duration.*`)),
+	allow("patterns of durations and zones", `duration`, says(`does not match the pattern`), argument(`''`)),
+	allow("a variable named `all`", `keyword: .*`, rows, mentions(`RETURN all( \+ 1|\[0\])`)),
 	allow("a dynamic type with a variable length", `generated query`, rows, mentions(`:\$\w*\(\$\w+\)\*`)),
-	allow("zones such as `GMT+08:00`", `datetime|apoc\.temporal\.toZonedTemporal`, rows, mentions(`GMT\+08:00`)),
+	allow("zones such as `GMT+08:00`", `(zoned_)?datetime|apoc\.temporal\.toZonedTemporal`, rows, mentions(`GMT\+08:00`)),
 	allow("counters", `(apoc|db\.create)\..*`, counted, mentions(`CALL `)),
 	allow("counters", `loader`, counted, onlyPropertiesSet),
 	allow("analysers", `.*`, says(`lists, and not "(`+refusedAnalysers+`)"`)),
 	allow("analysers", `db\.index\.fulltext\.listAvailableAnalyzers`, equalAfter(without(`description|stopwords`), inNeo4j(withoutRows("analyzer", refusedAnalysers)),
 		inNexus(withoutRows("analyzer", `english-folding`)))),
 	allow("analysers", `analyser classic`, equalAfter(inNeo4j(withoutOtherForms(`[-_\pM\x{200c}]`)))),
+	allow("analysers", `analyser romanian`, rows, mentions(`"q":"și"`)),
 	allow("analysers", `analyser spanish`, equalAfter(inNexus(withoutOtherForms(`[áéíóú]`)))),
 	allow("a write after `IN TRANSACTIONS`", `.*`, refused, mentions(`IN TRANSACTIONS`), givenCase),
 }

@@ -22,11 +22,15 @@ func TestNeo4j_GivesTheSameAnswers(t *testing.T) {
 	running := neo4j.Running(t)
 	nexus := neo4j.StartNexus(t, tenancy.CypherNeo4j).SpeakLike(running)
 	var sample []neo4j.Case
+	combinations := 600
+	if running.SpeaksCypher25() { // it has no APOC, and so far fewer functions
+		combinations = 4000
+	}
 	for _, suite := range []struct {
 		name string
 		draw func() []neo4j.Case
 	}{
-		{"calls", func() []neo4j.Case { return neo4j.Calls(seed.Rand(t), running, nexus, 600) }},
+		{"calls", func() []neo4j.Case { return neo4j.Calls(seed.Rand(t), running, nexus, combinations) }},
 		{"operators", neo4j.Operators},
 		{"patterns", func() []neo4j.Case { return neo4j.Patterns(seed.Rand(t), 8000) }},
 		{"words", func() []neo4j.Case { return neo4j.Words(running) }},

@@ -120,7 +120,7 @@ var Table = []Row{
 	{ZoneBesideParts, "RETURN date({year: 2024, timezone: 'UTC'})", "a value without a zone ignores `timezone`", "fails"},
 	{FloatByZero, "WITH 1.0 AS x RETURN x / 0", "infinity", "fails. `x / 0.0` and `1.0 / 0` are infinity"},
 	{Conditions, "WITH {a: 'x'} AS m RETURN CASE WHEN m.a THEN 1 END", "`WHEN` takes a string or a number for false", "fails"},
-	{IntegerConversion, "RETURN toInteger(0.0 / 0.0), toInteger('２')", "null and null", "0 and 2"},
+	{IntegerConversion, "RETURN toInteger(0.0 / 0.0), toInteger('２')", "null and null", "0 and 2. With `CYPHER 25`, `toInteger` and `toFloat` also read literals such as `' 0x1F '` and `'1_000'`"},
 	{WhiteSpace, `RETURN trim('\u00A0a')`, "removes no-break spaces too", "keeps them"},
 	{CaseFolding, "RETURN 'É' =~ '(?i)é'", "`(?i)` ignores the case of all letters", "only that of ASCII letters, unless it is `(?iu)`"},
 	{Escapes, `RETURN '\U0001F600'`, "`\\U` with eight digits is a character, and a backslash escapes a backtick", "both stay as written"},
