@@ -241,3 +241,20 @@ func TestRestore_ATenantInThePlaceOfAFormerOneTakesItsLastStatus(t *testing.T) {
 		})
 	}
 }
+
+func TestRestore_OtherTenantsDoNotTakeTheStatusOfTheOriginal(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		shop, _ := s.tenantIn(home, "shop", "east")
+		export := cli.save("tenant", "export", "shop")
+		cli.run(0, "tenant", "suspend", "shop")
+		s.wantNodes(cli.importKey(export).Key, 0) // shop-restored
+		cli.run(0, "tenant", "set", "shop", "--name", "former")
+		s.wantNodes(cli.importKey(export, "--tenant", "id:"+shop.ID).Key, 0) // shop
+		s.says(home, "DELETE /admin/tenants/"+shop.ID, "", `^20`)
+		cli.run(0, "tenant", "set", "shop", "--name", "copy")
+		other, key := s.tenantIn(home, "shop", "east")
+		cli.run(0, "tenant", "import", export, "--tenant", "id:"+shop.ID, "--into", "id:"+other.ID)
+		s.wantNodes(key.Key, 0)
+	})
+}

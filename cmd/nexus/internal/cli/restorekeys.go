@@ -24,12 +24,8 @@ type importedKey struct {
 
 // isCopy reports whether the tenant that is filled is a second one of its service, and not the one of the image.
 func (t *tenantImport) isCopy(to types.Tenant, o tenantOptions) bool {
-	return t.own && !t.lost && !(t.missing && t.takesItsPlace(to, o))
-}
-
-// takesItsPlace reports whether the target has the name or the id of the image's tenant.
-func (t *tenantImport) takesItsPlace(to types.Tenant, o tenantOptions) bool {
-	return to.Name == t.account.Name || o.name == "" && (o.into == "" || to.ID == t.account.ID.String())
+	asItself := to.Name == t.account.Name || o.name == "" && (o.into == "" || to.ID == t.account.ID.String())
+	return t.own && !t.lost && !(t.missing && asItself)
 }
 
 // copyKeys gives the tenant those of its keys that still count. A copy from the service's own backup, and a tenant without the hub

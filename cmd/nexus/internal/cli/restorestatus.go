@@ -39,11 +39,19 @@ func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenant
 }
 
 // inheritedStatus returns the last status of the image's tenant if that is gone, and another one takes its place: the new tenant of its
-// HiveHub user, or one with its name. That one's own suspension or resumption is later. It returns "" if neither is known.
+// HiveHub user, or one that the import creates under its name. That one's own suspension or resumption is later. It returns "" if neither is known.
 func (t *tenantImport) inheritedStatus(ctx context.Context, to types.Tenant, o tenantOptions) (tenancy.AccountStatus, error) {
 	sameUser := to.UserID != nil && *to.UserID == t.account.UserID
-	if !t.own || t.lost || isSameTenant(to, &t.account) || !sameUser && !t.takesItsPlace(to, o) {
+	if !t.own || t.lost || isSameTenant(to, &t.account) {
 		return "", nil
+	}
+	if !sameUser && t.isCopy(to, o) {
+		if o.into != "" || to.Name != t.account.Name {
+			return "", nil
+		}
+		if original, err := found(t.service.API().Admin().Tenant(ctx, t.account.ID.String())); original != nil || err != nil {
+			return "", err
+		}
 	}
 	var statuses [2]string
 	for i, id := range []string{to.ID, t.account.ID.String()} {
