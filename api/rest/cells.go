@@ -234,7 +234,7 @@ func (h cellHandlers) recallTenant(c *call) error {
 	if !last.Tenant.IsZero() {
 		known.ID = last.Tenant.String()
 	}
-	if !last.ByHub() {
+	if known.ByHub = last.ByHub(); !known.ByHub {
 		known.Status = string(last.Status)
 	}
 	return c.answer(http.StatusOK, known)

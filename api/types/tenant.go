@@ -49,6 +49,7 @@ type TenantList struct {
 type KnownTenant struct {
 	ID     string `json:"id,omitempty" doc:"Absent if no tenant has the name."`
 	Status string `json:"status,omitempty" doc:"The result of its last suspension or resumption. Absent if none is known, or if HiveHub has suspended its user."`
+	ByHub  bool   `json:"by_hub,omitempty" doc:"HiveHub had suspended or deleted its user at last, so no status of an operator counts."`
 }
 
 // Copy is the response to POST /admin/tenants/{id}/import: the contents of the target database so far.

@@ -91,3 +91,22 @@ func TestRestore_AUsersNewTenantTakesTheLastStatusOfTheLostOne(t *testing.T) {
 		}
 	})
 }
+
+func TestRestore_DoesNotRepeatASuspensionThatTheHubHasEnded(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli, users := commandLine{s: s, via: home}, []*customer{s.registerIn(east, "backed-up"), s.registerIn(east, "exported")}
+		for _, u := range users {
+			s.hub.Change(u.id, `{"status":"suspended"}`)
+		}
+		<-time.After(untilSilent)
+		files := []string{commandLine{s: s, via: east}.save("backup", "create"), cli.save("tenant", "export", users[1].tenant)}
+		s.giveUp(east)
+		for i, u := range users {
+			s.hub.Change(u.id, `{"status":"active"}`)
+			<-time.After(untilSilent)
+			home.must(t, u.key, "RETURN 1")
+			cli.run(0, "tenant", "import", files[i], "--tenant", "id:"+u.tenant, "--into", home.Nodes[0].Machine.Registry().TenantOfUser(u.id).String())
+			expect(t, "a query of "+u.tenant, home.query(0, u.key, "RETURN 1"), "")
+		}
+	})
+}

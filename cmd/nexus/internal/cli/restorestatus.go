@@ -54,11 +54,17 @@ func (t *tenantImport) inheritedStatus(ctx context.Context, to types.Tenant, o t
 		}
 	}
 	var statuses [2]string
+	user, followed := t.image.Machine.Hub().User(t.account.UserID)
+	hubDecides := followed && user.Status != tenancy.StatusActive
 	for i, id := range []string{to.ID, t.account.ID.String()} {
 		known, _, err := t.recall(ctx, "id", id)
 		if statuses[i] = known.Status; err != nil {
 			return "", err
 		}
+		hubDecides = hubDecides || known.ByHub
 	}
-	return tenancy.AccountStatus(cmp.Or(statuses[:]...)), nil
+	if last := cmp.Or(statuses[:]...); last != "" || !sameUser || !hubDecides {
+		return tenancy.AccountStatus(last), nil
+	}
+	return tenancy.StatusActive, nil // the user's new tenant follows the hub, which may have resumed it since
 }
