@@ -22,9 +22,9 @@ func TestNeo4j_GivesTheSameAnswers(t *testing.T) {
 	running := neo4j.Running(t)
 	nexus := neo4j.StartNexus(t, tenancy.CypherNeo4j).SpeakLike(running)
 	var sample []neo4j.Case
-	combinations := 600
+	combinations, patterns := 600, 8000
 	if running.SpeaksCypher25() { // it has no APOC, and so far fewer functions
-		combinations = 4000
+		combinations, patterns = 4000, 24000
 	}
 	for _, suite := range []struct {
 		name string
@@ -32,7 +32,7 @@ func TestNeo4j_GivesTheSameAnswers(t *testing.T) {
 	}{
 		{"calls", func() []neo4j.Case { return neo4j.Calls(seed.Rand(t), running, nexus, combinations) }},
 		{"operators", neo4j.Operators},
-		{"patterns", func() []neo4j.Case { return neo4j.Patterns(seed.Rand(t), 8000) }},
+		{"patterns", func() []neo4j.Case { return neo4j.Patterns(seed.Rand(t), patterns) }},
 		{"words", func() []neo4j.Case { return neo4j.Words(running) }},
 		{"loaders", func() []neo4j.Case { return neo4j.Loaders(seed.Rand(t), 500) }},
 		{"keywords", neo4j.Keywords},
