@@ -35,8 +35,10 @@ func TestNeo4j_GivesTheSameOutcomes(t *testing.T) {
 			histories = append(histories, interleave.Play(server, interleave.Draw(random)))
 		}
 	})
+	alone := running
+	alone.serial = true
 	for _, h := range histories[:checksOfModel] {
-		if serial := interleave.Play(running, h.Serial()); interleave.Check(serial) != "" {
+		if serial := interleave.Play(alone, h.Serial()); interleave.Check(serial) != "" {
 			t.Fatalf("the model does not explain Neo4j: %s\n%s", interleave.Check(serial), serial)
 		}
 	}
@@ -58,6 +60,8 @@ type clients struct {
 	*neo4j.Server
 	t    *testing.T
 	pool driver.DriverWithContext
+	// serial says that one transaction runs at a time, so a slow request is not taken for one that waits.
+	serial bool
 }
 
 func connectClients(t *testing.T) clients {
@@ -68,7 +72,7 @@ func connectClients(t *testing.T) clients {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = pool.Close(context.Background()) }) // the test has its results
-	return clients{server, t, pool}
+	return clients{Server: server, t: t, pool: pool}
 }
 
 func (c clients) Connect() interleave.Session {
@@ -102,7 +106,7 @@ func (c clients) stopped(orPausing, overdue bool) (count int) {
 	for _, tx := range open {
 		status, text := tx.Values[0].(string), tx.Values[1].(string)
 		pauses := tx.Values[2] == "running" && strings.Contains(text, "apoc.util.sleep")
-		if strings.HasPrefix(status, "Blocked") || len(open) > 1 && (status == "Closing" || overdue) || orPausing && pauses {
+		if strings.HasPrefix(status, "Blocked") || !c.serial && len(open) > 1 && (status == "Closing" || overdue) || orPausing && pauses {
 			count++
 		}
 	}
