@@ -1,6 +1,7 @@
 package cells
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/hivellm/nexus/api/refusal"
@@ -112,8 +113,9 @@ func (d *directory) mayHaveKey(c KeyClaim) (bool, error) {
 		return true, err
 	}
 	if !holder.IsZero() {
-		p, err := directory.Placement(holder)
-		return c.Returning && isRemoved(cells, p.Cell), err
+		p, badPlacement := directory.Placement(holder)
+		issuedHere, known, err := directory.KeyOrigin(route)
+		return isRemoved(cells, p.Cell) && (c.Returning || known && !issuedHere && !c.Own), cmp.Or(badPlacement, err)
 	}
 	retired, err := c.retired(d.machine)
 	return !retired, err

@@ -318,7 +318,7 @@ func TestRestore_StopsAtANameThatHasPassedToAnotherTenant(t *testing.T) {
 		cli.run(0, "tenant", "set", "shop", "--name", "shop-2019")
 		cli.run(0, "tenant", "set", "store", "--name", "shop")
 		east.must(t, firstKey.Key, "CREATE ()")
-		both := regexp.MustCompile("id:" + first.ID + " or .* id:" + second.ID)
+		both := regexp.MustCompile("id:" + first.ID + "\\b.* id:" + second.ID)
 		for _, arguments := range [][]string{
 			{backup, "--tenant", "shop"}, {backup, "--tenant", "shop", "--replace"}, {backup, "--tenant", "shop", "--replace", "--cell", "east"},
 			{backup, "--tenant", "id:" + first.ID, "--into", "shop"}, {export, "--into", "shop", "--replace"},

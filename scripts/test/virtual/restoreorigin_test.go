@@ -258,3 +258,46 @@ func TestRestore_OtherTenantsDoNotTakeTheStatusOfTheOriginal(t *testing.T) {
 		s.wantNodes(key.Key, 0)
 	})
 }
+
+// withMissingTenant runs a test in a single cluster that was restored from before it had the tenant shop, of which prepare makes exports.
+func withMissingTenant(t *testing.T, prepare func(*service, commandLine, types.Key), test func(*service, commandLine, types.Key)) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		single := s.cells[0]
+		cli, earlier := commandLine{s: s, via: single}, single.copyOf(t)
+		_, key := s.tenantIn(single, "shop", "")
+		prepare(s, cli, key)
+		time.Sleep(time.Minute)
+		single.recoverFrom(t, earlier)
+		test(s, cli, key)
+	})
+}
+
+func TestRestore_AnOlderExportOfAReturnedTenantRevivesNoKey(t *testing.T) {
+	var older, newer string
+	withMissingTenant(t, func(s *service, cli commandLine, key types.Key) {
+		older = cli.save("tenant", "export", "shop")
+		cli.run(0, "key", "revoke", key.KeyID)
+		newer = cli.save("tenant", "export", "shop")
+	}, func(s *service, cli commandLine, key types.Key) {
+		cli.run(0, "tenant", "import", newer)
+		cli.run(0, "tenant", "import", older)
+		expect(s.t, "after a copy beside it", s.cells[0].query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+		cli.run(0, "tenant", "set", "shop", "--name", "renamed")
+		cli.run(0, "tenant", "import", older)
+		expect(s.t, "after a copy under its name", s.cells[0].query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+	})
+}
+
+func TestRestore_ACopyLeavesAMissingTenantItsIDAndStatus(t *testing.T) {
+	var export string
+	withMissingTenant(t, func(s *service, cli commandLine, key types.Key) {
+		cli.run(0, "tenant", "suspend", "shop")
+		export = cli.save("tenant", "export", "shop")
+	}, func(s *service, cli commandLine, key types.Key) {
+		cli.run(0, "tenant", "import", export, "--name", "look")
+		cli.run(0, "tenant", "resume", "look")
+		cli.run(0, "tenant", "import", export)
+		expect(s.t, "the tenant's key", s.cells[0].query(0, key.Key, "RETURN 1"), refusal.TenantSuspended)
+	})
+}

@@ -137,7 +137,7 @@ type tenantImport struct {
 	aboveLimits bool   // its data exceeds them
 	features    fsm.Features
 	own         bool // the image is known to be of this service
-	missing     bool // it is, but a restore of its cluster has left no trace of the tenant
+	missing     bool // it is, but a restore or recovery has left no trace of the tenant
 	image       *restore.Image
 	account     tenancy.Account
 }
@@ -166,6 +166,9 @@ func found[T any](value T, err error) (*T, error) {
 	return &value, nil
 }
 
+// unusableID makes a cluster give an imported tenant a new id. A copy leaves that of a missing tenant free, for its return.
+var unusableID = tenancy.IDFromNumber(1 << 50)
+
 // target finds or creates the tenant to fill.
 func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Tenant, err error) {
 	if o.into != "" {
@@ -179,7 +182,9 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 	}
 	account := t.account
 	if o.name != "" {
-		account.Name = o.name
+		if account.Name = o.name; t.missing && o.name != t.account.Name {
+			account.ID = unusableID
+		}
 	} else if holder, err := found(t.service.API().Admin().TenantByName(ctx, account.Name)); err != nil {
 		return to, fmt.Errorf("look up the name %q (--name chooses another): %w", account.Name, err)
 	} else if holder != nil {

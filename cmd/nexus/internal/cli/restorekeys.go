@@ -24,7 +24,7 @@ type importedKey struct {
 
 // isCopy reports whether the tenant that is filled is a second one of its service, and not the one of the image.
 func (t *tenantImport) isCopy(to types.Tenant, o tenantOptions) bool {
-	asItself := to.Name == t.account.Name || o.name == "" && (o.into == "" || to.ID == t.account.ID.String())
+	asItself := to.Name == t.account.Name || o.name == "" && to.ID == t.account.ID.String()
 	return t.own && !t.lost && !(t.missing && asItself)
 }
 
@@ -34,7 +34,15 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOp
 	renew := t.isCopy(to, o) || !t.lost && t.account.UserID != ""
 	keys := []importedKey{}
 	for _, record := range t.image.Registry().KeysOf(t.account.ID) {
-		if record.Narrowing.Parent != "" || record.RevokedAtMs != 0 || !record.Live(time.Now().UnixMilli()) || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
+		if record.Narrowing.Parent != "" || record.ExpiresAtMs != 0 && record.ExpiresAtMs <= time.Now().UnixMilli() {
+			continue
+		}
+		if record.RevokedAtMs != 0 || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
+			if t.missing && !renew { // the cluster has lost the revocation, and an older file has the key as valid
+				if _, err := t.copyKey(ctx, record.Revoked(time.Now().UnixMilli()), to, false); err != nil && !hasCode(err, refusal.AlreadyExists) {
+					return nil, fmt.Errorf("key %s: %w", record.ID, err)
+				}
+			}
 			continue
 		}
 		held, err := found(t.service.API().Admin().Key(ctx, record.ID))

@@ -51,14 +51,14 @@ func (t *tenantImport) checkOrigin(ctx context.Context, o tenantOptions) error {
 	current, removed := id == t.clusterID || t.isOfCell(cells), slices.Contains(cells.RemovedClusters, id)
 	t.own = current || service == cells.Service && named || !named && (id == cells.Service || slices.Contains(cells.FormerClusters, id))
 	inDoubt := false
-	if !current && (t.own || !named) {
+	if t.own || !named {
 		var now types.Tenant
 		err := t.service.Into(ctx, http.MethodGet, "/admin/tenants/"+t.account.ID.String()+"?deleted=true", nil, &now)
 		unknown, same := hasCode(err, refusal.NotFound), err == nil && isSameTenant(now, &t.account)
 		if err != nil && !unknown && !t.own && (o.replace || o.into != "") && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable {
 			return err
 		}
-		sister := t.own && !removed && (err == nil || unknown) && t.isOfSister(cells)
+		sister := t.own && !current && !removed && (err == nil || unknown) && t.isOfSister(cells)
 		t.own = t.own && !sister
 		t.missing = t.own && !removed && !same && (err == nil || unknown)
 		t.own = t.own || same
@@ -102,7 +102,11 @@ func (t *tenantImport) checkName(ctx context.Context, flag, name string) error {
 	case err != nil:
 		return fmt.Errorf("look up %q, which is %s in the backup (%s id:%[2]s needs no lookup): %[4]w", name, then.ID, flag, err)
 	case now != "" && now != then.ID.String():
-		return usage("nothing was changed: %q is tenant %s in the backup, and tenant %s now; use %s id:%[2]s or %[4]s id:%[3]s", name, then.ID, now, flag)
+		advice := "use --into id:%[2]s or --into id:%[3]s"
+		if flag == "--tenant" {
+			advice = "use --tenant id:%[2]s, with --into id:%[3]s to put it into the present one"
+		}
+		return usage("nothing was changed: %[1]q is tenant %[2]s in the backup, and tenant %[3]s now; "+advice, name, then.ID, now)
 	}
 	return nil
 }
