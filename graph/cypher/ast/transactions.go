@@ -11,9 +11,9 @@ type InTransactions struct {
 	OnError OnError
 	// RetryFor is the seconds of ON ERROR RETRY, nil when absent. No batch fails for a cause that a retry could end.
 	RetryFor Expr
-	// Disjoint is true if DISJOINT BY is written, with the expressions DisjointBy. Batches never overlap, so they are only checked.
+	// Disjoint is true if DISJOINT BY is written, and DisjointBy has its expressions, or is nil. Batches never overlap, so they are only checked.
 	Disjoint   bool
-	DisjointBy []Expr
+	DisjointBy *ListLiteral
 	// Status is nil when absent.
 	Status *Variable
 }
@@ -53,7 +53,7 @@ func (p *printer) inTransactions(t *InTransactions) {
 	}
 	if t.DisjointBy != nil {
 		p.write(" DISJOINT BY (")
-		p.list(t.DisjointBy)
+		p.list(t.DisjointBy.Items)
 		p.write(")")
 	}
 	if t.RetryFor != nil {

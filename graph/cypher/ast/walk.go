@@ -155,7 +155,9 @@ func clauseChildren(clause Clause, visit func(Node)) {
 		if c.Transactions != nil {
 			visitExpr(c.Transactions.Workers, visit)
 			visitExpr(c.Transactions.Rows, visit)
-			visitExprs(c.Transactions.DisjointBy, visit)
+			if keys := c.Transactions.DisjointBy; keys != nil {
+				visit(keys)
+			}
 			visitExpr(c.Transactions.RetryFor, visit)
 		}
 	}

@@ -39,7 +39,11 @@ func (b *binder) transactions(t *ast.InTransactions, s *scope) (*Transactions, e
 			return nil, err
 		}
 	}
-	if err := cmp.Or(b.retryFor(t.RetryFor), b.exprs(s, t.DisjointBy...)); err != nil {
+	var keys []ast.Expr
+	if t.DisjointBy != nil {
+		keys = t.DisjointBy.Items
+	}
+	if err := cmp.Or(b.retryFor(t.RetryFor), b.exprs(s, keys...)); err != nil {
 		return nil, err
 	}
 	bound := &Transactions{Rows: t.Rows, OnError: t.OnError, At: t}

@@ -58,8 +58,10 @@ func (p *parser) disjointBy(t *ast.InTransactions) {
 		p.fail(detailComposition, "DISJOINT BY needs IN CONCURRENT TRANSACTIONS", "")
 	}
 	if p.expectKeyword(keywordBy); !p.acceptAny("AUTO", "NONE") {
+		start := p.start()
 		p.expect('(')
-		t.DisjointBy = p.arguments(')')
+		keys := p.arguments(')')
+		t.DisjointBy = &ast.ListLiteral{Span: p.span(start), Items: keys}
 	}
 }
 
