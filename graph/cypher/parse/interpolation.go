@@ -63,21 +63,6 @@ func (l *lexer) countBrace(c byte) {
 	}
 }
 
-// skipInterpolation moves past the interpolated string at the offset. Unless try is set and the string is valid and ends, it moves only
-// past its s, and returns false.
-func (l *lexer) skipInterpolation(try bool) (skipped bool) {
-	inner := lexer{text: l.text[l.offset:]}
-	for try && inner.err == nil && !skipped && inner.skipSpace() {
-		inner.next()
-		inner.tokens, skipped = inner.tokens[:0], inner.err == nil && len(inner.open) == 0
-	}
-	if !skipped {
-		inner.offset = 1
-	}
-	l.add(kindInterpolated, l.offset, l.offset+inner.offset)
-	return skipped
-}
-
 var unescapeBraces = strings.NewReplacer(`\\`, `\\`, `\{`, "{", `\}`, "}")
 
 // interpolated reads an interpolated string.

@@ -9,28 +9,22 @@ type Statements struct {
 	text   strings.Builder // the open statement so far
 	begun  bool            // a statement is open: it has a token
 	within byte            // see Within
+	open   []interpolation // the interpolated strings that have not ended
 }
 
 // Add takes one or more lines, each with its line end but for the last one of the text, and returns the statements that
 // they end, each from its first token up to its semicolon.
 func (s *Statements) Add(lines string) (ended []string) {
 	l := lexer{text: lines}
-	from := 0            // where the open statement starts or continues in lines
-	interpolates := true // until one fails, so that no text is read more than twice
+	from := 0 // where the open statement starts or continues in lines
 	s.skipWithin(&l)
-	for l.skipSpace() {
+	for s.skipText(&l); l.skipSpace(); s.skipText(&l) {
 		start := l.offset
-		if l.atInterpolation() {
-			interpolates = l.skipInterpolation(interpolates)
-		} else {
-			l.next()
-		}
-		last := l.tokens[len(l.tokens)-1]
-		l.tokens = l.tokens[:0]
+		last := s.next(&l)
 		switch {
 		case last.kind != ';' && !s.begun:
 			s.begun, from = true, start
-		case last.kind == ';' && s.begun:
+		case last.kind == ';' && s.begun && len(s.open) == 0:
 			s.text.WriteString(lines[from:start])
 			ended = append(ended, s.text.String())
 			s.text.Reset()
@@ -49,6 +43,38 @@ func (s *Statements) Add(lines string) (ended []string) {
 	return ended
 }
 
+// next reads a token. Of an interpolated string it reads only the beginning, and counts the braces of its expressions.
+func (s *Statements) next(l *lexer) token {
+	if l.atInterpolation() {
+		s.open = append(s.open, interpolation{quote: l.text[l.offset+1]})
+		l.offset += len("s'")
+		return token{kind: kindInterpolated}
+	}
+	l.next()
+	last := l.tokens[len(l.tokens)-1]
+	if l.tokens = l.tokens[:0]; len(s.open) > 0 && last.kind == '{' {
+		s.open[len(s.open)-1].braces++
+	} else if len(s.open) > 0 && last.kind == '}' {
+		s.open[len(s.open)-1].braces--
+	}
+	return last
+}
+
+// skipText moves past the text of an interpolated string, to its next expression or its end, or to the end of the lines.
+func (s *Statements) skipText(l *lexer) {
+	for ; len(s.open) > 0 && s.open[len(s.open)-1].braces == 0 && l.offset < len(l.text); l.offset++ {
+		switch inner := &s.open[len(s.open)-1]; l.text[l.offset] {
+		case inner.quote:
+			s.open = s.open[:len(s.open)-1]
+		case '{':
+			inner.braces++
+		case '\\':
+			l.offset++
+		}
+	}
+	l.offset = min(l.offset, len(l.text))
+}
+
 // Open returns the statement that has not ended: empty if only space and comments followed the last semicolon.
 func (s *Statements) Open() string {
 	if !s.begun && s.within != 0 {
@@ -59,7 +85,12 @@ func (s *Statements) Open() string {
 
 // Within returns what the last line ended inside of: the quote of a string, a backtick, or '*' for a comment; otherwise
 // 0.
-func (s *Statements) Within() byte { return s.within }
+func (s *Statements) Within() byte {
+	if s.within == 0 && len(s.open) > 0 {
+		return s.open[len(s.open)-1].quote
+	}
+	return s.within
+}
 
 // skipBad continues after the invalid token at start. A token that opens with a quote ends at its closing quote,
 // whatever is wrong inside.

@@ -34,6 +34,7 @@ func TestStatements_SplitAtSemicolons(t *testing.T) {
 		{"RETURN ';' AS a, \";\" AS `b;``c`, $`d;` AS d; RETURN 'it\\'s; fine';", "", []string{"RETURN ';' AS a, \";\" AS `b;``c`, $`d;` AS d", "RETURN 'it\\'s; fine'"}},
 		{"RETURN 'a;\n\\';\\\\';RETURN `b;\n``;`;RETURN $`c;\n`;RETURN \"';\n\";", "", []string{"RETURN 'a;\n\\';\\\\'", "RETURN `b;\n``;`", "RETURN $`c;\n`", "RETURN \"';\n\""}},
 		{"RETURN 1 != 2; RETURN 07; RETURN 'a\\qb;c\\\\'; RETURN '\\uzz;'; RETURN “x”; RETURN $; RETURN 3", "RETURN 3", []string{"RETURN 1 != 2", "RETURN 07", `RETURN 'a\qb;c\\'`, `RETURN '\uzz;'`, "RETURN “x”", "RETURN $"}},
+		{"RETURN s'{f('a')},\n;\nRETURN 1;\n{\"it's\"}\\{'; RETURN s'{\n{a: s\"}\"}\n};'; RETURN 2", "RETURN 2", []string{"RETURN s'{f('a')},\n;\nRETURN 1;\n{\"it's\"}\\{'", "RETURN s'{\n{a: s\"}\"}\n};'"}},
 		{"RETURN s'{'a;'};'; RETURN s';\n{1};'; RETURN 2", "RETURN 2", []string{"RETURN s'{'a;'};'", "RETURN s';\n{1};'"}},
 		{"RETURN 1; RETURN 'open;\nstill; ", "RETURN 'open;\nstill; ", []string{"RETURN 1"}},
 		{"RETURN 1; /* open; ", "/*", []string{"RETURN 1"}},
