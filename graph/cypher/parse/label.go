@@ -112,7 +112,7 @@ func (p *parser) acceptLabeled() bool {
 	label, after := p.peekAt(1), p.peekAt(2)
 	switch label.kind {
 	case kindName:
-		if continues(label) && !continues(after) && !slices.Contains([]kind{kindEnd, ';', ',', ')', ']', '}', '|', '&'}, after.kind) {
+		if continues(label) && (!continues(after) || !startsClause(label.keyword)) && !slices.Contains([]kind{kindEnd, ';', ',', ')', ']', '}', '|', '&'}, after.kind) {
 			return false
 		}
 	case kindQuoted, kindParameter, '$', '(', '!', '%':

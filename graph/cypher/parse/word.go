@@ -1,5 +1,7 @@
 package parse
 
+import "strings"
+
 // Any keyword can be a variable. In the place of an operand, a reserved word is one if what follows could follow a variable: `order`
 // is one in `RETURN order.id`, but in `RETURN ORDER BY x` an operand is missing. NOT, CASE and DISTINCT can be followed by an
 // operand, and so by the same tokens. They are then variables only in a query that declares them.
@@ -8,6 +10,9 @@ package parse
 func (p *parser) noteDeclaredWords() {
 	for i := 1; i < len(p.tokens)-1; i++ {
 		before, word, after := p.tokens[i-1], p.tokens[i].keyword, p.tokens[i+1]
+		if p.tokens[i].kind == kindQuoted && strings.EqualFold(p.nameText(p.tokens[i]), "all") {
+			p.declared[keywordAll] = true
+		}
 		if word == notKeyword {
 			continue
 		}
@@ -98,7 +103,7 @@ func (p *parser) distinct() bool {
 	}
 	switch next := p.peekAt(1); next.kind {
 	case kindName, kindQuoted, kindInteger, kindFloat, kindString, kindInterpolated, kindParameter:
-		if !afterOperand[next.keyword] && !startsClause(next.keyword) {
+		if !afterOperand[next.keyword] && !startsClause(next.keyword) || next.keyword == keywordFor && !isIn(p.peekAt(3)) {
 			p.step()
 		}
 	case '(':
