@@ -75,6 +75,7 @@ func TestCypher_ShowAmongOtherClausesNeedsThePermissionsOfAll(t *testing.T) {
 		"SHOW INDEXES YIELD name MATCH (a:A) RETURN name, a.k", "MATCH (a:A) CALL () { SHOW INDEXES YIELD name RETURN name } RETURN name, a.k",
 		"SHOW INDEXES YIELD name RETURN name, COLLECT { MATCH (a:A) RETURN a.k }", "SHOW INDEXES YIELD name CREATE (:Copy {name: name})",
 		"SHOW INDEXES YIELD name CALL db.labels() YIELD label RETURN name, label", "SHOW INDEXES YIELD name RETURN name, gds.util.asNode(0).k",
+		"SHOW INDEXES YIELD name SHOW DATABASES YIELD name AS database RETURN name, database",
 	} {
 		must(t, n, full, text)
 		_, err := ask(n, data, query.Request{Query: text})

@@ -23,10 +23,10 @@ type binder struct {
 	enclosing enclosing
 	// correlated is true directly in EXISTS, COUNT or COLLECT that uses an outer variable, if the dialect cares.
 	correlated bool
-	// shows is true after SHOW, and showsGraph if a listing needs the graph. listsTransactions is the last one that is about
-	// transactions, or nil.
-	shows, showsGraph bool
-	listsTransactions *ast.Show
+	// shows is true after SHOW, showsGraph if a listing needs the graph, and showsServer if one is not about the schema.
+	// listsTransactions is the last one that is about transactions, or nil.
+	shows, showsGraph, showsServer bool
+	listsTransactions              *ast.Show
 	// inAggregate is true in the arguments of an aggregate.
 	inAggregate bool
 	// inProcedure is true in the query of a procedure, which is not the user's text.

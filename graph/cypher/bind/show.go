@@ -15,6 +15,7 @@ func (b *binder) show(c *ast.Show, s *scope) (Clause, *scope, error) {
 		return nil, nil, b.unsupported(c, "SHOW "+c.Listing, "")
 	}
 	b.query.ReadsSchema, b.showsGraph, b.query.Volatile = b.query.ReadsSchema || listing.Schema, b.showsGraph || listing.Graph, true
+	b.showsServer = b.showsServer || !listing.Schema
 	if b.shows = true; strings.HasSuffix(c.Listing, "TRANSACTIONS") {
 		b.listsTransactions = c
 	}
@@ -64,7 +65,7 @@ func (b *binder) checkShows(root ast.Node) error {
 		}
 		return b.query.ReadsSchema
 	})
-	b.query.ReadsSchema = b.query.ReadsSchema && !b.query.ReadsGraph && !b.query.Writes
+	b.query.ReadsSchema = b.query.ReadsSchema && !b.query.ReadsGraph && !b.query.Writes && !b.showsServer
 	b.query.ReadsGraph = b.query.ReadsGraph || b.showsGraph
 	return nil
 }
