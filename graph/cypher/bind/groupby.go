@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -81,12 +82,17 @@ func (b *binder) notAKey(v *ast.Variable) error {
 		"`%s` is combined with an aggregate but is not a grouping key: add it as a column of its own, and to GROUP BY if there is one", v.Name)
 }
 
+// isImported reports whether a symbol is a variable of the enclosing query, also after a WITH has passed it on.
 func (b *binder) isImported(symbol *Symbol) bool {
-	return b.enclosing.scope != nil && b.enclosing.scope.lookup(symbol.Name) == symbol
+	if b.enclosing.scope == nil {
+		return false
+	}
+	outer := b.enclosing.scope.lookup(symbol.Name)
+	return outer != nil && (outer == symbol || symbol.source != nil && symbol.source == cmp.Or(outer.source, outer))
 }
 
 // givesNoRowForNone reports whether a projection without keys gives no row if it gets none. It is then grouped by a constant.
-func (g *grouping) givesNoRowForNone(c *ast.Projection) bool {
+func (g *grouping) givesNoRowForNone() bool {
 	p := g.project
 	switch {
 	case len(p.Aggregates) == 0:
@@ -95,16 +101,24 @@ func (g *grouping) givesNoRowForNone(c *ast.Projection) bool {
 		g.query.Warnings.Add(aggregateWithoutRow)
 		return true
 	}
-	return c.GroupBy == nil && g.query.Dialect.Has(dialect.ImportedKeys) && slices.ContainsFunc(p.After, g.readsImported)
+	return g.query.Dialect.Has(dialect.ImportedKeys) && slices.ContainsFunc(p.After, g.readsImported)
 }
 
-// readsImported reports whether an item reads a variable of the enclosing query outside of its aggregates.
+// readsImported reports whether an item reads a variable of the enclosing query outside of its aggregates. As in Neo4j, the condition of
+// a comprehension over an aggregate does not count.
 func (g *grouping) readsImported(item Item) (found bool) {
-	ast.WalkExpr(item.Expr, func(x ast.Expr) bool {
-		if symbol := g.symbolAt(x); symbol != nil {
+	ignored := map[ast.Node]bool{}
+	ast.Walk(item.Expr, func(n ast.Node) bool {
+		if c, ok := n.(*ast.ListComprehension); ok && c.Where != nil && aggregates(c.List) {
+			ignored[c.Where] = true
+		}
+		if x, ok := n.(ast.Expr); ignored[n] || ok && isAggregate(x) {
+			return false
+		}
+		if symbol := g.symbolAt(n); symbol != nil {
 			found = found || symbol.Slot < g.enclosing.slots
 		}
-		return !found && !isAggregate(x)
+		return !found
 	})
 	return found
 }

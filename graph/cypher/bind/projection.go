@@ -143,7 +143,7 @@ func (b *binder) items(g grouping, c *ast.Projection) error {
 	if err := g.aggregatingItems(c.Items, later, p.Out[first:]); err != nil {
 		return err
 	}
-	if keyless && g.givesNoRowForNone(c) {
+	if keyless && g.givesNoRowForNone() {
 		p.Items = []Item{{Expr: &ast.BooleanLiteral{Value: true}, Out: b.symbol("", kinds(fn.Boolean))}}
 	}
 	return nil

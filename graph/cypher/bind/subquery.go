@@ -1,6 +1,8 @@
 package bind
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
@@ -63,9 +65,13 @@ func (b *binder) subquery(x *ast.Subquery, s *scope) (Type, error) {
 	return listOf(union.Out[0].Type), nil
 }
 
-// usesAny reports whether a query has a name of a scope.
+// usesAny reports whether a query has a name of a scope. A CALL has only those that it imports.
 func usesAny(query ast.Node, s *scope) (found bool) {
 	ast.Walk(query, func(n ast.Node) bool {
+		if c, ok := n.(*ast.CallSubquery); ok && !c.Braced && !c.ImportAll {
+			found = found || importsAny(c, s)
+			return false
+		}
 		v, ok := n.(*ast.Variable)
 		if !ok {
 			v = ast.PatternVariable(n)
@@ -74,4 +80,14 @@ func usesAny(query ast.Node, s *scope) (found bool) {
 		return !found
 	})
 	return found
+}
+
+func importsAny(c *ast.CallSubquery, s *scope) bool {
+	if c.Scoped {
+		return slices.ContainsFunc(c.Imports, func(v *ast.Variable) bool { return usesAny(v, s) })
+	}
+	return slices.ContainsFunc(c.Query.Parts, func(part *ast.SingleQuery) bool {
+		with, imports := part.Clauses[0].(*ast.With)
+		return imports && (usesAny(with, s) || with.Star && usesAny(part, s))
+	})
 }
