@@ -110,8 +110,8 @@ func (r *dateReader) read(e dateElement, exact bool) bool {
 	case 'z', 'V', letterZoneName, 'X', 'x', 'Z', 'O', letterGMT:
 		return r.zoneText(e)
 	case letterOffset:
-		return !strings.ContainsAny(r.left[:min(1, len(r.left))], "+-Z") || r.zoneText(e)
-	case 'Q', 'G', 'W', 'F', 'e', 'c':
+		return !strings.ContainsAny(r.left[:min(1, len(r.left))], "+-Z") || r.zoneText(e) && (e.count < 3 || r.zone == "Z" || strings.Contains(r.zone, ":"))
+	case 'Q', 'G', 'W', 'F', 'e', 'c', letterWeekYear, letterWeek:
 		return false // only for writing
 	}
 	return r.numberOf(e, exact)

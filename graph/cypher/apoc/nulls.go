@@ -28,6 +28,8 @@ var refusedNulls = map[string]refusedNull{
 	"apoc.refactor.rename.type":         {always: []string{"rels"}},
 	"apoc.refactor.rename.typeProperty": {always: []string{"rels"}},
 	"apoc.schema.assert":                {always: []string{"dropExisting"}},
+	"apoc.refactor.cloneNodes":          {inAPOC: []string{"withRelationships"}},
+	"apoc.refactor.cloneSubgraph":       {inAPOC: []string{"config"}},
 	"apoc.nodes.delete":                 {inAPOC: []string{"batchSize"}},
 	"apoc.periodic.iterate":             {inAPOC: []string{"config"}},
 	"apoc.periodic.truncate":            {inAPOC: []string{"config"}},

@@ -203,6 +203,9 @@ var (
 	unwindsBatch   = regexp.MustCompile(`(?i)UNWIND\s+\$_batch\s+AS\s`)
 )
 
+// cypherPrefix matches the version and the options with which a query may begin.
+var cypherPrefix = regexp.MustCompile(`^(?i)\s*CYPHER\s+(\d+\s+)?(\w+\s*=\s*\w+\s+)*`)
+
 const (
 	// actionBytes is the estimated memory for searching one byte of an action.
 	actionBytes = 32
@@ -212,26 +215,32 @@ const (
 
 // prepare returns the query for a batch, or for a row.
 func (i *iteration) prepare(columns []string) string {
+	prefix := cypherPrefix.FindString(i.action)
+	return prefix + i.clausesBefore(columns) + i.action[len(prefix):]
+}
+
+// clausesBefore returns the clauses that give the action its rows.
+func (i *iteration) clausesBefore(columns []string) string {
 	for _, found := range namedParameter.FindAllStringSubmatch(i.action, -1) {
 		if slices.Contains(columns, strings.Trim(found[1], "`")) {
 			if i.single {
-				return i.action
+				return ""
 			}
 			i.single = true
-			return withoutVariables + i.action
+			return withoutVariables
 		}
 	}
 	if !i.unwound || len(columns) == 0 {
-		return i.action
+		return ""
 	}
 	if unwindsBatch.MatchString(i.action) {
-		return withoutVariables + i.action
+		return withoutVariables
 	}
 	names := make([]string, len(columns))
 	for at, column := range columns {
 		names[at] = "_row." + quoted(column) + " AS " + quoted(column)
 	}
-	return "UNWIND $_batch AS _row WITH " + strings.Join(names, ", ") + " " + i.action
+	return "UNWIND $_batch AS _row WITH " + strings.Join(names, ", ") + " "
 }
 
 // commit runs the action for the rows of the batch.
