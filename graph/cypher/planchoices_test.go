@@ -142,11 +142,15 @@ func TestGuard_LeavesTheIndexToItsCondition(t *testing.T) {
 func TestElementID_EqualsAStoredOneOfEitherForm(t *testing.T) {
 	g := write(t, graph.Empty(), nil, "CREATE INDEX FOR (l:Link) ON (l.target)", "CREATE INDEX FOR (d:D) ON (d.id)",
 		"UNWIND range(1, 1000) AS i CREATE (d:D {id: i}) CREATE (:Link {id: i, target: elementId(d)}), (:Link {id: -i, target: '4:nexus:' + id(d)})",
-		"CREATE INDEX FOR (l:Link) ON (l.id)")
+		"CREATE INDEX FOR (l:Link) ON (l.id)",
+		"MATCH (d:D {id: 5}) CREATE (d)-[:R {n: 1, to: elementId(d)}]->(), (d)-[:R {n: 2, to: '4:nexus:' + id(d)}]->(), (d)-[:R {n: 3}]->()")
 	for _, d := range []cypher.Dialect{cypher.Nexus, cypher.Neo4j} {
 		for text, want := range map[string]string{
-			"MATCH (d:D {id: 5}) MATCH (l:Link) WHERE l.target = elementId(d) RETURN l.id ORDER BY l.id":             "-5 5",
-			"MATCH (l:Link) WHERE l.id IN [5, -6] MATCH (d) WHERE elementId(d) = l.target RETURN d.id ORDER BY d.id": "5 6",
+			"MATCH (d:D {id: 5}) MATCH (l:Link) WHERE l.target = elementId(d) RETURN l.id ORDER BY l.id":                                  "-5 5",
+			"MATCH (d:D {id: 5}) MATCH (l:Link {target: elementId(d)}) RETURN l.id ORDER BY l.id":                                         "-5 5",
+			"MATCH (d:D {id: 5}), (:Link {target: elementId(d)}) RETURN count(*)":                                                         "2",
+			"MATCH (d:D {id: 5}) RETURN COUNT { (d)-[{to: elementId(d)}]->() }, size([(d)-[r {to: elementId(d)} WHERE r.n > 1]->() | 1])": "2 | 1",
+			"MATCH (l:Link) WHERE l.id IN [5, -6] MATCH (d) WHERE elementId(d) = l.target RETURN d.id ORDER BY d.id":                      "5 6",
 		} {
 			if rows, hits := profiled(t, g, d, text, nil); rows != want || hits > 100 {
 				t.Errorf("%s: got %q in %d hits, want %q", text, rows, hits, want)

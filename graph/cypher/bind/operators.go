@@ -2,7 +2,6 @@ package bind
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -55,17 +54,6 @@ func (b *binder) binary(x *ast.Binary, s *scope) (Type, error) {
 		return b.arithmetic(x, left, right)
 	}
 	return kinds(fn.Boolean), nil
-}
-
-// noteElementIDs notes the other operand of a comparison with elementId().
-func (b *binder) noteElementIDs(call, other ast.Expr) {
-	if f, ok := call.(*ast.FunctionCall); !ok || !strings.EqualFold(f.FullName(), "elementId") {
-		return
-	}
-	if b.query.ElementIDs == nil {
-		b.query.ElementIDs = map[ast.Expr]bool{}
-	}
-	b.query.ElementIDs[other] = true
 }
 
 func isLiteral(e ast.Expr) bool {

@@ -127,7 +127,8 @@ func (m *matcher) node(n *ast.NodePattern) (*Node, error) {
 		if err != nil {
 			return nil, err
 		}
-		node.Properties = append(node.Properties, tests...)
+		tests, conditions := m.withoutElementIDs(n.Properties, tests, node.Symbol)
+		node.Properties, node.Wheres = append(node.Properties, tests...), append(node.Wheres, conditions...)
 	}
 	if n.Where != nil {
 		node.Wheres = append(node.Wheres, n.Where)
@@ -225,6 +226,15 @@ func (m *matcher) relationship(r *ast.RelationshipPattern, left, right *Node) (*
 		}
 		if out.Properties = tests; out.Variable {
 			m.later = append(m.later, func() error { return m.refuseOwnVariables(r) })
+		} else {
+			var conditions []ast.Expr
+			out.Properties, conditions = m.withoutElementIDs(r.Properties, tests, out.Symbol)
+			for _, condition := range conditions {
+				if out.Where != nil {
+					condition = &ast.Binary{Span: r.Span, Operator: ast.OpAnd, Left: condition, Right: out.Where}
+				}
+				out.Where = condition
+			}
 		}
 	}
 	if r.Where != nil {
