@@ -80,8 +80,8 @@ func (h History) needed(w waiter) (claims []claim) {
 	p := h.programs[w.client]
 	if w.at < len(p.statements) {
 		claims = h.claims(p.statements[w.at])
-		if slices.ContainsFunc(claims, func(c claim) bool { return c.mode == locked }) { // it does not only add, so it waits for its ends at once
-			claims = append(claims, published(claims)...)
+		if slices.ContainsFunc(claims, func(c claim) bool { return c.mode == locked }) { // it does not only add, so it waits now for what its commit needs
+			claims = append(claims, published(slices.Concat(claims, h.held(w)))...)
 		}
 	}
 	if p.ending == autoCommit || p.ending == commit && w.at == len(p.statements) {
