@@ -66,6 +66,9 @@ func (b *clusterBatch) raiseFeatureLevel(c *RaiseFeatureLevel) Result {
 	if !b.atLevel(command.LevelBounds) && c.Level >= command.LevelBounds {
 		b.billing.leaveInheritedSeries()
 	}
+	if !b.atLevel(command.LevelLastingRevocations) && c.Level >= command.LevelLastingRevocations && b.state.cells.Member() {
+		b.cells.stampFirstStatuses()
+	}
 	b.state.cluster.featureLevel = c.Level
 	if wasDefault && b.atLevel(command.LevelBounds) {
 		b.state.cluster.maxDatabaseBytes = b.quotas.defaultDatabaseLimit()

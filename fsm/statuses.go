@@ -51,6 +51,16 @@ func (b *cellBatch) stampStatus(id tenancy.ID, hubStatus tenancy.AccountStatus) 
 	}
 }
 
+// stampFirstStatuses records the statuses that a cell's tenants have when it begins to keep them, since its older backups may have
+// others. Any stamped change of the same epoch is later. The next comparison with the directory publishes them.
+func (b *cellBatch) stampFirstStatuses() {
+	for _, t := range b.state.tenants.Values() {
+		if id := t.account.ID; t.phase().Owns() && t.account.Status != tenancy.StatusDeleted && b.state.cells.LostAt(id) == 0 {
+			b.setStatus(&command.TenantStatus{Tenant: id, Status: t.account.Status, HubStatus: b.hubStatus(t.account), Epoch: t.residenceOrZero().Epoch, RevisionMs: 1})
+		}
+	}
+}
+
 // stampLostStatus records that an operator has set the status of a lost tenant during its import, even to the one that it had.
 func (b *cellBatch) stampLostStatus(account *tenancy.Account) {
 	if b.state.cells.Member() && b.state.cells.LostAt(account.ID) != 0 {
@@ -73,15 +83,14 @@ func (b *cellBatch) stamp(id tenancy.ID, hubStatus tenancy.AccountStatus, leastE
 }
 
 // stampOperatorStatus records an operator's suspension or resumption, unless it only repeats the latest one after a restore. A restored
-// home may serve before it knows all cells, so its record has an epoch above those of the lost history. A single cluster needs the
-// record only then: it may be such a home.
+// home may serve before it knows all cells, so its record has an epoch above those of the lost history.
 func (b *cellBatch) stampOperatorStatus(account *tenancy.Account) {
 	var restored uint64
 	if history := &b.state.cluster.history; b.term > history.Term && b.state.cells.Self <= tenancy.HomeCell { // a fork only repeats changes from the archive
 		restored = history.FirstEpoch
 	}
 	latest := b.status(account.ID)
-	if (latest.Status != account.Status || latest.ByHub()) && b.state.cells.LostAt(account.ID) == 0 && (b.state.cells.Member() || restored != 0) {
+	if (latest.Status != account.Status || latest.ByHub()) && b.state.cells.LostAt(account.ID) == 0 {
 		b.stamp(account.ID, b.hubStatus(account), restored)
 	}
 }
@@ -136,9 +145,9 @@ func (b *cellBatch) suspendUser(id tenancy.ID) {
 	b.hub.storeCursors()
 }
 
-// forgetStatus deletes the status of a deleted tenant. The home keeps it beside the tenant's record, for an import in its place.
+// forgetStatus deletes the status of a deleted tenant. The home and a single cluster keep it, for an import in its place.
 func (b *batchContext) forgetStatus(id tenancy.ID) {
-	if b.atLevel(command.LevelLastingRevocations) && b.state.cells.Self != tenancy.HomeCell {
+	if b.atLevel(command.LevelLastingRevocations) && b.state.cells.Self > tenancy.HomeCell {
 		b.records.System().Delete(store.Directory, tenantKeyed(statusPrefix, id))
 	}
 }

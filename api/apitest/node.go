@@ -62,6 +62,9 @@ func newNode(t testing.TB, c *Cluster) *Node {
 	return n
 }
 
+// PeerAddress returns the address at which the other nodes reach this one.
+func (n *Node) PeerAddress() string { return n.peerAddress }
+
 // Restart starts a stopped node with its own files and waits until it is ready. Nobody may use the node meanwhile.
 func (n *Node) Restart(t testing.TB) {
 	t.Helper()

@@ -29,6 +29,8 @@ type Header struct {
 	Tenant string `json:"tenant_id,omitempty"`
 	// Service is the fsm.Machine.Service of an export, whose records do not tell it. Release 0.22.0 and earlier leave it empty.
 	Service string `json:"service,omitempty"`
+	// Written says that the tenant of an export has been written since its cluster was restored, or that there was no restore.
+	Written bool `json:"written,omitempty"`
 	// Entities is about how many records follow.
 	Entities uint64 `json:"entities"`
 }
@@ -57,7 +59,7 @@ func Write(out io.Writer, machine *fsm.Machine, only tenancy.ID, now func() time
 		Time: now().UTC().Truncate(time.Millisecond), Tenant: only.String(), Entities: dump.Entities,
 	}
 	if !only.IsZero() {
-		header.Service = machine.Service()
+		header.Service, header.Written = machine.Service(), machine.Registry().WrittenAfter(only, machine.History().Term)
 	}
 	return write(out, header, dump.Records)
 }

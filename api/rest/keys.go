@@ -232,7 +232,11 @@ func (h keyHandlers) adopt(c *call) error {
 	if err != nil {
 		return err
 	}
-	made, err := h.keys.Import(c.context, c.principal, keys.Imported{Record: c.body, Returning: returning, Own: own})
+	replaces, err := c.query("replaces")
+	if err != nil {
+		return err
+	}
+	made, err := h.keys.Import(c.context, c.principal, keys.Imported{Record: c.body, Returning: returning, Own: own, Replaces: replaces})
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package cells
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
@@ -23,6 +24,8 @@ type KeyClaim struct {
 	Returning bool
 	// Own refuses the key of any deleted tenant, also if that one had imported it.
 	Own bool
+	// Name is that of the tenant. Under its own name, one that was lost with a removed cell comes back as itself.
+	Name string
 }
 
 // retired reports whether the key is that of a deleted tenant, and must stay so.
@@ -38,7 +41,10 @@ var ErrKeyTaken = refusal.New(refusal.AlreadyExists, "The key is that of another
 func (p *Placer) TakeKey(ctx context.Context, c KeyClaim, add func() error) error {
 	registry := p.Machine.Registry()
 	held, known := registry.Key(c.Key)
-	_, exists := registry.Account(c.Tenant)
+	account, exists := registry.Account(c.Tenant)
+	if exists {
+		c.Name = account.Name
+	}
 	switch {
 	case exists && known && held.Tenant != c.Tenant:
 		return ErrKeyTaken
@@ -115,7 +121,8 @@ func (d *directory) mayHaveKey(c KeyClaim) (bool, error) {
 	if !holder.IsZero() {
 		p, badPlacement := directory.Placement(holder)
 		issuedHere, known, err := directory.KeyOrigin(route)
-		return isRemoved(cells, p.Cell) && (c.Returning || known && !issuedHere && !c.Own), cmp.Or(badPlacement, err)
+		asItself := slices.Contains(p.Routes, tenancy.RouteOfName(c.Name))
+		return isRemoved(cells, p.Cell) && (asItself || c.Returning || known && !issuedHere && !c.Own), cmp.Or(badPlacement, err)
 	}
 	retired, err := c.retired(d.machine)
 	return !retired, err

@@ -183,7 +183,7 @@ func (m *member) reportLoss(ctx context.Context, id tenancy.ID, p placement) err
 	if at.Epoch == 0 || p.At.Cell != 0 {
 		return nil
 	}
-	if found, err := locate.call(ctx, m.links, tenancy.HomeCell, []Name{{Tenant: id}}); err != nil || found[0].Cell != 0 { // one of the home's first tenants
+	if found, err := locate.call(ctx, m.links, tenancy.HomeCell, []Name{{Tenant: id}}); err != nil || len(found) != 1 || found[0].Cell != 0 { // one of the home's first tenants
 		return err
 	}
 	return m.links.publish(ctx, &fsm.PublishTenants{Publications: []fsm.Publication{{Location: at}}, NextTenant: id.Number() + 1})

@@ -1,6 +1,7 @@
 package keys
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -21,12 +22,14 @@ type Imported struct {
 	Returning bool
 	// Own says that it comes from a backup of this service.
 	Own bool
+	// Replaces is the id of the backup's key for which this one is new; "" if it is that key. A revoked key gets no successor.
+	Replaces string
 }
 
 // Import adds a key from a backup, so that its text works here too. If another tenant of the service has the key, or has had it, the
 // tenant gets a new one with the same rights, and the result has its text. A key that any cell has revoked since is returned as revoked.
 func (a *Admin) Import(ctx context.Context, p tenancy.Principal, key Imported) (Issued, error) {
-	made, err := a.adopt.Do(ctx, p, adoption{key.Record, adoptionTerms{Renew: true, Returning: key.Returning, Own: key.Own}})
+	made, err := a.adopt.Do(ctx, p, adoption{key.Record, adoptionTerms{Renew: true, Returning: key.Returning, Own: key.Own, Replaces: key.Replaces}})
 	return made.issued(), err
 }
 
@@ -41,8 +44,12 @@ func (a *Admin) adoptKey(ctx context.Context, _ tenancy.Principal, in adoption) 
 	if err != nil || record.Role != tenancy.RoleTenant {
 		return adopted{}, 0, refusal.New(refusal.BadRequest, "The body is not a valid record of a tenant's API key")
 	}
-	if ended, err := a.config.Placer.EndedSince(ctx, *record); err != nil {
+	backed := *record
+	backed.ID = cmp.Or(in.terms.Replaces, record.ID)
+	if ended, err := a.config.Placer.EndedSince(ctx, backed); err != nil {
 		return adopted{}, 0, err
+	} else if ended && backed.ID != record.ID {
+		return adopted{record: backed.Revoked(a.config.Node.NowMs())}, 0, nil
 	} else if ended {
 		*record = record.Revoked(a.config.Node.NowMs())
 	}
@@ -82,6 +89,7 @@ type adoption struct {
 type adoptionTerms struct {
 	// Renew says that the caller passes on the text of a new key.
 	Renew, Returning, Own bool
+	Replaces              string
 }
 
 // EncodeMsgpack implements msgpack.CustomEncoder.

@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // Source says which state to bring back.
@@ -57,6 +58,7 @@ type Image struct {
 	// ending is set if the backup was chosen by it.
 	ending     *ending
 	service    string // from the header of an export
+	written    bool
 	config     fsm.Config
 	supervisor *supervise.Supervisor
 }
@@ -115,6 +117,14 @@ func (i *Image) Service() (id string, known bool) {
 	return i.service, i.service != ""
 }
 
+// WrittenSinceRestore reports whether a tenant is known to differ from the backup that the image's cluster was restored from, if any.
+func (i *Image) WrittenSinceRestore(id tenancy.ID) bool {
+	if i.Tenant == "" {
+		return i.Registry().WrittenAfter(id, i.History().Term)
+	}
+	return i.written
+}
+
 // Close deletes the image.
 func (i *Image) Close() (err error) {
 	if i.Offline != nil {
@@ -134,7 +144,7 @@ func (i *Image) read(ctx context.Context, source Source) (err error) {
 	i.Offline, err = fsm.Rebuild(i.config, func(put fsm.VisitRecord) error {
 		c := chain{ctx: ctx, source: source, records: backup.Restore{Put: put}}
 		err := c.read()
-		i.Time, i.Tenant, i.service, i.ending = c.newest.Time, c.newest.Tenant, c.newest.Service, c.ending
+		i.Time, i.Tenant, i.service, i.written, i.ending = c.newest.Time, c.newest.Tenant, c.newest.Service, c.newest.Written, c.ending
 		return err
 	})
 	return err

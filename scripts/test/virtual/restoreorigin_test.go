@@ -53,6 +53,7 @@ func TestRestore_OneTenantKeepsAKeyThatWasImportedAgain(t *testing.T) {
 				west, abroad := s.addCell("west"), newService(t, 1)
 				_, key := abroad.tenantIn(abroad.cells[0], "shop", "")
 				here, export := commandLine{s: s, via: home}, commandLine{s: abroad, via: abroad.cells[0]}.save("tenant", "export", "shop")
+				time.Sleep(time.Second) // or the import would have the id and the millisecond of creation of the original
 				trial := here.importKey(export, "--cell", one.trial)
 				<-time.After(2 * time.Second)
 				copies := map[int]string{}

@@ -56,11 +56,7 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 // isOfService reports whether the image is known to be of these cells, in which an id has only ever meant one tenant. The name that
 // an export gives its service does not count: a cluster that was restored beside its original has that name too.
 func (t *tenantImport) isOfService(cells types.CellList) bool {
-	return t.image.Offline.Service() == cells.Service || t.isOfCell(cells)
-}
-
-func (t *tenantImport) isOfCell(cells types.CellList) bool {
-	return slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.ClusterID == t.image.ClusterID() })
+	return t.image.Offline.Service() == cells.Service || isCell(cells, t.image.ClusterID())
 }
 
 // placing returns the client that creates a copy. Unless --cell says otherwise, that of a tenant in a cell with labels, or in a

@@ -99,7 +99,10 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		if err := t.choose(argument); err != nil {
 			return err
 		}
-		if err := t.checkOrigin(ctx, o); err != nil {
+		if t.origin, err = t.findOrigin(ctx, o); err != nil {
+			return err
+		}
+		if err := t.checkNames(ctx, o); err != nil {
 			return err
 		}
 		if lost, err := t.restoreIfLost(ctx, o); lost || err != nil {
@@ -136,8 +139,7 @@ type tenantImport struct {
 	lost        bool   // the tenant is restored under its id and keys
 	aboveLimits bool   // its data exceeds them
 	features    fsm.Features
-	own         bool // the image is known to be of this service
-	missing     bool // it is, but a restore or recovery has left no trace of the tenant
+	origin      origin
 	image       *restore.Image
 	account     tenancy.Account
 }
@@ -182,7 +184,7 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 	}
 	account := t.account
 	if o.name != "" {
-		if account.Name = o.name; t.missing && o.name != t.account.Name {
+		if account.Name = o.name; t.origin == originMissing && o.name != t.account.Name {
 			account.ID = unusableID
 		}
 	} else if holder, err := found(t.service.API().Admin().TenantByName(ctx, account.Name)); err != nil {
@@ -224,6 +226,13 @@ func (t *tenantImport) checkNotBilled(ctx context.Context, o tenantOptions) erro
 
 // fill copies the databases, and then the keys: nobody can write before all is there.
 func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOptions) error {
+	var serve types.Resolution
+	created := o.into == "" && !t.lost
+	if created { // a run that resumes cannot tell this tenant from another one of its name
+		if _, err := t.copyStatus(ctx, to, o); err != nil {
+			return err
+		}
+	}
 	databases, err := sourceOf(t.image.Machine, t.account.ID).migrate(ctx, t.program, t.cluster, to, false)
 	if exceedsLimits(err) && t.mayExceedLimits(to, o) {
 		databases, err = t.fillAboveLimits(ctx, to)
@@ -231,9 +240,10 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 	if err != nil {
 		return err
 	}
-	serve, err := t.copyStatus(ctx, to, o)
-	if err != nil {
-		return err
+	if !created {
+		if serve, err = t.copyStatus(ctx, to, o); err != nil {
+			return err
+		}
 	}
 	keys, err := t.copyKeys(ctx, to, o)
 	if err == nil && t.lost {

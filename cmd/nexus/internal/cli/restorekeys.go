@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
@@ -25,7 +27,7 @@ type importedKey struct {
 // isCopy reports whether the tenant that is filled is a second one of its service, and not the one of the image.
 func (t *tenantImport) isCopy(to types.Tenant, o tenantOptions) bool {
 	asItself := to.Name == t.account.Name || o.name == "" && to.ID == t.account.ID.String()
-	return t.own && !t.lost && !(t.missing && asItself)
+	return t.origin.isOwn() && !t.lost && !(t.origin == originMissing && asItself)
 }
 
 // copyKeys gives the tenant those of its keys that still count. A copy from the service's own backup, and a tenant without the hub
@@ -38,7 +40,7 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOp
 			continue
 		}
 		if record.RevokedAtMs != 0 || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
-			if t.missing && !renew { // the cluster has lost the revocation, and an older file has the key as valid
+			if t.origin == originMissing && !renew { // the cluster has lost the revocation, and an older file has the key as valid
 				if _, err := t.copyKey(ctx, record.Revoked(time.Now().UnixMilli()), to, false); err != nil && !hasCode(err, refusal.AlreadyExists) {
 					return nil, fmt.Errorf("key %s: %w", record.ID, err)
 				}
@@ -71,24 +73,27 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOp
 
 // copyKey adds a key, or a new one in its place. The cluster also gives a new one for the key of another tenant.
 func (t *tenantImport) copyKey(ctx context.Context, record tenancy.KeyRecord, to types.Tenant, renew bool) (key importedKey, err error) {
-	path := "/admin/restore/keys"
-	// Where the image does not name its service, a key that is older than its tenant was imported there, perhaps from here.
-	if _, named := t.image.Service(); !t.own && (named || record.CreatedAtMs < t.account.CreatedAtMs) {
-		path += "?returning=true"
-	} else if t.own && !t.lost {
-		path += "?own=true"
+	terms := url.Values{}
+	_, named := t.image.Service()
+	switch {
+	case t.origin.isOwn():
+		terms.Set("own", strconv.FormatBool(!t.lost))
+	case t.origin == originMoved, t.origin == originStranger && named,
+		record.CreatedAtMs < t.account.CreatedAtMs: // a key that is older than its tenant was imported there, perhaps from here
+		terms.Set("returning", "true")
 	}
 	if record.Tenant, err = tenancy.ParseID(to.ID); err != nil {
 		return key, err
 	}
 	if renew {
+		terms.Set("replaces", record.ID)
 		if key.Text, err = newSecretFor(&record); err != nil {
 			return key, err
 		}
 	}
 	encoded, err := tenancy.EncodeKeyRecord(&record)
 	if err == nil {
-		err = t.cluster.Into(ctx, http.MethodPost, path, client.Raw(encoded), &key)
+		err = t.cluster.Into(ctx, http.MethodPost, "/admin/restore/keys?"+terms.Encode(), client.Raw(encoded), &key)
 	}
 	return key, err
 }

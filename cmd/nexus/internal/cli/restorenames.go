@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
@@ -39,56 +38,15 @@ func (t *tenantImport) choose(name string) error {
 	return nil
 }
 
-// checkOrigin finds out whether the image is of this service, and if so refuses a name that has passed to another tenant. The ids
-// of another service say nothing about this one's tenants.
-func (t *tenantImport) checkOrigin(ctx context.Context, o tenantOptions) error {
-	var cells types.CellList
-	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil && t.askedCell != "" {
-		return err
-	}
-	id := t.image.ClusterID()
-	service, named := t.image.Service()
-	current, removed := id == t.clusterID || t.isOfCell(cells), slices.Contains(cells.RemovedClusters, id)
-	t.own = current || service == cells.Service && named || !named && (id == cells.Service || slices.Contains(cells.FormerClusters, id))
-	inDoubt := false
-	if t.own || !named {
-		var now types.Tenant
-		err := t.service.Into(ctx, http.MethodGet, "/admin/tenants/"+t.account.ID.String()+"?deleted=true", nil, &now)
-		unknown, same := hasCode(err, refusal.NotFound), err == nil && isSameTenant(now, &t.account)
-		if err != nil && !unknown && !t.own && (o.replace || o.into != "") && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable {
-			return err
-		}
-		sister := t.own && !current && !removed && (err == nil || unknown) && t.isOfSister(cells)
-		t.own = t.own && !sister
-		t.missing = t.own && !removed && !same && (err == nil || unknown)
-		t.own = t.own || same
-		inDoubt = sister || removed && err != nil // its cluster may have gone on by itself, and given out the id again
-	}
-	if !t.own && !inDoubt {
+// checkNames refuses a name that has passed to another tenant. The ids of an unrelated service say nothing about this one's tenants.
+func (t *tenantImport) checkNames(ctx context.Context, o tenantOptions) error {
+	if t.origin == originStranger {
 		return nil
 	}
 	if err := t.checkName(ctx, "--tenant", o.tenant); err != nil {
 		return err
 	}
 	return t.checkName(ctx, "--into", o.into)
-}
-
-// isOfSister reports whether the image of another cluster is newer than the restore that made a single cluster. One of the two was
-// then made from the other's backup, and both have gone on, as two services.
-func (t *tenantImport) isOfSister(cells types.CellList) bool {
-	if t.askedCell != "" {
-		return false
-	}
-	if cells.RestoredAt == nil {
-		service, named := t.image.Service()
-		return named && service == cells.Service && cells.Service == t.clusterID
-	}
-	return restore.Format(t.image.Time) > *cells.RestoredAt
-}
-
-// isSameTenant reports whether an account is that of a tenant: an import keeps the id where it can, but never the time of creation.
-func isSameTenant(now types.Tenant, then *tenancy.Account) bool {
-	return now.ID == then.ID.String() && now.CreatedAt != nil && *now.CreatedAt == restore.Format(time.UnixMilli(then.CreatedAtMs))
 }
 
 // checkName refuses a name that means one tenant in the image and another one now.

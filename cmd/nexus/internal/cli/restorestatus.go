@@ -42,7 +42,7 @@ func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenant
 // HiveHub user, or one that the import creates under its name. That one's own suspension or resumption is later. It returns "" if neither is known.
 func (t *tenantImport) inheritedStatus(ctx context.Context, to types.Tenant, o tenantOptions) (tenancy.AccountStatus, error) {
 	sameUser := to.UserID != nil && *to.UserID == t.account.UserID
-	if !t.own || t.lost || isSameTenant(to, &t.account) {
+	if !t.origin.isOwn() || t.lost || isSameTenant(to, &t.account) {
 		return "", nil
 	}
 	if !sameUser && t.isCopy(to, o) {

@@ -1,0 +1,94 @@
+package cli
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/restore"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// origin says how the tenant of an image is related to the service that imports it (docs/specs/cells.md#keys-of-copies).
+type origin int
+
+const (
+	// originStranger is a tenant of an unrelated service.
+	originStranger origin = iota
+	// originRelative is from a cluster that shares a past with this service, and may have given out the tenant's id by itself.
+	originRelative
+	// originMoved was deleted here, and has been written in such a cluster.
+	originMoved
+	// originOwn is a tenant that this service has, or has deleted.
+	originOwn
+	// originMissing is of this service too, but was lost with a restore, a recovery or a cell.
+	originMissing
+)
+
+func (o origin) isOwn() bool { return o == originOwn || o == originMissing }
+
+// findOrigin compares the image's cluster, and its tenant, with those that the service has had.
+func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin, error) {
+	var cells types.CellList
+	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil && t.askedCell != "" {
+		return 0, err
+	}
+	id := t.image.ClusterID()
+	root, named := t.image.Service() // a cell's backup that was restored by itself has the id of the cell
+	if !named {
+		root = id
+	}
+	current := id == t.clusterID || isCell(cells, id)
+	removed := slices.Contains(cells.RemovedClusters, id) || slices.Contains(cells.RemovedClusters, root)
+	ours := current || root == cells.Service || !removed && (isCell(cells, root) || slices.Contains(cells.FormerClusters, root))
+	sister := ours && !current && !removed && t.isOfSister(cells)
+
+	var now types.Tenant
+	err := t.service.Into(ctx, http.MethodGet, "/admin/tenants/"+t.account.ID.String()+"?deleted=true", nil, &now)
+	same, answered := err == nil && isSameTenant(now, &t.account), err == nil || hasCode(err, refusal.NotFound)
+	switch {
+	case same && sister && now.Status == string(tenancy.StatusDeleted) && t.keepsName(o) && t.image.WrittenSinceRestore(t.account.ID):
+		return originMoved, nil
+	case same, ours && !answered:
+		return originOwn, nil
+	case sister:
+		return originRelative, nil
+	case ours:
+		return originMissing, nil
+	case !answered && !named && (o.replace || o.into != "") && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable:
+		return 0, err
+	case removed && err != nil:
+		return originRelative, nil
+	}
+	return originStranger, nil
+}
+
+func (t *tenantImport) keepsName(o tenantOptions) bool {
+	return o.name == "" || o.name == t.account.Name
+}
+
+func isCell(cells types.CellList, clusterID string) bool {
+	return slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.ClusterID == clusterID })
+}
+
+// isOfSister reports whether the image of another cluster is newer than the restore that made a single cluster. One of the two was
+// then made from the other's backup, and both have gone on, as two services.
+func (t *tenantImport) isOfSister(cells types.CellList) bool {
+	if t.askedCell != "" {
+		return false
+	}
+	if cells.RestoredAt == nil {
+		service, named := t.image.Service()
+		return named && service == cells.Service && cells.Service == t.clusterID
+	}
+	return restore.Format(t.image.Time) > *cells.RestoredAt
+}
+
+// isSameTenant reports whether an account is that of a tenant: an import keeps the id where it can, but never the time of creation.
+func isSameTenant(now types.Tenant, then *tenancy.Account) bool {
+	return now.ID == then.ID.String() && now.CreatedAt != nil && *now.CreatedAt == restore.Format(time.UnixMilli(then.CreatedAtMs))
+}

@@ -1,0 +1,151 @@
+package virtual
+
+import (
+	"bytes"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/clitest"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+)
+
+// restoreBeside restores a backup into a new directory, and returns that.
+func restoreBeside(t *testing.T, backup string, flags ...string) string {
+	t.Helper()
+	dir, notes := filepath.Join(t.TempDir(), "beside"), &bytes.Buffer{}
+	if clitest.Run(t.Context(), append([]string{"backup", "restore", backup, "--data", dir}, flags...), strings.NewReader(""), notes, notes) != 0 {
+		t.Fatal(notes)
+	}
+	return dir
+}
+
+func TestRestore_ABackupThatWasRestoredToLookAtIsStillTheServicesOwn(t *testing.T) {
+	for _, source := range []string{"home", "east", "east, removed since"} {
+		t.Run(source, func(t *testing.T) {
+			withCells(t, func(t *testing.T, s *service, home, east *cell) {
+				cli, name := commandLine{s: s, via: home}, source[:4]
+				gone, key := s.tenantIn(home, "gone", name)
+				s.tenantIn(home, "shop", name)
+				look := restoreBeside(t, cli.save("backup", "create", "--cell", name), "--standalone")
+				s.deleteTenant(gone.ID)
+				cli.run(0, "tenant", "set", "shop", "--name", "former")
+				s.tenantIn(home, "shop", "home")
+				if name != source {
+					s.giveUp(east)
+				}
+				cli.run(refusal.ExitUsage, "backup", "restore", look, "--tenant", "shop", "--into", "shop", "--replace")
+				for _, flags := range [][]string{{"--name", "trial"}, nil} {
+					if got := cli.importKey(append(flags, look, "--tenant", "gone")...); got.KeyID == key.KeyID {
+						t.Errorf("with %q the copy has the deleted tenant's key", flags)
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestRestore_ATenantMovesBetweenAClusterAndItsRestoredCopy(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		single := s.cells[0]
+		cli, node := commandLine{s: s, via: single}, single.Nodes[0]
+		switchTo := func(dir string) {
+			single.close(0)
+			node.Stop(t)
+			node.Dir = dir
+			single.restart(t, 0)
+			time.Sleep(5 * time.Second)
+		}
+		moved, key := s.tenantIn(single, "moved", "")
+		untouched, otherKey := s.tenantIn(single, "untouched", "")
+		first := node.Dir
+		second := filepath.Join(restoreBeside(t, cli.save("backup", "create"), "--node", node.Name+"="+node.PeerAddress()), node.Name)
+		time.Sleep(time.Minute)
+		for _, target := range []string{second, first} {
+			single.must(t, key.Key, "CREATE ()")
+			export, other := cli.save("tenant", "export", "moved"), cli.save("tenant", "export", "untouched")
+			if switchTo(target); target == first {
+				s.deleteTenant(untouched.ID)
+				if got := cli.importKey(other); got.KeyID == otherKey.KeyID {
+					t.Error("a tenant that is as the backup had it has got a deleted tenant's key")
+				}
+			}
+			s.deleteTenant(moved.ID)
+			if target == second && cli.importKey(export, "--name", "look").KeyID == key.KeyID {
+				t.Error("a copy has got the key")
+			}
+			if got := cli.importKey(export); got.KeyID != key.KeyID {
+				t.Fatalf("got key %s, want %s", got.KeyID, key.KeyID)
+			}
+		}
+		s.wantNodes(key.Key, 2)
+	})
+}
+
+func TestRestore_ATenantOfALostCellKeepsItsKeysOnce(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		_, key := s.tenantIn(home, "shop", "east")
+		export := cli.save("tenant", "export", "shop")
+		s.giveUp(east)
+		if got := cli.importKey(export, "--name", "look"); got.KeyID == key.KeyID {
+			t.Error("a copy has got the key")
+		}
+		back := cli.importKey(export)
+		s.wantNodes(key.Key, 0)
+		time.Sleep(2 * time.Second)
+		s.deleteTenant(*back.TenantID)
+		time.Sleep(2 * time.Second)
+		if got := cli.importKey(export); got.KeyID == key.KeyID {
+			t.Error("the key has come back after its tenant was deleted")
+		}
+	})
+}
+
+func TestRestore_OfADeletedTenantKeepsWhatWasRevokedAndSuspended(t *testing.T) {
+	for _, cells := range []bool{false, true} {
+		bubble.Test(t, func(t *testing.T) {
+			s := newService(t, 1)
+			home := s.cells[0]
+			if cells {
+				s.addCell("east")
+			}
+			cli := commandLine{s: s, via: home}
+			shop, revoked := s.tenantIn(home, "shop", "")
+			s.operate(home, "POST", "/admin/keys", types.KeyRequest{Name: "other", TenantID: shop.ID}).into(t, new(types.Key))
+			export := cli.save("tenant", "export", "shop")
+			cli.run(0, "key", "revoke", revoked.KeyID)
+			cli.run(0, "tenant", "suspend", "shop")
+			s.deleteTenant(shop.ID)
+			time.Sleep(2 * time.Second)
+			expect(t, "the one new key", home.query(0, cli.importKey(export).Key, "RETURN 1"), refusal.TenantSuspended)
+		})
+	}
+}
+
+func TestRestore_KeepsAStatusFromBeforeLevel23(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1, bornAt(command.LevelLastingRevocations-1))
+		home, east := s.cells[0], s.addCell("east")
+		cli := commandLine{s: s, via: home}
+		_, suspended := s.tenantIn(home, "suspended", "east")
+		_, resumed := s.tenantIn(home, "resumed", "east")
+		cli.run(0, "tenant", "suspend", "resumed")
+		earlier := east.copyOf(t)
+		cli.run(0, "tenant", "suspend", "suspended")
+		cli.run(0, "tenant", "resume", "resumed")
+		for _, c := range []*cell{east, home} {
+			expect(t, "finalizing", s.operate(c, http.MethodPost, "/cluster/upgrade", nil), "")
+		}
+		time.Sleep(5 * time.Second)
+		east.recoverFrom(t, earlier)
+		expect(t, "the suspended tenant", east.query(0, suspended.Key, "RETURN 1"), refusal.TenantSuspended)
+		expect(t, "the resumed tenant", east.query(0, resumed.Key, "RETURN 1"), "")
+	})
+}
