@@ -127,12 +127,24 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 		},
 		"two link the same nodes and then update one each": func(l locking) {
 			const link = "MATCH (a:Counter {id: 1}), (b:Counter {id: 2}) CREATE (a)-[:F]->(b)"
+			l.single("UNWIND range(1, 300) AS i CREATE (:Other {i: i})", "")
 			first, second := l.begin(link, ""), l.begin(link, "")
+			second.mustRun("MATCH (o:Other) SET o.seen = true", "")
 			first.mustRun(raiseFirst, "[1]")
 			waiting := l.waitsIn(second, raiseSecond)
 			first.mustCommit()
 			waiting.returns("[1]")
 			second.mustCommit()
+		},
+		"a statement without time for another run does not wait for the end": func(l locking) {
+			linker, holder := l.begin(attachTag, ""), l.begin(lockTag, "")
+			ctx, cancel := context.WithTimeout(l.Context(), 900*time.Millisecond)
+			defer cancel()
+			if _, err := linker.held.Cypher(ctx, query.Request{Query: "MATCH (c:Counter {id: 1}) CALL apoc.util.sleep(500) SET c.n = 1"}, &answer{}); err != nil {
+				l.Fatal(err)
+			}
+			holder.mustCommit()
+			linker.mustCommit()
 		},
 		"a creation under the locks of both ends": func(l locking) {
 			const ends = "MATCH (t:Tag), (c:Counter {id: 1}) "
@@ -272,7 +284,6 @@ func TestReadCommitted_MergesOfOneRelationshipTakeTurns(t *testing.T) {
 	atReadCommitted(t, tests)
 }
 
-// TestReadCommitted_StatementEndsBesideWriters has a slow statement whose keys other writers keep changing.
 func TestReadCommitted_DiscardedRunsCostNoRunningTime(t *testing.T) {
 	atReadCommitted(t, map[string]func(locking){"ann": func(l locking) {
 		const run = 900 * time.Millisecond
@@ -294,6 +305,7 @@ func TestReadCommitted_DiscardedRunsCostNoRunningTime(t *testing.T) {
 	}})
 }
 
+// TestReadCommitted_StatementEndsBesideWriters has a slow statement whose keys other writers keep changing.
 func TestReadCommitted_StatementEndsBesideWriters(t *testing.T) {
 	const run = 100 * time.Millisecond
 	tests := map[string]func(locking){}

@@ -73,8 +73,12 @@ func (s *readCommittedStatement) mustRepeat(ctx context.Context, a *attempt) (bo
 			return false, err
 		}
 	}
+	hurried := lacksTime(ctx, 2*time.Since(a.began))
+	if hurried {
+		t.locks.Hurry()
+	}
 	s.blocked = !t.locks.Try()
-	if s.blocked || s.repeated || lacksTime(ctx, 2*time.Since(a.began)) {
+	if s.blocked || s.repeated || hurried {
 		return s.blocked, nil
 	}
 	newest, _, err := s.applied.newest(ctx)

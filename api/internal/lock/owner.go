@@ -29,6 +29,8 @@ type Owner struct {
 	compacted int
 	// replaces means that the next Try gives up the locks of the statement's earlier attempts.
 	replaces bool
+	hurried  bool
+	probes   []Key // of the ends that earlier statements have changed
 	waits    waits
 	few      [2][2]Key // the first room of wanted and held
 
@@ -80,7 +82,7 @@ func (o *Owner) Strict() *Owner {
 func (o *Owner) IsStrict() bool { return o.strict }
 
 // Begin begins an attempt of a statement.
-func (o *Owner) Begin() { o.wanted, o.compacted, o.replaces = o.wanted[:0], 0, true }
+func (o *Owner) Begin() { o.wanted, o.compacted, o.replaces, o.hurried = o.wanted[:0], 0, true, false }
 
 // BeginOn is Begin, and makes a draft report its keys to the owner.
 func (o *Owner) BeginOn(draft *graph.Draft) {
@@ -203,6 +205,8 @@ func (o *Owner) endStatement(keep bool) {
 	waiting := t.admitOthers(o, nil)
 	if !keep {
 		waiting = t.drop(o, o.kept, waiting)
+	} else if o.strict && o.transaction {
+		o.keepProbes()
 	}
 	t.wake(waiting)
 	o.kept, o.ticket, o.sharing = len(o.held), 0, !o.transaction

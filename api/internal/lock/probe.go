@@ -10,9 +10,9 @@ import "slices"
 // probeBit turns the key of a node into a probe. No id is that high.
 const probeBit = Key(1) << 60
 
-// probedLocks bounds the earlier locks of a transaction among which a statement looks for ends, so that a long transaction does not take
-// quadratic time. An end that is left out can only cause a deadlock at the commit.
-const probedLocks = 256
+// probedEnds bounds the ends of earlier statements that a statement probes, so that a long transaction does not take quadratic time. An
+// end that is left out can only cause a deadlock at the commit.
+const probedEnds = 256
 
 func isProbe(key Key) bool { return key&^(probeBit-1) == probeBit }
 
@@ -30,14 +30,27 @@ func (t *Table) addProbes(o *Owner) {
 		_, _, isEntity := key.Entity()
 		return (key.Paired() && key != key.Subject() || !key.Paired() && isEntity) && !t.holds(o, key)
 	}
-	if !o.strict || o.sharing || !slices.ContainsFunc(o.wanted, excludesOthers) {
+	if !o.strict || o.sharing || o.hurried || !slices.ContainsFunc(o.wanted, excludesOthers) {
 		return
 	}
-	for _, keys := range [...][]Key{o.wanted, o.held[max(0, o.kept-probedLocks):o.kept]} {
-		for _, key := range keys {
-			if node, isEnd := key.End(); isEnd {
-				o.wanted = append(o.wanted, node|probeBit)
-			}
+	o.wanted = append(appendProbes(o.wanted, o.wanted), o.probes...)
+}
+
+func appendProbes(probes, keys []Key) []Key {
+	for _, key := range keys {
+		if node, isEnd := key.End(); isEnd {
+			probes = append(probes, node|probeBit)
 		}
 	}
+	return probes
 }
+
+// keepProbes remembers the ends of a statement that has succeeded. It needs the table's mu.
+func (o *Owner) keepProbes() {
+	if o.probes = appendProbes(o.probes, o.held[min(o.kept, len(o.held)):]); len(o.probes) > probedEnds {
+		o.probes = slices.Clone(o.probes[len(o.probes)-probedEnds:])
+	}
+}
+
+// Hurry leaves the probes out of this attempt, which has no time for another one: a deadlock is less certain than that failure.
+func (o *Owner) Hurry() { o.hurried = true }
