@@ -154,7 +154,7 @@ func (b *binder) merge(c *ast.Merge, s *scope) (Clause, error) {
 	if err := k.path(c.Path); err != nil {
 		return nil, err
 	}
-	m := &Merge{Create: k.create, Live: s.all(), At: c, Pattern: b.mergePattern(c.Path, k.create)}
+	m := &Merge{Create: k.create, Live: s.all(), At: c, Pattern: b.mergePattern(c.Path, k.create, s)}
 	laterParts := map[ast.SetItem]bool{}
 	for _, item := range c.LaterParts {
 		laterParts[item] = true
@@ -168,7 +168,7 @@ func (b *binder) merge(c *ast.Merge, s *scope) (Clause, error) {
 }
 
 // mergePattern returns the pattern that MERGE looks for, with the symbols of what it would create.
-func (b *binder) mergePattern(path *ast.PathPattern, create *Create) *Pattern {
+func (b *binder) mergePattern(path *ast.PathPattern, create *Create, s *scope) *Pattern {
 	p := &Pattern{}
 	made := 0
 	find := func(n *ast.NodePattern) *Node {
@@ -193,7 +193,10 @@ func (b *binder) mergePattern(path *ast.PathPattern, create *Create) *Pattern {
 		if n.Labels != nil {
 			node.Labels = append(node.Labels, n.Labels)
 		}
-		node.Properties = tests(n.Properties)
+		var condition ast.Expr
+		if node.Properties, condition = b.query.withoutElementIDs(tests(n.Properties), symbol, s); condition != nil {
+			node.Wheres = []ast.Expr{condition}
+		}
 		p.Nodes = append(p.Nodes, node)
 		return node
 	}
@@ -205,8 +208,9 @@ func (b *binder) mergePattern(path *ast.PathPattern, create *Create) *Pattern {
 	for i, r := range path.Relationships {
 		relationship := &Relationship{
 			Symbol: create.Relationships[i].Out, Left: nodes[i], Right: nodes[i+1], Direction: r.Direction, Types: r.Types,
-			Min: 1, Max: 1, Properties: tests(r.Properties),
+			Min: 1, Max: 1,
 		}
+		relationship.Properties, relationship.Where = b.query.withoutElementIDs(tests(r.Properties), relationship.Symbol, s)
 		p.Relationships = append(p.Relationships, relationship)
 		use.Relationships = append(use.Relationships, relationship)
 	}

@@ -76,6 +76,7 @@ func resultOf(f *fn.Function) Type {
 	case "labels", "keys", "split":
 		element = kinds(fn.Text)
 	default:
+		t.ElementID = f.Name == "elementId"
 		return t
 	}
 	t.Element = &element

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // The names of variables that NEXT adds. No query without backticks can mention them.
@@ -50,19 +51,32 @@ func (b *binder) next(part *Part, before []ast.Clause, c *ast.Next, s *scope) (C
 	return nil, b.scopeOf(nil), nil
 }
 
+// isIncoming reports whether a name is a column that a conditional query has imported after NEXT.
+func (s *scope) isIncoming(name string) bool {
+	for ; s != nil; s = s.parent {
+		if slices.ContainsFunc(s.symbols, func(symbol *Symbol) bool { return symbol.Name == name }) {
+			return s.incoming
+		}
+	}
+	return false
+}
+
 // scopeOf returns the scope after NEXT: its columns, and what a subquery has imported.
 func (b *binder) scopeOf(columns []*Symbol) *scope {
 	return &scope{symbols: slices.Clip(columns), parent: b.enclosing.scope, imported: b.enclosing.scope}
 }
 
 // segment binds a union or a conditional query beside NEXT. Each part of a union gets all incoming rows at once, so that it can
-// aggregate or sort them. A conditional query runs for each row.
+// aggregate or sort them. A conditional query runs for each row, and in Cypher 25 imports its columns as CALL (*) does.
 func (b *binder) segment(part *Part, c *ast.CallSubquery, s *scope, first bool, at place) (Clause, *scope, error) {
 	if at != placeExpression {
 		at = placeScoped
 	}
 	query, inner := *c.Query, s
-	if incoming := s.symbols; !first && len(incoming) > 0 {
+	if incoming := s.symbols; !first && len(incoming) > 0 && query.When != nil && b.query.Dialect.Has(dialect.ImportedKeys) {
+		inner = b.scopeOf(incoming)
+		inner.incoming = true
+	} else if !first && len(incoming) > 0 {
 		var prefix func() []ast.Clause
 		var err error
 		if query.When != nil {

@@ -36,8 +36,8 @@ func (b *binder) binary(x *ast.Binary, s *scope) (Type, error) {
 		return AnyType, err
 	}
 	if x.Operator == ast.OpIn || x.Operator == ast.OpEqual || x.Operator == ast.OpNotEqual {
-		b.noteElementIDs(x.Left, x.Right)
-		b.noteElementIDs(x.Right, x.Left)
+		b.noteElementIDs(x.Operator, x.Left, left, x.Right)
+		b.noteElementIDs(x.Operator, x.Right, right, x.Left)
 	}
 	switch x.Operator {
 	case ast.OpIn:

@@ -127,8 +127,10 @@ func (m *matcher) node(n *ast.NodePattern) (*Node, error) {
 		if err != nil {
 			return nil, err
 		}
-		tests, conditions := m.withoutElementIDs(n.Properties, tests, node.Symbol)
-		node.Properties, node.Wheres = append(node.Properties, tests...), append(node.Wheres, conditions...)
+		tests, condition := m.query.withoutElementIDs(tests, node.Symbol, m.scope)
+		if node.Properties = append(node.Properties, tests...); condition != nil {
+			node.Wheres = append(node.Wheres, condition)
+		}
 	}
 	if n.Where != nil {
 		node.Wheres = append(node.Wheres, n.Where)
@@ -227,14 +229,9 @@ func (m *matcher) relationship(r *ast.RelationshipPattern, left, right *Node) (*
 		if out.Properties = tests; out.Variable {
 			m.later = append(m.later, func() error { return m.refuseOwnVariables(r) })
 		} else {
-			var conditions []ast.Expr
-			out.Properties, conditions = m.withoutElementIDs(r.Properties, tests, out.Symbol)
-			for _, condition := range conditions {
-				if out.Where != nil {
-					condition = &ast.Binary{Span: r.Span, Operator: ast.OpAnd, Left: condition, Right: out.Where}
-				}
-				out.Where = condition
-			}
+			var condition ast.Expr
+			out.Properties, condition = m.query.withoutElementIDs(tests, out.Symbol, m.scope)
+			out.Where = both(condition, out.Where)
 		}
 	}
 	if r.Where != nil {

@@ -180,8 +180,10 @@ func (b *binder) star(p *Project, c *ast.Projection, s *scope, returns bool, at 
 	if !b.shows || !b.query.Dialect.Has(dialect.ShowOrder) {
 		symbols = sortedByName(symbols)
 	}
+	bare := len(c.Items) == 0 && len(s.symbols) == 0 // WHEN … THEN RETURN *, which would have no column without the incoming ones
 	for _, symbol := range symbols {
-		if symbol.Name == "" || replaced[symbol.Name] || returns && s.imported.lookup(symbol.Name) != nil || b.ungrouped(symbol) {
+		imported := returns && s.imported.lookup(symbol.Name) != nil && !(bare && s.isIncoming(symbol.Name))
+		if symbol.Name == "" || replaced[symbol.Name] || imported || b.ungrouped(symbol) {
 			continue
 		}
 		out := b.symbol(symbol.Name, symbol.Type)

@@ -80,8 +80,11 @@ type Query struct {
 	// Repeated holds the parts of ORDER BY and WHERE that repeat an item with a redefined name. If the new value of that name has
 	// the wrong type for such a part, it means the column of the item.
 	Repeated map[ast.Expr]*Symbol
-	// ElementIDs holds the expressions that are compared with elementId(), and may have ids in the other dialect's form.
-	ElementIDs map[ast.Expr]bool
+	// ElementIDs holds the expressions that are compared with results of elementId(), and may have ids in the other dialect's form.
+	// Where the comparison implies that such an expression is in a list, that is its value.
+	ElementIDs map[ast.Expr]ast.Expr
+	// BothForms holds the expressions whose element ids are replaced by a list of both their forms.
+	BothForms map[ast.Expr]bool
 	// Patterns and Subqueries hold the bound form of patterns and subqueries in expressions.
 	Patterns   map[ast.Expr]*PatternUse
 	Subqueries map[*ast.Subquery]*Union

@@ -16,6 +16,8 @@ type scope struct {
 	until int
 	// imported is the scope that a subquery with a list of names reads; its RETURN * leaves those names out.
 	imported *scope
+	// incoming says that the symbols are the columns before NEXT, whose names a conditional query may declare again.
+	incoming bool
 
 	// places maps a name to its newest symbol among the first indexed ones. It is built when there are more than
 	// fewNames.

@@ -8,6 +8,8 @@ type Type struct {
 	Kinds fn.Types
 	// Element is the type of a list's elements, nil if unknown.
 	Element *Type
+	// ElementID says that the value is a result of elementId().
+	ElementID bool
 }
 
 // AnyType is the type of a value about which nothing is known.
@@ -34,6 +36,7 @@ func (t Type) element() Type {
 // join returns what is known about a value that has one of two types.
 func join(a, b Type) Type {
 	joined := Type{Kinds: a.Kinds | b.Kinds}
+	joined.ElementID = joined.Kinds != 0 && (a.ElementID || a.Kinds == 0) && (b.ElementID || b.Kinds == 0)
 	switch {
 	case joined.Kinds != fn.List:
 	case a.Kinds == 0:

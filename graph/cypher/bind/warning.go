@@ -47,7 +47,7 @@ func (b *binder) checkUnion(x *ast.TypeTest) error {
 func (b *binder) checkShadows(p *Project, at ast.Node, outer *scope) error {
 	for _, item := range p.all() {
 		name := item.Out.Name
-		if v, ok := item.Expr.(*ast.Variable); ok && v.Name == name || name == "" || outer.lookup(name) == nil {
+		if v, ok := item.Expr.(*ast.Variable); ok && v.Name == name || name == "" || outer.lookup(name) == nil || outer.isIncoming(name) {
 			continue
 		}
 		if b.query.Dialect.Has(dialect.Shadowing) && !b.inProcedure {

@@ -113,13 +113,13 @@ func entityID(v value.Value, element bool, of value.Kind) (uint64, bool) {
 	return 0, false
 }
 
-// inOwnForm converts an element id, or those in a list, to the form that elementId() has in the dialect.
-func inOwnForm(e eval) eval {
+// converted changes the form of the element ids that an expression gives.
+func converted(e eval, convert func(*fn.Context, value.Value) (value.Value, error)) eval {
 	return func(r *run) (value.Value, error) {
 		v, err := e(r)
 		if err != nil {
 			return v, err
 		}
-		return r.fn.OwnElementIDs(v)
+		return convert(&r.fn, v)
 	}
 }

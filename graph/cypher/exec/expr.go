@@ -58,8 +58,10 @@ func (c *compiler) expr(e ast.Expr) eval {
 	if item := c.query.Repeated[e]; item != nil {
 		compiled = orItem(compiled, item.Slot)
 	}
-	if c.query.ElementIDs[e] {
-		compiled = inOwnForm(compiled)
+	if _, compared := c.query.ElementIDs[e]; compared {
+		compiled = converted(compiled, (*fn.Context).OwnElementIDs)
+	} else if c.query.BothForms[e] {
+		compiled = converted(compiled, (*fn.Context).BothElementIDs)
 	}
 	if !c.nests(e) {
 		return compiled

@@ -54,8 +54,8 @@ type Context struct {
 	Yielded  []int
 	finders  regexCache[regex.Finder]
 	patterns regexCache[regex.Pattern]
-	// lastIDs are the last argument and result of OwnElementIDs for a list.
-	lastIDs [2]value.Value
+	// lastIDs are the last argument and result of OwnElementIDs for a list, and lastForms those of BothElementIDs.
+	lastIDs, lastForms [2]value.Value
 	// vectors and short are scratch for the coordinates of two vectors.
 	vectors [2][]float64
 	short   [2][]float32

@@ -16,7 +16,7 @@ import (
 )
 
 // textual holds the types that toString accepts.
-const textual = Boolean | Number | Text | Temporal | Duration | Point
+const textual = Boolean | Number | Text | Temporal | Duration | Point | Vector
 
 // conversion is one target type, with the functions to<Name>, to<Name>OrNull and to<Name>List.
 type conversion struct {
@@ -250,6 +250,8 @@ func toText(d dialect.Dialect, v value.Value) (value.Value, error) {
 		return value.String(value.FormatFloat(v.Float())), nil
 	case value.KindPoint:
 		return value.String(v.Point().Cypher()), nil
+	case value.KindVector:
+		return value.String(vectorText(v.Vector())), nil
 	}
 	if d.Has(dialect.Fractions) {
 		return value.String(ShortTemporal(v)), nil

@@ -70,6 +70,30 @@ func (c *Context) OwnElementIDs(v value.Value) (value.Value, error) {
 	return c.lastIDs[1], nil
 }
 
+// BothElementIDs returns a list of both forms of an element id, or of those in a list. A null stays.
+func (c *Context) BothElementIDs(v value.Value) (value.Value, error) {
+	if v.IsNull() {
+		return v, nil
+	} else if v == c.lastForms[0] { // each row often has the same list
+		return c.lastForms[1], nil
+	}
+	ids := []value.Value{v}
+	if v.Kind() == value.KindList {
+		ids = v.List()
+	}
+	forms, err := c.ListOf(2*len(ids), func(i int) (value.Value, error) {
+		if ids[i/2].IsNull() {
+			return value.Null, nil
+		}
+		kind, id := ParseElementID(ids[i/2].Str())
+		return value.String(elementPrefixes[i%2][btoi(kind == value.KindRelationship)] + strconv.FormatUint(id, 10)), nil
+	})
+	if err == nil {
+		c.lastForms = [2]value.Value{v, forms}
+	}
+	return forms, err
+}
+
 // Labels returns the labels of a node in the order of a dialect.
 func Labels(g *graph.Graph, d dialect.Dialect, id value.NodeID) []string {
 	if !d.Has(dialect.LabelOrder) {

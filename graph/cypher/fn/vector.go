@@ -2,6 +2,7 @@ package fn
 
 import (
 	"errors"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -80,4 +81,21 @@ func (c *Context) numbersOf(v value.Value, count int) ([]value.Value, error) {
 
 func wrongDimension(dimension, found int) error {
 	return fault(ArgumentError, InvalidArgumentValue, "vector() needs as many numbers as its dimension, %d, but found %d", dimension, found)
+}
+
+// vectorText returns the call of vector() that makes a vector.
+func vectorText(v *value.Vector) string {
+	numbers := make([]string, v.Len())
+	for i := range numbers {
+		switch n := v.Number(i); {
+		case n.Kind() == value.KindInt:
+			numbers[i] = strconv.FormatInt(n.Int(), 10)
+		case v.Type() == value.Float32:
+			short, _ := strconv.ParseFloat(strconv.FormatFloat(n.Float(), 'g', -1, 32), 64) // it has just been formatted
+			numbers[i] = value.FormatFloat(short)
+		default:
+			numbers[i] = value.FormatFloat(n.Float())
+		}
+	}
+	return fmt.Sprintf("vector([%s], %d, %s)", strings.Join(numbers, ", "), v.Len(), v.Type())
 }

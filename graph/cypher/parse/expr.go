@@ -191,7 +191,6 @@ func (p *parser) infixPredicate(start int, left ast.Expr) ast.Expr {
 // afterIs reads what follows IS: [NOT] NULL, [NOT] :: and a type, [NOT] [form] NORMALIZED, or [NOT] [LABELED] and labels.
 func (p *parser) afterIs(start int, operand ast.Expr) ast.Expr {
 	negated := p.acceptKeyword(keywordNot)
-	_, variable := operand.(*ast.Variable)
 	switch {
 	case p.atDoubleColon():
 		p.at += 2
@@ -201,7 +200,7 @@ func (p *parser) afterIs(start int, operand ast.Expr) ast.Expr {
 	case p.acceptKeyword(keywordNull):
 	case p.isText("NORMALIZED") || slices.ContainsFunc(normalForms, p.isText):
 		return p.normalized(start, operand, negated)
-	case p.acceptLabeled(), variable && !reserved[p.peek().keyword] && !p.is(kindEnd):
+	case p.acceptLabeled(), p.labelFollowsIs(operand):
 		labels := p.labelExpr("NULL, NOT NULL, :: and a type, or a label")
 		test := &ast.LabelTest{Span: p.span(start), Target: operand, Labels: labels}
 		if negated {

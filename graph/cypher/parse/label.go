@@ -104,6 +104,17 @@ func (p *parser) dynamicLabel() *ast.LabelDynamic {
 	return label
 }
 
+// labelFollowsIs reports whether labels follow the IS after an operand. After a property, a word such as NUL or TRUE is more likely a
+// mistake, which only Cypher 25 takes for a label; so is a reserved word, unless the expression ends after it.
+func (p *parser) labelFollowsIs(operand ast.Expr) bool {
+	if _, variable := operand.(*ast.Variable); p.is(kindEnd) || !variable && !p.dialect.Is25() {
+		return false
+	}
+	word, after := p.peek().keyword, p.peekAt(1)
+	ends := afterOperand[after.keyword] || slices.Contains([]kind{kindEnd, ';', ',', ')', ']', '}', '|', '&'}, after.kind)
+	return !reserved[word] || ends && word != keywordTrue && word != keywordFalse
+}
+
 // acceptLabeled reads LABELED if labels follow. Otherwise it is a label itself, as in `n IS LABELED AND n.x > 1`.
 func (p *parser) acceptLabeled() bool {
 	continues := func(t token) bool {

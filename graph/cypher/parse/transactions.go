@@ -72,7 +72,7 @@ func (p *parser) retry(t *ast.InTransactions) ast.OnError {
 	}
 	next := p.peek().kind
 	isClause := p.isKeyword(keywordFor) && isIn(p.peekAt(2))
-	if !isClause && p.acceptKeyword(keywordFor) || next == kindInteger || next == kindFloat || next == kindParameter || next == '-' || next == '(' {
+	if !isClause && p.acceptKeyword(keywordFor) || next == kindInteger || next == kindFloat || next == kindParameter || next == '-' || next == '(' || next == kindName && p.peekAt(1).kind == '(' && !startsClause(p.peek().keyword) {
 		if t.RetryFor = p.expr(); !p.acceptAny("SEC", "SECOND", "SECONDS") {
 			p.unexpected("SECONDS")
 		}

@@ -42,7 +42,7 @@ func (p *parser) wordIsVariable() bool {
 	case t.keyword == keywordCase && p.declared[keywordCase]:
 		return (afterOperand[next.keyword] || next.keyword == keywordWhen) && !p.caseFollows()
 	case prefix:
-		isOperand := p.declared[next.keyword] && !p.declared[t.keyword] || p.peekAt(2).kind == '.'
+		isOperand := p.declared[next.keyword] && !p.declared[t.keyword] || p.peekAt(2).kind == '.' || next.keyword == keywordFor && !isIn(p.peekAt(3))
 		return afterOperand[next.keyword] && !isOperand || next.keyword == keywordWhen && t.keyword != keywordCase && !isOperand
 	}
 	return afterOperand[next.keyword] || next.keyword == keywordWhen || p.declared[t.keyword] && next.kind == kindName

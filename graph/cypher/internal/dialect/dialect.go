@@ -141,7 +141,7 @@ var Table = []Row{
 	},
 	{
 		ImportedKeys, "CYPHER 25 CREATE (a) CALL (a) { MATCH (a)-->() WITH *, count(*) AS n RETURN n } RETURN n",
-		"`*` makes an imported variable a grouping key, and its use beside an aggregate does not", "with `CYPHER 25`, it is the other way round",
+		"`*` makes an imported variable a grouping key, and its use beside an aggregate does not", "with `CYPHER 25`, it is the other way round, and `WHEN` imports the columns before `NEXT`",
 	},
 	{
 		Listings, "CYPHER 25 SHOW CONSTRAINTS",
