@@ -64,7 +64,7 @@ func restoreWithFlags(s step) {
 	if writes.tenant != nil {
 		r.earlier = s.restoresOf(writes.tenant)
 	}
-	arguments := slices.Concat(restoreCommands[verb], b.source, r.flags.arguments())
+	arguments := slices.Concat(restoreCommands[verb], r.chooseSource(), r.flags.arguments())
 	r.result = s.at(at.hosts...).observed(writes.beforeRequest).try(arguments...)
 	writes.stop()
 
@@ -83,6 +83,16 @@ func restoreWithFlags(s step) {
 		setStatus(s.world, r.temporary, model.Deleted)
 	}
 	checkOwners(s.world)
+}
+
+// chooseSource returns the backup, or a directory into which it was restored to look at it.
+func (r *tenantRestore) chooseSource() []string {
+	if r.backup.kind != "full" || r.flags.has("cluster-id") || choose(r.step, "source", "backup", "directory") == "backup" {
+		return r.backup.source
+	}
+	dir := r.path(r.unique("look"))
+	r.offline("", r.backup.restoreCommand("--data", dir, "--standalone")...)
+	return []string{dir}
 }
 
 // chooseInto chooses the target: an empty tenant, one with low limits, or any tenant whose data the model can tell afterwards.
