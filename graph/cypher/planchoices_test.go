@@ -142,20 +142,23 @@ func TestGuard_LeavesTheIndexToItsCondition(t *testing.T) {
 func TestElementID_EqualsAStoredOneOfEitherForm(t *testing.T) {
 	g := write(t, graph.Empty(), nil, "CREATE INDEX FOR (l:Link) ON (l.target)", "CREATE INDEX FOR (d:D) ON (d.id)",
 		"UNWIND range(1, 1000) AS i CREATE (d:D {id: i}) CREATE (:Link {id: i, target: elementId(d)}), (:Link {id: -i, target: '4:nexus:' + id(d)})",
-		"CREATE INDEX FOR (l:Link) ON (l.id)",
+		"CREATE INDEX FOR (l:Link) ON (l.id)", "CREATE INDEX FOR (u:U) ON (u.a, u.b, u.c)",
+		"MATCH (h:D {id: 1}), (d:D) CREATE (:U {a: elementId(h), b: '4:nexus:' + id(d), c: 1})",
 		"MATCH (d:D {id: 5}) CREATE (d)-[:R {n: 1, to: elementId(d)}]->(), (d)-[:R {n: 2, to: '4:nexus:' + id(d)}]->(), (d)-[:R {n: 3}]->()")
 	for _, d := range []cypher.Dialect{cypher.Nexus, cypher.Neo4j} {
 		for text, want := range map[string]string{
-			"MATCH (d:D {id: 5}) MATCH (l:Link) WHERE l.target = elementId(d) RETURN l.id ORDER BY l.id":                                                                  "-5 5",
-			"MATCH (d:D {id: 5}) MATCH (l:Link {target: elementId(d)}) RETURN l.id ORDER BY l.id":                                                                         "-5 5",
-			"MATCH (d:D {id: 5}) WITH elementId(d) AS id MATCH (l:Link {target: id}) RETURN count(*)":                                                                     "2",
-			"MATCH (d:D {id: 5}) WITH elementId(d) AS id MATCH (l:Link) WHERE id = l.target RETURN count(*)":                                                              "2",
-			"MATCH (d:D) WHERE d.id IN [5, 6] WITH collect(elementId(d)) AS ids MATCH (l:Link) WHERE l.target IN ids RETURN count(*)":                                     "4",
-			"MATCH (d:D {id: 5}) WITH [x IN [d] | elementId(x)] AS ids MATCH (l:Link {id: -5}) RETURN NOT l.target IN ids, any(i IN ids WHERE i = l.target)":              "false | true",
-			"MATCH (d:D {id: 5}), (l:Link) WHERE l.id IN [5, -5] RETURN sum(CASE l.target WHEN elementId(d) THEN 1 END), sum(CASE elementId(d) WHEN l.target THEN 1 END)": "2 | 2",
-			"MATCH (d:D {id: 5}), (:Link {target: elementId(d)}) RETURN count(*)":                                                                                         "2",
-			"MATCH (d:D {id: 5}) RETURN COUNT { (d)-[{to: elementId(d)}]->() }, size([(d)-[r {to: elementId(d)} WHERE r.n > 1]->() | 1])":                                 "2 | 1",
-			"MATCH (l:Link) WHERE l.id IN [5, -6] MATCH (d) WHERE elementId(d) = l.target RETURN d.id ORDER BY d.id":                                                      "5 6",
+			"MATCH (d:D {id: 5}) MATCH (l:Link) WHERE l.target = elementId(d) RETURN l.id ORDER BY l.id":                                                                      "-5 5",
+			"MATCH (d:D {id: 5}) MATCH (l:Link {target: elementId(d)}) RETURN l.id ORDER BY l.id":                                                                             "-5 5",
+			"MATCH (d:D {id: 5}) WITH elementId(d) AS id MATCH (l:Link {target: id}) RETURN count(*)":                                                                         "2",
+			"MATCH (d:D {id: 5}) WITH elementId(d) AS id MATCH (l:Link) WHERE id = l.target RETURN count(*)":                                                                  "2",
+			"MATCH (d:D) WHERE d.id IN [5, 6] WITH collect(elementId(d)) AS ids MATCH (l:Link) WHERE l.target IN ids RETURN count(*)":                                         "4",
+			"MATCH (d:D {id: 5}) WITH [x IN [d] | elementId(x)] AS ids MATCH (l:Link {id: -5}) RETURN NOT l.target IN ids, any(i IN ids WHERE i = l.target)":                  "false | true",
+			"MATCH (d:D {id: 5}), (l:Link) WHERE l.id IN [5, -5] RETURN sum(CASE l.target WHEN elementId(d) THEN 1 END), sum(CASE elementId(d) WHEN l.target THEN 1 END)":     "2 | 2",
+			"MATCH (d:D {id: 5}), (h:D {id: 1}) MATCH (u:U {a: elementId(h), b: elementId(d), c: 1}) RETURN count(*)":                                                         "1",
+			"MATCH (d:D {id: 5}), (l:Link {id: -5}) RETURN CASE l.target WHEN 'root' THEN 2 WHEN elementId(d) THEN 1 END, CASE elementId(d) WHEN 'root', l.target THEN 1 END": "1 | 1",
+			"MATCH (d:D {id: 5}), (:Link {target: elementId(d)}) RETURN count(*)":                                                                                             "2",
+			"MATCH (d:D {id: 5}) RETURN COUNT { (d)-[{to: elementId(d)}]->() }, size([(d)-[r {to: elementId(d)} WHERE r.n > 1]->() | 1])":                                     "2 | 1",
+			"MATCH (l:Link) WHERE l.id IN [5, -6] MATCH (d) WHERE elementId(d) = l.target RETURN d.id ORDER BY d.id":                                                          "5 6",
 		} {
 			if rows, hits := profiled(t, g, d, text, nil); rows != want || hits > 100 {
 				t.Errorf("%s: got %q in %d hits, want %q", text, rows, hits, want)

@@ -38,7 +38,8 @@ func atomicProcedures() []*fn.Procedure {
 		atomic("apoc.atomic.insert", "inserts a value into a property, which becomes a list",
 			list+`CALL apoc.util.validate(coalesce(position, -1) < 0, 'the position must be 0 or more', []) `+set+`list[..position] + [value] + list[position..]`, position, anyValue),
 		atomic("apoc.atomic.remove", "removes an item from a property that is a list",
-			list+`CALL apoc.util.validate(NOT 0 <= coalesce(position, -1) < size(list), 'Position %s is out of range for array of length %d', [position, size(list)]) `+
+			list+`CALL apoc.util.validate(NOT oldValue IS :: LIST<ANY> AND `+followsAPOC+`, 'the property %s is not a list', [property]) `+
+				`CALL apoc.util.validate(NOT 0 <= coalesce(position, -1) < size(list), 'Position %s is out of range for array of length %d', [position, size(list)]) `+
 				set+`list[..position] + list[position + 1..]`, position),
 		update,
 	}
@@ -51,7 +52,7 @@ func atomicUpdate(c *fn.Context, args []value.Value, yield func([]value.Value) e
 	property := "n." + quoted(args[1].Str())
 	text := "WITH n, " + property + " AS old SET " + property + " = " + args[2].Str() + "\nRETURN old, " + property
 	return c.Queries.Run(text, record("n", args[0]).Map(), func(_ []string, row []value.Value) error {
-		if itemAt(row, 0).IsNull() && c.Dialect.Has(dialect.APOC) {
+		if (itemAt(row, 0).IsNull() || itemAt(row, 1).IsNull()) && c.Dialect.Has(dialect.APOC) {
 			return invalid("there is no property %s", args[1].Str())
 		}
 		return yield([]value.Value{args[0], args[1], itemAt(row, 0), itemAt(row, 1)})

@@ -300,6 +300,7 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 	case placeScoped:
 		s.imported = outer
 	}
+	narrowed := false
 	for i, clause := range clauses {
 		if c, ok := clause.(*ast.CallSubquery); ok && c.Transactions != nil && at != placeTop {
 			return nil, b.fail(c.Transactions, ast.SyntaxError, "InvalidClauseComposition", "CALL { … } IN TRANSACTIONS cannot be used in another subquery")
@@ -332,12 +333,15 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 		if i == len(clauses)-1 {
 			b.columns(part, bound)
 		}
+		with, isWith := clause.(*ast.With)
+		_, isReturn := clause.(*ast.Return)
+		narrowed = narrowed || isReturn || isWith && !with.Star
 		s = next
 		if p, ok := bound.(*Project); ok && (at == placeExpression || at == placeScoped) {
 			if err := b.checkShadows(p, clause, outer); err != nil {
 				return nil, err
 			}
-			s = &scope{symbols: s.symbols, parent: outer}
+			s = &scope{symbols: s.symbols, parent: outer, narrowed: narrowed}
 			if at == placeScoped {
 				s.imported = outer
 			}

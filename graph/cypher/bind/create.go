@@ -154,7 +154,8 @@ func (b *binder) merge(c *ast.Merge, s *scope) (Clause, error) {
 	if err := k.path(c.Path); err != nil {
 		return nil, err
 	}
-	m := &Merge{Create: k.create, Live: s.all(), At: c, Pattern: b.mergePattern(c.Path, k.create, s)}
+	m := &Merge{Create: k.create, Live: s.all(), At: c, Pattern: b.mergePattern(c.Path, k.create)}
+	m.HasElementIDs = b.query.noteMergedIDs(m.Pattern, s)
 	laterParts := map[ast.SetItem]bool{}
 	for _, item := range c.LaterParts {
 		laterParts[item] = true
@@ -168,7 +169,7 @@ func (b *binder) merge(c *ast.Merge, s *scope) (Clause, error) {
 }
 
 // mergePattern returns the pattern that MERGE looks for, with the symbols of what it would create.
-func (b *binder) mergePattern(path *ast.PathPattern, create *Create, s *scope) *Pattern {
+func (b *binder) mergePattern(path *ast.PathPattern, create *Create) *Pattern {
 	p := &Pattern{}
 	made := 0
 	find := func(n *ast.NodePattern) *Node {
@@ -193,10 +194,7 @@ func (b *binder) mergePattern(path *ast.PathPattern, create *Create, s *scope) *
 		if n.Labels != nil {
 			node.Labels = append(node.Labels, n.Labels)
 		}
-		var condition ast.Expr
-		if node.Properties, condition = b.query.withoutElementIDs(tests(n.Properties), symbol, s); condition != nil {
-			node.Wheres = []ast.Expr{condition}
-		}
+		node.Properties = tests(n.Properties)
 		p.Nodes = append(p.Nodes, node)
 		return node
 	}
@@ -208,9 +206,8 @@ func (b *binder) mergePattern(path *ast.PathPattern, create *Create, s *scope) *
 	for i, r := range path.Relationships {
 		relationship := &Relationship{
 			Symbol: create.Relationships[i].Out, Left: nodes[i], Right: nodes[i+1], Direction: r.Direction, Types: r.Types,
-			Min: 1, Max: 1,
+			Min: 1, Max: 1, Properties: tests(r.Properties),
 		}
-		relationship.Properties, relationship.Where = b.query.withoutElementIDs(tests(r.Properties), relationship.Symbol, s)
 		p.Relationships = append(p.Relationships, relationship)
 		use.Relationships = append(use.Relationships, relationship)
 	}

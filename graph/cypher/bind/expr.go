@@ -208,27 +208,20 @@ func (b *binder) slice(x *ast.Slice, s *scope) (Type, error) {
 
 func (b *binder) caseOf(x *ast.Case, s *scope) (Type, error) {
 	var result Type
-	subject := AnyType
-	if x.Subject != nil {
-		var err error
-		if subject, err = b.expr(x.Subject, s); err != nil {
-			return AnyType, err
-		}
+	if err := b.exprs(s, x.Subject); err != nil {
+		return AnyType, err
 	}
+	b.query.noteCaseIDs(x, s)
 	if x.Operand != nil {
 		b.query.Slots[x.Operand] = b.symbol("", AnyType).Slot
 	}
-	ids := x.Subject != nil
 	for i, alternative := range x.Alternatives {
 		var err error
 		if x.Subject == nil {
 			err = b.predicate(alternative.When, s)
-		} else if alternative.When == nil {
-			err = b.exprs(s, alternative.Tests...)
 		} else if err = b.exprs(s, alternative.When); err == nil {
-			b.noteElementIDs(ast.OpNotEqual, x.Subject, subject, alternative.When)
+			err = b.exprs(s, alternative.Tests...)
 		}
-		ids = ids && isElementID(alternative.When, s)
 		if err != nil {
 			return AnyType, err
 		}
@@ -239,9 +232,6 @@ func (b *binder) caseOf(x *ast.Case, s *scope) (Type, error) {
 		if result = join(result, t); i == 0 {
 			result = t
 		}
-	}
-	if ids {
-		b.noteElementIDs(ast.OpNotEqual, nil, Type{ElementID: true}, x.Subject)
 	}
 	if x.Else == nil {
 		return result, nil

@@ -104,9 +104,12 @@ func (g *grouping) givesNoRowForNone() bool {
 	return g.query.Dialect.Has(dialect.ImportedKeys) && slices.ContainsFunc(p.After, g.readsImported)
 }
 
-// readsImported reports whether an item reads a variable of the enclosing query outside of its aggregates. As in Neo4j, the condition of
+// readsImported reports whether an aggregating item reads a variable of the enclosing query outside of its aggregates. As in Neo4j, the condition of
 // a comprehension over an aggregate does not count.
 func (g *grouping) readsImported(item Item) (found bool) {
+	if !aggregates(item.Expr) {
+		return false
+	}
 	ignored := map[ast.Node]bool{}
 	ast.Walk(item.Expr, func(n ast.Node) bool {
 		if c, ok := n.(*ast.ListComprehension); ok && c.Where != nil && aggregates(c.List) {

@@ -61,6 +61,11 @@ func (s *scope) isIncoming(name string) bool {
 	return false
 }
 
+// passesOn reports whether a symbol is such a column that no WITH has left out, so that RETURN * has it.
+func (s *scope) passesOn(symbol *Symbol) bool {
+	return s.imported.isIncoming(symbol.Name) && (!s.narrowed || slices.Contains(s.symbols, symbol))
+}
+
 // scopeOf returns the scope after NEXT: its columns, and what a subquery has imported.
 func (b *binder) scopeOf(columns []*Symbol) *scope {
 	return &scope{symbols: slices.Clip(columns), parent: b.enclosing.scope, imported: b.enclosing.scope}

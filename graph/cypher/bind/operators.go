@@ -36,8 +36,8 @@ func (b *binder) binary(x *ast.Binary, s *scope) (Type, error) {
 		return AnyType, err
 	}
 	if x.Operator == ast.OpIn || x.Operator == ast.OpEqual || x.Operator == ast.OpNotEqual {
-		b.noteElementIDs(x.Operator, x.Left, left, x.Right)
-		b.noteElementIDs(x.Operator, x.Right, right, x.Left)
+		b.query.noteElementIDs(x.Operator, x.Left, left, x.Right)
+		b.query.noteElementIDs(x.Operator, x.Right, right, x.Left)
 	}
 	switch x.Operator {
 	case ast.OpIn:

@@ -56,6 +56,7 @@ func (b *binder) withWhere(p *Project, where ast.Expr, sorted afterItems) error 
 	if where == nil || sorted.redefinitions.readItem(where, false) {
 		return nil
 	}
+	defer sorted.redefinitions.readRenamed(where)
 	if sorted.grouping == nil {
 		defer sorted.redefinitions.readParts(where)
 		return b.predicate(where, sorted.scope)
@@ -175,14 +176,13 @@ func (b *binder) star(p *Project, c *ast.Projection, s *scope, returns bool, at 
 	}
 	symbols := s.all()
 	if b.enclosing.scope != nil && b.query.Dialect.Has(dialect.ImportedKeys) && slices.ContainsFunc(c.Items, func(item *ast.ReturnItem) bool { return aggregates(item.Expr) }) {
-		symbols = slices.DeleteFunc(slices.Clone(symbols), b.isImported)
+		symbols = slices.DeleteFunc(slices.Clone(symbols), func(symbol *Symbol) bool { return b.isImported(symbol) && !(returns && s.passesOn(symbol)) })
 	}
 	if !b.shows || !b.query.Dialect.Has(dialect.ShowOrder) {
 		symbols = sortedByName(symbols)
 	}
-	bare := len(c.Items) == 0 && len(s.symbols) == 0 // WHEN … THEN RETURN *, which would have no column without the incoming ones
 	for _, symbol := range symbols {
-		imported := returns && s.imported.lookup(symbol.Name) != nil && !(bare && s.isIncoming(symbol.Name))
+		imported := returns && s.imported.lookup(symbol.Name) != nil && !s.passesOn(symbol)
 		if symbol.Name == "" || replaced[symbol.Name] || imported || b.ungrouped(symbol) {
 			continue
 		}
@@ -245,6 +245,7 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 		if err != nil {
 			return sorted, err
 		}
+		sorted.redefinitions.readRenamed(key.Expr)
 		p.OrderBy = append(p.OrderBy, SortKey{Expr: key.Expr, Descending: key.Descending})
 	}
 	return sorted, nil

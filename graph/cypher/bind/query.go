@@ -83,8 +83,10 @@ type Query struct {
 	// ElementIDs holds the expressions that are compared with results of elementId(), and may have ids in the other dialect's form.
 	// Where the comparison implies that such an expression is in a list, that is its value.
 	ElementIDs map[ast.Expr]ast.Expr
-	// BothForms holds the expressions whose element ids are replaced by a list of both their forms.
+	// BothForms holds the expressions whose element ids are replaced by a list of both their forms, and whether that is only one id.
 	BothForms map[ast.Expr]bool
+	// MergedIDs holds the element ids in the property maps of MERGE.
+	MergedIDs map[ast.Expr]bool
 	// Patterns and Subqueries hold the bound form of patterns and subqueries in expressions.
 	Patterns   map[ast.Expr]*PatternUse
 	Subqueries map[*ast.Subquery]*Union
@@ -230,6 +232,8 @@ type Merge struct {
 	OnMatch  []Write
 	Live     []*Symbol
 	At       ast.Node
+	// HasElementIDs says that the pattern has some of Query.MergedIDs. Without a match, it is looked for with their other form too.
+	HasElementIDs bool
 }
 
 // Write is one item of SET or REMOVE.

@@ -13,6 +13,8 @@ type redefinitions struct {
 	query   *Query
 	items   map[string]redefinedItem // by structure
 	inParts bool                     // an item has asPart
+	// renamed has, for a column that hides a variable, the one that passes the variable on: g for f in `WITH f {.a}, f AS g`.
+	renamed map[*Symbol]*Symbol
 }
 
 type redefinedItem struct {
@@ -32,7 +34,7 @@ func (g *grouping) redefinitions(c *ast.Projection) (found redefinitions) {
 	if len(hiding) == 0 {
 		return found
 	}
-	found = redefinitions{query: g.query, items: map[string]redefinedItem{}}
+	found = redefinitions{query: g.query, items: map[string]redefinedItem{}, renamed: map[*Symbol]*Symbol{}}
 	asNeo4j := g.query.Dialect.Has(dialect.ProjectionColumns)
 	for i, item := range c.Items {
 		var readsAliased, readsProjected, lacking bool // lacking: the new column cannot have a property that the item reads
@@ -45,13 +47,18 @@ func (g *grouping) redefinitions(c *ast.Projection) (found redefinitions) {
 			}
 			return true
 		})
-		if _, plain := item.Expr.(*ast.Variable); plain || !readsAliased && !readsProjected {
+		asPart := asNeo4j && !g.query.Dialect.Is25() && !readsAliased && !g.project.Returns
+		_, plain := item.Expr.(*ast.Variable)
+		if plain && readsProjected && asPart {
+			found.renamed[columns[hiding[g.symbolAt(item.Expr)]]] = columns[i]
+		}
+		if plain || !readsAliased && !readsProjected {
 			continue
 		}
 		structure := ast.Structure(item.Expr, nameOf)
 		found.items[structure] = redefinedItem{
 			out: columns[i], asKey: asNeo4j || lacking || readsAliased && item.Alias != nil || found.items[structure].asKey, asCondition: asNeo4j || lacking,
-			asPart: asNeo4j && !g.query.Dialect.Is25() && !readsAliased && !g.project.Returns,
+			asPart: asPart,
 		}
 		found.inParts = found.inParts || found.items[structure].asPart
 	}
@@ -71,23 +78,48 @@ func (r redefinitions) readItem(e ast.Expr, isKey bool) bool {
 	return repeats
 }
 
-// readParts makes the parts of a bound expression read the items that they repeat. It leaves out what declares variables, whose
-// names may mean something else.
+// readParts makes the parts of a bound expression read the items that they repeat.
 func (r redefinitions) readParts(e ast.Expr) {
-	if !r.inParts {
-		return
+	if r.inParts {
+		outsideScopes(e, func(x ast.Expr) bool {
+			item := r.items[ast.Structure(x, nameOf)]
+			repeats := item.asPart && !containsSearch(x)
+			if repeats {
+				r.query.Slots[x] = item.out.Slot
+			}
+			return !repeats
+		})
 	}
+}
+
+// readRenamed does the same for items that are only a variable.
+func (r redefinitions) readRenamed(e ast.Expr) {
+	if len(r.renamed) > 0 {
+		outsideScopes(e, func(x ast.Expr) bool {
+			if v, ok := x.(*ast.Variable); ok && r.renamed[r.query.Refs[v]] != nil {
+				r.query.Refs[v] = r.renamed[r.query.Refs[v]]
+			}
+			return true
+		})
+	}
+}
+
+// outsideScopes is like ast.WalkExpr but, as Neo4j does for repeated items, leaves out where other variables are declared.
+func outsideScopes(e ast.Expr, visit func(ast.Expr) bool) {
 	ast.WalkExpr(e, func(x ast.Expr) bool {
-		switch x.(type) {
-		case *ast.ListComprehension, *ast.Quantifier, *ast.Reduce, *ast.PatternExpr, *ast.PatternComprehension, *ast.Subquery:
-			return false
+		switch x := x.(type) {
+		case *ast.ListComprehension:
+			outsideScopes(x.List, visit)
+		case *ast.Quantifier:
+			outsideScopes(x.List, visit)
+		case *ast.Reduce:
+			outsideScopes(x.Initial, visit)
+			outsideScopes(x.List, visit)
+		case *ast.PatternExpr, *ast.PatternComprehension, *ast.Subquery:
+		default:
+			return visit(x)
 		}
-		item := r.items[ast.Structure(x, nameOf)]
-		if item.asPart && !containsSearch(x) {
-			r.query.Slots[x] = item.out.Slot
-			return false
-		}
-		return true
+		return false
 	})
 }
 

@@ -18,6 +18,8 @@ type scope struct {
 	imported *scope
 	// incoming says that the symbols are the columns before NEXT, whose names a conditional query may declare again.
 	incoming bool
+	// narrowed says that a projection of the subquery had no *.
+	narrowed bool
 
 	// places maps a name to its newest symbol among the first indexed ones. It is built when there are more than
 	// fewNames.

@@ -60,8 +60,10 @@ func (c *compiler) expr(e ast.Expr) eval {
 	}
 	if _, compared := c.query.ElementIDs[e]; compared {
 		compiled = converted(compiled, (*fn.Context).OwnElementIDs)
-	} else if c.query.BothForms[e] {
+	} else if _, both := c.query.BothForms[e]; both {
 		compiled = converted(compiled, (*fn.Context).BothElementIDs)
+	} else if c.query.MergedIDs[e] {
+		compiled = converted(compiled, (*fn.Context).SoughtElementID)
 	}
 	if !c.nests(e) {
 		return compiled

@@ -14,7 +14,7 @@ type indexing struct {
 	relationship bool
 	over         int // the program's index of a label or type
 	keys         []int
-	equal        []eval
+	equal, then  []eval
 	in, starts   eval
 	from, to     func(r *run) (bound *graph.Bound, empty bool, err error)
 	order        plan.Order
@@ -56,7 +56,7 @@ func (c *compiler) indexing(o *plan.IndexScan) *indexing {
 	x.reaching = c.pipeline(o.Reaching)
 	x.equal, x.looseOrder = c.exprs(o.Equal), o.In != nil || o.IfComplete
 	if o.In != nil {
-		x.in = c.expr(o.In)
+		x.in, x.then = c.expr(o.In), c.exprs(o.Then)
 	}
 	if o.StartsWith != nil {
 		x.starts = c.expr(o.StartsWith)
@@ -134,8 +134,9 @@ type part struct {
 	text     string // the prefix, if texts is set
 	texts    bool
 	list     []value.Value
-	empty    bool // nothing can meet the conditions
-	all      bool // the index cannot answer the conditions
+	then     [][]value.Value // for the properties after that of list
+	empty    bool            // nothing can meet the conditions
+	all      bool            // the index cannot answer the conditions
 }
 
 // part computes the values of a scan. If one fails, everything is scanned.
@@ -158,12 +159,16 @@ func (x *indexing) evaluate(r *run, buf []value.Value) (p part, err error) {
 	}
 	switch {
 	case x.in != nil:
-		v, err := x.in(r)
-		if err != nil || v.Kind() != value.KindList {
+		if p.list, err = sortedList(r, x.in); err != nil || p.list == nil {
 			return part{all: true}, err
 		}
-		p.list = slices.Clone(v.List())
-		slices.SortFunc(p.list, value.Compare)
+		for _, e := range x.then {
+			list, err := sortedList(r, e)
+			if err != nil {
+				return p, err
+			}
+			p.then = append(p.then, list)
+		}
 		return p, nil
 	case x.starts != nil:
 		v, err := x.starts(r)
@@ -174,6 +179,17 @@ func (x *indexing) evaluate(r *run, buf []value.Value) (p part, err error) {
 		return p, nil
 	}
 	return x.bounded(r, p)
+}
+
+// sortedList returns nil if the value is no list.
+func sortedList(r *run, e eval) ([]value.Value, error) {
+	v, err := e(r)
+	if err != nil || v.Kind() != value.KindList {
+		return nil, err
+	}
+	list := append([]value.Value{}, v.List()...)
+	slices.SortFunc(list, value.Compare)
+	return list, nil
 }
 
 // bounded evaluates both bounds of a range.
@@ -233,7 +249,14 @@ func (o *indexScan) each(r *run, index *graph.Index, p part) error {
 		if i > 0 && value.Equivalent(item, p.list[i-1]) {
 			continue
 		}
-		if err := o.walk(r, index, part{equal: append(p.equal[:len(p.equal):len(p.equal)], item)}); unlessCutOff(err) != nil {
+		var err error
+		if next := (part{equal: append(p.equal[:len(p.equal):len(p.equal)], item)}); len(p.then) == 0 {
+			err = o.walk(r, index, next)
+		} else {
+			next.list, next.then = p.then[0], p.then[1:]
+			err = o.each(r, index, next)
+		}
+		if unlessCutOff(err) != nil {
 			return err
 		}
 	}

@@ -70,10 +70,23 @@ func (c *Context) OwnElementIDs(v value.Value) (value.Value, error) {
 	return c.lastIDs[1], nil
 }
 
-// BothElementIDs returns a list of both forms of an element id, or of those in a list. A null stays.
+// SoughtElementID returns an element id, or null, in the form that MERGE looks for now.
+func (c *Context) SoughtElementID(v value.Value) (value.Value, error) {
+	if !c.SeeksOtherForm || v.IsNull() {
+		return v, nil
+	}
+	return inForm(1-btoi(c.Dialect.Has(dialect.ElementIDs)), v), nil
+}
+
+func inForm(form int, elementID value.Value) value.Value {
+	kind, id := ParseElementID(elementID.Str())
+	return value.String(elementPrefixes[form][btoi(kind == value.KindRelationship)] + strconv.FormatUint(id, 10))
+}
+
+// BothElementIDs returns a list of both forms of an element id, or of those in a list.
 func (c *Context) BothElementIDs(v value.Value) (value.Value, error) {
 	if v.IsNull() {
-		return v, nil
+		return value.List(nil), nil
 	} else if v == c.lastForms[0] { // each row often has the same list
 		return c.lastForms[1], nil
 	}
@@ -85,8 +98,7 @@ func (c *Context) BothElementIDs(v value.Value) (value.Value, error) {
 		if ids[i/2].IsNull() {
 			return value.Null, nil
 		}
-		kind, id := ParseElementID(ids[i/2].Str())
-		return value.String(elementPrefixes[i%2][btoi(kind == value.KindRelationship)] + strconv.FormatUint(id, 10)), nil
+		return inForm(i%2, ids[i/2]), nil
 	})
 	if err == nil {
 		c.lastForms = [2]value.Value{v, forms}

@@ -111,7 +111,7 @@ func (p *parser) labelFollowsIs(operand ast.Expr) bool {
 		return false
 	}
 	word, after := p.peek().keyword, p.peekAt(1)
-	ends := afterOperand[after.keyword] || slices.Contains([]kind{kindEnd, ';', ',', ')', ']', '}', '|', '&'}, after.kind)
+	ends := afterOperand[after.keyword] || slices.Contains([]kind{kindEnd, ';', ',', ')', ']', '}', '|', '&', '=', kindNotEqual}, after.kind)
 	return !reserved[word] || ends && word != keywordTrue && word != keywordFalse
 }
 

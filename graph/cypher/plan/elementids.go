@@ -17,3 +17,16 @@ func (p *planner) storedElementIDs(e ast.Expr) ast.Expr {
 	}
 	return nil
 }
+
+// seekLaterKeys lets the properties after a stored element id restrict a scan, as they would if it had one form.
+func (o *ordering) seekLaterKeys(op *IndexScan) {
+	for _, key := range op.Keys[len(op.Equal)+1:] {
+		if value := o.equal(op.symbol(), key); value != nil {
+			op.Then = append(op.Then, &ast.ListLiteral{Span: value.Pos(), Items: []ast.Expr{value}})
+		} else if list := o.in(op.symbol(), key); o.query.BothForms[list] {
+			op.Then = append(op.Then, list)
+		} else {
+			return
+		}
+	}
+}

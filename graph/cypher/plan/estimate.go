@@ -183,7 +183,7 @@ func (t *treeBuilder) indexed(o *IndexScan) float64 {
 	rows := entries * share(len(o.Equal))
 	switch {
 	case o.In != nil:
-		return lengthOf(o.In) * entries * share(len(o.Equal)+1)
+		return lengthOf(o.In) * entries * share(len(o.used()))
 	case o.StartsWith != nil, o.From != nil, o.To != nil:
 		return rows * rangeShare
 	case o.Nulls:

@@ -30,8 +30,10 @@ type IndexScan struct {
 	Over string
 	Keys []string
 	// Equal holds the values of the first properties. At most one of In, StartsWith and the bounds is set.
-	Equal      []ast.Expr
-	In         ast.Expr
+	Equal []ast.Expr
+	In    ast.Expr
+	// Then has a list for each of some properties after that of In, if that has the two forms of element ids.
+	Then       []ast.Expr
 	StartsWith ast.Expr
 	From, To   *Bound
 	Order      Order
@@ -66,7 +68,7 @@ func (o *IndexScan) symbol() *bind.Symbol {
 
 // used returns the properties that restrict the scan.
 func (o *IndexScan) used() []string {
-	n := len(o.Equal)
+	n := len(o.Equal) + len(o.Then)
 	if o.In != nil || o.StartsWith != nil || o.From != nil || o.To != nil {
 		n++
 	}
@@ -203,6 +205,9 @@ func (o *ordering) narrow(op *IndexScan, key string) {
 	symbol := op.symbol()
 	if list := o.in(symbol, key); list != nil && o.rules.has(RuleIndexIn) {
 		op.In = list
+		if _, ids := o.query.BothForms[list]; ids {
+			o.seekLaterKeys(op)
+		}
 		return
 	}
 	if text := o.operand(symbol, key, ast.OpStartsWith); text != nil && o.rules.has(RuleIndexPrefix) {
@@ -221,7 +226,7 @@ func (o *ordering) found(op *IndexScan, d graph.IndexDefinition) float64 {
 	rows := entries * share(len(op.Equal))
 	switch {
 	case op.In != nil:
-		return min(rows, inFactor*entries*share(len(op.Equal)+1))
+		return min(rows, inFactor*entries*share(len(op.used())))
 	case op.StartsWith != nil:
 		return rows * prefixShare
 	case op.From != nil || op.To != nil:

@@ -124,7 +124,7 @@ func (o *IndexScan) line() string {
 	values := slices.Clone(o.Equal)
 	switch {
 	case o.In != nil:
-		values = append(values, o.In)
+		values = append(append(values, o.In), o.Then...)
 	case o.StartsWith != nil:
 		values = append(values, o.StartsWith)
 	}
