@@ -66,10 +66,10 @@ func (b *clusterBatch) raiseFeatureLevel(c *RaiseFeatureLevel) Result {
 	if !b.atLevel(command.LevelBounds) && c.Level >= command.LevelBounds {
 		b.billing.leaveInheritedSeries()
 	}
-	if !b.atLevel(command.LevelLastingRevocations) && c.Level >= command.LevelLastingRevocations && b.state.cells.Member() {
+	keptStatuses := b.atLevel(command.LevelLastingRevocations)
+	if b.state.cluster.featureLevel = c.Level; !keptStatuses && b.atLevel(command.LevelLastingRevocations) {
 		b.cells.stampFirstStatuses()
 	}
-	b.state.cluster.featureLevel = c.Level
 	if wasDefault && b.atLevel(command.LevelBounds) {
 		b.state.cluster.maxDatabaseBytes = b.quotas.defaultDatabaseLimit()
 	}

@@ -51,12 +51,21 @@ func (b *cellBatch) stampStatus(id tenancy.ID, hubStatus tenancy.AccountStatus) 
 	}
 }
 
-// stampFirstStatuses records the statuses that a cell's tenants have when it begins to keep them, since its older backups may have
-// others. Any stamped change of the same epoch is later. The next comparison with the directory publishes them.
+// stampFirstStatuses records the statuses that the tenants have when the cluster begins to keep them, since its older backups may have
+// others. A restored cell that has not compared them with the directory yet knows them as of its backup.
 func (b *cellBatch) stampFirstStatuses() {
 	for _, t := range b.state.tenants.Values() {
-		if id := t.account.ID; t.phase().Owns() && t.account.Status != tenancy.StatusDeleted && b.state.cells.LostAt(id) == 0 {
-			b.setStatus(&command.TenantStatus{Tenant: id, Status: t.account.Status, HubStatus: b.hubStatus(t.account), Epoch: t.residenceOrZero().Epoch, RevisionMs: 1})
+		id, cells := t.account.ID, &b.state.cells
+		first := command.TenantStatus{Tenant: id, Status: t.account.Status, HubStatus: b.hubStatus(t.account), Epoch: t.residenceOrZero().Epoch, RevisionMs: 1}
+		switch {
+		case !t.phase().Owns() || first.Status == tenancy.StatusDeleted || cells.LostAt(id) != 0:
+		case cells.Member() && !cells.Unconfirmed:
+			b.stamp(id, first.HubStatus, 0)
+		case cells.Member():
+			first.RevisionMs = max(1, b.state.cluster.history.RevisionMs)
+			b.setStatus(&first)
+		case first.Status == tenancy.StatusSuspended: // it may be a restored home, so any record of a cell is later
+			b.setStatus(&first)
 		}
 	}
 }

@@ -230,7 +230,7 @@ func (h cellHandlers) recallTenant(c *call) error {
 	if err != nil {
 		return err
 	}
-	var known types.KnownTenant
+	known := types.KnownTenant{GivenUp: last.GivenUp, Name: last.Name}
 	if !last.Tenant.IsZero() {
 		known.ID = last.Tenant.String()
 	}

@@ -236,7 +236,11 @@ func (h keyHandlers) adopt(c *call) error {
 	if err != nil {
 		return err
 	}
-	made, err := h.keys.Import(c.context, c.principal, keys.Imported{Record: c.body, Returning: returning, Own: own, Replaces: replaces})
+	from, err := c.query("from")
+	if err != nil {
+		return err
+	}
+	made, err := h.keys.Import(c.context, c.principal, keys.Imported{Record: c.body, Returning: returning, Own: own, Replaces: replaces, From: from})
 	if err != nil {
 		return err
 	}

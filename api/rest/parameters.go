@@ -55,6 +55,7 @@ func parameterDescriptions() map[string]string {
 		"recallTenant id":           "The id of a tenant, in place of `named`.",
 		"adoptKey own":              "`true` says that the key comes from a backup of this service, and gives a new one if any deleted tenant had it.",
 		"getTenant deleted":         "`true` also finds a deleted tenant, as long as its cell has the record.",
+		"adoptKey from":             "The id of the backup's tenant, if that was lost with a removed cell and comes back as this one. It then keeps the key.",
 		"adoptKey replaces":         "The id of the backup's key, if the record is a new one in its place. If that key has been revoked, nothing is stored.",
 		"adoptKey returning":        "`true` says that the key comes back from another service, and keeps it even if a deleted tenant of this one had it.",
 		"swapRestore exact_keep":    "`true` takes `keep_seconds` 60 as it is, also for one database with `ignore_limits`.",

@@ -41,6 +41,9 @@ type placement struct {
 	Naming *naming
 	// Status is the latest change of its status; zero if the home knows of none.
 	Status command.TenantStatus
+	// GivenUp says that it was lost with a removed cell. LastName is then set, if the home knows it.
+	GivenUp  bool   `msgpack:",omitempty"`
+	LastName string `msgpack:",omitempty"`
 }
 
 func (p *placement) deleted() bool { return p.RevisionMs != 0 && !p.Named }

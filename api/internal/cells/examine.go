@@ -103,6 +103,12 @@ func (d *directory) examine(_ context.Context, from tenancy.CellID, copies []own
 		if list[i].Status, err = d.machine.Directory().Status(c.Tenant); err != nil {
 			return nil, err
 		}
+		if list[i].GivenUp = list[i].Named && isRemoved(d.machine.Registry().Cells(), p.Cell); list[i].GivenUp {
+			facts, err := d.machine.Directory().Facts(c.Tenant)
+			if list[i].LastName = facts.Name; err != nil {
+				return nil, err
+			}
+		}
 		if c.Name != "" {
 			if list[i].Naming, err = d.compareName(c, &p); err != nil {
 				return nil, err

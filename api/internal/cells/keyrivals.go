@@ -114,9 +114,15 @@ func (m *member) restoreRoutes(ctx context.Context) error {
 
 func (m *member) restoreRoutesOf(ctx context.Context, p fsm.Publication) error {
 	for _, route := range p.Routes {
-		if holder, err := m.Machine.Directory().Tenant(route); err != nil {
+		holder, err := m.Machine.Directory().Tenant(route)
+		if err != nil {
 			return err
-		} else if holder.IsZero() && !isRemoved(m.cells(), p.Cell) {
+		} else if holder == p.Tenant || isRemoved(m.cells(), p.Cell) {
+			continue
+		}
+		if held, err := m.Machine.Directory().Placement(holder); err != nil {
+			return err
+		} else if holder.IsZero() || isRemoved(m.cells(), held.Cell) {
 			_, err := m.propose(ctx, &fsm.PublishTenants{Publications: []fsm.Publication{p}})
 			return err
 		}

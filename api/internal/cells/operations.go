@@ -3,6 +3,7 @@ package cells
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/operation"
@@ -78,25 +79,42 @@ func (o *Operations) List(ctx context.Context, p tenancy.Principal) (Overview, e
 	if err := cmp.Or(badFormer, badRemoved); err != nil {
 		return Overview{}, o.admin.Explainer.Explain(err)
 	}
+	for _, cell := range o.admin.cells().All() { // the home may have removed one that this cell has not heard of yet
+		listed := slices.ContainsFunc(overview.Cells, func(s Status) bool { return s.ID == cell.ID })
+		if !listed && cell.ClusterID != "" && !slices.Contains(removed, cell.ClusterID) {
+			removed = append(removed, cell.ClusterID)
+		}
+	}
 	overview.FormerClusters, overview.RemovedClusters = former, removed
 	return overview, nil
 }
 
+// Recalled is what the service remembers of a tenant.
+type Recalled struct {
+	command.TenantStatus
+	// GivenUp says that it was lost with a removed cell. Name is then its last one.
+	GivenUp bool
+	Name    string
+}
+
 // Recall returns the last known status of a tenant, without asking its cell. For a name it returns only the tenant, or zero.
-func (o *Operations) Recall(ctx context.Context, p tenancy.Principal, name Name) (last command.TenantStatus, err error) {
+func (o *Operations) Recall(ctx context.Context, p tenancy.Principal, name Name) (last Recalled, err error) {
 	registry, err := o.gate.Registry(ctx, p, tenancy.FunctionTenantRead)
 	if err != nil {
 		return last, err
 	}
 	member := registry.Cells().Member()
 	if name.Account == "" {
-		last, err = o.admin.Machine.Directory().Status(name.Tenant)
+		last.TenantStatus, err = o.admin.Machine.Directory().Status(name.Tenant)
 		var records []placement
 		if err == nil && member {
 			records, err = placements.call(ctx, o.admin.links, tenancy.HomeCell, []tenancy.ID{name.Tenant})
 		}
-		if len(records) == 1 && (records[0].Status.After(&last) || last.Status == "") {
-			last = records[0].Status
+		for _, record := range records {
+			if record.Status.After(&last.TenantStatus) || last.Status == "" {
+				last.TenantStatus = record.Status
+			}
+			last.GivenUp, last.Name = record.GivenUp, record.LastName
 		}
 		last.Tenant = name.Tenant
 	} else if account, found := registry.AccountNamed(name.Account); found && registry.CheckOwned(account.ID) == nil {

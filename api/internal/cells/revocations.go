@@ -97,10 +97,18 @@ func (p *Placer) EndedSince(ctx context.Context, key tenancy.KeyRecord) (bool, e
 	return len(ended) > 0, err
 }
 
-// RevokeLostKey revokes a key of a tenant that this cell has lost, so that its import does not bring the key back. The cell has no
+// RevokeLostKey revokes a key of a tenant that this cell has lost, or at the home a removed cell, so that its import does not bring the key back. The cell has no
 // record of the key, so it keeps a tombstone. It returns the tenant, or zero for any other key, and runs on the leader.
 func (p *Placer) RevokeLostKey(ctx context.Context, id string) (tenancy.ID, error) {
 	cells := p.cells()
+	if cells.Self == tenancy.HomeCell && p.Machine.FeatureLevel() >= command.LevelLastingRevocations {
+		if holder, err := p.givenUpHolder(id); err != nil {
+			return holder, err
+		} else if !holder.IsZero() {
+			_, err = p.propose(ctx, &command.AddTombstone{Key: tenancy.RouteOfKey(id)})
+			return holder, err
+		}
+	}
 	if _, lost := cells.Lost(1); lost == 0 {
 		return tenancy.ID{}, nil
 	}
@@ -122,6 +130,19 @@ func (p *Placer) RevokeLostKey(ctx context.Context, id string) (tenancy.ID, erro
 		return tenancy.ID{}, refusal.New(refusal.Conflict, "Tenant %s is lost, and the home is below feature level %d: revoke the key after its import", found[0].Tenant, command.LevelRestores)
 	}
 	return found[0].Tenant, nil
+}
+
+// givenUpHolder returns the tenant of a key if that was lost with a removed cell, and otherwise zero.
+func (p *Placer) givenUpHolder(key string) (tenancy.ID, error) {
+	holder, err := p.Machine.Directory().Tenant(tenancy.RouteOfKey(key))
+	if err != nil || holder.IsZero() {
+		return tenancy.ID{}, err
+	}
+	at, err := p.Machine.Directory().Placement(holder)
+	if err != nil || !isRemoved(p.cells(), at.Cell) {
+		return tenancy.ID{}, err
+	}
+	return holder, nil
 }
 
 // sentRevocations is what a cell's leader has sent to one history of the home, of the revocations that no publication has.

@@ -44,6 +44,7 @@ func (m *member) compareStatus(id tenancy.ID, home *command.TenantStatus, found 
 		if m.homeLevel.Load() >= command.LevelLastingRevocations && !m.cells().Unconfirmed && m.Machine.Registry().CheckOwned(id) == nil {
 			found.outdated = append(found.outdated, id)
 		}
+	case m.cells().Unconfirmed && own.Status == "" && m.precedesBackup(home): // below level 23, a later change has no stamp
 	case m.cells().Unconfirmed && home.Status != "":
 		found.statuses = append(found.statuses, *home)
 	case home.After(&own) && m.missedByRestoredHome(id, home):
@@ -54,6 +55,12 @@ func (m *member) compareStatus(id tenancy.ID, home *command.TenantStatus, found 
 		found.statuses = append(found.statuses, *home)
 	}
 	return nil
+}
+
+// precedesBackup reports whether the state from which this cell was restored had the tenant, and is newer than a change of its status.
+func (m *member) precedesBackup(status *command.TenantStatus) bool {
+	residence, _ := m.Machine.Registry().Residence(status.Tenant)
+	return m.Machine.FeatureLevel() < command.LevelLastingRevocations && status.Epoch <= residence.Epoch && status.RevisionMs < m.Machine.History().RevisionMs
 }
 
 // missedByRestoredHome reports whether a restored home has set the status of a tenant that this cell has served all along. Only that
@@ -73,7 +80,9 @@ func (m *member) takeStatuses(ctx context.Context, latest []command.TenantStatus
 			}
 		}
 		for _, status := range some {
-			if !m.mustTake(&status) {
+			if own, err := m.Machine.Directory().Status(status.Tenant); err != nil {
+				return err
+			} else if own.After(&status) || !m.mustTake(&status) { // an operator may have come between
 				continue
 			}
 			if err := m.amend(ctx, status.Tenant, &fsm.ChangeTenant{Tenant: status.Tenant, Status: &status.Status}); err != nil {

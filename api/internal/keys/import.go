@@ -24,12 +24,14 @@ type Imported struct {
 	Own bool
 	// Replaces is the id of the backup's key for which this one is new; "" if it is that key. A revoked key gets no successor.
 	Replaces string
+	// From is cells.KeyClaim.From.
+	From string
 }
 
 // Import adds a key from a backup, so that its text works here too. If another tenant of the service has the key, or has had it, the
 // tenant gets a new one with the same rights, and the result has its text. A key that any cell has revoked since is returned as revoked.
 func (a *Admin) Import(ctx context.Context, p tenancy.Principal, key Imported) (Issued, error) {
-	made, err := a.adopt.Do(ctx, p, adoption{key.Record, adoptionTerms{Renew: true, Returning: key.Returning, Own: key.Own, Replaces: key.Replaces}})
+	made, err := a.adopt.Do(ctx, p, adoption{key.Record, adoptionTerms{Renew: true, Returning: key.Returning, Own: key.Own, Replaces: key.Replaces, From: key.From}})
 	return made.issued(), err
 }
 
@@ -55,7 +57,7 @@ func (a *Admin) adoptKey(ctx context.Context, _ tenancy.Principal, in adoption) 
 	}
 	var made Issued
 	var index uint64
-	err = a.config.Placer.TakeKey(ctx, cells.KeyClaim{Tenant: record.Tenant, Key: record.ID, Returning: in.terms.Returning, Own: in.terms.Own}, func() (err error) {
+	err = a.config.Placer.TakeKey(ctx, cells.KeyClaim{Tenant: record.Tenant, Key: record.ID, Returning: in.terms.Returning, Own: in.terms.Own, From: in.terms.From}, func() (err error) {
 		made.Record, index, err = operation.Made[tenancy.KeyRecord](a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
 			return &fsm.CreateKey{Header: h, Record: *record}
 		}))
@@ -89,7 +91,7 @@ type adoption struct {
 type adoptionTerms struct {
 	// Renew says that the caller passes on the text of a new key.
 	Renew, Returning, Own bool
-	Replaces              string
+	Replaces, From        string
 }
 
 // EncodeMsgpack implements msgpack.CustomEncoder.

@@ -80,6 +80,12 @@ func TestRestore_ATenantMovesBetweenAClusterAndItsRestoredCopy(t *testing.T) {
 			if target == second && cli.importKey(export, "--name", "look").KeyID == key.KeyID {
 				t.Error("a copy has got the key")
 			}
+			if target == second {
+				s.tenantIn(single, "other", "")
+				if cli.importKey(export, "--into", "other").KeyID == key.KeyID {
+					t.Error("another tenant has got the key")
+				}
+			}
 			if got := cli.importKey(export); got.KeyID != key.KeyID {
 				t.Fatalf("got key %s, want %s", got.KeyID, key.KeyID)
 			}
@@ -92,8 +98,11 @@ func TestRestore_ATenantOfALostCellKeepsItsKeysOnce(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		cli := commandLine{s: s, via: home}
 		_, key := s.tenantIn(home, "shop", "east")
+		var revoked types.Key
+		s.operate(home, "POST", "/admin/keys", types.KeyRequest{Name: "revoked", TenantID: *key.TenantID}).into(t, &revoked)
 		export := cli.save("tenant", "export", "shop")
 		s.giveUp(east)
+		cli.run(0, "key", "revoke", revoked.KeyID)
 		if got := cli.importKey(export, "--name", "look"); got.KeyID == key.KeyID {
 			t.Error("a copy has got the key")
 		}
@@ -104,6 +113,45 @@ func TestRestore_ATenantOfALostCellKeepsItsKeysOnce(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		if got := cli.importKey(export); got.KeyID == key.KeyID {
 			t.Error("the key has come back after its tenant was deleted")
+		}
+	})
+}
+
+func TestRestore_ATenantOfALostCellComesBackAsItWasAtLast(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		home, keys := s.cells[0], map[string]types.Key{}
+		first, firstKey := s.tenantIn(home, "first", "")
+		west, east := s.addCell("west"), s.addCell("east")
+		cli := commandLine{s: s, via: home}
+		s.move(first.ID, east)
+		keys["first"] = firstKey
+		for _, name := range []string{"renamed", "named-anew", "suspended"} {
+			_, keys[name] = s.tenantIn(home, name, "east")
+		}
+		for _, key := range keys {
+			east.must(t, key.Key, "CREATE ()")
+		}
+		time.Sleep(time.Minute) // the home deletes its copy of the first
+		backup, earlier := cli.save("backup", "create", "--cell", "east"), home.copyOf(t)
+		cli.run(0, "tenant", "set", "renamed", "--name", "unused")
+		cli.run(0, "tenant", "set", "named-anew", "--name", "newest")
+		cli.run(0, "tenant", "suspend", "suspended")
+		s.giveUp(east)
+		cli.run(0, "tenant", "import", backup, "--tenant", "first", "--cell", "west")
+		cli.run(0, "tenant", "import", backup, "--tenant", "renamed", "--cell", "west")
+		cli.run(0, "tenant", "import", backup, "--tenant", "named-anew", "--name", "newest", "--cell", "west")
+		cli.run(0, "tenant", "import", restoreBeside(t, backup, "--standalone"), "--tenant", "suspended", "--cell", "west")
+		for _, restored := range []bool{false, true} {
+			if restored {
+				home.recoverFrom(t, earlier)
+			}
+			time.Sleep(untilSilent + time.Minute) // routes are cached
+			for name, key := range keys {
+				for _, via := range []*cell{home, west} {
+					expect(t, name+" through "+via.name, via.query(0, key.Key, "RETURN 1"), map[string]refusal.Code{"suspended": refusal.TenantSuspended}[name])
+				}
+			}
 		}
 	})
 }
@@ -119,6 +167,7 @@ func TestRestore_OfADeletedTenantKeepsWhatWasRevokedAndSuspended(t *testing.T) {
 			cli := commandLine{s: s, via: home}
 			shop, revoked := s.tenantIn(home, "shop", "")
 			s.operate(home, "POST", "/admin/keys", types.KeyRequest{Name: "other", TenantID: shop.ID}).into(t, new(types.Key))
+			home.must(t, revoked.Key, "CREATE ()")
 			export := cli.save("tenant", "export", "shop")
 			cli.run(0, "key", "revoke", revoked.KeyID)
 			cli.run(0, "tenant", "suspend", "shop")
@@ -147,5 +196,18 @@ func TestRestore_KeepsAStatusFromBeforeLevel23(t *testing.T) {
 		east.recoverFrom(t, earlier)
 		expect(t, "the suspended tenant", east.query(0, suspended.Key, "RETURN 1"), refusal.TenantSuspended)
 		expect(t, "the resumed tenant", east.query(0, resumed.Key, "RETURN 1"), "")
+
+		// The cell is below the level again. Its changes hold against the home's records, before and after it is finalized.
+		cli.run(0, "tenant", "resume", "suspended")
+		cli.run(0, "tenant", "suspend", "resumed")
+		for _, finalized := range []bool{false, true} {
+			if finalized {
+				expect(t, "finalizing", s.operate(east, http.MethodPost, "/cluster/upgrade", nil), "")
+			}
+			time.Sleep(5 * time.Second)
+			east.recoverFrom(t, east.copyOf(t))
+			expect(t, "resumed since", east.query(0, suspended.Key, "RETURN 1"), "")
+			expect(t, "suspended since", east.query(0, resumed.Key, "RETURN 1"), refusal.TenantSuspended)
+		}
 	})
 }

@@ -140,6 +140,8 @@ type tenantImport struct {
 	aboveLimits bool   // its data exceeds them
 	features    fsm.Features
 	origin      origin
+	lastName    string // that the service knows of the tenant, if it was given up
+	successor   bool   // see isSuccessor
 	image       *restore.Image
 	account     tenancy.Account
 }
@@ -226,13 +228,6 @@ func (t *tenantImport) checkNotBilled(ctx context.Context, o tenantOptions) erro
 
 // fill copies the databases, and then the keys: nobody can write before all is there.
 func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOptions) error {
-	var serve types.Resolution
-	created := o.into == "" && !t.lost
-	if created { // a run that resumes cannot tell this tenant from another one of its name
-		if _, err := t.copyStatus(ctx, to, o); err != nil {
-			return err
-		}
-	}
 	databases, err := sourceOf(t.image.Machine, t.account.ID).migrate(ctx, t.program, t.cluster, to, false)
 	if exceedsLimits(err) && t.mayExceedLimits(to, o) {
 		databases, err = t.fillAboveLimits(ctx, to)
@@ -240,10 +235,12 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 	if err != nil {
 		return err
 	}
-	if !created {
-		if serve, err = t.copyStatus(ctx, to, o); err != nil {
-			return err
-		}
+	if t.successor, err = t.isSuccessor(ctx, to, o); err != nil {
+		return err
+	}
+	serve, err := t.copyStatus(ctx, to, o)
+	if err != nil {
+		return err
 	}
 	keys, err := t.copyKeys(ctx, to, o)
 	if err == nil && t.lost {

@@ -26,8 +26,15 @@ type importedKey struct {
 
 // isCopy reports whether the tenant that is filled is a second one of its service, and not the one of the image.
 func (t *tenantImport) isCopy(to types.Tenant, o tenantOptions) bool {
-	asItself := to.Name == t.account.Name || o.name == "" && to.ID == t.account.ID.String()
-	return t.origin.isOwn() && !t.lost && !(t.origin == originMissing && asItself)
+	switch {
+	case t.lost:
+		return false
+	case t.origin == originMissing:
+		return to.Name != t.account.Name && (o.name != "" || to.ID != t.account.ID.String())
+	case t.origin == originMoved, t.origin == originGivenUp:
+		return !t.successor
+	}
+	return t.origin == originOwn
 }
 
 // copyKeys gives the tenant those of its keys that still count. A copy from the service's own backup, and a tenant without the hub
@@ -76,6 +83,8 @@ func (t *tenantImport) copyKey(ctx context.Context, record tenancy.KeyRecord, to
 	terms := url.Values{}
 	_, named := t.image.Service()
 	switch {
+	case t.origin == originGivenUp:
+		terms = url.Values{"own": {"true"}, "from": {t.account.ID.String()}}
 	case t.origin.isOwn():
 		terms.Set("own", strconv.FormatBool(!t.lost))
 	case t.origin == originMoved, t.origin == originStranger && named,

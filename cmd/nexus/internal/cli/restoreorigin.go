@@ -25,11 +25,13 @@ const (
 	originMoved
 	// originOwn is a tenant that this service has, or has deleted.
 	originOwn
-	// originMissing is of this service too, but was lost with a restore, a recovery or a cell.
+	// originMissing is of this service too, but a restore or a recovery has left no trace of it.
 	originMissing
+	// originGivenUp was lost with a cell that was removed by force.
+	originGivenUp
 )
 
-func (o origin) isOwn() bool { return o == originOwn || o == originMissing }
+func (o origin) isOwn() bool { return o >= originOwn }
 
 // findOrigin compares the image's cluster, and its tenant, with those that the service has had.
 func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin, error) {
@@ -47,16 +49,26 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 	ours := current || root == cells.Service || !removed && (isCell(cells, root) || slices.Contains(cells.FormerClusters, root))
 	sister := ours && !current && !removed && t.isOfSister(cells)
 
+	if (ours || removed) && t.askedCell != "" {
+		known, _, err := t.recall(ctx, "id", t.account.ID.String())
+		if t.lastName = known.Name; known.GivenUp {
+			return originGivenUp, nil
+		} else if err != nil && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable {
+			return 0, err
+		}
+	}
 	var now types.Tenant
 	err := t.service.Into(ctx, http.MethodGet, "/admin/tenants/"+t.account.ID.String()+"?deleted=true", nil, &now)
 	same, answered := err == nil && isSameTenant(now, &t.account), err == nil || hasCode(err, refusal.NotFound)
 	switch {
-	case same && sister && now.Status == string(tenancy.StatusDeleted) && t.keepsName(o) && t.image.WrittenSinceRestore(t.account.ID):
+	case same && sister && now.Status == string(tenancy.StatusDeleted) && t.image.WrittenSinceRestore(t.account.ID):
 		return originMoved, nil
 	case same, ours && !answered:
 		return originOwn, nil
 	case sister:
 		return originRelative, nil
+	case ours && removed && t.askedCell != "": // the home knows that it was deleted
+		return originOwn, nil
 	case ours:
 		return originMissing, nil
 	case !answered && !named && (o.replace || o.into != "") && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable:
@@ -67,8 +79,17 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 	return originStranger, nil
 }
 
-func (t *tenantImport) keepsName(o tenantOptions) bool {
-	return o.name == "" || o.name == t.account.Name
+// isSuccessor reports whether the tenant that is filled takes the place of the image's: it has its name, and was created by this run or
+// by one that was interrupted. Such a tenant has no keys but those of the image.
+func (t *tenantImport) isSuccessor(ctx context.Context, to types.Tenant, o tenantOptions) (bool, error) {
+	if named := to.Name == t.account.Name || to.Name == t.lastName; !named || o.into == "" {
+		return named, nil
+	}
+	keys, err := t.cluster.InCell(to.Cell).API().Admin().Keys(ctx)
+	return !slices.ContainsFunc(keys, func(key types.Key) bool {
+		_, had := t.image.Registry().Key(key.KeyID)
+		return !had && key.TenantID != nil && *key.TenantID == to.ID
+	}), err
 }
 
 func isCell(cells types.CellList, clusterID string) bool {

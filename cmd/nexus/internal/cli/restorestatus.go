@@ -46,7 +46,7 @@ func (t *tenantImport) inheritedStatus(ctx context.Context, to types.Tenant, o t
 		return "", nil
 	}
 	if !sameUser && t.isCopy(to, o) {
-		if o.into != "" || to.Name != t.account.Name {
+		if !t.successor {
 			return "", nil
 		}
 		if original, err := found(t.service.API().Admin().Tenant(ctx, t.account.ID.String())); original != nil || err != nil {
