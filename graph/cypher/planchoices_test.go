@@ -143,6 +143,7 @@ func TestElementID_EqualsAStoredOneOfEitherForm(t *testing.T) {
 	g := write(t, graph.Empty(), nil, "CREATE INDEX FOR (l:Link) ON (l.target)", "CREATE INDEX FOR (d:D) ON (d.id)",
 		"UNWIND range(1, 1000) AS i CREATE (d:D {id: i}) CREATE (:Link {id: i, target: elementId(d)}), (:Link {id: -i, target: '4:nexus:' + id(d)})",
 		"CREATE INDEX FOR (l:Link) ON (l.id)", "CREATE INDEX FOR (u:U) ON (u.a, u.b, u.c)",
+		"CREATE INDEX FOR (w:W) ON (w.t, w.k)", "MATCH (h:D {id: 1}), (d:D) CREATE (:W {t: ['n:', '4:nexus:'][d.id % 2] + id(h), k: d.id})",
 		"MATCH (h:D {id: 1}), (d:D) CREATE (:U {a: elementId(h), b: '4:nexus:' + id(d), c: 1})",
 		"MATCH (d:D {id: 5}) CREATE (d)-[:R {n: 1, to: elementId(d)}]->(), (d)-[:R {n: 2, to: '4:nexus:' + id(d)}]->(), (d)-[:R {n: 3}]->()")
 	for _, d := range []cypher.Dialect{cypher.Nexus, cypher.Neo4j} {
@@ -156,6 +157,9 @@ func TestElementID_EqualsAStoredOneOfEitherForm(t *testing.T) {
 			"MATCH (d:D {id: 5}), (l:Link) WHERE l.id IN [5, -5] RETURN sum(CASE l.target WHEN elementId(d) THEN 1 END), sum(CASE elementId(d) WHEN l.target THEN 1 END)":     "2 | 2",
 			"MATCH (d:D {id: 5}), (h:D {id: 1}) MATCH (u:U {a: elementId(h), b: elementId(d), c: 1}) RETURN count(*)":                                                         "1",
 			"MATCH (d:D {id: 5}), (l:Link {id: -5}) RETURN CASE l.target WHEN 'root' THEN 2 WHEN elementId(d) THEN 1 END, CASE elementId(d) WHEN 'root', l.target THEN 1 END": "1 | 1",
+			"MATCH (h:D {id: 1}) MATCH (w:W {t: elementId(h)}) WHERE 3 <= w.k < 5 RETURN w.k ORDER BY w.k":                                                                    "3 4",
+			"MATCH (h:D {id: 1}) MATCH (w:W {t: elementId(h)}) WHERE w.k IN [7, 2] RETURN w.k ORDER BY w.k":                                                                   "2 7",
+			"MATCH (h:D {id: 1}) MATCH (w:W {t: elementId(h)}) WHERE w.k > 3 RETURN w.k ORDER BY w.k LIMIT 3":                                                                 "4 5 6",
 			"MATCH (d:D {id: 5}), (:Link {target: elementId(d)}) RETURN count(*)":                                                                                             "2",
 			"MATCH (d:D {id: 5}) RETURN COUNT { (d)-[{to: elementId(d)}]->() }, size([(d)-[r {to: elementId(d)} WHERE r.n > 1]->() | 1])":                                     "2 | 1",
 			"MATCH (l:Link) WHERE l.id IN [5, -6] MATCH (d) WHERE elementId(d) = l.target RETURN d.id ORDER BY d.id":                                                          "5 6",

@@ -133,8 +133,7 @@ type part struct {
 	from, to *graph.Bound
 	text     string // the prefix, if texts is set
 	texts    bool
-	list     []value.Value
-	then     [][]value.Value // for the properties after that of list
+	lists    [][]value.Value // for the properties after those of equal
 	empty    bool            // nothing can meet the conditions
 	all      bool            // the index cannot answer the conditions
 }
@@ -157,20 +156,16 @@ func (x *indexing) evaluate(r *run, buf []value.Value) (p part, err error) {
 		}
 		p.equal = append(p.equal, v)
 	}
-	switch {
-	case x.in != nil:
-		if p.list, err = sortedList(r, x.in); err != nil || p.list == nil {
-			return part{all: true}, err
-		}
-		for _, e := range x.then {
+	if x.in != nil {
+		for _, e := range append([]eval{x.in}, x.then...) {
 			list, err := sortedList(r, e)
-			if err != nil {
-				return p, err
+			if err != nil || list == nil {
+				return part{all: true}, err
 			}
-			p.then = append(p.then, list)
+			p.lists = append(p.lists, list)
 		}
-		return p, nil
-	case x.starts != nil:
+	}
+	if x.starts != nil {
 		v, err := x.starts(r)
 		if err != nil || v.Kind() != value.KindString {
 			return part{empty: true}, err
@@ -243,20 +238,18 @@ func (c *compiler) bound(b *plan.Bound, tighter int) func(r *run) (bound *graph.
 	}
 }
 
-// each seeks every distinct value of a list.
+// each seeks every distinct combination of the values of the lists.
 func (o *indexScan) each(r *run, index *graph.Index, p part) error {
-	for i, item := range p.list {
-		if i > 0 && value.Equivalent(item, p.list[i-1]) {
+	if len(p.lists) == 0 {
+		return unlessCutOff(o.walk(r, index, p))
+	}
+	list, next := p.lists[0], p
+	for i, item := range list {
+		if i > 0 && value.Equivalent(item, list[i-1]) {
 			continue
 		}
-		var err error
-		if next := (part{equal: append(p.equal[:len(p.equal):len(p.equal)], item)}); len(p.then) == 0 {
-			err = o.walk(r, index, next)
-		} else {
-			next.list, next.then = p.then[0], p.then[1:]
-			err = o.each(r, index, next)
-		}
-		if unlessCutOff(err) != nil {
+		next.equal, next.lists = append(slices.Clip(p.equal), item), p.lists[1:]
+		if err := o.each(r, index, next); err != nil {
 			return err
 		}
 	}

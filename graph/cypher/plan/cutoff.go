@@ -186,10 +186,7 @@ func (p *planner) inOrderOf(start Op, key string, wanted Order) Op {
 
 // sortedBy returns the property by which a scan can be ordered, with In for each value alone; or "".
 func (o *IndexScan) sortedBy() string {
-	fixed := len(o.Equal) + len(o.Then)
-	if o.In != nil {
-		fixed++
-	}
+	fixed := o.fixed()
 	if fixed == len(o.Keys) {
 		return ""
 	}

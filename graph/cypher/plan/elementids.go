@@ -20,13 +20,19 @@ func (p *planner) storedElementIDs(e ast.Expr) ast.Expr {
 
 // seekLaterKeys lets the properties after a stored element id restrict a scan, as they would if it had one form.
 func (o *ordering) seekLaterKeys(op *IndexScan) {
-	for _, key := range op.Keys[len(op.Equal)+1:] {
-		if value := o.equal(op.symbol(), key); value != nil {
-			op.Then = append(op.Then, &ast.ListLiteral{Span: value.Pos(), Items: []ast.Expr{value}})
-		} else if list := o.in(op.symbol(), key); o.query.BothForms[list] {
-			op.Then = append(op.Then, list)
-		} else {
+	few := o.query.BothForms[op.In] // two long lists would need a seek for each pair
+	for _, key := range op.Keys[op.fixed():] {
+		value, list := o.equal(op.symbol(), key), o.in(op.symbol(), key)
+		switch {
+		case value != nil:
+			list = &ast.ListLiteral{Span: value.Pos(), Items: []ast.Expr{value}}
+		case o.query.BothForms[list]:
+		case list != nil && few:
+			few = false
+		default:
+			o.narrowRange(op, key)
 			return
 		}
+		op.Then = append(op.Then, list)
 	}
 }

@@ -183,7 +183,7 @@ func (t *treeBuilder) indexed(o *IndexScan) float64 {
 	rows := entries * share(len(o.Equal))
 	switch {
 	case o.In != nil:
-		return lengthOf(o.In) * entries * share(len(o.used()))
+		return lengthOf(o.In) * entries * share(o.fixed())
 	case o.StartsWith != nil, o.From != nil, o.To != nil:
 		return rows * rangeShare
 	case o.Nulls:

@@ -32,7 +32,8 @@ type IndexScan struct {
 	// Equal holds the values of the first properties. At most one of In, StartsWith and the bounds is set.
 	Equal []ast.Expr
 	In    ast.Expr
-	// Then has a list for each of some properties after that of In, if that has the two forms of element ids.
+	// Then has a list for each of some properties after that of In, if that has the two forms of element ids. A prefix
+	// or bounds may then follow.
 	Then       []ast.Expr
 	StartsWith ast.Expr
 	From, To   *Bound
@@ -66,13 +67,20 @@ func (o *IndexScan) symbol() *bind.Symbol {
 	return o.Node.Symbol
 }
 
+// fixed returns how many properties have one value in each seek.
+func (o *IndexScan) fixed() int {
+	if o.In == nil {
+		return len(o.Equal)
+	}
+	return len(o.Equal) + 1 + len(o.Then)
+}
+
 // used returns the properties that restrict the scan.
 func (o *IndexScan) used() []string {
-	n := len(o.Equal) + len(o.Then)
-	if o.In != nil || o.StartsWith != nil || o.From != nil || o.To != nil {
-		n++
+	if o.StartsWith != nil || o.From != nil || o.To != nil {
+		return o.Keys[:o.fixed()+1]
 	}
-	return o.Keys[:n]
+	return o.Keys[:o.fixed()]
 }
 
 // indexed is a node or relationship of a pattern that an index may find.
@@ -210,6 +218,11 @@ func (o *ordering) narrow(op *IndexScan, key string) {
 		}
 		return
 	}
+	o.narrowRange(op, key)
+}
+
+func (o *ordering) narrowRange(op *IndexScan, key string) {
+	symbol := op.symbol()
 	if text := o.operand(symbol, key, ast.OpStartsWith); text != nil && o.rules.has(RuleIndexPrefix) {
 		op.StartsWith = text
 		return
@@ -226,7 +239,7 @@ func (o *ordering) found(op *IndexScan, d graph.IndexDefinition) float64 {
 	rows := entries * share(len(op.Equal))
 	switch {
 	case op.In != nil:
-		return min(rows, inFactor*entries*share(len(op.used())))
+		return min(rows, inFactor*entries*share(op.fixed()))
 	case op.StartsWith != nil:
 		return rows * prefixShare
 	case op.From != nil || op.To != nil:

@@ -219,7 +219,7 @@ func (o *ordering) cautiousAccess(symbol *bind.Symbol, cheapest func(*ordering) 
 		return op, rows
 	}
 	if scan, ok := written.(*IndexScan); ok && (scan.From != nil || scan.To != nil) { // a later clause may close an open range
-		from, to := o.bounds(symbol, scan.Keys[len(scan.Equal)])
+		from, to := o.bounds(symbol, scan.Keys[scan.fixed()])
 		scan.From, scan.To = cmp.Or(scan.From, from), cmp.Or(scan.To, to)
 	}
 	return written, expected

@@ -122,10 +122,10 @@ func (o *DynamicScan) line() string {
 func (o *IndexScan) line() string {
 	text := o.word() + " " + name(o.symbol()) + ":" + o.Over + "(" + strings.Join(o.Keys, ", ") + ")"
 	values := slices.Clone(o.Equal)
-	switch {
-	case o.In != nil:
+	if o.In != nil {
 		values = append(append(values, o.In), o.Then...)
-	case o.StartsWith != nil:
+	}
+	if o.StartsWith != nil {
 		values = append(values, o.StartsWith)
 	}
 	if len(values) > 0 {
