@@ -22,24 +22,97 @@ import (
 // windowBytes is how much text, from the first byte that is not ASCII, decides between UTF-8 and Windows-1252.
 const windowBytes = 64 << 10
 
-// Decode returns a text as UTF-8. Without the name of an encoding it tells UTF-8, UTF-16 and Windows-1252 apart.
+// Decode returns a text as UTF-8 without a byte order mark. Without the name of an encoding it tells UTF-8, UTF-16 and Windows-1252
+// apart. As in the Encoding Standard, a mark of UTF-8 or UTF-16 overrides the name.
 func Decode(r io.Reader, encoding string, note func(string)) (io.Reader, error) {
-	switch name := strings.NewReplacer("cp125", "windows125", "cp", "ibmcodepage", "latin1", "iso88591").Replace(Fold(encoding)); name {
-	case "":
+	if Fold(encoding) == "" {
 		return &detector{in: bufio.NewReaderSize(input.NewReader(r), windowBytes), note: note}, nil
-	case "usascii", "utf8", "utf16", "utf16le", "utf16be":
-		return input.NewReader(r), nil
-	default:
-		for _, known := range charmap.All {
-			if Fold(fmt.Sprint(known)) == name {
-				return known.NewDecoder().Reader(r), nil
-			}
+	}
+	known := encodingNamed(encoding)
+	if known == nil {
+		return nil, fmt.Errorf("the encoding %q is not supported: use a name that browsers know, such as utf-8, windows-1251, shift_jis or gbk, or cp850", encoding)
+	}
+	in := bufio.NewReader(r)
+	mark, _ := in.Peek(len(utf8Mark)) // the next read repeats an error
+	marked := string(mark) == utf8Mark || bytes.HasPrefix(mark, []byte("\xff\xfe")) || bytes.HasPrefix(mark, []byte("\xfe\xff"))
+	name, _ := htmlindex.Name(known) // "" for a DOS code page
+	switch {
+	case marked && !strings.HasPrefix(name, "utf-"):
+		note(fmt.Sprintf("it begins with a byte order mark, so it is read as Unicode, and not as %s", encoding))
+		fallthrough
+	case marked, name == "utf-8", len(mark) > 1 && strings.HasPrefix(name, "utf-16") && (mark[0] == 0) != (mark[1] == 0): // ASCII shows the order
+		return input.NewReader(in), nil
+	case name == "utf-16be":
+		return input.NewReader(io.MultiReader(strings.NewReader("\xfe\xff"), in)), nil
+	case name == "utf-16le":
+		return input.NewReader(io.MultiReader(strings.NewReader("\xff\xfe"), in)), nil
+	}
+	var decoder transform.Transformer = known.NewDecoder()
+	if table, ok := known.(*charmap.Charmap); ok {
+		decoder = singleBytes{table: table}
+	}
+	return &unmarked{in: bufio.NewReader(transform.NewReader(in, strict{decoder, encoding}))}, nil
+}
+
+const utf8Mark = "\xef\xbb\xbf"
+
+// codePages are the names under which Windows and Python know encodings of the standard.
+var codePages = map[string]string{"cp874": "windows-874", "cp932": "shift_jis", "cp936": "gbk", "cp949": "euc-kr", "cp950": "big5"}
+
+// encodingNamed finds an encoding of the standard, or another one of single bytes, also if the name has other hyphens; nil for none.
+func encodingNamed(name string) textencoding.Encoding {
+	folded := Fold(name)
+	hyphenated := strings.NewReplacer("utf16", "utf-16", "usascii", "us-ascii").Replace(folded)
+	for _, label := range []string{name, codePages[folded], folded, hyphenated} {
+		if known, err := htmlindex.Get(label); err == nil && known != textencoding.Replacement {
+			return known
 		}
 	}
-	if known, err := htmlindex.Get(encoding); err == nil && known != textencoding.Replacement {
-		return transform.NewReader(r, strict{known.NewDecoder(), encoding}), nil
+	folded = strings.NewReplacer("cp125", "windows125", "cp", "ibmcodepage").Replace(folded)
+	for _, known := range charmap.All {
+		if Fold(fmt.Sprint(known)) == folded {
+			return known
+		}
 	}
-	return nil, fmt.Errorf("the encoding %q is not supported: use a name that browsers know, such as utf-8, windows-1251, shift_jis or gbk, or cp850", encoding)
+	return nil
+}
+
+// singleBytes decodes by a table. A byte from 0x80 to 0x9F that the table lacks is that control character, as the standard has it.
+type singleBytes struct {
+	transform.NopResetter
+	table *charmap.Charmap
+}
+
+// Transform implements transform.Transformer.
+func (s singleBytes) Transform(to, from []byte, _ bool) (written, read int, err error) {
+	for ; read < len(from); read++ {
+		r := s.table.DecodeByte(from[read])
+		if r == utf8.RuneError && from[read] <= 0x9f {
+			r = rune(from[read])
+		}
+		if utf8.RuneLen(r) > len(to)-written {
+			return written, read, transform.ErrShortDst
+		}
+		written += utf8.EncodeRune(to[written:], r)
+	}
+	return written, read, nil
+}
+
+// unmarked drops the byte order mark of a decoded text, as GB 18030 has one.
+type unmarked struct {
+	in    *bufio.Reader
+	begun bool
+}
+
+// Read implements io.Reader.
+func (u *unmarked) Read(p []byte) (int, error) {
+	if !u.begun {
+		u.begun = true
+		if mark, _ := u.in.Peek(len(utf8Mark)); string(mark) == utf8Mark { // the next read repeats an error
+			_, _ = u.in.Discard(len(mark)) // they are buffered
+		}
+	}
+	return u.in.Read(p)
 }
 
 // strict is a decoder that fails where it would write a replacement character.
