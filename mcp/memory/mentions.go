@@ -194,6 +194,7 @@ var (
 )
 
 // extended reports whether the name, spelled at a place of a text, may be a part of a longer one there: New York, Anna von Berg.
+// A word before a name of several words is mostly no part of it: Dear Priya Nair.
 func (s spelling) extended(text []token, at int) bool {
 	namesSomething := func(t token) bool {
 		return capitalised(t.written) && !stopWords[t.key] && !titles[t.key] && !legalForms[t.key]
@@ -209,7 +210,7 @@ func (s spelling) extended(text []token, at int) bool {
 	for previous > 0 && text[previous].after == " " && (particles[text[previous].written] || text[previous].written == "of") {
 		previous--
 	}
-	if previous < 0 || text[previous].after != " " || !namesSomething(text[previous]) {
+	if len(s.words) > 1 || previous < 0 || text[previous].after != " " || !namesSomething(text[previous]) {
 		return false
 	}
 	if previous > 0 && !strings.ContainsAny(text[previous].before, ".!?;:\n") {
