@@ -109,7 +109,7 @@ func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
 		s.Reset(record.Statement, e.Line)
 		// An end that is missing fails the MERGE, where MATCH would leave the relationship out without a word.
 		text, bytes = m.matchEnd("a", e.ends[0])+m.matchEnd("b", e.ends[1]), mergedRelationshipBytes
-		text += m.mergeClauses("(a)-[", &mergeKey{e.Names[0], e.MergeKey}, "]->(b)", key)
+		text += m.mergeClauses("(a)-[", &mergeKey{e.Names[0], e.MergeKey}, "]->(b)", key) + m.deleteOthers(e)
 	}
 	keys, values := e.Keys, e.Values
 	if at, found := slices.BinarySearch(keys, e.MergeKey); found {
@@ -118,6 +118,26 @@ func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
 	s.Set("properties", value.MapOf(value.SortedMap(keys, values)))
 	s.Names = append(s.Names, text+" RETURN x")
 	return bytes, good(entry{Record: s, file: e.file, merges: e.Record})
+}
+
+// deleteOthers returns the clauses that delete the relationships of a with the type of a link, except those to the ends that it keeps.
+func (m *merger) deleteOthers(e entry) string {
+	if e.kept == nil {
+		return ""
+	}
+	var ids, keys []value.Value
+	for _, n := range e.kept {
+		if n&stored != 0 {
+			ids = append(ids, value.Int(int64(n&^stored)))
+			continue
+		}
+		end := m.nodes[n]
+		keys = append(keys, value.List([]value.Value{value.String(end.key.label), value.String(end.key.property), end.value, twinOf(end.value)}))
+	}
+	m.statement.Set("other_ids", value.List(ids))
+	m.statement.Set("other_keys", value.List(keys))
+	return " FOREACH (old IN [(a)-[r:" + ast.QuoteName(e.Names[0]) + "]->(o) WHERE NOT id(o) IN $other_ids AND " +
+		"none(k IN $other_keys WHERE k[0] IN labels(o) AND coalesce(o[k[1]] IN k[2..], false)) | r] | DELETE old)"
 }
 
 func (k *mergeKey) pattern(expression string) string {

@@ -17,6 +17,7 @@ type entry struct {
 	*record.Record
 	file         string
 	ends         [2]node // of a relationship
+	kept         []node  // by Record.Kept
 	storageBytes int
 	// merges is the node or relationship that a statement merges; nil for any other record.
 	merges *record.Record
@@ -97,6 +98,7 @@ func (p *pass) Record(r *record.Record) error {
 			return nil
 		}
 		e.ends[1], fault = p.find(r.Line, r.To)
+		e.kept = p.findAll(r.Kept)
 	case r.Kind == record.Relationship:
 		if e.ends[0], fault = p.find(r.Line, r.From); fault == nil {
 			e.ends[1], fault = p.find(r.Line, r.To)
@@ -169,6 +171,18 @@ func (p *pass) find(line int, key record.Key) (node, *record.Fault) {
 	default:
 		return n, nil
 	}
+}
+
+// findAll returns nil if a node is missing, which is a bad line of its own.
+func (p *pass) findAll(keys []record.Key) (nodes []node) {
+	for _, key := range keys {
+		n, fault := p.find(0, key)
+		if fault != nil {
+			return nil
+		}
+		nodes = append(nodes, n)
+	}
+	return nodes
 }
 
 func among(key record.Key) string {

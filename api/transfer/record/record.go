@@ -65,6 +65,8 @@ type Record struct {
 	Implied bool
 	// MergeKey is the property by which an import that merges finds the entity in the database.
 	MergeKey string
+	// Kept is set in the last link of a row and a type, if a merge deletes that node's other ones: the ends of all that the row has.
+	Kept []Key
 	// Names are the labels, the type, or the text of a statement.
 	Names []string
 	// Keys are sorted; with Values they are the properties, or a statement's parameters.

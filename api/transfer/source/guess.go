@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -35,7 +36,7 @@ func (t *table) guessNodes() {
 		t.labels, t.labelled = []string{cmp.Or(named, defaultLabel)}, true
 	}
 	if t.labels == nil && named != "" {
-		t.labels, t.plan.Guessed = []string{named}, true
+		t.labels, t.namedByFile, t.plan.Guessed = []string{named}, "label", true
 	}
 	if t.given.one("id") == "" && t.labels != nil && from == nil {
 		t.key = t.likelyKey()
@@ -99,7 +100,7 @@ func (t *table) guessRelationships() error {
 		case given > 0 || t.key != nil || t.given.one("label") != "" && from == nil:
 		case len(t.links) == 2:
 			t.from, t.to = t.columns[t.links[0].at], t.columns[t.links[1].at]
-			if t.from.target, t.to.target = t.links[0].target, t.links[1].target; strings.HasPrefix(strings.Join(t.words(), ""), t.to.target) {
+			if t.from.target, t.to.target = t.links[0].target, t.links[1].target; t.from.target != t.to.target && strings.HasPrefix(strings.Join(t.words(), ""), t.to.target) {
 				t.from, t.to = t.to, t.from
 			}
 			t.links = nil
@@ -160,9 +161,43 @@ func (t *table) guessLinks(keyed []*table) {
 		if c != nil && c != t.key && c.property != "" && !slices.ContainsFunc(t.links, func(l *column) bool { return l.at == c.at }) {
 			t.link(c, "HAS_"+strings.ToUpper(label), label)
 			t.plan.Guessed = true
+			for _, again := range t.columns {
+				if again.repeats == c && t.key == nil {
+					t.link(again, "HAS_"+strings.ToUpper(label), label)
+				}
+			}
 		}
 	}
 }
+
+// refuseDoubts refuses guesses that would silently give a wrong graph: nodes for rows that name two ends alike, as in
+// Person.id|Person.id, and a label or type from a name of several parts, as dbo.Customers.csv.
+func (t *table) refuseDoubts() error {
+	file := filepath.Base(t.Name)
+	for _, c := range t.columns {
+		if first := c.repeats; first != nil && t.from == nil && t.namedByFile == "label" && (t.key == nil || t.key == first) && idName.MatchString(first.name) {
+			return fmt.Errorf("%s and %s seem to be the ends of relationships: say --from %[1]s:LABEL --to %[2]s:LABEL; or, if the rows are nodes, --label %[3]s=LABEL", first.name, c.name, file)
+		}
+	}
+	if t.namedByFile == "" || t.namedByFile == "label" && t.from != nil {
+		return nil
+	}
+	parts := strings.Split(strings.TrimSuffix(strings.ToLower(t.tableName()), ".gz"), ".")
+	if _, isPart := t.partOf(); !isPart && !t.worksheet && t.document == nil && len(parts) > 1 {
+		parts = parts[:len(parts)-1] // any extension
+	}
+	if slices.ContainsFunc(parts[1:], func(part string) bool { return !namesNoTable.MatchString(part) }) {
+		return fmt.Errorf("its name has several parts, of which any may name the table: say --%s %s=%s", t.namedByFile, file, strings.ToUpper(t.namedByFile))
+	}
+	return nil
+}
+
+var (
+	// idName matches Person.id, person_id and personID, but not paid.
+	idName = regexp.MustCompile(`(?i:[^\pL]id)$|\p{Ll}I[dD]$`)
+	// namesNoTable matches a part of a file's name that is a date, a number, a version or an extension.
+	namesNoTable = regexp.MustCompile(`^(\PL*|v\d+|[\d-]+t[\d:-]+z?|part[\d_-]*|csv|tsv|txt|jsonl?|ndjson|xlsx?|parquet|snappy|zstd|gz|gzip|lz4|c\d+)$`)
+)
 
 func (t *table) guessType(edgeList bool) {
 	t.plan.Guessed = true
@@ -174,6 +209,7 @@ func (t *table) guessType(edgeList bool) {
 		t.note("the column %s has the types of the relationships; --type gives all one type", c.name)
 		return
 	}
+	t.namedByFile = "type"
 	if t.relationshipType = strings.ToUpper(strings.Join(t.stem(), "_")); t.relationshipType == "" && edgeList {
 		t.relationshipType = defaultType
 	}

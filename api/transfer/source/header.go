@@ -52,8 +52,10 @@ type table struct {
 	relationshipType string
 	// labelled is set if a column has the labels; labels then only names the table. createsEnds is --ends create.
 	labelled, createsEnds bool
-	mergeProperty         string
-	endLabels             []string // of the nodes that an edge list alone creates
+	// namedByFile is the option, label or type, whose value was last taken from the file's name.
+	namedByFile   string
+	mergeProperty string
+	endLabels     []string // of the nodes that an edge list alone creates
 	// The columns with a role; nil where the table has none.
 	key, from, to, typeColumn, id, schema *column
 	labelColumns, links                   []*column
@@ -67,12 +69,12 @@ type column struct {
 	// property is "" for a column that is not stored.
 	property string
 	typ      record.Type
-	declared bool // typ was given, and is not to be guessed
-	spelled  bool // an option has spelled the property
-	unnamed  bool // the header has no name for it
-	repeats  bool // an earlier column has its name in the header
-	emptyKey bool // an export has stored it under the key ""
-	nested   bool // a note has told of its objects
+	declared bool    // typ was given, and is not to be guessed
+	spelled  bool    // an option has spelled the property
+	unnamed  bool    // the header has no name for it
+	repeats  *column // the earlier column that has its name in the header, or nil
+	emptyKey bool    // an export has stored it under the key ""
+	nested   bool    // a note has told of its objects
 	// asWritten is set if numbers are kept as the text that the file shows; byValue, if as keys they are still compared as numbers.
 	asWritten, byValue bool
 	// identifier is set if the numbers must not be rewritten.
@@ -173,7 +175,7 @@ func (t *table) numberRepeats() {
 			c.name = fmt.Sprintf("%s_%d", name, counts[name])
 		}
 		counts[name]--
-		c.property, c.repeats, taken[c.name] = c.name, true, true
+		c.property, c.repeats, taken[c.name] = c.name, t.column(name), true
 		t.note("column %d is called %.40q like an earlier one, so its property is %s; --column %[3]s:auto:NAME names it", c.at+1, name, c.name)
 	}
 }

@@ -15,16 +15,19 @@ import (
 func (t *table) readLinks(text io.Reader, sink Sink) error {
 	var r, end record.Record
 	var keys []record.Key
-	name, row := t.linkSpace(), 0
+	name, row, deletes := t.linkSpace(), 0, t.given.one("old-links") == "delete"
 	return t.each(text, func(line int, cells []sheet.Cell) error {
 		if row++; t.checkCells(line) != nil {
 			return nil
 		}
-		for _, c := range t.links {
+		for at, c := range t.links {
 			keys, _ = t.appendLinked(keys[:0], c, cells) // a bad line has none
-			for _, key := range keys {
+			for i, key := range keys {
 				r.Reset(record.Relationship, line)
 				r.Table, r.Row, r.To, r.Names = name, row, key, append(r.Names, c.linkType)
+				if deletes && i == len(keys)-1 {
+					r.Kept = t.keptEnds(at, cells)
+				}
 				if err := c.implied.give(sink, &end, line, key); err != nil {
 					return err
 				}
@@ -35,6 +38,21 @@ func (t *table) readLinks(text io.Reader, sink Sink) error {
 		}
 		return nil
 	}, ignoreFault)
+}
+
+// keptEnds returns the ends of a row's links that have the type of one of them. It returns none if one of those comes later, or
+// has no end: an empty cell changes nothing, and no relationship tells its column.
+func (t *table) keptEnds(at int, cells []sheet.Cell) (keys []record.Key) {
+	for i, c := range t.links {
+		if c.linkType != t.links[at].linkType {
+			continue
+		}
+		before := len(keys)
+		if keys, _ = t.appendLinked(keys, c, cells); i > at || len(keys) == before { // a bad line has none
+			return nil
+		}
+	}
+	return keys
 }
 
 // typeLinks gives each link the type of its keys: that of its column, or of the items of its lists.

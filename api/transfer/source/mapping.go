@@ -36,7 +36,7 @@ func (p *Plan) addTables() (first error) {
 			}
 		}
 	}
-	run((*table).refuseHeaderFile, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships)
+	run((*table).refuseHeaderFile, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships, (*table).refuseDoubts)
 	p.joinSpellings()
 	run((*table).settleValues, (*table).settle)
 	first = cmp.Or(first, p.alignTypes())
@@ -241,6 +241,11 @@ func (t *table) useOptions() {
 func (t *table) settleMerge() error {
 	if !t.plan.Merge {
 		return nil
+	}
+	if len(t.links) > 0 {
+		if t.use("old-links"); t.given.one("old-links") == "" {
+			t.note("where %s has changed, the node keeps its earlier %s beside the new one; --old-links delete replaces it", t.links[0].name, t.links[0].linkType)
+		}
 	}
 	switch c := t.column(t.mergeKey()); {
 	case c != nil && c.property != "":

@@ -40,3 +40,16 @@ func TestTable_PartFilesAgreeOnText(t *testing.T) {
 		"found/towns/part-00000.csv", "id,zip\n3,90210\n",
 	}, "", []string{"id:long=1 n:long=5 version:string=3.1 zip:string=90210", "id:long=3 zip:long=90210"}})
 }
+
+func TestTable_StopsWhereANameIsInDoubt(t *testing.T) {
+	const knows = "Person.id|Person.id|since\n1|2|2010\n"
+	checkAll(t,
+		reading{[]string{"person.csv", "id|name\n1|Ada\n2|Grace\n", "person_knows_person.csv", knows}, "", []string{"[PERSON_KNOWS_PERSON]1>2"}},
+		one("person_knows_person.csv", knows, "", "--from Person.id:LABEL --to Person.id_2:LABEL"),
+		one("bills.csv", "name,paid,paid\na,1,2\n", "", "[Bill]"),
+		one("dbo.Customers.csv", "id\n1\n", "", "--label dbo.Customers.csv=LABEL"),
+		one("dbo.Customers.csv", "id\n1\n", "label=Customer", "[Customer]1"),
+		one("dbo.Knows.csv", "source,target\n1,2\n", "", "--type dbo.Knows.csv=TYPE"),
+		one("people.2024-01-31.v2.csv", "id\n1\n", "", "[Person]1"),
+	)
+}

@@ -204,7 +204,7 @@ func (t *table) checkHeader() error {
 		}
 	}
 	for at, name := range t.names {
-		repeated := name != "" && t.columns[at].repeats
+		repeated := name != "" && t.columns[at].repeats != nil
 		if (t.names[0] != "" || repeated) && (at == 0 && strings.Trim(name, "0123456789.-") == "" || !(years > 1 && year.MatchString(name)) && t.columns[at].fits(name)) {
 			return record.Faultf(t.layout.HeaderLine, at+1, "%.40q looks like data, not like a column's name: %s", name, headerAdvice)
 		}
