@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"os"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -50,7 +52,7 @@ func (p *program) queryCommand() *cobra.Command {
 	}
 	flags := command.Flags()
 	flags.StringVar(&q.Database, "database", "", "database (default: default)")
-	flags.StringArrayVar(&parameters, "param", nil, "parameter as NAME=JSON; can be repeated")
+	flags.StringArrayVar(&parameters, "param", nil, "parameter as NAME=JSON, or NAME=@FILE for the JSON in a file; can be repeated")
 	flags.StringVar((*string)(&q.Consistency), "consistency", "", "strong, bookmark or local (default: strong)")
 	flags.StringVar(&q.Bookmark, "bookmark", "", "bookmark of an earlier result; the query sees at least that state")
 	flags.Int64Var(&q.TimeoutMs, "timeout-ms", 0, "time limit in milliseconds (default: the tenant's)")
@@ -87,10 +89,41 @@ func checkText(text string) error {
 	return nil
 }
 
+// maxParameterBytes bounds the file of a parameter. Nodes have a limit of their own, http.max_body_bytes.
+const maxParameterBytes = 256 << 20
+
+// readParameter returns the JSON in a file.
+func readParameter(path string) (string, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer file.Close()
+	text, err := io.ReadAll(io.LimitReader(input.NewReader(file), maxParameterBytes+1))
+	switch {
+	case err != nil:
+		return "", err
+	case len(text) > maxParameterBytes:
+		return "", fmt.Errorf("%s has more than %d MiB", path, maxParameterBytes>>20)
+	case !utf8.Valid(text):
+		return "", fmt.Errorf("%s is neither UTF-8 nor UTF-16", path)
+	}
+	if err := json.Unmarshal(text, new(json.RawMessage)); err != nil {
+		return "", fmt.Errorf("%s is not one JSON value: %w", path, err)
+	}
+	return string(text), nil
+}
+
 func parseParameters(list []string) (map[string]json.RawMessage, error) {
 	parameters := map[string]json.RawMessage{}
 	for _, parameter := range list {
 		name, text, ok := strings.Cut(parameter, "=")
+		if path, isFile := strings.CutPrefix(text, "@"); isFile && name != "" {
+			var err error
+			if text, err = readParameter(path); err != nil {
+				return nil, usage("--param %s: %v", name, err)
+			}
+		}
 		if !ok || name == "" || !json.Valid([]byte(text)) {
 			return nil, usage("--param %s is not NAME=JSON (strings need quotes: --param 'name=\"Ada\"')", name)
 		}

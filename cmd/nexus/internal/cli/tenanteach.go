@@ -61,7 +61,7 @@ func (p *program) tenantEachCommand() *cobra.Command {
 	flags.StringSliceVar(&filter.plans, "plan", nil, "only the tenants of these plans")
 	flags.StringSliceVar(&filter.tenants, "tenant", nil, "only these tenants, by name or id")
 	flags.StringVar(&options.Database, "database", "", "database in each tenant (default: default)")
-	flags.StringArrayVar(&parameters, "param", nil, "parameter as NAME=JSON; can be repeated")
+	flags.StringArrayVar(&parameters, "param", nil, "parameter as NAME=JSON, or NAME=@FILE for the JSON in a file; can be repeated")
 	flags.IntVar(&options.Parallel, "parallel", 8, "number of tenants at a time")
 	flags.DurationVar(&options.Timeout, "timeout", 15*time.Minute, "time limit for a tenant; its key expires a minute later")
 	flags.BoolVar(&options.DryRun, "dry-run", false, "check the script, and show how many statements would run in each tenant")
