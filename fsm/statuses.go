@@ -47,7 +47,7 @@ func (b *cellBatch) setStatus(s *command.TenantStatus) {
 // cluster only keeps up the records that stampOperatorStatus has begun.
 func (b *cellBatch) stampStatus(id tenancy.ID, hubStatus tenancy.AccountStatus) {
 	if b.state.cells.LostAt(id) == 0 && (b.state.cells.Member() || b.status(id).Status != "") {
-		b.stamp(id, hubStatus, 0)
+		b.stamp(id, hubStatus, 0, false)
 	}
 }
 
@@ -60,7 +60,7 @@ func (b *cellBatch) stampFirstStatuses() {
 		switch {
 		case !t.phase().Owns() || first.Status == tenancy.StatusDeleted || cells.LostAt(id) != 0:
 		case cells.Member() && !cells.Unconfirmed:
-			b.stamp(id, first.HubStatus, 0)
+			b.stamp(id, first.HubStatus, 0, false)
 		case cells.Member():
 			first.RevisionMs = max(1, b.state.cluster.history.RevisionMs)
 			b.setStatus(&first)
@@ -73,19 +73,19 @@ func (b *cellBatch) stampFirstStatuses() {
 // stampLostStatus records that an operator has set the status of a lost tenant during its import, even to the one that it had.
 func (b *cellBatch) stampLostStatus(account *tenancy.Account) {
 	if b.state.cells.Member() && b.state.cells.LostAt(account.ID) != 0 {
-		b.stamp(account.ID, b.hubStatus(account), 0)
+		b.stamp(account.ID, b.hubStatus(account), 0, true)
 	}
 }
 
 // stamp records a status. A history's first epoch is also the time of its beginning, so leastEpoch bounds the revision too.
-func (b *cellBatch) stamp(id tenancy.ID, hubStatus tenancy.AccountStatus, leastEpoch uint64) {
+func (b *cellBatch) stamp(id tenancy.ID, hubStatus tenancy.AccountStatus, leastEpoch uint64, chosen bool) {
 	t, ok := b.state.tenants.Get(id.Number())
 	if !b.atLevel(command.LevelLastingRevocations) || !ok || !t.phase().Owns() {
 		return
 	}
 	before := b.status(id)
 	b.setStatus(&command.TenantStatus{
-		Tenant: id, Status: t.account.Status, HubStatus: hubStatus,
+		Tenant: id, Status: t.account.Status, HubStatus: hubStatus, Chosen: chosen,
 		Epoch: max(t.residenceOrZero().Epoch, before.Epoch, leastEpoch), RevisionMs: max(b.state.clock.time.RevisionMs, before.RevisionMs+1, int64(leastEpoch)),
 	})
 	b.markUnpublished(id)
@@ -100,7 +100,7 @@ func (b *cellBatch) stampOperatorStatus(account *tenancy.Account) {
 	}
 	latest := b.status(account.ID)
 	if (latest.Status != account.Status || latest.ByHub()) && b.state.cells.LostAt(account.ID) == 0 {
-		b.stamp(account.ID, b.hubStatus(account), restored)
+		b.stamp(account.ID, b.hubStatus(account), restored, true)
 	}
 }
 

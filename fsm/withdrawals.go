@@ -244,8 +244,8 @@ func (b *clusterBatch) repeatStatus(w *Withdrawals, change statusChange) {
 	switch {
 	case !b.atLevel(command.LevelLastingRevocations):
 	case !exists && b.cells.status(change.tenant).Status == "": // any cell's own record is later
-		b.cells.setStatus(&command.TenantStatus{Tenant: change.tenant, Status: change.status})
+		b.cells.setStatus(&command.TenantStatus{Tenant: change.tenant, Status: change.status, Chosen: true})
 	case exists && w.userActive[t.account.UserID] != 0 && w.userActive[t.account.UserID] < change.position:
-		b.cells.stamp(change.tenant, tenancy.StatusActive, 0) // so the hub's resumption, which is read again, does not undo it
+		b.cells.stamp(change.tenant, tenancy.StatusActive, 0, true) // so the hub's resumption, which is read again, does not undo it
 	}
 }

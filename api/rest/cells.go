@@ -122,7 +122,7 @@ func (h cellHandlers) resolveTenant(c *call) error {
 	if err != nil {
 		return refusal.New(refusal.BadRequest, "The account is not in hexadecimal")
 	}
-	resolution := cells.Resolution{Tenant: id, Action: r.Action, Account: account, Force: r.Force, Serve: cells.ServeTerms{Suspended: r.Suspended}}
+	resolution := cells.Resolution{Tenant: id, Action: r.Action, Account: account, Force: r.Force, Serve: cells.ServeTerms{Suspended: r.Suspended, BackupMs: r.BackupMs}}
 	if err := h.cells.Resolve(c.context, c.principal, resolution); err != nil {
 		return err
 	}
@@ -230,7 +230,7 @@ func (h cellHandlers) recallTenant(c *call) error {
 	if err != nil {
 		return err
 	}
-	known := types.KnownTenant{GivenUp: last.GivenUp, Name: last.Name}
+	known := types.KnownTenant{GivenUp: last.GivenUp, Name: last.Name, Deleted: last.Deleted, Chosen: last.Chosen, RevisionMs: last.RevisionMs}
 	if !last.Tenant.IsZero() {
 		known.ID = last.Tenant.String()
 	}

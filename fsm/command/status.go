@@ -14,10 +14,12 @@ type TenantStatus struct {
 	// Epoch and RevisionMs order the changes of a tenant, as they order its publications.
 	Epoch      uint64
 	RevisionMs int64
+	// Chosen says that the status was set then, and not only noted, as when the tenant arrived.
+	Chosen bool
 }
 
 // TenantStatusFields is the number of fields of a TenantStatus.
-const TenantStatusFields = 5
+const TenantStatusFields = 6
 
 // Fields encodes or decodes a status. Commands and the store use the same encoding.
 func (s *TenantStatus) Fields(f *fields.Codec) {
@@ -26,6 +28,7 @@ func (s *TenantStatus) Fields(f *fields.Codec) {
 	fields.Text(f, &s.HubStatus, maxCellText)
 	f.Uint(&s.Epoch)
 	f.Int(&s.RevisionMs)
+	f.Bool(&s.Chosen)
 }
 
 // After reports whether s is the later of two statuses of one tenant. The zero value is before all others.

@@ -124,7 +124,7 @@ func (d *directory) find(name Name) (tenancy.Location, error) {
 	if own := registry.Location(id); own.Cell != 0 && own.Epoch >= at.Epoch {
 		at = own
 	}
-	if cell, known := registry.Cells().Cell(at.Cell); !known || cell.State == tenancy.CellRemoved {
+	if cell, known := registry.Cells().Cell(at.Cell); !known || cell.State == tenancy.CellRemoved && !name.GivenUp {
 		return tenancy.Location{}, err
 	}
 	return at, err

@@ -95,6 +95,8 @@ type Recalled struct {
 	// GivenUp says that it was lost with a removed cell. Name is then its last one.
 	GivenUp bool
 	Name    string
+	// Deleted says that the directory knows of its deletion.
+	Deleted bool
 }
 
 // Recall returns the last known status of a tenant, without asking its cell. For a name it returns only the tenant, or zero.
@@ -115,12 +117,14 @@ func (o *Operations) Recall(ctx context.Context, p tenancy.Principal, name Name)
 				last.TenantStatus = record.Status
 			}
 			last.GivenUp, last.Name = record.GivenUp, record.LastName
+			last.Deleted = record.RevisionMs != 0 && !record.Named
 		}
 		last.Tenant = name.Tenant
 	} else if account, found := registry.AccountNamed(name.Account); found && registry.CheckOwned(account.ID) == nil {
 		last.Tenant = account.ID
 	} else if member {
 		var found []tenancy.Location
+		name.GivenUp = true
 		if found, err = locate.call(ctx, o.admin.links, tenancy.HomeCell, []Name{name}); len(found) == 1 {
 			last.Tenant = found[0].Tenant
 		}

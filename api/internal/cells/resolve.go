@@ -23,8 +23,9 @@ type Resolution struct {
 
 // ServeTerms belong to types.ResolveServe.
 type ServeTerms struct {
-	// Suspended is the status of the tenant's backup.
+	// Suspended is the status of the tenant's backup, and BackupMs its time.
 	Suspended bool
+	BackupMs  int64
 }
 
 // Extension implements wire.Extended.
@@ -50,7 +51,7 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 		return none, a.recreate(ctx, r)
 	case r.Action == types.ResolveServe && exists && residence.Phase.Owns():
 		if err = a.rereadHub(ctx, r.Tenant); err == nil {
-			err = a.member.takeLatestStatus(ctx, r.Tenant, r.Serve.Suspended)
+			err = a.member.takeLatestStatus(ctx, r.Tenant, r.Serve)
 		}
 	case r.Action == types.ResolveServe:
 		err = refusal.New(refusal.Conflict, "Tenant %s has not been recreated", r.Tenant)

@@ -97,23 +97,15 @@ func (p *Placer) EndedSince(ctx context.Context, key tenancy.KeyRecord) (bool, e
 	return len(ended) > 0, err
 }
 
-// RevokeLostKey revokes a key of a tenant that this cell has lost, or at the home a removed cell, so that its import does not bring the key back. The cell has no
+// RevokeLostKey revokes a key of a tenant that this cell has lost, or a removed one, so that its import does not bring the key back. The cell has no
 // record of the key, so it keeps a tombstone. It returns the tenant, or zero for any other key, and runs on the leader.
 func (p *Placer) RevokeLostKey(ctx context.Context, id string) (tenancy.ID, error) {
 	cells := p.cells()
-	if cells.Self == tenancy.HomeCell && p.Machine.FeatureLevel() >= command.LevelLastingRevocations {
-		if holder, err := p.givenUpHolder(id); err != nil {
-			return holder, err
-		} else if !holder.IsZero() {
-			_, err = p.propose(ctx, &command.AddTombstone{Key: tenancy.RouteOfKey(id)})
-			return holder, err
-		}
-	}
-	if _, lost := cells.Lost(1); lost == 0 {
+	if _, lost := cells.Lost(1); lost == 0 && !slices.ContainsFunc(cells.All(), func(c *tenancy.Cell) bool { return c.State == tenancy.CellRemoved }) {
 		return tenancy.ID{}, nil
 	}
-	found, err := locate.call(ctx, p.links, tenancy.HomeCell, []Name{{Key: id}})
-	if err != nil || len(found) != 1 || cells.LostAt(found[0].Tenant) == 0 {
+	found, err := locate.call(ctx, p.links, tenancy.HomeCell, []Name{{Key: id, GivenUp: true}})
+	if err != nil || len(found) != 1 || cells.LostAt(found[0].Tenant) == 0 && !isRemoved(cells, found[0].Cell) {
 		return tenancy.ID{}, err
 	}
 	if p.Machine.FeatureLevel() >= command.LevelLastingRevocations {
@@ -130,19 +122,6 @@ func (p *Placer) RevokeLostKey(ctx context.Context, id string) (tenancy.ID, erro
 		return tenancy.ID{}, refusal.New(refusal.Conflict, "Tenant %s is lost, and the home is below feature level %d: revoke the key after its import", found[0].Tenant, command.LevelRestores)
 	}
 	return found[0].Tenant, nil
-}
-
-// givenUpHolder returns the tenant of a key if that was lost with a removed cell, and otherwise zero.
-func (p *Placer) givenUpHolder(key string) (tenancy.ID, error) {
-	holder, err := p.Machine.Directory().Tenant(tenancy.RouteOfKey(key))
-	if err != nil || holder.IsZero() {
-		return tenancy.ID{}, err
-	}
-	at, err := p.Machine.Directory().Placement(holder)
-	if err != nil || !isRemoved(p.cells(), at.Cell) {
-		return tenancy.ID{}, err
-	}
-	return holder, nil
 }
 
 // sentRevocations is what a cell's leader has sent to one history of the home, of the revocations that no publication has.

@@ -104,8 +104,8 @@ func (m *member) mustTake(latest *command.TenantStatus) bool {
 	return latest.Status == tenancy.StatusSuspended || !followed || user.Status == tenancy.StatusActive
 }
 
-// takeLatestStatus gives a lost tenant that was imported the status that it had last: that of its backup if no cell knows.
-func (m *member) takeLatestStatus(ctx context.Context, id tenancy.ID, suspended bool) error {
+// takeLatestStatus gives a lost tenant that was imported the status that it had last: that of its backup if no cell knows a later one.
+func (m *member) takeLatestStatus(ctx context.Context, id tenancy.ID, backup ServeTerms) error {
 	record, err := m.examine(ctx, []ownCopy{{Tenant: id}})
 	if err != nil {
 		return err
@@ -114,7 +114,7 @@ func (m *member) takeLatestStatus(ctx context.Context, id tenancy.ID, suspended 
 	if record[0].Status.After(&latest) {
 		latest = record[0].Status
 	}
-	if err == nil && latest.Status == "" && suspended {
+	if older := latest.Status == "" || latest.Status == tenancy.StatusActive && latest.RevisionMs != 0 && latest.RevisionMs < backup.BackupMs; err == nil && older && backup.Suspended {
 		return m.amend(ctx, id, &fsm.ChangeTenant{Tenant: id, Status: new(tenancy.StatusSuspended)})
 	}
 	if err != nil || latest.Status == "" {

@@ -136,10 +136,12 @@ func TestRestore_ATenantOfALostCellComesBackAsItWasAtLast(t *testing.T) {
 		backup, earlier := cli.save("backup", "create", "--cell", "east"), home.copyOf(t)
 		cli.run(0, "tenant", "set", "renamed", "--name", "unused")
 		cli.run(0, "tenant", "set", "named-anew", "--name", "newest")
-		cli.run(0, "tenant", "suspend", "suspended")
+		cli.run(0, "tenant", "set", "suspended", "--name", "renamed")
+		cli.run(0, "tenant", "suspend", "renamed")
 		s.giveUp(east)
+		cli.run(refusal.ExitUsage, "tenant", "import", backup, "--tenant", "renamed")
 		cli.run(0, "tenant", "import", backup, "--tenant", "first", "--cell", "west")
-		cli.run(0, "tenant", "import", backup, "--tenant", "renamed", "--cell", "west")
+		cli.run(0, "tenant", "import", backup, "--tenant", "id:"+*keys["renamed"].TenantID, "--cell", "west")
 		cli.run(0, "tenant", "import", backup, "--tenant", "named-anew", "--name", "newest", "--cell", "west")
 		cli.run(0, "tenant", "import", restoreBeside(t, backup, "--standalone"), "--tenant", "suspended", "--cell", "west")
 		for _, restored := range []bool{false, true} {
@@ -154,6 +156,36 @@ func TestRestore_ATenantOfALostCellComesBackAsItWasAtLast(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestRestore_AnOlderRecordLiftsNoSuspension(t *testing.T) {
+	for _, givenUp := range []bool{false, true} {
+		withCells(t, func(t *testing.T, s *service, home, east *cell) {
+			cli, emptyEast := commandLine{s: s, via: home}, east.copyOf(t)
+			shop, key := s.tenantIn(home, "shop", "home")
+			home.must(t, key.Key, "CREATE ()")
+			s.move(shop.ID, east)
+			time.Sleep(time.Minute)
+			earlier := home.copyOf(t)
+			_, newer := s.tenantIn(home, "newer", "east")
+			cli.run(0, "tenant", "suspend", "shop")
+			backup := commandLine{s: s, via: east}.save("backup", "create")
+			east.Links.Isolate(east.Nodes[0].Name)
+			home.recoverFrom(t, earlier)
+			if givenUp {
+				s.giveUp(east)
+				time.Sleep(untilSilent)
+				cli.run(0, "tenant", "import", backup, "--tenant", "newer")
+				s.wantNodes(newer.Key, 0)
+			} else {
+				east.recoverFrom(t, emptyEast)
+				east.Links.Heal(east.Nodes[0].Name)
+				time.Sleep(untilSilent)
+			}
+			cli.run(0, "tenant", "import", backup, "--tenant", "shop")
+			expect(t, "a query", home.query(0, key.Key, "RETURN 1"), refusal.TenantSuspended)
+		})
+	}
 }
 
 func TestRestore_OfADeletedTenantKeepsWhatWasRevokedAndSuspended(t *testing.T) {

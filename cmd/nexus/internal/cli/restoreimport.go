@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -117,7 +118,7 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		}
 		if err = t.fill(ctx, to, o); err != nil && o.into == "" {
 			resume := "--into " + to.ID
-			if _, byID := explicitTenantID(argument); !byID && to.Name == t.account.Name { // the name now means the new tenant
+			if _, byID := explicitTenantID(argument); !byID && (to.Name == t.account.Name || t.origin == originGivenUp) { // the name now means the new tenant
 				resume += " --tenant id:" + t.account.ID.String()
 			}
 			if t.aboveLimits || exceedsLimits(err) {
@@ -132,18 +133,19 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 // tenantImport copies one tenant of an image into a running cluster.
 type tenantImport struct {
 	*program
-	cluster     *client.Client
-	service     *client.Client // finds tenants and keys in any cell, whatever --cell says
-	clusterID   string
-	askedCell   string // "" in a single cluster
-	lost        bool   // the tenant is restored under its id and keys
-	aboveLimits bool   // its data exceeds them
-	features    fsm.Features
-	origin      origin
-	lastName    string // that the service knows of the tenant, if it was given up
-	successor   bool   // see isSuccessor
-	image       *restore.Image
-	account     tenancy.Account
+	cluster        *client.Client
+	service        *client.Client // finds tenants and keys in any cell, whatever --cell says
+	clusterID      string
+	askedCell      string // "" in a single cluster
+	lost           bool   // the tenant is restored under its id and keys
+	aboveLimits    bool   // its data exceeds them
+	features       fsm.Features
+	origin         origin
+	lastName       string // that the service knows of the tenant, if it was given up
+	successor      bool   // see isSuccessor
+	suspendedSince bool   // see findLastHolder
+	image          *restore.Image
+	account        tenancy.Account
 }
 
 func (t *tenantImport) readCluster(ctx context.Context) error {
@@ -185,6 +187,7 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		return to, err
 	}
 	account := t.account
+	account.Name = cmp.Or(t.lastName, account.Name) // another tenant may have had the backup's since
 	if o.name != "" {
 		if account.Name = o.name; t.origin == originMissing && o.name != t.account.Name {
 			account.ID = unusableID

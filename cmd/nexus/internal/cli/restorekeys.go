@@ -47,7 +47,7 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOp
 			continue
 		}
 		if record.RevokedAtMs != 0 || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
-			if t.origin == originMissing && !renew { // the cluster has lost the revocation, and an older file has the key as valid
+			if t.origin >= originMissing && !renew { // the cluster may lack the revocation, and an older file has the key as valid
 				if _, err := t.copyKey(ctx, record.Revoked(time.Now().UnixMilli()), to, false); err != nil && !hasCode(err, refusal.AlreadyExists) {
 					return nil, fmt.Errorf("key %s: %w", record.ID, err)
 				}

@@ -50,10 +50,12 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 	sister := ours && !current && !removed && t.isOfSister(cells)
 
 	if (ours || removed) && t.askedCell != "" {
-		known, _, err := t.recall(ctx, "id", t.account.ID.String())
-		if t.lastName = known.Name; known.GivenUp {
-			return originGivenUp, nil
-		} else if err != nil && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable {
+		switch known, _, err := t.recall(ctx, "id", t.account.ID.String()); {
+		case known.GivenUp:
+			return originGivenUp, t.findLastHolder(ctx, known)
+		case known.Deleted && ours:
+			return originOwn, nil
+		case err != nil && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable:
 			return 0, err
 		}
 	}
@@ -67,8 +69,6 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 		return originOwn, nil
 	case sister:
 		return originRelative, nil
-	case ours && removed && t.askedCell != "": // the home knows that it was deleted
-		return originOwn, nil
 	case ours:
 		return originMissing, nil
 	case !answered && !named && (o.replace || o.into != "") && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable:
@@ -77,6 +77,19 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 		return originRelative, nil
 	}
 	return originStranger, nil
+}
+
+// findLastHolder notes the last name of a tenant that was given up, and whether a successor of it was suspended, and given up too.
+func (t *tenantImport) findLastHolder(ctx context.Context, known types.KnownTenant) error {
+	if t.lastName = known.Name; known.Name == "" {
+		return nil
+	}
+	holder, _, err := t.recall(ctx, "named", known.Name)
+	if err == nil && holder.ID != "" && holder.ID != known.ID {
+		holder, _, err = t.recall(ctx, "id", holder.ID)
+		t.suspendedSince = holder.GivenUp && holder.Status == string(tenancy.StatusSuspended)
+	}
+	return err
 }
 
 // isSuccessor reports whether the tenant that is filled takes the place of the image's: it has its name, and was created by this run or

@@ -25,6 +25,7 @@ func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenant
 	if t.lost && status == tenancy.StatusSuspended { // its cell would take a suspension for the operator's newest
 		cell, err := t.cluster.InCell(to.Cell).API().Cluster().Status(ctx)
 		if serve.Suspended = cell.FeatureLevel >= command.LevelLastingRevocations; err != nil || serve.Suspended {
+			serve.BackupMs = t.image.Time.UnixMilli()
 			return serve, err
 		}
 	}
@@ -53,18 +54,28 @@ func (t *tenantImport) inheritedStatus(ctx context.Context, to types.Tenant, o t
 			return "", err
 		}
 	}
-	var statuses [2]string
-	user, followed := t.image.Machine.Hub().User(t.account.UserID)
-	hubDecides := followed && user.Status != tenancy.StatusActive
-	for i, id := range []string{to.ID, t.account.ID.String()} {
-		known, _, err := t.recall(ctx, "id", id)
-		if statuses[i] = known.Status; err != nil {
-			return "", err
-		}
-		hubDecides = hubDecides || known.ByHub
+	target, _, badTarget := t.recall(ctx, "id", to.ID)
+	original, _, badOriginal := t.recall(ctx, "id", t.account.ID.String())
+	inImage, badImage := t.image.Directory().Status(t.account.ID)
+	if err := cmp.Or(badTarget, badOriginal, badImage); err != nil {
+		return "", err
 	}
-	if last := cmp.Or(statuses[:]...); last != "" || !sameUser || !hubDecides {
-		return tenancy.AccountStatus(last), nil
+	user, followed := t.image.Machine.Hub().User(t.account.UserID)
+	hubDecides := sameUser && (followed && user.Status != tenancy.StatusActive || target.ByHub || original.ByHub)
+	// The image may have a change that the service has not heard of. A copy of a backup is newer than its contents, so only a stamp
+	// ends a suspension.
+	last := tenancy.AccountStatus(original.Status)
+	outdated := original.RevisionMs != 0 && (last != inImage.Status && original.RevisionMs < inImage.RevisionMs ||
+		last == tenancy.StatusActive && original.RevisionMs < t.image.Time.UnixMilli())
+	switch {
+	case target.Chosen && target.Status != "":
+		return tenancy.AccountStatus(target.Status), nil
+	case t.suspendedSince:
+		return tenancy.StatusSuspended, nil
+	case last != "" && !outdated:
+		return last, nil
+	case !hubDecides:
+		return "", nil
 	}
 	return tenancy.StatusActive, nil // the user's new tenant follows the hub, which may have resumed it since
 }
