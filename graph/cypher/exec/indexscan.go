@@ -10,15 +10,15 @@ import (
 
 // indexing is the compiled form of an index scan, which all executions share.
 type indexing struct {
-	slot         int
-	relationship bool
-	over         int // the program's index of a label or type
-	keys         []int
-	equal, then  []eval
-	in, starts   eval
-	from, to     func(r *run) (bound *graph.Bound, empty bool, err error)
-	order        plan.Order
-	nulls        bool
+	slot                   int
+	relationship           bool
+	over                   int // the program's index of a label or type
+	keys                   []int
+	equal, then            []eval
+	in, starts             eval
+	from, to, inFrom, inTo func(r *run) (bound *graph.Bound, empty bool, err error)
+	order                  plan.Order
+	nulls                  bool
 	// looseOrder is true if the order only serves a cutoff, so that a scan without the index need not sort.
 	looseOrder bool
 	// temporal is false in the plans of earlier feature levels, which scan everything for a range of dates or times.
@@ -57,6 +57,7 @@ func (c *compiler) indexing(o *plan.IndexScan) *indexing {
 	x.equal, x.looseOrder = c.exprs(o.Equal), o.In != nil || o.IfComplete
 	if o.In != nil {
 		x.in, x.then = c.expr(o.In), c.exprs(o.Then)
+		x.inFrom, x.inTo = c.bound(o.InFrom, 1), c.bound(o.InTo, -1)
 	}
 	if o.StartsWith != nil {
 		x.starts = c.expr(o.StartsWith)
@@ -164,6 +165,9 @@ func (x *indexing) evaluate(r *run, buf []value.Value) (p part, err error) {
 			}
 			p.lists = append(p.lists, list)
 		}
+		if p.lists[0], err = x.withinBounds(r, p.lists[0]); err != nil {
+			return p, err
+		}
 	}
 	if x.starts != nil {
 		v, err := x.starts(r)
@@ -174,6 +178,23 @@ func (x *indexing) evaluate(r *run, buf []value.Value) (p part, err error) {
 		return p, nil
 	}
 	return x.bounded(r, p)
+}
+
+// withinBounds deletes the values of In that a bound on the same property excludes.
+func (x *indexing) withinBounds(r *run, list []value.Value) ([]value.Value, error) {
+	from, _, err := x.inFrom(r)
+	if err != nil {
+		return nil, err
+	}
+	to, _, err := x.inTo(r)
+	beyond := func(v value.Value, b *graph.Bound, side int) bool {
+		if b == nil {
+			return false
+		}
+		order, known := value.Less(v, b.Value)
+		return known == value.True && (order == side || order == 0 && !b.Inclusive)
+	}
+	return slices.DeleteFunc(list, func(v value.Value) bool { return beyond(v, from, -1) || beyond(v, to, 1) }), err
 }
 
 // sortedList returns nil if the value is no list.

@@ -32,6 +32,8 @@ type IndexScan struct {
 	// Equal holds the values of the first properties. At most one of In, StartsWith and the bounds is set.
 	Equal []ast.Expr
 	In    ast.Expr
+	// InFrom and InTo are bounds on the property of In, or nil. Values outside of them are not sought.
+	InFrom, InTo *Bound
 	// Then has a list for each of some properties after that of In, if that has the two forms of element ids. A prefix
 	// or bounds may then follow.
 	Then       []ast.Expr
@@ -212,7 +214,9 @@ func (o *ordering) indexUse(x indexed, d graph.IndexDefinition) (*IndexScan, flo
 func (o *ordering) narrow(op *IndexScan, key string) {
 	symbol := op.symbol()
 	if list := o.in(symbol, key); list != nil && o.rules.has(RuleIndexIn) {
-		op.In = list
+		if op.In = list; o.rules.has(RuleIndexRange) {
+			op.InFrom, op.InTo = o.bounds(symbol, key)
+		}
 		if _, ids := o.query.BothForms[list]; ids {
 			o.seekLaterKeys(op)
 		}
