@@ -25,8 +25,7 @@ func everydayProcedures() []*fn.Procedure {
 		}, {
 			Name: "apoc.nodes.delete", Description: "deletes nodes with their relationships, and returns how many", Writes: true,
 			Params: []fn.Param{manyNodes, {Name: "batchSize", Types: fn.Integer}}, Optional: 1, Columns: []string{"value"},
-			Query: `CALL apoc.util.validate(` + followsAPOC + ` AND any(one IN [] + coalesce(nodes, []) WHERE one IS NULL), 'a node cannot be null', [])
-				CALL apoc.nodes.get(nodes) YIELD node WITH DISTINCT node DETACH DELETE node RETURN count(*) AS value`,
+			Query: `CALL apoc.nodes.get(nodes) YIELD node WITH DISTINCT node DETACH DELETE node RETURN count(*) AS value`,
 		}, {
 			Name: "apoc.nodes.link", Description: "connects each node of a list with the next one; with `{avoidDuplicates: true}`, unless that type connects them already", Writes: true,
 			Params: []fn.Param{{Name: "nodes", Types: fn.List}, {Name: "type", Types: fn.Text}, {Name: "config", Types: fn.Map}}, Optional: 1,

@@ -53,3 +53,23 @@ func (r refusedNull) check(p *fn.Procedure) func(c *fn.Context, args []value.Val
 const noNullKeys = `apoc.util.validatePredicate(` + followsAPOC + ` AND any(key IN coalesce(keys, []) WHERE key IS NULL), '` + nullKey + `', [])`
 
 const nullKey = "a property key cannot be null"
+
+// refuseNullEntities makes null in a list of nodes or relationships an error under the rule dialect.APOC, if the procedure writes.
+func refuseNullEntities(p *fn.Procedure) {
+	isList := func(param fn.Param) bool { return param.Name == "nodes" || param.Name == "rels" }
+	if !p.Writes || !slices.ContainsFunc(p.Params, isList) {
+		return
+	}
+	earlier := p.Check
+	p.Check = func(c *fn.Context, args []value.Value) error {
+		for i, arg := range args {
+			if isList(p.Params[i]) && c.Dialect.Has(dialect.APOC) && arg.Kind() == value.KindList && arg.Packed() == nil && slices.ContainsFunc(arg.List(), value.Value.IsNull) {
+				return invalid("the argument %s of %s cannot contain null", p.Params[i].Name, p.Name)
+			}
+		}
+		if earlier == nil {
+			return nil
+		}
+		return earlier(c, args)
+	}
+}

@@ -23,6 +23,7 @@ func Procedures() []*fn.Procedure {
 		if refused, ok := refusedNulls[p.Name]; ok {
 			p.Check = refused.check(p)
 		}
+		refuseNullEntities(p)
 	}
 	slices.SortFunc(all, func(a, b *fn.Procedure) int { return strings.Compare(a.Name, b.Name) })
 	return all

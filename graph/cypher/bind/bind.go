@@ -47,6 +47,7 @@ type binder struct {
 
 // enclosing is what a sequence of clauses has from the query around it.
 type enclosing struct {
+	passed *passedColumns // nil outside of a conditional query
 	// slots is the first slot of the clauses. Symbols with lower ones keep their values while the clauses run.
 	slots int
 	// scope holds the names that no WITH can drop; nil if there are none.
@@ -300,12 +301,15 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 	case placeScoped:
 		s.imported = outer
 	}
-	narrowed := false
+	if outer.passes != nil {
+		b.enclosing.passed = &passedColumns{outer.passes, outer.passes}
+	}
 	for i, clause := range clauses {
 		if c, ok := clause.(*ast.CallSubquery); ok && c.Transactions != nil && at != placeTop {
 			return nil, b.fail(c.Transactions, ast.SyntaxError, "InvalidClauseComposition", "CALL { … } IN TRANSACTIONS cannot be used in another subquery")
 		}
 		if c, ok := clause.(*ast.CallSubquery); ok && c.Braced && len(clauses) == 1 {
+			s.passes = outer.passes
 			return b.braced(c, s, at)
 		}
 		bound, next, err := b.clauseAt(part, clauses, i, s, at)
@@ -334,14 +338,16 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 			b.columns(part, bound)
 		}
 		with, isWith := clause.(*ast.With)
-		_, isReturn := clause.(*ast.Return)
-		narrowed = narrowed || isReturn || isWith && !with.Star
+		returned, isReturn := clause.(*ast.Return)
+		if p, ok := bound.(*Project); ok && (isReturn && !returned.Star || isWith && !with.Star) {
+			b.enclosing.passed.narrow(p)
+		}
 		s = next
 		if p, ok := bound.(*Project); ok && (at == placeExpression || at == placeScoped) {
 			if err := b.checkShadows(p, clause, outer); err != nil {
 				return nil, err
 			}
-			s = &scope{symbols: s.symbols, parent: outer, narrowed: narrowed}
+			s = &scope{symbols: s.symbols, parent: outer}
 			if at == placeScoped {
 				s.imported = outer
 			}

@@ -155,7 +155,7 @@ func (b *binder) merge(c *ast.Merge, s *scope) (Clause, error) {
 		return nil, err
 	}
 	m := &Merge{Create: k.create, Live: s.all(), At: c, Pattern: b.mergePattern(c.Path, k.create)}
-	m.HasElementIDs = b.query.noteMergedIDs(m.Pattern, s)
+	m.FormBits = b.query.noteMergedIDs(m.Pattern, s)
 	laterParts := map[ast.SetItem]bool{}
 	for _, item := range c.LaterParts {
 		laterParts[item] = true

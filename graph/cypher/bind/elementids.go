@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -11,7 +10,7 @@ import (
 
 // noteElementIDs notes the other operand of a comparison, if this one is an element id or a list of them.
 func (q *Query) noteElementIDs(operator ast.Operator, operand ast.Expr, t Type, other ast.Expr) {
-	if !t.ElementID && !t.element().ElementID {
+	if _, shared := other.(*ast.CaseOperand); shared || !t.ElementID && !t.element().ElementID {
 		return
 	}
 	var forms ast.Expr
@@ -22,6 +21,11 @@ func (q *Query) noteElementIDs(operator ast.Operator, operand ast.Expr, t Type, 
 		q.ElementIDs = map[ast.Expr]ast.Expr{}
 	}
 	q.ElementIDs[other] = forms
+	if list, ok := other.(*ast.ListLiteral); ok { // the planner may take a list apart
+		for _, item := range list.Items {
+			q.ElementIDs[item] = nil
+		}
+	}
 }
 
 // bothForms returns an expression for the list of both forms of an element id, or of those in a list.
@@ -69,8 +73,11 @@ func (q *Query) withoutElementIDs(tests []PropertyTest, element *Symbol, s *scop
 	return rest, condition
 }
 
-// noteMergedIDs notes the element ids in the property maps of MERGE, and reports whether there are any.
-func (q *Query) noteMergedIDs(p *Pattern, s *scope) (found bool) {
+// maxMixedForms bounds the ids of one MERGE whose forms are tried in all combinations. Further ones share the form of an earlier one.
+const maxMixedForms = 4
+
+// noteMergedIDs notes the element ids in the property maps of MERGE, and returns how many bits of a mask choose their forms.
+func (q *Query) noteMergedIDs(p *Pattern, s *scope) (bits int) {
 	var all []PropertyTest
 	for _, node := range p.Nodes {
 		all = append(all, node.Properties...)
@@ -81,30 +88,34 @@ func (q *Query) noteMergedIDs(p *Pattern, s *scope) (found bool) {
 	for _, test := range all {
 		if isElementID(test.Value, s) {
 			if q.MergedIDs == nil {
-				q.MergedIDs = map[ast.Expr]bool{}
+				q.MergedIDs = map[ast.Expr]uint{}
 			}
-			q.MergedIDs[test.Value], found = true, true
+			q.MergedIDs[test.Value] = 1 << (bits % maxMixedForms)
+			bits++
 		}
 	}
-	return found
+	return min(bits, maxMixedForms)
 }
 
-// noteCaseIDs converts the subject of CASE and all that it is compared with, if one of them is an element id.
+// noteCaseIDs notes the values and tests of CASE that compare its subject with an element id, or the other way round. The subject
+// itself stays as it is, since other branches read it too.
 func (q *Query) noteCaseIDs(x *ast.Case, s *scope) {
-	compared := []ast.Expr{x.Subject}
+	note := func(branch, compared ast.Expr) {
+		if x.Subject != nil && (isElementID(x.Subject, s) || isElementID(compared, s)) {
+			if q.CaseIDs == nil {
+				q.CaseIDs = map[ast.Expr]bool{}
+			}
+			q.CaseIDs[branch] = true
+		}
+	}
 	for _, alternative := range x.Alternatives {
 		if alternative.When != nil {
-			compared = append(compared, alternative.When)
+			note(alternative.When, alternative.When)
 		}
 		for _, test := range alternative.Tests {
 			if b, ok := test.(*ast.Binary); ok && (b.Operator == ast.OpEqual || b.Operator == ast.OpNotEqual) {
-				compared = append(compared, b.Right)
+				note(b, b.Right)
 			}
-		}
-	}
-	if x.Subject != nil && slices.ContainsFunc(compared, func(e ast.Expr) bool { return isElementID(e, s) }) {
-		for _, e := range compared {
-			q.noteElementIDs(ast.OpNotEqual, nil, Type{ElementID: true}, e)
 		}
 	}
 }

@@ -61,9 +61,18 @@ func (s *scope) isIncoming(name string) bool {
 	return false
 }
 
-// passesOn reports whether a symbol is such a column that no WITH has left out, so that RETURN * has it.
-func (s *scope) passesOn(symbol *Symbol) bool {
-	return s.imported.isIncoming(symbol.Name) && (!s.narrowed || slices.Contains(s.symbols, symbol))
+// passedColumns are those of the incoming columns of a conditional query that the last projection without * has. RETURN * has them.
+type passedColumns struct{ incoming, names []string }
+
+func (c *passedColumns) has(name string) bool { return c != nil && slices.Contains(c.names, name) }
+
+// narrow follows a projection without *.
+func (c *passedColumns) narrow(p *Project) {
+	if c != nil {
+		c.names = slices.DeleteFunc(slices.Clone(c.incoming), func(name string) bool {
+			return !slices.ContainsFunc(p.Out, func(out *Symbol) bool { return out.Name == name })
+		})
+	}
 }
 
 // scopeOf returns the scope after NEXT: its columns, and what a subquery has imported.
@@ -81,6 +90,9 @@ func (b *binder) segment(part *Part, c *ast.CallSubquery, s *scope, first bool, 
 	if incoming := s.symbols; !first && len(incoming) > 0 && query.When != nil && b.query.Dialect.Has(dialect.ImportedKeys) {
 		inner = b.scopeOf(incoming)
 		inner.incoming = true
+		for _, symbol := range incoming {
+			inner.passes = append(inner.passes, symbol.Name)
+		}
 	} else if !first && len(incoming) > 0 {
 		var prefix func() []ast.Clause
 		var err error

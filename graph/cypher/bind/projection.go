@@ -174,15 +174,18 @@ func (b *binder) star(p *Project, c *ast.Projection, s *scope, returns bool, at 
 	for _, item := range c.Items {
 		replaced[names.name(item)] = true
 	}
+	passed := func(symbol *Symbol) bool {
+		return returns && b.enclosing.passed.has(symbol.Name) && s.lookup(symbol.Name) == symbol
+	}
 	symbols := s.all()
 	if b.enclosing.scope != nil && b.query.Dialect.Has(dialect.ImportedKeys) && slices.ContainsFunc(c.Items, func(item *ast.ReturnItem) bool { return aggregates(item.Expr) }) {
-		symbols = slices.DeleteFunc(slices.Clone(symbols), func(symbol *Symbol) bool { return b.isImported(symbol) && !(returns && s.passesOn(symbol)) })
+		symbols = slices.DeleteFunc(slices.Clone(symbols), func(symbol *Symbol) bool { return b.isImported(symbol) && !passed(symbol) })
 	}
 	if !b.shows || !b.query.Dialect.Has(dialect.ShowOrder) {
 		symbols = sortedByName(symbols)
 	}
 	for _, symbol := range symbols {
-		imported := returns && s.imported.lookup(symbol.Name) != nil && !s.passesOn(symbol)
+		imported := returns && s.imported.lookup(symbol.Name) != nil && !passed(symbol)
 		if symbol.Name == "" || replaced[symbol.Name] || imported || b.ungrouped(symbol) {
 			continue
 		}

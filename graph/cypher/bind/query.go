@@ -85,8 +85,10 @@ type Query struct {
 	ElementIDs map[ast.Expr]ast.Expr
 	// BothForms holds the expressions whose element ids are replaced by a list of both their forms, and whether that is only one id.
 	BothForms map[ast.Expr]bool
-	// MergedIDs holds the element ids in the property maps of MERGE.
-	MergedIDs map[ast.Expr]bool
+	// MergedIDs holds the element ids in the property maps of MERGE, with their bits in fn.Context.OtherForms.
+	MergedIDs map[ast.Expr]uint
+	// CaseIDs holds the values and tests of CASE that accept both forms.
+	CaseIDs map[ast.Expr]bool
 	// Patterns and Subqueries hold the bound form of patterns and subqueries in expressions.
 	Patterns   map[ast.Expr]*PatternUse
 	Subqueries map[*ast.Subquery]*Union
@@ -232,8 +234,8 @@ type Merge struct {
 	OnMatch  []Write
 	Live     []*Symbol
 	At       ast.Node
-	// HasElementIDs says that the pattern has some of Query.MergedIDs. Without a match, it is looked for with their other form too.
-	HasElementIDs bool
+	// FormBits is not 0 if the pattern has some of Query.MergedIDs. Without a match, it is looked for with their other forms too.
+	FormBits int
 }
 
 // Write is one item of SET or REMOVE.

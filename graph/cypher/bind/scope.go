@@ -18,8 +18,8 @@ type scope struct {
 	imported *scope
 	// incoming says that the symbols are the columns before NEXT, whose names a conditional query may declare again.
 	incoming bool
-	// narrowed says that a projection of the subquery had no *.
-	narrowed bool
+	// passes has their names, also for a query in braces that is a whole branch.
+	passes []string
 
 	// places maps a name to its newest symbol among the first indexed ones. It is built when there are more than
 	// fewNames.

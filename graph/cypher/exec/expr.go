@@ -62,8 +62,8 @@ func (c *compiler) expr(e ast.Expr) eval {
 		compiled = converted(compiled, (*fn.Context).OwnElementIDs)
 	} else if _, both := c.query.BothForms[e]; both {
 		compiled = converted(compiled, (*fn.Context).BothElementIDs)
-	} else if c.query.MergedIDs[e] {
-		compiled = converted(compiled, (*fn.Context).SoughtElementID)
+	} else if bit := c.query.MergedIDs[e]; bit != 0 {
+		compiled = converted(compiled, func(c *fn.Context, v value.Value) (value.Value, error) { return c.SoughtElementID(bit, v), nil })
 	}
 	if !c.nests(e) {
 		return compiled
@@ -244,15 +244,28 @@ func (c *compiler) caseOf(x *ast.Case) eval {
 	type branch struct {
 		when, then eval
 		test       bool // when is a condition, and not a value for the subject
+		// ids is set if either value is an element id: whether the branch wants them to be the same one or not.
+		ids *value.Ternary
 	}
 	var branches []branch
 	for _, alternative := range x.Alternatives {
 		then := c.expr(alternative.Then)
 		if alternative.When != nil {
-			branches = append(branches, branch{c.expr(alternative.When), then, subject == nil})
+			b := branch{when: c.expr(alternative.When), then: then, test: subject == nil}
+			if c.query.CaseIDs[alternative.When] {
+				b.ids = new(value.True)
+			}
+			branches = append(branches, b)
 		}
 		for _, test := range alternative.Tests {
-			branches = append(branches, branch{c.expr(test), then, true})
+			switch b, _ := test.(*ast.Binary); {
+			case !c.query.CaseIDs[test]:
+				branches = append(branches, branch{when: c.expr(test), then: then, test: true})
+			case b.Operator == ast.OpEqual:
+				branches = append(branches, branch{when: c.expr(b.Right), then: then, ids: new(value.True)})
+			default:
+				branches = append(branches, branch{when: c.expr(b.Right), then: then, ids: new(value.False)})
+			}
 		}
 	}
 	operand, tested := c.query.Slots[x.Operand]
@@ -272,6 +285,8 @@ func (c *compiler) caseOf(x *ast.Case) eval {
 			}
 			var holds bool
 			switch {
+			case b.ids != nil:
+				holds = value.Equal(r.fn.OwnElementID(of), r.fn.OwnElementID(v)) == *b.ids
 			case !b.test:
 				holds = value.Equal(of, v) == value.True
 			case v.Kind() == value.KindBool:

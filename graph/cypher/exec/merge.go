@@ -20,15 +20,15 @@ type merging struct {
 	onCreate, onMatch updaters
 	found             []int // slots that a match sets
 	bound             []int // slots that must already contain a node
-	elementIDs        bool
-	searches          bool // a property matches a pattern or runs a subquery
+	forms             uint  // the combinations of forms of element ids
+	searches          bool  // a property matches a pattern or runs a subquery
 }
 
 func (c *compiler) merge(o *plan.Merge) stage {
 	m := &merging{
 		match: c.pipeline(o.Match), maker: c.maker(o.Clause.Create, true),
 		onCreate: c.updaters(o.Clause.OnCreate), onMatch: c.updaters(o.Clause.OnMatch), searches: patternSearches(o.Clause.Create),
-		elementIDs: o.Clause.HasElementIDs,
+		forms: 1 << o.Clause.FormBits,
 	}
 	for _, node := range o.Clause.Pattern.Nodes {
 		if node.Bound {
@@ -74,11 +74,11 @@ func (o *merge) push(r *run) error {
 				return matches.add(r)
 			}
 		}
-		if err = o.search(r, tail); err == nil && matches.count == 0 && m.elementIDs {
-			r.fn.SeeksOtherForm = true
+		for mask := uint(0); mask < m.forms && err == nil && matches.count == 0; mask++ {
+			r.fn.OtherForms = mask
 			err = o.search(r, tail)
-			r.fn.SeeksOtherForm = false
 		}
+		r.fn.OtherForms = 0
 	}
 	r.setGraph(began)
 	if err != nil {

@@ -54,8 +54,8 @@ type Context struct {
 	Yielded  []int
 	finders  regexCache[regex.Finder]
 	patterns regexCache[regex.Pattern]
-	// SeeksOtherForm is set while MERGE looks for element ids in the form of the other dialect.
-	SeeksOtherForm bool
+	// OtherForms has a bit for each element id that MERGE now looks for in the form of the other dialect.
+	OtherForms uint
 	// lastIDs are the last argument and result of OwnElementIDs for a list, and lastForms those of BothElementIDs.
 	lastIDs, lastForms [2]value.Value
 	// vectors and short are scratch for the coordinates of two vectors.

@@ -44,24 +44,26 @@ func (c *Context) isForeignID(v value.Value) bool {
 	return v.Kind() == value.KindString && (strings.HasPrefix(v.Str(), other[0]) || strings.HasPrefix(v.Str(), other[1]))
 }
 
-// OwnElementIDs converts an element id of the other dialect, or those in a list. It returns any other value as it is.
-func (c *Context) OwnElementIDs(v value.Value) (value.Value, error) {
-	own := func(v value.Value) value.Value {
-		if c.isForeignID(v) {
-			if kind, id := ParseElementID(v.Str()); kind != value.KindNull {
-				return c.elementID(kind, id)
-			}
+// OwnElementID converts an element id of the other dialect. It returns any other value as it is.
+func (c *Context) OwnElementID(v value.Value) value.Value {
+	if c.isForeignID(v) {
+		if kind, id := ParseElementID(v.Str()); kind != value.KindNull {
+			return c.elementID(kind, id)
 		}
-		return v
 	}
+	return v
+}
+
+// OwnElementIDs is like OwnElementID, but also converts those in a list.
+func (c *Context) OwnElementIDs(v value.Value) (value.Value, error) {
 	if v.Kind() != value.KindList || v.Packed() != nil {
-		return own(v), nil
+		return c.OwnElementID(v), nil
 	}
 	if v != c.lastIDs[0] { // each row often has the same list
 		converted, items := v, v.List()
 		if slices.ContainsFunc(items, c.isForeignID) {
 			var err error
-			if converted, err = c.ListOf(len(items), func(i int) (value.Value, error) { return own(items[i]), nil }); err != nil {
+			if converted, err = c.ListOf(len(items), func(i int) (value.Value, error) { return c.OwnElementID(items[i]), nil }); err != nil {
 				return v, err
 			}
 		}
@@ -71,11 +73,11 @@ func (c *Context) OwnElementIDs(v value.Value) (value.Value, error) {
 }
 
 // SoughtElementID returns an element id, or null, in the form that MERGE looks for now.
-func (c *Context) SoughtElementID(v value.Value) (value.Value, error) {
-	if !c.SeeksOtherForm || v.IsNull() {
-		return v, nil
+func (c *Context) SoughtElementID(bit uint, v value.Value) value.Value {
+	if c.OtherForms&bit == 0 || v.IsNull() {
+		return v
 	}
-	return inForm(1-btoi(c.Dialect.Has(dialect.ElementIDs)), v), nil
+	return inForm(1-btoi(c.Dialect.Has(dialect.ElementIDs)), v)
 }
 
 func inForm(form int, elementID value.Value) value.Value {
