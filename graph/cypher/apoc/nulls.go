@@ -57,7 +57,8 @@ const nullKey = "a property key cannot be null"
 // refuseNullEntities makes null in a list of nodes or relationships an error under the rule dialect.APOC, if the procedure writes.
 func refuseNullEntities(p *fn.Procedure) {
 	isList := func(param fn.Param) bool { return param.Name == "nodes" || param.Name == "rels" }
-	if !p.Writes || !slices.ContainsFunc(p.Params, isList) {
+	skipsNull := p.Name == "apoc.refactor.cloneSubgraph" || p.Name == "apoc.nodes.link" // APOC runs some such calls
+	if !p.Writes || skipsNull || !slices.ContainsFunc(p.Params, isList) {
 		return
 	}
 	earlier := p.Check

@@ -13,17 +13,15 @@ func (q *Query) noteElementIDs(operator ast.Operator, operand ast.Expr, t Type, 
 	if _, shared := other.(*ast.CaseOperand); shared || !t.ElementID && !t.element().ElementID {
 		return
 	}
-	var forms ast.Expr
-	if operator == ast.OpEqual && t.ElementID || operator == ast.OpIn && !t.ElementID {
-		forms = q.bothForms(operand, t.ElementID)
-	}
 	if q.ElementIDs == nil {
-		q.ElementIDs = map[ast.Expr]ast.Expr{}
+		q.ElementIDs, q.FormsOf = map[ast.Expr]bool{}, map[ast.Expr]ast.Expr{}
 	}
-	q.ElementIDs[other] = forms
+	if q.ElementIDs[other] = true; operator == ast.OpEqual && t.ElementID || operator == ast.OpIn && !t.ElementID {
+		q.FormsOf[other] = q.bothForms(operand, t.ElementID)
+	}
 	if list, ok := other.(*ast.ListLiteral); ok { // the planner may take a list apart
 		for _, item := range list.Items {
-			q.ElementIDs[item] = nil
+			q.ElementIDs[item] = true
 		}
 	}
 }

@@ -81,8 +81,9 @@ type Query struct {
 	// the wrong type for such a part, it means the column of the item.
 	Repeated map[ast.Expr]*Symbol
 	// ElementIDs holds the expressions that are compared with results of elementId(), and may have ids in the other dialect's form.
-	// Where the comparison implies that such an expression is in a list, that is its value.
-	ElementIDs map[ast.Expr]ast.Expr
+	ElementIDs map[ast.Expr]bool
+	// FormsOf has, for some of those, a list that contains them if the comparison holds.
+	FormsOf map[ast.Expr]ast.Expr
 	// BothForms holds the expressions whose element ids are replaced by a list of both their forms, and whether that is only one id.
 	BothForms map[ast.Expr]bool
 	// MergedIDs holds the element ids in the property maps of MERGE, with their bits in fn.Context.OtherForms.

@@ -58,7 +58,7 @@ func (c *compiler) expr(e ast.Expr) eval {
 	if item := c.query.Repeated[e]; item != nil {
 		compiled = orItem(compiled, item.Slot)
 	}
-	if _, compared := c.query.ElementIDs[e]; compared {
+	if c.query.ElementIDs[e] {
 		compiled = converted(compiled, (*fn.Context).OwnElementIDs)
 	} else if _, both := c.query.BothForms[e]; both {
 		compiled = converted(compiled, (*fn.Context).BothElementIDs)

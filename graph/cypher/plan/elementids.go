@@ -11,7 +11,7 @@ func (p *planner) storedElementIDs(e ast.Expr) ast.Expr {
 	}
 	for _, side := range [...]ast.Expr{x.Left, x.Right} {
 		stored, ok := side.(*ast.Property)
-		if forms := p.query.ElementIDs[side]; ok && forms != nil && (side == x.Left || x.Operator == ast.OpEqual) {
+		if forms := p.query.FormsOf[side]; ok && forms != nil && (side == x.Left || x.Operator == ast.OpEqual) {
 			return binary(x, ast.OpIn, new(*stored), forms)
 		}
 	}

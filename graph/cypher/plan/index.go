@@ -292,8 +292,7 @@ func (o *ordering) isProperty(e ast.Expr, symbol *bind.Symbol, key string) bool 
 // propertyOf returns the symbol and the key of a property, or nil for any other expression. A property that is compared
 // with elementId() is converted first, so it is not what an index or a column has.
 func (p *planner) propertyOf(e ast.Expr) (*bind.Symbol, string) {
-	_, converted := p.query.ElementIDs[e]
-	if x, ok := e.(*ast.Property); ok && !converted {
+	if x, ok := e.(*ast.Property); ok && !p.query.ElementIDs[e] {
 		if v, ok := x.Target.(*ast.Variable); ok {
 			return p.ref(v), x.Key.Text
 		}
