@@ -144,6 +144,7 @@ func TestRestore_ATenantOfALostCellComesBackAsItWasAtLast(t *testing.T) {
 		cli.run(0, "tenant", "import", backup, "--tenant", "id:"+*keys["renamed"].TenantID, "--cell", "west")
 		cli.run(0, "tenant", "import", backup, "--tenant", "named-anew", "--name", "newest", "--cell", "west")
 		cli.run(0, "tenant", "import", restoreBeside(t, backup, "--standalone"), "--tenant", "suspended", "--cell", "west")
+		s.says(home, "GET /admin/restore/tenants?named=renamed", "", *keys["suspended"].TenantID)
 		for _, restored := range []bool{false, true} {
 			if restored {
 				home.recoverFrom(t, earlier)

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -175,6 +174,9 @@ func found[T any](value T, err error) (*T, error) {
 // unusableID makes a cluster give an imported tenant a new id. A copy leaves that of a missing tenant free, for its return.
 var unusableID = tenancy.IDFromNumber(1 << 50)
 
+// restoredSuffix follows the name of a new tenant if another one has that.
+const restoredSuffix = "-restored"
+
 // target finds or creates the tenant to fill.
 func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Tenant, err error) {
 	if o.into != "" {
@@ -187,15 +189,14 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		return to, err
 	}
 	account := t.account
-	account.Name = cmp.Or(t.lastName, account.Name) // another tenant may have had the backup's since
 	if o.name != "" {
 		if account.Name = o.name; t.origin == originMissing && o.name != t.account.Name {
 			account.ID = unusableID
 		}
-	} else if holder, err := found(t.service.API().Admin().TenantByName(ctx, account.Name)); err != nil {
+	} else if holder, err := t.holderOf(ctx, account.Name); err != nil {
 		return to, fmt.Errorf("look up the name %q (--name chooses another): %w", account.Name, err)
-	} else if holder != nil {
-		account.Name += "-restored"
+	} else if holder != "" && (t.origin != originGivenUp || holder != t.account.ID.String()) { // tokens may name one that was given up
+		account.Name += restoredSuffix
 	}
 	placing, err := t.placing(ctx)
 	if err != nil {

@@ -51,7 +51,7 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 
 	if (ours || removed) && t.askedCell != "" {
 		switch known, _, err := t.recall(ctx, "id", t.account.ID.String()); {
-		case known.GivenUp:
+		case known.GivenUp && (ours || known.Name == t.account.Name || !t.image.WrittenSinceRestore(t.account.ID)): // a former cell has ids of its own
 			return originGivenUp, t.findLastHolder(ctx, known)
 		case known.Deleted && ours:
 			return originOwn, nil
@@ -95,7 +95,8 @@ func (t *tenantImport) findLastHolder(ctx context.Context, known types.KnownTena
 // isSuccessor reports whether the tenant that is filled takes the place of the image's: it has its name, and was created by this run or
 // by one that was interrupted. Such a tenant has no keys but those of the image.
 func (t *tenantImport) isSuccessor(ctx context.Context, to types.Tenant, o tenantOptions) (bool, error) {
-	if named := to.Name == t.account.Name || to.Name == t.lastName; !named || o.into == "" {
+	displaced := t.origin == originGivenUp && o.name == "" && to.Name == t.account.Name+restoredSuffix
+	if named := displaced || to.Name == t.account.Name || to.Name == t.lastName; !named || o.into == "" {
 		return named, nil
 	}
 	keys, err := t.cluster.InCell(to.Cell).API().Admin().Keys(ctx)
