@@ -56,10 +56,6 @@ func (b *clusterBatch) beginHistory(nowMs int64) {
 		clock.nextTenant = next/1000*1000 + 1001
 	}
 	h.Root, h.Term, h.FirstTenant, h.FirstEpoch = cmp.Or(h.Root, b.state.cluster.id), b.term, clock.nextTenant, uint64(max(nowMs, clock.logTimeMs))
-	if cells := &b.state.cells; cells.Member() && !cells.Unconfirmed { // otherwise its tenants are still those of the restore before
-		h.RevisionMs = max(clock.time.RevisionMs, clock.logTimeMs)
-		b.records.System().Set(store.Cluster, forkRevisionSuffix, sysrecord.Encode(1, h.revisionField))
-	}
 	b.records.System().Set(store.Cluster, forkSuffix, sysrecord.Encode(forkFields, h.fields))
 }
 
@@ -83,6 +79,10 @@ func (r *Registry) WrittenAfter(id tenancy.ID, term uint64) bool {
 func (b *clusterBatch) fork(f Fork) {
 	b.parts.abortAll()
 	b.ledger.dropLeases()
+	if cells, h := &b.state.cells, &b.state.cluster.history; cells.Member() && !cells.Unconfirmed { // otherwise its tenants are still those of the restore before
+		h.RevisionMs = max(b.state.clock.time.RevisionMs, b.state.clock.logTimeMs)
+		b.records.System().Set(store.Cluster, forkRevisionSuffix, sysrecord.Encode(1, h.revisionField))
+	}
 	if f.Standalone && b.state.cells.Member() {
 		b.cells.leaveService()
 	}

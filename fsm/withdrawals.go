@@ -38,6 +38,7 @@ type statusChange struct {
 	tenant   tenancy.ID
 	status   tenancy.AccountStatus
 	position int
+	timeMs   int64
 	rename   int  // the index in names of the command's new name; -1 for none
 	resets   bool // a change of the plan may have refused the command
 }
@@ -87,7 +88,7 @@ func (w *Withdrawals) Note(c Command) {
 			rename, w.names = len(w.names), append(w.names, Rename{c.Tenant, *c.Name})
 		}
 		if c.Status != nil {
-			w.statuses = append(w.statuses, statusChange{c.Tenant, *c.Status, w.noted, rename, c.Reset != nil})
+			w.statuses = append(w.statuses, statusChange{c.Tenant, *c.Status, w.noted, c.TimeMs, rename, c.Reset != nil})
 		}
 	case *HubChange:
 		// Deleted users need no entry: HiveHub reports them again when it is read from the backup's cursor.
@@ -169,20 +170,15 @@ func (w *Withdrawals) followNames(restored *Registry) (list []Rename, outcomes [
 	return list, outcomes
 }
 
-// Statuses returns the operator's last suspension or resumption of the tenants of a restored state. Of commands that may have been
-// refused, only suspensions count. If HiveHub has had the last word, it has it again when its changes are read.
-func (w *Withdrawals) Statuses(restored *Registry) map[tenancy.ID]tenancy.AccountStatus {
-	statuses := map[tenancy.ID]tenancy.AccountStatus{}
-	changes := w.lastChanges(restored)
-	for _, id := range slices.SortedFunc(maps.Keys(changes), byNumber) {
-		if _, exists := restored.Account(id); exists {
-			statuses[id] = changes[id].status
-		}
-	}
-	return statuses
+// LastStatus returns the operator's last suspension or resumption of a tenant of a restored state, and its Unix time in milliseconds;
+// "" if there is none. Of commands that may have been refused, only suspensions count. If HiveHub has had the last word, it has it
+// again when its changes are read.
+func (w *Withdrawals) LastStatus(restored *Registry, id tenancy.ID) (status tenancy.AccountStatus, timeMs int64) {
+	change := w.lastChanges(restored)[id]
+	return change.status, change.timeMs
 }
 
-// lastChanges is Statuses, with the tenants that the state lacks.
+// lastChanges is LastStatus for all tenants, also those that the state lacks.
 func (w *Withdrawals) lastChanges(restored *Registry) map[tenancy.ID]statusChange {
 	_, outcomes := w.followNames(restored)
 	last := map[tenancy.ID]statusChange{}

@@ -31,6 +31,9 @@ type Header struct {
 	Service string `json:"service,omitempty"`
 	// Written says that the tenant of an export has been written since its cluster was restored, or that there was no restore.
 	Written bool `json:"written,omitempty"`
+	// StatusEpoch and StatusMs are the stamp of the status of an export's tenant; 0 if it has none.
+	StatusEpoch uint64 `json:"status_epoch,omitempty"`
+	StatusMs    int64  `json:"status_ms,omitempty"`
 	// Entities is about how many records follow.
 	Entities uint64 `json:"entities"`
 }
@@ -49,6 +52,10 @@ const chunkPrefix = sha256.Size + 4
 // Write writes a full backup of a machine or, unless only is zero, of one tenant. It calls out once for each chunk, and not at
 // all if the machine refuses a dump. now tells the moment of the machine's state.
 func Write(out io.Writer, machine *fsm.Machine, only tenancy.ID, now func() time.Time) (err error) {
+	stamp, err := machine.Directory().Status(only) // first, so that it is never newer than the records
+	if err != nil {
+		return err
+	}
 	dump, err := machine.Dump(only)
 	if err != nil {
 		return err
@@ -60,6 +67,7 @@ func Write(out io.Writer, machine *fsm.Machine, only tenancy.ID, now func() time
 	}
 	if !only.IsZero() {
 		header.Service, header.Written = machine.Service(), machine.Registry().WrittenAfter(only, machine.History().Term)
+		header.StatusEpoch, header.StatusMs = stamp.Epoch, stamp.RevisionMs
 	}
 	return write(out, header, dump.Records)
 }

@@ -24,8 +24,8 @@ type KeyClaim struct {
 	Returning bool
 	// Own refuses the key of any deleted tenant, also if that one had imported it.
 	Own bool
-	// From is the id of a tenant that was lost with a removed cell, and comes back as this one. Commands of release 0.22.0 do not say
-	// that, so an equal Name, which TakeKey sets, counts too.
+	// From is the id of a tenant that was lost with a removed cell, and comes back as this one. A successor of it that was lost in
+	// turn may have the key. Commands of release 0.22.0 do not say that, so an equal Name, which TakeKey sets, counts too.
 	From, Name string
 }
 
@@ -122,7 +122,7 @@ func (d *directory) mayHaveKey(c KeyClaim) (bool, error) {
 	if !holder.IsZero() {
 		p, badPlacement := directory.Placement(holder)
 		issuedHere, known, err := directory.KeyOrigin(route)
-		asItself := holder.String() == c.From || slices.Contains(p.Routes, tenancy.RouteOfName(c.Name))
+		asItself := c.From != "" || slices.Contains(p.Routes, tenancy.RouteOfName(c.Name))
 		return isRemoved(cells, p.Cell) && (asItself || c.Returning || known && !issuedHere && !c.Own), cmp.Or(badPlacement, err)
 	}
 	retired, err := c.retired(d.machine)

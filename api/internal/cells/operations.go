@@ -99,14 +99,14 @@ type Recalled struct {
 	Deleted bool
 }
 
-// Recall returns the last known status of a tenant, without asking its cell. For a name it returns only the tenant, or zero.
+// Recall returns the last known status of a tenant, without asking its cell. For a name or a key it returns only the tenant, or zero.
 func (o *Operations) Recall(ctx context.Context, p tenancy.Principal, name Name) (last Recalled, err error) {
 	registry, err := o.gate.Registry(ctx, p, tenancy.FunctionTenantRead)
 	if err != nil {
 		return last, err
 	}
 	member := registry.Cells().Member()
-	if name.Account == "" {
+	if !name.Tenant.IsZero() {
 		last.TenantStatus, err = o.admin.Machine.Directory().Status(name.Tenant)
 		var records []placement
 		if err == nil && member {
@@ -120,8 +120,8 @@ func (o *Operations) Recall(ctx context.Context, p tenancy.Principal, name Name)
 			last.Deleted = record.RevisionMs != 0 && !record.Named
 		}
 		last.Tenant = name.Tenant
-	} else if account, found := registry.AccountNamed(name.Account); found && registry.CheckOwned(account.ID) == nil {
-		last.Tenant = account.ID
+	} else if local := name.local(registry, o.admin.Machine.Hub()); !local.IsZero() && registry.CheckOwned(local) == nil {
+		last.Tenant = local
 	} else if member {
 		var found []tenancy.Location
 		name.GivenUp = true

@@ -7,6 +7,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -23,9 +24,18 @@ type Resolution struct {
 
 // ServeTerms belong to types.ResolveServe.
 type ServeTerms struct {
-	// Suspended is the status of the tenant's backup, and BackupMs its time.
-	Suspended bool
-	BackupMs  int64
+	// Suspended is the status that the tenant's backup shows, with its stamp.
+	Suspended  bool
+	Epoch      uint64
+	RevisionMs int64
+}
+
+func (t ServeTerms) status(id tenancy.ID) command.TenantStatus {
+	status := command.TenantStatus{Tenant: id, Status: tenancy.StatusActive, Epoch: t.Epoch, RevisionMs: t.RevisionMs, Chosen: true}
+	if t.Suspended {
+		status.Status = tenancy.StatusSuspended
+	}
+	return status
 }
 
 // Extension implements wire.Extended.
@@ -51,7 +61,7 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 		return none, a.recreate(ctx, r)
 	case r.Action == types.ResolveServe && exists && residence.Phase.Owns():
 		if err = a.rereadHub(ctx, r.Tenant); err == nil {
-			err = a.member.takeLatestStatus(ctx, r.Tenant, r.Serve)
+			err = a.member.takeLatestStatus(ctx, r.Serve.status(r.Tenant))
 		}
 	case r.Action == types.ResolveServe:
 		err = refusal.New(refusal.Conflict, "Tenant %s has not been recreated", r.Tenant)

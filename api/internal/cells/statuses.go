@@ -105,20 +105,26 @@ func (m *member) mustTake(latest *command.TenantStatus) bool {
 }
 
 // takeLatestStatus gives a lost tenant that was imported the status that it had last: that of its backup if no cell knows a later one.
-func (m *member) takeLatestStatus(ctx context.Context, id tenancy.ID, backup ServeTerms) error {
-	record, err := m.examine(ctx, []ownCopy{{Tenant: id}})
+func (m *member) takeLatestStatus(ctx context.Context, backup command.TenantStatus) error {
+	record, err := m.examine(ctx, []ownCopy{{Tenant: backup.Tenant}})
 	if err != nil {
 		return err
 	}
-	latest, err := m.Machine.Directory().Status(id)
-	if record[0].Status.After(&latest) {
+	latest, err := m.Machine.Directory().Status(backup.Tenant)
+	if err != nil {
+		return err
+	} else if record[0].Status.After(&latest) {
 		latest = record[0].Status
 	}
-	if older := latest.Status == "" || latest.Status == tenancy.StatusActive && latest.RevisionMs != 0 && latest.RevisionMs < backup.BackupMs; err == nil && older && backup.Suspended {
-		return m.amend(ctx, id, &fsm.ChangeTenant{Tenant: id, Status: new(tenancy.StatusSuspended)})
+	switch {
+	case latest.Status == backup.Status || latest.Status != "" && !backup.Supersedes(&latest):
+	case backup.Status == tenancy.StatusSuspended:
+		return m.amend(ctx, backup.Tenant, &fsm.ChangeTenant{Tenant: backup.Tenant, Status: &backup.Status})
+	case backup.RevisionMs != 0 && !latest.ByHub():
+		latest = backup
 	}
-	if err != nil || latest.Status == "" {
-		return err
+	if latest.Status == "" {
+		return nil
 	}
 	return m.takeStatuses(ctx, []command.TenantStatus{latest})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -57,8 +58,7 @@ type Image struct {
 
 	// ending is set if the backup was chosen by it.
 	ending     *ending
-	service    string // from the header of an export
-	written    bool
+	header     backup.Header
 	config     fsm.Config
 	supervisor *supervise.Supervisor
 }
@@ -114,7 +114,7 @@ func (i *Image) Service() (id string, known bool) {
 	if i.Tenant == "" {
 		return i.Offline.Service(), true
 	}
-	return i.service, i.service != ""
+	return i.header.Service, i.header.Service != ""
 }
 
 // WrittenSinceRestore reports whether a tenant is known to differ from the backup that the image's cluster was restored from, if any.
@@ -122,7 +122,24 @@ func (i *Image) WrittenSinceRestore(id tenancy.ID) bool {
 	if i.Tenant == "" {
 		return i.Registry().WrittenAfter(id, i.History().Term)
 	}
-	return i.written
+	return i.header.Written
+}
+
+// StatusOf returns the status of a tenant, and since when it has had that. Without a stamp, a suspension counts as new, and an
+// active status as old as it can be, since a backup that was restored and saved again is newer than its contents.
+func (i *Image) StatusOf(account *tenancy.Account) (command.TenantStatus, error) {
+	stamp, err := i.Directory().Status(account.ID)
+	if i.Tenant != "" {
+		stamp = command.TenantStatus{Status: account.Status, Epoch: i.header.StatusEpoch, RevisionMs: i.header.StatusMs}
+	}
+	if stamp.Status != account.Status || stamp.RevisionMs == 0 {
+		residence, _ := i.Registry().Residence(account.ID)
+		stamp = command.TenantStatus{Status: account.Status, Epoch: residence.Epoch, RevisionMs: i.History().RevisionMs}
+		if account.Status == tenancy.StatusSuspended {
+			stamp.RevisionMs = i.Time.UnixMilli()
+		}
+	}
+	return stamp, err
 }
 
 // Close deletes the image.
@@ -144,7 +161,7 @@ func (i *Image) read(ctx context.Context, source Source) (err error) {
 	i.Offline, err = fsm.Rebuild(i.config, func(put fsm.VisitRecord) error {
 		c := chain{ctx: ctx, source: source, records: backup.Restore{Put: put}}
 		err := c.read()
-		i.Time, i.Tenant, i.service, i.written, i.ending = c.newest.Time, c.newest.Tenant, c.newest.Service, c.newest.Written, c.ending
+		i.Time, i.Tenant, i.header, i.ending = c.newest.Time, c.newest.Tenant, c.newest, c.ending
 		return err
 	})
 	return err

@@ -132,19 +132,18 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 // tenantImport copies one tenant of an image into a running cluster.
 type tenantImport struct {
 	*program
-	cluster        *client.Client
-	service        *client.Client // finds tenants and keys in any cell, whatever --cell says
-	clusterID      string
-	askedCell      string // "" in a single cluster
-	lost           bool   // the tenant is restored under its id and keys
-	aboveLimits    bool   // its data exceeds them
-	features       fsm.Features
-	origin         origin
-	lastName       string // that the service knows of the tenant, if it was given up
-	successor      bool   // see isSuccessor
-	suspendedSince bool   // see findLastHolder
-	image          *restore.Image
-	account        tenancy.Account
+	cluster     *client.Client
+	service     *client.Client // finds tenants and keys in any cell, whatever --cell says
+	clusterID   string
+	askedCell   string // "" in a single cluster
+	lost        bool   // the tenant is restored under its id and keys
+	aboveLimits bool   // its data exceeds them
+	features    fsm.Features
+	origin      origin
+	last        types.KnownTenant // see findLastHolder; zero unless the tenant was given up
+	successor   bool              // see isSuccessor
+	image       *restore.Image
+	account     tenancy.Account
 }
 
 func (t *tenantImport) readCluster(ctx context.Context) error {
@@ -195,7 +194,7 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		}
 	} else if holder, err := t.holderOf(ctx, account.Name); err != nil {
 		return to, fmt.Errorf("look up the name %q (--name chooses another): %w", account.Name, err)
-	} else if holder != "" && (t.origin != originGivenUp || holder != t.account.ID.String()) { // tokens may name one that was given up
+	} else if holder != "" && (t.origin != originGivenUp || holder != t.account.ID.String() && holder != t.last.ID) { // tokens may name one that was given up
 		account.Name += restoredSuffix
 	}
 	placing, err := t.placing(ctx)

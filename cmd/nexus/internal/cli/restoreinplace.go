@@ -26,7 +26,11 @@ func (t *tenantImport) replace(ctx context.Context, o tenantOptions) error {
 	if err != nil {
 		return err
 	}
-	status, err := t.inheritedStatus(ctx, to, o)
+	inFile, err := t.statusInFile(to, o)
+	if err != nil {
+		return err
+	}
+	status, err := t.inheritedStatus(ctx, to, o, inFile)
 	if err != nil {
 		return err
 	}

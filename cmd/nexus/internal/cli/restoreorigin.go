@@ -52,7 +52,8 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 	if (ours || removed) && t.askedCell != "" {
 		switch known, _, err := t.recall(ctx, "id", t.account.ID.String()); {
 		case known.GivenUp && (ours || known.Name == t.account.Name || !t.image.WrittenSinceRestore(t.account.ID)): // a former cell has ids of its own
-			return originGivenUp, t.findLastHolder(ctx, known)
+			t.last, err = t.findLastHolder(ctx, known)
+			return originGivenUp, err
 		case known.Deleted && ours:
 			return originOwn, nil
 		case err != nil && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable:
@@ -79,24 +80,36 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 	return originStranger, nil
 }
 
-// findLastHolder notes the last name of a tenant that was given up, and whether a successor of it was suspended, and given up too.
-func (t *tenantImport) findLastHolder(ctx context.Context, known types.KnownTenant) error {
-	if t.lastName = known.Name; known.Name == "" {
-		return nil
+// findLastHolder returns the successor of a tenant that was given up, if that has its keys and was given up too; otherwise the tenant.
+func (t *tenantImport) findLastHolder(ctx context.Context, original types.KnownTenant) (types.KnownTenant, error) {
+	for _, key := range t.image.Registry().KeysOf(t.account.ID) {
+		if key.Narrowing.Parent != "" || key.RevokedAtMs != 0 {
+			continue
+		}
+		if holder, err := t.givenUpHolder(ctx, "key_id", key.ID); err != nil || holder.GivenUp && holder.ID != original.ID {
+			return holder, err
+		}
 	}
-	holder, _, err := t.recall(ctx, "named", known.Name)
-	if err == nil && holder.ID != "" && holder.ID != known.ID {
+	return original, nil
+}
+
+// givenUpHolder returns the tenant that has a name or a key if it was given up, and otherwise zero.
+func (t *tenantImport) givenUpHolder(ctx context.Context, parameter, value string) (types.KnownTenant, error) {
+	holder, _, err := t.recall(ctx, parameter, value)
+	if err == nil && holder.ID != "" {
 		holder, _, err = t.recall(ctx, "id", holder.ID)
-		t.suspendedSince = holder.GivenUp && holder.Status == string(tenancy.StatusSuspended)
 	}
-	return err
+	if !holder.GivenUp {
+		holder = types.KnownTenant{}
+	}
+	return holder, err
 }
 
 // isSuccessor reports whether the tenant that is filled takes the place of the image's: it has its name, and was created by this run or
 // by one that was interrupted. Such a tenant has no keys but those of the image.
 func (t *tenantImport) isSuccessor(ctx context.Context, to types.Tenant, o tenantOptions) (bool, error) {
 	displaced := t.origin == originGivenUp && o.name == "" && to.Name == t.account.Name+restoredSuffix
-	if named := displaced || to.Name == t.account.Name || to.Name == t.lastName; !named || o.into == "" {
+	if named := displaced || to.Name == t.account.Name || to.Name == t.last.Name; !named || o.into == "" {
 		return named, nil
 	}
 	keys, err := t.cluster.InCell(to.Cell).API().Admin().Keys(ctx)

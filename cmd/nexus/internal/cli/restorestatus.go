@@ -13,19 +13,19 @@ import (
 // original keeps its own status. The result ends the loss of a lost tenant.
 func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenantOptions) (serve types.Resolution, err error) {
 	serve.Action = types.ResolveServe
-	status := t.account.Status
-	if later, changed := t.image.Withdrawn.Statuses(t.image.Registry())[t.account.ID]; changed && !t.isCopy(to, o) {
-		status = later
-	}
-	inherited, err := t.inheritedStatus(ctx, to, o)
+	inFile, err := t.statusInFile(to, o)
 	if err != nil {
 		return serve, err
 	}
-	status = cmp.Or(inherited, status)
-	if t.lost && status == tenancy.StatusSuspended { // its cell would take a suspension for the operator's newest
+	inherited, err := t.inheritedStatus(ctx, to, o, inFile)
+	if err != nil {
+		return serve, err
+	}
+	status := cmp.Or(inherited, inFile.Status)
+	if t.lost { // its cell would take a change for the operator's newest
 		cell, err := t.cluster.InCell(to.Cell).API().Cluster().Status(ctx)
-		if serve.Suspended = cell.FeatureLevel >= command.LevelLastingRevocations; err != nil || serve.Suspended {
-			serve.BackupMs = t.image.Time.UnixMilli()
+		if err != nil || cell.FeatureLevel >= command.LevelLastingRevocations {
+			serve.Suspended, serve.StatusEpoch, serve.StatusMs = status == tenancy.StatusSuspended, int64(inFile.Epoch), inFile.RevisionMs
 			return serve, err
 		}
 	}
@@ -39,10 +39,23 @@ func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenant
 	return serve, err
 }
 
+// statusInFile returns the last status that the source shows. A copy has that of its moment, whatever follows in the archive.
+func (t *tenantImport) statusInFile(to types.Tenant, o tenantOptions) (command.TenantStatus, error) {
+	status, err := t.image.StatusOf(&t.account)
+	if later, timeMs := t.image.Withdrawn.LastStatus(t.image.Registry(), t.account.ID); later != "" && (!t.isCopy(to, o) || t.isOfSameUser(to)) {
+		status.Status, status.RevisionMs = later, max(timeMs, status.RevisionMs+1)
+	}
+	return status, err
+}
+
+func (t *tenantImport) isOfSameUser(to types.Tenant) bool {
+	return to.UserID != nil && *to.UserID == t.account.UserID
+}
+
 // inheritedStatus returns the last status of the image's tenant if that is gone, and another one takes its place: the new tenant of its
-// HiveHub user, or one that the import creates under its name. That one's own suspension or resumption is later. It returns "" if neither is known.
-func (t *tenantImport) inheritedStatus(ctx context.Context, to types.Tenant, o tenantOptions) (tenancy.AccountStatus, error) {
-	sameUser := to.UserID != nil && *to.UserID == t.account.UserID
+// HiveHub user, or one that the import creates under its name. That one's own suspension or resumption is later. It returns "" if the service knows neither.
+func (t *tenantImport) inheritedStatus(ctx context.Context, to types.Tenant, o tenantOptions, inFile command.TenantStatus) (tenancy.AccountStatus, error) {
+	sameUser := t.isOfSameUser(to)
 	if !t.origin.isOwn() || t.lost || isSameTenant(to, &t.account) {
 		return "", nil
 	}
@@ -55,27 +68,39 @@ func (t *tenantImport) inheritedStatus(ctx context.Context, to types.Tenant, o t
 		}
 	}
 	target, _, badTarget := t.recall(ctx, "id", to.ID)
-	original, _, badOriginal := t.recall(ctx, "id", t.account.ID.String())
-	inImage, badImage := t.image.Directory().Status(t.account.ID)
-	if err := cmp.Or(badTarget, badOriginal, badImage); err != nil {
+	original, badOriginal := t.lastRecord(ctx)
+	if err := cmp.Or(badTarget, badOriginal); err != nil {
 		return "", err
 	}
 	user, followed := t.image.Machine.Hub().User(t.account.UserID)
 	hubDecides := sameUser && (followed && user.Status != tenancy.StatusActive || target.ByHub || original.ByHub)
-	// The image may have a change that the service has not heard of. A copy of a backup is newer than its contents, so only a stamp
-	// ends a suspension.
-	last := tenancy.AccountStatus(original.Status)
-	outdated := original.RevisionMs != 0 && (last != inImage.Status && original.RevisionMs < inImage.RevisionMs ||
-		last == tenancy.StatusActive && original.RevisionMs < t.image.Time.UnixMilli())
+	last := command.TenantStatus{Status: tenancy.AccountStatus(original.Status), Epoch: original.Epoch, RevisionMs: original.RevisionMs}
 	switch {
 	case target.Chosen && target.Status != "":
 		return tenancy.AccountStatus(target.Status), nil
-	case t.suspendedSince:
-		return tenancy.StatusSuspended, nil
-	case last != "" && !outdated:
-		return last, nil
-	case !hubDecides:
-		return "", nil
+	case last.Status != "" && !inFile.Supersedes(&last): // the service may not have heard of the file's last change
+		return last.Status, nil
+	case hubDecides:
+		return tenancy.StatusActive, nil // the user's new tenant follows the hub, which may have resumed it since
+	case last.Status != "":
+		return inFile.Status, nil
 	}
-	return tenancy.StatusActive, nil // the user's new tenant follows the hub, which may have resumed it since
+	return "", nil
+}
+
+// lastRecord returns the service's record of the image's tenant, or the later one of a successor that was given up in turn. A tenant
+// that only has its name may be another customer's, and so passes on a suspension, but no resumption.
+func (t *tenantImport) lastRecord(ctx context.Context) (types.KnownTenant, error) {
+	last, _, err := t.recall(ctx, "id", t.account.ID.String())
+	if err != nil || t.last.Name == "" {
+		return last, err
+	}
+	if t.last.Chosen && t.last.RevisionMs > last.RevisionMs {
+		last = t.last
+	}
+	namesake, err := t.givenUpHolder(ctx, "named", t.last.Name)
+	if namesake.Status == string(tenancy.StatusSuspended) && namesake.RevisionMs > last.RevisionMs {
+		last = namesake
+	}
+	return last, err
 }
