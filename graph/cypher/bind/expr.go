@@ -80,7 +80,7 @@ func (b *binder) expr(e ast.Expr, s *scope) (Type, error) {
 	case *ast.Index:
 		return b.index(x, s)
 	case *ast.Slice:
-		return b.slice(x, s)
+		return b.query.followIDs(x, s)(b.slice(x, s))
 	case *ast.LabelTest:
 		t, err := b.expr(x.Target, s)
 		if err == nil {
@@ -94,7 +94,7 @@ func (b *binder) expr(e ast.Expr, s *scope) (Type, error) {
 	case *ast.Unary:
 		return b.unary(x, s)
 	case *ast.Binary:
-		return b.binary(x, s)
+		return b.query.followIDs(x, s)(b.binary(x, s))
 	case *ast.Chain:
 		return kinds(fn.Boolean), b.exprs(s, x.Operands...)
 	case *ast.IsNull:
@@ -117,7 +117,7 @@ func NamedFloat(name string) (float64, bool) {
 func (b *binder) compound(e ast.Expr, s *scope) (Type, error) {
 	switch x := e.(type) {
 	case *ast.FunctionCall:
-		return b.function(x, s)
+		return b.query.followIDs(x, s)(b.function(x, s))
 	case *ast.CountStar:
 		return b.aggregate(x, fn.CountStar, false, nil, s)
 	case *ast.Case:
@@ -129,7 +129,7 @@ func (b *binder) compound(e ast.Expr, s *scope) (Type, error) {
 	case *ast.Quantifier:
 		return b.quantifier(x, s)
 	case *ast.Reduce:
-		return b.reduce(x, s)
+		return b.query.followIDs(x, s)(b.reduce(x, s))
 	case *ast.PatternComprehension:
 		return b.patternComprehension(x, s)
 	case *ast.PatternExpr:

@@ -90,6 +90,8 @@ type Query struct {
 	MergedIDs map[ast.Expr]uint
 	// CaseIDs holds the values and tests of CASE that accept both forms.
 	CaseIDs map[ast.Expr]bool
+	// readsElementIDs is set once a call of elementId() is bound.
+	readsElementIDs bool
 	// Patterns and Subqueries hold the bound form of patterns and subqueries in expressions.
 	Patterns   map[ast.Expr]*PatternUse
 	Subqueries map[*ast.Subquery]*Union

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
@@ -122,4 +123,12 @@ func converted(e eval, convert func(*fn.Context, value.Value) (value.Value, erro
 		}
 		return convert(&r.fn, v)
 	}
+}
+
+// holdsOfIDs reports whether a comparison is true of two values whose element ids are converted to the dialect's form.
+func holdsOfIDs(c *fn.Context, compare func(a, b value.Value) (value.Value, error), a, b value.Value) (bool, error) {
+	a, badA := c.OwnElementIDs(a)
+	b, badB := c.OwnElementIDs(b)
+	result, err := compare(a, b)
+	return result.Kind() == value.KindBool && result.Bool(), cmp.Or(badA, badB, err)
 }

@@ -60,10 +60,12 @@ func (c *compiler) expr(e ast.Expr) eval {
 	}
 	if c.query.ElementIDs[e] {
 		compiled = converted(compiled, (*fn.Context).OwnElementIDs)
-	} else if _, both := c.query.BothForms[e]; both {
-		compiled = converted(compiled, (*fn.Context).BothElementIDs)
+	} else if single, both := c.query.BothForms[e]; single {
+		compiled = converted(compiled, (*fn.Context).BothForms)
+	} else if both {
+		compiled = converted(compiled, (*fn.Context).BothFormsOfItems)
 	} else if bit := c.query.MergedIDs[e]; bit != 0 {
-		compiled = converted(compiled, func(c *fn.Context, v value.Value) (value.Value, error) { return c.SoughtElementID(bit, v), nil })
+		compiled = converted(compiled, func(c *fn.Context, v value.Value) (value.Value, error) { return c.SoughtElementID(bit, v) })
 	}
 	if !c.nests(e) {
 		return compiled
@@ -244,8 +246,8 @@ func (c *compiler) caseOf(x *ast.Case) eval {
 	type branch struct {
 		when, then eval
 		test       bool // when is a condition, and not a value for the subject
-		// ids is set if either value is an element id: whether the branch wants them to be the same one or not.
-		ids *value.Ternary
+		// ids is set if either value may have an element id. It compares them once both are converted.
+		ids func(subject, v value.Value) (value.Value, error)
 	}
 	var branches []branch
 	for _, alternative := range x.Alternatives {
@@ -253,18 +255,15 @@ func (c *compiler) caseOf(x *ast.Case) eval {
 		if alternative.When != nil {
 			b := branch{when: c.expr(alternative.When), then: then, test: subject == nil}
 			if c.query.CaseIDs[alternative.When] {
-				b.ids = new(value.True)
+				b.ids = operation(&ast.Binary{Operator: ast.OpEqual}, c.query.Dialect)
 			}
 			branches = append(branches, b)
 		}
 		for _, test := range alternative.Tests {
-			switch b, _ := test.(*ast.Binary); {
-			case !c.query.CaseIDs[test]:
+			if b, ok := test.(*ast.Binary); ok && c.query.CaseIDs[test] {
+				branches = append(branches, branch{when: c.expr(b.Right), then: then, ids: operation(b, c.query.Dialect)})
+			} else {
 				branches = append(branches, branch{when: c.expr(test), then: then, test: true})
-			case b.Operator == ast.OpEqual:
-				branches = append(branches, branch{when: c.expr(b.Right), then: then, ids: new(value.True)})
-			default:
-				branches = append(branches, branch{when: c.expr(b.Right), then: then, ids: new(value.False)})
 			}
 		}
 	}
@@ -286,7 +285,9 @@ func (c *compiler) caseOf(x *ast.Case) eval {
 			var holds bool
 			switch {
 			case b.ids != nil:
-				holds = value.Equal(r.fn.OwnElementID(of), r.fn.OwnElementID(v)) == *b.ids
+				if holds, err = holdsOfIDs(&r.fn, b.ids, of, v); err != nil {
+					return value.Null, err
+				}
 			case !b.test:
 				holds = value.Equal(of, v) == value.True
 			case v.Kind() == value.KindBool:

@@ -38,15 +38,35 @@ func (c *Context) elementID(kind value.Kind, id uint64) value.Value {
 	return value.String(string(AppendElementID(make([]byte, 0, 32), c.Dialect, kind, id)))
 }
 
-// isForeignID reports whether a value begins like an element id of the other dialect.
-func (c *Context) isForeignID(v value.Value) bool {
-	other := &elementPrefixes[1-btoi(c.Dialect.Has(dialect.ElementIDs))]
-	return v.Kind() == value.KindString && (strings.HasPrefix(v.Str(), other[0]) || strings.HasPrefix(v.Str(), other[1]))
+// ownForm returns the index of the dialect in elementPrefixes.
+func (c *Context) ownForm() int { return btoi(c.Dialect.Has(dialect.ElementIDs)) }
+
+// hasForm reports whether a value, or an item of it, begins like an element id of a form.
+func hasForm(form int, v value.Value) bool {
+	if v.Kind() == value.KindList && v.Packed() == nil {
+		return slices.ContainsFunc(v.List(), func(item value.Value) bool { return hasForm(form, item) })
+	}
+	prefixes := &elementPrefixes[form]
+	return v.Kind() == value.KindString && (strings.HasPrefix(v.Str(), prefixes[0]) || strings.HasPrefix(v.Str(), prefixes[1]))
+}
+
+// inForm converts an element id, or those in a list, to a form. It returns any other value as it is.
+func (c *Context) inForm(form int, v value.Value) (value.Value, error) {
+	if !hasForm(1-form, v) {
+		return v, nil
+	} else if v.Kind() == value.KindList {
+		items := v.List()
+		return c.ListOf(len(items), func(i int) (value.Value, error) { return c.inForm(form, items[i]) })
+	}
+	if kind, id := ParseElementID(v.Str()); kind != value.KindNull {
+		v = value.String(elementPrefixes[form][btoi(kind == value.KindRelationship)] + strconv.FormatUint(id, 10))
+	}
+	return v, nil
 }
 
 // OwnElementID converts an element id of the other dialect. It returns any other value as it is.
 func (c *Context) OwnElementID(v value.Value) value.Value {
-	if c.isForeignID(v) {
+	if v.Kind() == value.KindString && hasForm(1-c.ownForm(), v) {
 		if kind, id := ParseElementID(v.Str()); kind != value.KindNull {
 			return c.elementID(kind, id)
 		}
@@ -60,48 +80,39 @@ func (c *Context) OwnElementIDs(v value.Value) (value.Value, error) {
 		return c.OwnElementID(v), nil
 	}
 	if v != c.lastIDs[0] { // each row often has the same list
-		converted, items := v, v.List()
-		if slices.ContainsFunc(items, c.isForeignID) {
-			var err error
-			if converted, err = c.ListOf(len(items), func(i int) (value.Value, error) { return c.OwnElementID(items[i]), nil }); err != nil {
-				return v, err
-			}
+		converted, err := c.inForm(c.ownForm(), v)
+		if err != nil {
+			return v, err
 		}
 		c.lastIDs = [2]value.Value{v, converted}
 	}
 	return c.lastIDs[1], nil
 }
 
-// SoughtElementID returns an element id, or null, in the form that MERGE looks for now.
-func (c *Context) SoughtElementID(bit uint, v value.Value) value.Value {
-	if c.OtherForms&bit == 0 || v.IsNull() {
-		return v
+// SoughtElementID returns a value with its element ids in the form that MERGE looks for now.
+func (c *Context) SoughtElementID(bit uint, v value.Value) (value.Value, error) {
+	if c.OtherForms&bit == 0 {
+		return v, nil
+	} else if hasForm(c.ownForm(), v) {
+		return c.inForm(1-c.ownForm(), v)
 	}
-	return inForm(1-btoi(c.Dialect.Has(dialect.ElementIDs)), v)
+	return c.inForm(c.ownForm(), v)
 }
 
-func inForm(form int, elementID value.Value) value.Value {
-	kind, id := ParseElementID(elementID.Str())
-	return value.String(elementPrefixes[form][btoi(kind == value.KindRelationship)] + strconv.FormatUint(id, 10))
+// BothForms returns the list of a value with its element ids in one form, and in the other.
+func (c *Context) BothForms(v value.Value) (value.Value, error) {
+	return c.ListOf(2, func(form int) (value.Value, error) { return c.inForm(form, v) })
 }
 
-// BothElementIDs returns a list of both forms of an element id, or of those in a list.
-func (c *Context) BothElementIDs(v value.Value) (value.Value, error) {
+// BothFormsOfItems is BothForms for each item of a list. Any other value counts as a list of one.
+func (c *Context) BothFormsOfItems(v value.Value) (value.Value, error) {
 	if v.IsNull() {
 		return value.List(nil), nil
 	} else if v == c.lastForms[0] { // each row often has the same list
 		return c.lastForms[1], nil
 	}
-	ids := []value.Value{v}
-	if v.Kind() == value.KindList {
-		ids = v.List()
-	}
-	forms, err := c.ListOf(2*len(ids), func(i int) (value.Value, error) {
-		if ids[i/2].IsNull() {
-			return value.Null, nil
-		}
-		return inForm(i%2, ids[i/2]), nil
-	})
+	items := AsList(v).List()
+	forms, err := c.ListOf(2*len(items), func(i int) (value.Value, error) { return c.inForm(i%2, items[i/2]) })
 	if err == nil {
 		c.lastForms = [2]value.Value{v, forms}
 	}

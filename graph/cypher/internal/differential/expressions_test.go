@@ -89,6 +89,10 @@ func (g *generator) indexable() string {
 		"id(@a) = @I", "id(@a) IN [2, 0, 2.0, null, 'u']", "elementId(@a) IN ['n:1', 'n:2']", "id(@a) IN [@b.x, @b.y]",
 		"@r.x = @K", "@r.x > @K", "id(@r) = @K", "id(@r) IN [0, 3, 3, 1, 99999]",
 		corrected(storedElementID, "@a.e = elementId(@b)", "@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)]"),
+		corrected(storedElementID, "@a.e IN [elementId(@b), 'none']", "@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b), 'none']"),
+		corrected(storedElementID, "@a.e = coalesce(elementId(@b), 'none')", "@a.e IN [coalesce('n:' + id(@b), 'none'), coalesce('4:nexus:' + id(@b), 'none')]"),
+		corrected(storedElementID, "CASE @a.e WHEN IN [elementId(@b), 1] THEN true ELSE false END", "coalesce(@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)], false)"),
+		corrected(storedElementID, "EXISTS { (@a {e: elementId(@b)}) }", "coalesce(@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)], false)"),
 	)
 }
 
