@@ -141,6 +141,8 @@ func applyBuilt(in Input) (*Output, error) {
 			out.log.nodes = append(out.log.nodes, o.id)
 		case opCreateRelationship, opSetRelationshipProperty, opSetRelationshipProperties, opDeleteRelationship:
 			out.log.relationships = append(out.log.relationships, o.id)
+		case opSetState:
+			out.log.state = append(out.log.state, in.Changes.Strings[o.properties[0].key])
 		case opFreeName, opRaiseIDs:
 		default:
 			if out.log.schema == nil {
@@ -154,6 +156,7 @@ func applyBuilt(in Input) (*Output, error) {
 // WriteTo writes the changed records, names and the meta record. It may be called once.
 func (o *Output) WriteTo(w Writer) error {
 	o.writeNames(w)
+	o.writeState(w)
 	put := putter(w)
 	for _, id := range unique(o.log.schema) {
 		put(store.Schema, id, o.made.g.schemaRecord(id))

@@ -14,6 +14,8 @@ func (m *mutation) apply(t *stringTable, o *op) (changed int, err error) {
 		return m.applyProperties(t, o, RelationshipEntity)
 	case opRaiseIDs:
 		return m.raiseIDs(o), nil
+	case opSetState:
+		return m.setState(t.strings[o.properties[0].key], o.properties[0].value)
 	case opFreeName:
 		t.ids[o.id] = t.ids[o.id][:0]
 		return 1, m.freeName(nameKind(o.id), t.strings[o.names[0]])

@@ -18,17 +18,17 @@ type coldRelationship struct {
 	exists       bool
 }
 
-// ColdSchema is the names and the schema of a database that is not in memory, at one version. It is immutable.
+// ColdSchema is the names, the schema and the state of a database that is not in memory, at one version. It is immutable.
 type ColdSchema Graph
 
 // MemoryBytes estimates the memory that it takes.
 func (s *ColdSchema) MemoryBytes() uint64 { return (*Graph)(s).MemoryBytes() }
 
-// loadCold returns a version that has only names and schema. It reads them, unless known is of the same version.
+// loadCold returns a version that has only names, schema and state. It reads them, unless known is of the same version.
 func loadCold(r Reader, meta Meta, known *ColdSchema) (*Graph, *coldRecords, error) {
 	g := Empty()
 	if g.meta = meta; known != nil && known.meta == meta {
-		g.names, g.schema, g.token = known.names, known.schema, known.token
+		g.names, g.schema, g.state, g.token = known.names, known.schema, known.state, known.token
 	} else {
 		if err := g.loadNames(r); err != nil {
 			return nil, nil, err
@@ -36,6 +36,11 @@ func loadCold(r Reader, meta Meta, known *ColdSchema) (*Graph, *coldRecords, err
 		if err := g.loadSchema(r); err != nil {
 			return nil, nil, err
 		}
+		state, err := LoadState(r)
+		if err != nil {
+			return nil, nil, err
+		}
+		g.state = state
 		g.schema.endLoad()
 		g.compact()
 	}

@@ -7,8 +7,8 @@ import (
 )
 
 // Copy splits a version into changes that recreate it in an empty database with the same ids: first indexes and
-// constraints, then nodes, then relationships, each in the order of their ids, and finally whatever makes later ids
-// start above all that were ever used. The pieces depend only on the version and the limits, so an interrupted copy can be resumed by
+// constraints, then nodes, then relationships, each in the order of their ids, then whatever makes later ids
+// start above all that were ever used, and finally the state records. The pieces depend only on the version and the limits, so an interrupted copy can be resumed by
 // comparing digests. A Copy keeps what it has copied in memory. Only one goroutine may use it.
 type Copy struct {
 	source *Graph
@@ -30,9 +30,9 @@ type copyPhase func(*Draft) (bool, error)
 func NewCopy(source *Graph, limits DraftLimits) *Copy {
 	limits.MaxBytes = cmp.Or(limits.MaxBytes, DefaultMaxBytes)
 	c := &Copy{source: source.Untracked(), made: Empty(), limits: limits}
-	c.phases = []copyPhase{c.schema(), c.nodes(), c.relationships(), c.lastIDs()}
+	c.phases = []copyPhase{c.schema(), c.nodes(), c.relationships(), c.lastIDs(), c.state()}
 	if c.requiresTooMuch() { // no piece could create such a relationship under its constraints
-		c.phases = []copyPhase{c.nodes(), c.relationships(), c.schema(), c.lastIDs()}
+		c.phases = []copyPhase{c.nodes(), c.relationships(), c.schema(), c.lastIDs(), c.state()}
 	}
 	return c
 }

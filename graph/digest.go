@@ -45,6 +45,11 @@ func (d *digester) schema(id uint64, record []byte) Digest {
 	return d.finish(append(b[:len(b)-1], record...))
 }
 
+// state hashes a state record. The length of its name stands in place of an id.
+func (d *digester) state(name, text string) Digest {
+	return d.finish(append(append(d.begin(store.State, uint64(len(name))), name...), text...))
+}
+
 // begin begins the input of a hash: kind, id, format. It returns what has not been hashed yet.
 func (d *digester) begin(kind store.Kind, id uint64) []byte {
 	mustHash(d.hash.UnmarshalBinary(keyedStates[kind]))

@@ -23,6 +23,7 @@ type resumableHash interface {
 // which would be half of the work for a small record.
 var keyedStates = [...][]byte{
 	store.Node: keyedState(store.Node), store.Relationship: keyedState(store.Relationship), store.Schema: keyedState(store.Schema),
+	store.State: keyedState(store.State),
 }
 
 func newHash() resumableHash {

@@ -45,6 +45,8 @@ type DraftLimits struct {
 	NoVectorTuning error
 	// NoCopySlack is the same for a record that ReplayCopy makes larger than MaxRecordBytes.
 	NoCopySlack error
+	// NoState is the same for setting a state record.
+	NoState error
 	// RaisesIDs allows the operation with which a Copy skips the ids of what was deleted.
 	RaisesIDs bool
 	// NoPropertyLists forbids the operations that set several properties.
@@ -260,6 +262,10 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 	if d.limits.NoSearch != nil && slices.ContainsFunc(o.properties, opProperty.isVector) {
 		d.table.truncate(strings)
 		return 0, d.limits.NoSearch
+	}
+	if o.code == opSetState && d.limits.NoState != nil {
+		d.table.truncate(strings)
+		return 0, d.limits.NoState
 	}
 	ops := len(d.ops)
 	d.m.interned = d.m.interned[:0]

@@ -20,6 +20,7 @@ type Graph struct {
 	keyUses       table[uint64]
 	setBytes      uint64 // memory of the sets in labelSets and typeSets
 	schema        schema
+	state         State
 	columns       *columns // shared by all versions of the database
 }
 

@@ -53,7 +53,7 @@ func LoadWithin(r Reader, maxMemoryBytes uint64) (*Graph, error) {
 	return g, nil
 }
 
-// beginLoad returns the stored figures, and a version with only names and schema, whose indexes all wait for their entries.
+// beginLoad returns the stored figures, and a version with only names, schema and state, whose indexes all wait for their entries.
 func beginLoad(r Reader) (*Graph, Meta, error) {
 	meta, err := LoadMeta(r)
 	g := Empty()
@@ -62,6 +62,9 @@ func beginLoad(r Reader) (*Graph, Meta, error) {
 	}
 	if err == nil {
 		err = g.loadSchema(r)
+	}
+	if err == nil {
+		g.state, err = LoadState(r)
 	}
 	for _, x := range g.schema.indexes {
 		x.progress = newProgress(0)

@@ -88,6 +88,7 @@ func (m *mutation) countRelationship(id RelationshipID, r Relationship, properti
 
 // countFixed adds the size and digest of names and schema to meta.
 func (m *mutation) countFixed() {
+	m.g.meta.Digest = m.g.meta.Digest.add(m.g.state.Digest())
 	for kind := range nameKinds {
 		n := &m.g.names[kind]
 		for id := range n.ids {

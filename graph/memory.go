@@ -21,7 +21,7 @@ func (g *Graph) MemoryBytes() uint64 {
 		n := &g.names[i]
 		total += n.byID.pages.bytes + btree.Bytes(&n.byName, sizeOfKey)
 	}
-	return total + g.schemaBytes()
+	return total + g.schemaBytes() + g.state.memoryBytes()
 }
 
 // unbuiltBytes estimates the memory of an incomplete index. It counts as if it were built, because it soon will be.

@@ -122,6 +122,7 @@ func (l *idList) reset(fresh uint64) {
 // touchedLog lists what a whole mutation has touched.
 type touchedLog struct {
 	nodes, relationships, schema []uint64
+	state                        []string
 }
 
 func newMutation(g *Graph) *mutation { return newIdleMutation().begin(entities{g: g}) }

@@ -34,6 +34,7 @@ const (
 	// These two exist since feature level LevelLargeBatches.
 	opSetNodeProperties
 	opSetRelationshipProperties
+	opSetState // only since feature level LevelState. Its one property is the name and the value of the record
 )
 
 // Changes are the operations of a draft, with explicit ids. They refer to labels, types and keys by their own table of
@@ -126,6 +127,8 @@ func (r *opReader) next() (*op, error) {
 	case opSetNodeProperties, opSetRelationshipProperties:
 		o.id = f.uint()
 		r.propertyList(f.array())
+	case opSetState:
+		r.propertyList(2)
 	case opAddLabels, opRemoveLabels:
 		o.id = f.uint()
 		r.nameList()
@@ -314,6 +317,8 @@ func appendOp(dst []byte, o *op) []byte {
 		return append(dst, o.properties[0].value...)
 	case opSetNodeProperties, opSetRelationshipProperties:
 		return appendOpProperties(appendUint(dst, o.id), o.properties)
+	case opSetState:
+		return append(appendUint(dst, uint64(o.properties[0].key)), o.properties[0].value...)
 	case opAddLabels, opRemoveLabels:
 		return appendNameList(appendUint(dst, o.id), o.names)
 	case opDeleteNode, opDeleteRelationship:

@@ -83,6 +83,8 @@ const (
 	LevelGuardedSeeks = 23
 	// LevelIndexOptions adds two settings of vector indexes, and the fourth version of the analysers.
 	LevelIndexOptions = 23
+	// LevelState adds the state records of databases, and the operation that sets one.
+	LevelState = 23
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 23

@@ -23,6 +23,7 @@ const (
 	Name         Kind = 'i'
 	Schema       Kind = 's'
 	Meta         Kind = 'm'
+	State        Kind = 't'
 )
 
 // SystemKind is the kind of a record of the system space.

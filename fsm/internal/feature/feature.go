@@ -111,6 +111,14 @@ func (l Level) CheckCopySlack() error {
 	return nil
 }
 
+// CheckState returns a *LevelError unless all nodes store state records. Pass the result as graph.DraftLimits.NoState.
+func (l Level) CheckState() error {
+	if has := uint32(l); has < command.LevelState {
+		return &LevelError{What: "records of migrations", Needs: command.LevelState, Has: has}
+	}
+	return nil
+}
+
 // FreesNames reports whether all nodes can apply the operations of graph.Draft.FreeUnusedNames.
 func (l Level) FreesNames() bool { return uint32(l) >= command.LevelFreeNames }
 
