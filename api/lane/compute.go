@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/raft/proposer"
 )
 
@@ -123,6 +124,7 @@ func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *lar
 	limits.NoPartitions = l.set.config.Machine.Features().CheckPartitions()
 	limits.NoVectorTuning = l.set.config.Machine.Features().CheckVectorTuning()
 	limits.NoCopySlack = l.set.config.Machine.Features().CheckCopySlack()
+	limits.NoState = l.set.config.Machine.Features().CheckState()
 	limits.RaisesIDs = l.set.config.Machine.Features().RaisesIDs()
 	if inParts := l.set.config.Machine.Features().Can(anyPart); !first || !inParts {
 		limits.BoundIndexWork = inParts // a job that hits this bound is executed again as the first job of a batch
@@ -182,7 +184,20 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 			return err
 		}
 	}
-	if err := l.evaluate(m, current, draft); err != nil || !frees {
+	step := m.ticket.job.Migration
+	if step != nil {
+		if err := step.Check(current); err != nil {
+			return err
+		}
+	}
+	err := l.evaluate(m, current, draft)
+	if err == nil && step != nil {
+		err = step.Write(current, draft)
+	}
+	if err == nil && (step != nil || !current.State().Empty()) {
+		err = migration.CheckMarkers(draft.Peek())
+	}
+	if err != nil || !frees {
 		return err
 	}
 	return draft.FreeUnusedNames()

@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -47,6 +48,8 @@ type Job struct {
 	// Draft is the alternative to Query for other writes, such as committing a transaction. It writes its changes to
 	// draft, which is based on the version on. The lane's goroutine calls it each time the job is executed.
 	Draft func(on *graph.Graph, draft *graph.Draft) (cypher.Summary, error)
+	// Migration, if not nil, is checked before Query runs, and written together with its changes.
+	Migration *migration.Step
 	// NewIDs means that Draft allocates new node and relationship ids instead of using ids that it reserved earlier.
 	NewIDs bool
 	// FreeIDs, if not nil, is set before each call of Draft to the lowest unused and unreserved ids, indexed by

@@ -11,15 +11,16 @@ import (
 
 // Cypher runs one query for a principal. Errors are *refusal.Error.
 func (e *Engine) Cypher(ctx context.Context, request Request, sink Sink) (Summary, error) {
-	summary, err := e.cypher(ctx, request, sink)
+	summary, err := e.cypher(ctx, statement.Input{Request: request}, sink)
 	if err != nil {
 		return Summary{}, e.Explain(err)
 	}
 	return summary, nil
 }
 
-func (e *Engine) cypher(ctx context.Context, request Request, sink Sink) (Summary, error) {
-	ctx, r, err := e.preparer.Prepare(ctx, statement.Input{Request: request})
+func (e *Engine) cypher(ctx context.Context, in statement.Input, sink Sink) (Summary, error) {
+	request := in.Request
+	ctx, r, err := e.preparer.Prepare(ctx, in)
 	if err != nil {
 		return Summary{}, err
 	}

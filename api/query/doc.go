@@ -10,6 +10,7 @@
 //
 //	transaction   explicit transactions (Engine.Transactions)
 //	bulk          imports and exports (Engine.Transfers)
+//	migrate       lists of migrations (Engine.Migrations)
 //	activity      listing and killing queries on all nodes (Engine.Activity)
 //	statement     the plan cache; parsing, authorization, limits and admission of any statement
 //	consistency   read indexes and bookmarks

@@ -15,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/api/query/internal/bulk"
 	"github.com/hivellm/nexus/api/query/internal/consistency"
 	"github.com/hivellm/nexus/api/query/internal/loadcsv"
+	"github.com/hivellm/nexus/api/query/internal/migrate"
 	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/query/internal/transaction"
 	"github.com/hivellm/nexus/api/refusal"
@@ -77,6 +78,7 @@ type Engine struct {
 	activity     *Activity
 	transactions *Transactions
 	transfers    *Transfers
+	migrations   *Migrations
 }
 
 // New returns an engine and registers its peer methods. The caller must run Activity().Watch and Transactions().EndAbandoned.
@@ -105,6 +107,7 @@ func New(c Config) (*Engine, error) {
 		Machine: c.Machine, Gate: c.Gate, Running: c.Running, Activity: e.activity, Preparer: e.preparer, Explainer: c.Explainer,
 		Query: e.Cypher, Write: e.write,
 	})
+	e.migrations = migrate.New(migrate.Config{Machine: c.Machine, Gate: c.Gate, Preparer: e.preparer, Query: e.cypher})
 	e.transactions = transaction.New(transaction.Config{
 		Machine: c.Machine, Node: c.Node, Leader: c.Leader, Gate: c.Gate, Group: c.Group, Lanes: c.Lanes, Txs: c.Txs, Reads: c.Reads,
 		IDs: ids, Running: c.Running, Preparer: e.preparer, Consistency: e.consistency, Activity: e.activity, Files: files,

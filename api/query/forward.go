@@ -17,6 +17,7 @@ import (
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -52,6 +53,8 @@ type HopMore struct {
 	Files    FileOrigin
 	// RequestID is Request.RequestID.
 	RequestID string
+	// Migration is only sent at a feature level at which all nodes know it.
+	Migration *migration.Step `msgpack:",omitempty"`
 }
 
 // Extension implements wire.Extended.
@@ -79,7 +82,7 @@ func encodeHop(r *statement.Run, id fsm.RequestID, term uint64, left time.Durati
 		Term: term, ID: id, KeyID: q.Principal.KeyID(), AuthVersion: q.Principal.AuthVersion(),
 		Function: q.Function.Name(), ReadOnly: q.ReadOnly, Query: q.Query, Parameters: parameters, Database: q.Database, Consistency: Strong,
 		TimeoutMs: left.Milliseconds(), IdempotencyKey: q.IdempotencyKey, Route: q.Route, ArrivedMs: q.ArrivedMs,
-		More: HopMore{q.Format, relay.EncodeMetadata(q.Metadata), q.Files.Origin(), q.RequestID},
+		More: HopMore{q.Format, relay.EncodeMetadata(q.Metadata), q.Files.Origin(), q.RequestID, q.Migration},
 	})
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // serveCypher handles MethodCypher. A write is accepted only in the term for which it was sent.
@@ -56,9 +57,14 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 	if err != nil {
 		return Summary{}, err
 	}
+	if remote.More.Migration != nil {
+		if err := e.gate.Check(principal, tenancy.FunctionSchemaWrite); err != nil {
+			return Summary{}, err
+		}
+	}
 	files := e.files.Remote(principal, remote.More.Files)
 	defer files.Close()
-	ctx, r, err := e.preparer.Prepare(ctx, statement.Input{Forwarded: true, From: from, Files: files, Request: Request{
+	ctx, r, err := e.preparer.Prepare(ctx, statement.Input{Forwarded: true, From: from, Files: files, Migration: remote.More.Migration, Request: Request{
 		Principal: principal, Function: function, ReadOnly: remote.ReadOnly, Query: remote.Query, Parameters: parameters, Database: remote.Database,
 		Consistency: remote.Consistency, Timeout: time.Duration(remote.TimeoutMs) * time.Millisecond,
 		IdempotencyKey: remote.IdempotencyKey, Route: remote.Route, ArrivedMs: remote.ArrivedMs, Format: remote.More.Format,

@@ -32,6 +32,9 @@ const (
 	Conflict               Code = "CONFLICT"
 	UnknownOutcome         Code = "UNKNOWN_OUTCOME"
 	AnswerLost             Code = "ANSWER_LOST"
+	MigrationChanged       Code = "MIGRATION_CHANGED"
+	MigrationOrder         Code = "MIGRATION_ORDER"
+	MigrationBaseline      Code = "MIGRATION_BASELINE"
 	QueryLimitExceeded     Code = "QUERY_LIMIT_EXCEEDED"
 	QueryKilled            Code = "QUERY_KILLED"
 	IdempotencyMismatch    Code = "IDEMPOTENCY_MISMATCH"
@@ -90,6 +93,9 @@ var codes = map[Code]Traits{
 	Conflict:               {409, true, ExitConflict, "The request conflicts with the current state"},
 	UnknownOutcome:         {409, false, ExitConflict, "The outcome of the write is unknown"},
 	AnswerLost:             {409, false, ExitPartlyDone, "The write was applied, but its result is lost"},
+	MigrationChanged:       {409, false, ExitConflict, "A migration differs from the one that was applied"},
+	MigrationOrder:         {409, false, ExitConflict, "The migrations are not in the order of those that were applied"},
+	MigrationBaseline:      {409, false, ExitConflict, "The database does not tell which migrations it has had"},
 	QueryLimitExceeded:     {422, false, ExitFailure, "The query exceeded a limit"},
 	QueryKilled:            {422, false, ExitFailure, "The query was killed"},
 	IdempotencyMismatch:    {422, false, ExitUsage, "The idempotency key was used for a different request"},

@@ -21,6 +21,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
@@ -45,6 +46,7 @@ var sentinels = []struct {
 	{running.ErrTerminated, QueryKilled},
 	{stopping.Err, Draining},
 	{fsm.ErrConflict, Conflict},
+	{migration.ErrOutdated, Conflict},
 	{fsm.ErrTenantMoving, NotReady},
 	{fsm.ErrTenantLost, NotReady},
 	{fsm.ErrCellRemoved, NotReady},
@@ -92,6 +94,10 @@ var sentinels = []struct {
 	{meter.ErrNoLeader, NoLeader},
 	{meter.ErrClosed, NotReady},
 	{ledger.ErrTenant, NotFound},
+}
+
+var migrationCodes = map[migration.Kind]Code{
+	migration.Invalid: BadRequest, migration.Changed: MigrationChanged, migration.OutOfOrder: MigrationOrder, migration.NeedsBaseline: MigrationBaseline,
 }
 
 // InternalDetail is all that a client learns about an internal error.
@@ -169,10 +175,13 @@ func explainTyped(err error) *Error {
 		used     *meter.ExhaustedError
 		invalid  *fsm.InvalidError
 		level    *fsm.LevelError
+		misfit   *migration.Error
 	)
 	switch {
 	case errors.As(err, &query):
 		return explainCypher(query)
+	case errors.As(err, &misfit):
+		return &Error{Code: migrationCodes[misfit.Kind], Detail: Sentence(misfit.Message), Hint: misfit.Hint}
 	case errors.As(err, &timed):
 		return &Error{Code: QueryLimitExceeded, Detail: Sentence(timed.Error()), Quota: timed.Name, Limit: timed.Ms, Used: timed.Ms, Hint: hintTime}
 	case errors.As(err, &disk):

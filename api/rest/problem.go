@@ -11,6 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/stopping"
+	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
@@ -104,6 +105,8 @@ func (s *Server) refuse(c echo.Context, err error) {
 	p := problemOf(refused, requestID)
 	if dryRun, ok := errors.AsType[*dryRunError](err); ok {
 		p.Tables = dryRun.tables
+	} else if failed, ok := errors.AsType[*query.MigrationError](err); ok {
+		p.Script, p.Migrations = failed.Script, failed.Report
 	}
 	header := c.Response().Header()
 	if p.RetryAfterSeconds > 0 {

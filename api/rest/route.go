@@ -105,6 +105,11 @@ var routes = []route{
 		doc: openapi.Describe("importStep", "Write a step of nexus import").Query("database", "number", "on_error").Header(headerIdempotencyKey).TakesMedia(step.MediaType).Returns(200, step.Receipt{})},
 	{method: http.MethodGet, path: "/export", function: tenancy.FunctionDataExport, handle: on(transferHandlers.export), streams: true, doc: describeExport()},
 
+	{method: http.MethodPost, path: "/migrations", function: tenancy.FunctionSchemaWrite, handle: on(migrationHandlers.apply), streams: true,
+		doc: openapi.Describe("migrate", "Apply the scripts of a list that the database lacks").Takes(types.MigrationRequest{}).Returns(200, types.MigrationReport{})},
+	{method: http.MethodGet, path: "/migrations", function: tenancy.FunctionSchemaRead, handle: on(migrationHandlers.record),
+		doc: openapi.Describe("getMigrations", "Show the record of migrations").Query("database").Returns(200, types.MigrationRecord{})},
+
 	{method: http.MethodGet, path: "/databases", function: tenancy.FunctionDatabaseRead, handle: on(databaseHandlers.list),
 		doc: openapi.Describe("listDatabases", "List the tenant's databases").Returns(200, types.DatabaseList{})},
 	{method: http.MethodPost, path: "/databases", function: tenancy.FunctionDatabaseWrite, handle: on(databaseHandlers.create),
@@ -256,6 +261,8 @@ var routes = []route{
 		doc: openapi.Describe("recallTenant", "Find who has a name or a key, or a tenant's last status, without asking its cell").Query("named", "key_id", "id").Returns(200, types.KnownTenant{})},
 	{method: http.MethodPost, path: "/admin/restore/keys", function: tenancy.FunctionKeyWrite, handle: on(keyHandlers.adopt), about: aboutAdoptedKey,
 		doc: openapi.Describe("adoptKey", "Add a tenant's key from its record in a backup, or a new one if another tenant has had it").Query("returning", "own", "replaces", "from").TakesMedia(mediaBinary).Returns(201, types.Key{})},
+	{method: http.MethodGet, path: "/admin/tenants/:id/migrations", function: tenancy.FunctionTenantRead, handle: on(migrationHandlers.recordOfTenant),
+		doc: openapi.Describe("getTenantMigrations", "Show a tenant's record of migrations").Query("database").Returns(200, types.MigrationRecord{})},
 	{method: http.MethodGet, path: "/admin/tenants/:id/restores", function: tenancy.FunctionTenantRead, handle: on(restoreHandlers.list),
 		doc: openapi.Describe("listRestores", "List a tenant's prepared and replaced databases").Returns(200, types.RestoreList{})},
 	{method: http.MethodPost, path: "/admin/tenants/:id/restores", function: tenancy.FunctionTenantWrite, handle: on(restoreHandlers.prepare),

@@ -18,7 +18,8 @@ import (
 //
 // If it also has the method IsNamed(ctx, name string) (bool, error), a statement whose USE names another database is a bad line,
 // which Check finds. Otherwise the database refuses the statement's step. If it has the method Inspect, which is like Query, inferred
-// types are made to agree with those in the database.
+// types are made to agree with those in the database. With HasMigrations(ctx) (bool, error), Check finds the nodes that
+// a database with a record of migrations refuses.
 type Target interface {
 	// Write writes a step at most once.
 	Write(ctx context.Context, s step.Step) (step.Receipt, error)

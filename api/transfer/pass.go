@@ -82,11 +82,15 @@ func (p *pass) Record(r *record.Record) error {
 		}
 	}
 	e := entry{Record: r, file: p.file}
-	fault := e.measure()
+	fault, err := p.checkMarker(r)
+	if err != nil {
+		return err
+	} else if fault == nil {
+		fault = e.measure()
+	}
 	switch {
 	case fault != nil:
 	case r.Kind > record.Relationship:
-		var err error
 		if fault, err = p.checkUse(r); err != nil {
 			return err
 		}

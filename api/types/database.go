@@ -101,4 +101,5 @@ type ImportTarget struct {
 	Epoch            uint64 `json:"epoch,omitempty" doc:"It grows with each move of the tenant."`
 	NextNode         uint64 `json:"next_node,omitempty" doc:"A number above all node ids that the database has given."`
 	NextRelationship uint64 `json:"next_relationship,omitempty" doc:"A number above all relationship ids that the database has given."`
+	Migrations       bool   `json:"migrations,omitempty" doc:"The database has a record of migrations."`
 }

@@ -26,6 +26,9 @@ const (
 	CodeConflict               Code = "CONFLICT"
 	CodeUnknownOutcome         Code = "UNKNOWN_OUTCOME"
 	CodeAnswerLost             Code = "ANSWER_LOST"
+	CodeMigrationChanged       Code = "MIGRATION_CHANGED"
+	CodeMigrationOrder         Code = "MIGRATION_ORDER"
+	CodeMigrationBaseline      Code = "MIGRATION_BASELINE"
 	CodeQueryLimitExceeded     Code = "QUERY_LIMIT_EXCEEDED"
 	CodeQueryKilled            Code = "QUERY_KILLED"
 	CodeIdempotencyMismatch    Code = "IDEMPOTENCY_MISMATCH"
@@ -61,6 +64,8 @@ type Problem struct {
 	Bookmark          string           `json:"bookmark,omitempty" doc:"The bookmark of such a write."`
 	Batches           uint64           `json:"committed_batches,omitempty" doc:"How many batches were committed before the error. They stay."`
 	Tables            any              `json:"tables,omitempty" doc:"Of a failed dry run of POST /ingest: the tables, as in its report."`
+	Script            string           `json:"script,omitempty" doc:"Of POST /migrations: the script at fault. The position is within it."`
+	Migrations        *MigrationReport `json:"migrations,omitempty" doc:"Of POST /migrations: what was applied before the error, and what is missing."`
 }
 
 // ProblemCypher classifies an error in a query as openCypher's TCK does.

@@ -58,11 +58,21 @@ var kindColumns = [...][]string{
 // errFound ends a walk at its first item.
 var errFound = errors.New("there is an item")
 
+func (w *walk) hasColumnsOf(kind record.Kind) bool {
+	switch kind {
+	case record.Node:
+		return w.kinds[kind] || !w.kinds[record.Relationship]
+	case record.Schema:
+		return w.kinds[kind] || w.kinds[state]
+	}
+	return kind == record.Relationship && w.kinds[kind]
+}
+
 func beginCSV(w *walk) (encoder, []byte, error) {
 	columns, positions, err := w.columns(func(_ record.Kind, key string, v value.Value) column { return column{key: key, typ: record.TypeOf(v)} })
 	t := &table{positions: positions}
 	for kind, names := range kindColumns {
-		if t.first[kind] = len(t.cells); w.kinds[record.Kind(kind)] || record.Kind(kind) == record.Node && !w.kinds[record.Relationship] {
+		if t.first[kind] = len(t.cells); w.hasColumnsOf(record.Kind(kind)) {
 			t.cells = append(t.cells, names...)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/graph/cypher/parse"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -39,7 +40,7 @@ type encoder interface {
 	end(dst []byte) []byte
 }
 
-// item is a node, a relationship, an index or a constraint.
+// item is a node, a relationship, an index, a constraint, or a statement on the record of migrations.
 type item struct {
 	kind           record.Kind
 	id, start, end uint64
@@ -53,7 +54,10 @@ type Export struct {
 	kinds map[record.Kind]bool
 }
 
-var kindNames = map[string]record.Kind{"schema": record.Schema, "nodes": record.Node, "relationships": record.Relationship}
+// state stands for the record of migrations among the kinds of an export. Its items are of the kind record.Schema.
+const state = record.Statement
+
+var kindNames = map[string]record.Kind{"schema": record.Schema, "nodes": record.Node, "relationships": record.Relationship, "state": state}
 
 // New reads the name of a format and a list such as "nodes,relationships"; "" is the default format, and everything.
 func New(format, only string) (Export, error) {
@@ -62,10 +66,10 @@ func New(format, only string) (Export, error) {
 		return Export{}, refusal.New(refusal.BadRequest, "The format must be jsonl, csv, cypher or graphml, not %.40q", format)
 	}
 	e := Export{Formats[at], map[record.Kind]bool{}}
-	for name := range strings.SplitSeq(cmp.Or(only, "schema,nodes,relationships"), ",") {
+	for name := range strings.SplitSeq(cmp.Or(only, "schema,nodes,relationships,state"), ",") {
 		kind, known := kindNames[name]
 		if !known {
-			return e, refusal.New(refusal.BadRequest, "An export holds schema, nodes and relationships, not %.40q", name)
+			return e, refusal.New(refusal.BadRequest, "An export holds schema, nodes, relationships and state, not %.40q", name)
 		}
 		e.kinds[kind] = true
 	}
@@ -110,7 +114,9 @@ type walk struct {
 }
 
 func (w *walk) each(visit func(*item) error) error {
+	first, last, badState := w.state()
 	schema, err := w.schema()
+	schema, err = append(first, schema...), cmp.Or(badState, err)
 	g, count, it := w.graph, 0, new(item)
 	next := func(found item) {
 		*it, count = found, count+1
@@ -129,7 +135,26 @@ func (w *walk) each(visit func(*item) error) error {
 		r, _ := g.Relationship(id)
 		next(item{record.Relationship, uint64(id), uint64(r.Start), uint64(r.End), []string{g.TypeName(r.Type)}, g.RelationshipProperties(id)})
 	}
+	if err == nil && last != nil {
+		next(last[0])
+	}
 	return err
+}
+
+// state returns the items that carry the record of migrations: one or none each, before and after all others.
+func (w *walk) state() (first, last []item, err error) {
+	r, err := migration.RecordIn(w.graph.State())
+	if err != nil || !w.kinds[state] {
+		return nil, nil, err
+	}
+	itemsOf := func(statement string) []item {
+		if statement == "" {
+			return nil
+		}
+		return []item{{kind: record.Schema, names: []string{statement}}}
+	}
+	expect, set := r.Statements()
+	return itemsOf(expect), itemsOf(set), nil
 }
 
 // schemaQueries give each definition once, with the first id that it takes: that of a constraint's index, if it has one.

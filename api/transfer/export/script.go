@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -29,6 +30,7 @@ type script struct {
 	mark   string
 	nodes  int
 	unmark []uint64 // the ids at which the statements that remove the mark begin
+	last   string   // the statement that stores the record of migrations, or ""
 
 	// The open statement, whose items have consecutive ids:
 	first      item
@@ -43,6 +45,14 @@ func beginScript(w *walk) (encoder, []byte, error) {
 }
 
 func (s *script) item(dst []byte, it *item) []byte {
+	switch {
+	case it.kind != record.Schema:
+	case strings.HasPrefix(it.names[0], "CALL "+migration.ExpectProcedure):
+		return append(dst, it.names[0]+";\n"...)
+	case strings.HasPrefix(it.names[0], "CALL "+migration.SetProcedure):
+		s.last = it.names[0] + ";\n"
+		return dst
+	}
 	if it.kind != s.first.kind || it.id != s.first.id+s.count || it.kind != record.Node && !slices.Equal(it.names, s.first.names) ||
 		s.count == statementItems || len(s.text) > statementBytes || s.parameters.Len() > 0 {
 		dst = s.flush(dst)
@@ -118,12 +128,12 @@ func (s *script) flush(dst []byte) []byte {
 
 func (s *script) end(dst []byte) []byte {
 	if dst = s.flush(dst); s.nodes == 0 {
-		return append(dst, record.ScriptLast+"\n"...)
+		return append(dst, s.last+record.ScriptLast+"\n"...)
 	}
 	for _, from := range slices.Backward(s.unmark) {
 		dst = fmt.Appendf(dst, "MATCH (n:%s) WHERE n.%[1]s >= %d REMOVE n:%[1]s, n.%[1]s;\n", s.mark, from)
 	}
-	return fmt.Appendf(dst, "DROP CONSTRAINT %s;\n%s\n", s.mark, record.ScriptLast)
+	return fmt.Appendf(dst, "DROP CONSTRAINT %s;\n%s%s\n", s.mark, s.last, record.ScriptLast)
 }
 
 // appendLiteral appends an expression for a value, or returns false: Cypher has none for bytes.

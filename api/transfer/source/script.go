@@ -11,6 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/graph/cypher/script"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -119,12 +120,13 @@ func takeStatement(r *record.Record, text string, column int) *record.Fault {
 	return nil
 }
 
-// takeSchema takes the statement in a file of data, which may only create an index or a constraint.
+// takeSchema takes the statement in a file of data, which may only create an index or a constraint, or carry the record of migrations.
 func takeSchema(r *record.Record, text string) *record.Fault {
 	if fault := takeStatement(r, text, 0); fault != nil {
 		return fault
 	}
-	if r.Kind != record.Schema || !strings.HasPrefix(strings.ToUpper(text), "CREATE") {
+	isRecord := strings.HasPrefix(text, "CALL "+migration.ExpectProcedure+"(") || strings.HasPrefix(text, "CALL "+migration.SetProcedure+"(")
+	if r.Kind != record.Schema || !strings.HasPrefix(strings.ToUpper(text), "CREATE") && !isRecord {
 		return record.Faultf(r.Line, 0, "the statement creates neither an index nor a constraint")
 	}
 	return nil

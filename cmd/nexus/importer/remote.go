@@ -43,6 +43,12 @@ func (r *Remote) Describe(ctx context.Context) (types.ImportTarget, error) {
 	return r.check(ctx, tenancy.Usage{})
 }
 
+// HasMigrations reports whether the database has a record of migrations.
+func (r *Remote) HasMigrations(ctx context.Context) (bool, error) {
+	target, err := r.Describe(ctx)
+	return target.Migrations, err
+}
+
 func (r *Remote) check(ctx context.Context, growth tenancy.Usage) (types.ImportTarget, error) {
 	var answer types.ImportTarget
 	path := fmt.Sprintf("/ingest/check?database=%s&nodes=%d&relationships=%d&bytes=%d", url.QueryEscape(r.Database), growth.Nodes, growth.Relationships, growth.Bytes)

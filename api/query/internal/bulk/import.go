@@ -37,7 +37,7 @@ func (x *Transfers) ImportTarget(ctx context.Context, t Transfer, growth tenancy
 	}
 	id := t.Principal.Tenant()
 	account, _ := registry.Account(id) // checkQuota has found it
-	meta, err := x.machine.Meta(id, database.Number)
+	meta, state, err := x.machine.DatabaseState(fsm.Place{Tenant: id, Database: database.Number})
 	if err != nil {
 		return types.ImportTarget{}, x.explainer.Explain(err)
 	}
@@ -47,7 +47,7 @@ func (x *Transfers) ImportTarget(ctx context.Context, t Transfer, growth tenancy
 		Lineage:  hex.EncodeToString(lineage[:16]),
 		Origin:   registry.Origin(fsm.Place{Tenant: id, Database: database.Number}),
 		Epoch:    registry.Location(id).Epoch,
-		NextNode: meta.NextNode, NextRelationship: meta.NextRelationship,
+		NextNode: meta.NextNode, NextRelationship: meta.NextRelationship, Migrations: !state.Empty(),
 	}, nil
 }
 

@@ -143,3 +143,9 @@ func (t ingestTarget) IsNamed(_ context.Context, name string) (bool, error) {
 	binding := t.Principal.Binding()
 	return binding.Resolve(name) == binding.Resolve(t.Database), nil
 }
+
+// HasMigrations reports whether the import's database has a record of migrations.
+func (t ingestTarget) HasMigrations(ctx context.Context) (bool, error) {
+	target, err := t.transfers.ImportTarget(ctx, t.Transfer, tenancy.Usage{})
+	return target.Migrations, err
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/query/internal/loadcsv"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -95,6 +96,8 @@ type Input struct {
 	Repeated bool
 	// Now is the statement's time for Cypher's temporal functions; zero = when it started.
 	Now time.Time
+	// Migration is written together with the statement; nil for any other request.
+	Migration *migration.Step
 	// Basis fixes the planner's rules and statistics; nil = all rules and this node's statistics.
 	Basis *cypher.PlanBasis
 }

@@ -1,0 +1,260 @@
+package migrate
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph/cypher/migration"
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/tenancy/ledger"
+)
+
+const (
+	// spareAttempts bounds how often a call plans again, beyond once for each statement, which another call may have applied.
+	spareAttempts = 4
+	// ratePatience bounds a statement's wait for the tenant's rate.
+	ratePatience = 2 * time.Minute
+	// maxResultBytes bounds the rows in a report.
+	maxResultBytes = 16 << 20
+)
+
+// List is a call of Runner.Apply.
+type List struct {
+	Principal  tenancy.Principal
+	Database   string
+	Scripts    []types.MigrationScript
+	Parameters *value.Map
+	DryRun     bool
+	migration.Options
+	// These are as in a query's request. The call has been admitted under the tenant's rate.
+	Load      *running.Load
+	Charge    *admission.Charge
+	RequestID string
+	Target    *string
+}
+
+// Error is the error of a call, with what it has done before.
+type Error struct {
+	Cause *refusal.Error
+	// Script is the name of the script at fault, or "". The position of the cause is within it.
+	Script string
+	// Report is nil if the list was not compared with the record, or does not fit it.
+	Report *types.MigrationReport
+}
+
+// Error implements error.
+func (e *Error) Error() string { return e.Cause.Error() }
+
+// Unwrap returns the cause.
+func (e *Error) Unwrap() error { return e.Cause }
+
+// call is the state of one Runner.Apply.
+type call struct {
+	*Runner
+	List
+	scripts []migration.Script
+	// writes has the statements that are checked, and whether each can write.
+	writes      map[*migration.Statement]bool
+	report      types.MigrationReport
+	planned     bool
+	statements  int // that were sent
+	resultBytes int
+}
+
+// Apply applies the statements of a list that the database lacks, in their order. Errors are *Error.
+func (x *Runner) Apply(ctx context.Context, list List) (types.MigrationReport, error) {
+	c := &call{Runner: x, List: list, writes: map[*migration.Statement]bool{}, report: types.MigrationReport{Applied: []string{}}}
+	statement.NoteDatabase(&statement.Request{Principal: list.Principal, Target: list.Target}, list.Database)
+	err := c.apply(ctx)
+	if err == nil {
+		return c.report, nil
+	}
+	failure, ok := errors.AsType[*Error](err)
+	if !ok {
+		failure = &Error{Cause: x.config.Gate.Explain(err)}
+	}
+	if misfit, ok := errors.AsType[*migration.Error](err); ok && failure.Script == "" {
+		failure.Script = misfit.Script
+	} else if c.planned {
+		failure.Report = &c.report
+	}
+	return c.report, failure
+}
+
+func (c *call) apply(ctx context.Context) error {
+	if err := c.read(); err != nil {
+		return err
+	}
+	at, err := c.find(ctx, c.Principal, tenancy.FunctionSchemaWrite, c.Database)
+	if err != nil {
+		return err
+	}
+	if err := c.config.Machine.Features().CheckState(); err != nil {
+		return err
+	}
+	record, err := c.whole(ctx, at)
+	for attempts := 0; err == nil; attempts++ {
+		expected, failed := c.attempt(ctx, record)
+		if failed == nil || expected == nil || attempts > len(c.writes)+spareAttempts {
+			return failed
+		}
+		if record, err = c.readAgain(ctx, at); errors.Is(err, errReplaced) {
+			return err
+		} else if err != nil || record.Version() == *expected && !isLost(failed) {
+			return failed
+		}
+	}
+	return err
+}
+
+// isLost reports whether a write may succeed if it is sent again at once. Its step makes that safe.
+func isLost(err error) bool {
+	return slices.Contains([]refusal.Code{refusal.UnknownOutcome, refusal.Conflict}, refusal.CodeOf(err))
+}
+
+var errReplaced = refusal.New(refusal.Conflict, "The database was restored, or dropped and created again, during the migrations")
+
+func (c *call) readAgain(ctx context.Context, at fsm.Place) (*migration.Record, error) {
+	if now, err := c.find(ctx, c.Principal, tenancy.FunctionSchemaWrite, c.Database); err != nil {
+		return nil, err
+	} else if now != at {
+		return nil, errReplaced
+	}
+	return c.whole(ctx, at)
+}
+
+// attempt applies what a record lacks. If a write fails, it returns the version of the record for which that was planned.
+func (c *call) attempt(ctx context.Context, record *migration.Record) (expected *migration.Version, err error) {
+	plan, err := record.Plan(c.scripts, c.Options)
+	if err != nil {
+		return nil, err
+	}
+	c.planned, c.report.Pending, c.report.Remaining = true, []string{}, 0
+	for _, missing := range plan.Missing {
+		c.report.Pending, c.report.Remaining = append(c.report.Pending, missing.Name), c.report.Remaining+len(missing.Statements)-missing.Applied
+	}
+	if c.Baseline == "" {
+		if err := c.check(plan); err != nil {
+			return nil, err
+		}
+	}
+	for work := range plan.Writes(leader.NowMs) {
+		if c.DryRun || c.Baseline != "" && work.Script != nil {
+			break
+		}
+		if err := c.write(ctx, work); err != nil {
+			return &work.Expected, c.failure(work.Script, work.Statement, err)
+		}
+		c.count(work)
+	}
+	if c.statements == 0 {
+		return nil, c.config.Gate.Charge(ctx, c.Principal, false, c.Charge)
+	}
+	return nil, nil
+}
+
+func (c *call) count(work *migration.Work) {
+	if work.Statement != nil {
+		c.report.Remaining--
+	}
+	if s := work.Script; s != nil && (work.Statement == nil || work.Statement == &s.Statements[len(s.Statements)-1]) {
+		c.report.Applied, c.report.Pending = append(c.report.Applied, s.Name), c.report.Pending[1:]
+	}
+}
+
+// write runs a statement together with its step. One that only reads has no effect to repeat, and so runs before its step.
+func (c *call) write(ctx context.Context, work *migration.Work) error {
+	in := statement.Input{Request: statement.Request{Principal: c.Principal, Database: c.Database, Parameters: c.Parameters, RequestID: c.RequestID, Paid: true}}
+	writes := c.writes[work.Statement]
+	if err := c.admit(ctx); err != nil {
+		return err
+	}
+	var result *rows
+	if work.Statement != nil {
+		if in.Query = work.Statement.Text; writes {
+			in.Migration = &work.Step
+		}
+		result = &rows{call: c, MigrationResult: types.MigrationResult{Line: work.Statement.Line, Rows: []json.RawMessage{}}}
+		summary, err := c.config.Query(ctx, in, result)
+		if err != nil {
+			return err
+		}
+		result.Stats = types.QueryStats(summary.Stats)
+	}
+	if !writes {
+		in.Query, in.Function, in.Migration = migration.DeleteMarkers, tenancy.FunctionSchemaWrite, &work.Step
+		if _, err := c.config.Query(ctx, in, &rows{call: c}); err != nil {
+			return err
+		}
+	}
+	if result != nil && c.Unordered {
+		c.report.Results = append(c.report.Results, result.MigrationResult)
+	}
+	return nil
+}
+
+// admit waits for the tenant's rate, and charges a write. The first statement has the admission of the call.
+func (c *call) admit(ctx context.Context) error {
+	if c.statements++; c.statements > 1 {
+		within := func() (context.Context, context.CancelFunc) { return context.WithTimeout(ctx, ratePatience) }
+		if err := c.config.Gate.RateInTurn(c.Principal, ledger.TurnAlone, within); err != nil {
+			return err
+		}
+	}
+	return c.config.Gate.ChargeMore(ctx, c.Principal, true, c.Charge)
+}
+
+// failure names the script and the line of an error. Either may be nil.
+func (c *call) failure(script *migration.Script, s *migration.Statement, err error) error {
+	cause := *c.config.Gate.Explain(err)
+	if script == nil {
+		return &Error{Cause: &cause}
+	}
+	where := fmt.Sprintf("Script %.200q", script.Name)
+	if s != nil {
+		at := refusal.Position{Line: s.Line, Column: s.Column}
+		if within := cause.Position; within != nil && within.Line > 1 {
+			at = refusal.Position{Line: s.Line + within.Line - 1, Column: within.Column}
+		} else if within != nil {
+			at.Column += within.Column - 1
+		}
+		cause.Position, where = &at, fmt.Sprintf("%s, statement in line %d", where, s.Line)
+	}
+	cause.Detail = where + ": " + cause.Reason()
+	return &Error{Cause: &cause, Script: script.Name}
+}
+
+// rows is the sink of a statement. It keeps them only for an unordered script.
+type rows struct {
+	call *call
+	types.MigrationResult
+}
+
+// Columns implements statement.Sink.
+func (r *rows) Columns(names []string) error {
+	r.MigrationResult.Columns = append([]string{}, names...)
+	return nil
+}
+
+// Row implements statement.Sink.
+func (r *rows) Row(encoded []byte) error {
+	if c := r.call; c.Unordered {
+		c.resultBytes += len(encoded)
+		if r.RowsOmitted = r.RowsOmitted || c.resultBytes > maxResultBytes || c.Load.Grow(int64(len(encoded))) != nil; !r.RowsOmitted {
+			r.Rows = append(r.Rows, slices.Clone(encoded))
+		}
+	}
+	return nil
+}

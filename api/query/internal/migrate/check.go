@@ -1,0 +1,72 @@
+package migrate
+
+import (
+	"strings"
+
+	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/migration"
+	"github.com/hivellm/nexus/graph/cypher/parse"
+)
+
+// read splits the scripts of the list.
+func (c *call) read() error {
+	for _, given := range c.Scripts {
+		var script migration.Script
+		var err error
+		if rejected := c.Load.RunUninterrupted(func() {
+			script, err = migration.Read(given.Name, strings.NewReader(strings.TrimPrefix(given.Text, "\uFEFF")))
+		}); rejected != nil {
+			return rejected
+		} else if err != nil {
+			return c.failure(&script, nil, refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error())))
+		}
+		c.scripts = append(c.scripts, script)
+	}
+	if err := migration.CheckNames(c.scripts); err != nil {
+		return refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error()))
+	}
+	return nil
+}
+
+// check returns the error of the first missing statement that cannot run. It notes those that only read.
+func (c *call) check(plan *migration.Plan) error {
+	for _, missing := range plan.Missing {
+		for i := missing.Applied; i < len(missing.Statements); i++ {
+			s := &missing.Statements[i]
+			if _, checked := c.writes[s]; checked {
+				continue
+			}
+			var err error
+			if rejected := c.Load.RunUninterrupted(func() { c.writes[s], err = c.checkStatement(s.Text) }); rejected != nil {
+				return rejected
+			} else if err != nil {
+				return c.failure(missing.Script, s, err)
+			}
+		}
+	}
+	return nil
+}
+
+func (c *call) checkStatement(text string) (writes bool, err error) {
+	query, err := c.config.Preparer.Parse(statement.Request{Principal: c.Principal, Query: text})
+	if err != nil {
+		return false, err
+	}
+	tree, err := parse.ParseIn(query.Dialect(), text)
+	switch {
+	case err != nil:
+		return false, err
+	case query.InTransactions() || query.Kind() == cypher.KindDatabase:
+		return false, refusal.New(refusal.BadRequest, "A statement that commits by itself cannot be part of a migration, whose record could not tell how far it got")
+	case tree.Use != nil:
+		return false, refusal.New(refusal.BadRequest, "A migration and its record are in one database: name that in the request instead of USE")
+	}
+	for _, name := range query.Parameters() {
+		if _, given := c.Parameters.Lookup(name); !given {
+			return false, refusal.New(refusal.ParameterMissing, "The parameter $%s has no value", name)
+		}
+	}
+	return query.Writes(), c.config.Gate.Check(c.Principal, statement.Permission(query.Kind()))
+}

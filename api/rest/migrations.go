@@ -1,0 +1,74 @@
+package rest
+
+import (
+	"cmp"
+	"net/http"
+
+	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/rest/body"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/graph/cypher/migration"
+)
+
+// migrationHandlers serves migrations and their records.
+type migrationHandlers struct{ migrations *query.Migrations }
+
+func (migrationHandlers) From(s *Server) migrationHandlers {
+	return migrationHandlers{s.service.Migrations()}
+}
+
+// apply is POST /migrations.
+func (h migrationHandlers) apply(c *call) error {
+	list := query.MigrationList{Principal: c.principal, Load: c.load, Charge: &c.charge, RequestID: c.requestID, Target: &lifecycleOf(c.echo).Database}
+	err := c.fields(func(o *body.Object) {
+		o.Each("scripts", func(script *body.Object) {
+			list.Scripts = append(list.Scripts, types.MigrationScript{Name: script.RequiredText("name"), Text: script.RequiredText("text")})
+		})
+		list.Database, list.Parameters, list.DryRun, list.Unordered = o.Text("database"), o.Map("parameters"), o.Bool("dry_run"), o.Bool("unordered")
+		if o.Has("baseline") { // an empty one, as from a variable that is not set, must not run the scripts
+			if list.Baseline = o.Text("baseline"); list.Baseline == "" {
+				o.Refuse("baseline", "is empty")
+			}
+		}
+	})
+	if err != nil {
+		return err
+	}
+	report, err := h.migrations.Apply(c.context, list)
+	if c.allowDelivery(); err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, report)
+}
+
+// record is GET /migrations.
+func (h migrationHandlers) record(c *call) error {
+	return c.answerRecord(func(database string) (*migration.Record, bool, error) {
+		return h.migrations.Record(c.context, c.principal, database)
+	})
+}
+
+// recordOfTenant is GET /admin/tenants/{id}/migrations.
+func (h migrationHandlers) recordOfTenant(c *call) error {
+	return c.answerRecord(func(database string) (*migration.Record, bool, error) {
+		return h.migrations.RecordOfTenant(c.context, c.principal, c.parameter("id"), database)
+	})
+}
+
+func (c *call) answerRecord(read func(database string) (record *migration.Record, empty bool, err error)) error {
+	database, err := c.query("database")
+	if err := cmp.Or(err, c.noBody()); err != nil {
+		return err
+	}
+	record, empty, err := read(database)
+	if err != nil {
+		return err
+	}
+	answer := types.MigrationRecord{Scripts: make([]types.MigrationEntry, len(record.Entries)), Importing: record.Importing, Empty: empty}
+	for i, e := range record.Entries {
+		answer.Scripts[i] = types.MigrationEntry{
+			Name: e.Name, Applied: e.Applied, Statements: e.Statements, Checksum: e.Checksum, UpdatedAt: timestamp(e.TimeMs), Unordered: e.Unordered,
+		}
+	}
+	return c.answer(http.StatusOK, answer)
+}

@@ -1,0 +1,16 @@
+// Package migration decides which statements of an ordered list of scripts a database lacks, and keeps the record of those that it has.
+//
+//	script.go    splits a script, and computes its checksums
+//	record.go    the record, as state records of the database (graph.State)
+//	markers.go   the nodes in which "nexus tenant each --once" keeps its progress where there is no record
+//	plan.go      compares a list with a record
+//	step.go      the change of the record that is written together with a statement
+//	transfer.go  the two statements with which an export carries the record
+//
+// A statement takes effect exactly once, although callers can die at any moment and run side by side, and the database can be
+// restored or moved. The record is content of the database, so it is always that of the data. A Step names the record for which it
+// was planned, and is part of its statement's write: if the record is another one by then, neither takes effect, and the caller plans
+// again. No lock is held in between.
+//
+// The package runs no statement, and knows no tenants.
+package migration

@@ -1,0 +1,95 @@
+package migration
+
+import (
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// MarkerLabel is that of the nodes in which "nexus tenant each --once" keeps its progress, in a database without a record.
+const MarkerLabel = "__NexusMigration"
+
+// DeleteMarkers is the statement of a step that runs none of a script.
+const DeleteMarkers = "MATCH (m:" + MarkerLabel + ") DETACH DELETE m"
+
+// marker is the content of such a node. applied is -1 if that is damaged.
+type marker struct {
+	name, checksum      string
+	applied, statements int
+}
+
+// markersOf returns the markers of a version, and one more than a list can have at most.
+func markersOf(g *graph.Graph) (list []marker) {
+	label, known := g.Label(MarkerLabel)
+	if !known {
+		return nil
+	}
+	nodes := g.NodesWithLabel(label)
+	for id, ok := nodes.Next(); ok && len(list) <= MaxScripts; id, ok = nodes.Next() {
+		f := fields{of: g.NodeProperties(id)}
+		m := marker{f.text("name"), f.text("checksum"), int(f.integer("applied")), int(f.integer("statements"))}
+		if f.bad || m.applied > m.statements {
+			m.applied = -1
+		}
+		list = append(list, m)
+	}
+	return list
+}
+
+// fields reads a map. bad is set once a field is missing or of another type.
+type fields struct {
+	of  *value.Map
+	bad bool
+}
+
+func (f *fields) get(key string, kind value.Kind, otherwise value.Value) value.Value {
+	if v, _ := f.of.Lookup(key); v.Kind() == kind {
+		return v
+	}
+	f.bad = true
+	return otherwise
+}
+
+func (f *fields) text(key string) string { return f.get(key, value.KindString, value.String("")).Str() }
+
+func (f *fields) integer(key string) int64 { return f.get(key, value.KindInt, value.Int(0)).Int() }
+
+// CheckMarkers returns an *Error if a version has both a record and markers. A program that does not know the record would take
+// the lack of its marker to mean that its script has not run, so it must fail when it creates one.
+func CheckMarkers(g *graph.Graph) error {
+	if g.State().Empty() {
+		return nil
+	}
+	if label, known := g.Label(MarkerLabel); known && g.LabelCount(label) > 0 {
+		return ErrMarker
+	}
+	return nil
+}
+
+// ErrMarker is the error of CheckMarkers.
+var ErrMarker = &Error{
+	Kind: Invalid, Message: "the database has a record of its migrations, and so takes no node with the label " + MarkerLabel,
+	Hint: `use this release's "nexus tenant each --once"; import an export with such nodes into an empty database, and then send the migrations`,
+}
+
+// adopt returns the entries for the markers of a database.
+func adopt(markers []marker, scripts map[string]*Script, list []Script) (entries []Entry, err error) {
+	byName := map[string]marker{}
+	for _, m := range markers {
+		_, doubled := byName[m.name]
+		switch s := scripts[m.name]; {
+		case doubled || m.applied < 0:
+			return nil, needsBaseline("the node %s of %.200q was changed or copied", MarkerLabel, m.name)
+		case s == nil && m.applied > 0:
+			return nil, needsBaseline("the script %.200q has run with --once, and is not in the list", m.name)
+		case m.applied > 0 && (!fits(s, m.applied, m.statements) || s.MarkerChecksum(m.applied) != m.checksum):
+			return nil, changed(s.Name, m.applied, m.statements)
+		}
+		byName[m.name] = m
+	}
+	for _, s := range list {
+		if m := byName[s.Name]; m.applied > 0 {
+			entries = append(entries, s.entry(len(entries)+1, m.applied))
+		}
+	}
+	return entries, nil
+}

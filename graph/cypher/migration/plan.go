@@ -1,0 +1,175 @@
+package migration
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Kind says why a list cannot be applied.
+type Kind uint8
+
+// The kinds.
+const (
+	// Invalid is a request that no record would accept.
+	Invalid Kind = iota
+	// Changed means that an applied statement, or a complete script, differs from that of the list.
+	Changed
+	// OutOfOrder means that the missing scripts do not follow the applied ones.
+	OutOfOrder
+	// NeedsBaseline means that the database does not tell which scripts it has had.
+	NeedsBaseline
+)
+
+// Error is a list, or an export, that does not fit a record.
+type Error struct {
+	Kind Kind
+	// Script is the name of the script at fault, or "".
+	Script        string
+	Message, Hint string
+}
+
+// Error implements error.
+func (e *Error) Error() string { return e.Message }
+
+func changed(script string, applied, statements int) *Error {
+	return &Error{
+		Changed, script, fmt.Sprintf("another script has run under the name %q, %d of its %d statements", script, applied, statements),
+		"undo the change, and put what is new into a new script",
+	}
+}
+
+func outOfOrder(script, format string, args ...any) *Error {
+	return &Error{OutOfOrder, script, fmt.Sprintf(format, args...), "send the whole list, with new scripts at its end"}
+}
+
+func needsBaseline(format string, args ...any) *Error {
+	return &Error{NeedsBaseline, "", fmt.Sprintf(format, args...), "check which scripts the data has had, and name the last of them as the baseline"}
+}
+
+// Options change what a list means.
+type Options struct {
+	// Baseline is the name of a script. The record is replaced by the list up to that one.
+	Baseline string
+	// Unordered applies the only script of the list, whatever others the record has or lacks.
+	Unordered bool
+}
+
+// Plan is what a database lacks of a list.
+type Plan struct {
+	// Missing are the scripts that are not complete, in their order.
+	Missing []Missing
+
+	record    *Record
+	rewrite   []Entry // replace the record or the markers first, unless nil
+	positions int
+}
+
+// Missing is a script that is not complete. It may have no statement left, if one that failed was removed.
+type Missing struct {
+	*Script
+	Applied   int
+	position  int // 0 until it is begun
+	unordered bool
+}
+
+// Rewrites reports whether the plan begins with a baseline, or with the adoption of markers.
+func (p *Plan) Rewrites() bool { return p.rewrite != nil }
+
+func (s *Script) entry(position, applied int) Entry {
+	return Entry{Name: s.Name, Position: position, Applied: applied, Statements: len(s.Statements), Checksum: s.Statements[applied-1].checksum}
+}
+
+// fits reports whether a script can be the one of which some statements are applied. Only an incomplete one may have changed its length.
+func fits(s *Script, applied, statements int) bool {
+	return applied <= len(s.Statements) && (applied < statements || applied == len(s.Statements))
+}
+
+// Plan compares a list that has passed CheckNames with the record. Errors are *Error. The plan takes the record over.
+func (r *Record) Plan(list []Script, o Options) (p *Plan, err error) {
+	scripts := make(map[string]*Script, len(list))
+	for i := range list {
+		scripts[list[i].Name] = &list[i]
+	}
+	p = &Plan{record: r}
+	switch {
+	case o.Unordered && (len(list) != 1 || o.Baseline != ""):
+		return nil, &Error{Message: "an unordered list has one script, and no baseline"}
+	case o.Baseline != "":
+		last := slices.IndexFunc(list, func(s Script) bool { return s.Name == o.Baseline })
+		if last < 0 {
+			return nil, &Error{Message: fmt.Sprintf("the baseline %.200q is not in the list", o.Baseline)}
+		}
+		for i, s := range list[:last+1] {
+			p.rewrite = append(p.rewrite, s.entry(i+1, len(s.Statements)))
+		}
+	case r.Importing:
+		return nil, &Error{NeedsBaseline, "", "the import of an export into this database has not ended", "let it end, or run it again; after one that is abandoned, name a baseline"}
+	case r.Exists():
+	case o.Unordered:
+		return nil, needsBaseline("the database has no record of migrations, which an unordered script needs")
+	default:
+		if p.rewrite, err = adopt(r.markers, scripts, list); err != nil {
+			return nil, err
+		} else if p.rewrite == nil && r.hasData {
+			return nil, needsBaseline("the database has data or a schema, but no record of migrations")
+		} else if p.rewrite == nil && len(r.markers) > 0 {
+			p.rewrite = []Entry{}
+		}
+	}
+	entries := r.Entries
+	if p.Rewrites() {
+		entries = p.rewrite
+	}
+	p.positions = len(entries)
+	if err := p.findMissing(entries, list, o); err != nil {
+		return nil, err
+	}
+	return p, p.checkUnlisted(entries, scripts, o)
+}
+
+func (p *Plan) findMissing(entries []Entry, list []Script, o Options) error {
+	byName := make(map[string]Entry, len(entries))
+	for _, e := range entries {
+		byName[e.Name] = e
+	}
+	for i := range list {
+		s := &list[i]
+		e, begun := byName[s.Name]
+		switch {
+		case begun && (!fits(s, e.Applied, e.Statements) || s.Statements[e.Applied-1].checksum != e.Checksum):
+			return changed(s.Name, e.Applied, e.Statements)
+		case begun && len(p.Missing) > 0:
+			return outOfOrder(p.Missing[0].Name, "the script %q is not applied, but %q, which follows it, has run", p.Missing[0].Name, s.Name)
+		case !begun || !e.Complete():
+			p.Missing = append(p.Missing, Missing{s, e.Applied, e.Position, o.Unordered && (!begun || e.Unordered)})
+		}
+	}
+	return nil
+}
+
+// checkUnlisted accepts any entries if nothing is missing: the list may be that of an older program.
+func (p *Plan) checkUnlisted(entries []Entry, scripts map[string]*Script, o Options) error {
+	added := 0
+	for _, m := range p.Missing {
+		if m.position == 0 {
+			added++
+		}
+	}
+	if len(entries)+added > MaxScripts {
+		return &Error{Message: fmt.Sprintf("a record has at most %d scripts", MaxScripts), Hint: "join the oldest ones, and name a baseline"}
+	}
+	for _, e := range entries {
+		if scripts[e.Name] != nil || len(p.Missing) == 0 || o.Unordered {
+			continue
+		}
+		if !e.Unordered {
+			return outOfOrder(p.Missing[0].Name, "the script %q is not applied, but %q, which is not in the list, has run", p.Missing[0].Name, e.Name)
+		}
+		for _, m := range p.Missing {
+			if e.Applied <= len(m.Statements) && m.Statements[e.Applied-1].checksum == e.Checksum {
+				return &Error{Changed, m.Name, fmt.Sprintf("the script %q has run under the name %q", m.Name, e.Name), "give it that name in the list"}
+			}
+		}
+	}
+	return nil
+}
