@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 )
@@ -109,6 +110,9 @@ func Database(ctx context.Context, source *graph.Graph, target Target, progress 
 		return err
 	})
 	if err != nil {
+		return report, err
+	}
+	if err := fsm.Features(level).CheckState(); level != 0 && !source.State().Empty() && err != nil {
 		return report, err
 	}
 	var pieces *graph.Copy

@@ -100,10 +100,13 @@ var examples = map[string][]string{
 	"nexus tenant export":  {"nexus tenant export shop shop.nxb"},
 	"nexus tenant import":  {"nexus tenant import shop.nxb --name shop-copy", "nexus tenant import backups/ --tenant shop", "nexus tenant import shop.nxb --replace"},
 
-	"nexus tenant restores":         {"nexus tenant restores ls shop", "nexus tenant restores undo shop"},
-	"nexus tenant restores ls":      {"nexus tenant restores ls shop"},
-	"nexus tenant restores undo":    {"nexus tenant restores undo shop", "nexus tenant restores undo shop 3 --keep 24h"},
-	"nexus tenant restores discard": {"nexus tenant restores discard shop 3 --yes"},
+	"nexus tenant migrations":        {"nexus tenant migrations status migrations/", "nexus tenant migrations apply migrations/"},
+	"nexus tenant migrations apply":  {"nexus tenant migrations apply migrations/ --skip-suspended", "nexus tenant migrations apply migrations/ --tenant shop --baseline 002-cents"},
+	"nexus tenant migrations status": {"nexus tenant migrations status migrations/ --plan pro"},
+	"nexus tenant restores":          {"nexus tenant restores ls shop", "nexus tenant restores undo shop"},
+	"nexus tenant restores ls":       {"nexus tenant restores ls shop"},
+	"nexus tenant restores undo":     {"nexus tenant restores undo shop", "nexus tenant restores undo shop 3 --keep 24h"},
+	"nexus tenant restores discard":  {"nexus tenant restores discard shop 3 --yes"},
 
 	"nexus key":    {"nexus key create --name web --tenant shop", "nexus key ls"},
 	"nexus key ls": {"nexus key ls -o json"},

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"compress/gzip"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +17,8 @@ import (
 
 	"github.com/hivellm/nexus/api/transfer/export"
 	sources "github.com/hivellm/nexus/api/transfer/source"
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 func (p *program) exportCommand() *cobra.Command {
@@ -38,18 +41,42 @@ func (p *program) exportCommand() *cobra.Command {
 				return err
 			}
 			query := url.Values{"database": {database}, "format": {what.Name}, "only": {only}}
-			return cluster.Download(c.Context(), "/export?"+query.Encode(), func(body io.Reader) error {
+			err = cluster.Download(c.Context(), "/export?"+query.Encode(), func(body io.Reader) error {
 				if err := p.saveExport(path, body); err != nil {
 					return fmt.Errorf("the export is not complete: %w", err)
 				}
 				return nil
 			})
+			if err == nil {
+				p.noteOtherDatabases(c.Context(), cluster, database)
+			}
+			return err
 		},
 	}
 	command.Flags().StringVar(&database, "database", "", "database (default: default)")
 	command.Flags().StringVar(&format, "format", "", "jsonl, csv, cypher or graphml (default: by the file's name, else jsonl)")
-	command.Flags().StringVar(&only, "only", "", "some of schema,nodes,relationships (default: all)")
+	command.Flags().StringVar(&only, "only", "", "some of schema,nodes,relationships,state (default: all)")
 	return command
+}
+
+// noteOtherDatabases names the databases that the export of one leaves out, so that nobody takes it for all of a tenant's data.
+func (p *program) noteOtherDatabases(ctx context.Context, cluster *client.Client, exported string) {
+	databases, err := cluster.API().Databases(ctx)
+	var others []string
+	for _, d := range databases {
+		if d.Name != tenancy.CanonicalDatabase(exported) {
+			others = append(others, d.Name)
+		}
+	}
+	switch {
+	case err != nil && exported == "":
+		p.printer().Note("the export has one database. Any others are left out, and could not be listed: %v", err)
+	case len(databases) < 2:
+	case len(others) == len(databases): // the key has a default of its own
+		p.printer().Note("the export has only one of the databases %s: --database chooses each", strings.Join(others, ", "))
+	default:
+		p.printer().Note("the export leaves out the other databases: %s. Export each with --database", strings.Join(others, ", "))
+	}
 }
 
 // unwritten are the extensions of formats and of packings that an export does not have.

@@ -122,6 +122,19 @@ func (s *source) migrate(ctx context.Context, p *program, cluster *client.Client
 	return list, nil
 }
 
+// checkLevel refuses a cluster that cannot store the state records of the databases. They would come last.
+func (s *source) checkLevel(features fsm.Features) error {
+	tooLow := features.CheckState()
+	for i := 0; tooLow != nil && i < len(s.databases); i++ {
+		if _, state, err := s.machine.DatabaseState(fsm.Place{Tenant: s.tenant, Database: s.databases[i].Number}); err != nil {
+			return err
+		} else if !state.Empty() {
+			return &client.Problem{Code: refusal.Conflict, Status: http.StatusConflict, Detail: "nothing was copied: " + tooLow.Error()}
+		}
+	}
+	return nil
+}
+
 // checkFits checks the tenant's limits before anything is sent. Its other databases are only counted when pieces
 // arrive.
 func (s *source) checkFits(wire types.Limits) error {

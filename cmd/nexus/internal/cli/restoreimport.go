@@ -99,6 +99,9 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		if err := t.choose(argument); err != nil {
 			return err
 		}
+		if err := sourceOf(image.Machine, t.account.ID).checkLevel(t.features); err != nil {
+			return err
+		}
 		if t.origin, err = t.findOrigin(ctx, o); err != nil {
 			return err
 		}

@@ -25,52 +25,64 @@ const maxParallelTenants = 64
 // tenantFilter selects tenants. An empty list selects all.
 type tenantFilter struct{ plans, tenants []string }
 
+// eachFlags are those of the commands that work in every tenant.
+type eachFlags struct {
+	tenantFilter
+	options    eachtenant.Options
+	parameters []string
+}
+
+func (f *eachFlags) addFlags(command *cobra.Command) {
+	flags := command.Flags()
+	flags.StringSliceVar(&f.plans, "plan", nil, "only the tenants of these plans")
+	flags.StringSliceVar(&f.tenants, "tenant", nil, "only these tenants, by name or id")
+	flags.StringVar(&f.options.Database, "database", "", "database in each tenant (default: default)")
+	flags.IntVar(&f.options.Parallel, "parallel", 8, "number of tenants at a time")
+	flags.DurationVar(&f.options.Timeout, "timeout", 15*time.Minute, "time limit for a tenant; its key expires a minute later")
+}
+
+func (f *eachFlags) addParameterFlag(command *cobra.Command) {
+	command.Flags().StringArrayVar(&f.parameters, "param", nil, "parameter as NAME=JSON, or NAME=@FILE for the JSON in a file; can be repeated")
+}
+
 func (p *program) tenantEachCommand() *cobra.Command {
-	var (
-		options    eachtenant.Options
-		filter     tenantFilter
-		parameters []string
-	)
+	var each eachFlags
 	command := &cobra.Command{
 		Use: "each FILE", Short: "Run a Cypher script in every tenant; - reads it from standard input", Args: cobra.ExactArgs(1),
 		Long: "Each statement is a transaction. A tenant's script ends at its first failure, and the other tenants go on.\n" +
 			"The output is a line of JSON for each tenant. The command creates a temporary key in each, so it needs\n" +
 			"the permissions tenant.read and key.write. Tenants are billed, and their limits apply.\n" +
-			"With --once, each database records its progress, and another run does only what is missing.",
-		RunE: func(c *cobra.Command, arguments []string) (err error) {
-			if err := p.checkEachFlags(c, options, filter); err != nil {
+			"With --once, each database records its progress, and another run does only what is missing. For migrations,\n" +
+			"which need an order, use \"nexus tenant migrations\".",
+		RunE: func(c *cobra.Command, arguments []string) error {
+			if err := p.checkEachFlags(c, &each); err != nil {
 				return err
-			}
-			given, err := parseParameters(parameters)
-			if err != nil {
-				return err
-			}
-			options.Parameters = apiclient.Params{}
-			for name, value := range given {
-				options.Parameters[name] = value
 			}
 			script, err := p.readScript(arguments[0])
 			if err != nil {
 				return usage("%s", err)
 			}
-			return p.runInTenants(c.Context(), script, filter, options)
+			counts, err := p.runInTenants(c.Context(), &each, func(tenants []types.Tenant) (*eachtenant.Job, error) {
+				return eachtenant.NewJob(script, tenants, each.options)
+			})
+			if err == nil && counts[eachtenant.Failed] > 0 {
+				return &partlyDone{fmt.Sprintf("the script failed in %d tenants: their lines say why", counts[eachtenant.Failed])}
+			}
+			return err
 		},
 	}
-	flags := command.Flags()
-	flags.StringVar(&options.Once, "once", "", "name of a migration, whose statements take effect once in each tenant")
-	flags.StringSliceVar(&filter.plans, "plan", nil, "only the tenants of these plans")
-	flags.StringSliceVar(&filter.tenants, "tenant", nil, "only these tenants, by name or id")
-	flags.StringVar(&options.Database, "database", "", "database in each tenant (default: default)")
-	flags.StringArrayVar(&parameters, "param", nil, "parameter as NAME=JSON, or NAME=@FILE for the JSON in a file; can be repeated")
-	flags.IntVar(&options.Parallel, "parallel", 8, "number of tenants at a time")
-	flags.DurationVar(&options.Timeout, "timeout", 15*time.Minute, "time limit for a tenant; its key expires a minute later")
-	flags.BoolVar(&options.DryRun, "dry-run", false, "check the script, and show how many statements would run in each tenant")
+	each.addFlags(command)
+	each.addParameterFlag(command)
+	command.Flags().StringVar(&each.options.Once, "once", "", "name of a migration, whose statements take effect once in each tenant")
+	command.Flags().BoolVar(&each.options.DryRun, "dry-run", false, "check the script, and show how many statements would run in each tenant")
 	return command
 }
 
-// checkEachFlags refuses empty values too: an unset variable of a shell script must not select all tenants, or repeat a migration.
-func (p *program) checkEachFlags(c *cobra.Command, o eachtenant.Options, filter tenantFilter) error {
-	for name, values := range map[string][]string{"plan": filter.plans, "tenant": filter.tenants, "once": {o.Once}, "database": {o.Database}} {
+// checkEachFlags checks the flags, and reads the parameters. It refuses empty values too: an unset variable of a shell script must
+// not select all tenants, or repeat a migration.
+func (p *program) checkEachFlags(c *cobra.Command, f *eachFlags) error {
+	o := &f.options
+	for name, values := range map[string][]string{"plan": f.plans, "tenant": f.tenants, "once": {o.Once}, "database": {o.Database}, "baseline": {o.Baseline}} {
 		if c.Flags().Changed(name) && (len(values) == 0 || slices.ContainsFunc(values, func(v string) bool { return strings.TrimSpace(v) == "" })) {
 			return usage("--%s is empty", name)
 		}
@@ -83,63 +95,77 @@ func (p *program) checkEachFlags(c *cobra.Command, o eachtenant.Options, filter 
 	case p.format != "" && p.format != output.FormatJSON:
 		return usage("the output is a line of JSON for each tenant: leave out -o")
 	}
-	return nil
+	given, err := parseParameters(f.parameters)
+	o.Parameters = apiclient.Params{}
+	for name, value := range given {
+		o.Parameters[name] = value
+	}
+	return err
 }
 
 func (p *program) readScript(path string) (eachtenant.Script, error) {
 	if path == "-" {
-		return eachtenant.ReadScript(p.in)
+		return eachtenant.ReadScript("", p.in)
 	}
 	file, err := os.Open(path)
 	if err != nil {
-		return nil, err
+		return eachtenant.Script{}, err
 	}
 	defer file.Close()
-	return eachtenant.ReadScript(file)
+	return eachtenant.ReadScript("", file)
 }
 
-func (p *program) runInTenants(ctx context.Context, script eachtenant.Script, filter tenantFilter, options eachtenant.Options) error {
+// runInTenants runs a job in the selected tenants, prints a line for each, and counts them by their status.
+func (p *program) runInTenants(ctx context.Context, f *eachFlags, newJob func([]types.Tenant) (*eachtenant.Job, error)) (counts map[string]int, err error) {
 	cluster, err := p.client()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	tenants, unlisted := cluster.Tenants(ctx)
 	if tenants == nil {
-		return unlisted
+		return nil, unlisted
 	}
-	if tenants, err = filter.apply(ctx, cluster, tenants); err != nil {
-		return errors.Join(err, unlisted)
+	if tenants, err = f.apply(ctx, cluster, tenants); err != nil {
+		return nil, errors.Join(err, unlisted)
 	}
-	job, err := eachtenant.NewJob(script, tenants, options)
+	job, err := newJob(tenants)
 	if err != nil {
-		return usage("%s", err)
+		return nil, usage("%s", err)
 	}
 	bar, lines := p.progress("tenants"), json.NewEncoder(p.out)
 	lines.SetEscapeHTML(false)
-	counts, reported := map[string]int{}, 0
+	counts, reported, marked := map[string]int{}, 0, 0
 	err = job.Run(ctx, cluster, func(r *eachtenant.Report) error {
 		counts[r.Status]++
-		reported++
+		if reported++; r.UsesMarkers {
+			marked++
+		}
 		bar.erase()
 		defer bar.update(uint64(reported), uint64(len(tenants)))
 		return lines.Encode(r)
 	})
 	bar.end()
+	if marked > 0 {
+		p.printer().Note(`warning: in %s, --once keeps its progress in a node, and in no order. If a clean-up deletes that node, the script runs again: `+
+			`"nexus tenant migrations apply" takes these nodes over`, countOfTenants(marked))
+	}
 	summary := fmt.Sprintf("%d of %d tenants", reported, len(tenants))
-	for _, status := range []string{eachtenant.Done, eachtenant.Unchanged, eachtenant.Pending, eachtenant.Failed} {
+	for _, status := range []string{eachtenant.Done, eachtenant.Unchanged, eachtenant.Pending, eachtenant.Suspended, eachtenant.Deleted, eachtenant.Failed} {
 		if counts[status] > 0 {
 			summary += fmt.Sprintf(", %d %s", counts[status], status)
 		}
 	}
-	switch p.printer().Note("%s", summary); {
-	case err != nil:
-		return err
-	case unlisted != nil:
-		return &partlyDone{unlisted.Error()}
-	case counts[eachtenant.Failed] > 0:
-		return &partlyDone{fmt.Sprintf("the script failed in %d tenants: their lines say why", counts[eachtenant.Failed])}
+	if p.printer().Note("%s", summary); err == nil && unlisted != nil {
+		err = &partlyDone{unlisted.Error()}
 	}
-	return nil
+	return counts, err
+}
+
+func countOfTenants(n int) string {
+	if n == 1 {
+		return "1 tenant"
+	}
+	return fmt.Sprintf("%d tenants", n)
 }
 
 // apply returns the selected tenants. A plan or a tenant that does not exist is an error.

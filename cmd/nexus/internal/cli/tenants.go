@@ -28,7 +28,7 @@ func (p *program) tenantCommand() *cobra.Command {
 		p.tenantMoveCommand(),
 		p.tenantUsageCommand(),
 		p.tenantTopCommand(),
-		p.tenantEachCommand(),
+		p.tenantEachCommand(), p.tenantMigrationsCommand(),
 		p.tenantDeleteCommand(),
 		p.tenantExportCommand(),
 		p.tenantImportCommand(),

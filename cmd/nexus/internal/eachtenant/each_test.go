@@ -18,6 +18,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/cmd/nexus/internal/cli"
 	"github.com/hivellm/nexus/cmd/nexus/internal/eachtenant"
+	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -34,8 +35,10 @@ type world struct {
 	intercept atomic.Pointer[func(http.ResponseWriter, *http.Request, http.Handler)]
 }
 
-func newWorld(t *testing.T) *world {
-	w := &world{T: t, Cluster: apitest.Start(t, 1), keyFile: filepath.Join(t.TempDir(), "key")}
+func newWorld(t *testing.T) *world { return newWorldOf(t, 1) }
+
+func newWorldOf(t *testing.T, nodes int) *world {
+	w := &world{T: t, Cluster: apitest.Start(t, nodes), keyFile: filepath.Join(t.TempDir(), "key")}
 	node := w.Nodes[0].HTTP.Handler()
 	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, r *http.Request) {
 		if intercept := w.intercept.Load(); intercept != nil {
@@ -58,8 +61,17 @@ type outcome struct {
 }
 
 func (w *world) each(ctx context.Context, script string, flags ...string) outcome {
+	return w.run(ctx, script, append([]string{"tenant", "each", "-"}, flags...)...)
+}
+
+func (w *world) place(tenant tenancy.ID) fsm.Place {
+	database, _ := w.Nodes[0].Machine.Registry().Database(tenant, tenancy.DefaultDatabase)
+	return fsm.Place{Tenant: tenant, Database: database.Number}
+}
+
+func (w *world) run(ctx context.Context, input string, arguments ...string) outcome {
 	var out, notes bytes.Buffer
-	exit := cli.Run(ctx, append([]string{"tenant", "each", "-", "--addr", w.address, "--key-file", w.keyFile}, flags...), strings.NewReader(script), &out, &notes)
+	exit := cli.Run(ctx, append(arguments, "--addr", w.address, "--key-file", w.keyFile), strings.NewReader(input), &out, &notes)
 	o := outcome{exit, out.String(), notes.String(), map[string]eachtenant.Report{}}
 	for line := range strings.Lines(o.out) {
 		var r eachtenant.Report

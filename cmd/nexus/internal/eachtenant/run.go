@@ -28,7 +28,7 @@ const (
 	keySlack = time.Minute
 )
 
-// The permissions of a temporary key, and those for a dry run. audit.read is for the query statistics.
+// The permissions of a temporary key, and those for a dry run that only reads a marker. audit.read is for the query statistics.
 var (
 	permissions       = []string{"audit.read", "cypher.read", "cypher.write", "database.write", "schema.read", "schema.write", "tx"}
 	dryRunPermissions = []string{"cypher.read"}
@@ -44,6 +44,10 @@ type Options struct {
 	Parallel int
 	// Timeout bounds the work in one tenant.
 	Timeout time.Duration
+
+	// Baseline, SkipSuspended and OnlyStatus are for a list of migrations. OnlyStatus is a dry run that need not check any statement.
+	Baseline                  string
+	SkipSuspended, OnlyStatus bool
 }
 
 // The values of Report.Status.
@@ -52,6 +56,8 @@ const (
 	Unchanged = "unchanged" // the migration was complete before
 	Pending   = "pending"   // in a dry run
 	Failed    = "failed"
+	Suspended = "suspended" // with Options.SkipSuspended
+	Deleted   = "deleted"   // since it was listed
 )
 
 // Report is the outcome in one tenant.
@@ -62,17 +68,22 @@ type Report struct {
 	// Remaining is the number of statements that are not known to have run.
 	Remaining int `json:"remaining"`
 	// Results are those of the statements that this command has run.
-	Results []Result `json:"results"`
+	Results []Result `json:"results,omitzero"`
+	// Applied are the scripts of a list that this command has completed, and Pending those that are not complete.
+	Applied []string `json:"applied,omitempty"`
+	Pending []string `json:"pending,omitempty"`
 	Error   *Failure `json:"error,omitempty"`
-	// Warning says why the tenant's key was left to expire.
+	// Warning says why the tenant's key was left to expire, or that rows are left out.
 	Warning string `json:"warning,omitempty"`
+	// UsesMarkers says that Options.Once has kept its progress in a node.
+	UsesMarkers bool `json:"-"`
 }
 
 // Result is that of a statement.
 type Result struct {
 	Line    int              `json:"line"`
 	Columns []string         `json:"columns"`
-	Rows    [][]any          `json:"rows"`
+	Rows    any              `json:"rows"`
 	Stats   types.QueryStats `json:"stats,omitzero"`
 }
 
@@ -80,6 +91,8 @@ type Result struct {
 type Failure struct {
 	Code   types.Code `json:"code,omitempty"`
 	Detail string     `json:"detail"`
+	Hint   string     `json:"hint,omitempty"`
+	Script string     `json:"script,omitempty"`
 	Line   int        `json:"line,omitempty"`
 }
 
@@ -92,14 +105,18 @@ func failureOf(err error, line int) *Failure {
 	}
 	f := &Failure{Code: apiclient.ErrorCode(err), Detail: err.Error(), Line: line}
 	if response, ok := errors.AsType[*apiclient.Error](err); ok && response.Code == f.Code && response.Detail != "" {
-		f.Detail = response.Detail
+		if f.Detail, f.Hint, f.Script = response.Detail, response.Hint, response.Script; f.Script != "" && response.Position != nil {
+			f.Line = response.Position.Line
+		}
 	}
 	return f
 }
 
-// Job is a script that has been checked for its tenants.
+// Job is a script that has been checked for its tenants, or a list of migrations.
 type Job struct {
-	script  Script
+	script Script
+	// visit does the work in one tenant.
+	visit   func(context.Context, *client.Client, types.Tenant, *Report) error
 	tenants []types.Tenant
 	options Options
 }
@@ -117,7 +134,9 @@ func NewJob(s Script, tenants []types.Tenant, o Options) (*Job, error) {
 			return nil, err
 		}
 	}
-	return &Job{s, tenants, o}, nil
+	j := &Job{script: s, tenants: tenants, options: o}
+	j.visit = j.runScript
+	return j, nil
 }
 
 // Run runs the script, and calls report for one tenant at a time. It ends early only with ctx, with an error of report, or if no
@@ -134,7 +153,7 @@ func (j *Job) Run(ctx context.Context, operator *client.Client, report func(*Rep
 			if running.Err() != nil {
 				return nil
 			}
-			r := &Report{Tenant: tenant.ID, Name: tenant.Name, Status: Done, Remaining: len(j.script), Results: []Result{}}
+			r := &Report{Tenant: tenant.ID, Name: tenant.Name, Status: Done, Remaining: len(j.script.Statements), Results: []Result{}}
 			err := j.visit(running, operator, tenant, r)
 			if err != nil {
 				r.Status, r.Error = Failed, failureOf(err, 0)
@@ -159,19 +178,55 @@ type operatorError struct{ error }
 // Unwrap returns the cause.
 func (e operatorError) Unwrap() error { return e.error }
 
-// visit runs the script in one tenant.
-func (j *Job) visit(ctx context.Context, operator *client.Client, tenant types.Tenant, r *Report) error {
+func errNotActive(tenant types.Tenant) error {
+	return &Failure{Code: types.CodeTenantSuspended, Detail: "The tenant is " + tenant.Status}
+}
+
+// runScript runs the script in one tenant.
+func (j *Job) runScript(ctx context.Context, operator *client.Client, tenant types.Tenant, r *Report) error {
 	if tenant.Status != string(tenancy.StatusActive) {
-		return &Failure{Code: types.CodeTenantSuspended, Detail: "The tenant is " + tenant.Status}
+		return errNotActive(tenant)
 	}
 	if j.options.DryRun {
-		if r.Status = Pending; j.options.Once == "" {
-			return nil
-		}
+		r.Status = Pending
 	}
+	if j.options.Once != "" {
+		return j.runOnce(ctx, operator, tenant, r)
+	} else if j.options.DryRun {
+		return nil
+	}
+	return j.withKey(ctx, operator, tenant, r, func(ctx context.Context, db *apiclient.Client) error {
+		for i, s := range j.script.Statements {
+			result, err := j.runAlone(ctx, db, i)
+			if err != nil {
+				return failureOf(err, s.Line)
+			}
+			r.add(s.Line, result)
+			r.Remaining--
+		}
+		return nil
+	})
+}
+
+// recordOf returns the record of migrations in a tenant's database.
+func (j *Job) recordOf(ctx context.Context, operator *client.Client, tenant types.Tenant) (types.MigrationRecord, error) {
+	record, err := operator.API().Admin().Migrations(ctx, tenant.ID, j.options.Database)
+	return record, asOperators(err)
+}
+
+// asOperators marks the error of an operator's request if every tenant would have it.
+func asOperators(err error) error {
+	if code := apiclient.ErrorCode(err); code == types.CodeInvalidToken || code == types.CodeFunctionNotAllowed || errors.As(err, new(*apiclient.UnreachableError)) {
+		return operatorError{err}
+	}
+	return err
+}
+
+// withKey calls work with a client that has a temporary key of the tenant.
+func (j *Job) withKey(ctx context.Context, operator *client.Client, tenant types.Tenant, r *Report, work func(context.Context, *apiclient.Client) error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, j.options.Timeout, fmt.Errorf("the tenant took longer than --timeout, %s", j.options.Timeout))
 	defer cancel()
-	key, err := j.createKey(ctx, operator.API().Admin(), tenant.ID)
+	key, err := j.createKey(ctx, operator.API().Admin(), tenant.ID, j.options.DryRun && r.UsesMarkers)
 	if err != nil {
 		return err
 	}
@@ -186,24 +241,13 @@ func (j *Job) visit(ctx context.Context, operator *client.Client, tenant types.T
 	if err != nil {
 		return err
 	}
-	if j.options.Once != "" {
-		return migration{j, db, r}.run(ctx)
-	}
-	for _, s := range j.script {
-		result, err := j.runAlone(ctx, db, s)
-		if err != nil {
-			return failureOf(err, s.line)
-		}
-		r.add(s, result)
-		r.Remaining--
-	}
-	return nil
+	return work(ctx, db)
 }
 
-func (j *Job) createKey(ctx context.Context, admin apiclient.Admin, tenant string) (key types.Key, err error) {
+func (j *Job) createKey(ctx context.Context, admin apiclient.Admin, tenant string, readOnly bool) (key types.Key, err error) {
 	expiry := time.Now().Add(j.options.Timeout + keySlack)
 	request := types.KeyRequest{Name: tenancy.TemporaryKeyName, TenantID: tenant, AllowedFunctions: permissions, ExpiresAt: expiry.UTC().Format(time.RFC3339)}
-	if j.options.DryRun {
+	if readOnly {
 		request.AllowedFunctions = dryRunPermissions
 	}
 	for range keyAttempts {
@@ -211,29 +255,27 @@ func (j *Job) createKey(ctx context.Context, admin apiclient.Admin, tenant strin
 			break
 		}
 	}
-	if code := apiclient.ErrorCode(err); code == types.CodeInvalidToken || code == types.CodeFunctionNotAllowed || errors.As(err, new(*apiclient.UnreachableError)) {
-		return key, operatorError{err}
-	}
 	if err == nil && key.CreatedAt != nil {
 		if created, invalid := time.Parse(time.RFC3339, *key.CreatedAt); invalid == nil && !created.Before(expiry) {
 			return key, operatorError{fmt.Errorf("the keys expire before they exist: this machine's clock is behind the cluster's, which shows %s", *key.CreatedAt)}
 		}
 	}
-	return key, err
+	return key, asOperators(err)
 }
 
 // runAlone runs a statement as a transaction of its own.
-func (j *Job) runAlone(ctx context.Context, db *apiclient.Client, s statement) (*apiclient.Result, error) {
-	if s.commits {
-		return db.Query(ctx, s.text, j.options.Parameters, apiclient.WithoutIdempotencyKey())
+func (j *Job) runAlone(ctx context.Context, db *apiclient.Client, position int) (*apiclient.Result, error) {
+	s := j.script.Statements[position]
+	if j.script.kinds[position].commits {
+		return db.Query(ctx, s.Text, j.options.Parameters, apiclient.WithoutIdempotencyKey())
 	}
-	return db.Query(ctx, s.text, j.options.Parameters)
+	return db.Query(ctx, s.Text, j.options.Parameters)
 }
 
-func (r *Report) add(s statement, result *apiclient.Result) {
+func (r *Report) add(line int, result *apiclient.Result) {
 	rows := make([][]any, len(result.Records))
 	for i, record := range result.Records {
 		rows[i] = record.Values
 	}
-	r.Results = append(r.Results, Result{s.line, result.Columns, rows, result.Summary.Stats})
+	r.Results = append(r.Results, Result{line, result.Columns, rows, result.Summary.Stats})
 }

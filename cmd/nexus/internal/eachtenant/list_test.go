@@ -1,0 +1,261 @@
+package eachtenant_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/internal/cli"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// scripts leave a price of 1201, and any other if a statement is lost, repeated or out of order.
+var scripts = []types.MigrationScript{
+	{Name: "1-seed", Text: "CREATE CONSTRAINT code FOR (p:Product) REQUIRE p.code IS UNIQUE;\nCREATE (:Product {code: 'a', price: 5})"},
+	{Name: "02-add", Text: "MATCH (p:Product) SET p.price = p.price + 7;\nMATCH (p:Product) RETURN count(p)"},
+	{Name: "10-cents", Text: "MATCH (p:Product) SET p.price = p.price * 100;\nMATCH (p:Product) SET p.price = p.price + 1"},
+}
+
+func (w *world) directory(list []types.MigrationScript) string {
+	dir := w.TempDir()
+	for _, s := range list {
+		if err := os.WriteFile(filepath.Join(dir, s.Name+".cypher"), []byte(s.Text), 0o600); err != nil {
+			w.Fatal(err)
+		}
+	}
+	return dir
+}
+
+func (w *world) migrations(ctx context.Context, verb string, list []types.MigrationScript, flags ...string) outcome {
+	return w.run(ctx, "", append([]string{"tenant", "migrations", verb, w.directory(list)}, flags...)...)
+}
+
+func (w *world) expectOutcome(o outcome, exit int, want string) {
+	w.Helper()
+	if o.exit != exit || !strings.Contains(o.out+o.notes, want) {
+		w.Errorf("got %+v, want exit code %d and %s", o, exit, want)
+	}
+}
+
+// post sends a list with a tenant's key.
+func (w *world) post(key string, request types.MigrationRequest, status int, want string) {
+	w.Helper()
+	body, _ := json.Marshal(request) // it has only texts
+	if got := w.Nodes[len(w.Nodes)-1].Do("POST", "/migrations", key, string(body)); got.Code != status || !strings.Contains(got.Body.String(), want) {
+		w.Errorf("got %d %s, want %d and %s", got.Code, got.Body, status, want)
+	}
+}
+
+func (w *world) expectPrice(key, price string) {
+	w.Helper()
+	w.expect(key, "MATCH (p) RETURN collect(p.price), count(p)", "[[["+price+"],1]]")
+}
+
+// as runs a command with a tenant's key.
+func (w *world) as(key string, arguments ...string) outcome {
+	var out, notes bytes.Buffer
+	file := filepath.Join(w.TempDir(), "key")
+	if err := os.WriteFile(file, []byte(key), 0o600); err != nil {
+		w.Fatal(err)
+	}
+	exit := cli.Run(w.Context(), append(arguments, "--addr", w.address, "--key-file", file), strings.NewReader(""), &out, &notes)
+	return outcome{exit: exit, out: out.String(), notes: notes.String()}
+}
+
+func TestMigrations_ApplyOnceBesideOthersAndSurviveACleanUp(t *testing.T) {
+	t.Parallel()
+	w := newWorldOf(t, 3)
+	var keys []string
+	for i := range 6 {
+		keys = append(keys, w.tenant(fmt.Sprint("c", i), []string{"serializable", "read-committed"}[i%2]))
+	}
+	w.expectOutcome(w.migrations(t.Context(), "status", scripts), 8, `"pending","remaining":6,"pending":["1-seed","02-add","10-cents"]`)
+	var runs sync.WaitGroup
+	for _, key := range keys {
+		runs.Go(func() { w.post(key, types.MigrationRequest{Scripts: scripts[:2]}, 200, `"pending":[]`) })
+	}
+	for range 3 {
+		runs.Go(func() { w.expectOutcome(w.migrations(t.Context(), "apply", scripts), 0, "6 of 6 tenants") })
+	}
+	runs.Wait()
+	for _, key := range keys {
+		w.expectPrice(key, "1201")
+	}
+	w.expect(keys[0], "MATCH (n) DETACH DELETE n", "[]")
+	var requests atomic.Int32
+	w.intercept.Store(new(func(response http.ResponseWriter, r *http.Request, node http.Handler) {
+		requests.Add(1)
+		node.ServeHTTP(response, r)
+	}))
+	w.expectOutcome(w.migrations(t.Context(), "apply", scripts), 0, "6 unchanged")
+	if got := requests.Load(); got != 1+6 {
+		t.Errorf("got %d requests, want the listing and one for each tenant", got)
+	}
+}
+
+func TestMigrations_SurviveALostAnswer(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	key := w.tenant("shop", "serializable")
+	var lost atomic.Bool
+	w.intercept.Store(new(func(response http.ResponseWriter, r *http.Request, node http.Handler) {
+		if r.URL.Path == "/migrations" && !lost.Swap(true) {
+			node.ServeHTTP(httptest.NewRecorder(), r)
+			panic(http.ErrAbortHandler)
+		}
+		node.ServeHTTP(response, r)
+	}))
+	w.expectOutcome(w.migrations(t.Context(), "apply", scripts), 0, "1 of 1")
+	w.expectPrice(key, "1201")
+}
+
+func TestMigrations_CheckEverythingFirstAndNameTheLine(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	account, key := w.TenantWith(t, api.TenantSpec{Name: "slow", Plan: "free", Limits: tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(50), Burst: tenancy.LimitOf(1)}})
+	with := func(text string) []types.MigrationScript {
+		return append(scripts[:3:3], types.MigrationScript{Name: "11-more", Text: "RETURN 1;\n" + text})
+	}
+	for text, want := range map[string]string{
+		"MATCH (p)\n  RETRUN p": `"script":"11-more","line":3`,
+		"RETURN $missing":       "PARAMETER_MISSING",
+		"USE other CREATE ()":   "instead of USE",
+		"CREATE DATABASE other": "commits by itself",
+	} {
+		w.expectOutcome(w.migrations(t.Context(), "apply", with(text)), 8, want)
+	}
+	if _, state, err := w.Nodes[0].Machine.DatabaseState(w.place(account.ID)); err != nil || !state.Empty() {
+		t.Errorf("a list that was refused has left a record (%v)", err)
+	}
+	w.expectOutcome(w.migrations(t.Context(), "apply", with("CREATE (:Product {code: 'a'})")), 8, `"remaining":1,"applied":["1-seed","02-add","10-cents"],"pending":["11-more"]`)
+	w.expectOutcome(w.migrations(t.Context(), "apply", with("MATCH (p) SET p.price = p.price + $n"), "--param", "n=1"), 0, `"applied":["11-more"]`)
+	w.expectOutcome(w.migrations(t.Context(), "apply", with("MATCH (p) SET p.price = p.price + $n")), 0, `"unchanged"`)
+	w.expectOutcome(w.migrations(t.Context(), "status", with("RETURN 2")), 8, "MIGRATION_CHANGED")
+	w.expectOutcome(w.as(key, "query", "MATCH (p) RETURN p.price"), 0, "1202")
+}
+
+func TestMigrations_ListSuspendedTenants(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	account, _ := w.TenantWith(t, api.TenantSpec{Name: "paused", Plan: "pro"})
+	w.expectOutcome(w.migrations(t.Context(), "apply", scripts[:1]), 0, "1 done")
+	w.Nodes[0].Do("POST", "/admin/tenants/"+account.ID.String()+"/suspend", w.OperatorKey, "")
+	w.expectOutcome(w.migrations(t.Context(), "apply", scripts[:1]), 0, "1 unchanged")
+	w.expectOutcome(w.migrations(t.Context(), "apply", scripts), 8, "TENANT_SUSPENDED")
+	for _, verb := range []string{"apply", "status"} {
+		w.expectOutcome(w.migrations(t.Context(), verb, scripts, "--skip-suspended"), 0, `"suspended","remaining":4`)
+	}
+}
+
+func TestMigrations_RefuseADirectoryWithoutAnOrder(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	for name, want := range map[string]string{"2-other": "the same number", "fix": "no place in the order"} {
+		w.expectOutcome(w.migrations(t.Context(), "apply", append(scripts[:3:3], types.MigrationScript{Name: name, Text: "RETURN 1"})), 2, want)
+	}
+	w.expectOutcome(w.migrations(t.Context(), "apply", scripts, "--baseline", "1-seed"), 2, "--tenant")
+}
+
+func TestMigrations_TakeOverFromOnce(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	key, list := w.tenant("shop", "serializable"), []types.MigrationScript{{Name: "1-first", Text: migration}}
+	w.expectOutcome(w.each(t.Context(), migration, "--once", "1-first"), 0, "warning: in 1 tenant")
+	w.expectOutcome(w.migrations(t.Context(), "status", list), 0, "1 unchanged")
+	w.expectMigrated(key)
+	w.expectOutcome(w.migrations(t.Context(), "apply", list), 0, "1 unchanged")
+	w.expect(key, "MATCH (n) RETURN labels(n), n.n", `[[["Counter"],11]]`)
+	w.expectOutcome(w.as(key, "query", "MERGE (:__NexusMigration {name: '1-first'})"), 2, "has a record of its migrations")
+	w.expectOutcome(w.each(t.Context(), migration, "--once", "1-first"), 0, `"unchanged","remaining":0,"results":[]`)
+
+	const fix = "MATCH (c:Counter) SET c.n = c.n * 2 RETURN c.n;\nRETURN 1 / "
+	w.expectOutcome(w.each(t.Context(), fix+"0", "--once", "fix"), 8, `"remaining":1,"results":[{"line":1,"columns":["c.n"],"rows":[[22]]`)
+	if o := w.each(t.Context(), fix+"1", "--once", "fix"); !strings.Contains(o.out, `"done","remaining":0,"results":[{"line":2`) || strings.Contains(o.notes, "warning") {
+		t.Errorf("got %+v", o)
+	}
+	w.expect(key, "MATCH (n) RETURN n.n", "[[22]]")
+}
+
+func TestMigrations_NeedABaselineForOtherData(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	key := w.tenant("shop", "serializable")
+	w.expect(key, "CREATE (:Product {price: 12})", "[]")
+	w.expectOutcome(w.migrations(t.Context(), "apply", scripts), 8, "MIGRATION_BASELINE")
+	w.expectOutcome(w.migrations(t.Context(), "apply", scripts, "--tenant", "shop", "--baseline", "02-add", "--dry-run"), 8, `"pending":["10-cents"]`)
+	w.expectOutcome(w.migrations(t.Context(), "status", scripts), 8, "MIGRATION_BASELINE")
+	w.expectOutcome(w.migrations(t.Context(), "apply", scripts, "--tenant", "shop", "--baseline", "02-add"), 0, `"pending":["10-cents"]`)
+	w.expectPrice(key, "12")
+	w.expectOutcome(w.migrations(t.Context(), "apply", scripts), 0, "1 done")
+	w.expectPrice(key, "1201")
+}
+
+func TestMigrations_GoWithAnExport(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	key, newer := w.tenant("shop", "serializable"), w.tenant("newer", "serializable")
+	w.post(key, types.MigrationRequest{Scripts: scripts[:2]}, 200, "")
+	w.post(newer, types.MigrationRequest{Scripts: scripts}, 200, "")
+	digest := func(name string) string {
+		account, _ := w.Nodes[0].Machine.Registry().AccountNamed(name)
+		meta, _, _ := w.Nodes[0].Machine.DatabaseState(w.place(account.ID))
+		return meta.Digest.String()
+	}
+	for _, format := range []string{"jsonl", "csv", "cypher", "graphml"} {
+		file, back := filepath.Join(t.TempDir(), "shop."+format), w.tenant(format, "read-committed")
+		w.expectOutcome(w.as(key, "export", file), 0, "")
+		w.expectOutcome(w.as(back, "import", file), 0, "")
+		if got, want := digest(format), digest("shop"); got != want {
+			t.Errorf("%s: got the digest %s, want %s", format, got, want)
+		}
+		w.post(back, types.MigrationRequest{Scripts: scripts}, 200, `"applied":["10-cents"]`)
+		w.expectPrice(back, "1201")
+		w.expectOutcome(w.as(newer, "import", file, "--on-error", "skip"), 7, "other migrations")
+	}
+	w.expectPrice(newer, "1201")
+
+	half := w.tenant("half", "serializable")
+	first, _, _ := strings.Cut(w.as(key, "export", "--format", "cypher", "--only", "state").out, ";")
+	w.expect(half, first, "[]")
+	w.post(half, types.MigrationRequest{Scripts: scripts}, 409, "has not ended")
+}
+
+func TestMigrations_RefuseAnExportWithMarkersBeforeItWrites(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	key, newer := w.tenant("shop", "serializable"), w.tenant("newer", "serializable")
+	w.expect(key, "CREATE (:Early)", "[]")
+	w.expectOutcome(w.each(t.Context(), migration, "--once", "1-first", "--tenant", "shop"), 0, "")
+	w.post(newer, types.MigrationRequest{Scripts: scripts}, 200, "")
+	for _, format := range []string{"jsonl", "csv", "cypher", "graphml"} {
+		file := filepath.Join(t.TempDir(), "shop."+format)
+		w.expectOutcome(w.as(key, "export", file), 0, "")
+		if o := w.as(newer, "import", file, "--step-size", "1"); o.exit == 0 || !strings.Contains(o.notes+o.out, "has a record of its migrations") {
+			t.Errorf("%s: got %+v", format, o)
+		}
+	}
+	w.expectPrice(newer, "1201")
+}
+
+func TestExport_NamesTheDatabasesThatItLeavesOut(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	key := w.tenant("shop", "serializable")
+	if o := w.as(key, "export"); o.exit != 0 || o.notes != "" {
+		t.Errorf("with one database: got %+v", o)
+	}
+	w.expect(key, "CREATE DATABASE invoices", "[]")
+	w.expectOutcome(w.as(key, "export"), 0, "other databases: invoices.")
+	w.expectOutcome(w.as(key, "export", "--database", "invoices"), 0, "other databases: default.")
+}
