@@ -115,6 +115,7 @@ var actions = []action{
 	{"cell-key", "cells", 3, newest, createCellKey},
 	{"cell-key-end", "cells", 3, newest, endCellKey},
 	{"key-return", "backups", 1, newest, returnKey},
+	{"migrate", "schema", 8, command.LevelState, migrate},
 }
 
 // Actions returns the names of the actions that are drawn.

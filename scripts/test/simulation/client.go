@@ -146,6 +146,13 @@ func readLines(w *world, t *tenant, at *site.Host) (lines []string, o outcome) {
 				lines = append(lines, d.Name+": schema "+definition.Name)
 			}
 		}
+		if w.migrated {
+			var record []string
+			if record, o = readMigrations(w, t, request{at: at, repeatable: true}, d.Name); !o.OK() {
+				return nil, o
+			}
+			lines = append(lines, record...)
+		}
 	}
 	slices.Sort(lines)
 	return lines, o

@@ -27,6 +27,8 @@ type world struct {
 	began   time.Time
 	// onTheClock says that time is real.
 	onTheClock bool
+	// migrated says that a database may have a record of migrations.
+	migrated bool
 
 	// These are chosen at the start.
 	scale     site.Scale

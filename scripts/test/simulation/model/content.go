@@ -26,6 +26,8 @@ type Database struct {
 	Schema map[string]bool
 	// Entities has the scope of each entity of the agents' memory.
 	Entities map[string]string
+	// Migrations has the numbers of the scripts in its record.
+	Migrations map[int]bool
 }
 
 // Content is all data of a tenant, by the names of its databases. It is never changed: its methods return another.
@@ -37,7 +39,7 @@ func Empty() Content { return Content{}.With(DefaultDatabase) }
 // With returns the content after some changes of a database, which is created if there is none.
 func (c Content) With(database string, changes ...func(Database)) Content {
 	next, old := maps.Clone(c), c[database]
-	next[database] = Database{cloned(old.Items), cloned(old.Links), cloned(old.Schema), cloned(old.Entities)}
+	next[database] = Database{cloned(old.Items), cloned(old.Links), cloned(old.Schema), cloned(old.Entities), cloned(old.Migrations)}
 	for _, change := range changes {
 		change(next[database])
 	}
@@ -89,6 +91,9 @@ func (c Content) Lines() (lines []string) {
 		}
 		for definition := range d.Schema {
 			add("schema %s", definition)
+		}
+		for number := range d.Migrations {
+			add("migration %d", number)
 		}
 		for entity := range d.Entities {
 			add("entity %s", entity)

@@ -50,6 +50,19 @@ func Update(every int) Statement {
 	}}
 }
 
+// Migration is the script with a number, from 1. No two of them commute.
+func Migration(number int) Statement {
+	return Statement{Query: fmt.Sprintf("MATCH (n:Item) SET n.v = (n.v * 3 + %d) %% 1009", number), Apply: func(d Database) {
+		for key, item := range d.Items {
+			d.Items[key] = Item{(item.Value*3 + number) % 1009, item.Text}
+		}
+		d.Migrations[number] = true
+	}}
+}
+
+// Baseline records the first migration without running it.
+func Baseline(d Database) { d.Migrations[1] = true }
+
 // Link connects the items whose key is a multiple of every with their successors.
 func Link(every int) Statement {
 	const query = "MATCH (a:Item) WHERE a.k % $every = 0 MATCH (b:Item {k: a.k + 1}) CREATE (a)-[:LINK {weight: a.v}]->(b)"
