@@ -85,7 +85,7 @@ func (b *cellBatch) stamp(id tenancy.ID, hubStatus tenancy.AccountStatus, leastE
 	}
 	before := b.status(id)
 	b.setStatus(&command.TenantStatus{
-		Tenant: id, Status: t.account.Status, HubStatus: hubStatus, Chosen: chosen,
+		Tenant: id, Status: t.account.Status, HubStatus: hubStatus, Chosen: chosen || before.Chosen, Successor: before.Successor,
 		Epoch: max(t.residenceOrZero().Epoch, before.Epoch, leastEpoch), RevisionMs: max(b.state.clock.time.RevisionMs, before.RevisionMs+1, int64(leastEpoch)),
 	})
 	b.markUnpublished(id)
@@ -125,7 +125,12 @@ func (b *cellBatch) noteStatuses(c *command.NoteStatuses) Result {
 	for _, news := range c.Statuses {
 		p, err := readPlacement(b.records.System().System, news.Tenant)
 		b.must(err)
-		if before := b.status(news.Tenant); news.Status.Known() && news.After(&before) && !p.Deleted() {
+		before := b.status(news.Tenant)
+		if news.Status == "" && !news.Successor.IsZero() {
+			before.Tenant, before.Successor = news.Tenant, news.Successor
+			b.setStatus(&before)
+		} else if news.Status.Known() && news.After(&before) && !p.Deleted() {
+			news.Chosen, news.Successor = news.Chosen || before.Chosen, before.Successor // the cell that it has moved to knows neither
 			b.setStatus(&news)
 			if b.state.cells.Unconfirmed && news.ByHub() {
 				b.suspendUser(news.Tenant)

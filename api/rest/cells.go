@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"net/http"
-	"slices"
 
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/refusal"
@@ -123,7 +122,9 @@ func (h cellHandlers) resolveTenant(c *call) error {
 	if err != nil {
 		return refusal.New(refusal.BadRequest, "The account is not in hexadecimal")
 	}
-	resolution := cells.Resolution{Tenant: id, Action: r.Action, Account: account, Force: r.Force, Serve: cells.ServeTerms{Suspended: r.Suspended, Epoch: uint64(r.StatusEpoch), RevisionMs: r.StatusMs}}
+	resolution := cells.Resolution{Tenant: id, Action: r.Action, Account: account, Force: r.Force}
+	resolution.More.ServeTerms = cells.ServeTerms{Suspended: r.Suspended, Epoch: uint64(r.StatusEpoch), RevisionMs: r.StatusMs}
+	resolution.More.Successor, _ = tenancy.ParseID(r.Successor) // zero if it is none, which Resolve refuses
 	if err := h.cells.Resolve(c.context, c.principal, resolution); err != nil {
 		return err
 	}
@@ -220,21 +221,23 @@ func (c *call) force() (bool, error) {
 func (h cellHandlers) recallTenant(c *call) error {
 	name, badName := c.query("named")
 	text, badID := c.query("id")
-	key, badKey := c.query("key_id")
-	if err := cmp.Or(c.noBody(), badName, badID, badKey); err != nil {
+	if err := cmp.Or(c.noBody(), badName, badID); err != nil {
 		return err
 	}
 	id, err := tenancy.ParseID(text)
-	if len(slices.DeleteFunc([]string{name, text, key}, func(s string) bool { return s == "" })) != 1 || text != "" && err != nil {
-		return refusal.New(refusal.BadRequest, `Give one of "named", "key_id", or as "id" that of a tenant, such as t7`)
+	if (name == "") == (text == "") || text != "" && err != nil {
+		return refusal.New(refusal.BadRequest, `Give either "named", or as "id" that of a tenant, such as t7`)
 	}
-	last, err := h.cells.Recall(c.context, c.principal, cells.Name{Account: name, Tenant: id, Key: key})
+	last, err := h.cells.Recall(c.context, c.principal, cells.Name{Account: name, Tenant: id})
 	if err != nil {
 		return err
 	}
 	known := types.KnownTenant{GivenUp: last.GivenUp, Name: last.Name, Deleted: last.Deleted, Chosen: last.Chosen, RevisionMs: last.RevisionMs, Epoch: last.Epoch}
 	if !last.Tenant.IsZero() {
 		known.ID = last.Tenant.String()
+	}
+	if !last.Successor.IsZero() {
+		known.Successor = last.Successor.String()
 	}
 	if known.ByHub = last.ByHub(); !known.ByHub {
 		known.Status = string(last.Status)

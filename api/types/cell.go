@@ -5,7 +5,7 @@ const HeaderCell = "X-Nexus-Cell"
 
 // CellList is the response of GET /admin/cells. It is empty for a single cluster.
 type CellList struct {
-	Cells           []Cell   `json:"cells" doc:"The cells of the service; none for a single cluster."`
+	Cells           []Cell   `json:"cells" doc:"The cells of the service, the home first; none for a single cluster."`
 	HomeError       string   `json:"home_error,omitempty" doc:"Why the cells have no figures."`
 	Service         string   `json:"service,omitempty" doc:"The id that the home's cluster had at first. Restores do not change it."`
 	FormerClusters  []string `json:"former_clusters,omitempty" doc:"The ids that its clusters had before a restore."`

@@ -47,13 +47,14 @@ type TenantList struct {
 
 // KnownTenant is what a service knows of a tenant without asking its cell. The tenant may be lost, or gone with its cell or in a restore.
 type KnownTenant struct {
-	ID         string `json:"id,omitempty" doc:"Absent if no tenant has the name or the key."`
+	ID         string `json:"id,omitempty" doc:"Absent if no tenant has the name."`
 	Status     string `json:"status,omitempty" doc:"The result of its last suspension or resumption. Absent if none is known, or if HiveHub has suspended its user."`
 	ByHub      bool   `json:"by_hub,omitempty" doc:"HiveHub had suspended or deleted its user at last, so no status of an operator counts."`
 	GivenUp    bool   `json:"given_up,omitempty" doc:"It was lost with a cell that was removed by force."`
 	Name       string `json:"name,omitempty" doc:"The last name of such a tenant."`
+	Successor  string `json:"successor,omitempty" doc:"The id of the tenant that has taken its place."`
 	Deleted    bool   `json:"deleted,omitempty" doc:"The directory of the cells knows of its deletion."`
-	Chosen     bool   `json:"chosen,omitempty" doc:"An operator has set the status. Otherwise it was only noted, as at a move."`
+	Chosen     bool   `json:"chosen,omitempty" doc:"An operator has set its status, then or earlier. Otherwise it was only noted, as at a move."`
 	RevisionMs int64  `json:"revision_ms,omitempty" doc:"When that was, in milliseconds since 1970. Absent if it is not known."`
 	Epoch      uint64 `json:"epoch,omitempty" doc:"The epoch of its location at that time."`
 }

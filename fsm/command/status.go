@@ -14,12 +14,14 @@ type TenantStatus struct {
 	// Epoch and RevisionMs order the changes of a tenant, as they order its publications.
 	Epoch      uint64
 	RevisionMs int64
-	// Chosen says that the status was set then, and not only noted, as when the tenant arrived.
+	// Chosen says that an operator has set the tenant's status, then or earlier. Otherwise it was only noted, as at an arrival.
 	Chosen bool
+	// Successor has taken the place of a tenant that was lost with a removed cell. Only the home sets it, whatever the stamp says.
+	Successor tenancy.ID
 }
 
 // TenantStatusFields is the number of fields of a TenantStatus.
-const TenantStatusFields = 6
+const TenantStatusFields = 7
 
 // Fields encodes or decodes a status. Commands and the store use the same encoding.
 func (s *TenantStatus) Fields(f *fields.Codec) {
@@ -29,6 +31,7 @@ func (s *TenantStatus) Fields(f *fields.Codec) {
 	f.Uint(&s.Epoch)
 	f.Int(&s.RevisionMs)
 	f.Bool(&s.Chosen)
+	TenantNumber(f, &s.Successor)
 }
 
 // After reports whether s is the later of two statuses of one tenant. The zero value is before all others.

@@ -169,6 +169,7 @@ func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []New
 	defer release()
 	found, chooser, c := make([]tenancy.Location, len(newcomers)), d.rooms.chooser(cells), &fsm.PlaceTenants{}
 	var positions []int
+	predecessors := make([]tenancy.Location, len(newcomers))
 	for i, n := range newcomers {
 		var routes []tenancy.Route
 		for _, name := range []Name{{User: n.User}, {Account: n.Name}} {
@@ -181,6 +182,11 @@ func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []New
 			return nil, err
 		} else if found[i].Cell != 0 {
 			continue
+		}
+		if n.User != "" {
+			if predecessors[i], err = d.find(Name{User: n.User, GivenUp: true}); err != nil {
+				return nil, err
+			}
 		}
 		cell, err := chooser.choose(wish{required: n.Label, preferred: preferredBy(n.User, n.Plan)})
 		if err != nil {
@@ -195,8 +201,14 @@ func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []New
 	if err != nil {
 		return nil, err
 	}
+	var successions []command.TenantStatus
 	for k, i := range positions {
-		found[i] = placed[k]
+		if found[i] = placed[k]; predecessors[i].Cell != 0 && placed[k].Cell != 0 && placed[k].Tenant != predecessors[i].Tenant {
+			successions = append(successions, command.TenantStatus{Tenant: predecessors[i].Tenant, Successor: placed[k].Tenant})
+		}
+	}
+	if err := d.noteSuccessors(ctx, successions); err != nil {
+		return nil, err
 	}
 	if slices.Contains(placed, tenancy.Location{}) {
 		return nil, refusal.New(refusal.NotReady, "The chosen cell has begun to drain")

@@ -99,7 +99,7 @@ type Recalled struct {
 	Deleted bool
 }
 
-// Recall returns the last known status of a tenant, without asking its cell. For a name or a key it returns only the tenant, or zero.
+// Recall returns the last known status of a tenant, without asking its cell. For a name it returns only the tenant, or zero.
 func (o *Operations) Recall(ctx context.Context, p tenancy.Principal, name Name) (last Recalled, err error) {
 	registry, err := o.gate.Registry(ctx, p, tenancy.FunctionTenantRead)
 	if err != nil {
@@ -113,9 +113,11 @@ func (o *Operations) Recall(ctx context.Context, p tenancy.Principal, name Name)
 			records, err = placements.call(ctx, o.admin.links, tenancy.HomeCell, []tenancy.ID{name.Tenant})
 		}
 		for _, record := range records {
+			chosen := last.Chosen || record.Status.Chosen
 			if record.Status.After(&last.TenantStatus) || last.Status == "" {
 				last.TenantStatus = record.Status
 			}
+			last.Chosen, last.Successor = chosen, record.Status.Successor
 			last.GivenUp, last.Name = record.GivenUp, record.LastName
 			last.Deleted = record.RevisionMs != 0 && !record.Named
 		}

@@ -19,7 +19,14 @@ type Resolution struct {
 	// Account is that of a backup, for types.ResolveRecreate. Force accepts it under any name and user.
 	Account []byte
 	Force   bool
-	Serve   ServeTerms `msgpack:"-"`
+	More    ResolutionMore `msgpack:"-"`
+}
+
+// ResolutionMore holds the fields that the previous release does not know.
+type ResolutionMore struct {
+	ServeTerms
+	// Successor belongs to types.ResolveSucceed.
+	Successor tenancy.ID
 }
 
 // ServeTerms belong to types.ResolveServe.
@@ -39,7 +46,7 @@ func (t ServeTerms) status(id tenancy.ID) command.TenantStatus {
 }
 
 // Extension implements wire.Extended.
-func (r *Resolution) Extension() any { return &r.Serve }
+func (r *Resolution) Extension() any { return &r.More }
 
 // Resolve carries out a decision, in the cell that has lost the tenant or keeps the copy. Each action may be repeated; once the
 // matter is settled, the error is NOT_FOUND.
@@ -53,6 +60,8 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 	at := tenancy.Location{Tenant: r.Tenant, Cell: cells.Self, Epoch: cells.LostAt(r.Tenant)}
 	_, exists := registry.Account(r.Tenant)
 	switch {
+	case r.Action == types.ResolveSucceed:
+		return none, a.succeed(ctx, r.Tenant, r.More.Successor)
 	case r.Action == types.ResolveDiscard && residence.Phase == tenancy.PhaseDiverged:
 		return none, a.newStep(ctx, r.Tenant, tenancy.Step{Kind: tenancy.StepDrop})
 	case at.Epoch == 0:
@@ -61,12 +70,12 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 		return none, a.recreate(ctx, r)
 	case r.Action == types.ResolveServe && exists && residence.Phase.Owns():
 		if err = a.rereadHub(ctx, r.Tenant); err == nil {
-			err = a.member.takeLatestStatus(ctx, r.Serve.status(r.Tenant))
+			err = a.member.takeLatestStatus(ctx, r.More.status(r.Tenant))
 		}
 	case r.Action == types.ResolveServe:
 		err = refusal.New(refusal.Conflict, "Tenant %s has not been recreated", r.Tenant)
 	case r.Action != types.ResolveDiscard:
-		err = refusal.New(refusal.BadRequest, "The action must be recreate, serve or discard")
+		err = refusal.New(refusal.BadRequest, "The action must be recreate, serve, discard or succeed")
 	case exists:
 		_, err = a.propose(ctx, &fsm.DeleteTenant{Tenant: r.Tenant})
 	}
@@ -79,6 +88,20 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 	a.member.publishSoon(ctx)
 	signal(a.member.wakeup)
 	return none, err
+}
+
+// succeed notes at the home that a tenant has taken the place of one that is gone.
+func (a *Admin) succeed(ctx context.Context, gone, successor tenancy.ID) error {
+	records, err := a.home.directory.placements(ctx, tenancy.HomeCell, []tenancy.ID{gone})
+	switch {
+	case err != nil:
+		return err
+	case successor.IsZero() || successor == gone:
+		return refusal.New(refusal.BadRequest, "The successor must be the id of another tenant, such as t7")
+	case records[0].Named && !records[0].GivenUp:
+		return refusal.New(refusal.Conflict, "Tenant %s is not gone", gone)
+	}
+	return a.home.directory.noteSuccessors(ctx, []command.TenantStatus{{Tenant: gone, Successor: successor}})
 }
 
 // recreate creates a lost tenant from an account, unless that is of another tenant with the same id. It gets its newest name.

@@ -34,6 +34,14 @@ func (d *directory) noteStatuses(ctx context.Context, statuses []command.TenantS
 	return nil
 }
 
+// noteSuccessors stores which tenants have taken the places of others. Each status has only those two.
+func (d *directory) noteSuccessors(ctx context.Context, links []command.TenantStatus) (err error) {
+	if len(links) > 0 && d.machine.FeatureLevel() >= command.LevelLastingRevocations {
+		_, err = d.propose(ctx, &command.NoteStatuses{Statuses: links})
+	}
+	return err
+}
+
 // compareStatus has a restored tenant take the home's status, and any other published again if the home lacks its last change.
 func (m *member) compareStatus(id tenancy.ID, home *command.TenantStatus, found *differences) error {
 	own, err := m.Machine.Directory().Status(id)
@@ -121,6 +129,7 @@ func (m *member) takeLatestStatus(ctx context.Context, backup command.TenantStat
 	case backup.Status == tenancy.StatusSuspended:
 		return m.amend(ctx, backup.Tenant, &fsm.ChangeTenant{Tenant: backup.Tenant, Status: &backup.Status})
 	case backup.RevisionMs != 0 && !latest.ByHub():
+		backup.Epoch = latest.Epoch
 		latest = backup
 	}
 	if latest.Status == "" {

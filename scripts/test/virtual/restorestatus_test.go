@@ -1,8 +1,12 @@
 package virtual
 
 import (
+	"encoding/json"
 	"fmt"
+	"net/http"
+	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // withArchive is withCells, with the directory in which both archive their logs.
@@ -124,26 +129,133 @@ func TestRestore_ATenantThatTheArchiveShowsAsDeletedGetsNewKeys(t *testing.T) {
 	}
 }
 
-func TestRestore_TakesTheStatusOfASuccessorThatWasGivenUpToo(t *testing.T) {
+// Tenants are given up with their cell and imported. Then things happen to their successors, which are given up or lost in turn.
+// The first backup must bring each back as it was at last.
+func TestRestore_FollowsATenantThroughItsSuccessors(t *testing.T) {
+	type subject struct {
+		first     types.Tenant
+		key       types.Key // zero for a tenant that only tokens reach
+		suspended bool
+		then      []string
+	}
+	for _, givenUp := range []bool{true, false} {
+		withCells(t, func(t *testing.T, s *service, home, west *cell) {
+			cli, east, empty := commandLine{s: s, via: home}, s.addCell("second"), west.copyOf(t)
+			var subjects []*subject
+			for _, then := range []string{"", "toggle", "toggle move", "rename toggle", "toggle rename move toggle"} {
+				for variant := range 4 {
+					one := &subject{then: strings.Fields(then), suspended: variant&1 != 0}
+					if name := fmt.Sprint("s", len(subjects)); variant&2 != 0 {
+						one.first, one.key = s.tenantIn(home, name, east.name)
+					} else {
+						s.operate(home, "POST", "/admin/tenants", types.TenantRequest{Name: name, Cell: east.name}).into(t, &one.first)
+					}
+					if subjects = append(subjects, one); one.suspended {
+						cli.run(0, "tenant", "suspend", one.first.Name)
+					}
+				}
+			}
+			backup := cli.save("backup", "create", "--cell", east.name)
+			importInto := func(one *subject, flags ...string) (made types.Tenant) {
+				out, _ := cli.run(0, append([]string{"tenant", "import", backup, "--tenant", "id:" + one.first.ID}, flags...)...)
+				check(t, json.Unmarshal(out, &made))
+				return made
+			}
+			s.giveUp(east)
+			for _, one := range subjects {
+				id := "id:" + importInto(one, "--cell", map[bool]string{true: "home", false: west.name}[slices.Contains(one.then, "move")]).ID
+				for _, step := range one.then {
+					switch step {
+					case "toggle":
+						cli.run(0, "tenant", map[bool]string{true: "resume", false: "suspend"}[one.suspended], id)
+						one.suspended = !one.suspended
+					case "rename":
+						cli.run(0, "tenant", "set", id, "--name", one.first.Name+"-renamed")
+					case "move":
+						s.move(id[len("id:"):], west)
+					}
+				}
+			}
+			time.Sleep(3 * time.Second)
+			west.Links.Isolate(west.Nodes[0].Name)
+			s.lose(west, givenUp, empty)
+			for _, one := range subjects {
+				var now types.Tenant
+				s.operate(home, "GET", "/admin/tenants/"+importInto(one).ID, nil).into(t, &now)
+				if now.Status == "suspended" != one.suspended || strings.TrimSuffix(now.Name, "-renamed") != one.first.Name {
+					t.Errorf("%s after %q, given up %t: got %s, %s", one.first.Name, one.then, givenUp, now.Name, now.Status)
+				}
+				if one.key.Key != "" {
+					time.Sleep(5 * time.Second)
+					expect(t, one.first.Name, home.query(0, one.key.Key, "RETURN 1"), map[bool]refusal.Code{true: refusal.TenantSuspended}[one.suspended])
+				}
+			}
+		})
+	}
+}
+
+func TestRestore_FollowsAUserThroughItsTenants(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, west *cell) {
 		cli, east := commandLine{s: s, via: home}, s.addCell("second")
-		_, resumed := s.tenantIn(home, "resumed", east.name)
-		_, renamed := s.tenantIn(home, "renamed", east.name)
-		cli.run(0, "tenant", "suspend", "resumed")
+		suspended, resumed := s.registerIn(east, "suspended"), s.registerIn(east, "resumed")
+		cli.run(0, "tenant", "suspend", resumed.tenant)
 		backup := cli.save("backup", "create", "--cell", east.name)
-		importBoth := func(cell string) {
-			time.Sleep(3 * time.Second)
-			s.giveUp(s.cells[len(s.cells)-1])
-			for _, key := range []types.Key{resumed, renamed} {
-				cli.importKey(backup, "--tenant", "id:"+*key.TenantID, "--cell", cell)
+		tenantOf := func(u *customer) string {
+			time.Sleep(time.Minute)
+			home.query(0, u.key, "RETURN 1")
+			for _, c := range s.cells {
+				if registry := c.Nodes[0].Machine.Registry(); registry.CheckOwned(registry.TenantOfUser(u.id)) == nil && !registry.TenantOfUser(u.id).IsZero() {
+					return registry.TenantOfUser(u.id).String()
+				}
+			}
+			t.Fatalf("%s has no tenant", u.id)
+			return ""
+		}
+		importInto := func(u *customer, flags ...string) {
+			cli.run(0, append([]string{"tenant", "import", backup, "--tenant", "id:" + u.tenant, "--into", "id:" + tenantOf(u)}, flags...)...)
+		}
+		s.giveUp(east)
+		importInto(resumed)
+		for u, verb := range map[*customer]string{suspended: "suspend", resumed: "resume"} {
+			id := tenantOf(u)
+			cli.run(0, "tenant", verb, id)
+			if home.Nodes[0].Machine.Registry().TenantOfUser(u.id).String() != id {
+				s.move(id, home)
+			}
+			s.move(id, west)
+		}
+		importInto(resumed, "--replace")
+		expect(t, "replaced after a move", home.query(0, resumed.key, "RETURN 1"), "")
+		s.giveUp(west)
+		for u, want := range map[*customer]refusal.Code{suspended: refusal.TenantSuspended, resumed: ""} {
+			importInto(u)
+			expect(t, u.id, home.query(0, u.key, "RETURN 1"), want)
+		}
+	})
+}
+
+func TestRestore_SuspendsANewTenantBeforeItHasData(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		_, key := s.tenantIn(home, "shop", "east")
+		home.must(t, key.Key, "CREATE DATABASE second")
+		home.must(t, key.Key, "USE second CREATE ()")
+		home.must(t, key.Key, "CREATE ()")
+		cli.run(0, "tenant", "suspend", "shop")
+		export, pieces := cli.save("tenant", "export", "shop"), 0
+		s.giveUp(east)
+		cli.before = func(r *http.Request) {
+			if account, _ := home.Nodes[0].Machine.Registry().AccountNamed("shop"); strings.HasSuffix(r.URL.Path, "/import") {
+				if pieces++; account.Status != tenancy.StatusSuspended {
+					t.Errorf("%s finds the tenant %s", r.URL.Path, account.Status)
+				}
 			}
 		}
-		importBoth(west.name)
-		cli.run(0, "tenant", "resume", "resumed")
-		cli.run(0, "tenant", "set", "renamed", "--name", "other")
-		cli.run(0, "tenant", "suspend", "other")
-		importBoth("home")
-		expect(t, "resumed", home.query(0, resumed.Key, "RETURN 1"), "")
-		expect(t, "renamed and suspended", home.query(0, renamed.Key, "RETURN 1"), refusal.TenantSuspended)
+		if cli.importKey(export); pieces == 0 {
+			t.Error("no data was sent")
+		}
+		cli.before = nil
+		cli.run(0, "tenant", "resume", "shop")
+		s.wantNodes(key.Key, 1)
 	})
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -22,13 +23,17 @@ func resolve(ctx context.Context, cluster *client.Client, tenant string, r types
 	return err
 }
 
-// restoreIfLost restores the chosen tenant under its id and keys, if a cell has lost it and no copy is asked for.
+// restoreIfLost restores the chosen tenant under its id and keys, if a cell has lost it, or the tenant that has taken its place, and no
+// copy is asked for.
 func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost bool, err error) {
-	id := t.account.ID.String()
+	id, recreated := cmp.Or(t.last().ID, t.account.ID.String()), t.account
 	if t.askedCell == "" || o.name != "" || o.database != "" || !slices.Contains([]string{"", id, "id:" + id}, o.into) {
 		return false, nil
 	}
-	account, err := tenancy.EncodeAccount(&t.account)
+	if recreated.ID, err = tenancy.ParseID(id); err != nil {
+		return false, err
+	}
+	account, err := tenancy.EncodeAccount(&recreated)
 	if err != nil {
 		return false, err
 	}
@@ -56,7 +61,7 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 // isOfService reports whether the image is known to be of these cells, in which an id has only ever meant one tenant. The name that
 // an export gives its service does not count: a cluster that was restored beside its original has that name too.
 func (t *tenantImport) isOfService(cells types.CellList) bool {
-	return t.image.Offline.Service() == cells.Service || isCell(cells, t.image.ClusterID())
+	return t.image.Offline.Service() == cells.Service || isCell(cells, t.image.ClusterID()) || slices.Contains(cells.FormerClusters, t.image.ClusterID())
 }
 
 // placing returns the client that creates a copy. Unless --cell says otherwise, that of a tenant in a cell with labels, or in a

@@ -140,8 +140,9 @@ type tenantImport struct {
 	aboveLimits bool   // its data exceeds them
 	features    fsm.Features
 	origin      origin
-	last        types.KnownTenant // see findLastHolder; zero unless the tenant was given up
-	successor   bool              // see isSuccessor
+	line        []types.KnownTenant // see findLine; nil unless the tenant was given up
+	home        string              // the name of that cell
+	successor   bool                // see isSuccessor
 	image       *restore.Image
 	account     tenancy.Account
 }
@@ -194,7 +195,7 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		}
 	} else if holder, err := t.holderOf(ctx, account.Name); err != nil {
 		return to, fmt.Errorf("look up the name %q (--name chooses another): %w", account.Name, err)
-	} else if holder != "" && (t.origin != originGivenUp || holder != t.account.ID.String() && holder != t.last.ID) { // tokens may name one that was given up
+	} else if holder != "" && !slices.ContainsFunc(t.line, func(one types.KnownTenant) bool { return one.GivenUp && one.ID == holder }) { // tokens may name one that was given up
 		account.Name += restoredSuffix
 	}
 	placing, err := t.placing(ctx)
@@ -231,17 +232,32 @@ func (t *tenantImport) checkNotBilled(ctx context.Context, o tenantOptions) erro
 
 // fill copies the databases, and then the keys: nobody can write before all is there.
 func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOptions) error {
-	databases, err := sourceOf(t.image.Machine, t.account.ID).migrate(ctx, t.program, t.cluster, to, false)
-	if exceedsLimits(err) && t.mayExceedLimits(to, o) {
-		databases, err = t.fillAboveLimits(ctx, to)
-	}
-	if err != nil {
-		return err
-	}
+	var serve types.Resolution
+	var err error
 	if t.successor, err = t.isSuccessor(ctx, to, o); err != nil {
 		return err
 	}
-	serve, err := t.copyStatus(ctx, to, o)
+	// The tokens of a tenant that is gone reach its successor by the name. A tenant that existed stays as it is if it cannot be filled.
+	canSwap := t.origin.isOwn() && t.features.CheckRestoreInPlace() == nil
+	statusFirst := canSwap && t.successor && o.into == "" && !t.lost
+	if statusFirst {
+		if serve, err = t.copyStatus(ctx, to, o); err != nil {
+			return err
+		}
+	}
+	databases, err := sourceOf(t.image.Machine, t.account.ID).migrate(ctx, t.program, t.cluster, to, false)
+	if canSwap && hasCode(err, refusal.TenantSuspended) {
+		databases, err = t.fillBySwaps(ctx, to, false)
+	}
+	if exceedsLimits(err) && t.mayExceedLimits(to, o) {
+		t.aboveLimits = true
+		if databases, err = t.fillBySwaps(ctx, to, true); err == nil {
+			t.printer().Note("tenant %s is above its limits: it can read and delete, but not add", to.ID)
+		}
+	}
+	if err == nil && !statusFirst {
+		serve, err = t.copyStatus(ctx, to, o)
+	}
 	if err != nil {
 		return err
 	}

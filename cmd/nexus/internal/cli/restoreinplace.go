@@ -53,10 +53,11 @@ func (t *tenantImport) replace(ctx context.Context, o tenantOptions) error {
 	if err != nil {
 		return err
 	}
-	if status == tenancy.StatusSuspended {
+	if status == tenancy.StatusSuspended && to.Status != string(status) {
 		if _, err := t.cluster.API().Admin().SuspendTenant(ctx, to.ID); err != nil {
 			return &partlyDone{fmt.Sprintf("tenant %s was replaced, but is not suspended as %s was: %v", to.ID, t.account.ID, err)}
 		}
+		t.printer().Note("tenant %s is suspended, as %s was at last", to.ID, t.account.ID)
 	}
 	what := fmt.Sprintf("tenant %s (%s)", to.ID, to.Name)
 	if o.database != "" {
@@ -85,10 +86,9 @@ func (t *tenantImport) mayExceedLimits(to types.Tenant, o tenantOptions) bool {
 	return t.features.CheckRestoreInPlace() == nil && (t.lost || o.swap.ignoreLimits || o.into == "" && same)
 }
 
-// fillAboveLimits fills a tenant by restores in place, whose swap can ignore the limits. Each replaces one database, so the tenant's
-// other databases stay.
-func (t *tenantImport) fillAboveLimits(ctx context.Context, to types.Tenant) (all []migratedDatabase, err error) {
-	t.aboveLimits = true
+// fillBySwaps fills a tenant by restores in place, which work while it is suspended, and can ignore its limits. Each replaces one
+// database, so the tenant's other databases stay.
+func (t *tenantImport) fillBySwaps(ctx context.Context, to types.Tenant, ignoreLimits bool) (all []migratedDatabase, err error) {
 	from := sourceOf(t.image.Machine, t.account.ID)
 	for _, d := range slices.Clone(from.databases) {
 		from.databases = []fsm.Database{d}
@@ -101,17 +101,16 @@ func (t *tenantImport) fillAboveLimits(ctx context.Context, to types.Tenant) (al
 		} else if err != nil {
 			return nil, err
 		}
-		request := types.RestoreRequest{AsOf: t.image.Time.UTC().Format(time.RFC3339Nano), Database: d.Name, IgnoreLimits: true}
+		request := types.RestoreRequest{AsOf: t.image.Time.UTC().Format(time.RFC3339Nano), Database: d.Name, IgnoreLimits: ignoreLimits}
 		id, filled, err := t.prepare(ctx, from, to, request)
 		if err == nil {
-			err = t.swapIfUnchanged(ctx, to, id, d.Name, has)
+			err = t.swapIfUnchanged(ctx, to, id, d.Name, has, ignoreLimits)
 		}
 		if err != nil {
 			return nil, err
 		}
 		all = append(all, filled...)
 	}
-	t.printer().Note("tenant %s is above its limits: it can read and delete, but not add", to.ID)
 	return all, nil
 }
 
@@ -124,8 +123,8 @@ func errWritten(to types.Tenant, database, outcome, hint string) error {
 
 // swapIfUnchanged swaps a restore in for a database that had at most a part of the same data, and discards that. A cluster that cannot
 // refuse the swap after a write retains the database as for --replace.
-func (t *tenantImport) swapIfUnchanged(ctx context.Context, to types.Tenant, id uint32, database string, had types.Copy) error {
-	admin, o := t.cluster.API().Admin(), swapOptions{ignoreLimits: true}
+func (t *tenantImport) swapIfUnchanged(ctx context.Context, to types.Tenant, id uint32, database string, had types.Copy, ignoreLimits bool) error {
+	admin, o := t.cluster.API().Admin(), swapOptions{ignoreLimits: ignoreLimits}
 	if had.FeatureLevel >= command.LevelGuardedSwaps {
 		o.ifDigest, o.keep = had.Digest, retention(time.Minute) // what it replaces expires by itself if the command is interrupted
 	}

@@ -39,6 +39,9 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil && t.askedCell != "" {
 		return 0, err
 	}
+	if len(cells.Cells) > 0 {
+		t.home = cells.Cells[0].Name
+	}
 	id := t.image.ClusterID()
 	root, named := t.image.Service() // a cell's backup that was restored by itself has the id of the cell
 	if !named {
@@ -52,7 +55,7 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 	if (ours || removed) && t.askedCell != "" {
 		switch known, _, err := t.recall(ctx, "id", t.account.ID.String()); {
 		case known.GivenUp && (ours || known.Name == t.account.Name || !t.image.WrittenSinceRestore(t.account.ID)): // a former cell has ids of its own
-			t.last, err = t.findLastHolder(ctx, known)
+			t.line, err = t.findLine(ctx, known)
 			return originGivenUp, err
 		case known.Deleted && ours:
 			return originOwn, nil
@@ -80,36 +83,42 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 	return originStranger, nil
 }
 
-// findLastHolder returns the successor of a tenant that was given up, if that has its keys and was given up too; otherwise the tenant.
-func (t *tenantImport) findLastHolder(ctx context.Context, original types.KnownTenant) (types.KnownTenant, error) {
-	for _, key := range t.image.Registry().KeysOf(t.account.ID) {
-		if key.Narrowing.Parent != "" || key.RevokedAtMs != 0 {
-			continue
-		}
-		if holder, err := t.givenUpHolder(ctx, "key_id", key.ID); err != nil || holder.GivenUp && holder.ID != original.ID {
-			return holder, err
+// maxSuccessions bounds how often a tenant is followed to its successor.
+const maxSuccessions = 64
+
+// findLine returns a tenant that was given up, and those that have taken its place in turn.
+func (t *tenantImport) findLine(ctx context.Context, original types.KnownTenant) (line []types.KnownTenant, err error) {
+	for line = append(line, original); original.Successor != "" && len(line) <= maxSuccessions; line = append(line, original) {
+		if original, _, err = t.recall(ctx, "id", original.Successor); err != nil {
+			return nil, err
 		}
 	}
-	return original, nil
+	return line, nil
 }
 
-// givenUpHolder returns the tenant that has a name or a key if it was given up, and otherwise zero.
-func (t *tenantImport) givenUpHolder(ctx context.Context, parameter, value string) (types.KnownTenant, error) {
-	holder, _, err := t.recall(ctx, parameter, value)
-	if err == nil && holder.ID != "" {
-		holder, _, err = t.recall(ctx, "id", holder.ID)
+// last returns the end of the line; zero unless the image's tenant was given up.
+func (t *tenantImport) last() types.KnownTenant {
+	if len(t.line) == 0 {
+		return types.KnownTenant{}
 	}
-	if !holder.GivenUp {
-		holder = types.KnownTenant{}
+	return t.line[len(t.line)-1]
+}
+
+// noteSuccessor adds the tenant that is filled to the line, unless an earlier successor still exists.
+func (t *tenantImport) noteSuccessor(ctx context.Context, to types.Tenant) error {
+	last := t.last()
+	if !last.GivenUp && !last.Deleted || slices.ContainsFunc(t.line, func(one types.KnownTenant) bool { return one.ID == to.ID }) {
+		return nil
 	}
-	return holder, err
+	return resolve(ctx, t.cluster.InCell(t.home), last.ID, types.Resolution{Action: types.ResolveSucceed, Successor: to.ID})
 }
 
 // isSuccessor reports whether the tenant that is filled takes the place of the image's: it has its name, and was created by this run or
 // by one that was interrupted. Such a tenant has no keys but those of the image.
 func (t *tenantImport) isSuccessor(ctx context.Context, to types.Tenant, o tenantOptions) (bool, error) {
 	displaced := t.origin == originGivenUp && o.name == "" && to.Name == t.account.Name+restoredSuffix
-	if named := displaced || to.Name == t.account.Name || to.Name == t.last.Name; !named || o.into == "" {
+	wasItsName := slices.ContainsFunc(t.line, func(one types.KnownTenant) bool { return one.Name == to.Name })
+	if named := displaced || to.Name == t.account.Name || wasItsName; !named || o.into == "" {
 		return named, nil
 	}
 	keys, err := t.cluster.InCell(to.Cell).API().Admin().Keys(ctx)

@@ -22,19 +22,23 @@ func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenant
 		return serve, err
 	}
 	status := cmp.Or(inherited, inFile.Status)
+	if t.successor && !t.lost {
+		if err := t.noteSuccessor(ctx, to); err != nil {
+			return serve, err
+		}
+	}
 	if t.lost { // its cell would take a change for the operator's newest
 		cell, err := t.cluster.InCell(to.Cell).API().Cluster().Status(ctx)
 		if err != nil || cell.FeatureLevel >= command.LevelLastingRevocations {
+			if last := latestOf(t.line); last.Status != "" && !inFile.Supersedes(&last) { // it is a successor, whose own record may be lacking
+				status, inFile = last.Status, last
+			}
 			serve.Suspended, serve.StatusEpoch, serve.StatusMs = status == tenancy.StatusSuspended, int64(inFile.Epoch), inFile.RevisionMs
 			return serve, err
 		}
 	}
-	switch admin := t.cluster.API().Admin(); {
-	case !t.lost && isSameTenant(to, &t.account):
-	case status == tenancy.StatusSuspended:
-		_, err = admin.SuspendTenant(ctx, to.ID)
-	case status != t.account.Status && o.into == "" && !t.lost: // the new tenant has the status of the image
-		_, err = admin.ResumeTenant(ctx, to.ID)
+	if status == tenancy.StatusSuspended && (t.lost || !isSameTenant(to, &t.account)) { // a new tenant is active
+		_, err = t.cluster.API().Admin().SuspendTenant(ctx, to.ID)
 	}
 	return serve, err
 }
@@ -68,13 +72,13 @@ func (t *tenantImport) inheritedStatus(ctx context.Context, to types.Tenant, o t
 		}
 	}
 	target, _, badTarget := t.recall(ctx, "id", to.ID)
-	original, badOriginal := t.lastRecord(ctx)
+	original, _, badOriginal := t.recall(ctx, "id", t.account.ID.String())
 	if err := cmp.Or(badTarget, badOriginal); err != nil {
 		return "", err
 	}
 	user, followed := t.image.Machine.Hub().User(t.account.UserID)
 	hubDecides := sameUser && (followed && user.Status != tenancy.StatusActive || target.ByHub || original.ByHub)
-	last := command.TenantStatus{Status: tenancy.AccountStatus(original.Status), Epoch: original.Epoch, RevisionMs: original.RevisionMs}
+	last := latestOf(append([]types.KnownTenant{original}, t.line...))
 	switch {
 	case target.Chosen && target.Status != "":
 		return tenancy.AccountStatus(target.Status), nil
@@ -88,19 +92,15 @@ func (t *tenantImport) inheritedStatus(ctx context.Context, to types.Tenant, o t
 	return "", nil
 }
 
-// lastRecord returns the service's record of the image's tenant, or the later one of a successor that was given up in turn. A tenant
-// that only has its name may be another customer's, and so passes on a suspension, but no resumption.
-func (t *tenantImport) lastRecord(ctx context.Context) (types.KnownTenant, error) {
-	last, _, err := t.recall(ctx, "id", t.account.ID.String())
-	if err != nil || t.last.Name == "" {
-		return last, err
+// latestOf returns the record of the first tenant of a line, or that of the last one whose status an operator has set. Each successor
+// has begun with the status of those before it.
+func latestOf(line []types.KnownTenant) (last command.TenantStatus) {
+	for i, one := range line {
+		if one.Status != "" && (i == 0 || one.Chosen) {
+			if last = (command.TenantStatus{Status: tenancy.AccountStatus(one.Status), RevisionMs: one.RevisionMs}); one.ID == line[0].ID {
+				last.Epoch = one.Epoch // that of a successor says nothing about the file's
+			}
+		}
 	}
-	if t.last.Chosen && t.last.RevisionMs > last.RevisionMs {
-		last = t.last
-	}
-	namesake, err := t.givenUpHolder(ctx, "named", t.last.Name)
-	if namesake.Status == string(tenancy.StatusSuspended) && namesake.RevisionMs > last.RevisionMs {
-		last = namesake
-	}
-	return last, err
+	return last
 }
