@@ -2,6 +2,7 @@ package apoc
 
 import (
 	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -107,9 +108,15 @@ func runChosen(c *fn.Context, text, params value.Value, yield func([]value.Value
 	return runText(c, []value.Value{text, params}, yield)
 }
 
+func errNullCondition() error {
+	return invalid("a condition cannot be null: write coalesce(condition, false) if the other query is to run")
+}
+
 func runWhen(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	text := args[2]
-	if args[0].Kind() == value.KindBool && args[0].Bool() {
+	if args[0].IsNull() && c.Dialect.Has(dialect.APOC) {
+		return errNullCondition()
+	} else if args[0].Kind() == value.KindBool && args[0].Bool() {
 		text = args[1]
 	}
 	return runChosen(c, text, args[3], yield)
@@ -119,6 +126,8 @@ func runCase(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 	var pairs []value.Value
 	if !args[0].IsNull() {
 		pairs = args[0].List()
+	} else if c.Dialect.Has(dialect.APOC) {
+		return invalid("conditionals cannot be null")
 	}
 	if len(pairs)%2 != 0 {
 		return invalid("conditionals must be a list of conditions and queries in turn, found %d items", len(pairs))
@@ -128,7 +137,9 @@ func runCase(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 		if !condition.IsNull() && condition.Kind() != value.KindBool || text.Kind() != value.KindString {
 			return invalid("conditionals must be a list of conditions and queries in turn, found %s and %s", condition.Kind(), text.Kind())
 		}
-		if !condition.IsNull() && condition.Bool() {
+		if condition.IsNull() && c.Dialect.Has(dialect.APOC) {
+			return errNullCondition()
+		} else if !condition.IsNull() && condition.Bool() {
 			return runChosen(c, text, args[2], yield)
 		}
 	}

@@ -102,6 +102,9 @@ func relationshipsAmong(c *fn.Context, nodes []value.Value) ([]value.Value, erro
 
 func deleteAndReconnect(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	s := settings{m: mapOrEmpty(args[2])}
+	if given, has := s.m.Lookup("relationshipSelectionStrategy"); has && given.IsNull() && c.Dialect.Has(dialect.APOC) {
+		return invalid("relationshipSelectionStrategy cannot be null")
+	}
 	strategy := s.choice("relationshipSelectionStrategy", "incoming", "outgoing", "merge")
 	how, err := newMerging(c, args[2], value.KindRelationship)
 	if err = cmp.Or(err, s.err); err != nil {
