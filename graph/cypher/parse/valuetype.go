@@ -21,7 +21,7 @@ var typeSpellings = map[string]ast.TypeName{
 	"RELATIONSHIP": ast.TypeRelationship, "ANY RELATIONSHIP": ast.TypeRelationship, "EDGE": ast.TypeRelationship,
 	"ANY EDGE": ast.TypeRelationship, "PATH": ast.TypePath, "MAP": ast.TypeMap, "ANY MAP": ast.TypeMap, "LIST": ast.TypeList,
 	"ARRAY": ast.TypeList, "VECTOR": ast.TypeVector, "PROPERTY VALUE": ast.TypePropertyValue, "ANY PROPERTY VALUE": ast.TypePropertyValue, "ANY": ast.TypeAny,
-	"ANY VALUE": ast.TypeAny,
+	"ANY VALUE": ast.TypeAny, "INT64": ast.TypeInteger, "INTEGER64": ast.TypeInteger, "FLOAT64": ast.TypeFloat, "PATHS": ast.TypePath,
 }
 
 // longestTypeName is the number of words in the longest spelling.
