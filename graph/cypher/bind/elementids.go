@@ -90,6 +90,15 @@ func hasElementID(e ast.Expr, s *scope) bool {
 		return among(x.List, x.Projection)
 	case *ast.PatternComprehension:
 		return among(x.Projection)
+	case *ast.Subquery: // its variables may not be declared yet
+		found := false
+		ast.Walk(x, func(n ast.Node) bool {
+			e, isExpr := n.(ast.Expr)
+			variable, isVariable := n.(*ast.Variable)
+			found = found || isExpr && callsElementID(e) || isVariable && among(variable)
+			return !found && x.Kind == ast.SubqueryCollect
+		})
+		return found
 	case *ast.Reduce:
 		return among(x.Initial, x.List, x.Step)
 	case *ast.Binary: // it may join lists

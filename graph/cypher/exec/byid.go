@@ -115,13 +115,23 @@ func entityID(v value.Value, element bool, of value.Kind) (uint64, bool) {
 }
 
 // converted changes the form of the element ids that an expression gives.
-func converted(e eval, convert func(*fn.Context, value.Value) (value.Value, error)) eval {
+func (c *compiler) converted(e eval, convert func(*fn.Context, value.Value) (value.Value, error)) eval {
+	place := c.cachePlace()
 	return func(r *run) (value.Value, error) {
 		v, err := e(r)
 		if err != nil {
 			return v, err
+		} else if v.Kind() != value.KindList {
+			return convert(&r.fn, v)
 		}
-		return convert(&r.fn, v)
+		last := r.cacheAt(place)
+		if v != last.given { // each row often has the same list
+			if last.converted, err = convert(&r.fn, v); err != nil {
+				v = value.Null
+			}
+			last.given = v
+		}
+		return last.converted, err
 	}
 }
 

@@ -59,13 +59,20 @@ func (c *compiler) expr(e ast.Expr) eval {
 		compiled = orItem(compiled, item.Slot)
 	}
 	if c.query.ElementIDs[e] {
-		compiled = converted(compiled, (*fn.Context).OwnElementIDs)
+		compiled = c.converted(compiled, (*fn.Context).OwnElementIDs)
 	} else if single, both := c.query.BothForms[e]; single {
-		compiled = converted(compiled, (*fn.Context).BothForms)
+		compiled = c.converted(compiled, (*fn.Context).BothForms)
 	} else if both {
-		compiled = converted(compiled, (*fn.Context).BothFormsOfItems)
+		compiled = c.converted(compiled, (*fn.Context).BothFormsOfItems)
 	} else if bit := c.query.MergedIDs[e]; bit != 0 {
-		compiled = converted(compiled, func(c *fn.Context, v value.Value) (value.Value, error) { return c.SoughtElementID(bit, v) })
+		plain := compiled
+		compiled = func(r *run) (value.Value, error) {
+			v, err := plain(r)
+			if err != nil {
+				return v, err
+			}
+			return r.fn.SoughtElementID(bit, v)
+		}
 	}
 	if !c.nests(e) {
 		return compiled

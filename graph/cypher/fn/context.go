@@ -56,8 +56,6 @@ type Context struct {
 	patterns regexCache[regex.Pattern]
 	// OtherForms has a bit for each element id that MERGE now looks for in the form of the other dialect.
 	OtherForms uint
-	// lastIDs are the last argument and result of OwnElementIDs for a list, and lastForms those of BothFormsOfItems.
-	lastIDs, lastForms [2]value.Value
 	// vectors and short are scratch for the coordinates of two vectors.
 	vectors [2][]float64
 	short   [2][]float32

@@ -76,17 +76,7 @@ func (c *Context) OwnElementID(v value.Value) value.Value {
 
 // OwnElementIDs is like OwnElementID, but also converts those in a list.
 func (c *Context) OwnElementIDs(v value.Value) (value.Value, error) {
-	if v.Kind() != value.KindList || v.Packed() != nil {
-		return c.OwnElementID(v), nil
-	}
-	if v != c.lastIDs[0] { // each row often has the same list
-		converted, err := c.inForm(c.ownForm(), v)
-		if err != nil {
-			return v, err
-		}
-		c.lastIDs = [2]value.Value{v, converted}
-	}
-	return c.lastIDs[1], nil
+	return c.inForm(c.ownForm(), v)
 }
 
 // SoughtElementID returns a value with its element ids in the form that MERGE looks for now.
@@ -108,15 +98,9 @@ func (c *Context) BothForms(v value.Value) (value.Value, error) {
 func (c *Context) BothFormsOfItems(v value.Value) (value.Value, error) {
 	if v.IsNull() {
 		return value.List(nil), nil
-	} else if v == c.lastForms[0] { // each row often has the same list
-		return c.lastForms[1], nil
 	}
 	items := AsList(v).List()
-	forms, err := c.ListOf(2*len(items), func(i int) (value.Value, error) { return c.inForm(i%2, items[i/2]) })
-	if err == nil {
-		c.lastForms = [2]value.Value{v, forms}
-	}
-	return forms, err
+	return c.ListOf(2*len(items), func(i int) (value.Value, error) { return c.inForm(i%2, items[i/2]) })
 }
 
 // Labels returns the labels of a node in the order of a dialect.

@@ -2,6 +2,21 @@ package plan
 
 import "github.com/hivellm/nexus/graph/cypher/ast"
 
+// withStoredElementIDs adds the storedElementIDs of some conditions to them.
+func (p *planner) withStoredElementIDs(list []ast.Expr) []ast.Expr {
+	for _, e := range list {
+		if stored := p.storedElementIDs(e); stored != nil {
+			list = append(list, stored)
+		}
+	}
+	return list
+}
+
+// seeksOneID reports whether the first property of a scan has one value, but for the form of its element id.
+func (p *planner) seeksOneID(op *IndexScan) bool {
+	return len(op.Equal) == 0 && p.query.BothForms[op.In]
+}
+
 // storedElementIDs returns a condition that follows from `l.target = elementId(n)` or `l.target IN ids`, and that an index can answer:
 // the property is one of the two forms of an id. It returns nil for any other condition.
 func (p *planner) storedElementIDs(e ast.Expr) ast.Expr {

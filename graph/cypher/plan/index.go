@@ -43,7 +43,7 @@ type IndexScan struct {
 	// Nulls also returns those without the property, at their place in the order. The index then has a single property.
 	Nulls bool
 	// IfComplete is true if a match may lack one of the later properties. The run uses the index only if it has all nodes with the
-	// label, and otherwise scans them, in no order. Equal is not empty.
+	// label, and otherwise scans them, in no order. Equal is not empty, or In has the two forms of one element id.
 	IfComplete bool
 	// Rivals are seeks that may replace this one. The run takes the most selective for each row, since the statement fills the indexes.
 	Rivals []*IndexScan
@@ -204,7 +204,8 @@ func (o *ordering) indexUse(x indexed, d graph.IndexDefinition) (*IndexScan, flo
 			op.IfComplete = true
 		}
 	}
-	if op.IfComplete && (x.node == nil || len(op.Equal) == 0 || o.level20 || o.draws(op.Equal[0]) || !o.stats.isComplete(d)) {
+	oneValue := o.seeksOneID(op) || len(op.Equal) > 0 && !o.draws(op.Equal[0])
+	if op.IfComplete && (x.node == nil || !oneValue || o.level20 || !o.stats.isComplete(d)) {
 		return nil, 0
 	}
 	return op, o.found(op, d)

@@ -116,12 +116,7 @@ func (p *planner) normalConjuncts(where ast.Expr) (list []ast.Expr) {
 			list = append(list, p.comparisons(simple)...)
 		}
 	}
-	for _, e := range list {
-		if stored := p.storedElementIDs(e); stored != nil {
-			list = append(list, stored)
-		}
-	}
-	return list
+	return p.withStoredElementIDs(list)
 }
 
 // beforeGuard returns the terms of a simplified condition before its first guard that cannot fail. They follow from the written
