@@ -5,16 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
@@ -160,18 +157,8 @@ func (p *program) readHeads(ctx context.Context, file string) ([]byte, error) {
 	if file == "" {
 		return p.fetch(ctx, http.MethodGet, auditHeadsPath, nil)
 	}
-	in := p.in
-	if file != "-" {
-		opened, err := os.Open(file)
-		if err != nil {
-			return nil, err
-		}
-		defer opened.Close()
-		in = opened
+	if file == "-" {
+		return readText(p.in, "standard input", maxHeadsBytes)
 	}
-	text, err := io.ReadAll(io.LimitReader(in, maxHeadsBytes))
-	if err != nil {
-		return nil, err
-	}
-	return input.Decode(text)
+	return readTextFile(file, maxHeadsBytes)
 }

@@ -4,8 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
-	"os"
 	"strings"
 	"unicode/utf8"
 
@@ -66,7 +64,7 @@ const maxQueryBytes = 4 << 20
 func (p *program) queryText(argument string) (string, error) {
 	text := argument
 	if argument == "-" {
-		read, err := io.ReadAll(input.NewReader(io.LimitReader(p.in, maxQueryBytes)))
+		read, err := readText(p.in, "standard input", maxQueryBytes)
 		if err != nil {
 			return "", fmt.Errorf("read the query: %w", err)
 		}
@@ -94,17 +92,10 @@ const maxParameterBytes = 256 << 20
 
 // readParameter returns the JSON in a file.
 func readParameter(path string) (string, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return "", err
-	}
-	defer file.Close()
-	text, err := io.ReadAll(io.LimitReader(input.NewReader(file), maxParameterBytes+1))
+	text, err := readTextFile(path, maxParameterBytes)
 	switch {
 	case err != nil:
 		return "", err
-	case len(text) > maxParameterBytes:
-		return "", fmt.Errorf("%s has more than %d MiB", path, maxParameterBytes>>20)
 	case !utf8.Valid(text):
 		return "", fmt.Errorf("%s is neither UTF-8 nor UTF-16", path)
 	}
