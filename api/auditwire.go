@@ -58,6 +58,8 @@ type auditExtension struct {
 	// Inherited belongs to the first answer.
 	Inherited [][]byte
 	Lost      []AuditGap
+	// TraceIDs has an item for each entry.
+	TraceIDs []string
 }
 
 // EncodeMsgpack implements msgpack.CustomEncoder.
@@ -66,7 +68,7 @@ func (e *auditExtender) EncodeMsgpack(encoder *msgpack.Encoder) error {
 	for _, answer := range e.answers {
 		more.Kept = append(more.Kept, answer.kept)
 		for _, entry := range answer.Page.Entries {
-			more.Databases = append(more.Databases, entry.Database)
+			more.Databases, more.TraceIDs = append(more.Databases, entry.Database), append(more.TraceIDs, entry.TraceID)
 		}
 		for _, inherited := range answer.inherited {
 			encoded, err := wire.Marshal(&inherited)
@@ -94,6 +96,9 @@ func (e *auditExtender) DecodeMsgpack(decoder *msgpack.Decoder) error {
 		}
 		for i := range min(len(answer.Page.Entries), len(more.Databases)) {
 			answer.Page.Entries[i].Database, more.Databases = more.Databases[0], more.Databases[1:]
+		}
+		for i := range min(len(answer.Page.Entries), len(more.TraceIDs)) {
+			answer.Page.Entries[i].TraceID, more.TraceIDs = more.TraceIDs[0], more.TraceIDs[1:]
 		}
 		for ; len(more.Inherited) > 0; more.Inherited = more.Inherited[1:] {
 			var inherited auditAnswer

@@ -104,6 +104,8 @@ func (d *Door) createHandlers(server *mcp.Server) {
 type Caller struct {
 	Principal tenancy.Principal
 	RequestID string
+	// TraceID is that of the header traceparent; "" for none.
+	TraceID string
 	// ArrivedMs is when the request arrived, in Unix milliseconds.
 	ArrivedMs int64
 	Told      *api.ToolReport

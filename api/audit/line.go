@@ -28,6 +28,7 @@ type stored struct {
 	Rows       *int64  `json:"rows"`
 	DurationMs int64   `json:"duration_ms"`
 	RequestID  string  `json:"request_id"`
+	TraceID    string  `json:"trace_id"`
 	Hash       string  `json:"hash"`
 }
 
@@ -50,6 +51,7 @@ func parseLine(line []byte) (Entry, error) {
 		Record: Record{
 			Time: at, TenantID: s.TenantID, KeyID: s.KeyID, Function: s.Function, Outcome: s.Outcome, Code: s.Code,
 			Object: s.Object, Database: s.Database, Rows: -1, Duration: time.Duration(s.DurationMs) * time.Millisecond, RequestID: s.RequestID,
+			TraceID: s.TraceID,
 		},
 		Seq: s.Seq, Node: s.Node, Prev: s.Prev, Hash: s.Hash,
 	}

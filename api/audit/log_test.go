@@ -307,6 +307,17 @@ func TestRecord_Golden(t *testing.T) {
 	}
 }
 
+func TestRecord_TheHashCoversATraceID(t *testing.T) {
+	const id = "4bf92f3577b34da6a3ce929d0e0e4736"
+	line, _ := appendLine(nil, &Record{Time: time.UnixMilli(1), Outcome: OK, RequestID: "r1", TraceID: id}, "n1", 1, genesis("n1"))
+	if entry, err := parseLine(line); err != nil || entry.TraceID != id || !strings.Contains(string(line), `"r1","trace_id":"`+id+`","hash"`) {
+		t.Errorf("%s: got %+v and %v", line, entry, err)
+	}
+	if _, err := parseLine([]byte(strings.Replace(string(line), id, "5"+id[1:], 1))); err == nil {
+		t.Error("a changed trace id was accepted")
+	}
+}
+
 func BenchmarkAppend(b *testing.B) {
 	l := open(b, Config{Dir: b.TempDir()})
 	r := record(5)

@@ -41,6 +41,8 @@ type Record struct {
 	RequestID string
 	// Database is the one that a query, tool or transfer asked for. Between nodes it travels in an extension.
 	Database string `msgpack:"-"`
+	// TraceID is that of the request's W3C traceparent; "" for none. It travels in an extension too.
+	TraceID string `msgpack:"-"`
 }
 
 // Entry is a record with its place in the chain.
@@ -110,6 +112,9 @@ func appendLine(dst []byte, r *Record, node string, seq uint64, prev string) (li
 	dst = append(dst, `,"duration_ms":`...)
 	dst = strconv.AppendInt(dst, r.Duration.Milliseconds(), 10)
 	dst = appendText(dst, "request_id", r.RequestID)
+	if r.TraceID != "" {
+		dst = appendText(dst, "trace_id", r.TraceID)
+	}
 	sum := sha256.Sum256(dst[start:])
 	dst = append(dst, hashKey...)
 	dst = hex.AppendEncode(dst, sum[:])

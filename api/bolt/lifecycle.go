@@ -3,6 +3,7 @@ package bolt
 import (
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/internal/traceparent"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -15,6 +16,9 @@ var errAuthExpired = &failure{codeAuthExpired, "The API key was revoked or has e
 func (s *session) beginRequest() {
 	s.current = s.server.config.Service.Pipeline().Begin(lifecycle.Bolt, s.id)
 	s.current.Principal, s.current.Permission = s.principal, tenancy.FunctionByPlan
+	if s.tx != nil {
+		s.current.TraceID = traceparent.FromMetadata(s.tx.metadata)
+	}
 }
 
 // endRequest forgets the current request: an idle session must not hold on to its error, which may quote a long query.

@@ -3,6 +3,7 @@ package bolt
 import (
 	"context"
 
+	"github.com/hivellm/nexus/api/internal/traceparent"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
@@ -32,7 +33,9 @@ func (s *session) run(f []value.Value) error {
 		r.database, request.Database = s.named(options.database), options.database
 		request.ReadOnly, request.Timeout = options.readOnly, options.timeout
 		request.Metadata, r.filter = options.metadata, options.filter.over(s.filter)
+		s.current.TraceID = traceparent.FromMetadata(options.metadata)
 	}
+	request.TraceID = s.current.TraceID
 	s.watchdog.set(true)
 	return s.execute(r, request, options.bookmarks)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/traceparent"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
@@ -58,6 +59,7 @@ func (s *session) begin(f []value.Value) error {
 	if err != nil {
 		return err
 	}
+	s.current.TraceID = traceparent.FromMetadata(options.metadata)
 	if err := s.renew(); err != nil {
 		return err
 	}

@@ -50,8 +50,8 @@ type HopMore struct {
 	Format   answer.Format
 	Metadata []byte // canonical
 	Files    FileOrigin
-	// RequestID is Request.RequestID.
-	RequestID string
+	// RequestID and TraceID are those of the Request.
+	RequestID, TraceID string
 }
 
 // Extension implements wire.Extended.
@@ -79,7 +79,7 @@ func encodeHop(r *statement.Run, id fsm.RequestID, term uint64, left time.Durati
 		Term: term, ID: id, KeyID: q.Principal.KeyID(), AuthVersion: q.Principal.AuthVersion(),
 		Function: q.Function.Name(), ReadOnly: q.ReadOnly, Query: q.Query, Parameters: parameters, Database: q.Database, Consistency: Strong,
 		TimeoutMs: left.Milliseconds(), IdempotencyKey: q.IdempotencyKey, Route: q.Route, ArrivedMs: q.ArrivedMs,
-		More: HopMore{q.Format, relay.EncodeMetadata(q.Metadata), q.Files.Origin(), q.RequestID},
+		More: HopMore{q.Format, relay.EncodeMetadata(q.Metadata), q.Files.Origin(), q.RequestID, q.TraceID},
 	})
 }
 

@@ -63,7 +63,7 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 		Consistency: remote.Consistency, Timeout: time.Duration(remote.TimeoutMs) * time.Millisecond,
 		IdempotencyKey: remote.IdempotencyKey, Route: remote.Route, ArrivedMs: remote.ArrivedMs, Format: remote.More.Format,
 		Metadata: relay.DecodeMetadata(remote.More.Metadata),
-		Since:    since, Load: load, RequestID: remote.More.RequestID,
+		Since:    since, Load: load, RequestID: remote.More.RequestID, TraceID: remote.More.TraceID,
 	}})
 	if err != nil {
 		return Summary{}, err

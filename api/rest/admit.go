@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/stopping"
+	"github.com/hivellm/nexus/api/internal/traceparent"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/internal/connections"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
@@ -43,6 +44,7 @@ type call struct {
 	context   context.Context
 	principal tenancy.Principal
 	requestID string
+	traceID   string
 	arrivedMs int64
 	since     time.Time // when the body had been read
 	body      []byte    // valid until the handler returns
@@ -100,6 +102,7 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		header := c.Response().Header()
 		header[headerRequestID], header[headerNode], header[echo.HeaderCacheControl] = named[0:1:1], named[1:2:2], named[2:3:3]
 		request, credential := s.service.Pipeline().Begin(lifecycle.HTTP, requestID), ""
+		request.TraceID = traceparent.FromHeader(c.Request().Header)
 		c.Set(keyLifecycle, &request)
 		defer func() { finish(c, &request, credential) }()
 		defer func() {
@@ -200,7 +203,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		}
 		defer s.releaseSlot(principal)
 		request := &call{context: c.Request().Context(), principal: principal, request: c.Request(), response: c.Response(), echo: c}
-		request.requestID, request.arrivedMs = record.ID, record.Started.UnixMilli()
+		request.requestID, request.traceID, request.arrivedMs = record.ID, record.TraceID, record.Started.UnixMilli()
 		request.load = s.service.Load(request.context, principal)
 		defer request.release()
 		if !principal.Tenant().IsZero() {

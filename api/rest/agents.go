@@ -16,6 +16,8 @@ const pathAgents = "/mcp"
 type Agent struct {
 	Principal tenancy.Principal
 	RequestID string
+	// TraceID is that of the header traceparent; "" for none.
+	TraceID   string
 	ArrivedMs int64
 	Body      []byte
 	Told      *api.ToolReport
@@ -48,7 +50,7 @@ func (s *Server) agents(c *call) error {
 	}
 	report := api.ToolReport{Charge: &c.charge, Rows: -1}
 	err = s.config.Agents(c.response, c.request, Agent{
-		Principal: c.principal, RequestID: c.requestID, ArrivedMs: c.arrivedMs, Body: text, Told: &report, Grow: grow,
+		Principal: c.principal, RequestID: c.requestID, TraceID: c.traceID, ArrivedMs: c.arrivedMs, Body: text, Told: &report, Grow: grow,
 	})
 	recorded := lifecycleOf(c.echo)
 	if !report.Function.IsZero() {

@@ -19,7 +19,7 @@ func auditRowOf(e *audit.Entry, chained bool) types.Audit {
 	row := types.Audit{
 		Time: e.Time.UTC().Format("2006-01-02T15:04:05.000Z"), Node: e.Node, TenantID: orNull(e.TenantID), KeyID: orNull(e.KeyID),
 		Function: e.Function, Outcome: string(e.Outcome), Code: e.Code, Object: e.Object, Database: e.Database,
-		DurationMs: e.Duration.Milliseconds(), RequestID: orNull(e.RequestID),
+		DurationMs: e.Duration.Milliseconds(), RequestID: orNull(e.RequestID), TraceID: e.TraceID,
 	}
 	if e.Rows >= 0 {
 		row.Rows = &e.Rows

@@ -19,6 +19,7 @@ func (s *Server) cypher(c *call) error {
 	request := query.Request{
 		Principal:    c.principal,
 		RequestID:    c.requestID,
+		TraceID:      c.traceID,
 		OnPlan:       lifecycleOf(c.echo).OnPlan,
 		Target:       &lifecycleOf(c.echo).Database,
 		Query:        input.Query,

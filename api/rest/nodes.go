@@ -51,5 +51,8 @@ func (h databaseHandlers) findNode(c *call) error {
 // nodeQuery returns a request for package sdk to complete.
 func (c *call) nodeQuery() (query.Request, error) {
 	database, err := c.database()
-	return query.Request{Principal: c.principal, Database: database, ArrivedMs: c.arrivedMs, Since: c.since, Load: c.load, Charge: &c.charge, RequestID: c.requestID}, err
+	return query.Request{
+		Principal: c.principal, Database: database, ArrivedMs: c.arrivedMs, Since: c.since, Load: c.load, Charge: &c.charge,
+		RequestID: c.requestID, TraceID: c.traceID,
+	}, err
 }

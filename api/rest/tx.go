@@ -54,6 +54,7 @@ func (s *Server) txStatement(c *call) error {
 	request := query.Request{
 		Principal:   c.principal,
 		RequestID:   c.requestID,
+		TraceID:     c.traceID,
 		OnPlan:      lifecycleOf(c.echo).OnPlan,
 		Target:      &lifecycleOf(c.echo).Database,
 		Query:       input.Query,

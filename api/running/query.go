@@ -24,8 +24,9 @@ type Spec struct {
 	// lazily.
 	DatabaseName string
 	Fingerprint  func() string
-	// RequestID and Shape, which may be nil, are for the slow-query log.
+	// RequestID, TraceID and Shape, which may be nil, are for the slow-query log.
 	RequestID string
+	TraceID   string
 	Shape     interface{ ShapeID() string }
 	// Text is the query text. Only the API key that sent it may see it.
 	Text string

@@ -73,6 +73,9 @@ func (l *SlowLog) record(q *Query) {
 	if q.spec.Shape != nil {
 		line = append(line, "shape", q.spec.Shape.ShapeID(), "request_id", q.spec.RequestID)
 	}
+	if q.spec.TraceID != "" {
+		line = append(line, "trace_id", q.spec.TraceID)
+	}
 	if omitted := l.omitted.Swap(0); omitted > 0 {
 		line = append(line, "omitted_before", omitted)
 	}

@@ -15,6 +15,7 @@ type Audit struct {
 	Rows       *int64  `json:"rows,omitempty" doc:"The rows of the result. In a record that sums up refusals, their number."`
 	DurationMs int64   `json:"duration_ms" doc:"How long the request took."`
 	RequestID  *string `json:"request_id" doc:"The request's X-Request-Id."`
+	TraceID    string  `json:"trace_id,omitempty" doc:"The trace id of the request's W3C traceparent, if it had a valid one."`
 	Seq        uint64  `json:"seq,omitempty" doc:"The record's number in its node's log. Only operators get it."`
 	Prev       string  `json:"prev,omitempty" doc:"The hash of that node's previous record. Only operators get it."`
 	Hash       string  `json:"hash,omitempty" doc:"The SHA-256 of the record, with prev. Only operators get it."`

@@ -34,7 +34,7 @@ func (r *Request) name() string {
 // audit writes the record of a request that has a name.
 func (r *Request) audit(took time.Duration) {
 	record := audit.Record{
-		Time: r.Started, Duration: took, RequestID: r.ID, KeyID: r.KeyID, TenantID: r.TenantID,
+		Time: r.Started, Duration: took, RequestID: r.ID, TraceID: r.TraceID, KeyID: r.KeyID, TenantID: r.TenantID,
 		Function: r.name(), Object: r.Object, Database: r.Database, Rows: r.Rows,
 	}
 	if record.Function == "" {

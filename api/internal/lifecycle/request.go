@@ -17,6 +17,8 @@ import (
 type Request struct {
 	ID      string
 	Started time.Time
+	// TraceID is that of the client's W3C traceparent; "" for none.
+	TraceID string
 	// Principal is zero without a valid key.
 	Principal tenancy.Principal
 	// Permission is what the request needs; zero if it names no route or verb that needs one. tenancy.FunctionByPlan stands

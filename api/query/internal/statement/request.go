@@ -71,8 +71,8 @@ type Request struct {
 	Charge *admission.Charge
 	// Paid marks a further step of a call that has already been charged.
 	Paid bool
-	// RequestID is that of the audit record, for the slow-query log; may be empty.
-	RequestID string
+	// RequestID and TraceID are those of the audit record, for the slow-query log; each may be empty.
+	RequestID, TraceID string
 }
 
 // NoteDatabase stores the canonical form of a database's name in the Target of a request.

@@ -144,7 +144,7 @@ func (h *host) replayReads(ctx context.Context, transaction *tx.Transaction, fir
 		_, err = h.runStatement(ctx, transaction, statement.Input{
 			Request: statement.Request{
 				Principal: first.request.Principal, Query: read.Query, Parameters: parameters, Format: read.Format,
-				Load: first.request.Load, RequestID: first.request.RequestID,
+				Load: first.request.Load, RequestID: first.request.RequestID, TraceID: first.request.TraceID,
 			},
 			Forwarded: first.request.Forwarded, Repeated: true, Now: time.Unix(0, read.AtNs), Basis: h.commonBasis(*cmp.Or(read.Basis, writtenOrder)),
 		}, replayed)

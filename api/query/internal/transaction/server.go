@@ -152,7 +152,7 @@ func (s *server) decodeStatement(p tenancy.Principal, step TxHop, load *running.
 		Principal: p, Query: step.Query, Parameters: parameters, Database: step.Database,
 		Timeout: time.Duration(step.TimeoutMs) * time.Millisecond, ArrivedMs: step.ArrivedMs, Format: step.More.Format,
 		Metadata: relay.DecodeMetadata(step.More.Metadata),
-		Since:    since, Load: load, RequestID: step.More.RequestID,
+		Since:    since, Load: load, RequestID: step.More.RequestID, TraceID: step.More.TraceID,
 	}}
 	if _, err := s.validator.checkStatement(request.Request); err != nil {
 		request.Files.Close()

@@ -60,8 +60,8 @@ type TxHopMore struct {
 	Current, ReadCommitted, Stoppable bool `msgpack:",omitempty"`
 	// Claim is set for StepFirst.
 	Claim uint64 `msgpack:",omitempty"`
-	// RequestID is that of the statement's request.
-	RequestID string
+	// RequestID and TraceID are those of the statement's request.
+	RequestID, TraceID string
 }
 
 // Extension implements wire.Extended.
@@ -88,6 +88,9 @@ func statementStep(request statement.Input) (TxHop, error) {
 	return TxHop{
 		Step: StepStatement, Query: request.Query, Parameters: parameters, Database: request.Database,
 		TimeoutMs: request.Timeout.Milliseconds(), ArrivedMs: request.ArrivedMs,
-		More: TxHopMore{Format: request.Format, Metadata: relay.EncodeMetadata(request.Metadata), Files: request.Files.Origin(), RequestID: request.RequestID},
+		More: TxHopMore{
+			Format: request.Format, Metadata: relay.EncodeMetadata(request.Metadata), Files: request.Files.Origin(),
+			RequestID: request.RequestID, TraceID: request.TraceID,
+		},
 	}, err
 }

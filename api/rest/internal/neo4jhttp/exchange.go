@@ -195,7 +195,7 @@ func (x *Exchange) run(ctx context.Context, s statement) error {
 	x.dialect.beginResult(s)
 	summary, err := x.evaluate(ctx, query.Request{
 		Principal: x.Lifecycle.Principal, OnPlan: x.Lifecycle.OnPlan, Target: &x.Lifecycle.Database, RequestID: x.Lifecycle.ID,
-		Query: s.text, Parameters: s.parameters, Format: s.format,
+		TraceID: x.Lifecycle.TraceID, Query: s.text, Parameters: s.parameters, Format: s.format,
 		Timeout: timeout, Metadata: x.tx.metadata, ArrivedMs: x.Lifecycle.Started.UnixMilli(), Load: x.Load, Charge: x.charge,
 	})
 	x.Lifecycle.Rows = int64(summary.Rows)

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/traceparent"
 	"github.com/hivellm/nexus/api/internal/txnumber"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
@@ -59,6 +60,7 @@ func (x *Exchange) open(ctx context.Context, in input) error {
 	if x.step != AutoCommit && x.step != Begin {
 		return x.resume(ctx)
 	}
+	x.noteTrace(in.options.metadata)
 	p, t := x.Lifecycle.Principal, &x.tx
 	newest, err := x.Service.NewestBookmark(p.Tenant(), in.options.bookmarks)
 	if err != nil {
@@ -123,12 +125,20 @@ func (x *Exchange) resume(ctx context.Context) error {
 			return err
 		}
 		x.tx.metadata = metadata.Map()
+		x.noteTrace(x.tx.metadata)
 	}
 	if x.step == Rollback {
 		return nil
 	}
 	_, err = x.tx.left()
 	return err
+}
+
+// noteTrace takes the trace id from the transaction's metadata, unless the request has its own in a header.
+func (x *Exchange) noteTrace(metadata *value.Map) {
+	if x.Lifecycle.TraceID == "" {
+		x.Lifecycle.TraceID = traceparent.FromMetadata(metadata)
+	}
 }
 
 // evaluate runs a statement in the transaction.

@@ -15,6 +15,8 @@ func (n *Node) mcpHandler(embedders []embedding.Service) rest.Agents {
 		override(server)
 	}
 	return func(w http.ResponseWriter, r *http.Request, a rest.Agent) error {
-		return server.Serve(w, r, a.Body, mcp.Caller{Principal: a.Principal, RequestID: a.RequestID, ArrivedMs: a.ArrivedMs, Told: a.Told, Grow: a.Grow})
+		return server.Serve(w, r, a.Body, mcp.Caller{
+			Principal: a.Principal, RequestID: a.RequestID, TraceID: a.TraceID, ArrivedMs: a.ArrivedMs, Told: a.Told, Grow: a.Grow,
+		})
 	}
 }
