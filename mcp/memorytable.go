@@ -77,6 +77,7 @@ var memoryTools = []tool{
 			{name: "facts_updated", kind: count, required: true},
 			{name: "facts_known", kind: count, required: true},
 			{name: "facts_ended", kind: count, required: true},
+			{name: "forgotten_skipped", kind: count},
 			{name: "merged", kind: listOf(text), description: "Names that were taken for a known entity."},
 			{name: "similar", kind: listOf(text), description: "New entities that may be known ones."},
 		}, remember,

@@ -1,8 +1,10 @@
 package mcp_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -10,7 +12,8 @@ import (
 	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
-// TestRemember_ResendingChangesNothing sends a conversation as programs do, and expects each turn once and in order.
+// TestRemember_ResendingChangesNothing sends a conversation as programs do, and expects each turn once and in order,
+// and none that was forgotten.
 func TestRemember_ResendingChangesNothing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -54,21 +57,53 @@ func TestRemember_ResendingChangesNothing(t *testing.T) {
 			}
 			stored = to
 		}
-		check := func(when string) {
-			var got []string
+		stored := func(expression string) (got []string) {
 			for _, row := range w.cypher(w.keyA, "MATCH (e:ScopedEntity) WITH e ORDER BY id(e) DESC LIMIT 1 "+
-				"MATCH (f:ScopedFact {memory_scope: e.memory_scope}) RETURN f.text ORDER BY f.memory_turn")["rows"].([]any) {
+				"MATCH (f:ScopedFact {memory_scope: e.memory_scope}) RETURN "+expression+" ORDER BY f.memory_turn")["rows"].([]any) {
 				got = append(got, row.([]any)[0].(string))
 			}
-			if !slices.Equal(got, want) {
+			return got
+		}
+		check := func(when string) {
+			if got := stored("f.text"); !slices.Equal(got, want) {
 				t.Fatalf("%s: got %q, want %q", when, got, want)
 			}
 		}
 		check("at the end")
-		if len(turns) > 2 && !ids && times != "call" {
-			call("forget", object{"facts": []string{"Question 1"}})
-			call("remember", object{"episode": "intake", "messages": turns})
-			check("with a turn that was erased and sent again")
+		if times == "call" && !ids { // a transcript with nothing new and another time is said again
+			return
+		}
+		arguments, skipped := object{"messages": turns}, 0
+		if episode {
+			arguments["episode"] = "intake"
+		}
+		for range rapid.IntRange(1, len(turns)).Draw(t, "forgotten") {
+			at := rapid.IntRange(0, len(want)-1).Draw(t, "turn")
+			call("forget", object{"facts": []any{stored("'f' + id(f)")[at]}})
+			want, skipped = slices.Delete(want, at, at+1), skipped+1
+			if answer := call("remember", arguments); !strings.Contains(answer.text, fmt.Sprintf(`"forgotten_skipped":%d`, skipped)) {
+				t.Fatalf("with %d forgotten turns: got %s", skipped, answer.text)
+			}
+			check("after a forgotten turn was sent again")
 		}
 	})
+}
+
+func TestForget_LeavesTombstonesAtAFullQuota(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	id, key := w.tenant("full")
+	var turns []object
+	for i := range 100 {
+		turns = append(turns, object{"speaker": "Al", "text": fmt.Sprint("Turn ", i)})
+	}
+	transcript := string(must(json.Marshal(object{"messages": turns})))
+	w.call(key, "remember", transcript)
+	w.must(200, "PATCH", "/admin/tenants/"+id, w.operator, `{"limits":{"max_nodes":1,"max_storage_bytes":1}}`)
+	if got := w.call(key, "forget", `{"facts":["Turn 7"]}`); got.failed {
+		t.Fatalf("forget: got %s", got.raw)
+	}
+	if got := w.call(key, "remember", transcript); !strings.Contains(got.text, `"forgotten_skipped":1`) {
+		t.Errorf("the transcript again: got %s", got.raw)
+	}
 }

@@ -2,9 +2,10 @@ package memory
 
 import (
 	"cmp"
-	"crypto/rand"
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
@@ -15,197 +16,191 @@ import (
 // begins with the whole conversation, or with two or more turns that end it.
 //
 // With Hi, Smoker?, No stored, the call [Smoker?, No, Allergies?] adds one turn, and the call [No] adds a second No.
+//
+// A forgotten turn has no text to compare, so any message in its position resends it.
 
-// utterance is a message of a lesson on its way into a conversation.
+// maxNamedSkips bounds the messages that the note about forgotten turns names.
+const maxNamedSkips = 10
+
+// utterance is a message of a lesson on its way into a conversation. Its subject is nil while its speaker is unknown.
 type utterance struct {
 	*fact
+	// at is its time, or that of the message before it; zero if the lesson has none.
+	at      time.Time
 	instant position
-	// stored is the turn that it repeats; nil for none.
+	// stored is the turn that it repeats, or that turn's tombstone; nil for none.
 	stored *fact
 }
+
+func (u *utterance) wasForgotten() bool { return u.stored != nil && u.stored.isTombstone() }
+
+// timePart returns the part of a position that holds a time.
+func timePart(at time.Time) position { return position(at.UTC().Format(positionTime) + "/") }
 
 // converse stores the messages of a lesson as turns.
 func (l *learner) converse(lesson Lesson) error {
 	if len(lesson.Messages) == 0 {
 		return nil
 	}
-	said, err := l.utterances(lesson)
-	if err != nil {
-		return err
+	if lesson.Episode != "" {
+		l.forgotten = l.relyOnTombstones(episodeKey(l.scope, lesson.Episode))
+	} else {
+		l.forgotten = l.relyOnTombstones(movedConversations(l.scope))
 	}
-	conversation := conversationOf(l.scope, lesson, said)
-	latest := l.lastTurn(conversation + positionEnd).instant()
-	at, ownTimes := lesson.SaidAt, slices.ContainsFunc(lesson.Messages, func(m Message) bool { return !m.SaidAt.IsZero() })
-	for _, m := range lesson.Messages {
-		at = cmp.Or(at, m.SaidAt)
-	}
-	for i, m := range lesson.Messages {
-		said[i].instant = max(conversation+position(l.now.Format(positionTime)+"/"), latest)
-		if at = cmp.Or(m.SaidAt, at); !at.IsZero() { // a message without a time follows the one before it
-			said[i].instant = conversation + position(at.UTC().Format(positionTime)+"/")
+	given := l.utterances(lesson)
+	said := withoutRepeatedIDs(slices.Clone(given), &l.report)
+	slices.SortStableFunc(said, func(a, b *utterance) int { return cmp.Compare(timePart(a.at), timePart(b.at)) })
+	conversation, timed := l.conversationOf(lesson, given, said), !said[0].at.IsZero()
+	latest := l.lastPlace(conversation + positionEnd).instant()
+	for _, u := range said {
+		if u.instant = conversation + timePart(u.at); !timed {
+			u.instant = max(conversation+timePart(l.now), latest)
 		}
 	}
-	said = withoutRepeatedIDs(said, &l.report)
-	slices.SortStableFunc(said, func(a, b *utterance) int { return cmp.Compare(a.instant, b.instant) })
-	l.turnsAfter = max(conversation, l.lastTurn(said[0].instant+positionEnd))
+	if l.turnsAfter = conversation; lesson.Episode != "" { // else forgetting may move all its turns meanwhile
+		l.turnsAfter = max(conversation, l.lastTurn(said[0].instant+positionEnd))
+	}
 	// The time of a call says when it was sent, unless the call has nothing new: then the words were said again.
 	resent := false
-	if !ownTimes && said[0].instant >= latest {
-		resent = l.matchEnd(said, conversation, !at.IsZero() && said[0].instant > latest)
+	if ownTimes := slices.ContainsFunc(lesson.Messages, func(m Message) bool { return !m.SaidAt.IsZero() }); !ownTimes && said[0].instant >= latest {
+		resent = l.matchEnd(said, conversation, timed && said[0].instant > latest)
+	}
+	instants := byInstant(said)
+	if !resent && timed {
+		for _, group := range instants {
+			l.matchEnd(group, group[0].instant, false)
+		}
+	}
+	if err := l.resolveSpeakers(lesson, given); err != nil {
+		return err
 	}
 	var last position
+	for _, group := range instants {
+		last = l.storeTurns(group, last)
+	}
+	l.reportSkipped(given)
+	return nil
+}
+
+func byInstant(said []*utterance) (groups [][]*utterance) {
 	for len(said) > 0 {
 		n := 1
 		for n < len(said) && said[n].instant == said[0].instant {
 			n++
 		}
-		if !resent && !at.IsZero() {
-			l.matchEnd(said[:n], said[0].instant, false)
+		groups, said = append(groups, said[:n]), said[n:]
+	}
+	return groups
+}
+
+// utterances returns the messages of a lesson, with the turns or tombstones that have their ids.
+func (l *learner) utterances(lesson Lesson) (said []*utterance) {
+	prefix, forgotten, at := episodeKey(l.scope, lesson.Episode), map[string]*fact{}, lesson.SaidAt
+	for _, t := range l.forgotten {
+		forgotten[t.message] = t
+	}
+	for _, m := range lesson.Messages {
+		at = cmp.Or(at, m.SaidAt)
+	}
+	for _, m := range lesson.Messages {
+		at = cmp.Or(m.SaidAt, at)
+		u := &utterance{at: at, fact: &fact{
+			subject: l.knownSpeaker(m.Speaker), text: m.Text, embedding: m.Embedding, Source: Source{lesson.Episode, m.Speaker, cmp.Or(m.SaidAt, l.source.SaidAt)},
+		}}
+		if said = append(said, u); m.ID != "" {
+			u.message = string(prefix) + m.ID
+			u.stored = cmp.Or(l.turnOf(u.message), forgotten[u.message])
 		}
-		last, said = l.storeTurns(said[:n], last), said[n:]
+	}
+	return said
+}
+
+// knownSpeaker returns the only entity that answers to a name, or nil. It creates none: the speaker of a forgotten turn may be forgotten too.
+func (l *learner) knownSpeaker(name string) *entity {
+	if e := l.exactly(name); e != nil {
+		return e
+	}
+	if found := l.answering(name, ""); len(found) == 1 {
+		return found[0]
 	}
 	return nil
 }
 
-// utterances returns the messages of a lesson, with the turns that have their ids.
-func (l *learner) utterances(lesson Lesson) (said []*utterance, err error) {
-	prefix, given := episodeKey(l.scope, lesson.Episode), map[string]*fact{}
-	for _, m := range lesson.Messages {
-		speaker, err := l.resolve(Entity{Name: m.Speaker})
-		if err != nil {
-			return nil, err
+// resolveSpeakers gives the messages that are not skipped their subjects, and refuses an id that belongs to another message.
+func (l *learner) resolveSpeakers(lesson Lesson, said []*utterance) (err error) {
+	given := map[string]*utterance{}
+	for i, m := range lesson.Messages {
+		u, earlier := said[i], given[m.ID]
+		if earlier != nil && earlier.wasForgotten() {
+			u.stored = earlier.stored
 		}
-		u := &utterance{fact: &fact{subject: speaker, text: m.Text, embedding: m.Embedding, Source: Source{lesson.Episode, m.Speaker, cmp.Or(m.SaidAt, l.source.SaidAt)}}}
-		u.statements()[0].names[0] = speaker.otherName(m.Speaker)
-		if said = append(said, u); m.ID == "" {
+		if m.ID != "" {
+			given[m.ID] = u
+		}
+		if u.wasForgotten() {
 			continue
 		}
-		u.message = string(prefix) + m.ID
-		u.stored = l.turnOf(u.message)
-		if other := cmp.Or(u.stored, given[m.ID]); other != nil && (other.subject != speaker || other.text != m.Text) {
-			return nil, refusal.New(refusal.BadRequest, "The id %q belongs to another message of this episode: %s. Use a new id or another episode, or forget that message. Nothing was changed",
+		if u.subject, err = l.resolve(Entity{Name: m.Speaker}); err != nil {
+			return err
+		}
+		u.statements()[0].names[0] = u.subject.otherName(m.Speaker)
+		other := u.stored
+		if other == nil && earlier != nil {
+			other = earlier.fact
+		}
+		if m.ID != "" && other != nil && (other.subject != u.subject || other.text != m.Text) {
+			return refusal.New(refusal.BadRequest, "The id %q belongs to another message of this episode: %s. Use a new id or another episode. Nothing was changed",
 				shorten(m.ID, maxLine), other.line())
 		}
-		given[m.ID] = u.fact
 	}
-	return said, nil
+	return nil
+}
+
+// reportSkipped counts and names the messages that resend forgotten turns.
+func (l *learner) reportSkipped(given []*utterance) {
+	var names []string
+	for i, u := range given {
+		if u.wasForgotten() {
+			names = append(names, fmt.Sprintf("messages[%d]", i))
+		}
+	}
+	if l.report.Skipped = len(names); len(names) > maxNamedSkips {
+		names = append(names[:maxNamedSkips], "more")
+	}
+	if len(names) > 0 {
+		l.note("skipped, as they have the id or position of a forgotten turn: %s. If one is new, send it alone with a new id", strings.Join(names, ", "))
+	}
 }
 
 func withoutRepeatedIDs(said []*utterance, report *Remembered) []*utterance {
 	seen := map[string]bool{}
 	return slices.DeleteFunc(said, func(u *utterance) bool {
 		repeated := seen[u.message]
-		if seen[u.message] = u.message != ""; repeated {
+		if seen[u.message] = u.message != ""; repeated && !u.wasForgotten() {
 			report.Known++
 		}
 		return repeated
 	})
 }
 
-func episodeKey(scope, episode string) position {
-	return position(fingerprint(fmt.Sprintf("%q%q", scope, episode)) + "/")
-}
-
-// conversationOf returns the prefix of the positions of a lesson's messages. Without an episode, only an id or equal content says
-// that two calls belong together.
-func conversationOf(scope string, lesson Lesson, said []*utterance) position {
-	if lesson.Episode != "" {
-		return episodeKey(scope, lesson.Episode)
-	}
-	key, telling := fmt.Appendf(nil, "%q%q", scope, ""), len(said) > 1
-	for i, m := range lesson.Messages {
-		if stored := said[i].stored; stored != nil && stored.turn != "" {
-			return stored.turn.conversation()
-		}
-		at := cmp.Or(m.SaidAt, lesson.SaidAt)
-		key, telling = fmt.Appendf(key, "%q%q%s%s", m.Speaker, m.Text, timeText(at), m.ID), telling || !at.IsZero()
-	}
-	if !telling {
-		key = []byte(rand.Text())
-	}
-	return position(fingerprint(string(key)) + "/")
-}
-
-// matchEnd finds the stored turns with a prefix that the first messages resend, and reports whether there are any. A message
-// may stand in the place of an erased turn. With continues, at least one message must be left.
-func (l *learner) matchEnd(said []*utterance, prefix position, continues bool) bool {
-	end, total := l.endOf(prefix, len(said))
-	longest := len(end)
-	if continues {
-		longest = min(longest, len(said)-1)
-	}
-	for length := longest; length > 0; length-- {
-		turns, matched := end[len(end)-length:], 0
-		for i, f := range turns {
-			if f == nil {
-				continue
-			}
-			if !l.step() || !said[i].repeats(f) {
-				matched = 0
-				break
-			}
-			matched++
-		}
-		if matched >= 2 || matched == 1 && total == 1 {
-			for i, f := range turns {
-				said[i].stored = cmp.Or(said[i].stored, f)
-			}
-			return true
-		}
-	}
-	return false
-}
-
-func (u *utterance) repeats(f *fact) bool {
-	if u.stored != nil || u.message != "" && f.message != "" {
-		return u.message == f.message
-	}
-	return u.subject == f.subject && u.text == f.text
-}
-
-// endOf returns the last turns with a prefix, at most so many, with nil for each that was erased. total counts all that are stored, up to two.
-func (l *learner) endOf(prefix position, most int) (end []*fact, total int) {
-	var next position
-	gap := func(before position) {
-		for n := next.number() - 1; n > before.number() && len(end) < most; n-- {
-			end = append(end, nil)
-		}
-	}
-	complete := true
-	for id := range l.turnsBetween(prefix, prefix+positionEnd, true) {
-		f := l.factAt(id)
-		if f == nil {
-			continue
-		}
-		total = min(2, total+1)
-		if gap(f.turn); len(end) == most {
-			complete = false
-			break
-		}
-		end, next = append(end, f), f.turn
-	}
-	if complete && next != "" {
-		gap(l.lastTurn(next))
-	}
-	slices.Reverse(end)
-	return end, total
-}
-
 // storeTurns adds the new ones among messages of one instant, after the position last, and returns the position of the last one. One that
-// was erased gets its place again.
+// was erased without a tombstone, by Cypher or an earlier release, gets its place again.
 func (l *learner) storeTurns(said []*utterance, last position) position {
 	var next position
 	for _, u := range slices.Backward(said) {
 		switch {
 		case u.stored != nil:
 			next = u.stored.turn
-		case next != "" && next.number()-1 > l.lastTurn(next).number():
+		case next != "" && next.number()-1 > l.lastPlace(next).number():
 			u.turn = next.numbered(next.number() - 1)
 			next, l.turnsAfter = u.turn, min(l.turnsAfter, max(u.turn.conversation(), l.lastTurn(u.turn)))
 		}
 	}
-	last = max(last, l.lastTurn(said[0].instant+positionEnd))
+	last = max(last, l.lastPlace(said[0].instant+positionEnd))
 	for _, u := range said {
+		if u.wasForgotten() {
+			continue
+		}
 		if u.stored != nil {
 			l.confirmTurn(u)
 			continue

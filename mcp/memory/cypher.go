@@ -33,6 +33,7 @@ const (
 		"WITH row, CASE WHEN o:MemoryFact THEN ['f' + id(o), o." + propertyStatements + "] ELSE ['r' + id(r), r." + propertyStatements + "] END AS f " +
 		"WHERE row.facts[f[0]] = CASE WHEN f[1] IS :: STRING NOT NULL THEN f[1] ELSE '' END RETURN 1 }"
 	turnsChanged        check = "WITH row WHERE row.count <> COUNT { MATCH (f:MemoryFact) WHERE f." + propertyTurn + " > row.low AND f." + propertyTurn + " < row.high }"
+	tombstonesChanged   check = "WITH row WHERE row.count <> COUNT { MATCH (f:" + labelTombstone + ") WHERE f." + propertyTurn + " > row.low AND f." + propertyTurn + " < row.high }"
 	messageTaken        check = "MATCH (:MemoryFact {" + propertyMessage + ": row})"
 	entityChanged       check = "MATCH (n) WHERE id(n) = row.id AND properties(n) <> row.properties"
 	nodeChanged         check = "WITH row WHERE NOT EXISTS { MATCH (f) WHERE id(f) = row.id AND properties(f) = row.properties }"
@@ -54,6 +55,7 @@ const (
 	editList step = "MATCH (n) WHERE id(n) = row.id WITH row, n, [x IN [] + coalesce(n[row.key], []) WHERE NOT toString(x) IN row.erase | toString(x)] AS kept " +
 		"SET n[row.key] = kept + [x IN row.add WHERE NOT x IN kept]"
 	createNode         step = matchFrom + "CREATE (f)-[:" + typeAbout + "]->(n) SET f = row.set SET f:$(row.label)"
+	createTombstone    step = "CREATE (f:" + labelTombstone + ") SET f = row"
 	createRelationship step = matchFrom + matchTo + "CREATE (n)-[f:$(row.type)]->(o) SET f = row.set"
 	setRelationship    step = matchRelationship + "SET f += row.set"
 	deleteRelationship step = matchRelationship + "DELETE f"
@@ -64,9 +66,12 @@ const (
 
 // The order in an update.
 var (
-	allChecks = []check{nameTaken, nameClaimed, scopeGrew, scopeWritten, entityGone, slotFilled, statementsChanged, turnsChanged, messageTaken, entityChanged, nodeChanged, relationshipChanged}
-	allSteps  = []step{
-		deleteRelationship, deleteNode, deleteEntity, setNode, relabel, editList, createNode, createRelationship, setRelationship, deleteUnmentioned,
+	allChecks = []check{
+		nameTaken, nameClaimed, scopeGrew, scopeWritten, entityGone, slotFilled, statementsChanged, turnsChanged, tombstonesChanged, messageTaken,
+		entityChanged, nodeChanged, relationshipChanged,
+	}
+	allSteps = []step{
+		deleteRelationship, deleteNode, deleteEntity, setNode, relabel, editList, createNode, createTombstone, createRelationship, setRelationship, deleteUnmentioned,
 	}
 )
 
@@ -140,6 +145,7 @@ func (p *plan) update() update {
 	for _, f := range p.erased {
 		p.writeErased(s, f)
 	}
+	p.writeTombstones(s)
 	return s
 }
 

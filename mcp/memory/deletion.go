@@ -35,6 +35,8 @@ type deletion struct {
 	*plan
 	limit  int
 	report Deleted
+	// traceless is set for a whole episode or scope, whose turns leave no tombstones.
+	traceless bool
 }
 
 func (m Memory) delete(ctx context.Context, limit int, choose func(*deletion)) (report Deleted, err error) {
@@ -56,6 +58,9 @@ func (d *deletion) lacks(describe func() Missing) {
 }
 
 func (d *deletion) finish(m Memory) Deleted {
+	if !d.traceless {
+		d.leaveTombstones()
+	}
 	for _, r := range d.touched {
 		if r.erased {
 			d.report.Counts.Entities++

@@ -7,7 +7,8 @@
 //	view       reads entities and facts from one version
 //	names      finds an entity by name, alias or another spelling, and similar ones
 //	spelling   says which names are the same; mentions finds them in texts
-//	turns      keeps messages in the order of their conversation; converse tells new ones from resent ones; replies pairs them with what they answer
+//	turns      keeps messages in the order of their conversation; converse tells new ones from resent ones; replies pairs them with what they answer;
+//	           tombstones keeps erased ones from returning
 //	plan       the changes that a call wants, made on a view: remember, plain, forget, merge, unmerge
 //	statement  one occasion on which a fact was said; timeline derives from all of them when facts held;
 //	           revision loads the statements that a change concerns, and makes the stored facts match
@@ -18,7 +19,8 @@
 //	schema     creates the indexes; sources reads those of episodes, speakers and times, for filter and dated
 //	pages      entities with their relations, for the tools of the public memory server
 //
-// Invariants: a fact is stored in one place. A call changes all or nothing. Only forgetting erases. What is not stored as
+// Invariants: a fact is stored in one place. A call changes all or nothing. Only forgetting erases, and leaves no hash of a turn's text.
+// What is not stored as
 // it was given is reported. A timeline depends only on the set of its statements. A view sees one scope.
 // An inexact match may rank and suggest, but never merges, discards or erases.
 // No caller's text becomes a part of a query, except a plain type of relations in the definition of its index.

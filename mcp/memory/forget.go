@@ -112,6 +112,8 @@ func (f *forgetting) choose() error {
 	f.revision.apply()
 	if f.Episode != "" && len(f.Facts)+len(f.Entities) == 0 && f.Said.open() && f.Began.open() {
 		f.forgetOrigins()
+		f.deleteTombstones(episodeKey(f.scope, f.Episode))
+		f.traceless = true
 	}
 	if !f.narrows() {
 		f.unsourceEntities()

@@ -115,11 +115,11 @@ type ScopeList struct {
 // maxListedSteps is the work after which a page of scopes ends early.
 const maxListedSteps = 1 << 20
 
-// Scopes lists the scopes that have entities or limits of their own. The cursor is the name at which to begin.
+// Scopes lists the scopes that have entities, tombstones or limits of their own. The cursor is the name at which to begin.
 func (m Memory) Scopes(paging Paging) (list ScopeList, err error) {
 	err = m.read(func(v *view) error {
 		list = ScopeList{Scopes: []ScopeUsage{}, Limits: v.limits()}
-		names := slices.Concat(v.scopesFrom(labelScoped, paging), v.scopesFrom(labelLimits, paging))
+		names := slices.Concat(v.scopesFrom(labelScoped, paging), v.scopesFrom(labelLimits, paging), v.scopesFrom(labelTombstone, paging))
 		slices.Sort(names)
 		room, steps := paging.Budget, 0
 		for i, name := range slices.Compact(names) {

@@ -19,6 +19,8 @@ type plan struct {
 	turnsAfter position             // after which its conversation must get no other turns
 	erases     bool                 // it is there to erase, which no limit prevents
 
+	tombstones tombstoneChanges
+
 	added   []*fact
 	changed []*fact
 	noted   map[*fact]bool // those in changed

@@ -79,13 +79,14 @@ func (l *Lesson) Embeddings(visit func(text string, embedding *value.Value)) {
 	}
 }
 
-// Remembered says what a lesson changed. Each of its facts counts as added, updated or known.
+// Remembered says what a lesson changed. Each of its facts counts as added, updated or known, or is a forgotten turn that was skipped.
 type Remembered struct {
 	EntitiesCreated int      `json:"entities_created"`
 	Added           int      `json:"facts_added"`
 	Updated         int      `json:"facts_updated"`
 	Known           int      `json:"facts_known"`
 	EndedCount      int      `json:"facts_ended"`
+	Skipped         int      `json:"forgotten_skipped,omitempty"`
 	Merged          []string `json:"merged,omitempty"`
 	Similar         []string `json:"similar,omitempty"`
 	Ended           []string `json:"ended,omitempty"`
@@ -103,6 +104,8 @@ type learner struct {
 	fresh    []wordedEntity
 	listed   []*entity         // those of Lesson.Entities
 	topics   map[*claim]string // of the observations of this lesson
+	// forgotten has the tombstones of its episode; without one, of all conversations that have none.
+	forgotten tombstones
 }
 
 type wordedEntity struct {

@@ -111,6 +111,9 @@ func (v *view) missingIndexes(n needs, upgraded bool) (required, wanted []string
 	if label := v.label(labelFact); n.messages && !v.hasRangeIndex(label, propertyMessage) {
 		wanted = append(wanted, createRange(v.indexName(messageIndex), label, propertyMessage))
 	}
+	if n.turns {
+		wanted = append(wanted, v.missingTombstoneIndexes()...)
+	}
 	if v.scope != "" {
 		if !v.hasRangeIndex(labelScoped, propertyScope) {
 			required = append(required, createRange(scopeIndex, labelScoped, propertyScope))

@@ -225,6 +225,7 @@ func (m Memory) EraseScope(ctx context.Context, preview bool) (report Forgotten,
 		for id := range d.nodes(labelEntity) {
 			d.eraseEntity(d.entity(id))
 		}
+		d.traceless, d.tombstones.deleted = true, slices.Collect(d.withScope(labelTombstone, d.scope))
 	}
 	if report.Preview = preview; !preview {
 		report.Deleted, err = m.delete(ctx, 0, choose)

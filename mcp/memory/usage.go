@@ -53,6 +53,9 @@ func (v *view) measure() *tally {
 			}
 		}
 	}
+	for id := range v.withScope(labelTombstone, v.scope) {
+		t.Bytes += storedBytes(t, v.g.VisitNodeProperties, id)
+	}
 	return t
 }
 

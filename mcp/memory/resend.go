@@ -1,0 +1,170 @@
+package memory
+
+import (
+	"cmp"
+	"crypto/rand"
+	"fmt"
+	"iter"
+	"slices"
+)
+
+func episodeKey(scope, episode string) position {
+	return position(fingerprint(fmt.Sprintf("%q%q", scope, episode)) + "/")
+}
+
+// conversationOf returns the prefix of the positions of a lesson's messages, which it takes as given and in the order of their times.
+// Without an episode, only an id or equal content says that two calls belong together.
+func (l *learner) conversationOf(lesson Lesson, given, sorted []*utterance) position {
+	if lesson.Episode != "" {
+		return episodeKey(l.scope, lesson.Episode)
+	}
+	key, telling := fmt.Appendf(nil, "%q%q", l.scope, ""), len(given) > 1
+	for i, m := range lesson.Messages {
+		if stored := given[i].stored; stored != nil && stored.turn != "" {
+			return stored.turn.conversation()
+		}
+		at := cmp.Or(m.SaidAt, lesson.SaidAt)
+		key, telling = fmt.Appendf(key, "%q%q%s%s", m.Speaker, m.Text, timeText(at), m.ID), telling || !at.IsZero()
+	}
+	if !telling {
+		key = []byte(rand.Text())
+	}
+	hashed := position(fingerprint(string(key)) + "/")
+	if len(sorted) == 1 || l.lastTurn(hashed+positionEnd) != "" {
+		return hashed
+	}
+	for rest := l.forgotten; len(rest) > 0 && l.step(); {
+		conversation := rest[0].turn.conversation()
+		if l.resendsAll(sorted, conversation) {
+			return conversation
+		}
+		rest = rest[len(rest.between("", conversation+positionEnd)):]
+	}
+	return hashed
+}
+
+// resendsAll reports whether messages are all turns of a conversation that has lost its hash. Two turns that stay must show it, or
+// one and the times: many conversations begin with the same greeting.
+func (l *learner) resendsAll(said []*utterance, conversation position) bool {
+	end, whole := l.endOf(conversation, len(said))
+	if !whole || len(end) != len(said) {
+		return false
+	}
+	timed := !said[0].at.IsZero()
+	for i, f := range end {
+		if timed && f != nil && f.turn.instant() != conversation+timePart(said[i].at) {
+			return false
+		}
+	}
+	equal, _, fits := l.compare(said, end)
+	return fits && (equal >= 2 || equal == 1 && timed)
+}
+
+// matchEnd finds the stored turns with a prefix that the first messages resend, and reports whether there are any. With continues,
+// at least one message must be left.
+func (l *learner) matchEnd(said []*utterance, prefix position, continues bool) bool {
+	end, whole := l.endOf(prefix, len(said))
+	longest := len(end)
+	if continues {
+		longest = min(longest, len(said)-1)
+	}
+	for length := longest; length > 0; length-- {
+		turns := end[len(end)-length:]
+		equal, forgotten, fits := l.compare(said, turns)
+		all := whole && !slices.ContainsFunc(end[:len(end)-length], func(f *fact) bool { return f != nil })
+		switch {
+		case !fits:
+		case equal >= 2, equal == 1 && (all || forgotten > 0),
+			all && forgotten > 0 && !slices.ContainsFunc(said[:length], func(u *utterance) bool { return u.message != "" }):
+			for i, f := range turns {
+				said[i].stored = cmp.Or(said[i].stored, f)
+			}
+			return true
+		}
+	}
+	return false
+}
+
+// compare reports whether the first messages can be some turns. It counts those that an id or a text shows to be equal, and those
+// that only stand in the place of a tombstone.
+func (l *learner) compare(said []*utterance, turns []*fact) (equal, forgotten int, fits bool) {
+	for i, f := range turns {
+		switch u := said[i]; {
+		case f == nil:
+			continue
+		case !l.step():
+			return 0, 0, false
+		case u.stored != nil || u.message != "" && f.message != "":
+			fits = u.message == f.message
+		case f.isTombstone():
+			forgotten++
+			continue
+		default:
+			fits = u.subject == f.subject && u.text == f.text
+		}
+		if equal++; !fits {
+			return 0, 0, false
+		}
+	}
+	return equal, forgotten, true
+}
+
+// endOf returns the last turns and tombstones with a prefix, at most so many, with nil for each turn that was erased without a
+// tombstone. whole says that no other comes before them.
+func (l *learner) endOf(prefix position, most int) (end []*fact, whole bool) {
+	var next position
+	gap := func(before position) {
+		for n := next.number() - 1; n > before.number() && len(end) < most; n-- {
+			end = append(end, nil)
+		}
+	}
+	whole = true
+	for f := range l.placesBackward(prefix) {
+		if gap(f.turn); len(end) == most {
+			whole = false
+			break
+		}
+		end, next = append(end, f), f.turn
+	}
+	if whole && next != "" {
+		gap(l.lastPlace(next))
+	}
+	slices.Reverse(end)
+	return end, whole
+}
+
+// placesBackward returns the turns and tombstones with a prefix, the last first. A turn hides a tombstone in its position, since a
+// node of an earlier release may have stored it again.
+func (l *learner) placesBackward(prefix position) iter.Seq[*fact] {
+	return func(yield func(*fact) bool) {
+		rest, last := l.forgotten.between(prefix, prefix+positionEnd), position("")
+		tombstonesAfter := func(at position) bool {
+			for ; len(rest) > 0 && rest[len(rest)-1].turn > at; rest = rest[:len(rest)-1] {
+				if t := rest[len(rest)-1]; t.turn != last {
+					if last = t.turn; !yield(t) {
+						return false
+					}
+				}
+			}
+			return true
+		}
+		for id := range l.turnsBetween(prefix, prefix+positionEnd, true) {
+			if f := l.factAt(id); f != nil {
+				if !tombstonesAfter(f.turn) || !yield(f) {
+					return
+				}
+				last = f.turn
+			}
+		}
+		tombstonesAfter("")
+	}
+}
+
+// lastPlace is lastTurn for turns and tombstones.
+func (l *learner) lastPlace(below position) position {
+	last := l.lastTurn(below)
+	if before := l.forgotten.between(below.conversation(), below); len(before) > 0 {
+		return max(last, before[len(before)-1].turn)
+	}
+	return last
+}

@@ -1,0 +1,206 @@
+package memory
+
+import (
+	"cmp"
+	"crypto/rand"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// Programs send their transcript again, which would bring an erased turn back. So it leaves a tombstone: a node with its position and
+// its id, and nothing from which its text or speaker could be guessed. In Go a tombstone is a fact without a subject.
+//
+// The positions of a conversation without an episode begin with a hash of its texts. With its first tombstone it therefore moves to
+// a random prefix, which begins with that of movedConversations.
+
+const (
+	// labelTombstone is the same in all scopes. Positions differ between them.
+	labelTombstone      = "MemoryForgotten"
+	tombstoneIndex      = "nexus_memory_forgotten"
+	tombstoneScopeIndex = "nexus_memory_forgotten_scopes"
+)
+
+func (f *fact) isTombstone() bool { return f.subject == nil }
+
+func byPosition(a, b *fact) int { return cmp.Compare(a.turn, b.turn) }
+
+// The two parts of a moved conversation's prefix are together as long as a hash, so that erasing needs no room in the quota.
+const movedScopeLength, movedRandomLength = 14, 9
+
+// movedConversations returns the prefix of a scope's conversations that have tombstones and no episode.
+func movedConversations(scope string) position { return episodeKey(scope, "")[:movedScopeLength] + "-" }
+
+// tombstones are sorted by position.
+type tombstones []*fact
+
+// tombstonesAt returns the tombstones whose positions have a prefix.
+func (v *view) tombstonesAt(prefix position) (found tombstones) {
+	label, known := v.g.Label(labelTombstone)
+	if !known {
+		return nil
+	}
+	var next func() (graph.NodeID, bool)
+	if index := v.rangeIndex(labelTombstone, propertyTurn); index != nil {
+		cursor := index.Range(nil, &graph.Bound{Value: value.String(string(prefix))}, &graph.Bound{Value: value.String(string(prefix + positionEnd))}, false)
+		next = cursor.Next
+	} else {
+		cursor := v.g.NodesWithLabel(label)
+		next = cursor.Next
+	}
+	for id, more := next(); more && v.step(); id, more = next() {
+		if at := v.positionOf(id); at > prefix && at < prefix+positionEnd {
+			found, v.bytes = append(found, &fact{id: uint64(id), turn: at, message: v.text(id, propertyMessage)}), v.bytes+itemBytes
+		}
+	}
+	slices.SortFunc(found, byPosition)
+	return found
+}
+
+// between returns those from one position up to, but without, another.
+func (t tombstones) between(low, high position) tombstones {
+	from, _ := slices.BinarySearchFunc(t, &fact{turn: low}, byPosition)
+	to, _ := slices.BinarySearchFunc(t, &fact{turn: high}, byPosition)
+	return t[from:max(from, to)]
+}
+
+// missingTombstoneIndexes returns the statements that create the indexes of tombstones, once there are any. Erasing creates no
+// index, because it must work at a full quota.
+func (v *view) missingTombstoneIndexes() (wanted []string) {
+	label, known := v.g.Label(labelTombstone)
+	if !known {
+		return nil
+	}
+	cursor := v.g.NodesWithLabel(label)
+	if _, found := cursor.Next(); !found {
+		return nil
+	}
+	if !v.hasRangeIndex(labelTombstone, propertyTurn) {
+		wanted = append(wanted, createRange(tombstoneIndex, labelTombstone, propertyTurn))
+	}
+	if v.scope != "" && !v.hasRangeIndex(labelTombstone, propertyScope) {
+		wanted = append(wanted, createRange(tombstoneScopeIndex, labelTombstone, propertyScope))
+	}
+	return wanted
+}
+
+// tombstoneChanges is the part of a plan that concerns tombstones.
+type tombstoneChanges struct {
+	added   []*fact // each has the id of the erased turn's node
+	deleted []graph.NodeID
+	moved   map[graph.NodeID]position // the turns that get a position without a hash
+	// guards are rows of tombstonesChanged, and turnGuards of turnsChanged.
+	guards, turnGuards []value.Value
+}
+
+// countRow returns the row of a check that so many positions have a prefix.
+func countRow(prefix position, count int) value.Value {
+	return Properties{"low": value.String(string(prefix)), "high": value.String(string(prefix + positionEnd)), "count": value.Int(int64(count))}.value()
+}
+
+// relyOnTombstones is tombstonesAt for a plan that a further one would make wrong.
+func (p *plan) relyOnTombstones(prefix position) tombstones {
+	found := p.tombstonesAt(prefix)
+	p.tombstones.guards = append(p.tombstones.guards, countRow(prefix, len(found)))
+	return found
+}
+
+// deleteTombstones deletes those whose positions have a prefix.
+func (p *plan) deleteTombstones(prefix position) {
+	for _, t := range p.relyOnTombstones(prefix) {
+		p.tombstones.deleted = append(p.tombstones.deleted, graph.NodeID(t.id))
+	}
+}
+
+// leaveTombstones adds one for each turn that the plan erases.
+func (p *plan) leaveTombstones() {
+	erased := map[position][]*fact{}
+	for _, f := range p.erased {
+		if conversation := f.turn.conversation(); conversation != "" && !f.joined {
+			erased[conversation] = append(erased[conversation], f)
+		}
+	}
+	for _, conversation := range slices.Sorted(maps.Keys(erased)) {
+		turns, prefix := erased[conversation], conversation
+		if moved := strings.HasPrefix(string(conversation), string(movedConversations(p.scope))); moved || p.isHashed(conversation, turns) {
+			if !moved {
+				prefix = movedConversations(p.scope) + position(rand.Text()[:movedRandomLength]+"/")
+			}
+			if p.moveTurns(conversation, prefix, turns) == 0 {
+				turns = p.keepOnlyIDs(conversation, turns)
+			}
+		}
+		for _, f := range turns {
+			p.tombstones.added = append(p.tombstones.added, &fact{id: f.id, turn: prefix + f.turn[len(conversation):], message: f.message})
+		}
+	}
+}
+
+// isHashed reports whether the prefix of a conversation may be a hash of its texts. A turn also lacks its episode if that named a
+// forgotten entity; its id, or an earlier tombstone, then shows that it had one.
+func (p *plan) isHashed(conversation position, turns []*fact) bool {
+	return !slices.ContainsFunc(turns, func(f *fact) bool {
+		return episodeKey(p.scope, f.Episode) == conversation || strings.HasPrefix(f.message, string(conversation))
+	}) && len(p.tombstonesAt(conversation)) == 0
+}
+
+// moveTurns gives the turns that stay in a conversation a prefix, which may be the one that they have, and returns their number.
+func (p *plan) moveTurns(from, to position, erased []*fact) (staying int) {
+	gone, count := map[graph.NodeID]bool{}, 0
+	for _, f := range erased {
+		gone[graph.NodeID(f.id)] = true
+	}
+	if p.tombstones.moved == nil {
+		p.tombstones.moved = map[graph.NodeID]position{}
+	}
+	for id := range p.turnsBetween(from, from+positionEnd, false) {
+		if count++; gone[id] {
+			continue
+		}
+		if staying++; from != to {
+			p.tombstones.moved[id], p.bytes = to+p.positionOf(id)[len(from):], p.bytes+itemBytes
+		}
+	}
+	for _, f := range p.added {
+		if f.turn.conversation() == from {
+			f.turn, staying = to+f.turn[len(from):], staying+1
+		}
+	}
+	p.tombstones.turnGuards = append(p.tombstones.turnGuards, countRow(from, count))
+	return staying
+}
+
+// keepOnlyIDs drops the turns and tombstones without an id from a conversation that has neither an episode nor a turn that stays.
+// No call could be recognized as resending them.
+func (p *plan) keepOnlyIDs(conversation position, turns []*fact) []*fact {
+	for _, t := range p.tombstonesAt(conversation) {
+		if t.message == "" {
+			p.tombstones.deleted = append(p.tombstones.deleted, graph.NodeID(t.id))
+		}
+	}
+	return slices.DeleteFunc(turns, func(f *fact) bool { return f.message == "" })
+}
+
+// writeTombstones must follow the changes of facts, whose rows have the old positions.
+func (p *plan) writeTombstones(s update) {
+	t := &p.tombstones
+	for _, row := range t.guards {
+		s.check(tombstonesChanged, row)
+	}
+	for _, row := range t.turnGuards {
+		s.check(turnsChanged, row)
+	}
+	for _, id := range t.deleted {
+		s.do(deleteNode, idValue(id))
+	}
+	for _, id := range slices.Sorted(maps.Keys(t.moved)) {
+		s.do(setNode, Properties{"id": idValue(id), "set": Properties{propertyTurn: value.String(string(t.moved[id]))}.value()}.value())
+	}
+	for _, f := range t.added {
+		s.check(entityGone, idValue(f.id)) // another call may have erased the whole episode
+		s.do(createTombstone, p.marked(Properties{propertyTurn: value.String(string(f.turn)), propertyMessage: optional(f.message)}))
+	}
+}
