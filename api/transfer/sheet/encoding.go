@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -23,7 +24,8 @@ import (
 const windowBytes = 64 << 10
 
 // Decode returns a text as UTF-8 without a byte order mark. Without the name of an encoding it tells UTF-8, UTF-16 and Windows-1252
-// apart. As in the Encoding Standard, a mark of UTF-8 or UTF-16 overrides the name.
+// apart. As in the Encoding Standard, a mark of UTF-8 or UTF-16 overrides the name. A text in UTF-8 is also recognized under the name
+// of ASCII or UTF-16, which it cannot be in.
 func Decode(r io.Reader, encoding string, note func(string)) (io.Reader, error) {
 	if Fold(encoding) == "" {
 		return &detector{in: bufio.NewReaderSize(input.NewReader(r), windowBytes), note: note}, nil
@@ -31,6 +33,9 @@ func Decode(r io.Reader, encoding string, note func(string)) (io.Reader, error) 
 	known := encodingNamed(encoding)
 	if known == nil {
 		return nil, fmt.Errorf("the encoding %q is not supported: use a name that browsers know, such as utf-8, windows-1251, shift_jis or gbk, or cp850", encoding)
+	}
+	if slices.Contains(asciiNames, Fold(encoding)) {
+		return &detector{in: bufio.NewReaderSize(input.NewReader(r), windowBytes), note: note, western: true}, nil
 	}
 	in := bufio.NewReader(r)
 	mark, _ := in.Peek(len(utf8Mark)) // the next read repeats an error
@@ -42,6 +47,9 @@ func Decode(r io.Reader, encoding string, note func(string)) (io.Reader, error) 
 		fallthrough
 	case marked, name == "utf-8", len(mark) > 1 && strings.HasPrefix(name, "utf-16") && (mark[0] == 0) != (mark[1] == 0): // ASCII shows the order
 		return input.NewReader(in), nil
+	case strings.HasPrefix(name, "utf-16") && hasNarrowSeparators(in):
+		note(fmt.Sprintf("its separators have one byte, so it is read as UTF-8, and not as %s", encoding))
+		return in, nil
 	case name == "utf-16be":
 		return input.NewReader(io.MultiReader(strings.NewReader("\xfe\xff"), in)), nil
 	case name == "utf-16le":
@@ -55,6 +63,16 @@ func Decode(r io.Reader, encoding string, note func(string)) (io.Reader, error) 
 }
 
 const utf8Mark = "\xef\xbb\xbf"
+
+// asciiNames are the standard's names of ASCII, folded. It reads them as Windows-1252, but tools also report UTF-8 as ASCII if the
+// part that they look at is.
+var asciiNames = []string{"usascii", "ascii", "ansix341968"}
+
+// hasNarrowSeparators reports whether a text begins with separators and without a zero byte, which each has in UTF-16.
+func hasNarrowSeparators(in *bufio.Reader) bool {
+	head, _ := in.Peek(in.Size()) // the next read repeats an error
+	return !bytes.Contains(head, []byte{0}) && bytes.ContainsAny(head, "\r\n,;:|\t")
+}
 
 // codePages are the names under which Windows and Python know encodings of the standard.
 var codePages = map[string]string{"cp874": "windows-874", "cp932": "shift_jis", "cp936": "gbk", "cp949": "euc-kr", "cp950": "big5"}
@@ -145,6 +163,8 @@ type detector struct {
 	in      *bufio.Reader
 	note    func(string)
 	decided io.Reader
+	// western is set if what is not UTF-8 is known to be Windows-1252.
+	western bool
 }
 
 // Read implements io.Reader.
@@ -197,6 +217,8 @@ func (d *detector) decide() error {
 	switch {
 	case valid >= invalid:
 		d.decided = d.in
+	case d.western:
+		d.decided = transform.NewReader(d.in, singleBytes{table: charmap.Windows1252})
 	case longest >= 4: // western words have fewer accents in a row
 		return errors.New("the text is neither UTF-8, UTF-16 nor Windows-1252: save it as UTF-8, or name its encoding, as in --encoding windows-1251")
 	default:
