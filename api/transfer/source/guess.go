@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -169,35 +168,6 @@ func (t *table) guessLinks(keyed []*table) {
 		}
 	}
 }
-
-// refuseDoubts refuses guesses that would silently give a wrong graph: nodes for rows that name two ends alike, as in
-// Person.id|Person.id, and a label or type from a name of several parts, as dbo.Customers.csv.
-func (t *table) refuseDoubts() error {
-	file := filepath.Base(t.Name)
-	for _, c := range t.columns {
-		if first := c.repeats; first != nil && t.from == nil && t.namedByFile == "label" && (t.key == nil || t.key == first) && idName.MatchString(first.name) {
-			return fmt.Errorf("%s and %s seem to be the ends of relationships: say --from %[1]s:LABEL --to %[2]s:LABEL; or, if the rows are nodes, --label %[3]s=LABEL", first.name, c.name, file)
-		}
-	}
-	if t.namedByFile == "" || t.namedByFile == "label" && t.from != nil {
-		return nil
-	}
-	parts := strings.Split(strings.TrimSuffix(strings.ToLower(t.tableName()), ".gz"), ".")
-	if _, isPart := t.partOf(); !isPart && !t.worksheet && t.document == nil && len(parts) > 1 {
-		parts = parts[:len(parts)-1] // any extension
-	}
-	if slices.ContainsFunc(parts[1:], func(part string) bool { return !namesNoTable.MatchString(part) }) {
-		return fmt.Errorf("its name has several parts, of which any may name the table: say --%s %s=%s", t.namedByFile, file, strings.ToUpper(t.namedByFile))
-	}
-	return nil
-}
-
-var (
-	// idName matches Person.id, person_id and personID, but not paid.
-	idName = regexp.MustCompile(`(?i:[^\pL]id)$|\p{Ll}I[dD]$`)
-	// namesNoTable matches a part of a file's name that is a date, a number, a version or an extension.
-	namesNoTable = regexp.MustCompile(`^(\PL*|v\d+|[\d-]+t[\d:-]+z?|part[\d_-]*|csv|tsv|txt|jsonl?|ndjson|xlsx?|parquet|snappy|zstd|gz|gzip|lz4|c\d+)$`)
-)
 
 func (t *table) guessType(edgeList bool) {
 	t.plan.Guessed = true

@@ -51,5 +51,15 @@ func TestTable_StopsWhereANameIsInDoubt(t *testing.T) {
 		one("dbo.Customers.csv", "id\n1\n", "label=Customer", "[Customer]1"),
 		one("dbo.Knows.csv", "source,target\n1,2\n", "", "--type dbo.Knows.csv=TYPE"),
 		one("people.2024-01-31.v2.csv", "id\n1\n", "", "[Person]1"),
+		one("people.clean.csv", "id\n1\n", "", "[Person]1"),
+		one("people.Clean.de.csv", "id\n1\n", "merge=id", "[Person]1"),
+		one("knows.edges.csv", "source,target\n1,2\n", "", "[KNOWS]1>2"),
+		one("people.berlin.csv", "id\n1\n", "", "[Person]1"),
+		one("people.berlin.csv", "id\n1\n", "merge=id", "--label people.berlin.csv=LABEL"),
+		one("public.test.csv", "id\n1\n", "", "--label public.test.csv=LABEL"),
+		one("Sales.Store.csv", "id\n1\n", "", "--label Sales.Store.csv=LABEL"),
+		one("shop.orders.csv", "id\n1\n", "", "--label shop.orders.csv=LABEL"),
+		reading{[]string{"hr.employee.csv", "id,name\n1,Ada\n", "hr.office.csv", "id,town\n2,Oslo\n"}, "", []string{"--label hr.employee.csv=LABEL"}},
+		reading{[]string{"people.berlin.csv", "id,name\n1,Ada\n", "people.oslo.csv", "id,name\n2,Al\n"}, "", []string{"[Person]1", "[Person]2"}},
 	)
 }

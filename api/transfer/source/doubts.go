@@ -1,0 +1,81 @@
+package source
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+var (
+	// idName matches Person.id, person_id and personID, but not paid.
+	idName = regexp.MustCompile(`(?i:[^\pL]id)$|\p{Ll}I[dD]$`)
+	// namesNoTable matches a part of a file's name that is a date, a number, a version or an extension.
+	namesNoTable = regexp.MustCompile(`(?i)^(\PL*|v\d+|[\d-]+t[\d:-]+z?|part[\d_-]*|csv|tsv|txt|jsonl?|ndjson|xlsx?|parquet|snappy|zstd|gz|gzip|lz4|c\d+)$`)
+	// namesVariant matches a part that says which copy of a table a file has: its state, its share, its language or its encoding.
+	namesVariant = regexp.MustCompile(`(?i)^(clean(ed)?|raw|final|fixed|filtered|sorted|merged|processed|updated|new|old|orig(inal)?|latest|copy|backup|bak|tmp|` +
+		`export|dump|out(put)?|data|nodes|edges|all|full|small|large|min|sample|example|train|test|dev|valid|utf-?(8|16)|[a-z]{2}([-_][a-z]{2})?)[\d_ ()-]*$`)
+	// defaultSchemas are those of SQL Server, PostgreSQL, SQLite and DuckDB, and Hive.
+	defaultSchemas = []string{"dbo", "public", "main", "default"}
+)
+
+// refuseDoubts refuses guesses that would silently give a wrong graph: nodes for rows that name two ends alike, as in
+// Person.id|Person.id, and a label or type from a name that may be SCHEMA.TABLE.
+func (t *table) refuseDoubts() error {
+	file := filepath.Base(t.Name)
+	for _, c := range t.columns {
+		if first := c.repeats; first != nil && t.from == nil && t.namedByFile == "label" && (t.key == nil || t.key == first) && idName.MatchString(first.name) {
+			return fmt.Errorf("%s and %s seem to be the ends of relationships: say --from %[1]s:LABEL --to %[2]s:LABEL; or, if the rows are nodes, --label %[3]s=LABEL", first.name, c.name, file)
+		}
+	}
+	if t.namedByFile == "" || t.namedByFile == "label" && t.from != nil {
+		return nil
+	}
+	first, later := t.nameParts()
+	if !slices.Contains(defaultSchemas, strings.ToLower(first)) {
+		later = slices.DeleteFunc(later, namesVariant.MatchString)
+	}
+	if len(later) == 0 {
+		return nil
+	}
+	option := fmt.Sprintf("--%s %s=%s", t.namedByFile, file, strings.ToUpper(t.namedByFile))
+	// A merge under the wrong label overwrites the rows of another table, so there any doubt counts.
+	if t.plan.Merge || slices.Contains(defaultSchemas, strings.ToLower(first)) || slices.ContainsFunc(later, looksLikeTable) || t.sharesFirstPart(first) {
+		return fmt.Errorf("its name has several parts, of which any may name the table: say %s", option)
+	}
+	t.note("the %s comes from the first part of its name, %s; %s gives another", t.namedByFile, first, option)
+	return nil
+}
+
+// nameParts splits the table's name at its dots. Of the later parts it leaves out numbers, dates, versions and extensions.
+func (t *table) nameParts() (first string, later []string) {
+	parts := strings.Split(t.tableName(), ".")
+	if len(parts) > 1 && strings.EqualFold(parts[len(parts)-1], "gz") {
+		parts = parts[:len(parts)-1]
+	}
+	if _, isPart := t.partOf(); !isPart && !t.worksheet && t.document == nil && len(parts) > 1 {
+		parts = parts[:len(parts)-1] // any extension
+	}
+	return parts[0], slices.DeleteFunc(parts[1:], namesNoTable.MatchString)
+}
+
+// looksLikeTable reports whether a word has a capital or is a plural.
+func looksLikeTable(word string) bool {
+	initial, size := utf8.DecodeRuneInString(word)
+	capitalized := string(unicode.ToUpper(initial)) + word[size:]
+	return unicode.IsUpper(initial) || singular(capitalized) != capitalized
+}
+
+// sharesFirstPart reports whether a table with other columns and a name that is in doubt too would get the same label or type.
+func (t *table) sharesFirstPart(first string) bool {
+	return slices.ContainsFunc(t.plan.tables, func(o *table) bool {
+		if o.namedByFile != t.namedByFile || slices.Equal(o.names, t.names) {
+			return false
+		}
+		other, later := o.nameParts()
+		return strings.EqualFold(other, first) && len(slices.DeleteFunc(later, namesVariant.MatchString)) > 0
+	})
+}
