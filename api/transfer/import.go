@@ -56,6 +56,7 @@ type Report struct {
 	Relationships uint64                `json:"relationships" doc:"The number of relationships, counted in the same way."`
 	Statements    uint64                `json:"statements" doc:"The number of Cypher statements."`
 	Merged        uint64                `json:"merged,omitempty" doc:"The nodes and relationships that existed, and that a merge has updated. A dry run counts them with the others."`
+	OldLinks      uint64                `json:"old_links,omitempty" doc:"The earlier links that a merge has left beside those of their rows. A dry run does not count them."`
 	Steps         uint64                `json:"steps" doc:"The number of steps that were written, each atomically."`
 	Replayed      uint64                `json:"replayed_steps" doc:"Those of them that an earlier attempt had written."`
 	BadLines      uint64                `json:"bad_lines" doc:"The number of faults in the input."`

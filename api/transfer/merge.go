@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -37,6 +38,8 @@ const maxMergeKeys = 256
 type merger struct {
 	keys  map[mergeKey]*mergeKey
 	nodes []mergedNode // by their number
+	// labels has the labels by which the nodes of each space are merged.
+	labels map[string][]string
 	// seen has hashes of what the entities are found by. Two with the same would silently become one.
 	seen  map[[2]uint64]struct{}
 	seeds [2]maphash.Seed
@@ -46,7 +49,10 @@ type merger struct {
 }
 
 func newMerger() *merger {
-	return &merger{keys: map[mergeKey]*mergeKey{}, seen: map[[2]uint64]struct{}{}, seeds: [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()}}
+	return &merger{
+		keys: map[mergeKey]*mergeKey{}, labels: map[string][]string{},
+		seen: map[[2]uint64]struct{}{}, seeds: [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()},
+	}
 }
 
 // keyOf returns the value of the property by which an entity is found; null if it has none.
@@ -90,7 +96,7 @@ func (m *merger) check(e *entry) *record.Fault {
 // merge passes on the statements for an entity that check has accepted, and returns the memory that it keeps for it.
 func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
 	s, key := &m.statement, keyOf(e.Record)
-	text := ""
+	text, end := "", " RETURN x"
 	if e.Kind == record.Node {
 		by, err := m.index(e, good)
 		if err != nil {
@@ -100,6 +106,9 @@ func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
 			key = value.String(strings.Clone(key.Str())) // not the whole line
 		}
 		m.nodes, bytes = append(m.nodes, mergedNode{by, key}), mergedNodeBytes+value.EncodedLen(key)
+		if labels := m.labels[e.Key.Space]; !slices.Contains(labels, by.label) {
+			m.labels[e.Key.Space] = append(labels, by.label)
+		}
 		s.Reset(record.Statement, e.Line)
 		text = m.mergeClauses("(", by, ")", key)
 		for _, label := range e.Names[1:] {
@@ -109,24 +118,27 @@ func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
 		s.Reset(record.Statement, e.Line)
 		// An end that is missing fails the MERGE, where MATCH would leave the relationship out without a word.
 		text, bytes = m.matchEnd("a", e.ends[0])+m.matchEnd("b", e.ends[1]), mergedRelationshipBytes
-		text += m.mergeClauses("(a)-[", &mergeKey{e.Names[0], e.MergeKey}, "]->(b)", key) + m.deleteOthers(e)
+		text += m.mergeClauses("(a)-[", &mergeKey{e.Names[0], e.MergeKey}, "]->(b)", key)
+		if e.kept != nil {
+			end = m.oldLinksClauses(e)
+		}
 	}
 	keys, values := e.Keys, e.Values
 	if at, found := slices.BinarySearch(keys, e.MergeKey); found {
 		keys, values = slices.Concat(keys[:at], keys[at+1:]), slices.Concat(values[:at], values[at+1:])
 	}
 	s.Set("properties", value.MapOf(value.SortedMap(keys, values)))
-	s.Names = append(s.Names, text+" RETURN x")
+	s.Names = append(s.Names, text+end)
 	return bytes, good(entry{Record: s, file: e.file, merges: e.Record})
 }
 
-// deleteOthers returns the clauses that delete the relationships of a with the type of a link, except those to the ends that it keeps.
-func (m *merger) deleteOthers(e entry) string {
-	if e.kept == nil {
-		return ""
-	}
+// oldLinksClauses returns the end of a link's statement, which deletes or counts the relationships that record.OldLinks selects.
+func (m *merger) oldLinksClauses(e entry) string {
 	var ids, keys []value.Value
 	for _, n := range e.kept {
+		if n == e.ends[1] { // the statement has it as b, so that most have no list to send
+			continue
+		}
 		if n&stored != 0 {
 			ids = append(ids, value.Int(int64(n&^stored)))
 			continue
@@ -136,8 +148,20 @@ func (m *merger) deleteOthers(e entry) string {
 	}
 	m.statement.Set("other_ids", value.List(ids))
 	m.statement.Set("other_keys", value.List(keys))
-	return " FOREACH (old IN [(a)-[r:" + ast.QuoteName(e.Names[0]) + "]->(o) WHERE NOT id(o) IN $other_ids AND " +
-		"none(k IN $other_keys WHERE k[0] IN labels(o) AND coalesce(o[k[1]] IN k[2..], false)) | r] | DELETE old)"
+	labels, ends := m.labels[e.To.Space], "o"
+	if e.Replaces.Label != "" {
+		labels = []string{e.Replaces.Label}
+	}
+	separator := ":"
+	for _, label := range labels {
+		ends, separator = ends+separator+ast.QuoteName(label), "|"
+	}
+	old := "[(a)-[r:" + ast.QuoteName(e.Names[0]) + "]->(" + ends + ") WHERE o <> b AND NOT id(o) IN $other_ids AND " +
+		"none(k IN $other_keys WHERE k[0] IN labels(o) AND coalesce(o[k[1]] IN k[2..], false)) | r]"
+	if e.Replaces.Delete {
+		return " FOREACH (old IN " + old + " | DELETE old) RETURN x"
+	}
+	return " RETURN x, size(" + old + ") AS " + step.OldLinksColumn
 }
 
 func (k *mergeKey) pattern(expression string) string {

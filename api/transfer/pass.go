@@ -17,7 +17,7 @@ type entry struct {
 	*record.Record
 	file         string
 	ends         [2]node // of a relationship
-	kept         []node  // by Record.Kept
+	kept         []node  // by Record.Replaces; nil if no old links are looked for
 	storageBytes int
 	// merges is the node or relationship that a statement merges; nil for any other record.
 	merges *record.Record
@@ -98,7 +98,9 @@ func (p *pass) Record(r *record.Record) error {
 			return nil
 		}
 		e.ends[1], fault = p.find(r.Line, r.To)
-		e.kept = p.findAll(r.Kept)
+		if r.Replaces != nil {
+			e.kept = p.findAll(r.Replaces.Kept)
+		}
 	case r.Kind == record.Relationship:
 		if e.ends[0], fault = p.find(r.Line, r.From); fault == nil {
 			e.ends[1], fault = p.find(r.Line, r.To)

@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/api/transfer/step"
 )
 
-// Write writes the import. With an error the report says what has been written.
+// Write writes the import. With an error the report says what has been written. Its notes begin with those of the plan.
 func (im *Import) Write(ctx context.Context) (Report, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -37,7 +37,12 @@ func (im *Import) Write(ctx context.Context) (Report, error) {
 			stop()
 		}
 	}
-	w.report.Mapping, w.report.Notes = im.plan.Mapping, im.plan.Notes
+	w.report.Mapping, w.report.Notes = im.plan.Mapping, slices.Clip(im.plan.Notes)
+	if n := w.report.OldLinks; n == 1 {
+		w.report.Notes = append(w.report.Notes, "1 earlier link stays beside the new one, because its column has changed; --old-links delete replaces it")
+	} else if n > 1 {
+		w.report.Notes = append(w.report.Notes, fmt.Sprintf("%d earlier links stay beside the new ones, because their columns have changed; --old-links delete replaces them", n))
+	}
 	return w.report, cmp.Or(writeErr, readErr)
 }
 
@@ -103,6 +108,7 @@ func (w *writer) write(ctx context.Context, b *batch) error {
 	r := &w.report
 	if b.records[0].merges {
 		r.Merged += receipt.Statements - min(receipt.Statements, receipt.Nodes+receipt.Relationships)
+		r.OldLinks += receipt.OldLinks
 		receipt.Statements = 0
 	}
 	r.Nodes, r.Relationships, r.Statements = r.Nodes+receipt.Nodes, r.Relationships+receipt.Relationships, r.Statements+receipt.Statements

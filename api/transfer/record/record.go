@@ -65,13 +65,23 @@ type Record struct {
 	Implied bool
 	// MergeKey is the property by which an import that merges finds the entity in the database.
 	MergeKey string
-	// Kept is set in the last link of a row and a type, if a merge deletes that node's other ones: the ends of all that the row has.
-	Kept []Key
+	// Replaces is set in a row's last link of a type and label, if a merge looks for the links that the node had before.
+	Replaces *OldLinks
 	// Names are the labels, the type, or the text of a statement.
 	Names []string
 	// Keys are sorted; with Values they are the properties, or a statement's parameters.
 	Keys   []string
 	Values []value.Value
+}
+
+// OldLinks selects, among the relationships of a link's start and type, those that its row no longer has.
+type OldLinks struct {
+	// Label is that of their ends. "" stands for the labels of the import's nodes in the link's space, if it has any.
+	Label string
+	// Kept are the ends of the row's links of that type.
+	Kept []Key
+	// Delete deletes them. Otherwise they are counted.
+	Delete bool
 }
 
 // Reset empties the record for another line.

@@ -90,6 +90,8 @@ type column struct {
 	plain     func(value.Kind, string) string
 	// Of a column with keys: their space, the nodes that they name as LABEL[.KEY], and the type of a link's relationships.
 	space, target, linkType string
+	// endLabel is the label of all nodes that the column can name; "" if they have no common one.
+	endLabel string
 	// foundIn has the tables among whose keys values of the column were found, if that was looked for.
 	foundIn map[*table]bool
 	// implied is set if the nodes that it names are created where no file has them.

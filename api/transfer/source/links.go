@@ -15,7 +15,7 @@ import (
 func (t *table) readLinks(text io.Reader, sink Sink) error {
 	var r, end record.Record
 	var keys []record.Key
-	name, row, deletes := t.linkSpace(), 0, t.given.one("old-links") == "delete"
+	name, row, seeksOld := t.linkSpace(), 0, t.plan.Merge && t.given.one("old-links") != "keep"
 	return t.each(text, func(line int, cells []sheet.Cell) error {
 		if row++; t.checkCells(line) != nil {
 			return nil
@@ -25,8 +25,8 @@ func (t *table) readLinks(text io.Reader, sink Sink) error {
 			for i, key := range keys {
 				r.Reset(record.Relationship, line)
 				r.Table, r.Row, r.To, r.Names = name, row, key, append(r.Names, c.linkType)
-				if deletes && i == len(keys)-1 {
-					r.Kept = t.keptEnds(at, cells)
+				if seeksOld && i == len(keys)-1 {
+					r.Replaces = t.oldLinks(at, cells)
 				}
 				if err := c.implied.give(sink, &end, line, key); err != nil {
 					return err
@@ -40,19 +40,34 @@ func (t *table) readLinks(text io.Reader, sink Sink) error {
 	}, ignoreFault)
 }
 
-// keptEnds returns the ends of a row's links that have the type of one of them. It returns none if one of those comes later, or
-// has no end: an empty cell changes nothing, and no relationship tells its column.
-func (t *table) keptEnds(at int, cells []sheet.Cell) (keys []record.Key) {
+// oldLinks selects what a link of a row replaces. It returns nil if a link with the same type and label comes later, or has no
+// end: an empty cell changes nothing, and no relationship tells its column.
+func (t *table) oldLinks(at int, cells []sheet.Cell) *record.OldLinks {
+	link := t.links[at]
+	old := &record.OldLinks{Label: link.endLabel, Delete: t.given.one("old-links") == "delete"}
 	for i, c := range t.links {
-		if c.linkType != t.links[at].linkType {
+		if c.linkType != link.linkType {
 			continue
 		}
-		before := len(keys)
-		if keys, _ = t.appendLinked(keys, c, cells); i > at || len(keys) == before { // a bad line has none
+		before := len(old.Kept)
+		old.Kept, _ = t.appendLinked(old.Kept, c, cells) // a bad line has none
+		sameEnds := c.endLabel == link.endLabel || c.endLabel == "" || link.endLabel == ""
+		if sameEnds && (i > at && c.endLabel == link.endLabel || len(old.Kept) == before) {
 			return nil
 		}
 	}
-	return keys
+	return old
+}
+
+// commonLabel returns a label that all nodes of the table have, if possible the one by which a link names it; "" for none.
+func (t *table) commonLabel(named string) string {
+	switch {
+	case t.labelled || len(t.labels) == 0:
+		return ""
+	case slices.Contains(t.labels, named):
+		return named
+	}
+	return t.labels[0]
 }
 
 // typeLinks gives each link the type of its keys: that of its column, or of the items of its lists.

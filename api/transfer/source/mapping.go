@@ -243,9 +243,7 @@ func (t *table) settleMerge() error {
 		return nil
 	}
 	if len(t.links) > 0 {
-		if t.use("old-links"); t.given.one("old-links") == "" {
-			t.note("where %s has changed, the node keeps its earlier %s beside the new one; --old-links delete replaces it", t.links[0].name, t.links[0].linkType)
-		}
+		t.use("old-links")
 	}
 	switch c := t.column(t.mergeKey()); {
 	case c != nil && c.property != "":
@@ -274,12 +272,15 @@ func (t *table) findTargets() error {
 		case other != nil && (other.key == nil || property != "" && sheet.Fold(property) != sheet.Fold(other.key.property)):
 			return fmt.Errorf("%s refers to %s, but that is not the id of %s: name the column there with --id", c.name, cmp.Or(c.target, label), other.Name)
 		case other != nil:
+			c.endLabel = other.commonLabel(label)
 			if c.space = other.key.space; t.createsEnds {
 				c.implied = &impliedNode{other.labels, other.key.property, other.key.storedType().Kind == value.KindInt}
 			}
 		case t.createsEnds:
-			t.imply(c, cmp.Or(label, defaultLabel), cmp.Or(property, "id"))
+			c.endLabel = cmp.Or(label, defaultLabel)
+			t.imply(c, c.endLabel, cmp.Or(property, "id"))
 		default:
+			c.endLabel = label
 			t.lookUp(c, Lookup{Label: label, Property: property})
 		}
 	}

@@ -44,7 +44,7 @@ var Options = []Option{
 	{"column", "`COLUMN:TYPE[:PROPERTY]`: a column's type, auto or ignore, and its property; may be repeated", nil, "columns, and no table has this column"},
 	{"merge", "update the nodes that have the same label and `KEY`, and the relationships between them, instead of adding them (default key: the id)", nil,
 		"nodes and relationships with this column or property, and not to scripts"},
-	{"old-links", "`WHAT` --merge does with a node's other relationships of a link's type: keep or delete (default: keep, with a note)",
+	{"old-links", "`WHAT` --merge does with a node's other relationships of a link's type to its label: keep or delete (default: keep, and count them)",
 		[]string{"keep", "delete"}, "tables of nodes with links, together with --merge"},
 }
 

@@ -68,9 +68,14 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 	s, sent := stepOf(r), 0
 	in := step.Lane{Pace: func() error { return r.Running.Pace(0, 0) }, PartsSent: func() int { return sent }}
 	var ids footprinter
+	var oldLinks uint64
 	in.Created = ids.create
 	in.Run = func(text string, parameters *value.Map) (cypher.Stats, error) {
-		stats, err := w.runStatement(ctx, r, in.Draft, text, parameters, &mergedRow{ids: &ids})
+		row := &mergedRow{ids: &ids}
+		stats, err := w.runStatement(ctx, r, in.Draft, text, parameters, row)
+		if err == nil {
+			oldLinks += row.oldLinks
+		}
 		ids.relabels = ids.relabels || stats.LabelsRemoved > 0
 		return stats, err
 	}
@@ -91,11 +96,12 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 		if w.restoredMeanwhile(r) {
 			return cypher.Summary{}, errImportRestored
 		}
-		in.Draft, ids = draft, footprinter{} // the lane may run a job again
+		in.Draft, ids, oldLinks = draft, footprinter{}, 0 // the lane may run a job again
 		receipt, err := step.Apply(s, in)
 		if err != nil {
 			return cypher.Summary{}, err
 		}
+		receipt.OldLinks = oldLinks
 		after := &counter{graph: draft.Graph(), pace: in.Pace}
 		written := stepRecord{receipt, ids.finish(before, after)}
 		if after.err != nil {
@@ -151,14 +157,20 @@ func (w *StepWriter) runStatement(ctx context.Context, r *statement.Run, draft *
 }
 
 // mergedRow drops the rows of a statement, but notes a node or relationship with which they begin: the statements of an import
-// that merges return what they have found.
+// that merges return what they have found, and how many old links.
 type mergedRow struct {
 	ids  *footprinter
 	seen bool
+	// counts is set if the second column is step.OldLinksColumn.
+	counts   bool
+	oldLinks uint64
 }
 
 // Columns implements cypher.Sink.
-func (*mergedRow) Columns([]string) error { return nil }
+func (m *mergedRow) Columns(names []string) error {
+	m.counts = len(names) == 2 && names[1] == step.OldLinksColumn
+	return nil
+}
 
 // Row implements cypher.Sink.
 func (m *mergedRow) Row(_ *graph.Graph, row []value.Value) error {
@@ -168,6 +180,9 @@ func (m *mergedRow) Row(_ *graph.Graph, row []value.Value) error {
 		m.ids.merge(graph.NodeEntity, uint64(row[0].NodeID()))
 	case row[0].Kind() == value.KindRelationship:
 		m.ids.merge(graph.RelationshipEntity, uint64(row[0].RelationshipID()))
+	}
+	if m.counts && !m.seen && row[1].Kind() == value.KindInt {
+		m.oldLinks = uint64(max(0, row[1].Int()))
 	}
 	m.seen = true
 	return nil

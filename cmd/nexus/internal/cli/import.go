@@ -142,7 +142,7 @@ func (r *importRun) run(ctx context.Context, paths []string) error {
 	if r.asks(plan) && !r.agreed(ctx) {
 		return errors.New("nothing was written")
 	}
-	return r.write(ctx, job)
+	return r.write(ctx, plan, job)
 }
 
 // takeMergeKeys lets --merge KEY stand for --merge=KEY, unless KEY is a file. It returns the other arguments.
@@ -215,13 +215,14 @@ func (r *importRun) agreed(ctx context.Context) bool {
 	}
 }
 
-func (r *importRun) write(ctx context.Context, job *transfer.Import) error {
+func (r *importRun) write(ctx context.Context, plan *sources.Plan, job *transfer.Import) error {
 	if err := r.journal.Begin(); err != nil {
 		return err
 	}
 	r.told = time.Now()
 	report, err := job.Write(ctx)
 	r.bar.end()
+	r.showNotes(report.Notes[len(plan.Notes):])
 	if err != nil && (report.Steps > 0 || r.journal.Unfinished || r.remote.InDoubt) {
 		r.printError(importError(err))
 		if report.Steps == 0 && !r.remote.InDoubt {

@@ -20,7 +20,11 @@ func (r *importRun) showPlan(plan *sources.Plan, columns bool) {
 	for _, line := range plan.Mapping {
 		fmt.Fprintln(r.notes, "mapping:", line)
 	}
-	for _, line := range plan.Notes {
+	r.showNotes(plan.Notes)
+}
+
+func (r *importRun) showNotes(notes []string) {
+	for _, line := range notes {
 		fmt.Fprintln(r.notes, "note:", line)
 	}
 }
