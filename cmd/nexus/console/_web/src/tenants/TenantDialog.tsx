@@ -2,6 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { change, type Key } from "../api/http";
 import type { Cell, Move, PlanList, Tenant } from "../api/shapes";
+import { Migrations } from "../tenant/Migrations";
 import { Badge, Button, Segments, Text } from "../ui/controls";
 import { Dialog } from "../ui/Dialog";
 import { clip, count } from "../ui/format";
@@ -10,7 +11,7 @@ import { Await, Notice, ProblemNotice } from "../ui/states";
 import { changedLimits, LimitField } from "./limits";
 import { TenantKeys } from "./TenantKeys";
 
-type Part = "Limits" | "Keys" | "Cell";
+type Part = "Limits" | "Keys" | "Migrations" | "Cell";
 
 function Choice({ label, name, options, first }: { label: string; name: string; options: string[]; first?: string }) {
   return (
@@ -91,7 +92,7 @@ export function TenantDialog({ operator, id, cells, onClose }: { operator: Key; 
             <div class="row">
               <Segments<Part>
                 label="Part"
-                options={cells.length ? ["Limits", "Keys", "Cell"] : ["Limits", "Keys"]}
+                options={cells.length ? ["Limits", "Keys", "Migrations", "Cell"] : ["Limits", "Keys", "Migrations"]}
                 value={part}
                 onChange={setPart}
               />
@@ -107,6 +108,7 @@ export function TenantDialog({ operator, id, cells, onClose }: { operator: Key; 
             </div>
             {part === "Limits" && <Limits operator={operator} tenant={data} />}
             {part === "Keys" && <TenantKeys operator={operator} tenant={data} />}
+            {part === "Migrations" && <Migrations reader={operator} path={path + "/migrations"} database="default" />}
             {part === "Cell" && <Residence operator={operator} tenant={data} cells={cells} onMoved={loaded.reload} />}
           </>
         )}
