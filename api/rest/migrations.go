@@ -19,7 +19,9 @@ func (migrationHandlers) From(s *Server) migrationHandlers {
 
 // apply is POST /migrations.
 func (h migrationHandlers) apply(c *call) error {
-	list := query.MigrationList{Principal: c.principal, Load: c.load, Charge: &c.charge, RequestID: c.requestID, Target: &lifecycleOf(c.echo).Database}
+	list := query.MigrationList{
+		Principal: c.principal, Load: c.load, Charge: &c.charge, RequestID: c.requestID, TraceID: c.traceID, Target: &lifecycleOf(c.echo).Database,
+	}
 	err := c.fields(func(o *body.Object) {
 		o.Each("scripts", func(script *body.Object) {
 			list.Scripts = append(list.Scripts, types.MigrationScript{Name: script.RequiredText("name"), Text: script.RequiredText("text")})

@@ -39,10 +39,10 @@ type List struct {
 	DryRun     bool
 	migration.Options
 	// These are as in a query's request. The call has been admitted under the tenant's rate.
-	Load      *running.Load
-	Charge    *admission.Charge
-	RequestID string
-	Target    *string
+	Load               *running.Load
+	Charge             *admission.Charge
+	RequestID, TraceID string
+	Target             *string
 }
 
 // Error is the error of a call, with what it has done before.
@@ -176,7 +176,9 @@ func (c *call) count(work *migration.Work) {
 
 // write runs a statement together with its step. One that only reads has no effect to repeat, and so runs before its step.
 func (c *call) write(ctx context.Context, work *migration.Work) error {
-	in := statement.Input{Request: statement.Request{Principal: c.Principal, Database: c.Database, Parameters: c.Parameters, RequestID: c.RequestID, Paid: true}}
+	in := statement.Input{Request: statement.Request{
+		Principal: c.Principal, Database: c.Database, Parameters: c.Parameters, RequestID: c.RequestID, TraceID: c.TraceID, Paid: true,
+	}}
 	writes := c.writes[work.Statement]
 	if err := c.admit(ctx); err != nil {
 		return err
