@@ -79,6 +79,16 @@ func (g *generator) anyCondition() string {
 	)
 }
 
+// storedIDs compare a property with an element id. Together they have the weight of one other condition.
+var storedIDs = []string{
+	corrected(storedElementID, "@a.e = elementId(@b)", "@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)]"),
+	corrected(storedElementID, "@a.e IN [elementId(@b), 'none']", "@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b), 'none']"),
+	corrected(storedElementID, "@a.e = coalesce(elementId(@b), 'none')", "@a.e IN [coalesce('n:' + id(@b), 'none'), coalesce('4:nexus:' + id(@b), 'none')]"),
+	corrected(storedElementID, "(@a.e = elementId(@b) OR @a.x = 1)", "(@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)] OR @a.x = 1)"),
+	corrected(storedElementID, "CASE @a.e WHEN IN [elementId(@b), 1] THEN true ELSE false END", "coalesce(@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)], false)"),
+	corrected(storedElementID, "EXISTS { (@a {e: elementId(@b)}) }", "coalesce(@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)], false)"),
+}
+
 // indexable draws a condition for which there is an access other than a scan.
 func (g *generator) indexable() string {
 	return g.fill(
@@ -88,12 +98,7 @@ func (g *generator) indexable() string {
 		"(@a.x = 1 OR @a.y = 2)", "(@a.x = 0 OR @a.x IN [0, 2] OR id(@a) = 1)", "(@a:A OR @a:B)", "(@a.x = @b.x OR @a.y = @b.y)",
 		"id(@a) = @I", "id(@a) IN [2, 0, 2.0, null, 'u']", "elementId(@a) IN ['n:1', 'n:2']", "id(@a) IN [@b.x, @b.y]",
 		"@r.x = @K", "@r.x > @K", "id(@r) = @K", "id(@r) IN [0, 3, 3, 1, 99999]",
-		corrected(storedElementID, "@a.e = elementId(@b)", "@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)]"),
-		corrected(storedElementID, "@a.e IN [elementId(@b), 'none']", "@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b), 'none']"),
-		corrected(storedElementID, "@a.e = coalesce(elementId(@b), 'none')", "@a.e IN [coalesce('n:' + id(@b), 'none'), coalesce('4:nexus:' + id(@b), 'none')]"),
-		corrected(storedElementID, "(@a.e = elementId(@b) OR @a.x = 1)", "(@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)] OR @a.x = 1)"),
-		corrected(storedElementID, "CASE @a.e WHEN IN [elementId(@b), 1] THEN true ELSE false END", "coalesce(@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)], false)"),
-		corrected(storedElementID, "EXISTS { (@a {e: elementId(@b)}) }", "coalesce(@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)], false)"),
+		g.of(storedIDs...),
 	)
 }
 
