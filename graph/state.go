@@ -25,8 +25,8 @@ type stateRecords struct {
 	digest Digest
 }
 
-// State returns the state records of the version. A read set does not record that.
-func (g *Graph) State() State { return g.state }
+// StateOf returns the state records of a version. A read set does not record that.
+func StateOf(g *Graph) State { return g.state }
 
 // Empty reports whether there is no record.
 func (s State) Empty() bool { return s.records == nil }
@@ -108,8 +108,8 @@ func (o *Output) writeState(w Writer) {
 	}
 }
 
-// SetState sets a state record, or for "" deletes it. Name and value must be UTF-8.
-func (d *Draft) SetState(name, text string) error {
+// SetState sets a state record in a draft, or for "" deletes it. Name and value must be UTF-8.
+func SetState(d *Draft, name, text string) error {
 	if !utf8.ValidString(name) || !utf8.ValidString(text) {
 		return malformed("a state record that is not UTF-8")
 	}
@@ -152,7 +152,7 @@ func (c *Copy) state() copyPhase {
 		if len(left) == 0 {
 			return false, nil
 		}
-		err := d.SetState(left[0][0], left[0][1])
+		err := SetState(d, left[0][0], left[0][1])
 		if err == nil {
 			left = left[1:]
 		}

@@ -39,7 +39,7 @@ func TestState_IsTheSameInMemoryOnDiskAndInACopy(t *testing.T) {
 		for i, change := range []string{"a=1", "b=2", "a=3", "ab=c", "b=", "a=", "ab="} {
 			name, text, _ := strings.Cut(change, "=")
 			d := NewDraft(g, Stamp{Term: 1, Sequence: uint64(i + 1)}, DraftLimits{})
-			if err := d.SetState(name, text); err != nil {
+			if err := SetState(d, name, text); err != nil {
 				t.Fatal(err)
 			}
 			in := Input{Reader: records, Meta: g.Meta(), Changes: d.Changes()}
@@ -53,7 +53,7 @@ func TestState_IsTheSameInMemoryOnDiskAndInACopy(t *testing.T) {
 			if err != nil || out.WriteTo(records) != nil {
 				t.Fatal(err)
 			}
-			if before := maps.Collect(g.State().All()); !maps.Equal(before, want) {
+			if before := maps.Collect(StateOf(g).All()); !maps.Equal(before, want) {
 				t.Errorf("%s, %s has changed the version before it to %v", how, change, before)
 			}
 			if g, want[name] = d.Graph(), text; text == "" {
@@ -61,7 +61,7 @@ func TestState_IsTheSameInMemoryOnDiskAndInACopy(t *testing.T) {
 			}
 			loaded, err := Load(records)
 			recounted, badCount := RecountStore(records)
-			if err != nil || badCount != nil || recounted != g.Meta() || out.Meta != g.Meta() || !maps.Equal(maps.Collect(loaded.State().All()), want) {
+			if err != nil || badCount != nil || recounted != g.Meta() || out.Meta != g.Meta() || !maps.Equal(maps.Collect(StateOf(loaded).All()), want) {
 				t.Fatalf("%s, after %s: got %+v and %+v (%v, %v), want %+v", how, change, out.Meta, recounted, err, badCount, g.Meta())
 			}
 			c := NewCopy(g, DraftLimits{})
@@ -77,11 +77,11 @@ func TestState_HasAFrozenDigestABoundAndALevel(t *testing.T) {
 		t.Errorf("got the digest %s", got)
 	}
 	d := NewDraft(Empty(), Stamp{Sequence: 1}, DraftLimits{})
-	if err := d.SetState("a", strings.Repeat("x", MaxStateBytes)); !errors.As(err, new(*LimitError)) || !d.Empty() {
+	if err := SetState(d, "a", strings.Repeat("x", MaxStateBytes)); !errors.As(err, new(*LimitError)) || !d.Empty() {
 		t.Errorf("beyond the bound: got %v", err)
 	}
 	tooLow := errors.New("too low")
-	if err := errors.Join(d.SetState("a", "1"), NewDraft(Empty(), Stamp{Sequence: 1}, DraftLimits{NoState: tooLow}).Replay(d.Changes())); !errors.Is(err, tooLow) {
+	if err := errors.Join(SetState(d, "a", "1"), NewDraft(Empty(), Stamp{Sequence: 1}, DraftLimits{NoState: tooLow}).Replay(d.Changes())); !errors.Is(err, tooLow) {
 		t.Errorf("below the level: got %v", err)
 	}
 }

@@ -194,7 +194,7 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 	if err == nil && step != nil {
 		err = step.Write(current, draft)
 	}
-	if err == nil && (step != nil || !current.State().Empty()) {
+	if err == nil && (step != nil || !graph.StateOf(current).Empty()) {
 		err = migration.CheckMarkers(draft.Peek())
 	}
 	if err != nil || !frees {

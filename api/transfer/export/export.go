@@ -143,7 +143,7 @@ func (w *walk) each(visit func(*item) error) error {
 
 // state returns the items that carry the record of migrations: one or none each, before and after all others.
 func (w *walk) state() (first, last []item, err error) {
-	r, err := migration.RecordIn(w.graph.State())
+	r, err := migration.RecordIn(graph.StateOf(w.graph))
 	if err != nil || !w.kinds[state] {
 		return nil, nil, err
 	}

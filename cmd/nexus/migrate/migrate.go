@@ -112,7 +112,7 @@ func Database(ctx context.Context, source *graph.Graph, target Target, progress 
 	if err != nil {
 		return report, err
 	}
-	if err := fsm.Features(level).CheckState(); level != 0 && !source.State().Empty() && err != nil {
+	if err := fsm.Features(level).CheckState(); level != 0 && !graph.StateOf(source).Empty() && err != nil {
 		return report, err
 	}
 	var pieces *graph.Copy

@@ -21,7 +21,9 @@ func (w schemaWriter) CreateConstraint(definition graph.ConstraintDefinition) er
 }
 
 // SetState is for the procedures that write state records.
-func (w schemaWriter) SetState(name, text string) error { return w.run.draft.SetState(name, text) }
+func (w schemaWriter) SetState(name, text string) error {
+	return graph.SetState(w.run.draft, name, text)
+}
 
 func (w schemaWriter) DropIndex(name string) error {
 	return w.count(w.run.draft.DropIndex(name), &w.run.stats.IndexesRemoved)

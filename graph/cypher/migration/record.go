@@ -84,8 +84,8 @@ func NewRecord(entries []Entry, importing bool) *Record {
 
 // RecordOf returns the record of a version.
 func RecordOf(g *graph.Graph) (*Record, error) {
-	if !g.State().Empty() {
-		return RecordIn(g.State())
+	if !graph.StateOf(g).Empty() {
+		return RecordIn(graph.StateOf(g))
 	}
 	r := &Record{markers: markersOf(g)}
 	r.hasData = g.Meta().Nodes > uint64(len(r.markers)) || len(g.Indexes())+len(g.Constraints()) > 0

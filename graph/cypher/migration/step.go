@@ -21,7 +21,7 @@ type Step struct {
 
 // Check returns ErrOutdated unless the step was planned for a version's record.
 func (s *Step) Check(g *graph.Graph) error {
-	r := &Record{state: g.State()}
+	r := &Record{state: graph.StateOf(g)}
 	if !r.Exists() {
 		r, _ = RecordOf(g) // only entries can be unreadable
 	}
@@ -33,10 +33,10 @@ func (s *Step) Check(g *graph.Graph) error {
 
 // Write changes the record in a draft of base, on which the statement has run.
 func (s *Step) Write(base *graph.Graph, d *graph.Draft) error {
-	if d.Peek().State() != base.State() {
+	if graph.StateOf(d.Peek()) != graph.StateOf(base) {
 		return &Error{Message: "a migration cannot change the record of migrations", Hint: "export its data with --only schema,nodes,relationships"}
 	}
-	return write(s.Changes, d.SetState)
+	return write(s.Changes, func(name, text string) error { return graph.SetState(d, name, text) })
 }
 
 func write(changes []Change, set func(name, text string) error) error {

@@ -46,7 +46,7 @@ func (r *Record) Statements() (first, last string) {
 
 // Expect is ExpectProcedure on a version. set writes a state record.
 func Expect(g *graph.Graph, hash string, set func(name, text string) error) error {
-	r, err := RecordIn(g.State())
+	r, err := RecordIn(graph.StateOf(g))
 	const hint = "import it into an empty database, and then send the migrations; or export without the record, with --only schema,nodes,relationships"
 	switch {
 	case err != nil:
@@ -66,7 +66,7 @@ func Expect(g *graph.Graph, hash string, set func(name, text string) error) erro
 
 // Set is SetProcedure on a version. set writes a state record.
 func Set(g *graph.Graph, list []value.Value, set func(name, text string) error) error {
-	r, err := RecordIn(g.State())
+	r, err := RecordIn(graph.StateOf(g))
 	if err != nil {
 		return err
 	}

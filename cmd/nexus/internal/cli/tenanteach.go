@@ -25,7 +25,10 @@ const maxParallelTenants = 64
 // tenantFilter selects tenants. An empty list selects all.
 type tenantFilter struct{ plans, tenants []string }
 
-// eachFlags are those of the commands that work in every tenant.
+// tenantJobs has the commands that work in every tenant.
+type tenantJobs struct{ *program }
+
+// eachFlags are the flags of those commands.
 type eachFlags struct {
 	tenantFilter
 	options    eachtenant.Options
@@ -45,7 +48,7 @@ func (f *eachFlags) addParameterFlag(command *cobra.Command) {
 	command.Flags().StringArrayVar(&f.parameters, "param", nil, "parameter as NAME=JSON, or NAME=@FILE for the JSON in a file; can be repeated")
 }
 
-func (p *program) tenantEachCommand() *cobra.Command {
+func (p tenantJobs) eachCommand() *cobra.Command {
 	var each eachFlags
 	command := &cobra.Command{
 		Use: "each FILE", Short: "Run a Cypher script in every tenant; - reads it from standard input", Args: cobra.ExactArgs(1),
@@ -80,7 +83,7 @@ func (p *program) tenantEachCommand() *cobra.Command {
 
 // checkEachFlags checks the flags, and reads the parameters. It refuses empty values too: an unset variable of a shell script must
 // not select all tenants, or repeat a migration.
-func (p *program) checkEachFlags(c *cobra.Command, f *eachFlags) error {
+func (p tenantJobs) checkEachFlags(c *cobra.Command, f *eachFlags) error {
 	o := &f.options
 	for name, values := range map[string][]string{"plan": f.plans, "tenant": f.tenants, "once": {o.Once}, "database": {o.Database}, "baseline": {o.Baseline}} {
 		if c.Flags().Changed(name) && (len(values) == 0 || slices.ContainsFunc(values, func(v string) bool { return strings.TrimSpace(v) == "" })) {
@@ -103,7 +106,7 @@ func (p *program) checkEachFlags(c *cobra.Command, f *eachFlags) error {
 	return err
 }
 
-func (p *program) readScript(path string) (eachtenant.Script, error) {
+func (p tenantJobs) readScript(path string) (eachtenant.Script, error) {
 	if path == "-" {
 		return eachtenant.ReadScript("", p.in)
 	}
@@ -116,7 +119,7 @@ func (p *program) readScript(path string) (eachtenant.Script, error) {
 }
 
 // runInTenants runs a job in the selected tenants, prints a line for each, and counts them by their status.
-func (p *program) runInTenants(ctx context.Context, f *eachFlags, newJob func([]types.Tenant) (*eachtenant.Job, error)) (counts map[string]int, err error) {
+func (p tenantJobs) runInTenants(ctx context.Context, f *eachFlags, newJob func([]types.Tenant) (*eachtenant.Job, error)) (counts map[string]int, err error) {
 	cluster, err := p.client()
 	if err != nil {
 		return nil, err

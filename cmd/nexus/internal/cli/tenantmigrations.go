@@ -7,7 +7,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/internal/eachtenant"
 )
 
-func (p *program) tenantMigrationsCommand() *cobra.Command {
+func (p tenantJobs) migrationsCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use: "migrations", Short: "Apply a directory of migrations to every tenant, once and in order", Args: cobra.NoArgs, RunE: needsSubcommand,
 	}
@@ -15,7 +15,7 @@ func (p *program) tenantMigrationsCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) migrationsApplyCommand() *cobra.Command {
+func (p tenantJobs) migrationsApplyCommand() *cobra.Command {
 	var each eachFlags
 	command := &cobra.Command{
 		Use: "apply DIR", Short: "Apply the scripts that each tenant lacks", Args: cobra.ExactArgs(1),
@@ -36,7 +36,7 @@ func (p *program) migrationsApplyCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) migrationsStatusCommand() *cobra.Command {
+func (p tenantJobs) migrationsStatusCommand() *cobra.Command {
 	each := eachFlags{options: eachtenant.Options{DryRun: true, OnlyStatus: true}}
 	command := &cobra.Command{
 		Use: "status DIR", Short: "Show which scripts each tenant lacks", Args: cobra.ExactArgs(1),
@@ -53,7 +53,7 @@ func (f *eachFlags) addMigrationFlags(command *cobra.Command) {
 	command.Flags().BoolVar(&f.options.SkipSuspended, "skip-suspended", false, "only list the suspended tenants that have something pending")
 }
 
-func (p *program) migrateTenants(c *cobra.Command, dir string, each *eachFlags) error {
+func (p tenantJobs) migrateTenants(c *cobra.Command, dir string, each *eachFlags) error {
 	if err := p.checkEachFlags(c, each); err != nil {
 		return err
 	}
