@@ -85,7 +85,7 @@ func (b *cellBatch) stamp(id tenancy.ID, hubStatus tenancy.AccountStatus, leastE
 	}
 	before := b.status(id)
 	b.setStatus(&command.TenantStatus{
-		Tenant: id, Status: t.account.Status, HubStatus: hubStatus, Chosen: chosen || before.Chosen, Successor: before.Successor,
+		Tenant: id, Status: t.account.Status, HubStatus: hubStatus, Chosen: chosen || before.Chosen, Successor: before.Successor, Predecessor: before.Predecessor,
 		Epoch: max(t.residenceOrZero().Epoch, before.Epoch, leastEpoch), RevisionMs: max(b.state.clock.time.RevisionMs, before.RevisionMs+1, int64(leastEpoch)),
 	})
 	b.markUnpublished(id)
@@ -125,12 +125,11 @@ func (b *cellBatch) noteStatuses(c *command.NoteStatuses) Result {
 	for _, news := range c.Statuses {
 		p, err := readPlacement(b.records.System().System, news.Tenant)
 		b.must(err)
-		before := b.status(news.Tenant)
-		if news.Status == "" && !news.Successor.IsZero() {
-			before.Tenant, before.Successor = news.Tenant, news.Successor
-			b.setStatus(&before)
-		} else if news.Status.Known() && news.After(&before) && !p.Deleted() {
-			news.Chosen, news.Successor = news.Chosen || before.Chosen, before.Successor // the cell that it has moved to knows neither
+		if !news.Predecessor.IsZero() {
+			b.link(news.Predecessor, news.Tenant)
+		}
+		if before := b.status(news.Tenant); news.Status.Known() && news.After(&before) && !p.Deleted() {
+			news.Chosen, news.Successor, news.Predecessor = news.Chosen || before.Chosen, before.Successor, before.Predecessor // a move carries none of them
 			b.setStatus(&news)
 			if b.state.cells.Unconfirmed && news.ByHub() {
 				b.suspendUser(news.Tenant)
@@ -138,6 +137,18 @@ func (b *cellBatch) noteStatuses(c *command.NoteStatuses) Result {
 		}
 	}
 	return Result{}
+}
+
+// link notes that a tenant has taken the place of another. The first successor stays, since later ones are linked to that.
+func (b *cellBatch) link(predecessor, successor tenancy.ID) {
+	if later := b.status(successor); later.Predecessor.IsZero() {
+		later.Tenant, later.Predecessor = successor, predecessor
+		b.setStatus(&later)
+	}
+	if earlier := b.status(predecessor); b.state.cells.Self == tenancy.HomeCell && earlier.Successor.IsZero() {
+		earlier.Tenant, earlier.Successor = predecessor, successor
+		b.setStatus(&earlier)
+	}
 }
 
 // suspendUser suspends a restored tenant whose user HiveHub has suspended or deleted since the backup, since the hub may not answer

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/refusal"
@@ -124,7 +125,7 @@ func (h cellHandlers) resolveTenant(c *call) error {
 	}
 	resolution := cells.Resolution{Tenant: id, Action: r.Action, Account: account, Force: r.Force}
 	resolution.More.ServeTerms = cells.ServeTerms{Suspended: r.Suspended, Epoch: uint64(r.StatusEpoch), RevisionMs: r.StatusMs}
-	resolution.More.Successor, _ = tenancy.ParseID(r.Successor) // zero if it is none, which Resolve refuses
+	resolution.More.Predecessor, _ = tenancy.ParseID(r.Predecessor) // zero if it is none, which Resolve refuses
 	if err := h.cells.Resolve(c.context, c.principal, resolution); err != nil {
 		return err
 	}
@@ -221,14 +222,15 @@ func (c *call) force() (bool, error) {
 func (h cellHandlers) recallTenant(c *call) error {
 	name, badName := c.query("named")
 	text, badID := c.query("id")
-	if err := cmp.Or(c.noBody(), badName, badID); err != nil {
+	key, badKey := c.query("key_id")
+	if err := cmp.Or(c.noBody(), badName, badID, badKey); err != nil {
 		return err
 	}
 	id, err := tenancy.ParseID(text)
-	if (name == "") == (text == "") || text != "" && err != nil {
-		return refusal.New(refusal.BadRequest, `Give either "named", or as "id" that of a tenant, such as t7`)
+	if len(slices.DeleteFunc([]string{name, text, key}, func(s string) bool { return s == "" })) != 1 || text != "" && err != nil {
+		return refusal.New(refusal.BadRequest, `Give one of "named", "key_id", or as "id" that of a tenant, such as t7`)
 	}
-	last, err := h.cells.Recall(c.context, c.principal, cells.Name{Account: name, Tenant: id})
+	last, err := h.cells.Recall(c.context, c.principal, cells.Name{Account: name, Tenant: id, Key: key})
 	if err != nil {
 		return err
 	}

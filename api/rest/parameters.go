@@ -52,6 +52,7 @@ func parameterDescriptions() map[string]string {
 		"listAllAuditRecords limit": auditLimitDescription,
 		"revokeKey force":           "`true` also revokes the last key that can create others.",
 		"recallTenant named":        "The name of a tenant.",
+		"recallTenant key_id":       "The id of a key, in place of `named`.",
 		"recallTenant id":           "The id of a tenant, in place of `named`.",
 		"adoptKey own":              "`true` says that the key comes from a backup of this service, and gives a new one if any deleted tenant had it.",
 		"getTenant deleted":         "`true` also finds a deleted tenant, as long as its cell has the record.",

@@ -253,7 +253,7 @@ var routes = []route{
 	{method: http.MethodPost, path: "/admin/restore/tenants", function: tenancy.FunctionTenantWrite, handle: on(tenantHandlers.adopt), about: aboutAdoptedTenant, places: true,
 		doc: openapi.Describe("adoptTenant", "Create a tenant from its account in a backup").TakesMedia(mediaBinary).Returns(201, types.Tenant{})},
 	{method: http.MethodGet, path: "/admin/restore/tenants", function: tenancy.FunctionTenantRead, handle: on(cellHandlers.recallTenant),
-		doc: openapi.Describe("recallTenant", "Find who has a name, or a tenant's last status, without asking its cell").Query("named", "id").Returns(200, types.KnownTenant{})},
+		doc: openapi.Describe("recallTenant", "Find who has a name or a key, or a tenant's last status, without asking its cell").Query("named", "key_id", "id").Returns(200, types.KnownTenant{})},
 	{method: http.MethodPost, path: "/admin/restore/keys", function: tenancy.FunctionKeyWrite, handle: on(keyHandlers.adopt), about: aboutAdoptedKey,
 		doc: openapi.Describe("adoptKey", "Add a tenant's key from its record in a backup, or a new one if another tenant has had it").Query("returning", "own", "replaces", "from").TakesMedia(mediaBinary).Returns(201, types.Key{})},
 	{method: http.MethodGet, path: "/admin/tenants/:id/restores", function: tenancy.FunctionTenantRead, handle: on(restoreHandlers.list),

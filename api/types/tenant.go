@@ -47,7 +47,7 @@ type TenantList struct {
 
 // KnownTenant is what a service knows of a tenant without asking its cell. The tenant may be lost, or gone with its cell or in a restore.
 type KnownTenant struct {
-	ID         string `json:"id,omitempty" doc:"Absent if no tenant has the name."`
+	ID         string `json:"id,omitempty" doc:"Absent if no tenant has the name or the key."`
 	Status     string `json:"status,omitempty" doc:"The result of its last suspension or resumption. Absent if none is known, or if HiveHub has suspended its user."`
 	ByHub      bool   `json:"by_hub,omitempty" doc:"HiveHub had suspended or deleted its user at last, so no status of an operator counts."`
 	GivenUp    bool   `json:"given_up,omitempty" doc:"It was lost with a cell that was removed by force."`

@@ -105,7 +105,7 @@ func samples() []struct {
 		{"reassign-key", &ReassignKey{Header: h, KeyID: "k1", To: tenancy.IDFromNumber(7)}},
 		{"add-tombstone", &AddTombstone{Header: h, Key: tenancy.RouteOfKey("k1")}},
 		{"note-statuses", &NoteStatuses{Header: h, Statuses: []TenantStatus{
-			{Tenant: tenancy.IDFromNumber(7), Status: tenancy.StatusSuspended, HubStatus: tenancy.StatusActive, Epoch: 3, RevisionMs: 1_700_000_000_000, Chosen: true, Successor: tenancy.IDFromNumber(9)},
+			{Tenant: tenancy.IDFromNumber(7), Status: tenancy.StatusSuspended, HubStatus: tenancy.StatusActive, Epoch: 3, RevisionMs: 1_700_000_000_000, Chosen: true, Successor: tenancy.IDFromNumber(9), Predecessor: tenancy.IDFromNumber(5)},
 		}}},
 		{"set-clock", &SetClock{Header: h, NowMs: -1}},
 		{"remove-member", &RemoveMember{Header: h, NodeID: "n3"}},

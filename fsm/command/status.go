@@ -16,12 +16,13 @@ type TenantStatus struct {
 	RevisionMs int64
 	// Chosen says that an operator has set the tenant's status, then or earlier. Otherwise it was only noted, as at an arrival.
 	Chosen bool
-	// Successor has taken the place of a tenant that was lost with a removed cell. Only the home sets it, whatever the stamp says.
-	Successor tenancy.ID
+	// Successor has taken the place of this tenant, which was lost with a removed cell; only the home knows it. Predecessor is the
+	// reverse, which the successor's cell keeps and publishes, so that a restored home learns the link again.
+	Successor, Predecessor tenancy.ID
 }
 
 // TenantStatusFields is the number of fields of a TenantStatus.
-const TenantStatusFields = 7
+const TenantStatusFields = 8
 
 // Fields encodes or decodes a status. Commands and the store use the same encoding.
 func (s *TenantStatus) Fields(f *fields.Codec) {
@@ -32,6 +33,7 @@ func (s *TenantStatus) Fields(f *fields.Codec) {
 	f.Int(&s.RevisionMs)
 	f.Bool(&s.Chosen)
 	TenantNumber(f, &s.Successor)
+	TenantNumber(f, &s.Predecessor)
 }
 
 // After reports whether s is the later of two statuses of one tenant. The zero value is before all others.

@@ -65,6 +65,7 @@ func (d *directory) serve(l *links) {
 	publish.serve(l, d.publish)
 	announce.serve(l, d.announce)
 	claimKey.serve(l, d.claimKey)
+	succeed.serve(l, d.succeed)
 	cedeKeys.serve(l, d.cedeKeys)
 	revoked.serve(l, d.revoked)
 	grant.serve(l, d.grant)
@@ -204,7 +205,7 @@ func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []New
 	var successions []command.TenantStatus
 	for k, i := range positions {
 		if found[i] = placed[k]; predecessors[i].Cell != 0 && placed[k].Cell != 0 && placed[k].Tenant != predecessors[i].Tenant {
-			successions = append(successions, command.TenantStatus{Tenant: predecessors[i].Tenant, Successor: placed[k].Tenant})
+			successions = append(successions, command.TenantStatus{Tenant: placed[k].Tenant, Predecessor: predecessors[i].Tenant})
 		}
 	}
 	if err := d.noteSuccessors(ctx, successions); err != nil {

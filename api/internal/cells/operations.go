@@ -99,7 +99,7 @@ type Recalled struct {
 	Deleted bool
 }
 
-// Recall returns the last known status of a tenant, without asking its cell. For a name it returns only the tenant, or zero.
+// Recall returns the last known status of a tenant, without asking its cell. For a name or a key it returns only the tenant, or zero.
 func (o *Operations) Recall(ctx context.Context, p tenancy.Principal, name Name) (last Recalled, err error) {
 	registry, err := o.gate.Registry(ctx, p, tenancy.FunctionTenantRead)
 	if err != nil {

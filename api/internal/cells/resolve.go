@@ -25,8 +25,8 @@ type Resolution struct {
 // ResolutionMore holds the fields that the previous release does not know.
 type ResolutionMore struct {
 	ServeTerms
-	// Successor belongs to types.ResolveSucceed.
-	Successor tenancy.ID
+	// Predecessor belongs to types.ResolveSucceed.
+	Predecessor tenancy.ID
 }
 
 // ServeTerms belong to types.ResolveServe.
@@ -61,7 +61,11 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 	_, exists := registry.Account(r.Tenant)
 	switch {
 	case r.Action == types.ResolveSucceed:
-		return none, a.succeed(ctx, r.Tenant, r.More.Successor)
+		link := command.TenantStatus{Tenant: r.Tenant, Predecessor: r.More.Predecessor}
+		if _, err = succeed.call(ctx, a.links, tenancy.HomeCell, link); err == nil && a.Machine.FeatureLevel() >= command.LevelLastingRevocations {
+			_, err = a.propose(ctx, &command.NoteStatuses{Statuses: []command.TenantStatus{link}})
+		}
+		return none, err
 	case r.Action == types.ResolveDiscard && residence.Phase == tenancy.PhaseDiverged:
 		return none, a.newStep(ctx, r.Tenant, tenancy.Step{Kind: tenancy.StepDrop})
 	case at.Epoch == 0:
@@ -88,20 +92,6 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 	a.member.publishSoon(ctx)
 	signal(a.member.wakeup)
 	return none, err
-}
-
-// succeed notes at the home that a tenant has taken the place of one that is gone.
-func (a *Admin) succeed(ctx context.Context, gone, successor tenancy.ID) error {
-	records, err := a.home.directory.placements(ctx, tenancy.HomeCell, []tenancy.ID{gone})
-	switch {
-	case err != nil:
-		return err
-	case successor.IsZero() || successor == gone:
-		return refusal.New(refusal.BadRequest, "The successor must be the id of another tenant, such as t7")
-	case records[0].Named && !records[0].GivenUp:
-		return refusal.New(refusal.Conflict, "Tenant %s is not gone", gone)
-	}
-	return a.home.directory.noteSuccessors(ctx, []command.TenantStatus{{Tenant: gone, Successor: successor}})
 }
 
 // recreate creates a lost tenant from an account, unless that is of another tenant with the same id. It gets its newest name.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -34,7 +35,23 @@ func (d *directory) noteStatuses(ctx context.Context, statuses []command.TenantS
 	return nil
 }
 
-// noteSuccessors stores which tenants have taken the places of others. Each status has only those two.
+// succeed tells the home that a tenant has taken the place of one that is gone.
+var succeed = method[command.TenantStatus, struct{}]{name: "succeed", remembers: true}
+
+func (d *directory) succeed(ctx context.Context, from tenancy.CellID, link command.TenantStatus) (none struct{}, err error) {
+	if link.Predecessor.IsZero() || link.Predecessor == link.Tenant {
+		return none, refusal.New(refusal.BadRequest, "The predecessor must be the id of another tenant, such as t7")
+	}
+	records, err := d.placements(ctx, from, []tenancy.ID{link.Predecessor})
+	if err != nil {
+		return none, err
+	} else if records[0].Named && !records[0].GivenUp {
+		return none, refusal.New(refusal.Conflict, "Tenant %s is not gone", link.Predecessor)
+	}
+	return none, d.noteSuccessors(ctx, []command.TenantStatus{{Tenant: link.Tenant, Predecessor: link.Predecessor}})
+}
+
+// noteSuccessors stores which tenants have taken the places of others. Each status has only a tenant and its predecessor.
 func (d *directory) noteSuccessors(ctx context.Context, links []command.TenantStatus) (err error) {
 	if len(links) > 0 && d.machine.FeatureLevel() >= command.LevelLastingRevocations {
 		_, err = d.propose(ctx, &command.NoteStatuses{Statuses: links})

@@ -215,6 +215,7 @@ func TestRestore_FollowsAUserThroughItsTenants(t *testing.T) {
 			cli.run(0, append([]string{"tenant", "import", backup, "--tenant", "id:" + u.tenant, "--into", "id:" + tenantOf(u)}, flags...)...)
 		}
 		s.giveUp(east)
+		cli.run(refusal.ExitConflict, "tenant", "import", backup, "--tenant", "id:"+suspended.tenant) // it would make a tenant without the user
 		importInto(resumed)
 		for u, verb := range map[*customer]string{suspended: "suspend", resumed: "resume"} {
 			id := tenantOf(u)
@@ -258,4 +259,28 @@ func TestRestore_SuspendsANewTenantBeforeItHasData(t *testing.T) {
 		cli.run(0, "tenant", "resume", "shop")
 		s.wantNodes(key.Key, 1)
 	})
+}
+
+func TestRestore_FindsASuccessorAfterARestoreOfTheHome(t *testing.T) {
+	for _, movesHome := range []bool{false, true} {
+		withCells(t, func(t *testing.T, s *service, home, west *cell) {
+			cli, east := commandLine{s: s, via: home}, s.addCell("second")
+			shop, key := s.tenantIn(home, "shop", east.name)
+			backup := cli.save("backup", "create", "--cell", east.name)
+			s.giveUp(east)
+			earlier := home.copyOf(t)
+			successor := *cli.importKey(backup, "--tenant", "shop", "--cell", west.name).TenantID
+			if cli.run(0, "tenant", "suspend", "shop"); movesHome {
+				s.move(successor, home)
+			}
+			time.Sleep(time.Minute)
+			home.recoverFrom(t, earlier)
+			if time.Sleep(untilSilent); !movesHome {
+				s.giveUp(west)
+			}
+			cli.importKey(backup, "--tenant", "id:"+shop.ID)
+			time.Sleep(time.Minute)
+			expect(t, fmt.Sprint("moved to the home: ", movesHome), home.query(0, key.Key, "RETURN 1"), refusal.TenantSuspended)
+		})
+	}
 }

@@ -141,7 +141,6 @@ type tenantImport struct {
 	features    fsm.Features
 	origin      origin
 	line        []types.KnownTenant // see findLine; nil unless the tenant was given up
-	home        string              // the name of that cell
 	successor   bool                // see isSuccessor
 	image       *restore.Image
 	account     tenancy.Account
@@ -220,7 +219,13 @@ func (t *tenantImport) checkNotBilled(ctx context.Context, o tenantOptions) erro
 	}
 	tenants, err := t.cluster.Tenants(ctx)
 	at := slices.IndexFunc(tenants, func(other types.Tenant) bool { return other.UserID != nil && *other.UserID == t.account.UserID })
-	if at < 0 {
+	if at < 0 && err == nil && t.origin == originGivenUp {
+		return &client.Problem{
+			Code: refusal.Conflict, Status: http.StatusConflict,
+			Detail: fmt.Sprintf("nothing was copied: HiveHub's user %s has no new tenant yet, and its keys would not see one that this command makes", t.account.UserID),
+			Hint:   "it gets one at its next request, which --into then fills; --name makes a copy that nobody is billed for",
+		}
+	} else if at < 0 {
 		return err
 	}
 	return &client.Problem{

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -38,9 +40,6 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 	var cells types.CellList
 	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil && t.askedCell != "" {
 		return 0, err
-	}
-	if len(cells.Cells) > 0 {
-		t.home = cells.Cells[0].Name
 	}
 	id := t.image.ClusterID()
 	root, named := t.image.Service() // a cell's backup that was restored by itself has the id of the cell
@@ -86,14 +85,33 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 // maxSuccessions bounds how often a tenant is followed to its successor.
 const maxSuccessions = 64
 
-// findLine returns a tenant that was given up, and those that have taken its place in turn.
+// findLine returns a tenant that was given up, and those that have taken its place in turn. The home lacks a link if it was restored, or
+// an earlier release has made the successor. So a tenant that was given up with one of the keys belongs to the line too.
 func (t *tenantImport) findLine(ctx context.Context, original types.KnownTenant) (line []types.KnownTenant, err error) {
-	for line = append(line, original); original.Successor != "" && len(line) <= maxSuccessions; line = append(line, original) {
-		if original, _, err = t.recall(ctx, "id", original.Successor); err != nil {
-			return nil, err
+	line = append(line, original)
+	follow := func(id string, ifGivenUp bool) error {
+		for id != "" && !isIn(line, id) && len(line) <= maxSuccessions {
+			next, _, err := t.recall(ctx, "id", id)
+			if err != nil || ifGivenUp && !next.GivenUp {
+				return err
+			}
+			line, id, ifGivenUp = append(line, next), next.Successor, false
 		}
+		return nil
 	}
-	return line, nil
+	err = follow(original.Successor, false)
+	for _, key := range t.image.Registry().KeysOf(t.account.ID) {
+		var holder types.KnownTenant
+		if err == nil && key.Narrowing.Parent == "" && key.RevokedAtMs == 0 {
+			holder, _, err = t.recall(ctx, "key_id", key.ID)
+		}
+		err = cmp.Or(err, follow(holder.ID, true))
+	}
+	return line, err
+}
+
+func isIn(line []types.KnownTenant, id string) bool {
+	return slices.ContainsFunc(line, func(one types.KnownTenant) bool { return one.ID == id })
 }
 
 // last returns the end of the line; zero unless the image's tenant was given up.
@@ -107,10 +125,14 @@ func (t *tenantImport) last() types.KnownTenant {
 // noteSuccessor adds the tenant that is filled to the line, unless an earlier successor still exists.
 func (t *tenantImport) noteSuccessor(ctx context.Context, to types.Tenant) error {
 	last := t.last()
-	if !last.GivenUp && !last.Deleted || slices.ContainsFunc(t.line, func(one types.KnownTenant) bool { return one.ID == to.ID }) {
+	if !last.GivenUp && !last.Deleted || isIn(t.line, to.ID) {
 		return nil
 	}
-	return resolve(ctx, t.cluster.InCell(t.home), last.ID, types.Resolution{Action: types.ResolveSucceed, Successor: to.ID})
+	cell, err := t.cluster.InCell(to.Cell).API().Cluster().Status(ctx)
+	if err != nil || cell.FeatureLevel < command.LevelLastingRevocations {
+		return err
+	}
+	return resolve(ctx, t.cluster, to.ID, types.Resolution{Action: types.ResolveSucceed, Predecessor: last.ID})
 }
 
 // isSuccessor reports whether the tenant that is filled takes the place of the image's: it has its name, and was created by this run or

@@ -33,6 +33,9 @@ func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenant
 			if last := latestOf(t.line); last.Status != "" && !inFile.Supersedes(&last) { // it is a successor, whose own record may be lacking
 				status, inFile = last.Status, last
 			}
+			if status == tenancy.StatusSuspended && to.ID != t.account.ID.String() && !t.last().Chosen && err == nil { // whatever was noted at its moves
+				_, err = t.cluster.API().Admin().SuspendTenant(ctx, to.ID)
+			}
 			serve.Suspended, serve.StatusEpoch, serve.StatusMs = status == tenancy.StatusSuspended, int64(inFile.Epoch), inFile.RevisionMs
 			return serve, err
 		}
