@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
-// Without GROUP BY, the items without aggregates are the grouping keys. With it, a key is the alias of an item, repeats one, or is no
+// Without GROUP BY, the items without aggregates are the grouping keys. With it, a key is the name of an item, repeats one, or is no
 // column at all. All other items are computed for each group, and can read the keys as an item with an aggregate does.
 
 // afterGrouping returns which items are computed for each group, and the keys of GROUP BY that are no items.
@@ -24,8 +24,8 @@ func afterGrouping(c *ast.Projection) (later []bool, otherKeys []ast.Expr) {
 	aliased, repeated := map[string]string{}, map[string][]int{}
 	for i, item := range c.Items {
 		if structure := ast.Structure(item.Expr, nameOf); !aggregates(item.Expr) {
-			if repeated[structure] = append(repeated[structure], i); item.Alias != nil {
-				aliased[nameOf(item.Alias)] = structure
+			if repeated[structure] = append(repeated[structure], i); item.Named() != nil {
+				aliased[nameOf(item.Named())] = structure
 			}
 		}
 	}
