@@ -2,6 +2,7 @@ package cypher_test
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -117,15 +118,21 @@ func profiled(t *testing.T, g *graph.Graph, d cypher.Dialect, text string, param
 
 func TestOrderedStart_TheLastPageOfAShortListIsCheap(t *testing.T) {
 	g := write(t, graph.Empty(), nil, "CREATE INDEX FOR (t:Ticket) ON (t.at)", "CREATE CONSTRAINT FOR (s:Status) REQUIRE s.name IS UNIQUE",
-		"CREATE (open:Status {name: 'open'}), (:Status {name: 'done'}), (:Note {id: -1, at: 1})-[:IS]->(open)",
+		"CREATE (open:Status {name: 'open', k: 1}), (:Status {name: 'done'}), (:Note {id: -1, at: 1})-[:IS]->(open)",
 		`UNWIND range(0, 9999) AS i MATCH (s:Status {name: CASE WHEN i >= 9940 AND i % 2 = 0 OR i = 7 THEN 'open' ELSE 'done' END})
 		 CREATE (:Ticket {id: i, at: i / 4})-[:IS]->(s)`)
-	const page = "MATCH (t:Ticket)-[:IS]->(:Status {name: 'open'}) RETURN t.id ORDER BY t.at DESC SKIP $skip LIMIT 20"
-	first, _ := profiled(t, g, cypher.Nexus, page, map[string]value.Value{"skip": value.Int(0)})
-	last, hits := profiled(t, g, cypher.Nexus, page, map[string]value.Value{"skip": value.Int(20)})
-	ids := slices.Compact(slices.Sorted(strings.FieldsSeq(first + " " + last)))
-	if len(ids) != 31 || !strings.HasSuffix(last, " 7") || hits > 2000 {
-		t.Errorf("the pages are %s and %s, and the last one takes %d hits", first, last, hits)
+	for _, status := range []string{
+		"(:Status {name: 'open'})", "(:Status {k: 1})", "(s:Status) WHERE s.k < 2", "(s:Status) WHERE id(s) = $open", "(s:Status) WHERE s.name = 'open' OR s.name = 'new'",
+	} {
+		open, _ := profiled(t, g, cypher.Nexus, "MATCH (s:Status {k: 1}) RETURN id(s)", nil)
+		id, _ := strconv.ParseInt(open, 10, 64)
+		page := "MATCH (t:Ticket)-[:IS]->" + status + " RETURN t.id ORDER BY t.at DESC SKIP $skip LIMIT 20"
+		first, _ := profiled(t, g, cypher.Nexus, page, map[string]value.Value{"skip": value.Int(0), "open": value.Int(id)})
+		last, hits := profiled(t, g, cypher.Nexus, page, map[string]value.Value{"skip": value.Int(20), "open": value.Int(id)})
+		ids := slices.Compact(slices.Sorted(strings.FieldsSeq(first + " " + last)))
+		if len(ids) != 31 || !strings.HasSuffix(last, " 7") || hits > 2000 {
+			t.Errorf("%s: the pages are %s and %s, and the last one takes %d hits", status, first, last, hits)
+		}
 	}
 }
 

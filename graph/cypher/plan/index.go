@@ -49,7 +49,7 @@ type IndexScan struct {
 	Rivals []*IndexScan
 	// Narrowers are scans of other indexes, without In, that also find every match. If one finds far less, the run skips all else.
 	Narrowers []*IndexScan
-	// Reaching is a narrower too: the seek of another node of the pattern, and the expansions from there to this one. It may be nil.
+	// Reaching is a narrower too: the scan or seek of another node of the pattern, and the expansions from there to this one. It may be nil.
 	Reaching Pipeline
 }
 

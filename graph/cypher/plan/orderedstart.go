@@ -148,34 +148,58 @@ func (p *planner) planInOrder(q *queryGraph) Pipeline {
 		return other.ops
 	}
 	if scan, ok := start.scan.(*IndexScan); ok && scan.Node != nil && !p.query.Writes {
-		scan.Reaching = reaching(other.ops, scan.Node)
+		scan.Reaching = p.reaching(other.ops, scan.Node)
 	}
 	delete(p.weights, q.consumer) // the other plan may have counted branches
 	return o.ops
 }
 
-// reaching returns the seek and the expansions by which a plan reaches a node, without their conditions; nil if it has another way.
-func reaching(ops Pipeline, node *bind.Node) (way Pipeline) {
+// reaching returns the start and the expansions by which a plan reaches a node; nil if it has another way. Of the conditions it
+// keeps those on the start that cannot fail.
+func (p *planner) reaching(ops Pipeline, node *bind.Node) (way Pipeline) {
+	expanded := false
 	for _, op := range ops {
 		switch o := op.(type) {
 		case *Filter, *PropertyFilter, *NodeFilter:
-		case *IndexScan:
-			if way != nil || o.Node == nil {
-				return nil
+			if way != nil && !expanded && p.isTotalFilter(op) {
+				way = append(way, op)
 			}
-			way = Pipeline{o}
 		case *Expand:
 			if way == nil || o.Into {
 				return nil
 			}
-			if way = append(way, o); o.To.Symbol == node.Symbol {
+			if way, expanded = append(way, o), true; o.To.Symbol == node.Symbol {
 				return way
 			}
 		default:
-			return nil
+			if way != nil || !p.findsNodes(op) {
+				return nil
+			}
+			way = Pipeline{op}
 		}
 	}
 	return nil
+}
+
+// findsNodes reports whether an operator is a scan or seek of nodes, or a union of seeks.
+func (p *planner) findsNodes(op Op) bool {
+	switch o := op.(type) {
+	case *IndexScan:
+		return o.Node != nil
+	case *DistinctNodes:
+		return o.Node != nil && !slices.ContainsFunc(o.Parts, func(part Pipeline) bool { return len(part) != 1 || !p.findsNodes(part[0]) })
+	}
+	return is[*LabelScan](op) || is[*NodeByID](op)
+}
+
+func (p *planner) isTotalFilter(op Op) bool {
+	switch o := op.(type) {
+	case *Filter:
+		return p.isTotalCondition(o.Expr)
+	case *PropertyFilter:
+		return p.isTotal(o.Test.Value)
+	}
+	return false
 }
 
 // prefersOrdered reports whether the ordering, which is planned from an ordered start, replaces another plan with a total cost.

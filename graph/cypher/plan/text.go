@@ -148,7 +148,7 @@ func (o *IndexScan) line() string {
 		text += " narrowed by" + strings.TrimPrefix(narrower.line(), narrower.word())
 	}
 	if o.Reaching != nil {
-		text += " narrowed from" + strings.TrimPrefix(o.Reaching[0].line(), o.Reaching[0].(*IndexScan).word())
+		text += " narrowed from " + o.Reaching[0].line()
 	}
 	for _, rival := range o.Rivals {
 		text += " or" + strings.TrimPrefix(rival.line(), rival.word())
