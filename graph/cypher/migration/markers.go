@@ -1,6 +1,9 @@
 package migration
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -15,6 +18,7 @@ const DeleteMarkers = "MATCH (m:" + MarkerLabel + ") DETACH DELETE m"
 type marker struct {
 	name, checksum      string
 	applied, statements int
+	updatedMs           int64 // 0 if unknown
 }
 
 // markersOf returns the markers of a version, and one more than a list can have at most.
@@ -26,7 +30,10 @@ func markersOf(g *graph.Graph) (list []marker) {
 	nodes := g.NodesWithLabel(label)
 	for id, ok := nodes.Next(); ok && len(list) <= MaxScripts; id, ok = nodes.Next() {
 		f := fields{of: g.NodeProperties(id)}
-		m := marker{f.text("name"), f.text("checksum"), int(f.integer("applied")), int(f.integer("statements"))}
+		m := marker{f.text("name"), f.text("checksum"), int(f.integer("applied")), int(f.integer("statements")), 0}
+		if updated, _ := f.of.Lookup("updated"); updated.Kind() == value.KindDateTime {
+			m.updatedMs = updated.DateTime().EpochSeconds*1000 + int64(updated.DateTime().Nano/1e6)
+		}
 		if f.bad || m.applied > m.statements {
 			m.applied = -1
 		}
@@ -86,10 +93,28 @@ func adopt(markers []marker, scripts map[string]*Script, list []Script) (entries
 		}
 		byName[m.name] = m
 	}
+	var previous marker
 	for _, s := range list {
 		if m := byName[s.Name]; m.applied > 0 {
+			if m.updatedMs != 0 && m.updatedMs < previous.updatedMs {
+				return nil, ranBefore(m.name, previous.name)
+			}
+			previous = m
 			entries = append(entries, s.entry(len(entries)+1, m.applied))
 		}
 	}
 	return entries, nil
+}
+
+// entriesOfMarkers returns an unordered entry for each name that has an intact marker, the oldest first.
+func entriesOfMarkers(markers []marker) (entries []Entry) {
+	seen := map[string]bool{}
+	for _, m := range slices.SortedStableFunc(slices.Values(markers), func(a, b marker) int { return cmp.Compare(a.updatedMs, b.updatedMs) }) {
+		checksum := m.checksum[:min(len(m.checksum), 2*checksumBytes)]
+		if m.applied > 0 && !seen[m.name] && checkName(m.name) == nil && isChecksum(checksum) {
+			seen[m.name] = true
+			entries = append(entries, Entry{Name: m.name, Applied: m.applied, Statements: m.statements, Checksum: checksum, TimeMs: m.updatedMs, Unordered: true})
+		}
+	}
+	return entries
 }

@@ -104,6 +104,8 @@ func TestPlan_RunsWhatIsMissingOrSaysWhyNot(t *testing.T) {
 		"a failed statement is corrected": {"a=1,0,3 b=4 → 1", "a=5,2,3 b=4 → changed", "a=1,2,3,6 b=4 → 2,3,6,4"},
 		"a failed statement is removed":   {"a=1,0 → 1", "a=1 b=2 → 2", "a=1,3 b=2 → changed"},
 		"a script comes late":             {"a=1 c=3 → 1,3", "a=1 b=2 c=3 → order", "a=1 b=2 → order", "c=3 d=4 → order"},
+		"scripts change places":           {"a=1 b=2 → 1,2", "b=2 a=1 → order", "b=2 a=1 c=3 → order", "^a b=2 a=1 → ", "b=2 a=1 c=3 → 3"},
+		"a baseline keeps unordered ones": {"a=1 → 1", "~x=5 → 5", "~y=6 → 6", "^a a=9 y=6 → ", "~x=5 → ", "a=9 y=6 → 6"},
 		"a script is renamed":             {"a=1 → 1", "b=1 → order"},
 		"an incomplete script is dropped": {"a=1 b=2,0 → 1,2", "a=1 → ", "a=1 c=3 → order"},
 		"a baseline":                      {"a=1 b=2 → 1,2", "^a a=9 b=2 → ", "a=9 b=2 → 2", "^x a=9 → invalid"},
@@ -130,7 +132,7 @@ func TestPlan_AdoptsMarkers(t *testing.T) {
 	const list = "a=1,2 b=3,4"
 	for markers, want := range map[string]string{
 		"a=1,2:2":           "3,4",
-		"b=3,9:1 a=1,2:2":   "4",
+		"a=1,2:2 b=3,9:1":   "4",
 		"a=1,2:2 b=3,4:2":   "",
 		"a=1,2:2 x=5:0":     "3,4",
 		"a=1,2:0":           "1,2,3,4",
@@ -140,6 +142,7 @@ func TestPlan_AdoptsMarkers(t *testing.T) {
 		"a=1,9:2":           "changed",
 		"a=1,2:2 x=5:1":     "baseline",
 		"a=1,2:2 a=1,2:2":   "baseline",
+		"b=3,4:2 a=1,2:2":   "order",
 		"a=1,2:2 b=3,4:bad": "baseline",
 	} {
 		d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{})
@@ -154,6 +157,7 @@ func TestPlan_AdoptsMarkers(t *testing.T) {
 				properties.Set("name", value.String(s.Name))
 				properties.Set("statements", value.Int(int64(len(s.Statements))))
 				properties.Set("checksum", value.String(s.MarkerChecksum(applied)))
+				properties.Set("updated", value.DateTimeOf(value.DateTime{EpochSeconds: int64(1 + strings.Index(markers, text))}))
 				labels = []string{MarkerLabel}
 			}
 			if _, err := d.CreateNode(labels, properties.Map()); err != nil {
@@ -165,8 +169,11 @@ func TestPlan_AdoptsMarkers(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", markers, got, want)
 		}
 		g, _ = send(t, g, list, Options{Baseline: "b"})
-		if _, got := send(t, g, list+" c=5", Options{}); got != "5" {
+		if _, got := send(t, g, list+" c=7", Options{}); got != "7" {
 			t.Errorf("%s, after a baseline: got %q", markers, got)
+		}
+		if _, got := send(t, g, "x=5", Options{Unordered: true}); (got == "") != strings.Contains(markers, "x=5:1") {
+			t.Errorf("%s, --once after a baseline: got %q", markers, got)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package migration
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // Kind says why a list cannot be applied.
@@ -14,7 +15,7 @@ const (
 	Invalid Kind = iota
 	// Changed means that an applied statement, or a complete script, differs from that of the list.
 	Changed
-	// OutOfOrder means that the missing scripts do not follow the applied ones.
+	// OutOfOrder means that the missing scripts do not follow the applied ones, or that those have run in another order.
 	OutOfOrder
 	// NeedsBaseline means that the database does not tell which scripts it has had.
 	NeedsBaseline
@@ -42,13 +43,20 @@ func outOfOrder(script, format string, args ...any) *Error {
 	return &Error{OutOfOrder, script, fmt.Sprintf(format, args...), "send the whole list, with new scripts at its end"}
 }
 
+func ranBefore(early, late string) *Error {
+	return &Error{
+		OutOfOrder, early, fmt.Sprintf("the script %q has run before %q, which precedes it in the list", early, late),
+		"if the list has the right order, check and correct the data, and name a baseline",
+	}
+}
+
 func needsBaseline(format string, args ...any) *Error {
 	return &Error{NeedsBaseline, "", fmt.Sprintf(format, args...), "check which scripts the data has had, and name the last of them as the baseline"}
 }
 
 // Options change what a list means.
 type Options struct {
-	// Baseline is the name of a script. The record is replaced by the list up to that one.
+	// Baseline is the name of a script. The record is replaced by the list up to that one, and the unordered scripts that the list lacks.
 	Baseline string
 	// Unordered applies the only script of the list, whatever others the record has or lacks.
 	Unordered bool
@@ -102,6 +110,10 @@ func (r *Record) Plan(list []Script, o Options) (p *Plan, err error) {
 		for i, s := range list[:last+1] {
 			p.rewrite = append(p.rewrite, s.entry(i+1, len(s.Statements)))
 		}
+		for _, e := range r.unlistedUnordered(scripts) {
+			e.Position = len(p.rewrite) + 1
+			p.rewrite = append(p.rewrite, e)
+		}
 	case r.Importing:
 		return nil, &Error{NeedsBaseline, "", "the import of an export into this database has not ended", "let it end, or run it again; after one that is abandoned, name a baseline"}
 	case r.Exists():
@@ -127,16 +139,38 @@ func (r *Record) Plan(list []Script, o Options) (p *Plan, err error) {
 	return p, p.checkUnlisted(entries, scripts, o)
 }
 
+// keptUnordered is how many unordered entries a baseline keeps, so that it can make room in a full record.
+const keptUnordered = 1000
+
+// unlistedUnordered returns the newest scripts that have run by themselves and are not in a list. Without their entries they would run again.
+func (r *Record) unlistedUnordered(scripts map[string]*Script) []Entry {
+	entries := slices.DeleteFunc(slices.Concat(r.Entries, entriesOfMarkers(r.markers)), func(e Entry) bool { return !e.Unordered || scripts[e.Name] != nil })
+	return entries[max(0, len(entries)-min(keptUnordered, MaxScripts-len(scripts))):]
+}
+
+// hasRun reports whether the applied statements of an entry are the first of a script. One that a baseline has made of a marker has its checksum.
+func (e Entry) hasRun(s *Script) bool {
+	return e.Applied <= len(s.Statements) &&
+		(s.Statements[e.Applied-1].checksum == e.Checksum || e.Unordered && strings.HasPrefix(s.MarkerChecksum(e.Applied), e.Checksum))
+}
+
 func (p *Plan) findMissing(entries []Entry, list []Script, o Options) error {
 	byName := make(map[string]Entry, len(entries))
 	for _, e := range entries {
 		byName[e.Name] = e
 	}
+	var previous Entry
 	for i := range list {
 		s := &list[i]
 		e, begun := byName[s.Name]
+		if begun && !e.Unordered {
+			if e.Position < previous.Position {
+				return ranBefore(e.Name, previous.Name)
+			}
+			previous = e
+		}
 		switch {
-		case begun && (!fits(s, e.Applied, e.Statements) || s.Statements[e.Applied-1].checksum != e.Checksum):
+		case begun && (!fits(s, e.Applied, e.Statements) || !e.hasRun(s)):
 			return changed(s.Name, e.Applied, e.Statements)
 		case begun && len(p.Missing) > 0:
 			return outOfOrder(p.Missing[0].Name, "the script %q is not applied, but %q, which follows it, has run", p.Missing[0].Name, s.Name)
@@ -166,7 +200,7 @@ func (p *Plan) checkUnlisted(entries []Entry, scripts map[string]*Script, o Opti
 			return outOfOrder(p.Missing[0].Name, "the script %q is not applied, but %q, which is not in the list, has run", p.Missing[0].Name, e.Name)
 		}
 		for _, m := range p.Missing {
-			if e.Applied <= len(m.Statements) && m.Statements[e.Applied-1].checksum == e.Checksum {
+			if e.hasRun(m.Script) {
 				return &Error{Changed, m.Name, fmt.Sprintf("the script %q has run under the name %q", m.Name, e.Name), "give it that name in the list"}
 			}
 		}

@@ -1,6 +1,7 @@
 package migration
 
 import (
+	"cmp"
 	"errors"
 	"iter"
 
@@ -82,7 +83,7 @@ func (p *Plan) Writes(nowMs func() int64) iter.Seq[*Work] {
 			return yield(&w)
 		}
 		for i := range p.rewrite {
-			p.rewrite[i].TimeMs = nowMs()
+			p.rewrite[i].TimeMs = cmp.Or(p.rewrite[i].TimeMs, nowMs())
 		}
 		if p.Rewrites() && !next(Work{}, r.replacing(p.rewrite)...) {
 			return

@@ -58,8 +58,8 @@ func Expect(g *graph.Graph, hash string, set func(name, text string) error) erro
 	case r.Importing:
 	case r.Exists() && hashOf(r.Entries) != hash:
 		return &Error{OutOfOrder, "", "the data of the export has had other migrations than this database", hint}
-	case !r.Exists() && g.Meta().Nodes > 0:
-		return &Error{NeedsBaseline, "", "the export has a record of migrations, and this database has data without one", hint}
+	case g.Meta().Nodes > 0: // also with an equal record: both would have what the scripts have created
+		return &Error{NeedsBaseline, "", "the export has a record of migrations, and this database already has data", hint}
 	}
 	return set(importRecord, hash)
 }

@@ -219,6 +219,7 @@ func TestMigrations_GoWithAnExport(t *testing.T) {
 		if got, want := digest(format), digest("shop"); got != want {
 			t.Errorf("%s: got the digest %s, want %s", format, got, want)
 		}
+		w.expectOutcome(w.as(key, "import", file), 7, "already has data")
 		w.post(back, types.MigrationRequest{Scripts: scripts}, 200, `"applied":["10-cents"]`)
 		w.expectPrice(back, "1201")
 		w.expectOutcome(w.as(newer, "import", file, "--on-error", "skip"), 7, "other migrations")
