@@ -18,6 +18,8 @@ var (
 	// namesVariant matches a part that says which copy of a table a file has: its state, its share, its language or its encoding.
 	namesVariant = regexp.MustCompile(`(?i)^(clean(ed)?|raw|final|fixed|filtered|sorted|merged|processed|updated|new|old|orig(inal)?|latest|copy|backup|bak|tmp|` +
 		`export|dump|out(put)?|data|nodes|edges|all|full|small|large|min|sample|example|train|test|dev|valid|utf-?(8|16)|[a-z]{2}([-_][a-z]{2})?)[\d_ ()-]*$`)
+	// mayNameTable matches those variants that tables are called too: erp.PO.csv, Lab.Test.csv.
+	mayNameTable = regexp.MustCompile(`(?i)^(data|out(put)?|sample|example|test|[a-z]{2})[\d_ ()-]*$`)
 	// defaultSchemas are those of SQL Server, PostgreSQL, SQLite and DuckDB, and Hive.
 	defaultSchemas = []string{"dbo", "public", "main", "default"}
 )
@@ -35,19 +37,21 @@ func (t *table) refuseDoubts() error {
 		return nil
 	}
 	first, later := t.nameParts()
-	if !slices.Contains(defaultSchemas, strings.ToLower(first)) {
-		later = slices.DeleteFunc(later, namesVariant.MatchString)
-	}
-	if len(later) == 0 {
-		return nil
-	}
+	unknown := slices.DeleteFunc(slices.Clone(later), namesVariant.MatchString)
 	option := fmt.Sprintf("--%s %s=%s", t.namedByFile, file, strings.ToUpper(t.namedByFile))
 	// A merge under the wrong label overwrites the rows of another table, so there any doubt counts.
-	if t.plan.Merge || slices.Contains(defaultSchemas, strings.ToLower(first)) || slices.ContainsFunc(later, looksLikeTable) || t.sharesFirstPart(first) {
+	if len(later) > 0 && slices.Contains(defaultSchemas, strings.ToLower(first)) || slices.ContainsFunc(unknown, looksLikeTable) ||
+		slices.ContainsFunc(later, inDoubt) && (t.plan.Merge || t.sharesFirstPart(first)) {
 		return fmt.Errorf("its name has several parts, of which any may name the table: say %s", option)
 	}
-	t.note("the %s comes from the first part of its name, %s; %s gives another", t.namedByFile, first, option)
+	if len(unknown) > 0 {
+		t.note("the %s comes from the first part of its name, %s; %s gives another", t.namedByFile, first, option)
+	}
 	return nil
+}
+
+func inDoubt(part string) bool {
+	return !namesVariant.MatchString(part) || mayNameTable.MatchString(part)
 }
 
 // nameParts splits the table's name at its dots. Of the later parts it leaves out numbers, dates, versions and extensions.
@@ -76,6 +80,6 @@ func (t *table) sharesFirstPart(first string) bool {
 			return false
 		}
 		other, later := o.nameParts()
-		return strings.EqualFold(other, first) && len(slices.DeleteFunc(later, namesVariant.MatchString)) > 0
+		return strings.EqualFold(other, first) && slices.ContainsFunc(later, inDoubt)
 	})
 }

@@ -2,6 +2,7 @@ package source
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -44,7 +45,7 @@ func (t *table) readLinks(text io.Reader, sink Sink) error {
 // end: an empty cell changes nothing, and no relationship tells its column.
 func (t *table) oldLinks(at int, cells []sheet.Cell) *record.OldLinks {
 	link := t.links[at]
-	old := &record.OldLinks{Label: link.endLabel, Delete: t.given.one("old-links") == "delete"}
+	old := &record.OldLinks{Label: link.endLabel, Delete: t.deletesOldLinks()}
 	for i, c := range t.links {
 		if c.linkType != link.linkType {
 			continue
@@ -57,6 +58,30 @@ func (t *table) oldLinks(at int, cells []sheet.Cell) *record.OldLinks {
 		}
 	}
 	return old
+}
+
+func (t *table) deletesOldLinks() bool { return t.plan.Merge && t.given.one("old-links") == "delete" }
+
+// refuseRivalLinks refuses to delete what another column of another file links. The same column is a later state, or another part, of this table.
+func (t *table) refuseRivalLinks() error {
+	if !t.deletesOldLinks() {
+		return nil
+	}
+	for _, o := range t.plan.tables {
+		if o == t || !t.labelled && !o.labelled && !slices.ContainsFunc(o.labels, func(label string) bool { return slices.Contains(t.labels, label) }) {
+			continue
+		}
+		for _, theirs := range o.links {
+			rivals := func(c *column) bool {
+				return c.linkType == theirs.linkType && (c.endLabel == theirs.endLabel || c.endLabel == "" || theirs.endLabel == "")
+			}
+			same := func(c *column) bool { return rivals(c) && c.name == theirs.name }
+			if o.deletesOldLinks() && slices.ContainsFunc(t.links, rivals) && !slices.ContainsFunc(t.links, same) {
+				return fmt.Errorf("--old-links delete would delete the links %s of the column %s in %s: give them another type with --link", theirs.linkType, theirs.name, o.Name)
+			}
+		}
+	}
+	return nil
 }
 
 // commonLabel returns a label that all nodes of the table have, if possible the one by which a link names it; "" for none.
