@@ -81,6 +81,12 @@ func TestRemember_ResendingChangesNothing(t *testing.T) {
 			at := rapid.IntRange(0, len(want)-1).Draw(t, "turn")
 			call("forget", object{"facts": []any{stored("'f' + id(f)")[at]}})
 			want, skipped = slices.Delete(want, at, at+1), skipped+1
+			if len(want) == 0 && !ids && times == "none" { // nothing tells the transcript from a new exchange of its length
+				if answer := call("remember", arguments); !strings.Contains(answer.text, fmt.Sprintf(`"facts_added":%d`, len(turns))) {
+					t.Fatalf("after the whole episode was forgotten: got %s", answer.text)
+				}
+				return
+			}
 			if answer := call("remember", arguments); !strings.Contains(answer.text, fmt.Sprintf(`"forgotten_skipped":%d`, skipped)) {
 				t.Fatalf("with %d forgotten turns: got %s", skipped, answer.text)
 			}

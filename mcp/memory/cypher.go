@@ -55,7 +55,7 @@ const (
 	editList step = "MATCH (n) WHERE id(n) = row.id WITH row, n, [x IN [] + coalesce(n[row.key], []) WHERE NOT toString(x) IN row.erase | toString(x)] AS kept " +
 		"SET n[row.key] = kept + [x IN row.add WHERE NOT x IN kept]"
 	createNode         step = matchFrom + "CREATE (f)-[:" + typeAbout + "]->(n) SET f = row.set SET f:$(row.label)"
-	createTombstone    step = "CREATE (f:" + labelTombstone + ") SET f = row"
+	createTombstone    step = "CREATE (f:" + labelTombstone + ")-[:" + typeAbout + "]->(f) SET f = row" // no orphan, which clean-ups delete
 	createRelationship step = matchFrom + matchTo + "CREATE (n)-[f:$(row.type)]->(o) SET f = row.set"
 	setRelationship    step = matchRelationship + "SET f += row.set"
 	deleteRelationship step = matchRelationship + "DELETE f"

@@ -189,9 +189,14 @@ func (s spelling) doubtful(text []token, at int) bool {
 var (
 	// particles join the words of a name.
 	particles = setOf("al bin da de del della der di do dos du el ibn la le ten ter van von zu")
+	// afterNames are degrees, and the fields of forms.
+	afterNames = setOf("ceo cfo cpa cto dds dob email esq id mba md mrn phd phone rn ssn tel")
 	// pastTenses are those that often begin an observation and do not end in -ed.
 	pastTenses = setOf("bought brought chose found gave heard knew left lent lost met paid saw sent sold taught told took wrote")
 )
+
+// followsNames reports whether a word with a capital often follows a full name, and is no part of it.
+func followsNames(key string) bool { return afterNames[key] || slices.Contains(weekdays, key) }
 
 // extended reports whether the name, spelled at a place of a text, may be a part of a longer one there: New York, Anna von Berg.
 // A word before a name of several words is mostly no part of it: Dear Priya Nair.
@@ -203,7 +208,7 @@ func (s spelling) extended(text []token, at int) bool {
 	for next+1 < len(text) && text[next].before == " " && particles[text[next].written] {
 		next++
 	}
-	if next < len(text) && text[next].before == " " && namesSomething(text[next]) {
+	if next < len(text) && text[next].before == " " && namesSomething(text[next]) && (len(s.words) == 1 || !followsNames(text[next].key)) {
 		return true
 	}
 	previous := at - 1

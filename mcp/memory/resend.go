@@ -74,8 +74,7 @@ func (l *learner) matchEnd(said []*utterance, prefix position, continues bool) b
 		all := whole && !slices.ContainsFunc(end[:len(end)-length], func(f *fact) bool { return f != nil })
 		switch {
 		case !fits:
-		case equal >= 2, equal == 1 && (all || forgotten > 0),
-			all && forgotten > 0 && !slices.ContainsFunc(said[:length], func(u *utterance) bool { return u.message != "" }):
+		case equal >= 2, equal == 1 && (all || forgotten > 0), all && forgotten > 0 && resendsForgotten(said, turns):
 			for i, f := range turns {
 				said[i].stored = cmp.Or(said[i].stored, f)
 			}
@@ -83,6 +82,19 @@ func (l *learner) matchEnd(said []*utterance, prefix position, continues bool) b
 		}
 	}
 	return false
+}
+
+// resendsForgotten reports whether messages begin with a conversation of which only tombstones are left. Their times show that, or
+// their going on beyond it. Its length alone does not: a program that sends each exchange by itself could never add one again.
+func resendsForgotten(said []*utterance, turns []*fact) bool {
+	sameTimes := true
+	for i, f := range turns {
+		if said[i].message != "" {
+			return false
+		}
+		sameTimes = sameTimes && !said[i].at.IsZero() && (f == nil || f.turn.instant() == f.turn.conversation()+timePart(said[i].at))
+	}
+	return sameTimes || len(said) > len(turns)
 }
 
 // compare reports whether the first messages can be some turns. It counts those that an id or a text shows to be equal, and those
