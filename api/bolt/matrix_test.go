@@ -46,7 +46,7 @@ func samples(t *testing.T) (all []sample) {
 		case tagBegin:
 			all = append(all, sample{r.Name(), anyPlan, func(c *rawClient) { c.send(tag, options()) }})
 		case tagRoute:
-			all = append(all, sample{r.Name(), anyPlan, func(c *rawClient) { c.send(tag, options(), value.List(nil), options()) }})
+			all = append(all, sample{r.Name(), anyPlan, func(c *rawClient) { c.send(tag, options(), value.List(nil), options("db", "neo4j")) }})
 		case tagPull, tagDiscard, tagCommit, tagRollback: // they go on with what RUN or BEGIN was allowed
 		case tagHello, tagLogon, tagLogoff, tagTelemetry: // they reach nothing of a tenant
 		default:
@@ -128,6 +128,22 @@ func TestMatrix(t *testing.T) {
 	apitest.WaitFor(t, "a record of every refusal", func() bool { return m.denials() == refusals })
 	m.walkLogins()
 	m.walkWithoutLogin()
+}
+
+func TestRoute_WithoutADatabaseNeedsOnlyAKeyOfAnActiveTenant(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	n := w.cluster.Nodes[0]
+	m := &matrix{w, n, w.cluster.Operator(t, n), apitest.Authenticate(t, n, w.key).Tenant().String()}
+	revoked, suspended, lose := m.losers("spare")
+	clients := map[*rawClient]string{
+		m.loginWith(revoked): expired, m.loginWith(suspended): forbidden, m.loginWith(m.cluster.OperatorKey): forbidden, m.loginWith(m.keyWith(nil)): "SUCCESS",
+	}
+	lose()
+	for c, want := range clients {
+		c.send(tagRoute, options(), value.List(nil), options())
+		c.expect(want)
+	}
 }
 
 // walk returns the number of refusals.

@@ -1,10 +1,12 @@
 package bolt
 
 import (
+	"errors"
 	"strings"
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/packstream"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -32,7 +34,7 @@ func (s *session) route(f []value.Value) error {
 	service := s.server.config.Service
 	if err := service.HasDatabase(s.context, s.principal, database); admission.IsNotFound(err) {
 		return &failure{codeNoDatabase, "Unable to get a routing table for database '" + s.named(database) + "' because this database does not exist"}
-	} else if err != nil {
+	} else if err != nil && (database != "" || s.principal.Tenant().IsZero() || !lacksPermission(err)) {
 		return err
 	}
 	all, writers := service.BoltAddresses(s.context)
@@ -60,4 +62,10 @@ func (s *session) route(f []value.Value) error {
 	answer.key("rt")
 	answer.bytes = table.appendTo(answer.bytes)
 	return s.succeed(answer)
+}
+
+// lacksPermission reports whether a key may run no query. A driver that gives each query its own key connects with such a one, and needs a table too.
+func lacksPermission(err error) bool {
+	refused, ok := errors.AsType[*refusal.Error](err)
+	return ok && refused.Code == refusal.FunctionNotAllowed
 }
