@@ -121,7 +121,7 @@ func TestManual_ExamplesRun(t *testing.T) {
 const beforeExpression = "MATCH path = (p:Person {name: 'Ada'})-[r:KNOWS]->(q) RETURN "
 
 // TestManual_TablesHaveExamples runs testdata/examples.list, which must call each function and procedure in the page's tables.
-// The file has statements that prepare the graph, an empty line, and an example on each line. A result follows "→".
+// The file has statements that prepare the graph, an empty line, and an example on each line. A result, or "refused:" and a reason, follows "→".
 func TestManual_TablesHaveExamples(t *testing.T) {
 	page, g := readManual(t, manual), graph.Empty()
 	indexes, examples, _ := strings.Cut(readManual(t, "testdata/examples.list"), "\n\n")
@@ -152,7 +152,11 @@ func checkExample(t *testing.T, g *graph.Graph, text, want string) {
 		query = beforeExpression + text
 	}
 	_, answer, err := ask(t, g, query)
-	if got := strings.Join(strings.Split(answer, "\n")[1:], "; "); err != nil || want != "" && got != want {
+	if reason, refused := strings.CutPrefix(want, "refused: "); refused {
+		if err == nil || !strings.Contains(err.Error(), reason) {
+			t.Errorf("`%s` gives %v, want %s", text, err, want)
+		}
+	} else if got := strings.Join(strings.Split(answer, "\n")[1:], "; "); err != nil || want != "" && got != want {
 		t.Errorf("`%s` → `%s`, want `%s` (%v)", text, got, want, err)
 	}
 }
