@@ -284,3 +284,44 @@ func TestRestore_FindsASuccessorAfterARestoreOfTheHome(t *testing.T) {
 		})
 	}
 }
+
+// The home goes back to a moment before a tenant was made. Its export then comes back with its keys, whoever has its name.
+func TestRestore_AMissingTenantKeepsItsKeys(t *testing.T) {
+	for _, kind := range []string{"name taken", "successor", "renamed and lost successor"} {
+		withCells(t, func(t *testing.T, s *service, home, west *cell) {
+			cli, wantName := commandLine{s: s, via: home}, "shop"
+			var key types.Key
+			var earlier string
+			if kind == "name taken" {
+				earlier, wantName = home.copyOf(t), "shop-restored"
+				_, key = s.tenantIn(home, "shop", home.name)
+			} else {
+				east := s.addCell("second")
+				_, key = s.tenantIn(home, "shop", east.name)
+				backup := cli.save("backup", "create", "--cell", east.name)
+				s.giveUp(east)
+				earlier = home.copyOf(t)
+				into := map[bool]*cell{true: home, false: west}[kind == "successor"]
+				key.TenantID = cli.importKey(backup, "--tenant", "shop", "--cell", into.name).TenantID
+			}
+			export := cli.save("tenant", "export", "id:"+*key.TenantID)
+			if kind == "renamed and lost successor" {
+				wantName = "store"
+				cli.run(0, "tenant", "set", "shop", "--name", wantName)
+				export = cli.save("tenant", "export", wantName)
+				s.move(*key.TenantID, home)
+			}
+			time.Sleep(time.Minute)
+			home.recoverFrom(t, earlier)
+			if time.Sleep(untilSilent); kind == "name taken" {
+				cli.run(0, "tenant", "create", "shop")
+			}
+			cli.run(0, "tenant", "import", export)
+			time.Sleep(time.Minute)
+			expect(t, kind, home.query(0, key.Key, "RETURN 1"), "")
+			cli.run(0, "tenant", "suspend", wantName)
+			time.Sleep(5 * time.Second)
+			expect(t, kind+", by its name", home.query(0, key.Key, "RETURN 1"), refusal.TenantSuspended)
+		})
+	}
+}

@@ -120,7 +120,7 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		}
 		if err = t.fill(ctx, to, o); err != nil && o.into == "" {
 			resume := "--into " + to.ID
-			if _, byID := explicitTenantID(argument); !byID && (to.Name == t.account.Name || t.origin == originGivenUp) { // the name now means the new tenant
+			if _, byID := explicitTenantID(argument); !byID && (to.Name == t.account.Name || t.origin >= originMissing) { // the name now means the new tenant
 				resume += " --tenant id:" + t.account.ID.String()
 			}
 			if t.aboveLimits || exceedsLimits(err) {
@@ -197,7 +197,9 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		}
 	} else if holder, err := t.holderOf(ctx, account.Name); err != nil {
 		return to, fmt.Errorf("look up the name %q (--name chooses another): %w", account.Name, err)
-	} else if holder != "" && !slices.ContainsFunc(t.line, func(one types.KnownTenant) bool { return one.GivenUp && one.ID == holder }) { // tokens may name one that was given up
+	} else if yields, err := t.isPredecessor(ctx, holder); err != nil {
+		return to, err
+	} else if holder != "" && !yields { // tokens may name one that was given up
 		account.Name += restoredSuffix
 	}
 	placing, err := t.placing(ctx)
@@ -222,7 +224,7 @@ func (t *tenantImport) checkNotBilled(ctx context.Context, o tenantOptions) erro
 	}
 	tenants, err := t.cluster.Tenants(ctx)
 	at := slices.IndexFunc(tenants, func(other types.Tenant) bool { return other.UserID != nil && *other.UserID == t.account.UserID })
-	if at < 0 && err == nil && t.origin == originGivenUp {
+	if at < 0 && err == nil && t.origin >= originMissing {
 		return &client.Problem{
 			Code: refusal.Conflict, Status: http.StatusConflict,
 			Detail: fmt.Sprintf("nothing was copied: HiveHub's user %s has no new tenant yet, and its keys would not see one that this command makes", t.account.UserID),

@@ -30,7 +30,7 @@ func (t *tenantImport) isCopy(to types.Tenant, o tenantOptions) bool {
 	case t.lost:
 		return false
 	case t.origin == originMissing:
-		return to.Name != t.account.Name && (o.name != "" || to.ID != t.account.ID.String())
+		return to.Name != t.account.Name && !t.successor && (o.name != "" || to.ID != t.account.ID.String())
 	case t.origin == originMoved, t.origin == originGivenUp:
 		return !t.successor
 	}
@@ -83,10 +83,11 @@ func (t *tenantImport) copyKey(ctx context.Context, record tenancy.KeyRecord, to
 	terms := url.Values{}
 	_, named := t.image.Service()
 	switch {
-	case t.origin == originGivenUp:
-		terms = url.Values{"own": {"true"}, "from": {t.account.ID.String()}}
 	case t.origin.isOwn():
-		terms.Set("own", strconv.FormatBool(!t.lost))
+		terms.Set("own", strconv.FormatBool(!t.lost || t.origin == originGivenUp))
+		if t.lost || t.origin >= originMissing { // a restored home may route the key to a predecessor that was given up
+			terms.Set("from", t.account.ID.String())
+		}
 	case t.origin == originMoved, t.origin == originStranger && named,
 		record.CreatedAtMs < t.account.CreatedAtMs: // a key that is older than its tenant was imported there, perhaps from here
 		terms.Set("returning", "true")

@@ -110,6 +110,15 @@ func (t *tenantImport) findLine(ctx context.Context, original types.KnownTenant)
 	return line, err
 }
 
+// isPredecessor reports whether a tenant was given up, and is in the line of the image's. Of a missing one only its keys tell that.
+func (t *tenantImport) isPredecessor(ctx context.Context, id string) (_ bool, err error) {
+	line := t.line
+	if id != "" && t.origin == originMissing && t.askedCell != "" {
+		line, err = t.findLine(ctx, types.KnownTenant{})
+	}
+	return slices.ContainsFunc(line, func(one types.KnownTenant) bool { return one.GivenUp && one.ID == id }), err
+}
+
 func isIn(line []types.KnownTenant, id string) bool {
 	return slices.ContainsFunc(line, func(one types.KnownTenant) bool { return one.ID == id })
 }
@@ -138,7 +147,7 @@ func (t *tenantImport) noteSuccessor(ctx context.Context, to types.Tenant) error
 // isSuccessor reports whether the tenant that is filled takes the place of the image's: it has its name, and was created by this run or
 // by one that was interrupted. Such a tenant has no keys but those of the image.
 func (t *tenantImport) isSuccessor(ctx context.Context, to types.Tenant, o tenantOptions) (bool, error) {
-	displaced := t.origin == originGivenUp && o.name == "" && to.Name == t.account.Name+restoredSuffix
+	displaced := t.origin >= originMissing && o.name == "" && to.Name == t.account.Name+restoredSuffix
 	wasItsName := slices.ContainsFunc(t.line, func(one types.KnownTenant) bool { return one.Name == to.Name })
 	if named := displaced || to.Name == t.account.Name || wasItsName; !named || o.into == "" {
 		return named, nil
