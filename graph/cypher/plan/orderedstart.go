@@ -148,7 +148,7 @@ func (p *planner) planInOrder(q *queryGraph) Pipeline {
 		return other.ops
 	}
 	if scan, ok := start.scan.(*IndexScan); ok && scan.Node != nil && !p.query.Writes {
-		scan.Reaching = p.reaching(other.ops, scan.Node)
+		scan.Reaching = reaching(other.ops, scan.Node, p.isTotalFilter)
 	}
 	delete(p.weights, q.consumer) // the other plan may have counted branches
 	return o.ops
@@ -156,12 +156,12 @@ func (p *planner) planInOrder(q *queryGraph) Pipeline {
 
 // reaching returns the start and the expansions by which a plan reaches a node; nil if it has another way. Of the conditions it
 // keeps those on the start that cannot fail.
-func (p *planner) reaching(ops Pipeline, node *bind.Node) (way Pipeline) {
+func reaching(ops Pipeline, node *bind.Node, cannotFail func(Op) bool) (way Pipeline) {
 	expanded := false
 	for _, op := range ops {
 		switch o := op.(type) {
 		case *Filter, *PropertyFilter, *NodeFilter:
-			if way != nil && !expanded && p.isTotalFilter(op) {
+			if way != nil && !expanded && cannotFail(op) {
 				way = append(way, op)
 			}
 		case *Expand:
@@ -172,7 +172,7 @@ func (p *planner) reaching(ops Pipeline, node *bind.Node) (way Pipeline) {
 				return way
 			}
 		default:
-			if way != nil || !p.findsNodes(op) {
+			if way != nil || !findsNodes(op) {
 				return nil
 			}
 			way = Pipeline{op}
@@ -182,12 +182,12 @@ func (p *planner) reaching(ops Pipeline, node *bind.Node) (way Pipeline) {
 }
 
 // findsNodes reports whether an operator is a scan or seek of nodes, or a union of seeks.
-func (p *planner) findsNodes(op Op) bool {
+func findsNodes(op Op) bool {
 	switch o := op.(type) {
 	case *IndexScan:
 		return o.Node != nil
 	case *DistinctNodes:
-		return o.Node != nil && !slices.ContainsFunc(o.Parts, func(part Pipeline) bool { return len(part) != 1 || !p.findsNodes(part[0]) })
+		return o.Node != nil && !slices.ContainsFunc(o.Parts, func(part Pipeline) bool { return len(part) != 1 || !findsNodes(part[0]) })
 	}
 	return is[*LabelScan](op) || is[*NodeByID](op)
 }
