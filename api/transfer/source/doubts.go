@@ -14,7 +14,7 @@ var (
 	// idName matches Person.id, person_id and personID, but not paid.
 	idName = regexp.MustCompile(`(?i:[^\pL]id)$|\p{Ll}I[dD]$`)
 	// namesNoTable matches a part of a file's name that is a date, a number, a version or an extension.
-	namesNoTable = regexp.MustCompile(`(?i)^(\PL*|v\d+|[\d-]+t[\d:-]+z?|part[\d_-]*|csv|tsv|txt|jsonl?|ndjson|xlsx?|parquet|snappy|zstd|gz|gzip|lz4|c\d+)$`)
+	namesNoTable = regexp.MustCompile(`(?i)^(\PL*|v\d+|[\d-]+t[\d:-]+z?|part[_-]*\d[\d_-]*|csv|tsv|txt|jsonl?|ndjson|xlsx?|parquet|snappy|zstd|gz|gzip|lz4|c\d+)$`)
 	// namesVariant matches a part that says which copy of a table a file has: its state, its share, its language or its encoding.
 	namesVariant = regexp.MustCompile(`(?i)^(clean(ed)?|raw|final|fixed|filtered|sorted|merged|processed|updated|new|old|orig(inal)?|latest|copy|backup|bak|tmp|` +
 		`export|dump|out(put)?|data|nodes|edges|all|full|small|large|min|sample|example|train|test|dev|valid|utf-?(8|16)|[a-z]{2}([-_][a-z]{2})?)[\d_ ()-]*$`)

@@ -16,7 +16,7 @@ import (
 func (t *table) readLinks(text io.Reader, sink Sink) error {
 	var r, end record.Record
 	var keys []record.Key
-	name, row, seeksOld := t.linkSpace(), 0, t.plan.Merge && t.given.one("old-links") != "keep"
+	name, row, seeksOld := t.linkSpace(), 0, t.plan.Merge && t.given.one("old-links") != "keep" && rivalOfLinks(t) == ""
 	return t.each(text, func(line int, cells []sheet.Cell) error {
 		if row++; t.checkCells(line) != nil {
 			return nil
@@ -62,12 +62,28 @@ func (t *table) oldLinks(at int, cells []sheet.Cell) *record.OldLinks {
 
 func (t *table) deletesOldLinks() bool { return t.plan.Merge && t.given.one("old-links") == "delete" }
 
-// refuseRivalLinks refuses to delete what another column of another file links. The same column is a later state, or another part, of this table.
-func (t *table) refuseRivalLinks() error {
+func refuseRivalLinks(t *table) error {
 	if !t.deletesOldLinks() {
 		return nil
 	}
+	if rival := rivalOfLinks(t); rival != "" {
+		return fmt.Errorf("--old-links delete could delete %s: give the links another type with --link", rival)
+	}
+	return nil
+}
+
+// rivalOfLinks names what else in the import may write relationships that look like a table's old links; "" for nothing. The same column
+// in another file is a later state of the table, or another part of it.
+func rivalOfLinks(t *table) string {
+	if len(t.links) == 0 {
+		return ""
+	} else if t.plan.graphs > 0 {
+		return "the relationships of a file with a whole graph"
+	}
 	for _, o := range t.plan.tables {
+		if o.from != nil && slices.ContainsFunc(t.links, func(c *column) bool { return o.typeColumn != nil || c.linkType == o.relationshipType }) {
+			return "the relationships in " + o.Name
+		}
 		if o == t || !t.labelled && !o.labelled && !slices.ContainsFunc(o.labels, func(label string) bool { return slices.Contains(t.labels, label) }) {
 			continue
 		}
@@ -75,13 +91,12 @@ func (t *table) refuseRivalLinks() error {
 			rivals := func(c *column) bool {
 				return c.linkType == theirs.linkType && (c.endLabel == theirs.endLabel || c.endLabel == "" || theirs.endLabel == "")
 			}
-			same := func(c *column) bool { return rivals(c) && c.name == theirs.name }
-			if o.deletesOldLinks() && slices.ContainsFunc(t.links, rivals) && !slices.ContainsFunc(t.links, same) {
-				return fmt.Errorf("--old-links delete would delete the links %s of the column %s in %s: give them another type with --link", theirs.linkType, theirs.name, o.Name)
+			if slices.ContainsFunc(t.links, rivals) && !slices.ContainsFunc(t.links, func(c *column) bool { return rivals(c) && c.name == theirs.name }) {
+				return fmt.Sprintf("the links %s of the column %s in %s", theirs.linkType, theirs.name, o.Name)
 			}
 		}
 	}
-	return nil
+	return ""
 }
 
 // commonLabel returns a label that all nodes of the table have, if possible the one by which a link names it; "" for none.

@@ -40,7 +40,7 @@ func (p *Plan) addTables() (first error) {
 	p.joinSpellings()
 	run((*table).settleValues, (*table).settle)
 	first = cmp.Or(first, p.alignTypes())
-	run((*table).findTargets, (*table).refuseRivalLinks)
+	run((*table).findTargets, refuseRivalLinks)
 	if p.tables = all; first != nil {
 		return first
 	}
@@ -309,11 +309,7 @@ func (t *table) addParts() {
 	p := t.plan
 	t.input.addParts(t.readRows, t.from != nil && t.key != nil && !t.exported, t.from != nil && t.key == nil)
 	if len(t.links) > 0 {
-		at := relationships
-		if t.deletesOldLinks() {
-			at = replacingLinks
-		}
-		p.Parts = append(p.Parts, Part{t.input, at, t.readLinks})
+		p.Parts = append(p.Parts, Part{t.input, relationships, t.readLinks})
 	}
 }
 

@@ -93,7 +93,6 @@ type phase int
 const (
 	firstScripts phase = iota
 	nodes
-	replacingLinks // they would delete the relationships of earlier files
 	relationships
 	lastScripts
 )

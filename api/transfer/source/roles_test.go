@@ -54,6 +54,7 @@ func TestTable_StopsWhereANameIsInDoubt(t *testing.T) {
 		one("people.clean.csv", "id\n1\n", "", "[Person]1"),
 		one("people.Clean.csv", "id\n1\n", "merge=id", "[Person]1"),
 		one("people.Clean.de.csv", "id\n1\n", "", "[Person]1"),
+		one("dbo.Part.csv", "id\n1\n", "", "--label dbo.Part.csv=LABEL"),
 		one("erp.PO.csv", "id\n1\n", "merge=id", "--label erp.PO.csv=LABEL"),
 		reading{[]string{"Lab.Sample.csv", "id,name\n1,Ada\n", "Lab.Test.csv", "id,price\n2,3\n"}, "", []string{"--label Lab.Sample.csv=LABEL"}},
 		one("knows.edges.csv", "source,target\n1,2\n", "", "[KNOWS]1>2"),
