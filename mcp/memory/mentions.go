@@ -188,12 +188,19 @@ func (s spelling) doubtful(text []token, at int) bool {
 
 var (
 	// particles join the words of a name.
-	particles = setOf("al bin da de del della der di do dos du el ibn la le ten ter van von zu")
+	particles = setOf("abu af al ap av bat ben bin bint binti d da dal dalla das de degli dei del dell della delle dem den der des di do dos du e el i ibn " +
+		"la las le les lo los op te ten ter und van vom von y zu zum zur")
 	// afterNames are degrees, and the fields of forms.
 	afterNames = setOf("ceo cfo cpa cto dds dob email esq id mba md mrn phd phone rn ssn tel")
 	// pastTenses are those that often begin an observation and do not end in -ed.
 	pastTenses = setOf("bought brought chose found gave heard knew left lent lost met paid saw sent sold taught told took wrote")
 )
+
+// elided reports whether a word is a particle and a name with an apostrophe between them.
+func elided(t token) bool {
+	particle, name, found := strings.Cut(strings.Replace(t.written, "’", "'", 1), "'")
+	return found && t.before == " " && particles[particle] && capitalised(name)
+}
 
 // followsNames reports whether a word with a capital often follows a full name, and is no part of it.
 func followsNames(key string) bool { return afterNames[key] || slices.Contains(weekdays, key) }
@@ -205,10 +212,13 @@ func (s spelling) extended(text []token, at int) bool {
 		return capitalised(t.written) && !stopWords[t.key] && !titles[t.key] && !legalForms[t.key]
 	}
 	next := at + len(s.words)
-	for next+1 < len(text) && text[next].before == " " && particles[text[next].written] {
+	follows := func(i int) bool { // d'Angelo
+		return text[i].before == " " || i > at+len(s.words) && (text[i].before == "'" || text[i].before == "’")
+	}
+	for next+1 < len(text) && follows(next) && text[next].written != "I" && particles[text[next].key] && !namesSomething(text[next]) {
 		next++
 	}
-	if next < len(text) && text[next].before == " " && namesSomething(text[next]) && (len(s.words) == 1 || !followsNames(text[next].key)) {
+	if next < len(text) && (elided(text[next]) || follows(next) && namesSomething(text[next])) && (len(s.words) == 1 || !followsNames(text[next].key)) {
 		return true
 	}
 	previous := at - 1
