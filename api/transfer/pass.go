@@ -39,6 +39,8 @@ type pass struct {
 	nodes  node
 	bytes  int64   // of the spaces and the merger
 	merger *merger // nil unless the import merges
+	// holdsMarkers is set from the first node of "nexus tenant each --once" on.
+	holdsMarkers bool
 }
 
 func (im *Import) read(ctx context.Context, read func(source.Part, source.Sink) error, good func(entry) error, bad func(*record.Fault) error) error {
@@ -53,6 +55,9 @@ func (im *Import) read(ctx context.Context, read func(source.Part, source.Sink) 
 			return err
 		}
 	}
+	if p.holdsMarkers {
+		return p.takeStatement(freeMarkers, 0)
+	}
 	return nil
 }
 
@@ -65,8 +70,8 @@ func (p *pass) Fault(f *record.Fault) error {
 // growBytes is how much memory is asked for at once.
 const growBytes = 64 << 10
 
-// Record implements source.Sink.
-func (p *pass) Record(r *record.Record) error {
+// take checks a record, and passes it on as good or bad.
+func (p *pass) take(r *record.Record) error {
 	if p.ctx.Err() != nil {
 		return context.Cause(p.ctx)
 	}

@@ -85,7 +85,7 @@ func adopt(markers []marker, scripts map[string]*Script, list []Script) (entries
 		_, doubled := byName[m.name]
 		switch s := scripts[m.name]; {
 		case doubled || m.applied < 0:
-			return nil, needsBaseline("the node %s of %.200q was changed or copied", MarkerLabel, m.name)
+			return nil, needsBaseline("the node %s of %.200q was changed or copied, or its import has not ended", MarkerLabel, m.name)
 		case s == nil && m.applied > 0:
 			return nil, needsBaseline("the script %.200q has run with --once, and is not in the list", m.name)
 		case m.applied > 0 && (!fits(s, m.applied, m.statements) || s.MarkerChecksum(m.applied) != m.checksum):

@@ -245,6 +245,18 @@ func TestMigrations_RefuseAnExportWithMarkersBeforeItWrites(t *testing.T) {
 		if o := w.as(newer, "import", file, "--step-size", "1"); o.exit == 0 || !strings.Contains(o.notes+o.out, "has a record of its migrations") {
 			t.Errorf("%s: got %+v", format, o)
 		}
+		// An import that stops after its markers leaves none that a deployment would take over.
+		half, whole, list := w.tenant("half-"+format, "serializable"), w.tenant("whole-"+format, "serializable"), []types.MigrationScript{{Name: "1-first", Text: migration}}
+		broken := filepath.Join(t.TempDir(), "broken.cypher")
+		if err := os.WriteFile(broken, []byte("RETURN 1 / 0;\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if o := w.as(half, "import", file, broken, "--step-size", "1"); o.exit == 0 {
+			t.Errorf("%s: got %+v", format, o)
+		}
+		w.post(half, types.MigrationRequest{Scripts: list}, 409, "its import has not ended")
+		w.expectOutcome(w.as(whole, "import", file), 0, "")
+		w.post(whole, types.MigrationRequest{Scripts: list}, 200, `"applied":[]`)
 	}
 	w.expectPrice(newer, "1201")
 }
