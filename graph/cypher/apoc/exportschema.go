@@ -60,14 +60,17 @@ func (w *cypherExport) index(x *graph.IndexDefinition) {
 	if w.indexNames || x.Kind == graph.FulltextIndex || x.Kind == graph.VectorIndex { // queries use the names of these
 		w.add(" ", ast.QuoteVariable(x.Name))
 	}
-	properties := w.target(x.Entity, "n", x.LabelsOrTypes, x.Properties)
-	if x.Kind == graph.FulltextIndex {
+	properties, of := w.target(x.Entity, "n", x.LabelsOrTypes, x.Properties), when(x.Entity == graph.NodeEntity, "n.", "rel.")
+	switch {
+	case x.Kind == graph.FulltextIndex:
 		each := make([]string, len(x.Properties))
 		for i, key := range x.Properties {
-			each[i] = when(x.Entity == graph.NodeEntity, "n.", "rel.") + quoted(key)
+			each[i] = of + quoted(key)
 		}
 		w.add(" ON EACH [", strings.Join(each, ","), "]")
-	} else {
+	case x.Kind == graph.VectorIndex && len(x.Properties) > 1: // the others are those to filter by
+		w.add(" ON (", of, quoted(x.Properties[0]), ") WITH [", joinNames(x.Properties[1:], of, ", "), "]")
+	default:
 		w.add(" ON (", properties, ")")
 	}
 	if x.Settings.Len() > 0 && value.Equal(value.MapOf(x.Settings), fulltextDefaults) != value.True {
