@@ -69,6 +69,9 @@ func (b *binder) retryFor(e ast.Expr) error {
 	if err != nil {
 		return err
 	}
+	if _, isNull := e.(*ast.NullLiteral); isNull {
+		return b.fail(e, ast.SyntaxError, "InvalidArgumentValue", "the seconds of RETRY cannot be null")
+	}
 	whole, _ := e.(*ast.IntegerLiteral)
 	if fraction, _ := e.(*ast.FloatLiteral); whole != nil && whole.Value < 0 || fraction != nil && fraction.Value < 0 {
 		return b.fail(e, ast.SyntaxError, "InvalidArgumentValue", "the seconds of RETRY must not be negative")

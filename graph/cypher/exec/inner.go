@@ -30,6 +30,7 @@ func (r *run) RunWith(text string, parameters, variables *value.Map, row func(co
 	if err != nil {
 		return err
 	}
+	r.addInner(prepared.Query.Warnings)
 	return r.runInner(prepared, parameters, row)
 }
 

@@ -19,12 +19,22 @@ type warningCauses struct {
 	projectedDeleted bool
 	// longRow says where the first row of a file is that has more values than its header has names, or is "".
 	longRow string
+	// inner has the warnings about the texts of inner queries.
+	inner bind.Warnings
 }
 
 func (m *warningCauses) include(later warningCauses) {
 	m.mixedList = cmp.Or(m.mixedList, later.mixedList)
 	m.longRow = cmp.Or(m.longRow, later.longRow)
 	m.projectedDeleted = m.projectedDeleted || later.projectedDeleted
+	m.addInner(later.inner)
+}
+
+func (m *warningCauses) addInner(list bind.Warnings) {
+	for _, w := range list {
+		m.inner = slices.Clip(m.inner) // batches share the list that they began with
+		m.inner.Add(w)
+	}
 }
 
 // checkStored notes a stored list of mixed types. Integers among floats become floats. It fails for what the dialect does not store.
@@ -60,6 +70,11 @@ func (r *run) checkAllStored(properties *value.Map) error {
 // warnings returns those of the plan and of the run.
 func (r *run) warnings() bind.Warnings {
 	list := slices.Clip(r.program.plan.Warnings)
+	for _, w := range r.warningCauses.inner {
+		if !slices.Contains(r.program.plan.Query.Warnings, w) {
+			list.Add(w)
+		}
+	}
 	if r.mixedList != "" {
 		list.Add(bind.Warning{
 			Code: "MIXED_LIST", Title: "A property holds a list of mixed types",
