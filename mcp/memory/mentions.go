@@ -25,6 +25,8 @@ type mentions struct {
 	names map[string][]spelling // by the keys of their first words, the longest first
 	parts map[string]bool       // the keys of the words of names
 	roots map[string]bool       // and their roots
+	// joined has the keys of neighbouring words in other entities' names that contain one which is looked for.
+	joined map[[2]string]bool
 	// inner are the words of names in scripts without capitals, many of which attach particles on either side.
 	inner []string
 	// about are the names of the entities of whose fact the text is a part.
@@ -32,7 +34,7 @@ type mentions struct {
 }
 
 func newMentions() mentions {
-	return mentions{names: map[string][]spelling{}, parts: map[string]bool{}, roots: map[string]bool{}}
+	return mentions{names: map[string][]spelling{}, parts: map[string]bool{}, roots: map[string]bool{}, joined: map[[2]string]bool{}}
 }
 
 // spelling is one way to write a name.
@@ -78,7 +80,12 @@ func unpointed(text string) string {
 
 // addNamesake adds the name of another entity, so that Ada Smith is no mention of Ada.
 func (m *mentions) addNamesake(name string) {
-	if len(tokensOf(name)) == 1 || m.wholeIn(name) { // a single word may also be an inflected form
+	if words := tokensOf(name); len(words) == 1 || m.wholeIn(name) { // a single word may also be an inflected form
+		for i := 1; i < len(words); i++ { // texts drop titles and last parts: Mary Ann Lee for Dr. Mary Ann Lee
+			if before := words[i-1].key; !titles[before] && !stopWords[before] {
+				m.joined[[2]string{before, words[i].key}] = true
+			}
+		}
 		m.add(name, perhaps)
 	} else {
 		m.add(name, never)
@@ -273,7 +280,7 @@ func (m *mentions) at(text []token, at int) (found certainty, length int) {
 			if found = perhaps; s.means != surely {
 				shielded = len(s.words)
 			}
-		case s.doubtful(text, at), s.means == surely && (s.shared || s.extended(text, at) || slices.ContainsFunc(m.about, s.partOf)):
+		case s.doubtful(text, at), s.means == surely && (s.shared || s.extended(text, at) || m.isJoined(text, at) || slices.ContainsFunc(m.about, s.partOf)):
 			return perhaps, len(s.words)
 		default:
 			return s.means, len(s.words)
@@ -283,6 +290,11 @@ func (m *mentions) at(text []token, at int) (found certainty, length int) {
 		found = perhaps
 	}
 	return found, max(1, shielded)
+}
+
+// isJoined reports whether a word of a text follows the same word as in another entity's name.
+func (m *mentions) isJoined(text []token, at int) bool {
+	return at > 0 && text[at].before == " " && m.joined[[2]string{text[at-1].key, text[at].key}]
 }
 
 // hasPart reports whether a word may be one of a name, with or without an ending.
