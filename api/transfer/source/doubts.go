@@ -14,12 +14,14 @@ var (
 	// idName matches Person.id, person_id and personID, but not paid.
 	idName = regexp.MustCompile(`(?i:[^\pL]id)$|\p{Ll}I[dD]$`)
 	// namesNoTable matches a part of a file's name that is a date, a number, a version or an extension.
-	namesNoTable = regexp.MustCompile(`(?i)^(\PL*|v\d+|[\d-]+t[\d:-]+z?|part[_-]*\d[\d_-]*|csv|tsv|txt|jsonl?|ndjson|xlsx?|parquet|snappy|zstd|gz|gzip|lz4|c\d+)$`)
+	namesNoTable = regexp.MustCompile(`(?i)^(\PL*|v\d+|[\d-]+t[\d:-]+z?|part[_-]*\d[\d_-]*|csv|tsv|txt|jsonl?|ndjson|xlsx?|parquet|snappy|zstd|gz|gzip|lz4|(?-i:c)\d+)$`)
 	// namesVariant matches a part that says which copy of a table a file has: its state, its share, its language or its encoding.
 	namesVariant = regexp.MustCompile(`(?i)^(clean(ed)?|raw|final|fixed|filtered|sorted|merged|processed|updated|new|old|orig(inal)?|latest|copy|backup|bak|tmp|` +
 		`export|dump|out(put)?|data|nodes|edges|all|full|small|large|min|sample|example|train|test|dev|valid|utf-?(8|16)|[a-z]{2}([-_][a-z]{2})?)[\d_ ()-]*$`)
 	// mayNameTable matches those variants that tables are called too: erp.PO.csv, Lab.Test.csv.
 	mayNameTable = regexp.MustCompile(`(?i)^(data|out(put)?|sample|example|test|[a-z]{2})[\d_ ()-]*$`)
+	// capitalWord matches what is rather a table than an extension or a variant.
+	capitalWord = regexp.MustCompile(`^\p{Lu}\p{Ll}`)
 	// defaultSchemas are those of SQL Server, PostgreSQL, SQLite and DuckDB, and Hive.
 	defaultSchemas = []string{"dbo", "public", "main", "default"}
 )
@@ -29,7 +31,11 @@ var (
 func (t *table) refuseDoubts() error {
 	file := filepath.Base(t.Name)
 	for _, c := range t.columns {
-		if first := c.repeats; first != nil && t.from == nil && t.namedByFile == "label" && (t.key == nil || t.key == first) && idName.MatchString(first.name) {
+		first := c.repeats
+		if name, renamed := strings.CutSuffix(c.name, ".1"); first == nil && renamed { // by pandas
+			first = t.column(name)
+		}
+		if first != nil && t.from == nil && t.namedByFile == "label" && (t.key == nil || t.key == first) && idName.MatchString(first.name) {
 			return fmt.Errorf("%s and %s seem to be the ends of relationships: say --from %[1]s:LABEL --to %[2]s:LABEL; or, if the rows are nodes, --label %[3]s=LABEL", first.name, c.name, file)
 		}
 	}
@@ -51,7 +57,7 @@ func (t *table) refuseDoubts() error {
 }
 
 func inDoubt(part string) bool {
-	return !namesVariant.MatchString(part) || mayNameTable.MatchString(part)
+	return !namesVariant.MatchString(part) || mayNameTable.MatchString(part) || capitalWord.MatchString(part)
 }
 
 // nameParts splits the table's name at its dots. Of the later parts it leaves out numbers, dates, versions and extensions.
@@ -60,7 +66,7 @@ func (t *table) nameParts() (first string, later []string) {
 	if len(parts) > 1 && strings.EqualFold(parts[len(parts)-1], "gz") {
 		parts = parts[:len(parts)-1]
 	}
-	if _, isPart := t.partOf(); !isPart && !t.worksheet && t.document == nil && len(parts) > 1 {
+	if _, isPart := t.partOf(); !isPart && !t.worksheet && t.document == nil && len(parts) > 1 && !capitalWord.MatchString(parts[len(parts)-1]) {
 		parts = parts[:len(parts)-1] // any extension
 	}
 	return parts[0], slices.DeleteFunc(parts[1:], namesNoTable.MatchString)
