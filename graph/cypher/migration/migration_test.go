@@ -109,7 +109,7 @@ func TestPlan_RunsWhatIsMissingOrSaysWhyNot(t *testing.T) {
 		"a script is renamed":             {"a=1 → 1", "b=1 → order"},
 		"an incomplete script is dropped": {"a=1 b=2,0 → 1,2", "a=1 → ", "a=1 c=3 → order"},
 		"a baseline":                      {"a=1 b=2 → 1,2", "^a a=9 b=2 → ", "a=9 b=2 → 2", "^x a=9 → invalid"},
-		"an unordered script":             {"~x=5 → baseline", "a=1 → 1", "~x=5 → 5", "~x=5 → ", "~x=6 → changed", "a=1 b=5 → changed", "a=1 b=2 → 2", "a=1 b=2 x=5 c=3 → 3"},
+		"an unordered script":             {"~x=5 → baseline", "a=1 → 1", "~x=5 → 5", "~x=5 → ", "~x=6 → changed", "a=1 b=5 → changed", "a=1 b=2 → 2", "a=1 b=2 x=5 → order", "~y=2 → changed", "a=1 x=5 b=2 c=3 → 3"},
 		"an unordered script overtakes":   {"a=1 → 1", "~c=3 → 3", "a=1 b=2 c=3 → order"},
 	} {
 		g := graph.Empty()

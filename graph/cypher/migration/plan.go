@@ -163,7 +163,7 @@ func (p *Plan) findMissing(entries []Entry, list []Script, o Options) error {
 	for i := range list {
 		s := &list[i]
 		e, begun := byName[s.Name]
-		if begun && !e.Unordered {
+		if begun {
 			if e.Position < previous.Position {
 				return ranBefore(e.Name, previous.Name)
 			}
@@ -193,15 +193,15 @@ func (p *Plan) checkUnlisted(entries []Entry, scripts map[string]*Script, o Opti
 		return &Error{Message: fmt.Sprintf("a record has at most %d scripts", MaxScripts), Hint: "join the oldest ones, and name a baseline"}
 	}
 	for _, e := range entries {
-		if scripts[e.Name] != nil || len(p.Missing) == 0 || o.Unordered {
+		if scripts[e.Name] != nil || len(p.Missing) == 0 || o.Unordered && e.Unordered {
 			continue
 		}
-		if !e.Unordered {
+		if !e.Unordered && !o.Unordered {
 			return outOfOrder(p.Missing[0].Name, "the script %q is not applied, but %q, which is not in the list, has run", p.Missing[0].Name, e.Name)
 		}
 		for _, m := range p.Missing {
 			if e.hasRun(m.Script) {
-				return &Error{Changed, m.Name, fmt.Sprintf("the script %q has run under the name %q", m.Name, e.Name), "give it that name in the list"}
+				return &Error{Changed, m.Name, fmt.Sprintf("the script %q has run under the name %q", m.Name, e.Name), "give it that name"}
 			}
 		}
 	}
