@@ -128,6 +128,12 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{strings.ReplaceAll(path, ":id", w.tenantB), "", 200, func(w *world, a answer) { wantIn(w, a, `"name":"`+w.nameB+`"`) }}, true
 	case "GET /admin/plans", "POST /admin/plans", "PATCH /admin/plans/:name", "DELETE /admin/plans/:name":
 		return planSample(w, method), true
+	case "POST /migrations":
+		return sample{path, `{"scripts":[{"name":"first","text":"RETURN 1"}],"baseline":"first"}`, 200, func(w *world, _ answer) {
+			wantIn(w, w.want(w.do("GET", path, w.keyA, ""), 200), `"name":"first"`)
+		}}, true
+	case "GET /migrations", "GET /admin/tenants/:id/migrations":
+		return sample{strings.Replace(path, ":id", w.tenantB, 1), "", 200, func(w *world, a answer) { wantIn(w, a, `"scripts":[`) }}, true
 	case "GET /admin/top/queries":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"shapes":[`) }}, true
 	case "GET /admin/top":
