@@ -66,10 +66,17 @@ func (t *table) nameParts() (first string, later []string) {
 	if len(parts) > 1 && strings.EqualFold(parts[len(parts)-1], "gz") {
 		parts = parts[:len(parts)-1]
 	}
-	if _, isPart := t.partOf(); !isPart && !t.worksheet && t.document == nil && len(parts) > 1 && !capitalWord.MatchString(parts[len(parts)-1]) {
+	if _, isPart := t.partOf(); !isPart && !t.worksheet && t.document == nil && len(parts) > 1 && !endsInTable(parts) {
 		parts = parts[:len(parts)-1] // any extension
 	}
 	return parts[0], slices.DeleteFunc(parts[1:], namesNoTable.MatchString)
+}
+
+// endsInTable reports whether a name lacks an extension, as dbo.Customers and public.customers.
+func endsInTable(parts []string) bool {
+	const longestExtension = 4
+	last := parts[len(parts)-1]
+	return capitalWord.MatchString(last) || len(last) > longestExtension && slices.Contains(defaultSchemas, strings.ToLower(parts[0]))
 }
 
 // looksLikeTable reports whether a word has a capital or is a plural.

@@ -59,6 +59,7 @@ func TestTable_StopsWhereANameIsInDoubt(t *testing.T) {
 		one("knows.csv", "Person.id,Person.id.1\n1,2\n", "", "--from Person.id:LABEL --to Person.id.1:LABEL"),
 		one("people.Clean.de.csv", "id\n1\n", "", "[Person]1"),
 		one("dbo.Part.csv", "id\n1\n", "", "--label dbo.Part.csv=LABEL"),
+		one("public.customers", "id,name\n1,a\n", "", "--label public.customers=LABEL"),
 		one("erp.PO.csv", "id\n1\n", "merge=id", "--label erp.PO.csv=LABEL"),
 		reading{[]string{"Lab.Sample.csv", "id,name\n1,Ada\n", "Lab.Test.csv", "id,price\n2,3\n"}, "", []string{"--label Lab.Sample.csv=LABEL"}},
 		one("knows.edges.csv", "source,target\n1,2\n", "", "[KNOWS]1>2"),

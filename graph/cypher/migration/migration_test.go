@@ -106,6 +106,7 @@ func TestPlan_RunsWhatIsMissingOrSaysWhyNot(t *testing.T) {
 		"a script comes late":             {"a=1 c=3 → 1,3", "a=1 b=2 c=3 → order", "a=1 b=2 → order", "c=3 d=4 → order"},
 		"scripts change places":           {"a=1 b=2 → 1,2", "b=2 a=1 → order", "b=2 a=1 c=3 → order", "^a b=2 a=1 → ", "b=2 a=1 c=3 → 3"},
 		"a baseline keeps unordered ones": {"a=1 → 1", "~x=5 → 5", "~y=6 → 6", "^a a=9 y=6 → ", "~x=5 → ", "a=9 y=6 → 6"},
+		"a script begins like another":    {"a=1 → 1", "~x=5 → 5", "a=1 b=5,6 → 5,6"},
 		"a script is renamed":             {"a=1 → 1", "b=1 → order"},
 		"an incomplete script is dropped": {"a=1 b=2,0 → 1,2", "a=1 → ", "a=1 c=3 → order"},
 		"a baseline":                      {"a=1 b=2 → 1,2", "^a a=9 b=2 → ", "a=9 b=2 → 2", "^x a=9 → invalid"},

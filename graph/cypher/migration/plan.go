@@ -200,7 +200,7 @@ func (p *Plan) checkUnlisted(entries []Entry, scripts map[string]*Script, o Opti
 			return outOfOrder(p.Missing[0].Name, "the script %q is not applied, but %q, which is not in the list, has run", p.Missing[0].Name, e.Name)
 		}
 		for _, m := range p.Missing {
-			if e.hasRun(m.Script) {
+			if fits(m.Script, e.Applied, e.Statements) && e.hasRun(m.Script) {
 				return &Error{Changed, m.Name, fmt.Sprintf("the script %q has run under the name %q", m.Name, e.Name), "give it that name"}
 			}
 		}

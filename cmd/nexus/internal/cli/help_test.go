@@ -65,7 +65,7 @@ func TestRun_SuggestsCommandsAndFlags(t *testing.T) {
 		"key delete k":           "nexus key revoke",
 		"cluster stauts":         "nexus cluster status",
 		"cluster transfer":       "nexus cluster transfer-leader",
-		"status":                 "nexus cluster status",
+		"status":                 "nexus cluster status or nexus tenant migrations status",
 		"hub chek":               "nexus hub check",
 		"query --databse a x":    "--database",
 		"query -database=a x":    "--database",
