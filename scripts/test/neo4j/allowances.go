@@ -91,7 +91,7 @@ var cypherAllowances = []allowance{
 		mentions(`COLLECT \{.*RETURN (count|sum)\([^()]*\) AS \w+ ORDER BY \w+( DESC)? \}|COLLECT \{[^{}]*RETURN count\(\*\) AS \w+ ORDER BY`)),
 	allow("bugs of Neo4j 5.26", `generated query`, rows, mentions(`SKIP 0 MATCH ANY SHORTEST \(p = \(a\)-\[rs[^\]]*\*[2-9][^\]]* \{`)),
 	allow("bugs of Neo4j 5.26", `names and scopes`, rows, mentions(`COUNT \{ CALL \(\*\) \{.*EXISTS \{.*UNION ALL`)),
-	allowWrite("bugs of Neo4j 5.26", "runs them, also if they write", `names and scopes`, mentions(`(EXISTS|COUNT|COLLECT) \{ (OPTIONAL )?CALL`),
+	allowWrite("bugs of Neo4j 5.26", "runs them, also if they write", `names and scopes`, mentions(`(EXISTS|COUNT|COLLECT) \{ [^{}]*CALL`),
 		neo4jSays(`^Variable .* not defined|^The variable .* is shadowing|not possible to access variables declared before`)),
 	allow("bugs of Neo4j 2026.08", `generated query`, rows, mentions(`SKIP 0 MATCH (ANY|ALL) SHORTEST ACYCLIC`)),
 	allow("bugs of Neo4j 2026.08", `names and scopes`, is(OtherRows, OtherCounters), mentions(`CALL \(.*OPTIONAL CALL`), mentions(`THEN \{`)),
