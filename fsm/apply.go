@@ -193,7 +193,7 @@ func (b *batch) applyCommand(c Command) Result {
 		b.keys.queueTombstone(lastingQueue, command.Revocation{Key: c.Key, Final: true})
 		return Result{}
 	case *command.NoteStatuses:
-		return b.cells.noteStatuses(c)
+		return b.cells.noteStatuses(c, &b.directory)
 	case *MoveTenant:
 		return b.moves.step(c)
 	case *BeginArrival:

@@ -241,8 +241,13 @@ func (b *directoryBatch) publishTenant(news *Publication, facts *command.TenantF
 			b.deleteRoute(route, p.Tenant)
 		}
 		if deleted { // the route of a name or a user is never asked for
-			b.noteKeyOrigin(route, true)
+			b.retireKey(route, p.Tenant, true)
 		}
+	}
+	if deleted && !p.Deleted() {
+		status, err := readStatus(b.records.System().System, news.Tenant)
+		b.must(err)
+		b.retirePredecessor(status.Predecessor, news.Tenant)
 	}
 	// In a restored home, a tenant of the backup may have had a route when another one first published it.
 	again := b.state.cells.Unconfirmed && b.atLevel(command.LevelKeyOrigins)
@@ -255,7 +260,7 @@ func (b *directoryBatch) publishTenant(news *Publication, facts *command.TenantF
 		if deleted {
 			b.deleteRoute(route, p.Tenant)
 		} else if has[route] { // a key is an alias first only if it comes from outside
-			b.noteKeyOrigin(route, false)
+			b.noteKeyOrigin(route, KeyOrigin{})
 		}
 		return deleted || has[route]
 	})

@@ -17,27 +17,72 @@ const originPrefix = "i"
 
 func keyOriginSuffix(key tenancy.Route) []byte { return append([]byte(originPrefix), key[:]...) }
 
-// KeyOrigin reports whether the service has issued a key. It knows those of deleted tenants, and those that a cell has imported.
-func (d Directory) KeyOrigin(key tenancy.Route) (issuedHere, known bool, err error) {
-	err = d.read(func(sys store.System) (err error) {
-		var raw []byte
-		if raw, known, err = sys.Read(store.Directory, keyOriginSuffix(key)); err == nil && known {
-			err = sysrecord.Decode(raw, 1, func(f *fields.Codec) { f.Bool(&issuedHere) })
-		}
-		return err
-	})
-	return issuedHere, known, err
+// KeyOrigin is what the service remembers of a key that a cell has imported, or that a deleted tenant had.
+type KeyOrigin struct {
+	IssuedHere bool
+	// RetiredBelow is above the numbers of all deleted tenants that had the key. Numbers only grow, so a tenant that has the key under
+	// this number or a higher one has got it after those deletions, by a return from another service.
+	RetiredBelow uint64
 }
 
-// noteKeyOrigin stores a key's origin at the home or in a single cluster, unless it is known already.
-func (b *batchContext) noteKeyOrigin(key tenancy.Route, issuedHere bool) {
+const keyOriginFields = 2
+
+func (o *KeyOrigin) fields(f *fields.Codec) {
+	f.Bool(&o.IssuedHere)
+	f.Uint(&o.RetiredBelow)
+}
+
+func readKeyOrigin(sys store.System, key tenancy.Route) (origin KeyOrigin, known bool, err error) {
+	raw, known, err := sys.Read(store.Directory, keyOriginSuffix(key))
+	if err == nil && known {
+		err = sysrecord.Decode(raw, keyOriginFields, origin.fields)
+	}
+	return origin, known, err
+}
+
+// KeyOrigin returns the origin of a key, if the service remembers it.
+func (d Directory) KeyOrigin(key tenancy.Route) (origin KeyOrigin, known bool, err error) {
+	err = d.read(func(sys store.System) (err error) {
+		origin, known, err = readKeyOrigin(sys, key)
+		return err
+	})
+	return origin, known, err
+}
+
+// noteKeyOrigin stores a key's origin at the home or in a single cluster. The first note decides who has issued the key.
+func (b *batchContext) noteKeyOrigin(key tenancy.Route, origin KeyOrigin) {
 	if b.state.cells.Self > tenancy.HomeCell || !b.atLevel(command.LevelKeyOrigins) {
 		return
 	}
 	sys := b.records.System()
-	_, known, err := sys.Read(store.Directory, keyOriginSuffix(key))
-	if b.must(err); !known {
-		sys.Set(store.Directory, keyOriginSuffix(key), sysrecord.Encode(1, func(f *fields.Codec) { f.Bool(&issuedHere) }))
+	before, known, err := readKeyOrigin(sys.System, key)
+	b.must(err)
+	if known {
+		origin = KeyOrigin{IssuedHere: before.IssuedHere, RetiredBelow: max(origin.RetiredBelow, before.RetiredBelow)}
+	}
+	sys.Set(store.Directory, keyOriginSuffix(key), sysrecord.Encode(keyOriginFields, origin.fields))
+}
+
+// retireKey notes that a deleted tenant had a key. An import can fill an old tenant, so the deletion counts against all tenants so
+// far. A fork or a restored home only repeats a deletion, and does not know which tenants existed at its time.
+func (b *batchContext) retireKey(key tenancy.Route, holder tenancy.ID, issuedHere bool) {
+	below := holder.Number() + 1
+	if !b.state.cells.Unconfirmed && b.term > b.state.cluster.history.Term {
+		below = max(below, b.state.clock.nextTenant)
+	}
+	b.noteKeyOrigin(key, KeyOrigin{IssuedHere: issuedHere, RetiredBelow: below})
+}
+
+// retirePredecessor frees the routes of a given-up tenant whose successor is deleted. A restored home does not know that the
+// successor had taken them, and would give the keys to the next import.
+func (b *directoryBatch) retirePredecessor(predecessor, successor tenancy.ID) {
+	p := b.placement(predecessor)
+	if !b.state.cells.Unconfirmed || b.cellExists(p.Cell) {
+		return
+	}
+	for _, route := range p.Routes {
+		b.deleteRoute(route, predecessor)
+		b.retireKey(route, successor, true)
 	}
 }
 
@@ -46,7 +91,7 @@ func (b *batchContext) noteKeyOrigin(key tenancy.Route, issuedHere bool) {
 func (b *keyBatch) retire(t *tenant) {
 	for _, id := range valuesOf(b.state.tenantKeys, t.account.ID.Number()) {
 		if key, _ := b.state.keys.Get(id); key.Narrowing.Parent == "" {
-			b.noteKeyOrigin(tenancy.RouteOfKey(id), t.published(b.state.cells.Self) || key.CreatedAtMs >= t.account.CreatedAtMs)
+			b.retireKey(tenancy.RouteOfKey(id), t.account.ID, t.published(b.state.cells.Self) || key.CreatedAtMs >= t.account.CreatedAtMs)
 		}
 	}
 }

@@ -118,7 +118,7 @@ func (b *cellBatch) suspendedSinceHubResumed(account *tenancy.Account) bool {
 	return account.Status == tenancy.StatusSuspended && latest.Status == tenancy.StatusSuspended && !latest.ByHub()
 }
 
-func (b *cellBatch) noteStatuses(c *command.NoteStatuses) Result {
+func (b *cellBatch) noteStatuses(c *command.NoteStatuses, directory *directoryBatch) Result {
 	if !b.state.cells.Member() {
 		return Result{Err: ErrNotPlaced}
 	}
@@ -127,6 +127,9 @@ func (b *cellBatch) noteStatuses(c *command.NoteStatuses) Result {
 		b.must(err)
 		if !news.Predecessor.IsZero() {
 			b.link(news.Predecessor, news.Tenant)
+			if p.Deleted() {
+				directory.retirePredecessor(news.Predecessor, news.Tenant)
+			}
 		}
 		if before := b.status(news.Tenant); news.Status.Known() && news.After(&before) && !p.Deleted() {
 			news.Chosen, news.Successor, news.Predecessor = news.Chosen || before.Chosen, before.Successor, before.Predecessor // a move carries none of them
@@ -170,9 +173,13 @@ func (b *cellBatch) suspendUser(id tenancy.ID) {
 	b.hub.storeCursors()
 }
 
-// forgetStatus deletes the status of a deleted tenant. The home and a single cluster keep it, for an import in its place.
-func (b *batchContext) forgetStatus(id tenancy.ID) {
-	if b.atLevel(command.LevelLastingRevocations) && b.state.cells.Self > tenancy.HomeCell {
+// forgetStatus deletes the status of a tenant that is being deleted. The home and a single cluster keep it, for an import in its
+// place. So does the cell of a successor that has got keys, since a restored home must learn whose keys have ended.
+func (b *cellBatch) forgetStatus(id tenancy.ID) {
+	if !b.atLevel(command.LevelLastingRevocations) || b.state.cells.Self <= tenancy.HomeCell {
+		return
+	}
+	if b.status(id).Predecessor.IsZero() || len(valuesOf(b.state.tenantKeys, id.Number())) == 0 {
 		b.records.System().Delete(store.Directory, tenantKeyed(statusPrefix, id))
 	}
 }

@@ -211,13 +211,13 @@ func (b *tenantBatch) delete(c *DeleteTenant) Result {
 // drop deletes a tenant for good, and ends its move if it is leaving.
 func (b *tenantBatch) drop(t *tenant) Result {
 	b.keys.retire(t)
+	b.cells.forgetStatus(t.account.ID)
 	t = b.dropData(t)
 	if stays, err := t.residenceOrZero().After(tenancy.Step{Kind: tenancy.StepGiveUp, Epoch: t.residenceOrZero().Move}); err == nil {
 		t = b.moves.setResidence(t, &stays)
 	}
 	b.ledger.closeBook(t.account)
 	b.hub.detachUser(t.account)
-	b.forgetStatus(t.account.ID)
 	b.cells.markUnpublished(t.account.ID)
 	return Result{Value: t.account}
 }

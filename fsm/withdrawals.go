@@ -215,7 +215,7 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 	}
 	for _, id := range slices.Sorted(maps.Keys(w.laterKeys)) {
 		if key := w.laterKeys[id]; deleted[key.tenant] && !key.derived {
-			b.noteKeyOrigin(tenancy.RouteOfKey(id), true)
+			b.retireKey(tenancy.RouteOfKey(id), key.tenant, true)
 		}
 	}
 	changes := w.lastChanges(b.committed.Registry())

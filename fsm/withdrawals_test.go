@@ -91,7 +91,7 @@ func TestFork_RemembersTheEndOfKeysThatItsStateLacks(t *testing.T) {
 		if want := key.ID == revoked.ID || key.ID == arrivedRevoked.ID; r.hasTombstone(key.ID) != want {
 			t.Errorf("key %s has a tombstone: %v, want %v", key.ID, !want, want)
 		}
-		retired, _, err := r.m.Directory().KeyOrigin(tenancy.RouteOfKey(key.ID))
+		_, retired, err := r.m.Directory().KeyOrigin(tenancy.RouteOfKey(key.ID))
 		if want := key.Tenant == deleted || key.Tenant == restored; err != nil || retired != want {
 			t.Errorf("key %s is known as a deleted tenant's: %v (%v), want %v", key.ID, retired, err, want)
 		}

@@ -24,15 +24,17 @@ type KeyClaim struct {
 	Returning bool
 	// Own refuses the key of any deleted tenant, also if that one had imported it.
 	Own bool
-	// From is the id of a tenant that was lost with a removed cell, and comes back as this one. A successor of it that was lost in
+	// From is the id of a tenant that was lost in a restore or with a removed cell, and comes back as this one. A successor of it that was lost in
 	// turn may have the key. Commands of release 0.22.0 do not say that, so an equal Name, which TakeKey sets, counts too.
 	From, Name string
 }
 
 // retired reports whether the key is that of a deleted tenant, and must stay so.
 func (c KeyClaim) retired(machine *fsm.Machine) (bool, error) {
-	issuedHere, known, err := machine.Directory().KeyOrigin(tenancy.RouteOfKey(c.Key))
-	return !c.Returning && (issuedHere || known && c.Own), err
+	origin, known, err := machine.Directory().KeyOrigin(tenancy.RouteOfKey(c.Key))
+	from, _ := tenancy.ParseID(c.From) // zero for none
+	returned := c.Returning || !from.IsZero() && from.Number() >= origin.RetiredBelow
+	return !returned && (origin.IssuedHere || known && c.Own), err
 }
 
 // ErrKeyTaken says that another tenant of the service has a key, or has had it.
@@ -121,9 +123,9 @@ func (d *directory) mayHaveKey(c KeyClaim) (bool, error) {
 	}
 	if !holder.IsZero() {
 		p, badPlacement := directory.Placement(holder)
-		issuedHere, known, err := directory.KeyOrigin(route)
+		origin, known, err := directory.KeyOrigin(route)
 		asItself := c.From != "" || slices.Contains(p.Routes, tenancy.RouteOfName(c.Name))
-		return isRemoved(cells, p.Cell) && (asItself || c.Returning || known && !issuedHere && !c.Own), cmp.Or(badPlacement, err)
+		return isRemoved(cells, p.Cell) && (asItself || c.Returning || known && !origin.IssuedHere && !c.Own), cmp.Or(badPlacement, err)
 	}
 	retired, err := c.retired(d.machine)
 	return !retired, err

@@ -164,7 +164,7 @@ func (b *batch) announce(ctx context.Context, l *links, a announcement) (err err
 	for _, p := range b.Publications {
 		if status, err := l.Machine.Directory().Status(p.Tenant); err != nil {
 			return err
-		} else if status.Status != "" {
+		} else if status.Status != "" || !status.Predecessor.IsZero() {
 			a.Statuses = append(a.Statuses, status)
 		}
 	}

@@ -23,7 +23,7 @@ func (d *directory) noteStatuses(ctx context.Context, statuses []command.TenantS
 		known, err := d.machine.Directory().Status(status.Tenant)
 		if err != nil {
 			return err
-		} else if status.After(&known) {
+		} else if status.After(&known) || known.Predecessor.IsZero() && !status.Predecessor.IsZero() {
 			news = append(news, status)
 		}
 	}

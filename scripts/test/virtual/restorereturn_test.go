@@ -1,0 +1,78 @@
+package virtual
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+)
+
+// A customer leaves for another service and returns, and a restore then loses its second tenant. The deletion of the first one does
+// not count against the keys, but a later deletion does.
+func TestRestore_AReturnedTenantThatIsLostKeepsItsKeys(t *testing.T) {
+	for _, kind := range []string{"single", "cells", "cells, deleted after the backup"} {
+		bubble.Test(t, func(t *testing.T) {
+			s, abroad, first, second := newService(t, 1), newService(t, 1), "", []string{}
+			if kind != "single" {
+				first, second = s.addCell("east").name, []string{"--cell", "home"}
+			}
+			home := s.cells[0]
+			here, there := commandLine{s: s, via: home}, commandLine{s: abroad, via: abroad.cells[0]}
+			shop, key := s.tenantIn(home, "shop", first)
+			time.Sleep(3 * time.Second)
+			there.importKey(here.save("tenant", "export", "shop"))
+			earlier := home.copyOf(t)
+			time.Sleep(untilSilent)
+			if s.deleteTenant(shop.ID); !strings.Contains(kind, "after") {
+				earlier = home.copyOf(t)
+			}
+			here.importKey(append(second, there.save("tenant", "export", "shop"))...)
+			export := here.save("tenant", "export", "shop")
+			time.Sleep(time.Minute)
+			home.recoverFrom(t, earlier)
+			time.Sleep(untilSilent)
+			back := here.importKey(export)
+			if back.KeyID != key.KeyID {
+				t.Errorf("%s: the lost tenant has a new key", kind)
+			}
+			if s.deleteTenant(*back.TenantID); here.importKey(export).KeyID == key.KeyID {
+				t.Errorf("%s: a copy of the deleted tenant has its key", kind)
+			}
+		})
+	}
+}
+
+// The home goes back to a moment before a given-up tenant was imported. The successor's cells must tell it what has happened since.
+func TestRestore_AHomeLearnsWhatBecameOfASuccessor(t *testing.T) {
+	for _, then := range []string{"home", "delete", "third delete"} {
+		withCells(t, func(t *testing.T, s *service, home, west *cell) {
+			cli, third, east := commandLine{s: s, via: home}, s.addCell("third"), s.addCell("second")
+			shop, key := s.tenantIn(home, "shop", east.name)
+			backup := cli.save("backup", "create", "--cell", east.name)
+			s.giveUp(east)
+			earlier := home.copyOf(t)
+			successor := *cli.importKey(backup, "--tenant", "shop", "--cell", west.name).TenantID
+			for _, step := range strings.Fields(then) {
+				if step == "delete" {
+					s.deleteTenant(successor)
+				} else {
+					s.move(successor, map[string]*cell{"home": home, "third": third}[step])
+				}
+			}
+			time.Sleep(time.Minute)
+			home.recoverFrom(t, earlier)
+			time.Sleep(untilSilent)
+			got, want := cli.importKey(backup, "--tenant", "id:"+shop.ID), refusal.InvalidToken
+			if then == "home" {
+				if want = ""; *got.TenantID != successor {
+					t.Errorf("the import made %s beside the lost %s", *got.TenantID, successor)
+				}
+			}
+			time.Sleep(time.Minute)
+			expect(t, fmt.Sprintf("the key after %q", then), home.query(0, key.Key, "RETURN 1"), want)
+		})
+	}
+}
