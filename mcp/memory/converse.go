@@ -17,7 +17,8 @@ import (
 //
 // With Hi, Smoker?, No stored, the call [Smoker?, No, Allergies?] adds one turn, and the call [No] adds a second No.
 //
-// A forgotten turn has no text to compare, so any message in its position resends it.
+// A forgotten turn has no text to compare, so any message in its position resends it. It counts as one of the two turns only if the
+// call goes on: a program that sends each exchange by itself may get the same reply to a new question.
 
 // maxNamedSkips bounds the messages that the note about forgotten turns names.
 const maxNamedSkips = 10

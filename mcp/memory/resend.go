@@ -74,7 +74,7 @@ func (l *learner) matchEnd(said []*utterance, prefix position, continues bool) b
 		all := whole && !slices.ContainsFunc(end[:len(end)-length], func(f *fact) bool { return f != nil })
 		switch {
 		case !fits:
-		case equal >= 2, equal == 1 && (all || forgotten > 0), all && forgotten > 0 && resendsForgotten(said, turns):
+		case equal >= 2, equal == 1 && (all || forgotten > 0 && len(said) > length), all && forgotten > 0 && resendsForgotten(said, turns):
 			for i, f := range turns {
 				said[i].stored = cmp.Or(said[i].stored, f)
 			}
