@@ -14,7 +14,7 @@ var (
 	// idName matches Person.id, person_id and personID, but not paid.
 	idName = regexp.MustCompile(`(?i:[^\pL]id)$|\p{Ll}I[dD]$`)
 	// namesNoTable matches a part of a file's name that is a date, a number, a version or an extension.
-	namesNoTable = regexp.MustCompile(`(?i)^(\PL*|v\d+|[\d-]+t[\d:-]+z?|part[_-]*\d[\d_-]*|csv|tsv|txt|jsonl?|ndjson|xlsx?|parquet|snappy|zstd|gz|gzip|lz4|(?-i:c)\d+)$`)
+	namesNoTable = regexp.MustCompile(`(?i)^(\PL*|v\d+|[\d-]+t[\d:-]+z?|part[_-]*\d[\d_-]*|[ctps]sv|te?xt|dat|tab|tbl|edgelist|jsonl?|ndjson|xls[xm]?|parquet|pq|snappy|zstd|gz|gzip|lz4|(?-i:c)\d+)$`)
 	// namesVariant matches a part that says which copy of a table a file has: its state, its share, its language or its encoding.
 	namesVariant = regexp.MustCompile(`(?i)^(clean(ed)?|raw|final|fixed|filtered|sorted|merged|processed|updated|new|old|orig(inal)?|latest|copy|backup|bak|tmp|` +
 		`export|dump|out(put)?|data|nodes|edges|all|full|small|large|min|sample|example|train|test|dev|valid|utf-?(8|16)|[a-z]{2}([-_][a-z]{2})?)[\d_ ()-]*$`)
@@ -47,7 +47,7 @@ func (t *table) refuseDoubts() error {
 	option := fmt.Sprintf("--%s %s=%s", t.namedByFile, file, strings.ToUpper(t.namedByFile))
 	// A merge under the wrong label overwrites the rows of another table, so there any doubt counts.
 	if len(later) > 0 && slices.Contains(defaultSchemas, strings.ToLower(first)) || slices.ContainsFunc(unknown, looksLikeTable) ||
-		slices.ContainsFunc(later, inDoubt) && (t.plan.Merge || t.sharesFirstPart(first)) {
+		t.hasDoubtfulPart() && (t.plan.Merge || t.sharesFirstPart(first)) {
 		return fmt.Errorf("its name has several parts, of which any may name the table: say %s", option)
 	}
 	if len(unknown) > 0 {
@@ -56,8 +56,11 @@ func (t *table) refuseDoubts() error {
 	return nil
 }
 
-func inDoubt(part string) bool {
-	return !namesVariant.MatchString(part) || mayNameTable.MatchString(part) || capitalWord.MatchString(part)
+// hasDoubtfulPart reports whether any later part of the table's name could name it, also an unknown extension: shop.orders.
+func (t *table) hasDoubtfulPart() bool {
+	return slices.ContainsFunc(strings.Split(t.tableName(), ".")[1:], func(part string) bool {
+		return !namesNoTable.MatchString(part) && (!namesVariant.MatchString(part) || mayNameTable.MatchString(part) || capitalWord.MatchString(part))
+	})
 }
 
 // nameParts splits the table's name at its dots. Of the later parts it leaves out numbers, dates, versions and extensions.
@@ -92,7 +95,7 @@ func (t *table) sharesFirstPart(first string) bool {
 		if o.namedByFile != t.namedByFile || slices.Equal(o.names, t.names) {
 			return false
 		}
-		other, later := o.nameParts()
-		return strings.EqualFold(other, first) && slices.ContainsFunc(later, inDoubt)
+		other, _ := o.nameParts()
+		return strings.EqualFold(other, first) && o.hasDoubtfulPart()
 	})
 }

@@ -96,6 +96,8 @@ type column struct {
 	foundIn map[*table]bool
 	// implied is set if the nodes that it names are created where no file has them.
 	implied *impliedNode
+	// notedEmpty is set once noteEmptyLink has spoken of this link.
+	notedEmpty bool
 }
 
 var (

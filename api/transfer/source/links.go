@@ -23,6 +23,9 @@ func (t *table) readLinks(text io.Reader, sink Sink) error {
 		}
 		for at, c := range t.links {
 			keys, _ = t.appendLinked(keys[:0], c, cells) // a bad line has none
+			if seeksOld && len(keys) == 0 {
+				t.noteEmptyLink(c, cells, line)
+			}
 			for i, key := range keys {
 				r.Reset(record.Relationship, line)
 				r.Table, r.Row, r.To, r.Names = name, row, key, append(r.Names, c.linkType)
@@ -60,14 +63,30 @@ func (t *table) oldLinks(at int, cells []sheet.Cell) *record.OldLinks {
 	return old
 }
 
+// noteEmptyLink says once that a row without an end keeps its links, where the user may expect them to go.
+func (t *table) noteEmptyLink(link *column, cells []sheet.Cell, line int) {
+	if link.notedEmpty {
+		return
+	}
+	_, isList, _ := t.linkedItems(link, cells) // a bad line is reported by itself
+	if isList || t.deletesOldLinks() {
+		link.notedEmpty = true
+		t.note("rows in which %s is empty, as in line %d, keep the links %s that they have", link.name, line, link.linkType)
+	}
+}
+
 func (t *table) deletesOldLinks() bool { return t.plan.Merge && t.given.one("old-links") == "delete" }
 
 func refuseRivalLinks(t *table) error {
-	if !t.deletesOldLinks() {
+	if !t.plan.Merge || t.given.one("old-links") == "keep" {
 		return nil
 	}
-	if rival := rivalOfLinks(t); rival != "" {
+	switch rival := rivalOfLinks(t); {
+	case rival == "":
+	case t.deletesOldLinks():
 		return fmt.Errorf("--old-links delete could delete %s: give the links another type with --link", rival)
+	default:
+		t.note("a link whose column has changed stays beside the new one. Such links are not counted, as they look like %s", rival)
 	}
 	return nil
 }
