@@ -125,6 +125,12 @@ func (o *Offers) take(p place, stamp graph.Stamp) *DryRun {
 	return r
 }
 
+func (o *Offers) empty() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return len(o.byKey) == 0
+}
+
 // drop discards all cached dry-run results. It is called when a term ends or the store is replaced.
 func (o *Offers) drop() {
 	o.mu.Lock()

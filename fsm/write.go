@@ -20,8 +20,9 @@ type writeBatch struct {
 	integrity   *Integrity
 	coldSchemas *coldSchemas
 
-	overwrites bool      // a write has done more than create
-	deleted    Deletions // the entries that have left dead data
+	ahead      *aheadWrite // of the current command, or nil
+	overwrites bool        // a write has done more than create
+	deleted    Deletions   // the entries that have left dead data
 }
 
 // apply applies a GraphWrite. It checks, in the order of R8: tenant, database, idempotency key, term and base
@@ -157,7 +158,7 @@ func (b *writeBatch) evaluate(d *database, c *GraphWrite, on writeBase) (outcome
 	return statedOutcome(on.meta, c), nil
 }
 
-// compute returns the cached dry-run result of a write if there is one. Otherwise it applies the changes to the
+// compute returns the cached dry-run result of a write, or what was computed ahead. Otherwise it applies the changes to the
 // in-memory version, or to the stored records of a cold database. resident reports whether the new version may stay in
 // memory.
 func (b *writeBatch) compute(d *database, c *GraphWrite, on writeBase) (out *graph.Output, resident bool, err error) {
@@ -165,6 +166,9 @@ func (b *writeBatch) compute(d *database, c *GraphWrite, on writeBase) (out *gra
 		if offer.base == on.meta.Stamp {
 			return offer.out, on.graph != nil, nil
 		}
+	}
+	if out = b.ahead.resultOn(c, on); out != nil {
+		return out, true, nil
 	}
 	changes := c.Changes
 	out, err = graph.Apply(graph.Input{

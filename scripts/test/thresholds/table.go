@@ -29,6 +29,8 @@ var Table = []Threshold{
 	{"api/lane/lanes.go", "maxBatchBytes", 4 << 10, "a lane begins another batch"},
 	{"raft/proposer/proposer.go", "maxEntryCommands", 2, "another log entry begins"},
 	{"fsm/apply.go", "maxBatchBytes", 2 << 10, "the store's batch is committed"},
+	{"fsm/ahead.go", "minAheadBytes", 1, "a follower looks for writes to compute ahead"},
+	{"fsm/ahead.go", "minAheadOperations", 1, "another goroutine computes writes ahead"},
 	{"fsm/layermerger.go", "mergeStepBytes", 512, "the merge of a large write pauses"},
 	{"fsm/indexes.go", "maxInstallEntries", 8, "an index catches up outside the lock"},
 	{"fsm/repair.go", "catchUpEntries", 4, "a copied store catches up outside the lock"},
