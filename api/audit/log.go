@@ -58,18 +58,18 @@ type Log struct {
 
 	mu      sync.Mutex // guards all below
 	room    sync.Cond  // signalled when there may be space again, and on Close
-	head    Head
+	head    link
 	file    *mappedFile
 	full    []*mappedFile // full files that the keeper will finish
-	line    []byte
 	waiting int
 	retry   time.Time // when the next attempt to create a file is due
 	closed  bool
 
 	kept []segment // as of the last prune; only the keeper uses it after Open
 
-	failing  atomic.Pointer[error]
-	failures atomic.Uint64
+	linksLast atomic.Pointer[func() bool]
+	failing   atomic.Pointer[error]
+	failures  atomic.Uint64
 }
 
 // Open opens the log in a directory. An incomplete last line, left by a crash, is removed and logged.
@@ -102,29 +102,33 @@ func Open(c Config) (*Log, error) {
 // Append adds a record. Once it returns, the record survives the end of the process. It blocks while the disk has no space
 // left, the reserve included. The only error is ErrUnavailable, after Close.
 func (l *Log) Append(r Record) error {
+	p := idleLines.Get().(*pendingLine)
+	defer idleLines.Put(p)
+	linksLast := l.linksLast.Load()
+	p.prepare(&r, l.config.Node, linksLast != nil && (*linksLast)())
 	l.mu.Lock()
-	defer l.mu.Unlock()
+	next, err := l.write(p)
+	l.mu.Unlock()
+	next.touch()
+	return err
+}
+
+// LinkLastWhen puts seq and prev at the end of the lines that are written while allowed returns true. Such lines hold the log's lock
+// for less time.
+func (l *Log) LinkLastWhen(allowed func() bool) { l.linksLast.Store(&allowed) }
+
+// write chains a line to the last one, once there is space for it. The caller holds mu, and must touch the page afterwards.
+func (l *Log) write(p *pendingLine) (comingPage, error) {
 	for !l.closed {
-		if l.write(&r) {
-			return nil
+		l.rotate()
+		if l.file.fits(p.maxBytes()) {
+			return l.file.write(p.seal(&l.head)), nil
 		}
 		l.waiting++
 		l.room.Wait()
 		l.waiting--
 	}
-	return ErrUnavailable
-}
-
-// write chains a record to the last one. It returns false if there is no space. The caller holds mu.
-func (l *Log) write(r *Record) bool {
-	l.rotate()
-	next := Head{Seq: l.head.Seq + 1}
-	l.line, next.Hash = appendLine(l.line[:0], r, l.config.Node, next.Seq, l.head.Hash)
-	if !l.file.write(l.line) {
-		return false
-	}
-	l.head = next
-	return true
+	return comingPage{}, ErrUnavailable
 }
 
 // rotate starts the next file if the current one is full. The caller holds mu.
@@ -136,7 +140,7 @@ func (l *Log) rotate() {
 	if now.Before(l.retry) {
 		return
 	}
-	next, err := l.createFile(segmentAt(l.config.Files, l.config.Dir, l.head.Seq+1))
+	next, err := l.createFile(segmentAt(l.config.Files, l.config.Dir, l.head.seq+1))
 	if err != nil {
 		l.retry = now.Add(retryEvery)
 		l.noteFailure(err)
@@ -212,7 +216,7 @@ func (l *Log) Failures() uint64 { return l.failures.Load() }
 func (l *Log) Head() Head {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.head
+	return Head{l.head.seq, string(l.head.hash[:])}
 }
 
 // Close writes everything to the disk and closes the log.

@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 
@@ -18,6 +21,8 @@ type mappedFile struct {
 	file   *files.File
 	memory []byte
 	used   int
+	// touching counts the pages that are yet to be touched, for which the memory must stay mapped.
+	touching sync.WaitGroup
 }
 
 // createMapped creates the file of a segment.
@@ -61,17 +66,39 @@ func mapFile(file *files.File, textBytes, sizeBytes int64) (*mappedFile, error) 
 	return nil, errors.Join(fmt.Errorf("allocate space for audit records: %w", err), file.Close())
 }
 
-// write appends a line. The newline is written last, so a line that a crash cut short has none. It returns false if there is
-// no space.
-func (s *mappedFile) write(line []byte) bool {
-	end := s.used + len(line)
-	if end >= len(s.memory) {
-		return false
-	}
-	copy(s.memory[s.used:], line)
+// fits reports whether there is space for a line and its newline.
+func (s *mappedFile) fits(lineBytes int) bool { return s.used+lineBytes < len(s.memory) }
+
+// The first write to a page faults, which takes as long as a dozen lines. So whoever begins a page touches one further on, after it
+// has released the log's lock.
+const pageBytes, pagesAhead = 4 << 10, 16
+
+// comingPage is a page that later lines will fill. The zero value is none.
+type comingPage struct {
+	file   *mappedFile
+	offset int
+}
+
+// write appends a line that fits. The newline is written last, so a line that a crash cut short has none.
+func (s *mappedFile) write(line []byte) comingPage {
+	begin := s.used
+	end := begin + copy(s.memory[begin:], line)
 	s.memory[end] = '\n'
 	s.used = end + 1
-	return true
+	coming := (s.used/pageBytes + pagesAhead) * pageBytes
+	if s.used/pageBytes == begin/pageBytes || coming+pageBytes > len(s.memory) {
+		return comingPage{}
+	}
+	s.touching.Add(1)
+	return comingPage{s, coming}
+}
+
+// touch makes the page writable. It changes no byte, even if lines have reached the page meanwhile.
+func (p comingPage) touch() {
+	if p.file != nil {
+		atomic.AddUint32((*uint32)(unsafe.Pointer(&p.file.memory[p.offset])), 0)
+		p.file.touching.Done()
+	}
 }
 
 // sync writes the file to the disk. It may run concurrently with write.
@@ -88,6 +115,7 @@ func (s *mappedFile) sync() error {
 // finish syncs the file and cuts off the unused space. Nobody may write any more. After an error it may be called again.
 func (s *mappedFile) finish() error {
 	if s.memory != nil {
+		s.touching.Wait()
 		if err := s.sync(); err != nil {
 			return err
 		}

@@ -81,14 +81,9 @@ func genesis(nodeID string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// appendLine appends a record as a line without its newline, and returns the line's hash.
-func appendLine(dst []byte, r *Record, node string, seq uint64, prev string) (line []byte, hash string) {
-	start := len(dst)
-	dst = append(dst, `{"seq":`...)
-	dst = strconv.AppendUint(dst, seq, 10)
-	dst = append(dst, `,"prev":"`...)
-	dst = append(dst, prev...)
-	dst = append(dst, `","time":"`...)
+// appendFields appends the fields of a record's line, but not those of the chain.
+func appendFields(dst []byte, r *Record, node string) []byte {
+	dst = append(dst, `"time":"`...)
 	dst = appendTime(dst, r.Time.UTC())
 	dst = append(dst, '"')
 	dst = appendText(dst, "node", node)
@@ -115,11 +110,7 @@ func appendLine(dst []byte, r *Record, node string, seq uint64, prev string) (li
 	if r.TraceID != "" {
 		dst = appendText(dst, "trace_id", r.TraceID)
 	}
-	sum := sha256.Sum256(dst[start:])
-	dst = append(dst, hashKey...)
-	dst = hex.AppendEncode(dst, sum[:])
-	hash = string(dst[len(dst)-hashHex:])
-	return append(dst, lineEnd...), hash
+	return dst
 }
 
 // appendTime appends a time in timeFormat. The library is several times as fast for whole seconds in RFC 3339.

@@ -15,7 +15,7 @@ func (l *Log) resume() error {
 	if err != nil {
 		return err
 	}
-	l.head = Head{Hash: genesis(l.config.NodeID)}
+	l.head = linkOf(Head{Hash: genesis(l.config.NodeID)})
 	if len(kept) == 0 {
 		if l.file, err = l.createFile(segmentAt(l.config.Files, l.config.Dir, 1)); err != nil {
 			return err
@@ -23,7 +23,7 @@ func (l *Log) resume() error {
 		return errors.Join(l.prune(), l.config.Files.SyncDirectory(l.config.Dir))
 	}
 	textBytes, torn := int64(0), 0
-	for i := len(kept) - 1; i >= 0 && l.head.Seq == 0; i-- { // the last file may still be empty
+	for i := len(kept) - 1; i >= 0 && l.head.seq == 0; i-- { // the last file may still be empty
 		text, cut, err := l.lastLine(kept[i])
 		if err != nil {
 			return err
@@ -60,7 +60,7 @@ func (l *Log) lastLine(s segment) (textBytes int64, torn int, err error) {
 	if err != nil {
 		return 0, 0, fmt.Errorf("the last line of %s: %w; move the audit directory away, as evidence, and the node starts a new chain", filepath.Base(s.path), err)
 	}
-	l.head = Head{entry.Seq, entry.Hash}
+	l.head = linkOf(Head{entry.Seq, entry.Hash})
 	return textBytes, torn, nil
 }
 

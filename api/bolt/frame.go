@@ -87,7 +87,9 @@ func (in *inbox) body(size int) (m message) {
 		_, m.err = io.ReadFull(in.reader, m.body[at:])
 	}
 	in.client.Keep(-m.reserved)
-	m.load.Evictable(in.abortWait)
+	if m.load != nil { // passing the method allocates
+		m.load.Evictable(in.abortWait)
+	}
 	if m.err != nil {
 		m.load.Release()
 		m.err = fmt.Errorf("read a message: %w", m.err)

@@ -89,6 +89,7 @@ type Query struct {
 	pinned       atomic.Int64                // bytes charged for the pinned version
 	blocked      atomic.Pointer[lock.Owner]  // non-nil while the query waits for locks
 	metadata     atomic.Pointer[value.Value] // replaces spec.Metadata; nil if nothing does
+	position     int                         // in Table.queries, or -1 after its end; guarded by Table.mu
 	slotReleased bool                        // the slot is released during a lock wait; guarded by Table.mu
 
 	work evaluation

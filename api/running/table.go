@@ -46,7 +46,7 @@ type Table struct {
 	batched   batched.Writes
 
 	mu        sync.Mutex // guards the fields below, except counts
-	queries   map[uint64]*Query
+	queries   []*Query   // each at its position
 	tenants   map[tenancy.ID]*tenant
 	retained  map[*Retained]struct{} // those with bytes
 	idleLoads map[*Load]struct{}     // those with bytes that can be evicted
@@ -64,7 +64,7 @@ type Table struct {
 func (t *Table) Batched() *batched.Writes { return &t.batched }
 
 // counts are the cumulative counters behind Figures.
-type counts struct{ started, killed, revoked, refused, queued, overMemory atomic.Uint64 }
+type counts struct{ killed, revoked, refused, queued, overMemory atomic.Uint64 }
 
 // Figures are a table's metrics.
 type Figures struct {
@@ -92,7 +92,7 @@ func NewTable(c Config) *Table {
 	}
 	return &Table{
 		config: c, scheduler: scheduler{processors: c.Processors},
-		queries: map[uint64]*Query{}, tenants: map[tenancy.ID]*tenant{}, retained: map[*Retained]struct{}{}, idleLoads: map[*Load]struct{}{},
+		tenants: map[tenancy.ID]*tenant{}, retained: map[*Retained]struct{}{}, idleLoads: map[*Load]struct{}{},
 	}
 }
 
@@ -145,8 +145,8 @@ func (t *Table) enter(q *Query) (*ticket, error) {
 	}
 	t.last++
 	q.number = t.last
-	t.queries[q.number] = q
-	t.counts.started.Add(1)
+	q.position = len(t.queries)
+	t.queries = append(t.queries, q)
 	if free {
 		owner.running++
 		return nil, nil
@@ -195,6 +195,11 @@ func (t *Table) end(q *Query) {
 	if t.scheduler.busy.Load() { // q.Over would race with a lane that still evaluates a write whose client already has an answer
 		t.scheduler.release(&q.work, time.Now())
 	}
+	t.leave(q)
+}
+
+// leave gives a query's slot to the next one.
+func (t *Table) leave(q *Query) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	q.tenant.running--
@@ -204,7 +209,12 @@ func (t *Table) end(q *Query) {
 
 // remove deletes a query from the table and releases its memory. The caller holds mu.
 func (t *Table) remove(q *Query) {
-	delete(t.queries, q.number)
+	last := len(t.queries) - 1
+	t.queries[last].position = q.position
+	t.queries[q.position] = t.queries[last]
+	t.queries[last] = nil
+	t.queries = t.queries[:last]
+	q.position = -1
 	t.charge(q.tenant, -(q.memory.Swap(0) + q.pinned.Swap(0)))
 	t.eligible.update(q.tenant, t.config.PerTenant)
 }
@@ -241,7 +251,7 @@ func (t *Table) setMemory(q *Query, count *atomic.Int64, memory int64) error {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.queries[q.number] == nil { // the query ended concurrently
+	if q.position < 0 { // the query ended concurrently
 		return nil
 	}
 	before := count.Swap(memory)
@@ -270,14 +280,13 @@ func (t *Table) overMemory(of *tenant) error {
 // Kill cancels a query with ErrKilled or ErrTerminated as the cause. It returns false if no query has the number, or if
 // the query was forwarded to another node.
 func (t *Table) Kill(number uint64, cause error) bool {
-	t.mu.Lock()
-	q := t.queries[number]
-	t.mu.Unlock()
-	if q == nil || q.State() == Elsewhere {
+	all := t.all()
+	at := slices.IndexFunc(all, func(q *Query) bool { return q.number == number })
+	if at < 0 || all[at].State() == Elsewhere {
 		return false
 	}
 	t.counts.killed.Add(1)
-	q.context.cancel(cause)
+	all[at].context.cancel(cause)
 	return true
 }
 
@@ -314,11 +323,8 @@ func (t *Table) OfKey(id string) []KeyQuery {
 
 func (t *Table) all() []*Query {
 	t.mu.Lock()
-	defer t.mu.Unlock()
-	list := make([]*Query, 0, len(t.queries))
-	for _, q := range t.queries {
-		list = append(list, q)
-	}
+	list := slices.Clone(t.queries)
+	t.mu.Unlock()
 	slices.SortFunc(list, func(a, b *Query) int { return int(int64(a.number - b.number)) })
 	return list
 }
@@ -326,13 +332,14 @@ func (t *Table) all() []*Query {
 // Figures returns the table's metrics.
 func (t *Table) Figures() Figures {
 	f := Figures{
-		Started: t.counts.started.Load(), Killed: t.counts.killed.Load(), Revoked: t.counts.revoked.Load(),
+		Killed: t.counts.killed.Load(), Revoked: t.counts.revoked.Load(),
 		Refused: t.counts.refused.Load(), Waited: t.counts.queued.Load(), OverMemory: t.counts.overMemory.Load(),
 	}
 	f.LongRunning, f.LongWaiting = t.scheduler.figures()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	f.Queued, f.MemoryBytes = t.queued, t.held
+	f.Started = t.last
 	f.Running = len(t.queries) - t.queued
 	return f
 }

@@ -85,6 +85,8 @@ const (
 	LevelIndexOptions = 23
 	// LevelState adds the state records of databases, and the operation that sets one.
 	LevelState = 23
+	// LevelAuditLinksLast puts seq and prev at the end of the lines of the audit log.
+	LevelAuditLinksLast = 23
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 23

@@ -7,15 +7,15 @@ import (
 	"time"
 )
 
-// Cache caches prepared queries up to an estimated total size, and evicts the least recently used ones first. Texts
+// Cache caches prepared queries up to an estimated total size, and evicts those first that were not used lately. Texts
 // that differ only in the values that they compare and store share their plans (template.go). It is safe for concurrent use.
 type Cache struct {
 	maxBytes int64
 
-	mu      sync.Mutex // guards the fields below
+	mu      sync.RWMutex // guards the fields below
 	bytes   int64
 	entries map[cacheKey]*list.Element
-	order   *list.List // most recently used first; elements are *Query
+	order   *list.List // elements are *Query. The last is evicted next, unless it is marked: then it goes to the front
 }
 
 type cacheKey struct {
@@ -56,41 +56,52 @@ func (c *Cache) Len() int {
 	return c.order.Len()
 }
 
+// find returns a cached query, or nil. A hit only marks the query, so that requests do not wait for each other.
 func (c *Cache) find(key cacheKey) *Query {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	c.mu.RLock()
+	defer c.mu.RUnlock()
 	element, ok := c.entries[key]
 	if !ok {
 		return nil
 	}
 	q := element.Value.(*Query)
-	if c.order.MoveToFront(element); q.instance != nil && !c.touch(q.instance.template) {
-		c.evict(element) // it would keep a template in memory that is not counted
+	if !c.touchTemplate(q) {
 		return nil
 	}
+	q.markUsed()
 	return q
 }
 
-// touch marks a query as the last one used, and reports whether it is cached. The caller holds mu.
-func (c *Cache) touch(q *Query) bool {
-	element := c.entries[q.key()]
-	if element == nil || element.Value != q {
-		return false
+// touchTemplate marks a query's template as used. It returns false if that was evicted: the query would keep it in memory uncounted.
+// The caller holds mu, at least for reading.
+func (c *Cache) touchTemplate(q *Query) bool {
+	if q.instance == nil {
+		return true
 	}
-	c.order.MoveToFront(element)
-	return true
+	template := q.instance.template
+	template.markUsed()
+	element := c.entries[template.key()]
+	return element != nil && element.Value == template
+}
+
+func (q *Query) markUsed() {
+	if !q.used.Load() { // a store would take the memory from the other processors' caches
+		q.used.Store(true)
+	}
 }
 
 func (c *Cache) keep(q *Query) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, ok := c.entries[q.key()]; !ok {
-		q.cache, c.entries[q.key()] = c, c.order.PushFront(q)
-		if q.instance != nil {
-			c.touch(q.instance.template)
+	if known := c.entries[q.key()]; known != nil {
+		if c.touchTemplate(known.Value.(*Query)) {
+			return
 		}
-		c.count(q)
+		c.evict(known)
 	}
+	q.cache, c.entries[q.key()] = c, c.order.PushFront(q)
+	c.touchTemplate(q)
+	c.count(q)
 }
 
 // recount is for a query whose plans have changed.
@@ -112,7 +123,12 @@ func (c *Cache) count(q *Query) {
 		c.evict(element)
 	}
 	for c.bytes > c.maxBytes && c.order.Len() > 0 {
-		c.evict(c.order.Back())
+		oldest := c.order.Back()
+		if oldest.Value.(*Query).used.Swap(false) || oldest == element && c.order.Len() > 1 {
+			c.order.MoveToFront(oldest)
+		} else {
+			c.evict(oldest)
+		}
 	}
 }
 

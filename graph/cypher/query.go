@@ -44,6 +44,8 @@ type Query struct {
 	// cache is the one that has prepared the query, or nil. counted is the weight that it knows, and is written under its lock.
 	cache   *Cache
 	counted atomic.Int64
+	// used says that the cache has found the query since it last considered evicting it.
+	used atomic.Bool
 
 	shape     Shape
 	shapeOnce sync.Once

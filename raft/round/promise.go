@@ -59,9 +59,18 @@ func (p promise) age(now time.Time) time.Duration {
 // Leased reports whether a majority of the voters is in the term at this moment, by their promises: what a round would
 // confirm. It has promises renewed that are half over, so that reads which keep coming never wait.
 func (r *Round) Leased(term uint64) bool {
-	voters, agreed := r.config.Voters(), 0
-	r.mu.Lock()
-	defer r.mu.Unlock()
+	voters := r.config.Voters()
+	agreed, due := r.countPromises(voters, term)
+	for _, voter := range due {
+		r.renew(voter, term)
+	}
+	return agreed > len(voters)/2 && r.config.Own() == term
+}
+
+// countPromises returns how many voters are known to be in a term, and those whose promises should be renewed.
+func (r *Round) countPromises(voters []string, term uint64) (agreed int, due []string) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
 	now := time.Now()
 	for _, voter := range voters {
 		given := r.promises[voter]
@@ -71,9 +80,17 @@ func (r *Round) Leased(term uint64) bool {
 		case given.term == term && given.age(now) < trustFor:
 			agreed++
 			if given.age(now) > trustFor/2 && r.asking[voter] == 0 {
-				r.askLocked(voter, term, make(chan bool, 1))
+				due = append(due, voter)
 			}
 		}
 	}
-	return agreed > len(voters)/2 && r.config.Own() == term
+	return agreed, due
+}
+
+func (r *Round) renew(voter string, term uint64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.asking[voter] == 0 {
+		r.askLocked(voter, term, make(chan bool, 1))
+	}
 }

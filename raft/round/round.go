@@ -33,7 +33,7 @@ type Answer struct {
 // Round asks voters for their terms. Its methods may be called from any goroutine.
 type Round struct {
 	config   Config
-	mu       sync.Mutex
+	mu       sync.RWMutex
 	asking   map[string]int     // guarded by mu: requests in progress, by voter
 	promises map[string]promise // guarded by mu: the last one, by voter
 	running  sync.WaitGroup

@@ -55,7 +55,7 @@ func (r *Reader) measure() {
 
 // freshness measures how old this node's data may be (R5), on the monotonic clock.
 type freshness struct {
-	mu      sync.Mutex
+	mu      sync.RWMutex
 	known   bool          // guarded by mu
 	at      time.Time     // guarded by mu: when the last call was sent whose index is applied
 	waiting []measurement // guarded by mu: calls whose index is not applied yet, oldest first
@@ -67,11 +67,15 @@ type measurement struct {
 	index uint64
 }
 
+// age changes nothing, so that requests do not wait for each other.
 func (f *freshness) age(applied uint64) (time.Duration, bool) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.settle(applied)
-	return time.Since(f.at), f.known
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	at, known := f.at, f.known
+	for i := 0; i < len(f.waiting) && f.waiting[i].index <= applied; i++ {
+		at, known = f.waiting[i].sent, true
+	}
+	return time.Since(at), known
 }
 
 // settle removes the measurements whose index is applied. The caller holds mu.
@@ -85,6 +89,7 @@ func (f *freshness) settle(applied uint64) {
 func (f *freshness) add(sent time.Time, index, applied uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.settle(applied)
 	if len(f.waiting) < maxMeasurements { // dropping one only overestimates the age
 		f.waiting = append(f.waiting, measurement{sent, index})
 	}
