@@ -66,12 +66,15 @@ func (f waitingFS) Remove(name string) error { return f.plain.Remove(name) }
 // RemoveAll implements vfs.FS.
 func (f waitingFS) RemoveAll(name string) error { return f.plain.RemoveAll(name) }
 
-// governor limits the disk space and the speed of compactions. Pebble runs one that writes at a time, rarely two.
+// governor limits the disk space and the speed of compactions. A file does not tell its compaction, so it counts for the one that
+// began last. Where that matters, during a purge and once the disk was full, only one runs at a time.
 type governor struct {
-	room    func() bool
-	store   atomic.Pointer[Store] // nil until it is open
-	step    atomic.Pointer[purgeStep]
-	running atomic.Pointer[compaction]
+	compactions int
+	wasStarved  atomic.Bool
+	room        func() bool
+	store       atomic.Pointer[Store] // nil until it is open
+	step        atomic.Pointer[purgeStep]
+	running     atomic.Pointer[compaction]
 	// starvedUntil is when the next compaction may write, after one that had no room; nil once one has succeeded.
 	starvedUntil atomic.Pointer[time.Time]
 }
@@ -99,6 +102,7 @@ func govern(p *pebble.Options, g *governor) {
 		plain = waiting.plain
 	}
 	p.FS = governedFS{p.FS, plain, g}
+	p.CompactionConcurrencyRange = g.concurrency
 	p.EventListener.CompactionBegin = func(info pebble.CompactionInfo) {
 		if info.Reason == "delete-only" { // it writes nothing, and may run beside another
 			return
@@ -121,6 +125,14 @@ func govern(p *pebble.Options, g *governor) {
 		}
 		ended(info)
 	}
+}
+
+// concurrency returns how many compactions may run as a rule, and when they fall behind.
+func (g *governor) concurrency() (lower, upper int) {
+	if g.wasStarved.Load() || g.step.Load() != nil {
+		return 1, 1
+	}
+	return 1, g.compactions
 }
 
 // admit returns an error if the running compaction must not write more.
@@ -150,6 +162,7 @@ func (g *governor) explain(c *compaction, err error) error {
 		return err
 	}
 	if !c.cancelled.Swap(true) {
+		g.wasStarved.Store(true)
 		g.starvedUntil.Store(new(time.Now().Add(starvedPause)))
 		if step := g.step.Load(); step != nil {
 			step.cancel(errNoRoom)

@@ -28,6 +28,8 @@ type Options struct {
 	CacheBytes    int64
 	MemTableBytes uint64
 	Logger        *slog.Logger
+	// Compactions is how many may run at once when they fall behind; 0 means one.
+	Compactions int
 	// Brief says that the store is closed soon, so that compactions are put off as long as writes allow.
 	Brief bool
 	// Failed is called when committed data cannot be written to files because the disk is full, broken or gone. Without
@@ -103,7 +105,7 @@ func Open(dir string, o Options) (*Store, error) {
 	p := pebbleOptions(o, health)
 	cuts := &cuts{}
 	p.Lock, p.Experimental.SpanPolicyFunc = lock, policyOf(cuts)
-	governor := &governor{room: o.Room}
+	governor := &governor{room: o.Room, compactions: max(1, o.Compactions)}
 	govern(p, governor)
 	if err := checkFiles(fs, dir); err != nil {
 		return nil, fmt.Errorf("open the store: %w", err)

@@ -96,6 +96,9 @@ func Keep(ctx context.Context, c Config) (*Reserve, error) {
 // State returns the result of the last measurement.
 func (r *Reserve) State() State { return r.state.Load().(State) }
 
+// SizeBytes returns the size of the reserve.
+func (r *Reserve) SizeBytes() uint64 { return r.config.SizeBytes }
+
 // Measured returns the sizes of the last measurement. Like State and Tight, it never waits for the disk.
 func (r *Reserve) Measured() (freeBytes, totalBytes uint64) {
 	space := r.measured.Load()

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
@@ -13,8 +14,8 @@ import (
 const (
 	// collectEvery is the wanted time between two collections, and how often the room is adjusted.
 	collectEvery = 250 * time.Millisecond
-	// maxGarbageBytes bounds the room that a small heap gets. The memory limit holds nevertheless.
-	maxGarbageBytes = 128 << 20
+	// A small heap gets at most smallHeapBytes of room, or garbageBytesPerProcessor if that is more. The memory limit holds nevertheless.
+	smallHeapBytes, garbageBytesPerProcessor = 128 << 20, 32 << 20
 	// usualPercent is Go's own room, as a part of the live heap.
 	usualPercent = 100
 	// smallestHeapBytes is the size that Go assumes for a smaller heap.
@@ -41,10 +42,10 @@ func paceCollector(ctx context.Context) {
 		metrics.Read(samples)
 		lately, live := samples[0].Value.Uint64()-allocated, samples[1].Value.Uint64()
 		allocated += lately
-		if wanted := garbagePercent(lately, live); wanted != percent {
+		if wanted := garbagePercent(lately, live, runtime.GOMAXPROCS(0)); wanted != percent {
 			percent, grown = wanted, true
 			debug.SetGCPercent(percent)
-		} else if grown && lately < smallestHeapBytes/4 && live < maxGarbageBytes {
+		} else if grown && lately < smallestHeapBytes/4 && live < smallHeapBytes {
 			grown = false
 			debug.FreeOSMemory()
 		}
@@ -52,7 +53,8 @@ func paceCollector(ctx context.Context) {
 }
 
 // garbagePercent returns the room for what was allocated lately. It moves by factors of two, since each change stops the world.
-func garbagePercent(latelyBytes, liveBytes uint64) int {
+func garbagePercent(latelyBytes, liveBytes uint64, processors int) int {
+	maxGarbageBytes := max(smallHeapBytes, uint64(processors)*garbageBytesPerProcessor)
 	percent := usualPercent
 	for room := max(liveBytes, smallestHeapBytes); 2*room <= min(latelyBytes, maxGarbageBytes); room *= 2 {
 		percent *= 2

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/fsm"
 )
 
 const (
@@ -73,4 +74,14 @@ func queryLimits(budget uint64, processors int, slow *running.SlowLog) running.C
 		Processors:  processors,
 		MemoryBytes: int64(queryMemory(budget)),
 	}
+}
+
+// sizedStore gives the store of a large machine more compactions and larger memtables, unless the options have their own. Memtables
+// are not part of the memory budget, and are flushed into the disk's reserve, so each stays small beside both.
+func sizedStore(o fsm.StoreOptions, processors int, budgetBytes, reserveBytes uint64) fsm.StoreOptions {
+	const processorsPerStep, maxSteps, memTableStepBytes = 4, 8, 16 << 20
+	steps := min(max(processors/processorsPerStep, 1), maxSteps)
+	o.Compactions = cmp.Or(o.Compactions, steps)
+	o.MemTableBytes = cmp.Or(o.MemTableBytes, max(memTableStepBytes, min(uint64(steps)*memTableStepBytes, budgetBytes/64, reserveBytes/4)))
+	return o
 }

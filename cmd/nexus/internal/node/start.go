@@ -92,6 +92,7 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 	}
 	budget := memoryBudget(c)
 	n.env.LimitMemory(budget, n.logger)
+	storeOptions = sizedStore(storeOptions, n.env.Processors(), uint64(budget), n.reserve.SizeBytes())
 	records := audit.Config{NodeID: files.identity.NodeID, Files: n.disk, Disk: n.reserve, Logger: n.logger}
 	if n.audit, err = openAudit(c, records, n.env.Overrides.Audit); err != nil {
 		return err
@@ -126,6 +127,7 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 		return err
 	}
 	n.machine.AwaitLoad()
+	n.linkAuditLinesByLevel()
 	if c.Cluster.Bootstrap && files.operator == nil && n.machine.ClusterID() == "" {
 		n.logger.Warn("this node cannot create a cluster: a file from nexus cluster init is neither in data_dir nor beside cluster.secret_file",
 			"file", provision.FileOperatorHash)
