@@ -2,7 +2,10 @@ package rest
 
 import (
 	"bytes"
+	"cmp"
+	"maps"
 	"net/http"
+	"runtime"
 	"runtime/pprof"
 	"strconv"
 	"time"
@@ -43,7 +46,7 @@ func (s *Server) debug(c *call) (err error) {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	profile, err := c.cpuProfile()
+	profiles, err := c.profiles()
 	if err != nil {
 		return err
 	}
@@ -53,14 +56,15 @@ func (s *Server) debug(c *call) (err error) {
 			return err
 		}
 	}
-	if profile != nil {
-		row.Files[types.CPUProfileFile] = profile
-	}
+	maps.Copy(row.Files, profiles)
 	return c.answer(http.StatusOK, row)
 }
 
-// cpuProfile profiles the process for as long as the query parameter cpu_seconds says. It returns nil if that is absent.
-func (c *call) cpuProfile() ([]byte, error) {
+// While a profile is taken, one contended unlock in mutexSampling is recorded, and one wait for each blockSampling of waiting.
+const mutexSampling, blockSampling = 10, 10 * time.Millisecond
+
+// profiles profiles the process for as long as the query parameter cpu_seconds says. It returns nil if that is absent.
+func (c *call) profiles() (map[string][]byte, error) {
 	text, err := c.query("cpu_seconds")
 	if err != nil || text == "" {
 		return nil, err
@@ -69,14 +73,19 @@ func (c *call) cpuProfile() ([]byte, error) {
 	if err != nil || seconds < 1 || seconds > types.MaxCPUProfileSeconds {
 		return nil, refusal.New(refusal.BadRequest, `"cpu_seconds" must be an integer from 1 to %d`, types.MaxCPUProfileSeconds)
 	}
-	var profile bytes.Buffer
-	if pprof.StartCPUProfile(&profile) != nil {
+	var cpu, mutex, block bytes.Buffer
+	if pprof.StartCPUProfile(&cpu) != nil {
 		return nil, refusal.New(refusal.Conflict, "This node is already taking a CPU profile")
 	}
+	runtime.SetMutexProfileFraction(mutexSampling)
+	runtime.SetBlockProfileRate(int(blockSampling))
 	select {
 	case <-time.After(time.Duration(seconds) * time.Second):
 	case <-c.context.Done():
 	}
+	runtime.SetMutexProfileFraction(0)
+	runtime.SetBlockProfileRate(0)
 	pprof.StopCPUProfile()
-	return profile.Bytes(), c.context.Err()
+	err = cmp.Or(c.context.Err(), pprof.Lookup("mutex").WriteTo(&mutex, 0), pprof.Lookup("block").WriteTo(&block, 0))
+	return map[string][]byte{types.CPUProfileFile: cpu.Bytes(), types.MutexProfileFile: mutex.Bytes(), types.BlockProfileFile: block.Bytes()}, err
 }

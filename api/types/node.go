@@ -25,10 +25,12 @@ type Readiness struct {
 	Stale        bool    `json:"stale,omitempty" doc:"The node has lost its leader, and has checked the key against data that may be out of date."`
 }
 
-// GET /cluster/debug?cpu_seconds=N profiles the node for up to MaxCPUProfileSeconds, and adds CPUProfileFile to its files.
+// GET /cluster/debug?cpu_seconds=N profiles the node for up to MaxCPUProfileSeconds, and adds these files.
 const (
 	MaxCPUProfileSeconds = 20
 	CPUProfileFile       = "cpu.pprof"
+	MutexProfileFile     = "mutex.pprof"
+	BlockProfileFile     = "block.pprof"
 )
 
 // Debug is the response to GET /cluster/debug: a node's diagnostic files, by name.

@@ -110,10 +110,13 @@ func (b *Bundle) AddCPUProfiles(ctx context.Context, seconds int) error {
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			if path := folder + types.CPUProfileFile; err != nil {
-				b.Missing = append(b.Missing, fmt.Sprintf("%s (%v)", path, err))
-			} else {
-				b.Files[path] = own.Files[types.CPUProfileFile]
+			if err != nil {
+				b.Missing = append(b.Missing, fmt.Sprintf("%s (%v)", folder+types.CPUProfileFile, err))
+			}
+			for _, name := range []string{types.CPUProfileFile, types.MutexProfileFile, types.BlockProfileFile} {
+				if own.Files[name] != nil { // releases up to 0.22.0 have only the first
+					b.Files[folder+name] = own.Files[name]
+				}
 			}
 		})
 	}

@@ -192,7 +192,7 @@ func (p *program) debugCommand() *cobra.Command {
 			return nil
 		},
 	}
-	command.Flags().IntVar(&cpuSeconds, "cpu-seconds", 0, fmt.Sprintf("also take a CPU profile of each node, for up to %d seconds", types.MaxCPUProfileSeconds))
+	command.Flags().IntVar(&cpuSeconds, "cpu-seconds", 0, fmt.Sprintf("also take CPU, mutex and block profiles of each node, for up to %d seconds", types.MaxCPUProfileSeconds))
 	return command
 }
 
