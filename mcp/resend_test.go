@@ -79,12 +79,15 @@ func TestRemember_ResendingChangesNothing(t *testing.T) {
 		}
 		for range rapid.IntRange(1, len(turns)).Draw(t, "forgotten") {
 			at := rapid.IntRange(0, len(want)-1).Draw(t, "turn")
-			call("forget", object{"facts": []any{stored("'f' + id(f)")[at]}})
+			forget := object{"facts": []any{stored("'f' + id(f)")[at]}}
+			call("forget", forget)
 			want, skipped = slices.Delete(want, at, at+1), skipped+1
 			if len(want) == 0 && !ids && times == "none" { // nothing tells the transcript from a new exchange of its length
-				if answer := call("remember", arguments); !strings.Contains(answer.text, fmt.Sprintf(`"facts_added":%d`, len(turns))) {
+				arguments["scope"] = forget["scope"]
+				if answer := w.call(w.keyA, "remember", string(must(json.Marshal(arguments)))); !strings.Contains(answer.text, "Nothing was changed") {
 					t.Fatalf("after the whole episode was forgotten: got %s", answer.text)
 				}
+				check("after the whole episode was sent again")
 				return
 			}
 			if answer := call("remember", arguments); !strings.Contains(answer.text, fmt.Sprintf(`"forgotten_skipped":%d`, skipped)) {

@@ -52,6 +52,9 @@ func (l *learner) converse(lesson Lesson) error {
 	said := withoutRepeatedIDs(slices.Clone(given), &l.report)
 	slices.SortStableFunc(said, func(a, b *utterance) int { return cmp.Compare(timePart(a.at), timePart(b.at)) })
 	conversation, timed := l.conversationOf(lesson, given, said), !said[0].at.IsZero()
+	if err := l.checkNotAllForgotten(said, conversation); err != nil {
+		return err
+	}
 	latest := l.lastPlace(conversation + positionEnd).instant()
 	for _, u := range said {
 		if u.instant = conversation + timePart(u.at); !timed {
@@ -170,6 +173,8 @@ func (l *learner) reportSkipped(given []*utterance) {
 	}
 	if len(names) > 0 {
 		l.note("skipped, as they have the id or position of a forgotten turn: %s. If one is new, send it alone with a new id", strings.Join(names, ", "))
+	} else if l.mayResendForgotten {
+		l.note("stored as new, although one message equals the neighbour of a forgotten turn. If they repeat that turn, forget it again, and give messages ids")
 	}
 }
 

@@ -194,9 +194,10 @@ func (s spelling) doubtful(text []token, at int) bool {
 }
 
 var (
-	// particles join the words of a name.
-	particles = setOf("abu af al ap av bat ben bin bint binti d da dal dalla das de degli dei del dell della delle dem den der des di do dos du e el i ibn " +
-		"la las le les lo los op te ten ter und van vom von y zu zum zur")
+	// particles join the words of a name. laterParticles do so only after another, as in van den Berg: by themselves they are
+	// mostly articles and conjunctions.
+	particles      = setOf("abu al ap ben bin bint binti d da de degli dei del dell della delle der di do dos du el ibn la le ten ter van von zu")
+	laterParticles = setOf("dem den las les los und")
 	// afterNames are degrees, and the fields of forms.
 	afterNames = setOf("ceo cfo cpa cto dds dob email esq id mba md mrn phd phone rn ssn tel")
 	// pastTenses are those that often begin an observation and do not end in -ed.
@@ -209,8 +210,12 @@ func elided(t token) bool {
 	return found && t.before == " " && particles[particle] && capitalised(name)
 }
 
-// followsNames reports whether a word with a capital often follows a full name, and is no part of it.
-func followsNames(key string) bool { return afterNames[key] || slices.Contains(weekdays, key) }
+// followsNames reports whether a text begins with a word that often follows a full name, and is no part of it despite its capital.
+func followsNames(text []token) bool {
+	key := text[0].key
+	isDate := slices.Contains(months, key) && len(text) > 1 && unicode.IsDigit(text[1].initial())
+	return isDate || afterNames[key] || slices.Contains(weekdays, key)
+}
 
 // extended reports whether the name, spelled at a place of a text, may be a part of a longer one there: New York, Anna von Berg.
 // A word before a name of several words is mostly no part of it: Dear Priya Nair.
@@ -222,10 +227,11 @@ func (s spelling) extended(text []token, at int) bool {
 	follows := func(i int) bool { // d'Angelo
 		return text[i].before == " " || i > at+len(s.words) && (text[i].before == "'" || text[i].before == "’")
 	}
-	for next+1 < len(text) && follows(next) && text[next].written != "I" && particles[text[next].key] && !namesSomething(text[next]) {
+	joins := func(i int) bool { return particles[text[i].key] || i > at+len(s.words) && laterParticles[text[i].key] }
+	for next+1 < len(text) && follows(next) && joins(next) && !namesSomething(text[next]) {
 		next++
 	}
-	if next < len(text) && (elided(text[next]) || follows(next) && namesSomething(text[next])) && (len(s.words) == 1 || !followsNames(text[next].key)) {
+	if next < len(text) && (elided(text[next]) || follows(next) && namesSomething(text[next])) && (len(s.words) == 1 || !followsNames(text[next:])) {
 		return true
 	}
 	previous := at - 1

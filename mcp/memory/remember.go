@@ -106,6 +106,8 @@ type learner struct {
 	topics   map[*claim]string // of the observations of this lesson
 	// forgotten has the tombstones of its episode; without one, of all conversations that have none.
 	forgotten tombstones
+	// mayResendForgotten says that the messages fit such a turn, but too little shows that they resend it.
+	mayResendForgotten bool
 }
 
 type wordedEntity struct {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+
+	"github.com/hivellm/nexus/api/refusal"
 )
 
 func episodeKey(scope, episode string) position {
@@ -57,6 +59,7 @@ func (l *learner) resendsAll(said []*utterance, conversation position) bool {
 		}
 	}
 	equal, _, fits := l.compare(said, end)
+	l.mayResendForgotten = l.mayResendForgotten || fits && equal == 1
 	return fits && (equal >= 2 || equal == 1 && timed)
 }
 
@@ -79,13 +82,26 @@ func (l *learner) matchEnd(said []*utterance, prefix position, continues bool) b
 				said[i].stored = cmp.Or(said[i].stored, f)
 			}
 			return true
+		case equal == 1 && forgotten > 0:
+			l.mayResendForgotten = true
 		}
 	}
 	return false
 }
 
+// checkNotAllForgotten refuses messages that have nothing but their number to tell them from an episode of which only tombstones are
+// left. Storing them could bring erased text back, and skipping them could lose each new exchange unnoticed.
+func (l *learner) checkNotAllForgotten(said []*utterance, episode position) error {
+	told := slices.ContainsFunc(said, func(u *utterance) bool { return u.message != "" || !u.at.IsZero() })
+	if told || len(l.forgotten.between(episode, episode+positionEnd)) != len(said) || l.lastTurn(episode+positionEnd) != "" {
+		return nil
+	}
+	return refusal.New(refusal.BadRequest, "All turns of this episode were forgotten, and these messages may be the same ones, so they are skipped. "+
+		"If they are new, give each an id or a said_at, or forget the whole episode first. Nothing was changed")
+}
+
 // resendsForgotten reports whether messages begin with a conversation of which only tombstones are left. Their times show that, or
-// their going on beyond it. Its length alone does not: a program that sends each exchange by itself could never add one again.
+// their going on beyond it. Its length alone does not (checkNotAllForgotten).
 func resendsForgotten(said []*utterance, turns []*fact) bool {
 	sameTimes := true
 	for i, f := range turns {
