@@ -54,6 +54,8 @@ func Decode(r io.Reader, encoding string, note func(string)) (io.Reader, error) 
 		return input.NewReader(io.MultiReader(strings.NewReader("\xfe\xff"), in)), nil
 	case name == "utf-16le":
 		return input.NewReader(io.MultiReader(strings.NewReader("\xff\xfe"), in)), nil
+	case name == "gbk": // the standard has one decoder for both
+		known = encodingNamed("gb18030")
 	}
 	var decoder transform.Transformer = known.NewDecoder()
 	if table, ok := known.(*charmap.Charmap); ok {

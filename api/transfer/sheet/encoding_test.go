@@ -11,6 +11,7 @@ func TestDecode_FollowsTheEncodingStandard(t *testing.T) {
 	for _, c := range []struct{ names, text, want string }{
 		{"utf-8 unicode-1-1-utf-8 windows-1252 shift_jis cp850 utf-16", "\xef\xbb\xbfé", "é"},
 		{"utf-16 unicode ucs-2 utf-16be latin1", "\xff\xfea\x00", "a"},
+		{"gbk cp936 gb18030", "\x81\x39\xee\x39\x80", "㐀€"},
 		{"unicodefffe utf-16le gbk", "\xfe\xff\x00a", "a"},
 		{"utf-16le UTF16LE utf-16", "\x2d\x4e", "中"},
 		{"utf-16be", "\x4e\x2d", "中"},

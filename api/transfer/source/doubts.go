@@ -20,6 +20,8 @@ var (
 		`export|dump|out(put)?|data|nodes|edges|all|full|small|large|min|sample|example|train|test|dev|valid|utf-?(8|16)|[a-z]{2}([-_][a-z]{2})?)[\d_ ()-]*$`)
 	// mayNameTable matches those variants that tables are called too: erp.PO.csv, Lab.Test.csv.
 	mayNameTable = regexp.MustCompile(`(?i)^(data|out(put)?|sample|example|test|[a-z]{2})[\d_ ()-]*$`)
+	// anyTable matches what programs call the file in the directory of each table.
+	anyTable = regexp.MustCompile(`(?i)^(data|dump|export|out(put)?|table)[\d_-]*$`)
 	// capitalWord matches what is rather a table than an extension or a variant.
 	capitalWord = regexp.MustCompile(`^\p{Lu}\p{Ll}`)
 	// defaultSchemas are those of SQL Server, PostgreSQL, SQLite and DuckDB, and Hive.
@@ -30,12 +32,15 @@ var (
 // Person.id|Person.id, and a label or type from a name that may be SCHEMA.TABLE.
 func (t *table) refuseDoubts() error {
 	file := filepath.Base(t.Name)
-	for _, c := range t.columns {
+	for i, c := range t.columns {
 		first := c.repeats
 		if name, renamed := strings.CutSuffix(c.name, ".1"); first == nil && renamed { // by pandas
 			first = t.column(name)
 		}
-		if first != nil && t.from == nil && t.namedByFile == "label" && (t.key == nil || t.key == first) && idName.MatchString(first.name) {
+		if at := slices.IndexFunc(t.columns[:i], func(o *column) bool { return strings.EqualFold(o.name, c.name) }); first == nil && at >= 0 {
+			first = t.columns[at]
+		}
+		if first != nil && t.from == nil && t.namedByFile == "label" && (t.key == nil || t.key == first) && t.mayNameEnds(first) {
 			return fmt.Errorf("%s and %s seem to be the ends of relationships: say --from %[1]s:LABEL --to %[2]s:LABEL; or, if the rows are nodes, --label %[3]s=LABEL", first.name, c.name, file)
 		}
 	}
@@ -50,10 +55,19 @@ func (t *table) refuseDoubts() error {
 		t.hasDoubtfulPart() && (t.plan.Merge || t.sharesFirstPart(first)) {
 		return fmt.Errorf("its name has several parts, of which any may name the table: say %s", option)
 	}
+	if directory := filepath.Base(filepath.Dir(t.Name)); t.plan.Merge && anyTable.MatchString(first) && looksLikeTable(directory) {
+		return fmt.Errorf("its name could be that of any table, and its directory may name this one: say %s", option)
+	}
 	if len(unknown) > 0 {
 		t.note("the %s comes from the first part of its name, %s; %s gives another", t.namedByFile, first, option)
 	}
 	return nil
+}
+
+// mayNameEnds reports whether a repeated column is named like a key, or like another table.
+func (t *table) mayNameEnds(c *column) bool {
+	return idName.MatchString(c.name) || len(t.columns) == 2 && strings.EqualFold(c.name, "id") ||
+		slices.ContainsFunc(t.plan.keyedBeside(t), func(o *table) bool { return strings.EqualFold(o.labels[0], c.name) })
 }
 
 // hasDoubtfulPart reports whether any later part of the table's name could name it, also an unknown extension: shop.orders.

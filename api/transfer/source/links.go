@@ -77,6 +77,20 @@ func (t *table) noteEmptyLink(link *column, cells []sheet.Cell, line int) {
 
 func (t *table) deletesOldLinks() bool { return t.plan.Merge && t.given.one("old-links") == "delete" }
 
+// noteUnlinkedKeys names the columns of a merge that were perhaps links in an earlier import, which had their tables too.
+func noteUnlinkedKeys(t *table) error {
+	if !t.plan.Merge || !t.plain || t.from != nil || t.key == nil || t.given.one("old-links") == "keep" || slices.Contains(t.given["link"], none) {
+		return nil
+	}
+	for _, c := range t.columns {
+		linked := slices.ContainsFunc(t.links, func(link *column) bool { return link.at == c.at })
+		if c != t.key && c.property != "" && !linked && idName.MatchString(c.name) {
+			t.note("%s is only a property here, so any links that were made from it stay as they are; --link %[1]s:TYPE:LABEL.KEY follows it", c.name)
+		}
+	}
+	return nil
+}
+
 func refuseRivalLinks(t *table) error {
 	if !t.plan.Merge || t.given.one("old-links") == "keep" {
 		return nil

@@ -40,7 +40,7 @@ func (p *Plan) addTables() (first error) {
 	p.joinSpellings()
 	run((*table).settleValues, (*table).settle)
 	first = cmp.Or(first, p.alignTypes())
-	run((*table).findTargets, refuseRivalLinks)
+	run((*table).findTargets, refuseRivalLinks, noteUnlinkedKeys)
 	if p.tables = all; first != nil {
 		return first
 	}
