@@ -106,6 +106,7 @@ func TestPlan_RunsWhatIsMissingOrSaysWhyNot(t *testing.T) {
 		"a script comes late":             {"a=1 c=3 → 1,3", "a=1 b=2 c=3 → order", "a=1 b=2 → order", "c=3 d=4 → order"},
 		"scripts change places":           {"a=1 b=2 → 1,2", "b=2 a=1 → order", "b=2 a=1 c=3 → order", "^a b=2 a=1 → ", "b=2 a=1 c=3 → 3"},
 		"a baseline keeps unordered ones": {"a=1 → 1", "~x=5 → 5", "~y=6 → 6", "^a a=9 y=6 → ", "~x=5 → ", "a=9 y=6 → 6"},
+		"two baselines keep them too":     {"a=1 → 1", "~x=5 → 5", "^x a=1 x=5 → ", "^j j=9 → ", "~x=5 → "},
 		"a script begins like another":    {"a=1 → 1", "~x=5 → 5", "a=1 b=5,6 → 5,6"},
 		"a script is renamed":             {"a=1 → 1", "b=1 → order"},
 		"an incomplete script is dropped": {"a=1 b=2,0 → 1,2", "a=1 → ", "a=1 c=3 → order"},
@@ -187,5 +188,18 @@ func TestRecord_OfTheLargestListFits(t *testing.T) {
 	g, _ := send(t, graph.Empty(), list.String(), Options{Baseline: fmt.Sprintf("%0*d", MaxNameBytes, MaxScripts-1)})
 	if _, got := send(t, g, "x=2", Options{Unordered: true}); got != "invalid" {
 		t.Errorf("one more script: got %q", got)
+	}
+}
+
+func TestExpect_RefusesASecondImportBesideThePartOfTheFirst(t *testing.T) {
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{})
+	expect := func() error {
+		return Expect(d.Graph(), hashOf(nil), func(name, text string) error { return graph.SetState(d, name, text) })
+	}
+	if err := errors.Join(expect(), expect()); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := d.CreateNode(nil, nil); err != nil || expect() == nil {
+		t.Errorf("the second import was accepted (%v)", err)
 	}
 }

@@ -35,7 +35,7 @@ func (e *Error) Error() string { return e.Message }
 func changed(script string, applied, statements int) *Error {
 	return &Error{
 		Changed, script, fmt.Sprintf("another script has run under the name %q, %d of its %d statements", script, applied, statements),
-		"undo the change, and put what is new into a new script",
+		"undo the change, and put what is new into a new script; if the script still does the same, name a baseline",
 	}
 }
 
@@ -107,15 +107,9 @@ func (r *Record) Plan(list []Script, o Options) (p *Plan, err error) {
 		if last < 0 {
 			return nil, &Error{Message: fmt.Sprintf("the baseline %.200q is not in the list", o.Baseline)}
 		}
-		for i, s := range list[:last+1] {
-			p.rewrite = append(p.rewrite, s.entry(i+1, len(s.Statements)))
-		}
-		for _, e := range r.unlistedUnordered(scripts) {
-			e.Position = len(p.rewrite) + 1
-			p.rewrite = append(p.rewrite, e)
-		}
+		p.rewrite = r.baseline(list[:last+1], scripts)
 	case r.Importing:
-		return nil, &Error{NeedsBaseline, "", "the import of an export into this database has not ended", "let it end, or run it again; after one that is abandoned, name a baseline"}
+		return nil, &Error{NeedsBaseline, "", "the import of an export into this database has not ended", "if it has stopped, " + resumeHint + "; to keep only what has arrived, name a baseline"}
 	case r.Exists():
 	case o.Unordered:
 		return nil, needsBaseline("the database has no record of migrations, which an unordered script needs")
@@ -142,10 +136,27 @@ func (r *Record) Plan(list []Script, o Options) (p *Plan, err error) {
 // keptUnordered is how many unordered entries a baseline keeps, so that it can make room in a full record.
 const keptUnordered = 1000
 
-// unlistedUnordered returns the newest scripts that have run by themselves and are not in a list. Without their entries they would run again.
-func (r *Record) unlistedUnordered(scripts map[string]*Script) []Entry {
-	entries := slices.DeleteFunc(slices.Concat(r.Entries, entriesOfMarkers(r.markers)), func(e Entry) bool { return !e.Unordered || scripts[e.Name] != nil })
-	return entries[max(0, len(entries)-min(keptUnordered, MaxScripts-len(scripts))):]
+// baseline returns the entries for the applied scripts of a list, and for the newest that have run by themselves and are not in the
+// list. Without their entries those would run again.
+func (r *Record) baseline(applied []Script, listed map[string]*Script) (entries []Entry) {
+	var unlisted []Entry
+	unordered := map[string]bool{}
+	for _, e := range slices.Concat(r.Entries, entriesOfMarkers(r.markers)) {
+		unordered[e.Name] = e.Unordered
+		if e.Unordered && listed[e.Name] == nil {
+			unlisted = append(unlisted, e)
+		}
+	}
+	for i, s := range applied {
+		e := s.entry(i+1, len(s.Statements))
+		e.Unordered = unordered[s.Name]
+		entries = append(entries, e)
+	}
+	for _, e := range unlisted[max(0, len(unlisted)-min(keptUnordered, MaxScripts-len(listed))):] {
+		e.Position = len(entries) + 1
+		entries = append(entries, e)
+	}
+	return entries
 }
 
 // hasRun reports whether the applied statements of an entry are the first of a script. One that a baseline has made of a marker has its checksum.

@@ -16,6 +16,8 @@ const (
 	SetProcedure    = "db.migrations.set"
 )
 
+const resumeHint = "resume that import with its --state-dir, or delete all nodes and import again"
+
 // hashOf identifies the statements that the data has had.
 func hashOf(entries []Entry) string {
 	h := sha256.New()
@@ -55,6 +57,8 @@ func Expect(g *graph.Graph, hash string, set func(name, text string) error) erro
 		return &Error{Message: "the argument of " + ExpectProcedure + " is not that of an export"}
 	case r.Importing && r.state.Get(importRecord) != hash:
 		return &Error{NeedsBaseline, "", "the import of another export into this database has not ended", hint}
+	case r.Importing && g.Meta().Nodes > 0:
+		return &Error{NeedsBaseline, "", "an earlier import of this export has left a part of its data, which this one would double", resumeHint}
 	case r.Importing:
 	case r.Exists() && hashOf(r.Entries) != hash:
 		return &Error{OutOfOrder, "", "the data of the export has had other migrations than this database", hint}

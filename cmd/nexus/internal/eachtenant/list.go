@@ -165,7 +165,7 @@ func (l *list) apply(ctx context.Context, db *apiclient.Client, r *Report) error
 	report, err := db.Migrate(ctx, l.request)
 	r.take(report, err)
 	switch {
-	case len(r.Pending) > 0 && l.options.Baseline == "", l.options.Baseline != "" && l.options.DryRun:
+	case len(r.Pending) > 0, l.options.Baseline != "" && l.options.DryRun:
 		r.Status = Pending
 	case len(r.Applied) > 0 || l.options.Baseline != "":
 		r.Status = Done

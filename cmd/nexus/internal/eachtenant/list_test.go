@@ -195,7 +195,7 @@ func TestMigrations_NeedABaselineForOtherData(t *testing.T) {
 	w.expectOutcome(w.migrations(t.Context(), "apply", scripts), 8, "MIGRATION_BASELINE")
 	w.expectOutcome(w.migrations(t.Context(), "apply", scripts, "--tenant", "shop", "--baseline", "02-add", "--dry-run"), 8, `"pending":["10-cents"]`)
 	w.expectOutcome(w.migrations(t.Context(), "status", scripts), 8, "MIGRATION_BASELINE")
-	w.expectOutcome(w.migrations(t.Context(), "apply", scripts, "--tenant", "shop", "--baseline", "02-add"), 0, `"pending":["10-cents"]`)
+	w.expectOutcome(w.migrations(t.Context(), "apply", scripts, "--tenant", "shop", "--baseline", "02-add"), 8, `"pending":["10-cents"]`)
 	w.expectPrice(key, "12")
 	w.expectOutcome(w.migrations(t.Context(), "apply", scripts), 0, "1 done")
 	w.expectPrice(key, "1201")
