@@ -22,6 +22,7 @@ var peerMethods = map[string]tenancy.Function{
 	"raft.entry": tenancy.FunctionPeerRaft, "raft.term": tenancy.FunctionPeerRound, "raft.read_index": tenancy.FunctionPeerReadIndex, "member.status": tenancy.FunctionPeerStatus,
 	"leader.transfer": tenancy.FunctionPeerDrain, "member.join": tenancy.FunctionPeerBootstrap, "member.probe": tenancy.FunctionPeerBootstrap,
 	"api.examine":  tenancy.FunctionPeerStatus,
+	"api.withdraw": tenancy.FunctionPeerForward,
 	"api.erase":    tenancy.FunctionPeerForward,
 	"api.settings": tenancy.FunctionPeerStatus, "api.recent": tenancy.FunctionPeerStatus,
 	"member.greet": tenancy.FunctionPeerBootstrap, "member.room": tenancy.FunctionPeerBootstrap, "api.certificate": tenancy.FunctionPeerStatus,

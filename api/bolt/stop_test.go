@@ -258,11 +258,7 @@ func TestStop_EndsWhatOutlastsTheGrace(t *testing.T) {
 		}
 		failure(inTx, unavailable)
 		failure(batches, unknownOutcome)
-		if r == atFollower { // only the leader knows that it has not been proposed
-			failure(write, unknownOutcome)
-		} else {
-			failure(write, unavailable)
-		}
+		failure(write, unavailable)
 		if took := wait(); took < 7*time.Second || took > 11*time.Second {
 			w.t.Errorf("the stop took %v", took)
 		}

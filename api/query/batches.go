@@ -126,7 +126,7 @@ func (e *Engine) forwardBatches(ctx context.Context, r *statement.Run, id fsm.Re
 	}
 	defer awaitLeader(r.Running)()
 	guarded := &relay.GuardedSink{Sink: sink}
-	ctx, giveUp := e.withResponseGrace(ctx, guarded)
+	ctx, giveUp := e.withResponseGrace(ctx, node, id, guarded)
 	defer giveUp()
 	ctx, release := relay.WhileTermLasts(ctx, e.machine, term, guarded.Abandon)
 	defer release()

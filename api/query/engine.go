@@ -70,6 +70,7 @@ type Engine struct {
 	databases    Databases
 	maxStaleness time.Duration
 	stopping     *stopping.Stages
+	remoteWrites remoteWrites
 
 	preparer     *statement.Preparer
 	consistency  *consistency.Resolver
@@ -114,6 +115,7 @@ func New(c Config) (*Engine, error) {
 		Explainer: c.Explainer, AutoCommit: e,
 	})
 	c.Node.HandleStream(MethodCypher, tenancy.FunctionPeerForward, e.serveCypher)
+	c.Node.HandleCall(methodWithdraw, tenancy.FunctionPeerForward, e.remoteWrites.serveWithdraw)
 	return e, nil
 }
 

@@ -138,7 +138,7 @@ func (e *Engine) forwardWrite(ctx context.Context, r *statement.Run, id fsm.Requ
 	defer watch.Cancel()
 	guarded := &relay.GuardedSink{Sink: sink}
 	defer awaitLeader(r.Running)()
-	end, err := e.sendWrite(ctx, node, request, watch, guarded)
+	end, err := e.sendWrite(ctx, node, id, request, watch, guarded)
 	var failure *forward.Failure
 	switch {
 	case err == nil:
@@ -175,8 +175,8 @@ func awaitLeader(q *running.Query) (answered func()) {
 
 // sendWrite sends a write to the leader and receives the response. It gives up if the leader stays silent although the watch has
 // learned the outcome, so that a hung leader cannot delay the result.
-func (e *Engine) sendWrite(ctx context.Context, node string, request []byte, watch *fsm.Watch, guarded *relay.GuardedSink) ([]byte, error) {
-	ctx, giveUp := e.withResponseGrace(ctx, guarded)
+func (e *Engine) sendWrite(ctx context.Context, node string, id fsm.RequestID, request []byte, watch *fsm.Watch, guarded *relay.GuardedSink) ([]byte, error) {
+	ctx, giveUp := e.withResponseGrace(ctx, node, id, guarded)
 	defer giveUp()
 	timer := time.AfterFunc(relay.ResponseGrace/4, func() { // most responses arrive sooner, and need no goroutine
 		relay.AfterOutcome(ctx, watch, func() {
@@ -192,7 +192,7 @@ func (e *Engine) sendWrite(ctx context.Context, node string, request []byte, wat
 // withResponseGrace returns a context that ends relay.ResponseGrace after the deadline of ctx, or at once if ctx is cancelled.
 // The leader has the same deadline, and its response at that deadline says more than a local timeout. A response that has begun also
 // outlasts the grace period of a stop, since its write is applied.
-func (e *Engine) withResponseGrace(ctx context.Context, response *relay.GuardedSink) (context.Context, context.CancelFunc) {
+func (e *Engine) withResponseGrace(ctx context.Context, node string, id fsm.RequestID, response *relay.GuardedSink) (context.Context, context.CancelFunc) {
 	longer, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
 		cancelSoon := func() { time.AfterFunc(relay.ResponseGrace, cancel) } // harmless if the call has returned by then
@@ -201,6 +201,8 @@ func (e *Engine) withResponseGrace(ctx context.Context, response *relay.GuardedS
 			cancelSoon()
 		case errors.Is(context.Cause(ctx), stopping.Err) && response.Started():
 			context.AfterFunc(e.stopping.Patience(), cancelSoon)
+		case errors.Is(context.Cause(ctx), stopping.Err) && e.withdraw(node, id):
+			context.AfterFunc(e.stopping.Patience(), cancel)
 		default:
 			cancel()
 		}

@@ -64,6 +64,10 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 	}
 	files := e.files.Remote(principal, remote.More.Files)
 	defer files.Close()
+	if !remote.ID.IsZero() { // the load is not cancelled with it, since the rows of an applied write must be sent
+		ctx = e.remoteWrites.add(ctx, remote.ID)
+		defer e.remoteWrites.remove(remote.ID, nil)
+	}
 	ctx, r, err := e.preparer.Prepare(ctx, statement.Input{Forwarded: true, From: from, Files: files, Migration: remote.More.Migration, Request: Request{
 		Principal: principal, Function: function, ReadOnly: remote.ReadOnly, Query: remote.Query, Parameters: parameters, Database: remote.Database,
 		Consistency: remote.Consistency, Timeout: time.Duration(remote.TimeoutMs) * time.Millisecond,
