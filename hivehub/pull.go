@@ -62,7 +62,7 @@ func pullPages[Row any](ctx context.Context, r *Reconciler, cursor Cursor, fetch
 	apply func(context.Context, Page[Row]) error) error {
 	for range maxPages {
 		page, err := fetch(ctx, cursor)
-		r.noFeeds.Store(errors.Is(err, ErrNotFound))
+		r.noFeeds.Store(errors.Is(err, ErrNotFound) && r.client.Health(ctx) == nil) // otherwise a proxy answers for the hub
 		if errors.Is(err, ErrBadRequest) && cursor != "" {
 			r.logger.Warn("the hub does not know our cursor: pulling everything again", "cursor", string(cursor))
 			cursor = ""
