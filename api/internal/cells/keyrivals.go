@@ -11,7 +11,8 @@ import (
 
 // A key that was imported may be imported again once its tenant is deleted. A restore can bring that tenant back, or the route to
 // it, and a restored home can import a key that a cell which it does not know yet has. The side that was restored then gives the key
-// up (docs/specs/cells.md#keys-of-copies).
+// up (docs/specs/cells.md#keys-of-copies). Tenants that have shared a key since release 0.22.0 are left to nexus doctor, as the
+// one that was restored may be the original.
 
 // cedeKeys offers keys to the tenants of other cells that have them too. The home routes those keys there, and returns them.
 var cedeKeys = method[[]heldKey, []heldKey]{name: "cedeKeys", remembers: true}
@@ -25,7 +26,7 @@ type heldKey struct {
 const keysOffered = 16_384
 
 func (d *directory) cedeKeys(ctx context.Context, from tenancy.CellID, keys []heldKey) (ceded []heldKey, err error) {
-	if err := d.checkFor(from, 0); err != nil || d.machine.FeatureLevel() < command.LevelKeyOrigins {
+	if err := d.checkFor(from, 0); err != nil || d.machine.FeatureLevel() < command.LevelKeyOrigins || d.machine.Epoch() == 0 { // it knows every deletion
 		return nil, err
 	}
 	registry, offered := d.machine.Registry(), map[tenancy.Route]heldKey{}
@@ -45,15 +46,36 @@ func (d *directory) cedeKeys(ctx context.Context, from tenancy.CellID, keys []he
 		}
 		return true
 	})
+	if err == nil {
+		ceded, err = d.withoutEarlierRivals(ceded)
+	}
+	if err != nil {
+		return nil, err
+	}
 	for _, key := range ceded {
 		if _, err := d.propose(ctx, &command.ReassignKey{KeyID: key.ID, To: key.Tenant}); err != nil {
 			return nil, err
 		}
 	}
-	return ceded, err
+	return ceded, nil
 }
 
-// yieldKeys gives up the keys that another cell's tenant has too: all of them before a restored cell serves, and afterwards those of
+// withoutEarlierRivals leaves out the keys whose holders the home's backup has already.
+func (d *directory) withoutEarlierRivals(keys []heldKey) (later []heldKey, err error) {
+	for _, key := range keys {
+		facts, err := d.machine.Directory().Facts(key.Tenant)
+		if err != nil {
+			return nil, err
+		}
+		if facts.Term > d.machine.History().Term {
+			later = append(later, key)
+		}
+	}
+	return later, nil
+}
+
+// yieldKeys gives up the keys that another cell's tenant has too: imported ones before a restored cell serves, all before a restored home does,
+// and afterwards those of
 // the tenants that a restored home has created.
 func (m *member) yieldKeys(ctx context.Context) error {
 	registry, history := m.Machine.Registry(), m.Machine.History()
@@ -67,7 +89,8 @@ func (m *member) yieldKeys(ctx context.Context) error {
 			continue
 		}
 		account, exists := registry.Account(key.Tenant)
-		if cells.Unconfirmed || exists && key.Tenant.Number() >= history.FirstTenant && key.CreatedAtMs < account.CreatedAtMs {
+		imported := exists && key.CreatedAtMs < account.CreatedAtMs
+		if cells.Unconfirmed && (imported || cells.Self == tenancy.HomeCell) || imported && key.Tenant.Number() >= history.FirstTenant {
 			keys = append(keys, heldKey{key.ID, key.Tenant})
 		}
 	}

@@ -75,7 +75,7 @@ func (a *Admin) renew(ctx context.Context, record tenancy.KeyRecord) (Issued, ui
 		record = record.Revoked(held.RevokedAtMs)
 	}
 	if record.RevokedAtMs != 0 {
-		return Issued{Record: record}, 0, nil
+		return Issued{Record: record.Revoked(record.RevokedAtMs)}, 0, nil // without its grace period
 	}
 	record.AuthVersion = 1
 	return a.proposeKey(ctx, record, nil)

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // A customer leaves for another service and returns, and a restore then loses its second tenant. The deletion of the first one does
@@ -75,4 +77,56 @@ func TestRestore_AHomeLearnsWhatBecameOfASuccessor(t *testing.T) {
 			expect(t, fmt.Sprintf("the key after %q", then), home.query(0, key.Key, "RETURN 1"), want)
 		})
 	}
+}
+
+func TestRestore_LeavesAKeyThatRelease22HasSharedWithItsOriginal(t *testing.T) {
+	for original := range 2 {
+		withCells(t, func(t *testing.T, s *service, _, _ *cell) {
+			own, other := s.cells[original], s.cells[1-original]
+			_, key := s.tenantIn(own, "shop", own.name)
+			copied, _ := s.tenantIn(own, "copy", other.name)
+			record := recordOf(own, key)
+			proposeFor(t, other, copied.ID, func(h fsm.Header, id tenancy.ID) fsm.Command {
+				record.Tenant = id
+				return &fsm.CreateKey{Header: h, Record: record}
+			})
+			time.Sleep(3 * time.Second)
+			own.recoverFrom(t, own.copyOf(t))
+			time.Sleep(untilSilent)
+			if _, has := own.Nodes[0].Machine.Registry().Key(key.KeyID); !has {
+				t.Errorf("the original in %s has lost its key", own.name)
+			}
+		})
+	}
+}
+
+func TestRestore_KeepsTheGracePeriodOfAKey(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		abroad, cli, empty := newService(t, 1), commandLine{s: s, via: home}, east.copyOf(t)
+		_, key := s.tenantIn(home, "shop", "east")
+		cli.run(0, "key", "rotate", key.KeyID, "--grace-seconds", "600")
+		export := cli.save("tenant", "export", "shop")
+		cli.importKey(export, "--name", "copy")
+		time.Sleep(3 * time.Second)
+		s.lose(east, false, empty)
+		cli.run(refusal.ExitUsage, "tenant", "import", export, "--cell", "home")
+		cli.run(0, "tenant", "import", export)
+		commandLine{s: abroad, via: abroad.cells[0]}.run(0, "tenant", "import", export)
+		for _, want := range []refusal.Code{"", refusal.InvalidToken} {
+			expect(t, "lost", east.query(0, key.Key, "RETURN 1"), want)
+			expect(t, "abroad", abroad.cells[0].query(0, key.Key, "RETURN 1"), want)
+			time.Sleep(11 * time.Minute)
+		}
+	})
+}
+
+func TestRestore_InPlaceNeedsNoHome(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: east}
+		s.tenantIn(home, "shop", "east")
+		export := cli.save("tenant", "export", "shop")
+		home.Links.Isolate(home.Nodes[0].Name)
+		time.Sleep(untilSilent)
+		cli.run(0, "tenant", "import", export, "--replace")
+	})
 }

@@ -43,7 +43,7 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 	}
 	err = resolve(ctx, t.cluster, id, types.Resolution{Action: types.ResolveRecreate, Account: hex.EncodeToString(account), Force: o.into != "" || t.isOfService(cells)})
 	if hasCode(err, refusal.NotFound) {
-		return false, nil
+		return false, t.checkNotLostElsewhere(ctx, id)
 	} else if err != nil {
 		return false, err
 	}
@@ -56,6 +56,18 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 		return true, &partlyDone{fmt.Sprintf("tenant %s is still lost: %v\n  resume with the same command", id, err)}
 	}
 	return true, nil
+}
+
+// checkNotLostElsewhere refuses to make a copy by accident where --cell names another cell than the one that has lost the tenant.
+func (t *tenantImport) checkNotLostElsewhere(ctx context.Context, id string) error {
+	if t.cell == "" || !t.origin.isOwn() {
+		return nil
+	}
+	const noAccount = "00" // only the cell that has lost the tenant looks at the account
+	if !hasCode(resolve(ctx, t.service, id, types.Resolution{Action: types.ResolveRecreate, Account: noAccount}), refusal.BadRequest) {
+		return nil
+	}
+	return usage("nothing was changed: another cell than %s has lost tenant %s; leave out --cell to restore it there, or make a copy with --name", t.cell, id)
 }
 
 // isOfService reports whether the image is known to be of these cells, in which an id has only ever meant one tenant. The name that

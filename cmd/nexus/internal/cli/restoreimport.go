@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -156,10 +157,11 @@ func (t *tenantImport) readCluster(ctx context.Context) error {
 	}
 	t.clusterID, t.askedCell, t.features = status.ClusterID, status.Cell, fsm.Features(status.FeatureLevel)
 	admin := t.cluster.API().Admin()
-	if _, err := found(admin.TenantByName(ctx, "any")); err != nil { // both check a permission
-		return err
+	_, badTenant := found(admin.TenantByName(ctx, "any")) // both check a permission
+	_, badKey := found(admin.Key(ctx, "any"))
+	if err = cmp.Or(badTenant, badKey); err != nil && t.askedCell != "" && t.exitCode(client.Adapt(err)) == refusal.ExitUnavailable {
+		return nil // the home is down, which a restore in place does not need
 	}
-	_, err = found(admin.Key(ctx, "any"))
 	return err
 }
 

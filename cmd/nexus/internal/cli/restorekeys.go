@@ -17,11 +17,12 @@ import (
 
 // importedKey is a key in the command's output.
 type importedKey struct {
-	ID        string `json:"key_id"`
-	Name      string `json:"name"`
-	Tenant    string `json:"tenant_id"`
-	Text      string `json:"key,omitempty"` // of a new key
-	RevokedAt any    `json:"revoked_at,omitempty"`
+	ID         string `json:"key_id"`
+	Name       string `json:"name"`
+	Tenant     string `json:"tenant_id"`
+	Text       string `json:"key,omitempty"` // of a new key
+	RevokedAt  any    `json:"revoked_at,omitempty"`
+	GraceUntil any    `json:"grace_until,omitempty"`
 }
 
 // isCopy reports whether the tenant that is filled is a second one of its service, and not the one of the image.
@@ -46,7 +47,8 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOp
 		if record.Narrowing.Parent != "" || record.ExpiresAtMs != 0 && record.ExpiresAtMs <= time.Now().UnixMilli() {
 			continue
 		}
-		if record.RevokedAtMs != 0 || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
+		inGrace := !renew && record.GraceUntilMs > time.Now().UnixMilli()
+		if record.RevokedAtMs != 0 && !inGrace || slices.Contains(t.image.Withdrawn.Keys, record.ID) {
 			if t.origin >= originMissing && !renew { // the cluster may lack the revocation, and an older file has the key as valid
 				if _, err := t.copyKey(ctx, record.Revoked(time.Now().UnixMilli()), to, false); err != nil && !hasCode(err, refusal.AlreadyExists) {
 					return nil, fmt.Errorf("key %s: %w", record.ID, err)
@@ -60,7 +62,7 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOp
 		}
 		elsewhere := held != nil && (held.TenantID == nil || *held.TenantID != to.ID)
 		// A lost tenant's key may still be found in the cell that it moved from.
-		if held != nil && (held.RevokedAt != nil || !t.lost && !elsewhere) {
+		if held != nil && (held.RevokedAt != nil && !(inGrace && t.lost && held.GraceUntil != nil) || !t.lost && !elsewhere) || inGrace && elsewhere {
 			continue
 		}
 		key, err := t.copyKey(ctx, record, to, renew || elsewhere)
@@ -69,7 +71,7 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOp
 		} else if err != nil {
 			return nil, fmt.Errorf("key %s: %w", record.ID, err)
 		}
-		if key.RevokedAt != nil {
+		if key.RevokedAt != nil && key.GraceUntil == nil {
 			t.printer().Note("key %s was revoked after the backup, and stays revoked", key.ID)
 			continue
 		}

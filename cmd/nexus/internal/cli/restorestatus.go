@@ -41,7 +41,9 @@ func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenant
 		}
 	}
 	if status == tenancy.StatusSuspended && (t.lost || !isSameTenant(to, &t.account)) { // a new tenant is active
-		_, err = t.cluster.API().Admin().SuspendTenant(ctx, to.ID)
+		if _, err = t.cluster.API().Admin().SuspendTenant(ctx, to.ID); err == nil {
+			t.printer().Note("tenant %s is suspended, as %s was: \"nexus tenant resume id:%[1]s\" serves it", to.ID, t.account.ID)
+		}
 	}
 	return serve, err
 }
