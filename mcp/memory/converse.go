@@ -71,9 +71,7 @@ func (l *learner) converse(lesson Lesson) error {
 	}
 	instants := byInstant(said)
 	if !resent && timed {
-		for _, group := range instants {
-			l.matchEnd(group, group[0].instant, false)
-		}
+		l.matchInstants(instants)
 	}
 	if err := l.resolveSpeakers(lesson, given); err != nil {
 		return err

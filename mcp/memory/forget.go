@@ -32,9 +32,10 @@ func (s *Selection) picksStatements() bool {
 }
 
 // picks reports whether a statement of a fact meets the conditions of source and time.
-func (s *Selection) picks(f *fact, said *statement) bool {
+func (s *Selection) picks(f *fact, said *statement, episode position) bool {
+	unnamed := said.Episode == "" && f.turn.conversation() == episode // its name was erased with an entity
 	within := func(s Span, t time.Time) bool { return s.open() || !t.IsZero() && s.has(t) }
-	return (s.Episode == "" || said.Episode == s.Episode) && within(s.Said, said.SaidAt) && within(s.Began, cmp.Or(said.From, f.From))
+	return (s.Episode == "" || said.Episode == s.Episode || unnamed) && within(s.Said, said.SaidAt) && within(s.Began, cmp.Or(said.From, f.From))
 }
 
 // Forgotten says what was erased, or with Preview what would be.
@@ -58,7 +59,7 @@ func (m Memory) Forget(ctx context.Context, s Selection) (report Forgotten, err 
 		return report, refusal.New(refusal.BadRequest, "say what to forget: entities, facts, an episode, or from and to")
 	}
 	choose := func(p *plan) error {
-		f := &forgetting{deletion: deletion{plan: p, limit: s.Limit}, revision: newRevision(p), Selection: s, wanted: map[string][]*fact{}}
+		f := &forgetting{deletion: deletion{plan: p, limit: s.Limit}, revision: newRevision(p), Selection: s, episode: episodeKey(p.scope, s.Episode), wanted: map[string][]*fact{}}
 		p.erases = true
 		err := f.choose()
 		report = f.told
@@ -81,6 +82,7 @@ type forgetting struct {
 	deletion
 	Selection
 	revision *revision
+	episode  position // the prefix of the turns of Episode
 	told     Forgotten
 	targets  []*entity
 	mentions mentions
@@ -112,7 +114,7 @@ func (f *forgetting) choose() error {
 	f.revision.apply()
 	if f.Episode != "" && len(f.Facts)+len(f.Entities) == 0 && f.Said.open() && f.Began.open() {
 		f.forgetOrigins()
-		f.deleteTombstones(episodeKey(f.scope, f.Episode))
+		f.deleteTombstones(f.episode)
 		f.traceless = true
 	}
 	if !f.narrows() {
@@ -173,7 +175,7 @@ func (f *forgetting) findTargets() error {
 }
 
 func (f *forgetting) consider(c *fact) {
-	if f.picksStatements() && !slices.ContainsFunc(c.statements(), func(s *statement) bool { return f.picks(c, s) }) {
+	if f.picksStatements() && !slices.ContainsFunc(c.statements(), func(s *statement) bool { return f.picks(c, s, f.episode) }) {
 		return
 	}
 	key, named := f.naming(c)
@@ -206,7 +208,7 @@ func (f *forgetting) forget(c *fact) {
 	}
 	f.peek(c.subject, c.identity())
 	c = f.known[c.key()]
-	picked := slices.DeleteFunc(slices.Clone(c.statements()), func(s *statement) bool { return !f.picks(c, s) })
+	picked := slices.DeleteFunc(slices.Clone(c.statements()), func(s *statement) bool { return !f.picks(c, s, f.episode) })
 	for _, s := range picked {
 		f.revision.retract(c, s)
 	}

@@ -184,6 +184,11 @@ func (s spelling) doubtful(text []token, at int) bool {
 	if at > 0 && continues(head, text[at-1], head.before, single) || end < len(text) && continues(tail, text[end], tail.after, single) {
 		return true
 	}
+	for i, own := range s.words[:len(s.words)-1] { // a sentence may end within it, unless after an initial or a title
+		if strings.Contains(text[at+i].after, ". ") && !strings.Contains(own.after, ".") && len(own.key) > 2 && !titles[own.key] {
+			return true
+		}
+	}
 	if !single || s.legalForm != "" && end < len(text) && legalForms[text[end].key] {
 		return false
 	}
@@ -195,8 +200,8 @@ func (s spelling) doubtful(text []token, at int) bool {
 
 var (
 	// particles join the words of a name. laterParticles do so only after another, as in van den Berg: by themselves they are
-	// mostly articles and conjunctions.
-	particles      = setOf("abu al ap ben bin bint binti d da de degli dei del dell della delle der di do dos du el ibn la le ten ter van von zu")
+	// mostly German words before a noun, which has a capital too.
+	particles      = setOf("abu af al ap av ben bin bint binti d da dal dalla de degli dei del dell della delle der di do dos du e el ibn la le op te ten ter van von y zu")
 	laterParticles = setOf("dem den las les los und")
 	// afterNames are degrees, and the fields of forms.
 	afterNames = setOf("ceo cfo cpa cto dds dob email esq id mba md mrn phd phone rn ssn tel")
@@ -224,10 +229,15 @@ func (s spelling) extended(text []token, at int) bool {
 		return capitalised(t.written) && !stopWords[t.key] && !titles[t.key] && !legalForms[t.key]
 	}
 	next := at + len(s.words)
-	follows := func(i int) bool { // d'Angelo
-		return text[i].before == " " || i > at+len(s.words) && (text[i].before == "'" || text[i].before == "’")
+	follows := func(i int) bool { // d'Angelo, al-Hassan
+		return text[i].before == " " || i > at+len(s.words) && slices.Contains([]string{"'", "’", "-", "‐"}, text[i].before)
 	}
-	joins := func(i int) bool { return particles[text[i].key] || i > at+len(s.words) && laterParticles[text[i].key] }
+	joins := func(i int) bool {
+		if text[i].key == "das" { // das Neves, but not das Krankenhaus
+			return strings.HasSuffix(text[i+1].key, "as") || strings.HasSuffix(text[i+1].key, "es")
+		}
+		return particles[text[i].key] || i > at+len(s.words) && laterParticles[text[i].key]
+	}
 	for next+1 < len(text) && follows(next) && joins(next) && !namesSomething(text[next]) {
 		next++
 	}

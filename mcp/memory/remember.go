@@ -108,6 +108,8 @@ type learner struct {
 	forgotten tombstones
 	// mayResendForgotten says that the messages fit such a turn, but too little shows that they resend it.
 	mayResendForgotten bool
+	// resendsOthers says that the messages of some time are stored turns.
+	resendsOthers bool
 }
 
 type wordedEntity struct {

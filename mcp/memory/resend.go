@@ -64,20 +64,31 @@ func (l *learner) resendsAll(said []*utterance, conversation position) bool {
 }
 
 // matchEnd finds the stored turns with a prefix that the first messages resend, and reports whether there are any. With continues,
-// at least one message must be left.
+// at least one message must be left, unless that would bring a forgotten turn back.
 func (l *learner) matchEnd(said []*utterance, prefix position, continues bool) bool {
 	end, whole := l.endOf(prefix, len(said))
-	longest := len(end)
-	if continues {
-		longest = min(longest, len(said)-1)
+	if l.matchTurns(said, end, whole, continues) {
+		return true
 	}
-	for length := longest; length > 0; length-- {
+	forgotten := len(l.forgotten.between(prefix, prefix+positionEnd))
+	if forgotten == 0 {
+		return false
+	}
+	end, _ = l.endOf(prefix, len(said)+forgotten) // the program may have removed those turns from its transcript too
+	end = slices.DeleteFunc(end, func(f *fact) bool { return f != nil && f.isTombstone() })
+	return l.matchTurns(said, end[max(0, len(end)-len(said)):], false, continues)
+}
+
+// matchTurns is matchEnd for the results of endOf.
+func (l *learner) matchTurns(said []*utterance, end []*fact, whole, continues bool) bool {
+	for length := len(end); length > 0; length-- {
 		turns := end[len(end)-length:]
 		equal, forgotten, fits := l.compare(said, turns)
 		all := whole && !slices.ContainsFunc(end[:len(end)-length], func(f *fact) bool { return f != nil })
+		goesOn := len(said) > length
 		switch {
-		case !fits:
-		case equal >= 2, equal == 1 && (all || forgotten > 0 && len(said) > length), all && forgotten > 0 && resendsForgotten(said, turns):
+		case !fits, continues && !goesOn && (forgotten == 0 || equal == 0):
+		case equal >= 2, equal == 1 && (all || forgotten > 0 && goesOn), all && forgotten > 0 && resendsForgotten(said, turns, l.resendsOthers):
 			for i, f := range turns {
 				said[i].stored = cmp.Or(said[i].stored, f)
 			}
@@ -87,6 +98,23 @@ func (l *learner) matchEnd(said []*utterance, prefix position, continues bool) b
 		}
 	}
 	return false
+}
+
+// matchInstants is matchEnd for the messages of each time.
+func (l *learner) matchInstants(instants [][]*utterance) {
+	var unmatched [][]*utterance
+	for _, group := range instants {
+		if l.matchEnd(group, group[0].instant, false) {
+			l.resendsOthers = true
+		} else {
+			unmatched = append(unmatched, group)
+		}
+	}
+	if l.resendsOthers && len(l.forgotten) > 0 {
+		for _, group := range unmatched {
+			l.matchEnd(group, group[0].instant, false)
+		}
+	}
 }
 
 // checkNotAllForgotten refuses messages that have nothing but their number to tell them from an episode of which only tombstones are
@@ -101,11 +129,11 @@ func (l *learner) checkNotAllForgotten(said []*utterance, episode position) erro
 }
 
 // resendsForgotten reports whether messages begin with a conversation of which only tombstones are left. Their times show that, or
-// their going on beyond it. Its length alone does not (checkNotAllForgotten).
-func resendsForgotten(said []*utterance, turns []*fact) bool {
+// their going on beyond it. Its length alone does not (checkNotAllForgotten). A new id makes a message new, except in a resent transcript.
+func resendsForgotten(said []*utterance, turns []*fact, inTranscript bool) bool {
 	sameTimes := true
 	for i, f := range turns {
-		if said[i].message != "" {
+		if said[i].message != "" && !inTranscript {
 			return false
 		}
 		sameTimes = sameTimes && !said[i].at.IsZero() && (f == nil || f.turn.instant() == f.turn.conversation()+timePart(said[i].at))

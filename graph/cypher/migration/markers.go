@@ -100,9 +100,7 @@ func adopt(markers []marker, scripts map[string]*Script, list []Script) (entries
 				return nil, ranBefore(m.name, previous.name)
 			}
 			previous = m
-			e := s.entry(len(entries)+1, m.applied)
-			e.Unordered = e.Complete() // a job may still send it by itself, also after a baseline
-			entries = append(entries, e)
+			entries = append(entries, s.entry(len(entries)+1, m.applied))
 		}
 	}
 	return entries, nil
