@@ -13,6 +13,8 @@ import (
 var (
 	// idName matches Person.id, person_id and personID, but not paid.
 	idName = regexp.MustCompile(`(?i:[^\pL]id)$|\p{Ll}I[dD]$`)
+	// qualifiedName matches User.name.
+	qualifiedName = regexp.MustCompile(`^\p{Lu}\pL+\.\p{Ll}\pL+$`)
 	// namesNoTable matches a part of a file's name that is a date, a number, a version or an extension.
 	namesNoTable = regexp.MustCompile(`(?i)^(\PL*|v\d+|[\d-]+t[\d:-]+z?|part[_-]*\d[\d_-]*|[ctps]sv|te?xt|dat|tab|tbl|edgelist|jsonl?|ndjson|xls[xm]?|parquet|pq|snappy|zstd|gz|gzip|lz4|(?-i:c)\d+)$`)
 	// namesVariant matches a part that says which copy of a table a file has: its state, its share, its language or its encoding.
@@ -21,7 +23,7 @@ var (
 	// mayNameTable matches those variants that tables are called too: erp.PO.csv, Lab.Test.csv.
 	mayNameTable = regexp.MustCompile(`(?i)^(data|out(put)?|sample|example|test|[a-z]{2})[\d_ ()-]*$`)
 	// anyTable matches what programs call the file in the directory of each table.
-	anyTable = regexp.MustCompile(`(?i)^(data|dump|export|out(put)?|table)[\d_-]*$`)
+	anyTable = regexp.MustCompile(`(?i)^(all|current|data|dump|export|full|latest|out(put)?|rows|snapshot|table)[\d_-]*$`)
 	// capitalWord matches what is rather a table than an extension or a variant.
 	capitalWord = regexp.MustCompile(`^\p{Lu}\p{Ll}`)
 	// defaultSchemas are those of SQL Server, PostgreSQL, SQLite and DuckDB, and Hive.
@@ -55,7 +57,7 @@ func (t *table) refuseDoubts() error {
 		t.hasDoubtfulPart() && (t.plan.Merge || t.sharesFirstPart(first)) {
 		return fmt.Errorf("its name has several parts, of which any may name the table: say %s", option)
 	}
-	if directory := filepath.Base(filepath.Dir(t.Name)); t.plan.Merge && anyTable.MatchString(first) && looksLikeTable(directory) {
+	if directory := filepath.Base(filepath.Dir(t.Name)); t.plan.Merge && anyTable.MatchString(first) && directory != "." {
 		return fmt.Errorf("its name could be that of any table, and its directory may name this one: say %s", option)
 	}
 	if len(unknown) > 0 {
@@ -66,7 +68,7 @@ func (t *table) refuseDoubts() error {
 
 // mayNameEnds reports whether a repeated column is named like a key, or like another table.
 func (t *table) mayNameEnds(c *column) bool {
-	return idName.MatchString(c.name) || len(t.columns) == 2 && strings.EqualFold(c.name, "id") ||
+	return idName.MatchString(c.name) || len(t.columns) <= 3 && strings.EqualFold(c.name, "id") || qualifiedName.MatchString(c.name) ||
 		slices.ContainsFunc(t.plan.keyedBeside(t), func(o *table) bool { return strings.EqualFold(o.labels[0], c.name) })
 }
 

@@ -69,7 +69,8 @@ func (t *table) noteEmptyLink(link *column, cells []sheet.Cell, line int) {
 		return
 	}
 	_, isList, _ := t.linkedItems(link, cells) // a bad line is reported by itself
-	if isList || t.deletesOldLinks() {
+	hidesOthers := slices.ContainsFunc(t.links, func(c *column) bool { return c != link && c.linkType == link.linkType })
+	if isList || hidesOthers || t.deletesOldLinks() {
 		link.notedEmpty = true
 		t.note("rows in which %s is empty, as in line %d, keep the links %s that they have", link.name, line, link.linkType)
 	}
