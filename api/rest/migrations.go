@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph/cypher/migration"
@@ -19,6 +20,11 @@ func (migrationHandlers) From(s *Server) migrationHandlers {
 
 // apply is POST /migrations.
 func (h migrationHandlers) apply(c *call) error {
+	for _, name := range []string{"database", "dry_run", "baseline"} { // ignoring one would run the scripts where they should not
+		if c.echo.QueryParams().Has(name) {
+			return refusal.New(refusal.BadRequest, "%q belongs in the body of this request, not in its URL", name)
+		}
+	}
 	list := query.MigrationList{
 		Principal: c.principal, Load: c.load, Charge: &c.charge, RequestID: c.requestID, TraceID: c.traceID, Target: &lifecycleOf(c.echo).Database,
 	}

@@ -170,6 +170,9 @@ func TestPlan_AdoptsMarkers(t *testing.T) {
 		if got != want {
 			t.Errorf("%s: got %q, want %q", markers, got, want)
 		}
+		if _, got := send(t, g, "joined=8", Options{}); got == "8" {
+			t.Errorf("%s: a list without the adopted scripts has run", markers)
+		}
 		g, _ = send(t, g, list, Options{Baseline: "b"})
 		if _, got := send(t, g, list+" c=7", Options{}); got != "7" {
 			t.Errorf("%s, after a baseline: got %q", markers, got)

@@ -56,7 +56,7 @@ func needsBaseline(format string, args ...any) *Error {
 
 // Options change what a list means.
 type Options struct {
-	// Baseline is the name of a script. The record is replaced by the list up to that one, and the unordered scripts that the list lacks.
+	// Baseline is the name of a script. The record is replaced by the list up to that one, and the scripts that have run and that the list lacks.
 	Baseline string
 	// Unordered applies the only script of the list, whatever others the record has or lacks.
 	Unordered bool
@@ -136,24 +136,18 @@ func (r *Record) Plan(list []Script, o Options) (p *Plan, err error) {
 // keptUnordered is how many unordered entries a baseline keeps, so that it can make room in a full record.
 const keptUnordered = 1000
 
-// baseline returns the entries for the applied scripts of a list, and for the newest that have run by themselves and are not in the
-// list. Without their entries those would run again.
+// baseline returns the entries for the applied scripts of a list. The newest scripts that have run and are not in the list stay, as
+// unordered ones: without their entries, a job that still sends one would run it again.
 func (r *Record) baseline(applied []Script, listed map[string]*Script) (entries []Entry) {
-	var unlisted []Entry
-	unordered := map[string]bool{}
-	for _, e := range slices.Concat(r.Entries, entriesOfMarkers(r.markers)) {
-		unordered[e.Name] = e.Unordered
-		if e.Unordered && listed[e.Name] == nil {
-			unlisted = append(unlisted, e)
-		}
-	}
 	for i, s := range applied {
-		e := s.entry(i+1, len(s.Statements))
-		e.Unordered = unordered[s.Name]
-		entries = append(entries, e)
+		entries = append(entries, s.entry(i+1, len(s.Statements)))
 	}
+	unlisted := slices.DeleteFunc(slices.Concat(r.Entries, entriesOfMarkers(r.markers)), func(e Entry) bool {
+		return listed[e.Name] != nil || !e.Unordered && !e.Complete()
+	})
 	for _, e := range unlisted[max(0, len(unlisted)-min(keptUnordered, MaxScripts-len(listed))):] {
 		e.Position = len(entries) + 1
+		e.Unordered = true
 		entries = append(entries, e)
 	}
 	return entries
