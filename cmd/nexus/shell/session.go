@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
+	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/graph/cypher/script"
 )
 
@@ -116,6 +118,9 @@ func (s *Session) script(ctx context.Context, in io.Reader, name string) error {
 			s.fail(fmt.Errorf("%s, line %d: %w", name, statement.Line, err))
 			if problem, ok := errors.AsType[*client.Problem](err); ok && problem.Code == refusal.RateLimitExceeded || errors.Is(err, errNoRate) {
 				return fmt.Errorf("%w: the rest of %s was not run", errNoRate, name)
+			}
+			if strings.HasPrefix(statement.Text, "CALL "+migration.ExpectProcedure) { // it guards all that follows
+				return fmt.Errorf("the database does not take this export: the rest of %s was not run", name)
 			}
 		}
 	}

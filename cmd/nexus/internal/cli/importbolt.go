@@ -80,6 +80,11 @@ func (r *importRun) copyDatabase(ctx context.Context, address boltcopy.Address, 
 	if err != nil {
 		return err
 	}
+	if migrated, err := r.remote.HasMigrations(ctx); err != nil {
+		return err
+	} else if migrated {
+		r.printer().Note("this database has a record of migrations, and the copied data will count as having had them. Only nexus export carries a source's record")
+	}
 	err = download.Fetch(ctx, source, &r.remote)
 	r.bar.end()
 	if r.bar = r.progress("importing"); err != nil {
