@@ -169,12 +169,19 @@ func (c *writeChain) compute() {
 // dropPanic leaves a panic to Apply, which names the entry. It must be deferred.
 func dropPanic() { _ = recover() }
 
-// decode returns the command of a write that was decoded ahead. If w is nil, it decodes raw.
-func (w *aheadWrite) decode(raw []byte) (Command, error) {
-	if w == nil {
+// aheadWrites has the writes of a batch that were decoded ahead.
+type aheadWrites struct {
+	decoded map[commandPosition]*aheadWrite
+	current *aheadWrite // of the command that is being applied, or nil
+}
+
+// decode returns the command at a position, and makes it the current one.
+func (a *aheadWrites) decode(at commandPosition, raw []byte) (Command, error) {
+	a.current = a.decoded[at]
+	if a.current == nil {
 		return command.Decode(raw)
 	}
-	return w.command, nil
+	return a.current.command, nil
 }
 
 // resultOn returns what was computed ahead for a command on a version, or nil. w may be nil.

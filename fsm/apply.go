@@ -31,7 +31,7 @@ func (m *Machine) ApplyBatch(entries []*hraft.Log) (answers []any) {
 	answers = make([]any, len(entries))
 	b := m.begin()
 	defer b.release()
-	ahead := b.computeAhead(entries)
+	b.writes.ahead = aheadWrites{decoded: b.computeAhead(entries)}
 	for i, entry := range entries {
 		if entry.Index <= b.entry {
 			continue
@@ -42,7 +42,7 @@ func (m *Machine) ApplyBatch(entries []*hraft.Log) (answers []any) {
 		case m.config.skips(entry.Index):
 			b.skipped.byOperator()
 		default:
-			answers[i] = b.applyEntry(entry, ahead)
+			answers[i] = b.applyEntry(entry)
 		}
 		if b.records.Len() >= maxBatchBytes {
 			b.commit()
@@ -58,7 +58,7 @@ func (m *Machine) ApplyBatch(entries []*hraft.Log) (answers []any) {
 }
 
 // applyEntry decodes and applies the commands of one log entry, and returns a Result for each.
-func (b *batch) applyEntry(entry *hraft.Log, ahead map[commandPosition]*aheadWrite) []any {
+func (b *batch) applyEntry(entry *hraft.Log) []any {
 	defer b.failOnPanic()
 	commands, err := command.Unpack(entry.Data)
 	if err != nil {
@@ -69,8 +69,7 @@ func (b *batch) applyEntry(entry *hraft.Log, ahead map[commandPosition]*aheadWri
 	results := make([]any, len(commands))
 	b.events = slices.Grow(b.events, len(commands))
 	for i, raw := range commands {
-		b.writes.ahead = ahead[commandPosition{entry.Index, i}]
-		c, err := b.writes.ahead.decode(raw)
+		c, err := b.writes.ahead.decode(commandPosition{entry.Index, i}, raw)
 		if err != nil {
 			results[i] = b.skipped.malformed(Unreadable{Index: b.entry, Position: uint32(i), Kind: command.KindOf(raw)}, err)
 			continue

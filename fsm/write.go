@@ -20,9 +20,9 @@ type writeBatch struct {
 	integrity   *Integrity
 	coldSchemas *coldSchemas
 
-	ahead      *aheadWrite // of the current command, or nil
-	overwrites bool        // a write has done more than create
-	deleted    Deletions   // the entries that have left dead data
+	ahead      aheadWrites
+	overwrites bool      // a write has done more than create
+	deleted    Deletions // the entries that have left dead data
 }
 
 // apply applies a GraphWrite. It checks, in the order of R8: tenant, database, idempotency key, term and base
@@ -167,7 +167,7 @@ func (b *writeBatch) compute(d *database, c *GraphWrite, on writeBase) (out *gra
 			return offer.out, on.graph != nil, nil
 		}
 	}
-	if out = b.ahead.resultOn(c, on); out != nil {
+	if out = b.ahead.current.resultOn(c, on); out != nil {
 		return out, true, nil
 	}
 	changes := c.Changes
