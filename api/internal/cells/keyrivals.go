@@ -20,6 +20,8 @@ var cedeKeys = method[[]heldKey, []heldKey]{name: "cedeKeys", remembers: true}
 type heldKey struct {
 	ID     string
 	Tenant tenancy.ID
+	// Imported says that the offering tenant is not the one to which the key was issued.
+	Imported bool
 }
 
 // keysOffered bounds the keys of one call, for which the home reads its whole directory.
@@ -32,7 +34,7 @@ func (d *directory) cedeKeys(ctx context.Context, from tenancy.CellID, keys []he
 	registry, offered := d.machine.Registry(), map[tenancy.Route]heldKey{}
 	for _, key := range keys {
 		if own, known := registry.Key(key.ID); known && own.Tenant != key.Tenant && !own.Tenant.IsZero() && registry.CheckOwned(own.Tenant) == nil {
-			ceded = append(ceded, heldKey{key.ID, own.Tenant})
+			ceded = append(ceded, heldKey{key.ID, own.Tenant, key.Imported})
 		} else {
 			offered[tenancy.RouteOfKey(key.ID)] = key
 		}
@@ -40,7 +42,7 @@ func (d *directory) cedeKeys(ctx context.Context, from tenancy.CellID, keys []he
 	err = d.machine.Directory().Scan(0, func(p *fsm.Placement) bool {
 		for _, route := range p.Routes {
 			if key, ok := offered[route]; ok && key.Tenant != p.Tenant && p.Cell != from && !isRemoved(registry.Cells(), p.Cell) {
-				ceded = append(ceded, heldKey{key.ID, p.Tenant})
+				ceded = append(ceded, heldKey{key.ID, p.Tenant, key.Imported})
 				delete(offered, route)
 			}
 		}
@@ -60,14 +62,14 @@ func (d *directory) cedeKeys(ctx context.Context, from tenancy.CellID, keys []he
 	return ceded, nil
 }
 
-// withoutEarlierRivals leaves out the keys whose holders the home's backup has already.
+// withoutEarlierRivals leaves out the keys of originals whose rivals the home's backup has already.
 func (d *directory) withoutEarlierRivals(keys []heldKey) (later []heldKey, err error) {
 	for _, key := range keys {
 		facts, err := d.machine.Directory().Facts(key.Tenant)
 		if err != nil {
 			return nil, err
 		}
-		if facts.Term > d.machine.History().Term {
+		if key.Imported || facts.Term > d.machine.History().Term {
 			later = append(later, key)
 		}
 	}
@@ -91,7 +93,7 @@ func (m *member) yieldKeys(ctx context.Context) error {
 		account, exists := registry.Account(key.Tenant)
 		imported := exists && key.CreatedAtMs < account.CreatedAtMs
 		if cells.Unconfirmed && (imported || cells.Self == tenancy.HomeCell) || imported && key.Tenant.Number() >= history.FirstTenant {
-			keys = append(keys, heldKey{key.ID, key.Tenant})
+			keys = append(keys, heldKey{key.ID, key.Tenant, imported})
 		}
 	}
 	for some := range slices.Chunk(keys, keysOffered) {
