@@ -37,7 +37,7 @@ func failureOf(err error) *failure {
 	var refused *refusal.Error
 	var unfit *packstream.ValueError
 	switch {
-	case errors.As(err, &known):
+	case errors.As(err, &known) && refusal.CodeOf(err) != refusal.UnknownOutcome: // a relay takes errInterrupted to mean that nothing happened
 		return known
 	case errors.As(err, &refused) && errors.Is(err, oauth.ErrExpired): // drivers then ask their token manager for a new one
 		return &failure{neostatus.CodeTokenExpired, refused.Detail}

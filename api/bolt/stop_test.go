@@ -288,3 +288,17 @@ func TestStop_OfALeaderFinishesTheBatchesOfAFollower(t *testing.T) {
 		w.wantCounter(20)
 	})
 }
+
+// A relay that stops sends RESET, and tells its client to retry if the statement is reported as interrupted.
+func TestReset_DoesNotDenyTheBatchesOfAStatement(t *testing.T) {
+	onRoutes(t, []route{atLeader, atFollower}, func(w *routed, _ route) {
+		w.login().lockCounter()
+		c := w.login()
+		c.runAndPull("UNWIND [0, 1] AS i CALL (i) { CREATE () WITH i MATCH (c:Counter) WHERE i = 1 SET c.n = 9 } IN TRANSACTIONS OF 1 ROW")
+		<-time.After(time.Second)
+		c.send(tagReset)
+		if got := c.receive(); !strings.Contains(got, "were committed") && !strings.Contains(got, "TransactionCommitFailed") {
+			w.t.Errorf("got %s", got)
+		}
+	})
+}

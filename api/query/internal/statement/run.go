@@ -8,7 +8,6 @@ import (
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/internal/querystats"
-	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/projection"
@@ -147,7 +146,7 @@ func (r *Run) EndCause(ctx context.Context, err error) error {
 		return r.limit // the leader reports the remaining time, not the whole limit
 	}
 	cause := context.Cause(ctx)
-	if cause == stopping.Err && errors.Is(err, leader.ErrUnknownOutcome) { // clients retry that cause
+	if errors.Is(err, leader.ErrUnknownOutcome) { // the cause would say that it had no effect
 		return err
 	}
 	if cause != nil && (interrupted(err) || errors.Is(err, leader.ErrNone) && cancelledByNode(cause)) {
