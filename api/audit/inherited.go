@@ -114,14 +114,23 @@ func (l *Log) Inherit(p Piece) (next uint64, err error) {
 		return 0, ErrNoRoom
 	}
 	defer l.inherited.chains.Store(&chains)
+	begins := old.Last == 0 || p.First > old.Last+1
+	if begins && old.Last > 0 {
+		if err := l.noteCustody(p.NodeID, 0); err != nil {
+			return 0, err
+		}
+	}
 	if err := l.store(old, p); err != nil {
 		return 0, fmt.Errorf("store inherited audit records: %w", err)
 	}
 	if chains[p.NodeID], err = l.readInherited(p.NodeID); err != nil {
 		return 0, err
 	}
+	if begins {
+		err = l.noteCustody(p.NodeID, p.First)
+	}
 	next = chains[p.NodeID].Last + 1
-	return next, l.displace(chains, p.NodeID)
+	return next, errors.Join(err, l.displace(chains, p.NodeID))
 }
 
 func (l *Log) store(old Chain, p Piece) error {
@@ -153,11 +162,17 @@ func (l *Log) displace(chains map[string]Chain, arriving string) error {
 		case 0:
 			return nil
 		case 1:
+			if err := l.noteCustody(oldest.NodeID, 0); err != nil {
+				return err
+			}
 			delete(chains, oldest.NodeID)
 			if err := l.config.Files.RemoveAll(l.dirOf(oldest.NodeID)); err != nil {
 				return err
 			}
 		default:
+			if err := l.noteCustody(oldest.NodeID, oldest.files[1].first); err != nil {
+				return err
+			}
 			if err := l.config.Files.Remove(oldest.files[0].path); err != nil {
 				return err
 			}

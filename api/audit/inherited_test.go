@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -106,5 +107,21 @@ func TestVerifyInherited_FindsChanges(t *testing.T) {
 				t.Errorf("%s, complete %v: got %v", name, complete, err)
 			}
 		}
+	}
+}
+
+func TestVerifyCustody_TellsDeletedFromDisplaced(t *testing.T) {
+	dir := t.TempDir()
+	l := open(t, Config{Dir: dir, SegmentBytes: 4096, Segments: 1})
+	for _, id := range []string{"displaced", "deleted"} {
+		if _, err := l.Inherit(Piece{NodeID: id, First: 1, Lines: []byte(strings.Repeat("x", 3000) + "\n")}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := VerifyCustody(dir); err != nil || len(l.Inherited()) != 1 {
+		t.Fatalf("got %v with %d chains", err, len(l.Inherited()))
+	}
+	if err := os.RemoveAll(l.dirOf("deleted")); err != nil || VerifyCustody(dir) == nil {
+		t.Errorf("the deletion went unnoticed (%v)", err)
 	}
 }

@@ -120,7 +120,7 @@ func (p *program) verifyInherited(dir, self string, known []types.AuditHead) (ch
 		}
 		chains = append(chains, chainRow(id, report, len(heads)))
 	}
-	return chains, nil
+	return chains, audit.VerifyCustody(dir)
 }
 
 func chainRow(id string, report audit.Report, heads int) map[string]any {
