@@ -131,7 +131,7 @@ func (b *cellBatch) noteStatuses(c *command.NoteStatuses, directory *directoryBa
 				directory.retirePredecessor(news.Predecessor, news.Tenant)
 			}
 		}
-		if before := b.status(news.Tenant); news.Status.Known() && news.After(&before) && !p.Deleted() {
+		if before := b.status(news.Tenant); news.Status.Known() && news.After(&before) && (news.Chosen || !p.Deleted()) {
 			news.Chosen, news.Successor, news.Predecessor = news.Chosen || before.Chosen, before.Successor, before.Predecessor // a move carries none of them
 			b.setStatus(&news)
 			if b.state.cells.Unconfirmed && news.ByHub() {
@@ -174,12 +174,18 @@ func (b *cellBatch) suspendUser(id tenancy.ID) {
 }
 
 // forgetStatus deletes the status of a tenant that is being deleted. The home and a single cluster keep it, for an import in its
-// place. So does the cell of a successor that has got keys, since a restored home must learn whose keys have ended.
+// place. Another cell keeps what a restored home must learn again: an operator's choice, and whose keys a successor has had.
 func (b *cellBatch) forgetStatus(id tenancy.ID) {
 	if !b.atLevel(command.LevelLastingRevocations) || b.state.cells.Self <= tenancy.HomeCell {
 		return
 	}
-	if b.status(id).Predecessor.IsZero() || len(valuesOf(b.state.tenantKeys, id.Number())) == 0 {
+	status := b.status(id)
+	if len(valuesOf(b.state.tenantKeys, id.Number())) == 0 {
+		status.Predecessor = tenancy.ID{}
+	}
+	if status.Chosen || !status.Predecessor.IsZero() {
+		b.setStatus(&status)
+	} else {
 		b.records.System().Delete(store.Directory, tenantKeyed(statusPrefix, id))
 	}
 }

@@ -24,6 +24,8 @@ type announcement struct {
 	Claim string
 	// Statuses has the last changes of status that the cell knows of these tenants.
 	Statuses []command.TenantStatus `msgpack:",omitempty"`
+	// LastNames is the result of batch.lastNames, if Complete is set.
+	LastNames []string `msgpack:",omitempty"`
 }
 
 // allNames is the weight of the whole of directory.naming.
@@ -134,6 +136,11 @@ func (d *directory) record(ctx context.Context, a *announcement, c *fsm.PublishT
 				if err := d.freeName(ctx, a, news, &p, name); err != nil {
 					return err
 				}
+			}
+		}
+		if i < len(a.LastNames) {
+			if err := d.takeLastName(news, &c.Facts.Tenants[i], &p, a.LastNames[i]); err != nil {
+				return err
 			}
 		}
 	}

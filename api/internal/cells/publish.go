@@ -161,6 +161,9 @@ func (b *batch) send(ctx context.Context, l *links, complete bool) error {
 
 func (b *batch) announce(ctx context.Context, l *links, a announcement) (err error) {
 	a.Restored = b.registry.Cells().Unconfirmed
+	if a.Complete {
+		a.LastNames = b.lastNames()
+	}
 	for _, p := range b.Publications {
 		if status, err := l.Machine.Directory().Status(p.Tenant); err != nil {
 			return err

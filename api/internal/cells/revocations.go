@@ -101,12 +101,18 @@ func (p *Placer) EndedSince(ctx context.Context, key tenancy.KeyRecord) (bool, e
 // record of the key, so it keeps a tombstone. It returns the tenant, or zero for any other key, and runs on the leader.
 func (p *Placer) RevokeLostKey(ctx context.Context, id string) (tenancy.ID, error) {
 	cells := p.cells()
-	if _, lost := cells.Lost(1); lost == 0 && !slices.ContainsFunc(cells.All(), func(c *tenancy.Cell) bool { return c.State == tenancy.CellRemoved }) {
+	_, lost := cells.Lost(1)
+	if lost == 0 && !slices.ContainsFunc(cells.All(), func(c *tenancy.Cell) bool { return c.State == tenancy.CellRemoved }) {
 		return tenancy.ID{}, nil
 	}
 	found, err := locate.call(ctx, p.links, tenancy.HomeCell, []Name{{Key: id, GivenUp: true}})
-	if err != nil || len(found) != 1 || cells.LostAt(found[0].Tenant) == 0 && !isRemoved(cells, found[0].Cell) {
+	if err != nil || len(found) != 1 {
 		return tenancy.ID{}, err
+	}
+	// A restored home has no route for the later keys of the tenants that it has lost.
+	unknown := found[0].Cell == 0 && lost > 0 && tenancy.CheckKeyID(id) == nil
+	if !unknown && cells.LostAt(found[0].Tenant) == 0 && !isRemoved(cells, found[0].Cell) {
+		return tenancy.ID{}, nil
 	}
 	if p.Machine.FeatureLevel() >= command.LevelLastingRevocations {
 		if _, err := p.propose(ctx, &command.AddTombstone{Key: tenancy.RouteOfKey(id)}); err != nil {
@@ -120,6 +126,8 @@ func (p *Placer) RevokeLostKey(ctx context.Context, id string) (tenancy.ID, erro
 		return tenancy.ID{}, err
 	} else if len(ended) == 0 {
 		return tenancy.ID{}, refusal.New(refusal.Conflict, "Tenant %s is lost, and the home is below feature level %d: revoke the key after its import", found[0].Tenant, command.LevelRestores)
+	} else if unknown {
+		return tenancy.ID{}, refusal.New(refusal.NotFound, "There is no such key. If a lost tenant has it, it is now revoked, and stays so at the import")
 	}
 	return found[0].Tenant, nil
 }

@@ -1,12 +1,14 @@
 package virtual
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
@@ -128,5 +130,41 @@ func TestRestore_InPlaceNeedsNoHome(t *testing.T) {
 		home.Links.Isolate(home.Nodes[0].Name)
 		time.Sleep(untilSilent)
 		cli.run(0, "tenant", "import", export, "--replace")
+	})
+}
+
+func TestRestore_AHomeLearnsWhatASurvivingCellHasSeen(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		bob, _ := s.tenantIn(home, "store", "east")
+		ann, annsKey := s.tenantIn(home, "shop", "east")
+		gone, _ := s.tenantIn(home, "gone", "east")
+		time.Sleep(3 * time.Second)
+		earlier := home.copyOf(t)
+		late, lateKey := s.tenantIn(home, "late", "east")
+		backup := cli.save("backup", "create", "--cell", "east")
+		cli.run(0, "tenant", "set", "shop", "--name", "shop-2019")
+		cli.run(0, "tenant", "set", "store", "--name", "shop")
+		names := map[string]string{ann.ID: "shop-2019", bob.ID: "shop", late.ID: "late"}
+		for id := range names {
+			s.move(id, home)
+		}
+		cli.run(0, "tenant", "suspend", "gone")
+		s.deleteTenant(gone.ID)
+		time.Sleep(time.Minute)
+		home.recoverFrom(t, earlier)
+		time.Sleep(untilSilent)
+
+		cli.run(refusal.ExitUsage, "tenant", "import", backup, "--tenant", "shop")
+		cli.run(refusal.ExitNotFound, "key", "revoke", lateKey.KeyID)
+		for id, name := range names {
+			var made types.Tenant
+			if out, _ := cli.run(0, "tenant", "import", backup, "--tenant", "id:"+id); json.Unmarshal(out, &made) != nil || made.ID != id || made.Name != name {
+				t.Errorf("want %s, got %s", name, out)
+			}
+		}
+		expect(t, "a lost tenant's key", home.query(0, annsKey.Key, "RETURN 1"), "")
+		expect(t, "one that was revoked", home.query(0, lateKey.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the deleted tenant", home.query(0, cli.importKey(backup, "--tenant", "gone").Key, "RETURN 1"), refusal.TenantSuspended)
 	})
 }

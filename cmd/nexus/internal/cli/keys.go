@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -11,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -151,13 +153,34 @@ func (p *program) keyRevokeCommand() *cobra.Command {
 			if derived {
 				return p.printObject(c.Context(), http.MethodDelete, "/keys/derived/"+url.PathEscape(arguments[0]), nil, keyColumns)
 			}
-			return p.printObject(c.Context(), http.MethodPost, fmt.Sprintf("/admin/keys/%s/revoke?force=%t", url.PathEscape(arguments[0]), force), nil, keyColumns)
+			return p.revokeKey(c.Context(), fmt.Sprintf("/admin/keys/%s/revoke?force=%t", url.PathEscape(arguments[0]), force))
 		},
 	}
 	command.Flags().BoolVar(&force, "force", false, "also if it is the last operator key that can create keys")
 	command.Flags().BoolVar(&derived, "derived", false, "with a tenant's key: revoke a key that it has derived")
 	command.MarkFlagsMutuallyExclusive("force", "derived")
 	return command
+}
+
+// revokeKey also asks each cell for a key that the directory lacks, as an operator's key that is newer than a restored home.
+func (p *program) revokeKey(ctx context.Context, path string) error {
+	cluster, err := p.client()
+	if err != nil {
+		return err
+	}
+	answer, err := cluster.Do(ctx, http.MethodPost, path, nil)
+	var cells types.CellList
+	if hasCode(err, refusal.NotFound) && p.cell == "" && cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells) == nil {
+		for _, cell := range cells.Cells {
+			if found, failed := cluster.InCell(cell.Name).Do(ctx, http.MethodPost, path, nil); failed == nil {
+				answer, err = found, nil
+			}
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return p.printEncodedRow(answer, withCell(answer, keyColumns))
 }
 
 func (p *program) keyRotateCommand() *cobra.Command {

@@ -62,7 +62,7 @@ func (t *tenantImport) checkName(ctx context.Context, flag, name string) error {
 	case now != "" && now != then.ID.String():
 		advice := "use --into id:%[2]s or --into id:%[3]s"
 		if flag == "--tenant" {
-			advice = "use --tenant id:%[2]s, with --into id:%[3]s to put it into the present one"
+			advice = "they may be two customers. Use --tenant id:%[2]s for the earlier one's data, or --tenant id:%[3]s for the present one's, if the backup has it"
 		}
 		return usage("nothing was changed: %[1]q is tenant %[2]s in the backup, and tenant %[3]s now; "+advice, name, then.ID, now)
 	}
