@@ -156,7 +156,12 @@ func (m *merger) oldLinksClauses(e entry) string {
 	for _, label := range labels {
 		ends, separator = ends+separator+ast.QuoteName(label), "|"
 	}
-	old := "[(a)-[r:" + ast.QuoteName(e.Names[0]) + "]->(" + ends + ") WHERE o <> b AND NOT id(o) IN $other_ids AND " +
+	other := "o <> b"
+	if e.ends[1]&stored == 0 { // several nodes may have the key, and each of them is b in one row
+		by := m.nodes[e.ends[1]].key
+		other = fmt.Sprintf("NOT (o:%s AND coalesce(o.%s = b.%[2]s, false))", ast.QuoteName(by.label), ast.QuoteName(by.property))
+	}
+	old := "[(a)-[r:" + ast.QuoteName(e.Names[0]) + "]->(" + ends + ") WHERE " + other + " AND NOT id(o) IN $other_ids AND " +
 		"none(k IN $other_keys WHERE k[0] IN labels(o) AND coalesce(o[k[1]] IN k[2..], false)) | r]"
 	if e.Replaces.Delete {
 		return " FOREACH (old IN " + old + " | DELETE old) RETURN x"

@@ -23,7 +23,9 @@ var (
 	// mayNameTable matches those variants that tables are called too: erp.PO.csv, Lab.Test.csv.
 	mayNameTable = regexp.MustCompile(`(?i)^(data|out(put)?|sample|example|test|[a-z]{2})[\d_ ()-]*$`)
 	// anyTable matches what programs call the file in the directory of each table.
-	anyTable = regexp.MustCompile(`(?i)^(all|current|data|dump|export|full|latest|out(put)?|rows|snapshot|table)[\d_-]*$`)
+	anyTable = regexp.MustCompile(`(?i)^((batch|chunk|file|(un)?load|page|part|run|shard|sheet)[_-]*\d|all|current|data|delta|dump|export|extract|full|latest|out(put)?|query|results?|rows|snapshot|table|\PL)+$`)
+	// numberedTable matches names in which only a number tells tables apart. A label drops it.
+	numberedTable = regexp.MustCompile(`(?i)^(file|query|sheet|tab|tabelle|table|tbl)[ _-]*\d{1,3}$`)
 	// capitalWord matches what is rather a table than an extension or a variant.
 	capitalWord = regexp.MustCompile(`^\p{Lu}\p{Ll}`)
 	// defaultSchemas are those of SQL Server, PostgreSQL, SQLite and DuckDB, and Hive.
@@ -42,7 +44,7 @@ func (t *table) refuseDoubts() error {
 		if at := slices.IndexFunc(t.columns[:i], func(o *column) bool { return strings.EqualFold(o.name, c.name) }); first == nil && at >= 0 {
 			first = t.columns[at]
 		}
-		if first != nil && t.from == nil && t.namedByFile == "label" && (t.key == nil || t.key == first) && t.mayNameEnds(first) {
+		if first != nil && t.from == nil && t.namedByFile == "label" && (t.key == nil || t.key == first) && mayNameEnds(t, first) {
 			return fmt.Errorf("%s and %s seem to be the ends of relationships: say --from %[1]s:LABEL --to %[2]s:LABEL; or, if the rows are nodes, --label %[3]s=LABEL", first.name, c.name, file)
 		}
 	}
@@ -54,11 +56,14 @@ func (t *table) refuseDoubts() error {
 	option := fmt.Sprintf("--%s %s=%s", t.namedByFile, file, strings.ToUpper(t.namedByFile))
 	// A merge under the wrong label overwrites the rows of another table, so there any doubt counts.
 	if len(later) > 0 && slices.Contains(defaultSchemas, strings.ToLower(first)) || slices.ContainsFunc(unknown, looksLikeTable) ||
-		t.hasDoubtfulPart() && (t.plan.Merge || t.sharesFirstPart(first)) {
+		hasDoubtfulPart(t) && (t.plan.Merge || t.sharesFirstPart(first)) {
 		return fmt.Errorf("its name has several parts, of which any may name the table: say %s", option)
 	}
 	if directory := filepath.Base(filepath.Dir(t.Name)); t.plan.Merge && anyTable.MatchString(first) && directory != "." {
 		return fmt.Errorf("its name could be that of any table, and its directory may name this one: say %s", option)
+	}
+	if t.plan.Merge && numberedTable.MatchString(first) {
+		return fmt.Errorf("only a number tells its name from that of another table: say %s", option)
 	}
 	if len(unknown) > 0 {
 		t.note("the %s comes from the first part of its name, %s; %s gives another", t.namedByFile, first, option)
@@ -67,13 +72,13 @@ func (t *table) refuseDoubts() error {
 }
 
 // mayNameEnds reports whether a repeated column is named like a key, or like another table.
-func (t *table) mayNameEnds(c *column) bool {
+func mayNameEnds(t *table, c *column) bool {
 	return idName.MatchString(c.name) || len(t.columns) <= 3 && strings.EqualFold(c.name, "id") || qualifiedName.MatchString(c.name) ||
 		slices.ContainsFunc(t.plan.keyedBeside(t), func(o *table) bool { return strings.EqualFold(o.labels[0], c.name) })
 }
 
 // hasDoubtfulPart reports whether any later part of the table's name could name it, also an unknown extension: shop.orders.
-func (t *table) hasDoubtfulPart() bool {
+func hasDoubtfulPart(t *table) bool {
 	return slices.ContainsFunc(strings.Split(t.tableName(), ".")[1:], func(part string) bool {
 		return !namesNoTable.MatchString(part) && (!namesVariant.MatchString(part) || mayNameTable.MatchString(part) || capitalWord.MatchString(part))
 	})
@@ -112,6 +117,6 @@ func (t *table) sharesFirstPart(first string) bool {
 			return false
 		}
 		other, _ := o.nameParts()
-		return strings.EqualFold(other, first) && o.hasDoubtfulPart()
+		return strings.EqualFold(other, first) && hasDoubtfulPart(o)
 	})
 }

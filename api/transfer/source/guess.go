@@ -161,7 +161,7 @@ func (t *table) guessLinks(keyed []*table) {
 			t.link(c, "HAS_"+strings.ToUpper(label), label)
 			t.plan.Guessed = true
 			for _, again := range t.columns {
-				if again.repeats == c && t.key == nil {
+				if again.repeats == c && again != t.key {
 					t.link(again, "HAS_"+strings.ToUpper(label), label)
 				}
 			}

@@ -24,7 +24,7 @@ func (t *table) readLinks(text io.Reader, sink Sink) error {
 		for at, c := range t.links {
 			keys, _ = t.appendLinked(keys[:0], c, cells) // a bad line has none
 			if seeksOld && len(keys) == 0 {
-				t.noteEmptyLink(c, cells, line)
+				noteEmptyLink(t, c, cells, line)
 			}
 			for i, key := range keys {
 				r.Reset(record.Relationship, line)
@@ -64,7 +64,7 @@ func (t *table) oldLinks(at int, cells []sheet.Cell) *record.OldLinks {
 }
 
 // noteEmptyLink says once that a row without an end keeps its links, where the user may expect them to go.
-func (t *table) noteEmptyLink(link *column, cells []sheet.Cell, line int) {
+func noteEmptyLink(t *table, link *column, cells []sheet.Cell, line int) {
 	if link.notedEmpty {
 		return
 	}
@@ -85,7 +85,7 @@ func noteUnlinkedKeys(t *table) error {
 	}
 	for _, c := range t.columns {
 		linked := slices.ContainsFunc(t.links, func(link *column) bool { return link.at == c.at })
-		if c != t.key && c.property != "" && !linked && idName.MatchString(c.name) {
+		if c != t.key && c.property != "" && !linked && (idName.MatchString(c.name) || isNamedLikeKey(c, t.key)) {
 			t.note("%s is only a property here, so any links that were made from it stay as they are; --link %[1]s:TYPE:LABEL.KEY follows it", c.name)
 		}
 	}
@@ -227,4 +227,12 @@ func (t *table) checkEnds(line int) *record.Fault {
 		return nil
 	}
 	return record.Faultf(line, c.at+1, "%s has a list or an object, and a relationship has one node at each end: --label and --link make one for each item of a list", c.name)
+}
+
+// isNamedLikeKey reports whether a column has "id" joined to its name as the table's key has: agentid beside ticketid.
+func isNamedLikeKey(c, key *column) bool {
+	joined := func(name string) bool {
+		return len(name) > len("paid") && strings.HasSuffix(strings.ToLower(name), "id") && !idName.MatchString(name)
+	}
+	return key != nil && joined(key.name) && joined(c.name)
 }
