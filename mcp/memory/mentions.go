@@ -201,13 +201,18 @@ func (s spelling) doubtful(text []token, at int) bool {
 var (
 	// particles join the words of a name. laterParticles do so only after another, as in van den Berg: by themselves they are
 	// mostly German words before a noun, which has a capital too.
-	particles      = setOf("abu af al ap av ben bin bint binti d da dal dalla de degli dei del dell della delle der di do dos du e el ibn la le op te ten ter van von y zu")
+	particles      = setOf("abu af al ap av ben bin bint binti d da dal dalla de degli dei del dell della delle der di do dos du e el i ibn la le op te ten ter van von y zu")
 	laterParticles = setOf("dem den las les los und")
 	// afterNames are degrees, and the fields of forms.
 	afterNames = setOf("ceo cfo cpa cto dds dob email esq id mba md mrn phd phone rn ssn tel")
 	// pastTenses are those that often begin an observation and do not end in -ed.
 	pastTenses = setOf("bought brought chose found gave heard knew left lent lost met paid saw sent sold taught told took wrote")
 )
+
+// capitalWord reports whether an English word has a capital, and then a small letter.
+func capitalWord(word string) bool {
+	return capitalised(word) && len(word) > 1 && unicode.IsLower(rune(word[1]))
+}
 
 // elided reports whether a word is a particle and a name with an apostrophe between them.
 func elided(t token) bool {
@@ -236,12 +241,15 @@ func (s spelling) extended(text []token, at int) bool {
 		if text[i].key == "das" { // das Neves, but not das Krankenhaus
 			return strings.HasSuffix(text[i+1].key, "as") || strings.HasSuffix(text[i+1].key, "es")
 		}
-		return particles[text[i].key] || i > at+len(s.words) && laterParticles[text[i].key]
+		return particles[text[i].key] && text[i].written != "I" || i > at+len(s.words) && laterParticles[text[i].key]
 	}
 	for next+1 < len(text) && follows(next) && joins(next) && !namesSomething(text[next]) {
 		next++
 	}
-	if next < len(text) && (elided(text[next]) || follows(next) && namesSomething(text[next])) && (len(s.words) == 1 || !followsNames(text[next:])) {
+	isNamePart := func(t token) bool { // within a sentence, a capital makes a name of any word but I: An, Do, So
+		return namesSomething(t) || stopWords[t.key] && capitalWord(t.written)
+	}
+	if next < len(text) && (elided(text[next]) || follows(next) && isNamePart(text[next])) && (len(s.words) == 1 || !followsNames(text[next:])) {
 		return true
 	}
 	previous := at - 1

@@ -47,6 +47,9 @@ func (t token) unspaced() bool {
 // uncased reports whether the token is of a script without capitals.
 func (t token) uncased() bool { return unicode.Is(unicode.Lo, t.initial()) }
 
+// compounds are joined to a name by a hyphen and are no part of it, like the participles in -ed.
+var compounds = setOf("anti built era ex like made non post pre pro style written")
+
 // continues reports whether the neighbour of a name's first or last token may belong to the same word or name. gap is what lies
 // between the two, and single says that the name has no other token.
 func continues(edge, neighbour token, gap string, single bool) bool {
@@ -56,7 +59,7 @@ func continues(edge, neighbour token, gap string, single bool) bool {
 	}
 	switch gap {
 	case "-", "‐": // Anne-Marie, Min-jun
-		return single || capitalised(neighbour.written)
+		return single || capitalised(neighbour.written) || !compounds[neighbour.key] && !strings.HasSuffix(neighbour.key, "ed")
 	case "'", "’": // O'Brien, but not ADA'S
 		return capitalised(neighbour.written) && neighbour.key != "s"
 	}
