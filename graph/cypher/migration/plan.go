@@ -35,7 +35,7 @@ func (e *Error) Error() string { return e.Message }
 func changed(script string, applied, statements int) *Error {
 	return &Error{
 		Changed, script, fmt.Sprintf("another script has run under the name %q, %d of its %d statements", script, applied, statements),
-		"undo the change, and put what is new into a new script; if the script still does the same, name a baseline",
+		"undo the change, and put what is new into a new script; if the script still does the same, name the last script that has run as the baseline, since later ones would run again",
 	}
 }
 
@@ -46,7 +46,7 @@ func outOfOrder(script, format string, args ...any) *Error {
 func ranBefore(early, late string) *Error {
 	return &Error{
 		OutOfOrder, early, fmt.Sprintf("the script %q has run before %q, which precedes it in the list", early, late),
-		"if the list has the right order, check and correct the data, and name a baseline",
+		"if the list has the right order, check and correct the data, and name the last script that it has had as the baseline",
 	}
 }
 

@@ -132,6 +132,10 @@ func (l *list) visitTenant(ctx context.Context, operator *client.Client, tenant 
 	if err != nil && failureOf(err, 0).Code == types.CodeTenantSuspended && l.options.SkipSuspended {
 		r.Status, err = Suspended, nil
 	}
+	if err != nil && !l.exists(ctx, operator, tenant) {
+		r.Status = Deleted
+		return nil
+	}
 	return err
 }
 
