@@ -35,6 +35,27 @@ func (r *Reach) Count(from NodeID, pause func() error) (uint64, error) {
 	return r.count(r.graph.adjacencyOf(from), from, pause)
 }
 
+// Ends returns 1 if a node has the labels of the hop's far end, and otherwise 0.
+func (r *Reach) Ends(node NodeID) uint64 {
+	if r.ends.flat != nil {
+		return r.ends.from(uint64(node)) & 1
+	}
+	return oneIf(r.ends.has(node))
+}
+
+// FlatBytes returns the memory that Flattened takes; 0 if it would change nothing.
+func (r *Reach) FlatBytes() int64 {
+	_, words := r.graph.flatWords()
+	return 8 * int64(words) * int64(min(len(r.ends.sets), 2))
+}
+
+// Flattened returns the hop with a bit for each node id, which makes testing the labels of many far ends faster.
+func (r *Reach) Flattened() Reach {
+	flat := *r
+	flat.ends.flatten(r.graph.flatWords())
+	return flat
+}
+
 // Takes reports whether a relationship is among those that Count counts.
 func (r *Reach) Takes(from NodeID, id RelationshipID) bool {
 	found, ok := r.graph.relationshipAt(id)

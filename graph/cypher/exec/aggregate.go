@@ -2,6 +2,7 @@ package exec
 
 import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
@@ -26,6 +27,8 @@ type grouping struct {
 	keySlots []int
 	calls    []call
 	weights  []plan.Weight
+	// owner is the slot of the only variable that the keys read, if they are it or its properties; otherwise -1.
+	owner int
 }
 
 // aggregate groups rows by equivalent keys. It returns the groups in the order of their first rows.
@@ -37,10 +40,13 @@ type aggregate struct {
 	states []fn.Accumulator // len(calls) for each group
 	args   [5]value.Value
 	held   int64
+	// lastGroup is that of the last row, if the owner of its keys was the node lastOwner.
+	lastOwner value.Value
+	lastGroup int32
 }
 
 func (c *compiler) aggregate(o *plan.Aggregate) stage {
-	g := &grouping{keys: c.items(o.Keys), weights: o.Weights}
+	g := &grouping{keys: c.items(o.Keys), weights: o.Weights, owner: c.ownerOf(o.Keys)}
 	for _, key := range o.Keys {
 		g.keySlots = append(g.keySlots, key.Out.Slot)
 	}
@@ -51,6 +57,24 @@ func (c *compiler) aggregate(o *plan.Aggregate) stage {
 		p.aggregate = &aggregate{next: next, pipe: p, shared: g, groups: rowSet{width: len(g.keySlots)}}
 		return p.aggregate
 	}
+}
+
+// ownerOf returns grouping.owner. Expansions give many rows in turn for one node, which then share a group.
+func (c *compiler) ownerOf(keys []bind.Item) int {
+	owner := -1
+	for _, key := range keys {
+		e := key.Expr
+		if property, ok := e.(*ast.Property); ok {
+			e = property.Target
+		}
+		_, computed := c.query.Slots[key.Expr]
+		slot, plain := c.plainSlot(e)
+		if computed || !plain || owner >= 0 && slot != owner || c.query.Writes || c.query.InTransactions || c.program.profile != nil {
+			return -1
+		}
+		owner = slot
+	}
+	return owner
 }
 
 func (o *aggregate) push(r *run) error {
@@ -108,6 +132,19 @@ func (o *aggregate) groupOf(r *run) (int32, error) {
 	if len(o.shared.keySlots) == 0 && o.groups.count() > 0 {
 		return 0, nil
 	}
+	if o.shared.owner < 0 || r.row[o.shared.owner].Kind() != value.KindNode {
+		o.lastOwner = value.Null
+		return o.findGroup(r)
+	}
+	var err error
+	if owner := r.row[o.shared.owner]; owner != o.lastOwner {
+		o.lastOwner = owner
+		o.lastGroup, err = o.findGroup(r)
+	}
+	return o.lastGroup, err
+}
+
+func (o *aggregate) findGroup(r *run) (int32, error) {
 	if err := compute(r, o.shared.keys); err != nil {
 		return 0, err
 	}
@@ -206,6 +243,7 @@ func (o *aggregate) finish(r *run) error {
 			return err
 		}
 	}
+	o.lastOwner = value.Null
 	o.groups.release(r)
 	r.release(o.held)
 	o.groups, o.states, o.held = rowSet{width: len(o.shared.keySlots)}, nil, 0

@@ -3,10 +3,10 @@ package exec
 import (
 	"math"
 	"math/bits"
+	"slices"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
-	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -21,6 +21,9 @@ var oneMatch = matches{1, 1}
 func (m matches) plus(o matches) matches {
 	return matches{min(m.rows+o.rows, tooMany), min(m.counted+o.counted, tooMany)}
 }
+
+// minus needs an m below tooMany.
+func (m matches) minus(o matches) matches { return matches{m.rows - o.rows, m.counted - o.counted} }
 
 func (m matches) times(o matches) matches {
 	return matches{product(m.rows, o.rows), product(m.counted, o.counted)}
@@ -41,12 +44,17 @@ type branch struct {
 	children            []*branch
 	// hop is set if nothing but labels is asked of the far node, so that the graph can count by itself.
 	hop *hop
-	// place is that of the cache: by the near node for a branch on a known node. nodePlace is by the far node, or -1.
-	place, nodePlace int
+	// place and nodePlace are those of the caches by the near node and by the far node, or -1. tablesPlace has the branchTables.
+	place, nodePlace, tablesPlace int
 	// number is its index among all branches of the operator.
 	number int
 	taken  []takenRelationship
+	avoids []int // the slots of nodes
+	pair   *pairing
 }
+
+// excludes reports whether the row rules out some matches of the branch.
+func (b *branch) excludes() bool { return b.taken != nil || b.avoids != nil }
 
 // takenRelationship has the slots of a known relationship and of its nodes. If it is directed, left is its start.
 type takenRelationship struct {
@@ -56,10 +64,13 @@ type takenRelationship struct {
 
 // branchState is what one execution keeps for a branch.
 type branchState struct {
-	version *graph.Graph
-	types   []graph.Type
-	any     bool
-	reach   *graph.Reach
+	version   *graph.Graph
+	types     []graph.Type
+	any       bool
+	reach     *graph.Reach
+	flatBytes int64 // of reach.Flattened
+	// linkTypes are those of pairing.unlinked; empty but not nil if the graph has none of them.
+	linkTypes []graph.Type
 }
 
 type countBranches struct {
@@ -67,6 +78,7 @@ type countBranches struct {
 	pipe     *pipe
 	branches []*branch
 	exists   bool
+	marked   []int
 	states   []branchState
 	// edges counts the relationships that were visited.
 	edges int
@@ -79,7 +91,9 @@ func (c *compiler) countBranches(o *plan.CountBranches) stage {
 	all := 0
 	branches := c.branches(o.Branches, &all)
 	for i, b := range branches {
-		b.place = c.cachePlace()
+		for _, node := range o.Branches[i].Avoids {
+			b.avoids = append(b.avoids, node.Symbol.Slot)
+		}
 		for _, known := range o.Branches[i].Unique {
 			t := takenRelationship{known.Symbol.Slot, known.Left.Symbol.Slot, known.Right.Symbol.Slot, known.Direction != ast.DirectionBoth}
 			if known.Direction == ast.DirectionLeft {
@@ -88,14 +102,29 @@ func (c *compiler) countBranches(o *plan.CountBranches) stage {
 			b.taken = append(b.taken, t)
 		}
 	}
+	for i, b := range branches {
+		if !o.Branches[i].Once {
+			c.cacheByNearNode(b)
+		}
+	}
+	marked := slots(o.Marked)
 	return func(next operator, p *pipe) operator {
-		return &countBranches{through: through{next}, pipe: p, branches: branches, exists: o.Exists, states: make([]branchState, all)}
+		return &countBranches{through: through{next}, pipe: p, branches: branches, exists: o.Exists, marked: marked, states: make([]branchState, all)}
+	}
+}
+
+// cacheByNearNode lets a branch on a known node remember what does not depend on the row.
+func (c *compiler) cacheByNearNode(b *branch) {
+	if p := b.pair; p != nil && b.from == p.with.from && !b.excludes() && !p.with.excludes() {
+		p.place = c.cachePlace()
+	} else {
+		b.place = c.cachePlace()
 	}
 }
 
 func (c *compiler) branches(planned []*plan.Branch, all *int) (list []*branch) {
 	for _, p := range planned {
-		b := &branch{expansion: c.expansion(&p.Expand), edge: c.tests(p.Edge), node: c.tests(p.Node), counted: -1, nodePlace: -1, number: *all}
+		b := &branch{expansion: c.expansion(&p.Expand), edge: c.tests(p.Edge), node: c.tests(p.Node), counted: -1, place: -1, nodePlace: -1, tablesPlace: c.cachePlace(), number: *all}
 		b.recheck = c.strictFilters(p.Recheck)
 		*all++
 		if b.children = c.branches(p.Branches, all); p.Counted != "" {
@@ -108,39 +137,74 @@ func (c *compiler) branches(planned []*plan.Branch, all *int) (list []*branch) {
 		}
 		list = append(list, b)
 	}
+	for i, p := range planned {
+		if p.Pair != nil {
+			c.pair(p.Pair, list[i], list[slices.Index(planned, p.Pair.With)])
+		}
+	}
 	return list
 }
 
 func (o *countBranches) push(r *run) error {
-	total := oneMatch
-	for _, b := range o.branches {
-		from := r.row[b.from].NodeID()
-		m, err := o.fromKnown(r, b, from)
-		if err == nil && m.rows > 0 && b.taken != nil {
-			m, err = o.withoutTaken(r, b, from, m)
-		}
-		if err != nil || m.rows == 0 {
-			return err
-		}
-		total = total.times(m)
+	total, err := o.multiply(r, o.branches, oneMatch)
+	if err != nil || total.rows == 0 {
+		return err
 	}
 	if r.suppressed != nil {
 		if err := o.recheck(r, o.branches); err != nil {
 			return err
 		}
 	}
-	o.pipe.weight = total
-	return o.next.push(r)
+	for _, slot := range o.marked {
+		r.row[slot] = value.Bool(true)
+	}
+	if o.exists {
+		return o.next.push(r)
+	}
+	return o.pipe.passWeighted(r, o.next, total)
 }
 
-// fromKnown returns the matches of a branch on a known node.
-func (o *countBranches) fromKnown(r *run, b *branch, from graph.NodeID) (matches, error) {
-	c := r.cacheFor(b.place)
+// multiply returns the product of some matches and those of branches whose near nodes are in the row.
+func (o *countBranches) multiply(r *run, branches []*branch, total matches) (_ matches, err error) {
+	for _, b := range branches {
+		m := oneMatch
+		if b.pair == nil {
+			m, err = o.allowed(r, b)
+		} else if !b.pair.second {
+			m, err = o.remembered(r, b, b.pair.place, (*countBranches).countPair)
+		}
+		if err != nil || m.rows == 0 {
+			return matches{}, err
+		}
+		total = total.times(m)
+	}
+	return total, nil
+}
+
+// allowed returns the matches of a branch that the row does not rule out.
+func (o *countBranches) allowed(r *run, b *branch) (matches, error) {
+	place := b.place
+	if s := o.state(r, b); s.reach != nil && len(b.hop.labels) == 0 { // a degree is read as fast as a table
+		place = -1
+	}
+	m, err := o.remembered(r, b, place, (*countBranches).count)
+	if err != nil || m.rows == 0 || !b.excludes() {
+		return m, err
+	}
+	return o.withoutExcluded(r, b, m)
+}
+
+// remembered returns the result of count, from the cache by the near node if there is a place for one.
+func (o *countBranches) remembered(r *run, b *branch, place int, count func(*countBranches, *run, *branch) (matches, error)) (matches, error) {
+	if place < 0 {
+		return count(o, r, b)
+	}
+	c, from := r.cacheFor(place), r.row[b.from].NodeID()
 	if m, found := c.counts.get(from); found {
 		return m, r.step()
 	}
 	before := o.edges
-	m, err := o.count(r, b, from)
+	m, err := count(o, r, b)
 	if err == nil {
 		o.keep(r, c, from, m, before)
 	}
@@ -154,28 +218,40 @@ func (o *countBranches) keep(r *run, c *cache, id graph.NodeID, m matches, edges
 }
 
 func (o *countBranches) state(r *run, b *branch) *branchState {
-	s, g := &o.states[b.number], r.graph()
-	if s.version != g {
-		*s = branchState{version: g}
-		if s.types, s.any = b.choice.types(r, nil); b.hop != nil && !g.Tracked() {
-			var h graph.Hop
-			if h, s.any = b.hop.resolve(r); s.any {
-				s.reach = new(g.Reach(h))
-			}
-		}
+	s := &o.states[b.number]
+	if s.version != r.fn.Graph {
+		s.resolve(r, b)
 	}
 	return s
 }
 
-// count adds up the matches beyond each relationship of a node.
-func (o *countBranches) count(r *run, b *branch, from graph.NodeID) (sum matches, err error) {
-	s := o.state(r, b)
+func (s *branchState) resolve(r *run, b *branch) {
+	g := r.graph()
+	*s = branchState{version: g}
+	if s.types, s.any = b.choice.types(r, nil); b.hop != nil && !g.Tracked() {
+		var h graph.Hop
+		if h, s.any = b.hop.resolve(r); s.any {
+			s.reach = new(g.Reach(h))
+			s.flatBytes = s.reach.FlatBytes()
+		}
+	}
+	if b.pair != nil && b.pair.unlinked != nil {
+		s.linkTypes, _ = b.pair.unlinked.choice.types(r, []graph.Type{})
+	}
+}
+
+// count adds up the matches beyond each relationship of the near node.
+func (o *countBranches) count(r *run, b *branch) (sum matches, err error) {
+	s, from := o.state(r, b), r.row[b.from].NodeID()
 	if r.hit(); !s.any {
 		return sum, nil
 	}
-	first := o.exists && b.taken == nil
+	first := o.exists && !b.excludes() && b.pair == nil
 	if s.reach != nil && !first {
-		n, err := s.reach.Count(from, r.step)
+		n, err := b.reach(r, s).Count(from, r.step)
+		if s.flatBytes > 0 {
+			b.tables(r, int(n))
+		}
 		if o.edges += int(n); err == nil {
 			err = r.step()
 		}
@@ -183,7 +259,16 @@ func (o *countBranches) count(r *run, b *branch, from graph.NodeID) (sum matches
 	}
 	c := b.nodeCache(r)
 	e := r.graph().Expand(from, b.direction, s.types)
-	for e.Next() && !(first && sum.rows > 0) {
+	for !first || sum.rows == 0 {
+		if !first {
+			if t := b.tables(r, 1); t != nil {
+				rest, err := o.countInRuns(r, b, &e, &t.run)
+				return sum.plus(rest), err
+			}
+		}
+		if !e.Next() {
+			break
+		}
 		o.edges++
 		if err := r.visit(); err != nil {
 			return sum, err
@@ -243,14 +328,7 @@ func (o *countBranches) at(r *run, b *branch, node graph.NodeID) (matches, error
 			total.counted = 0
 		}
 	}
-	for _, child := range b.children {
-		m, err := o.count(r, child, node)
-		if err != nil || m.rows == 0 {
-			return matches{}, err
-		}
-		total = total.times(m)
-	}
-	return total, nil
+	return o.multiply(r, b.children, total)
 }
 
 func allHold(r *run, conditions []condition) (bool, error) {
@@ -260,71 +338,4 @@ func allHold(r *run, conditions []condition) (bool, error) {
 		}
 	}
 	return true, nil
-}
-
-// withoutTaken subtracts the matches that begin with a relationship that the row has already.
-func (o *countBranches) withoutTaken(r *run, b *branch, from graph.NodeID, m matches) (matches, error) {
-	for _, t := range b.taken {
-		starts, ends := r.row[t.left].NodeID() == from, r.row[t.right].NodeID() == from
-		if !starts && !ends || t.directed && (b.direction == graph.Outgoing && !starts || b.direction == graph.Incoming && !ends) || m.rows == tooMany {
-			continue
-		}
-		id := r.row[t.slot].RelationshipID()
-		known, _ := r.graph().Relationship(id)
-		to := known.End
-		if known.Start != from || b.direction == graph.Incoming {
-			to = known.Start
-		}
-		if b.direction == graph.Outgoing && known.Start != from || b.direction == graph.Incoming && known.End != from || !o.follows(r, b, known.Type) {
-			continue
-		}
-		again, err := o.beyond(r, b, b.nodeCache(r), id, to)
-		if err != nil {
-			return m, err
-		}
-		m = matches{m.rows - again.rows, m.counted - again.counted}
-	}
-	return m, nil
-}
-
-func (o *countBranches) follows(r *run, b *branch, t graph.Type) bool {
-	types := o.state(r, b).types
-	for _, one := range types {
-		if one == t {
-			return true
-		}
-	}
-	return types == nil && b.choice.allows(r, t)
-}
-
-// addWeighted is add for a row that stands for the matches of a countBranches.
-func (o *aggregate) addWeighted(r *run, c *call, state fn.Accumulator, weight plan.Weight) error {
-	n := o.pipe.weight.rows
-	switch weight {
-	case plan.WeightOnce:
-		return o.add(r, c, state)
-	case plan.WeightRepeat:
-		for range n {
-			if err := o.add(r, c, state); err != nil {
-				return err
-			}
-			if err := r.step(); err != nil {
-				return err
-			}
-		}
-		return nil
-	case plan.WeightCounted:
-		n = o.pipe.weight.counted
-	case plan.WeightCount:
-		before := r.built
-		v, err := c.args[0](r)
-		if r.built = before; err != nil || v.IsNull() {
-			return err
-		}
-	}
-	if sofar, _ := state.Result(); n >= tooMany-uint64(sofar.Int()) {
-		return convertError(c.at, value.ErrIntegerOverflow)
-	}
-	fn.CountRows(state, int64(n))
-	return nil
 }

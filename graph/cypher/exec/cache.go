@@ -19,6 +19,7 @@ type cache struct {
 	off bool
 
 	counts countTable
+	branch *branchTables
 	hashed hashIndex
 	nodes  []graph.NodeID
 	later  *laterNodes
@@ -58,10 +59,15 @@ func (r *run) empty(c *cache) {
 	*c = cache{}
 }
 
+// hasRoomFor reports whether a cache may take more memory.
+func (r *run) hasRoomFor(c *cache, bytes int64) bool {
+	most := r.inputs.MaxMemoryBytes
+	return !c.off && (most == 0 || uint64(r.memory+r.inRow+r.built+3*c.bytes+4*bytes) <= most)
+}
+
 // enlarge charges more memory for a cache, or returns false and turns it off.
 func (r *run) enlarge(c *cache, bytes int64) bool {
-	most := r.inputs.MaxMemoryBytes
-	if c.off = c.off || most > 0 && uint64(r.memory+r.inRow+r.built+3*c.bytes+4*bytes) > most; c.off {
+	if c.off = !r.hasRoomFor(c, bytes); c.off {
 		return false
 	}
 	c.bytes, r.inRow = c.bytes+bytes, r.inRow+bytes
@@ -159,16 +165,25 @@ func (t *countTable) place(id graph.NodeID) uint64 {
 	return at
 }
 
-func (t *countTable) get(id graph.NodeID) (matches, bool) {
+// paged returns what the pages have for a node.
+func (t *countTable) paged(id graph.NodeID) matches {
 	if page := uint64(id) / countPage; page < uint64(len(t.pages)) && t.pages[page] != nil {
-		if m := t.pages[page][id%countPage]; m.rows > 0 {
-			return matches{m.rows - 1, m.counted}, true
-		}
+		return t.pages[page][id%countPage]
+	}
+	return matches{}
+}
+
+func (t *countTable) get(id graph.NodeID) (matches, bool) {
+	if m := t.paged(id); m.rows > 0 {
+		return matches{m.rows - 1, m.counted}, true
 	}
 	if t.keys == nil {
 		return matches{}, false
 	}
 	at := t.place(id)
+	if page := uint64(id) / countPage; t.keys[at] != 0 && page < uint64(len(t.pages)) && t.pages[page] != nil {
+		t.pages[page][id%countPage] = matches{t.values[at].rows + 1, t.values[at].counted} // the first nodes tend to be the frequent ones
+	}
 	return t.values[at], t.keys[at] != 0
 }
 

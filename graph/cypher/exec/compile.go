@@ -152,6 +152,8 @@ func (c *compiler) stage(op plan.Op) stage {
 		return c.prunedExpand(o)
 	case *plan.CountBranches:
 		return c.countBranches(o)
+	case *plan.ScanGroups:
+		return c.scanGroups(o)
 	case *plan.TakeRelationship:
 		return c.takeRelationship(o)
 	case *plan.Expand:

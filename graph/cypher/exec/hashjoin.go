@@ -17,6 +17,7 @@ type joining struct {
 	label       int // -1 for all nodes
 	property    int // -1 if the key is an expression
 	key, probe  eval
+	eager       bool
 }
 
 // hashJoin falls back on its scan wherever it has no table.
@@ -27,7 +28,7 @@ type hashJoin struct {
 }
 
 func (c *compiler) hashJoin(o *plan.HashJoin) stage {
-	j := &joining{slot: o.Node.Symbol.Slot, place: c.cachePlace(), label: -1, property: -1, key: c.optionalExpr(o.Key), probe: c.expr(o.Probe)}
+	j := &joining{slot: o.Node.Symbol.Slot, place: c.cachePlace(), label: -1, property: -1, key: c.optionalExpr(o.Key), probe: c.expr(o.Probe), eager: o.Eager}
 	if scan, ok := o.Scan.(*plan.LabelScan); ok {
 		j.label = c.label(scan.Label)
 	}
@@ -40,7 +41,7 @@ func (c *compiler) hashJoin(o *plan.HashJoin) stage {
 
 func (o *hashJoin) push(r *run) error {
 	c := r.cacheFor(o.place)
-	if c.uses++; c.uses > scansBeforeHashing && !c.off && !c.hashed.built() {
+	if c.uses++; (o.eager || c.uses > scansBeforeHashing) && !c.off && !c.hashed.built() {
 		if err := o.build(r, c); err != nil {
 			return err
 		}

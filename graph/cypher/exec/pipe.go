@@ -13,7 +13,7 @@ type pipe struct {
 	// aggregate is the one that was opened last. Stages are opened from the end, so a shortcut finds the one that it feeds.
 	aggregate *aggregate
 	sorted    *sorted // likewise
-	// weight is what the row stands for that a countBranches has just passed on.
+	// weight is what the current row stands for; zero for itself alone.
 	weight matches
 }
 

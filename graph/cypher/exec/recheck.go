@@ -112,24 +112,21 @@ func (o *countBranches) recheck(r *run, branches []*branch) error {
 		if !b.hasMoved() {
 			continue
 		}
-		e := r.graph().Expand(r.row[b.from].NodeID(), b.direction, o.state(r, b).types)
-		for e.Next() {
-			if err := o.recheckBeyond(r, b, &e); err != nil {
-				return err
-			}
+		err := o.eachMatch(r, b, func(id graph.RelationshipID, to graph.NodeID, _ matches) error { return o.recheckBeyond(r, b, id, to) })
+		if err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-func (o *countBranches) recheckBeyond(r *run, b *branch, e *graph.Expansion) error {
-	if err := r.visit(); err != nil || !b.choice.allows(r, e.Type()) || b.unique.used(r, e.Relationship()) {
-		return err
+func (o *countBranches) recheckBeyond(r *run, b *branch, id graph.RelationshipID, to graph.NodeID) error {
+	if b.pair != nil {
+		if partners, err := o.partnersOf(r, b, id, to); err != nil || partners.rows == 0 {
+			return err
+		}
 	}
-	if m, err := o.beyond(r, b, b.nodeCache(r), e.Relationship(), e.Other()); err != nil || m.rows == 0 {
-		return err
-	}
-	r.row[b.rel], r.row[b.to] = value.Relationship(e.Relationship()), value.Node(e.Other())
+	r.row[b.rel], r.row[b.to] = value.Relationship(id), value.Node(to)
 	switch ok, err := decide(r, b.recheck); {
 	case err != nil:
 		return err

@@ -38,14 +38,11 @@ func (o *skipWorse) push(r *run) error {
 				return err
 			}
 		}
-		for row := range uint16(segments.Rows()) {
-			if cells != nil && o.isWorse(cells, row) {
-				continue
-			}
+		for row := o.nextCandidate(cells, 0); row < segments.Rows(); row = o.nextCandidate(cells, row+1) {
 			if err := r.step(); err != nil {
 				return err
 			}
-			r.row[o.slot] = value.Node(segments.Node(row))
+			r.row[o.slot] = value.Node(segments.Node(uint16(row)))
 			if err := r.pass(afterScan); err != nil {
 				return err
 			}
@@ -57,16 +54,23 @@ func (o *skipWorse) push(r *run) error {
 	return nil
 }
 
-// isWorse compares numbers of the same kind only.
-func (o *skipWorse) isWorse(cells *graph.Cells, row uint16) bool {
+// nextCandidate returns the first row from one on that is not surely worse. It compares numbers of the same kind only.
+func (o *skipWorse) nextCandidate(cells *graph.Cells, row int) int {
 	switch bound, _ := o.into.bound(); {
-	case cells.Missing != nil && cells.Missing[row]:
+	case cells == nil:
 	case cells.Integers != nil && bound.Kind() == value.KindInt:
-		return beyond(cells.Integers[row], bound.Int(), o.descending)
+		return skipBeyond(cells.Integers, cells.Missing, row, bound.Int(), o.descending)
 	case cells.Floats != nil && bound.Kind() == value.KindFloat:
-		return beyond(cells.Floats[row], bound.Float(), o.descending)
+		return skipBeyond(cells.Floats, cells.Missing, row, bound.Float(), o.descending)
 	}
-	return false
+	return row
+}
+
+func skipBeyond[N int64 | float64](numbers []N, missing []bool, row int, bound N, descending bool) int {
+	for row < len(numbers) && beyond(numbers[row], bound, descending) && (missing == nil || !missing[row]) {
+		row++
+	}
+	return row
 }
 
 func beyond[N int64 | float64](n, bound N, descending bool) bool {

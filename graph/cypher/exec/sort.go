@@ -134,14 +134,13 @@ func (o *sorted) keep(r *run) error {
 	return nil
 }
 
-// cut sorts the rows and drops those that are not needed.
+// cut drops the rows that are not needed.
 func (o *sorted) cut(r *run) error {
-	if err := o.order(r); err != nil {
+	before := int64(len(o.rows))
+	if err := o.keepBest(r); err != nil {
 		return err
 	}
-	before := int64(len(o.rows))
-	clear(o.rows[o.most:])
-	o.rows, o.full = o.rows[:o.most], true
+	o.full = true
 	o.nested = o.nested * o.most / before
 	held := o.nested
 	clear(o.sizes.counted) // a row that stays may share what one that goes was charged for
@@ -183,11 +182,13 @@ func (o *sorted) finish(r *run) error {
 	if err := o.evaluateLimit(r); err != nil {
 		return err
 	}
+	if o.most >= 0 && int64(len(o.rows)) > o.most {
+		if err := o.keepBest(r); err != nil {
+			return err
+		}
+	}
 	if err := o.order(r); err != nil {
 		return err
-	}
-	if o.most >= 0 && int64(len(o.rows)) > o.most {
-		o.rows = o.rows[:o.most]
 	}
 	for _, row := range o.rows {
 		for i, slot := range o.shared.slots {

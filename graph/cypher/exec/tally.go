@@ -2,6 +2,7 @@ package exec
 
 import (
 	"github.com/hivellm/nexus/graph/cypher/plan"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // tally is the end of a pipeline in an expression: it counts rows, or stops at the first one. If the stages keep no
@@ -14,7 +15,7 @@ type tally struct {
 }
 
 func (t *tally) push(*run) error {
-	t.n++
+	t.n = int64(min(uint64(t.n)+t.pipe.rowWeight().rows, tooMany))
 	if t.first {
 		return &t.pipe
 	}
@@ -37,6 +38,9 @@ func (c *compiler) tally(l pipeline, from plan.Pipeline, first bool) func(r *run
 		}
 		t.n = 0
 		err := t.pipe.drive(r, t.op)
+		if err == nil && t.n == tooMany {
+			err = convertError(nil, value.ErrIntegerOverflow)
+		}
 		return t.n, err
 	}
 }

@@ -1,6 +1,10 @@
 package fn
 
-import "github.com/hivellm/nexus/graph/value"
+import (
+	"math"
+
+	"github.com/hivellm/nexus/graph/value"
+)
 
 // Bulk adds many rows at a time to the states of one aggregate, with the results of adding them one by one in their order. It
 // serves count, sum, avg, min and max without distinct. It is not safe for concurrent use.
@@ -20,6 +24,55 @@ func CountRows(state Accumulator, n int64) { unguarded(state).(*countRows).n += 
 func CountNodes(state Accumulator, nodes []value.NodeID) {
 	g := state.(*guard)
 	g.state.(*countRows).n += g.seen.addNodes(nodes)
+}
+
+// AddAgain adds the argument of a state's last row up to n more times, and returns how often it did. The result is that of Add, to the
+// last bit of a float, so it adds floats one by one, and at most maxFloats. It serves sum and avg without distinct.
+func AddAgain(state Accumulator, v value.Value, n, maxFloats uint64) uint64 {
+	s, sums := unguarded(state).(*sum)
+	a, averages := unguarded(state).(*average)
+	x, isNumber := v.Number()
+	switch {
+	case !sums && !averages:
+	case v.IsNull():
+		return n
+	case !isNumber:
+	case sums && s.total.Kind() == value.KindInt:
+		n = timesWithin(s.total.Int(), v.Int(), n)
+		s.total = value.Int(s.total.Int() + v.Int()*int64(n))
+		return n
+	case sums:
+		total := s.total.Float()
+		for range min(n, maxFloats) {
+			total += x
+		}
+		s.total = value.Float(total)
+		return min(n, maxFloats)
+	case uint64(a.n)+n > math.MaxInt64/2: // the number of rows must stay far from an overflow
+	case !a.inexact:
+		n = timesWithin(a.integers, v.Int(), n)
+		a.integers += v.Int() * int64(n)
+		a.n += int64(n)
+		return n
+	default:
+		for range min(n, maxFloats) {
+			a.addFloat(x)
+			a.n++
+		}
+		return min(n, maxFloats)
+	}
+	return 0
+}
+
+// timesWithin returns how often, up to n times, x can be added to a total without an overflow.
+func timesWithin(total, x int64, n uint64) uint64 {
+	switch {
+	case x > 0:
+		return min(n, (math.MaxInt64-uint64(total))/uint64(x))
+	case x < 0:
+		return min(n, (uint64(total)+1<<63)/-uint64(x))
+	}
+	return n
 }
 
 func unguarded(state Accumulator) Accumulator {

@@ -28,12 +28,20 @@ type Basis struct {
 
 // SameButForFacts reports whether two bases differ at most in their facts.
 func (b *Basis) SameButForFacts(other *Basis) bool {
-	return b.Rules == other.Rules && b.Level14 == other.Level14 && b.Level19 == other.Level19 && b.Level20 == other.Level20 &&
+	return b.rules() == other.rules() && b.Level14 == other.Level14 && b.Level19 == other.Level19 && b.Level20 == other.Level20 &&
 		b.Level21 == other.Level21 && b.Level22 == other.Level22 && slices.EqualFunc(b.Settings, other.Settings, sameSetting)
 }
 
 // Earlier reports whether the basis asks for the plans of level 21 or below.
 func (b *Basis) Earlier() bool { return b.Level14 || b.Level19 || b.Level20 || b.Level21 }
+
+// rules returns those of its rules that its level has.
+func (b *Basis) rules() Rules {
+	if b.Earlier() || b.Level22 {
+		return b.Rules & level22Rules
+	}
+	return b.Rules
+}
 
 // Fact is one statistic. Its kinds are sent between nodes, and keep their numbers.
 type Fact struct {
@@ -61,6 +69,7 @@ func (k factKind) fromSchema() bool {
 
 func basisOf(given Basis, facts []fact) Basis {
 	basis := given
+	basis.Rules = given.rules()
 	basis.Facts = make([]Fact, 0, len(facts))
 	for i := range facts {
 		basis.Facts = facts[i].appendSent(basis.Facts)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 )
@@ -16,6 +17,8 @@ type CountBranches struct {
 	Branches []*Branch
 	// Exists is true if only one match is needed.
 	Exists bool
+	// Marked are counted elements whose slots get some value, for an aggregate that only asks whether they are null.
+	Marked []*bind.Symbol
 }
 
 // Branch is a relationship with everything beyond it. What it finds from a node does not depend on the row, and can be remembered.
@@ -30,6 +33,12 @@ type Branch struct {
 	// Counted is a property of the far node that an aggregate counts, or "".
 	Counted  string
 	Branches []*Branch
+	// Avoids are known nodes that the far node must not be. From is known then.
+	Avoids []*bind.Node
+	// Pair is set in the first of two branches that depend on each other.
+	Pair *Pairing
+	// Once says that each row has another From, so that its count is not worth remembering.
+	Once bool
 }
 
 // Weight says how an aggregate takes a row that stands for several.
@@ -57,7 +66,7 @@ func (o *CountBranches) line() string {
 				text += " {" + details + "}"
 			}
 		}
-		parts = append(parts, text)
+		parts = append(parts, text+b.exclusions())
 	})
 	if o.Exists {
 		return "ExistsBranches " + strings.Join(parts, ", ")
@@ -79,14 +88,24 @@ type counting struct {
 	listed elements
 	// counted is the property of the first aggregate count(node.key), which a branch may have.
 	counted property
+	// target is the projection that gets the counts.
+	target *bind.Project
+	// separations has an entry for each condition, or nil.
+	separations []*separation
 }
 
 func (m *costModel) counting() counting {
 	k, c := counting{costModel: m, listed: m.all}, m.consumer
+	if m.distant != nil {
+		c = m.distant.Project
+	}
 	if !m.rules.has(RulePushAggregates) || m.query.Volatile || c == nil || !c.Aggregating && !c.Distinct {
 		return k
 	}
-	k.listed = m.bound
+	k.listed, k.target = m.bound, c
+	if m.distant != nil {
+		k.listed |= m.readBetween()
+	}
 	read := func(e ast.Expr) { k.listed |= m.elementsOf(m.used(e, nil)) }
 	for _, item := range c.Items {
 		read(item.Expr)
@@ -94,7 +113,7 @@ func (m *costModel) counting() counting {
 	for _, a := range c.Aggregates {
 		switch of, key := k.countedBy(a); {
 		case of != nil && key == "":
-		case of != nil && (k.counted.symbol == nil || k.counted == property{of, key}):
+		case of != nil && m.distant == nil && (k.counted.symbol == nil || k.counted == property{of, key}):
 			k.counted = property{of, key}
 		default:
 			for _, e := range a.Args {
@@ -103,6 +122,7 @@ func (m *costModel) counting() counting {
 		}
 	}
 	for _, w := range m.weighed {
+		k.separations = append(k.separations, m.separationOf(w.condition))
 		if e := w.reads(); m.readsSlots(e) || slices.ContainsFunc(m.used(e, nil), func(s *bind.Symbol) bool { return m.bits[s] == 0 }) {
 			k.listed |= w.needs // it depends on the row
 		}
@@ -143,7 +163,13 @@ type limb struct {
 	// edge and node are indexes of conditions.
 	edge, node []int
 	unique     []*bind.Relationship
+	// separated are the conditions that avoids and pair stand for.
+	separated []int
+	avoids    []*bind.Node
+	pair      *limbPair
 }
+
+func (l *limb) direction() graph.Direction { return direction(l.Direction, l.from == 1) }
 
 func (l *limb) nodes() (from, to *bind.Node) {
 	if l.from == 0 {
@@ -176,7 +202,7 @@ func (k *counting) limbs(known elements) (list []limb) {
 			}
 		}
 	}
-	if reached != k.all || !k.placeConditions(list, known) || !k.keepUnique(list, known) {
+	if reached != k.all || !k.placeConditions(list, known) || !k.keepUnique(list, known) || !pairsFit(list) {
 		return nil
 	}
 	return list
@@ -193,7 +219,7 @@ func (k *counting) placeConditions(list []limb, known elements) bool {
 			list[at].node = append(list[at].node, i)
 		} else if at := slices.IndexFunc(list, func(l limb) bool { return (l.bit | l.ends[0] | l.ends[1]).has(needs) }); at >= 0 {
 			list[at].edge = append(list[at].edge, i)
-		} else {
+		} else if !k.separate(list, i) {
 			return false
 		}
 	}
@@ -205,13 +231,17 @@ func (k *counting) placeConditions(list []limb, known elements) bool {
 	return true
 }
 
-// keepUnique notes the known relationships that the first one of a branch must not be. It returns false if relationships could
-// coincide in any other way.
+// keepUnique notes the known relationships that the first one of a branch must not be, and pairs the branches that could begin
+// with the same one. It returns false if relationships could coincide in any other way.
 func (k *counting) keepUnique(list []limb, known elements) bool {
 	for i := range list {
 		l := &list[i]
 		for _, other := range k.links {
 			if other.bit == l.bit || k.clause[other.Symbol] != k.clause[l.Symbol] || !Overlap(other.Relationship, l.Relationship) {
+				continue
+			}
+			rival := slices.IndexFunc(list, func(o limb) bool { return o.bit == other.bit })
+			if rival >= 0 && k.rules.has(RuleCountPairs) && pairUp(list, i, rival) != nil {
 				continue
 			}
 			if l.parent >= 0 || !known.has(other.bit) || other.Variable {
@@ -241,10 +271,18 @@ func (k *counting) cost(p *partial) (cost float64) {
 		l := &list[i]
 		from, to := l.nodes()
 		calls := min(p.rows, k.population[from])
-		if l.parent >= 0 {
+		perCall := float64(expandCost)
+		switch {
+		case l.parent >= 0:
 			calls = passed[l.parent]
-		} else {
+		case k.onlyStarts(p): // in the order of their ids, and without a table
+			perCall /= 2
+		default:
 			cost += p.rows * float64(edgeCost*(1+len(l.unique)))
+		}
+		cost += p.rows * float64(len(l.avoids)) * l.searchCost()
+		if l.pair != nil && l.pair.first == i {
+			cost += l.pair.cost(list, p.rows, calls)
 		}
 		edges, perEdge := calls*l.degree[l.from], compareCost
 		switch {
@@ -259,20 +297,33 @@ func (k *counting) cost(p *partial) (cost float64) {
 			perEdge = edgeCost
 		}
 		reached := min(edges*edgeShare*l.arriving[1-l.from], k.population[to])
-		cost += calls*expandCost + edges*(perEdge+edgeChecks) + reached*nodeChecks
+		cost += calls*perCall + edges*(perEdge+edgeChecks) + reached*nodeChecks
 		passed[i] = reached * nodeShare
 	}
 	return cost
 }
 
+// onlyStarts reports whether the rows of a partial order are the nodes of one scan.
+func (k *counting) onlyStarts(p *partial) bool {
+	return k.rules.has(RuleCountPairs) && !k.preceded && k.bound == 0 && p == p.first() && p.last.node != nil && p.last.semi == nil && p.tried >= k.population[p.last.node]
+}
+
 // operator returns the operator that counts what an ordering has not found, and notes the weights of the aggregates.
 func (k counting) operator(o *ordering, p *partial) *CountBranches {
 	list := k.limbs(p.known)
-	op, made := &CountBranches{Exists: ignoresDuplicates(k.consumer)}, make([]*Branch, len(list))
+	op, made := &CountBranches{Exists: ignoresDuplicates(k.target)}, make([]*Branch, len(list))
 	for i := range list {
 		l := &list[i]
 		from, to := l.nodes()
 		b := &Branch{Expand: Expand{Relationship: l.Relationship, From: from, To: to, Direction: directionFrom(l.Relationship, from), Reversed: l.from == 1, Unique: l.unique}}
+		b.Avoids = l.avoids
+		b.Once = k.onlyStarts(p)
+		for _, at := range l.separated {
+			o.filters[at].placed = true
+		}
+		if l.pair != nil && l.pair.second == i {
+			made[l.pair.first].Pair = l.pair.pairing(made[l.pair.first], b)
+		}
 		if len(l.edge) > 0 {
 			b.Edge = k.checksOf(o, l, l.edge)
 		} else {
@@ -293,7 +344,9 @@ func (k counting) operator(o *ordering, p *partial) *CountBranches {
 			made[l.parent].Branches = append(made[l.parent].Branches, b)
 		}
 	}
-	if !op.Exists {
+	if k.distant != nil {
+		op.Marked = k.marked(p.known)
+	} else if !op.Exists {
 		o.weights[k.consumer] = k.weightsFor(p.known)
 	}
 	return op
@@ -318,17 +371,12 @@ func (k *counting) checksOf(o *ordering, l *limb, conditions []int) (ops Pipelin
 
 func (k *counting) weightsFor(known elements) (list []Weight) {
 	for _, a := range k.consumer.Aggregates {
-		w := WeightRepeat
+		w := weightOf(a)
 		switch of, key := k.countedBy(a); {
-		case onlyOnce(a):
-			w = WeightOnce
-		case a.Function.Name != "count":
-		case len(a.Args) == 0, of != nil && key == "":
+		case of != nil && key == "":
 			w = WeightRows
 		case of != nil && !known.has(k.bits[of]):
 			w = WeightCounted
-		default:
-			w = WeightCount
 		}
 		list = append(list, w)
 	}

@@ -17,6 +17,8 @@ type HashJoin struct {
 	Property string
 	Key      ast.Expr
 	Probe    ast.Expr
+	// Eager says that enough rows will come to build the table at the first.
+	Eager bool
 }
 
 func (o *HashJoin) line() string {
@@ -74,7 +76,21 @@ func (o *ordering) hashJoin(node *bind.Node, scan Op) (best *HashJoin) {
 	if count < minHashed {
 		return nil
 	}
+	best.Eager = o.followsWholeScan()
 	return best
+}
+
+// minEagerRows is the number of rows for which a table is cheaper than a scan for each.
+const minEagerRows = 3
+
+// followsWholeScan reports whether the next operator gets a row for each of several nodes, and no LIMIT ends that.
+func (o *ordering) followsWholeScan() bool {
+	c := o.consumer
+	if o.level22 || len(o.ops) == 0 || c == nil || c.Limit != nil && !c.Aggregating {
+		return false
+	}
+	scan, ok := o.ops[len(o.ops)-1].(*LabelScan)
+	return ok && o.stats.label(scan.Label) >= minEagerRows
 }
 
 // varies reports whether an expression may differ between rows.

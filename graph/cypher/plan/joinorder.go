@@ -74,6 +74,10 @@ func (p *planner) planEstimated(q *queryGraph, always bool) planned {
 		return result
 	}
 	best := m.choose(first)
+	margin := margin
+	if q.distant != nil && first.beginsWith(best.partial) { // counting what the written order would list takes no risk
+		margin = 1
+	}
 	if best.total >= margin*total || best.total >= margin*total*written.readShare(first.rows) {
 		return result
 	}
@@ -96,7 +100,7 @@ func (o *ordering) hasChoices() bool {
 	}
 	starts := len(o.steps) - len(o.pattern.Relationships)
 	switch variable := slices.ContainsFunc(o.pattern.Relationships, func(r *bind.Relationship) bool { return r.Variable }); {
-	case len(o.steps) == 0, len(o.steps) == 1 && o.consumer == nil && !o.steps[0].starts && len(o.filters) == 0, len(o.pattern.Nodes) == 1:
+	case len(o.steps) == 0, len(o.steps) == 1 && o.consumer == nil && o.distant == nil && !o.steps[0].starts && len(o.filters) == 0, len(o.pattern.Nodes) == 1:
 		return false
 	case starts <= 1 && len(o.pattern.Relationships) <= 2 && !variable:
 		return !o.isSmall()
@@ -227,6 +231,10 @@ func (m *costModel) reachableFrom(set elements) elements {
 		}
 	}
 	return set
+}
+
+func (p *partial) beginsWith(other *partial) bool {
+	return p != nil && (p == other || p.before.beginsWith(other))
 }
 
 func (p *partial) steps() (list []step) {

@@ -24,6 +24,7 @@ type planner struct {
 	aliases map[int]*bind.Symbol
 	// weights are those of the projections that get their rows from a CountBranches.
 	weights map[*bind.Project][]Weight
+	nested  nestedCounts
 	// priced counts the work of the searches for join orders.
 	priced int
 	// references counts the variables of each slot; nil until it is needed.
@@ -37,10 +38,11 @@ func Make(q *bind.Query, g *graph.Graph, rules Rules) *Plan {
 
 // MakeFrom is Make with the rules and facts of a basis.
 func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
-	stats, rules := &statistics{graph: g, given: basis.Facts}, basis.Rules
+	stats, rules := &statistics{graph: g, given: basis.Facts}, basis.rules()
 	p := &planner{
 		query: q, stats: stats, rules: rules, level14: basis.Level14, level19: basis.Level14 || basis.Level19,
 		level20: basis.Level14 || basis.Level19 || basis.Level20, level21: basis.Earlier(), level22: basis.Earlier() || basis.Level22, settings: basis.Settings,
+		nested:  nestedCounts{on: rules.has(RuleCountNested) && !q.Writes},
 		present: map[property]bool{}, weights: map[*bind.Project][]Weight{}, estimates: cardinality{query: q, stats: stats},
 		plan: &Plan{Query: q, Rules: rules, Patterns: map[ast.Expr]Pipeline{}, Subqueries: map[*ast.Subquery]*Union{}},
 	}
@@ -57,6 +59,7 @@ func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
 		p.plan.Patterns[e] = ops
 	}
 	for _, e := range inTextOrder(q.Subqueries) {
+		p.nested.noteRowCounter(e, q.Subqueries[e])
 		u := p.union(q.Subqueries[e])
 		for _, part := range u.Parts {
 			if e.Kind == ast.SubqueryExists {
@@ -93,11 +96,11 @@ func (p *planner) part(part *bind.Part) Pipeline {
 	if counted := p.count(clauses); counted != nil {
 		return counted
 	}
-	return p.clauses(clauses, p.countPaths(clauses))
+	return p.clauses(p.nested.withRowCounter(part, clauses), p.countPaths(clauses))
 }
 
 func (p *planner) clauses(clauses []bind.Clause, ops Pipeline) Pipeline {
-	for len(clauses) > 0 {
+	for len(clauses) > 0 && clauses[0] != bind.Clause(rowCounter) {
 		taken := 1
 		if m, ok := clauses[0].(*bind.Match); ok && !m.Optional && m.Search == nil {
 			ops, taken = p.matches(ops, clauses)
@@ -114,7 +117,7 @@ func (p *planner) otherClause(ops Pipeline, clause bind.Clause, later []bind.Cla
 	p.stats.noteFills(clause)
 	switch c := clause.(type) {
 	case *bind.Match:
-		return p.matchClause(ops, c)
+		return p.matchClause(ops, c, later)
 	case *bind.Unwind:
 		return append(ops, &Unwind{c})
 	case *bind.LoadCSV:
@@ -157,9 +160,12 @@ func filtered(ops Pipeline, where ast.Expr) Pipeline {
 }
 
 // matchClause plans a MATCH that is optional or has a SEARCH.
-func (p *planner) matchClause(ops Pipeline, c *bind.Match) Pipeline {
+func (p *planner) matchClause(ops Pipeline, c *bind.Match, later []bind.Clause) Pipeline {
 	q := single(c.Pattern, conjuncts(c.Where))
 	q.preceded = len(ops) > 0
+	if c.Search == nil {
+		q.distant = p.nested.consumerAfter(later)
+	}
 	inner := p.planGraph(q)
 	if c.Search != nil {
 		inner = append(p.searchFirst(c.Search), inner...)

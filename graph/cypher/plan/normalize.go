@@ -17,6 +17,8 @@ type queryGraph struct {
 	renamed map[int]*bind.Symbol
 	// consumer is the projection that gets the matches, if it follows at once.
 	consumer *bind.Project
+	// distant is set instead of consumer if the matches may be counted for a later projection, or for COUNT { }.
+	distant *distantConsumer
 	// wanted is nil unless only the first matches in some order are needed.
 	wanted *wantedOrder
 	// preceded is true if operators come before the first one of the graph; merging, in MERGE.
@@ -70,14 +72,16 @@ func (p *planner) matches(ops Pipeline, clauses []bind.Clause) (Pipeline, int) {
 		q.combine(p)
 		p.aliases = nil
 	}
-	if taken < len(clauses) {
-		q.consumer, _ = clauses[taken].(*bind.Project)
-	}
+	p.nested.setConsumer(q, clauses[taken:])
 	q.preceded = len(ops) > 0
 	if w := p.orderWanted(projections, clauses[taken:]); w != nil && w.symbol != nil && (!w.grouped || p.firstScan(ops) < 0) {
 		q.wanted = w
 	}
-	return append(append(ops, p.planGraph(q)...), projections...), taken
+	planned := p.planGraph(q)
+	if grouped := q.scanGroups(p, planned, clauses[taken:]); grouped != nil {
+		planned = grouped
+	}
+	return append(append(ops, planned...), projections...), taken
 }
 
 // mergeable reports whether a MATCH can be planned with others. A condition such as rand() < 0.5 must be evaluated once for each

@@ -169,7 +169,7 @@ type Project struct {
 type Aggregate struct {
 	Keys       []bind.Item
 	Aggregates []bind.Aggregate
-	// Weights has one for each aggregate if the rows come from a CountBranches, and is nil otherwise.
+	// Weights has one for each aggregate if a row may stand for several, and is nil otherwise.
 	Weights []Weight
 }
 

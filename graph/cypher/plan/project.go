@@ -43,7 +43,7 @@ func (p *planner) aggregate(ops Pipeline, c *bind.Project) Pipeline {
 	ops = p.countDegree(ops, c)
 	ops = p.countEnds(ops, c)
 	keys, determined := p.determinedKeys(c)
-	ops = append(ops, &Aggregate{keys, c.Aggregates, p.weights[c]})
+	ops = append(ops, &Aggregate{keys, c.Aggregates, ops.weightsOf(c, p.weights[c])})
 	if determined != nil {
 		ops = append(ops, &Project{Items: determined, partial: true, late: true})
 	}

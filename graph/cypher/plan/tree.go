@@ -311,6 +311,12 @@ func boundNames(op Op) []string {
 		return one(symbol)
 	}
 	switch o := op.(type) {
+	case *ScanGroups:
+		var names []string
+		for _, symbol := range o.Symbols() {
+			names = append(names, name(symbol))
+		}
+		return names
 	case *PrunedExpand:
 		return one(o.To.Symbol)
 	case *TakeRelationship:

@@ -70,6 +70,10 @@ var Table = []Threshold{
 	{"graph/fulltext/writer.go", "knownAfter", 4, "a writer remembers words"},
 
 	// Operators.
+	{"graph/cypher/exec/branchruns.go", "runsAfter", 2, "a branch takes its relationships in runs"},
+	{"graph/cypher/exec/branches.go", "rememberedAfter", 0, "a branch remembers every count"},
+	{"graph/cypher/exec/cache.go", "hashedCountBits", 1, "remembered counts move to a dense table"},
+	{"graph/cypher/exec/scangroups.go", "maxScanGroups", 2, "a scan passes its groups on, or gives them up"},
 	{"graph/cypher/exec/columns.go", "minColumnNodes", 2, "a scan reads columns"},
 	{"graph/cypher/exec/columnmemo.go", "maxMemoBits", 3, "a condition is evaluated for each node"},
 	{"graph/cypher/exec/dynamic.go", "fewNames", 1, "dynamic labels are hashed"},

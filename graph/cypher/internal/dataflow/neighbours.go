@@ -14,23 +14,11 @@ func checkNeighbours(ops plan.Pipeline, at int) error {
 	case *plan.Cutoff:
 		return checkCutoff(ops, at)
 	case *plan.Aggregate:
-		if (o.Weights != nil) != endsByCounting(ops[:at]) {
+		if (o.Weights != nil) != ops[:at].Weighted() {
 			return errors.New("the weights of an Aggregate do not fit its rows")
 		}
 	}
 	return nil
-}
-
-func endsByCounting(ops plan.Pipeline) bool {
-	for _, op := range slices.Backward(ops) {
-		switch o := op.(type) {
-		case *plan.CountBranches:
-			return !o.Exists
-		case *plan.Aggregate:
-			return false
-		}
-	}
-	return false
 }
 
 func checkCutoff(ops plan.Pipeline, at int) error {

@@ -110,6 +110,9 @@ func (w *walker) patternStep(op plan.Op) {
 		w.path(o.Path)
 	case *plan.CountBranches:
 		w.branches(o.Branches)
+		w.write(o.Marked...)
+	case *plan.ScanGroups:
+		w.write(o.Symbols()...)
 	case *plan.Repeat:
 		w.search(&o.Search)
 		if w.repetition(o.Body); o.Pruned {
@@ -231,6 +234,9 @@ func (w *walker) elementTests(tests []plan.ElementTest) {
 func (w *walker) branches(list []*plan.Branch) {
 	for _, b := range list {
 		w.nested(func() {
+			for _, node := range b.Avoids {
+				w.read(node.Symbol)
+			}
 			w.expand(&b.Expand, len(b.Edge) > 0)
 			w.pipeline(b.Edge)
 			w.pipeline(b.Node)

@@ -167,6 +167,14 @@ var table = []row{
 	// A counted branch uses a relationship of the row again. Trigger: random graphs and queries, planned for invented statistics and
 	// without any rule.
 	{"branch-takes-known-relationship", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
+	// Two counted branches may begin with the same relationship.
+	{"pair-shares-a-relationship", "planner", "./graph/cypher/internal/differential", "TestCounts_ChangeNoAnswer"},
+	// NOT (a)--(c) rules a pair out once for each link.
+	{"parallel-links-subtracted-twice", "planner", "./graph/cypher/internal/differential", "TestCounts_ChangeNoAnswer"},
+	// The count of an OPTIONAL MATCH replaces the row's weight.
+	{"optional-match-forgets-weight", "planner", "./graph/cypher/internal/differential", "TestCounts_ChangeNoAnswer"},
+	// A grouped scan without a direction counts a loop twice.
+	{"grouped-loop-counted-twice", "planner", "./graph/cypher/internal/differential", "TestCounts_ChangeNoAnswer"},
 	// A variable that WITH passes on gets a new slot, which a moved condition reads too early. Trigger: generated queries.
 	{"passed-variable-stale", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
 	// The normal form separates a guard from the pattern. Trigger: a guard within OR, and no match.
