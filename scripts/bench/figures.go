@@ -77,7 +77,7 @@ func checkInputs(o options, chosen []suite) error {
 		errs = append(errs, errors.New("node is missing: install Node.js, which runs Kuzu"))
 	}
 	if slices.ContainsFunc(chosen, func(s suite) bool { return s.name == "neo4j" }) && (directoryOf("java") == "" || directoryOf("mvn") == "") {
-		errs = append(errs, errors.New("java or mvn is missing: install Java 17 and Maven, which fetches Neo4j"))
+		errs = append(errs, errors.New("java or mvn is missing: install Java 21 and Maven, which fetches Neo4j"))
 	}
 	if path, found := cluster.Shared("tck", "features"); !found && slices.ContainsFunc(chosen, func(s suite) bool { return s.name == "tck" }) {
 		errs = append(errs, fmt.Errorf("the openCypher TCK is missing in %s: \"make inputs\" fetches it", path))

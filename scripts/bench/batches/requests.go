@@ -17,7 +17,7 @@ func Readers(count int) []load.Statement {
 	list := []load.Statement{{Text: "CREATE CONSTRAINT FOR (n:Reader) REQUIRE n.key IS UNIQUE"}}
 	for _, clauses := range []string{
 		"CREATE (:Reader {key: key, name: 'reader ' + key, town: key % 50, visits: 0})",
-		fmt.Sprintf("MATCH (a:Reader {key: key}) UNWIND range(1, 5) AS i MATCH (b:Reader {key: (key * 7919 + i * i * 104729) %% %d}) CREATE (a)-[:FOLLOWS]->(b)", count),
+		fmt.Sprintf("MATCH (a:Reader {key: key}) UNWIND range(1, 5) AS i MATCH (b:Reader {key: (key * 7919 + i * i * 104729) %% %d}) CREATE (a)-[:FOLLOWS {since: 2000 + (key + i) %% 25}]->(b)", count),
 	} {
 		for first := 0; first < count; first += askedReaders {
 			list = append(list, load.Statement{Text: "UNWIND range($first, $last) AS key " + clauses, Parameters: row{"first": first, "last": first + askedReaders - 1}})
@@ -28,8 +28,15 @@ func Readers(count int) []load.Statement {
 
 func oneReader(call int) row { return row{"key": call * 31 % askedReaders} }
 
-// Requests are the small statements of an application, and two that visit a whole label.
+// Requests are the first looks at a graph, the small statements of an application, and two that visit a whole label.
 var Requests = []Shape{
+	{Name: "overview-labels", What: "count all nodes by `labels(n)`", Calls: 50, text: "MATCH (n) WITH labels(n) AS labels, count(*) AS n RETURN labels[0] AS label, n ORDER BY label"},
+	{Name: "overview-types", What: "count all relationships by `type(r)`", Calls: 50, text: "MATCH ()-[r]->() RETURN type(r) AS type, count(*) ORDER BY type"},
+	{
+		Name: "overview-schema", What: "the same by type and the labels of both ends", Calls: 20,
+		text: "MATCH (a)-[r]->(b) WITH labels(a) AS start, type(r) AS type, labels(b) AS end, count(*) AS n RETURN start[0], type, end[0], n ORDER BY type",
+	},
+	{Name: "overview-values", What: "the distinct values of a relationship's property", Calls: 20, text: "MATCH ()-[r:FOLLOWS]->() RETURN DISTINCT r.since AS since ORDER BY since"},
 	{Name: "request-point", What: "a node by its key", Calls: 2000, text: "MATCH (n:Reader {key: $key}) RETURN n.name", parameters: oneReader},
 	{Name: "request-literal", What: "the same with a new value in each text", Calls: 1000, text: "MATCH (n:Reader {key: 7}) WHERE n.name <> 'nobody #' RETURN n.name"},
 	{

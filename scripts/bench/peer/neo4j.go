@@ -17,7 +17,7 @@ import (
 // neo4jStartTimeout allows for the first start, which downloads the server.
 const neo4jStartTimeout = 10 * time.Minute
 
-// StartNeo4j starts Neo4j Community, with a fixed heap and a fixed set of compiler threads.
+// StartNeo4j starts Neo4j 2026 Community, with a fixed heap and a fixed set of compiler threads.
 func StartNeo4j(ctx context.Context) (*Server, error) {
 	return startWithin(ctx, neo4jStartTimeout, 1, func(ctx context.Context, s *Server, addresses []string) error {
 		root, rootErr := cluster.Root()
@@ -25,7 +25,7 @@ func StartNeo4j(ctx context.Context) (*Server, error) {
 		if err := errors.Join(rootErr, err); err != nil {
 			return err
 		}
-		command := cluster.Child(filepath.Join(root, "scripts/test/neo4j/serve.sh"), s.dir, port)
+		command := cluster.Child(filepath.Join(root, "scripts/test/neo4j/serve.sh"), s.dir, port, "25")
 		command.Env = append(command.Environ(), "NEO4J_JAVA=-Xms3g -Xmx3g -XX:-UseDynamicNumberOfCompilerThreads")
 		if err := s.launch(command); err != nil {
 			return err
@@ -35,7 +35,7 @@ func StartNeo4j(ctx context.Context) (*Server, error) {
 			_, err := load.Ask(ctx, conn, load.Statement{Text: "CALL db.awaitIndexes(600)"})
 			return err
 		}
-		rows, err := s.await(ctx, 0, load.Statement{Text: "CALL dbms.components() YIELD versions, edition RETURN 'Neo4j ' + versions[0] + ' ' + edition"})
+		rows, err := s.await(ctx, 0, load.Statement{Text: "CALL dbms.components() YIELD name, versions, edition WHERE name = 'Neo4j Kernel' RETURN 'Neo4j ' + versions[0] + ' ' + edition"})
 		if err != nil {
 			return err
 		}
