@@ -110,3 +110,11 @@ func TestScan_RefusesALogWithoutTheFigure(t *testing.T) {
 		t.Error("a skipped test gave a figure")
 	}
 }
+
+func TestProfile_CountsCalleesButNotWhatIsShared(t *testing.T) {
+	const line = "-----------+-----\n"
+	p := parseTraces("Duration: 20s\n" + line + "  10ms   a.leaf\n  a.apply (inline)\n" + line + "  20ms   a.shared\n  a.apply\n" + line + "  40ms   a.applyOther\n" + line)
+	if all, serial := p.within("", ""), p.within(`a\.apply`, "a.shared"); all.Milliseconds() != 70 || serial.Milliseconds() != 10 {
+		t.Errorf("got %v of %v, want 10ms of 70ms", serial, all)
+	}
+}

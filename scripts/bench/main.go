@@ -49,6 +49,7 @@ var suites = []suite{
 	{name: "batches", measure: measureBatches, runs: 3, flags: "runs only binary alone falkordb"},
 	{name: "loading", measure: measureLoading, runs: 3, flags: "runs binary scale kuzu"},
 	{name: "growth", measure: measureGrowth, runs: 3, flags: contestFlags + "people"},
+	{name: "serial", measure: measureSerial, flags: "only binary"},
 	{name: "hub", measure: hubTenants.measure, runs: 7, flags: "for runs binary tenants"},
 	{name: "cost", measure: measureCost, runs: 10, flags: "for runs only profile people plans rate-headers reads"},
 }
