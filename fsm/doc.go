@@ -7,6 +7,7 @@
 //	Machine.DryRun        applies a write in memory before it is proposed; a panic becomes the query's error (R12)
 //	Machine.Encode, Pack  encode commands for proposing, within the cluster's feature level (package command)
 //	Machine.ApplyBatch    skips entries that are already applied; passes each command to a component of batch (apply.go)
+//	 ├ computeAhead       on a follower, first computes the writes of different databases in parallel (ahead.go)
 //	 ├ writes             checks tenant, database, idempotency key, term, base version and quotas, then writes records
 //	 ├ parts              stages one part of a large write, invisible until the last (multipart.go, layers.go)
 //	 ├ tenants, keys, …   update the registry and the cluster (tenants.go, keys.go, databases.go, members.go, cluster.go)

@@ -8,6 +8,7 @@
 // shortcuts that feed an aggregation without rows. cache.go has the memory of hash joins, hashed look-ups and counted branches,
 // which only saves time. plans.go caches programs, and chooses one by its switches and probes (switches.go, probe.go). recheck.go
 // postpones the errors of moved conditions.
+// branches.go and scangroups.go pass on rows that stand for several (weights.go).
 // pathsearch.go begins the search behind variable-length, quantified and shortest paths.
 //
 // Invariants: a program is immutable and shared, while all state is in the run and its operators; every variable has one

@@ -8,11 +8,12 @@
 //     scan that hashjoin.go may replace. filter.go checks each condition as early as possible, path.go builds the paths that
 //     they read, and recheck.go keeps their errors where they are written.
 //  3. joinorder.go searches for a cheaper order, which may begin with a semi-join (semijoin.go) and end by counting branches
-//     (branches.go). cost.go prices its steps, cardinality.go estimates their rows from statistics.go, and risk.go rejects
+//     (branches.go, pairs.go, nestedcounts.go). cost.go prices its steps, cardinality.go estimates their rows from statistics.go, and risk.go rejects
 //     an order that would cost much if they were wrong. degrees.go has the run measure nodes with keys. orderedstart.go may begin at the index of a later ORDER BY (wanted.go).
 //  4. The next projection (project.go) may prune variable-length searches (prune.go), read an index in order (sorted.go), drop
 //     rows that LIMIT will not need (cutoff.go), compute its items late (late.go), or add a shortcut (shortcut.go).
 //
+// scangroups.go replaces a whole scan of which only labels and types are read.
 // filled.go corrects the statistics for what the statement itself writes. prefilter.go lets a vector search begin with its conditions.
 // advice.go names missing indexes.
 // search.go moves the conditions that elements.go recognizes into searches for paths.
