@@ -60,6 +60,9 @@ func (b *keyBatch) create(c *CreateKey) Result {
 	if err := b.set(&record); err != nil {
 		return Result{Err: err}
 	}
+	if t, ok := b.tenants.find(record.Tenant); ok && record.Narrowing.Parent == "" && record.CreatedAtMs < t.account.CreatedAtMs && !t.published(b.state.cells.Self) {
+		b.noteKeyOrigin(tenancy.RouteOfKey(record.ID), KeyOrigin{}) // no claim tells of this import
+	}
 	if old != nil {
 		b.must(b.set(old))
 	}

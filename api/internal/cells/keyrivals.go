@@ -62,14 +62,18 @@ func (d *directory) cedeKeys(ctx context.Context, from tenancy.CellID, keys []he
 	return ceded, nil
 }
 
-// withoutEarlierRivals leaves out the keys of originals whose rivals the home's backup has already.
+// withoutEarlierRivals leaves out the keys that release 0.22.0 may have shared with a tenant which the home's backup has already.
 func (d *directory) withoutEarlierRivals(keys []heldKey) (later []heldKey, err error) {
 	for _, key := range keys {
 		facts, err := d.machine.Directory().Facts(key.Tenant)
 		if err != nil {
 			return nil, err
 		}
-		if key.Imported || facts.Term > d.machine.History().Term {
+		_, claimed, err := d.machine.Directory().KeyOrigin(tenancy.RouteOfKey(key.ID)) // only from the level at which no import shares a key
+		if err != nil {
+			return nil, err
+		}
+		if key.Imported && claimed || facts.Term > d.machine.History().Term {
 			later = append(later, key)
 		}
 	}
