@@ -43,14 +43,14 @@ func (t *tenantImport) checkNames(ctx context.Context, o tenantOptions) error {
 	if t.origin == originStranger {
 		return nil
 	}
-	if err := t.checkName(ctx, "--tenant", o.tenant); err != nil {
+	if err := t.checkName(ctx, "--tenant", o.tenant, o.replace && o.into == ""); err != nil {
 		return err
 	}
-	return t.checkName(ctx, "--into", o.into)
+	return t.checkName(ctx, "--into", o.into, o.replace)
 }
 
 // checkName refuses a name that means one tenant in the image and another one now.
-func (t *tenantImport) checkName(ctx context.Context, flag, name string) error {
+func (t *tenantImport) checkName(ctx context.Context, flag, name string, overwrites bool) error {
 	then, had := t.image.Registry().AccountNamed(name)
 	if _, byID := explicitTenantID(name); byID || !had {
 		return nil
@@ -59,6 +59,8 @@ func (t *tenantImport) checkName(ctx context.Context, flag, name string) error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("look up %q, which is %s in the backup (%s id:%[2]s needs no lookup): %[4]w", name, then.ID, flag, err)
+	case now == t.account.ID.String() && now == then.ID.String() && (t.origin == originMissing || t.origin == originRelative) && overwrites:
+		return usage("nothing was changed: %q has the id %s in the backup and now, but was created at another time; they may be two customers. If they are one, use --tenant id:%[2]s --into id:%[2]s", name, now)
 	case now != "" && now != then.ID.String():
 		advice := "use --into id:%[2]s or --into id:%[3]s"
 		if flag == "--tenant" {
