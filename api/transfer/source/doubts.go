@@ -24,8 +24,6 @@ var (
 	mayNameTable = regexp.MustCompile(`(?i)^(data|out(put)?|sample|example|test|[a-z]{2})[\d_ ()-]*$`)
 	// anyTable matches what programs call the file in the directory of each table.
 	anyTable = regexp.MustCompile(`(?i)^((batch|chunk|file|(un)?load|page|part|run|shard|sheet)[_-]*\d|all|current|data|delta|dump|export|extract|full|latest|out(put)?|query|results?|rows|snapshot|table|\PL)+$`)
-	// numberedTable matches names in which only a number tells tables apart. A label drops it.
-	numberedTable = regexp.MustCompile(`(?i)^(file|query|sheet|tab|tabelle|table|tbl)[ _-]*\d{1,3}$`)
 	// capitalWord matches what is rather a table than an extension or a variant.
 	capitalWord = regexp.MustCompile(`^\p{Lu}\p{Ll}`)
 	// defaultSchemas are those of SQL Server, PostgreSQL, SQLite and DuckDB, and Hive.
@@ -61,9 +59,6 @@ func (t *table) refuseDoubts() error {
 	}
 	if directory := filepath.Base(filepath.Dir(t.Name)); t.plan.Merge && anyTable.MatchString(first) && directory != "." {
 		return fmt.Errorf("its name could be that of any table, and its directory may name this one: say %s", option)
-	}
-	if t.plan.Merge && numberedTable.MatchString(first) {
-		return fmt.Errorf("only a number tells its name from that of another table: say %s", option)
 	}
 	if len(unknown) > 0 {
 		t.note("the %s comes from the first part of its name, %s; %s gives another", t.namedByFile, first, option)
@@ -119,4 +114,34 @@ func (t *table) sharesFirstPart(first string) bool {
 		other, _ := o.nameParts()
 		return strings.EqualFold(other, first) && hasDoubtfulPart(o)
 	})
+}
+
+// CheckLabels refuses to merge a file whose label has lost a number, as in export (2).csv, into the nodes of what seems to be another
+// table. stored returns the properties of some nodes with a label.
+func (p *Plan) CheckLabels(stored func(label string) ([]string, error)) error {
+	known := map[string][]string{}
+	for _, t := range p.tables {
+		file := filepath.Base(t.Name)
+		if !p.Merge || t.namedByFile != "label" || t.from != nil || !strings.ContainsAny(file, "0123456789") {
+			continue
+		}
+		label := t.labels[0]
+		if _, asked := known[label]; !asked {
+			properties, err := stored(label)
+			if err != nil {
+				return err
+			}
+			known[label] = properties
+		}
+		theirs := known[label]
+		added := slices.IndexFunc(t.properties, func(c *column) bool { return c.empty < t.rows && !slices.Contains(theirs, c.property) })
+		lacking := slices.IndexFunc(theirs, func(name string) bool {
+			return !slices.ContainsFunc(t.columns, func(c *column) bool { return c.property == name })
+		})
+		if added >= 0 && lacking >= 0 {
+			return t.named(fmt.Errorf("it has %s but not %s, unlike the nodes of %s, so it may be another table: say --label %s=LABEL, which may be %[3]s",
+				t.properties[added].property, theirs[lacking], label, file))
+		}
+	}
+	return nil
 }

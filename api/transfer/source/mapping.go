@@ -260,6 +260,10 @@ func (t *table) settleMerge() error {
 
 // findTargets finds the nodes that the table's relationships refer to: among those of the import, else in the database.
 func (t *table) findTargets() error {
+	t.links = slices.DeleteFunc(t.links, func(c *column) bool { // an option for all files also meets the id that it refers to
+		label, _, _ := strings.Cut(c.target, ".")
+		return !t.ownOption("link") && t.key != nil && c.at == t.key.at && slices.Contains(t.labels, label) && len(t.plan.tables) > 1
+	})
 	for _, c := range append([]*column{t.from, t.to}, t.links...) {
 		if c == nil {
 			continue

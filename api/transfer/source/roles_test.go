@@ -67,7 +67,6 @@ func TestTable_StopsWhereANameIsInDoubt(t *testing.T) {
 		one("knows.csv", "Person.id,person.id\n1,2\n", "", "--from Person.id:LABEL --to person.id:LABEL"),
 		one("products/LOAD00000001.csv", "id\n1\n", "merge=id", "--label LOAD00000001.csv=LABEL"),
 		one("products/0000_part_00.csv", "id\n1\n", "merge=id", "--label 0000_part_00.csv=LABEL"),
-		one("table2.csv", "id\n1\n", "merge=id", "--label table2.csv=LABEL"),
 		one("knows.csv", "id,id\n1,2\n", "", "--from id:LABEL --to id_2:LABEL"),
 		one("erp.PO.csv", "id\n1\n", "merge=id", "--label erp.PO.csv=LABEL"),
 		reading{[]string{"Lab.Sample.csv", "id,name\n1,Ada\n", "Lab.Test.csv", "id,price\n2,3\n"}, "", []string{"--label Lab.Sample.csv=LABEL"}},
