@@ -82,7 +82,7 @@ func unpointed(text string) string {
 func (m *mentions) addNamesake(name string) {
 	if words := tokensOf(name); len(words) == 1 || m.wholeIn(name) { // a single word may also be an inflected form
 		for i := 1; i < len(words); i++ { // texts drop titles and last parts: Mary Ann Lee for Dr. Mary Ann Lee
-			if before := words[i-1].key; !titles[before] && !stopWords[before] {
+			if before := words[i-1].key; !titles[before] && (!stopWords[before] || before != "the" && capitalised(words[i-1].written)) {
 				m.joined[[2]string{before, words[i].key}] = true
 			}
 		}
@@ -214,6 +214,10 @@ func capitalWord(word string) bool {
 	return capitalised(word) && len(word) > 1 && unicode.IsLower(rune(word[1]))
 }
 
+func isInitial(t token) bool {
+	return len(t.written) == 1 && capitalised(t.written) && (t.written != "I" || strings.HasPrefix(t.after, "."))
+}
+
 // elided reports whether a word is a particle and a name with an apostrophe between them.
 func elided(t token) bool {
 	particle, name, found := strings.Cut(strings.Replace(t.written, "’", "'", 1), "'")
@@ -235,7 +239,7 @@ func (s spelling) extended(text []token, at int) bool {
 	}
 	next := at + len(s.words)
 	follows := func(i int) bool { // d'Angelo, al-Hassan
-		return text[i].before == " " || i > at+len(s.words) && slices.Contains([]string{"'", "’", "-", "‐"}, text[i].before)
+		return text[i].before == " " || text[i].before == "  " || i > at+len(s.words) && slices.Contains([]string{"'", "’", "-", "‐"}, text[i].before)
 	}
 	joins := func(i int) bool {
 		if text[i].key == "das" { // das Neves, but not das Krankenhaus
@@ -247,7 +251,7 @@ func (s spelling) extended(text []token, at int) bool {
 		next++
 	}
 	isNamePart := func(t token) bool { // within a sentence, a capital makes a name of any word but I: An, Do, So
-		return namesSomething(t) || stopWords[t.key] && capitalWord(t.written)
+		return namesSomething(t) || stopWords[t.key] && (capitalWord(t.written) || isInitial(t))
 	}
 	if next < len(text) && (elided(text[next]) || follows(next) && isNamePart(text[next])) && (len(s.words) == 1 || !followsNames(text[next:])) {
 		return true
