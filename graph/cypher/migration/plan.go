@@ -107,7 +107,7 @@ func (r *Record) Plan(list []Script, o Options) (p *Plan, err error) {
 		if last < 0 {
 			return nil, &Error{Message: fmt.Sprintf("the baseline %.200q is not in the list", o.Baseline)}
 		}
-		p.rewrite = r.baseline(list[:last+1], scripts)
+		p.rewrite = r.baseline(list[:last+1], list[last+1:], scripts)
 	case r.Importing:
 		return nil, &Error{NeedsBaseline, "", "the import of an export into this database has not ended", "if it has stopped, " + resumeHint + "; to keep only what has arrived, name a baseline"}
 	case r.Exists():
@@ -138,9 +138,15 @@ const keptUnordered = 1000
 
 // baseline returns the entries for the applied scripts of a list. The newest scripts that have run and are not in the list stay, as
 // unordered ones: without their entries, a job that still sends one would run it again.
-func (r *Record) baseline(applied []Script, listed map[string]*Script) (entries []Entry) {
+func (r *Record) baseline(applied, later []Script, listed map[string]*Script) (entries []Entry) {
 	for i, s := range applied {
 		entries = append(entries, s.entry(i+1, len(s.Statements)))
+	}
+	for _, e := range r.Entries { // if the next script has stopped halfway, it goes on from there
+		if len(later) > 0 && e.Name == later[0].Name && !e.Unordered && !e.Complete() && fits(&later[0], e.Applied, e.Statements) && e.hasRun(&later[0]) {
+			e.Position = len(entries) + 1
+			entries = append(entries, e)
+		}
 	}
 	unlisted := slices.DeleteFunc(slices.Concat(r.Entries, entriesOfMarkers(r.markers)), func(e Entry) bool {
 		return listed[e.Name] != nil || !e.Unordered && !e.Complete()
@@ -206,7 +212,7 @@ func (p *Plan) checkUnlisted(entries []Entry, scripts map[string]*Script, o Opti
 		}
 		for _, m := range p.Missing {
 			if fits(m.Script, e.Applied, e.Statements) && e.hasRun(m.Script) {
-				return &Error{Changed, m.Name, fmt.Sprintf("the script %q has run under the name %q", m.Name, e.Name), "give it that name"}
+				return &Error{Changed, m.Name, fmt.Sprintf("the script %q has run under the name %q", m.Name, e.Name), "give it that name; if it is to run once more, change its statements, such as the name of a variable"}
 			}
 		}
 	}

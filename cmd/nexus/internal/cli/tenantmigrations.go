@@ -1,6 +1,9 @@
 package cli
 
 import (
+	"io/fs"
+	"os"
+
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/api/types"
@@ -60,6 +63,9 @@ func (p tenantJobs) migrateTenants(c *cobra.Command, dir string, each *eachFlags
 	scripts, err := eachtenant.ReadDirectory(dir)
 	if err != nil {
 		return usage("%s", err)
+	}
+	if below, _ := fs.Glob(os.DirFS(dir), "[^.]*/[0-9]*.c[qy]*"); len(below) > 0 {
+		p.printer().Note("note: scripts in subdirectories do not run, such as %s", below[0])
 	}
 	counts, err := p.runInTenants(c.Context(), each, func(tenants []types.Tenant) (*eachtenant.Job, error) {
 		return eachtenant.NewMigrations(scripts, tenants, each.options)
