@@ -42,7 +42,7 @@ type branch struct {
 	edge, node, recheck []condition
 	counted             int // the program's index of a property, or -1
 	children            []*branch
-	// hop is set if nothing but labels is asked of the far node, so that the graph can count by itself.
+	// hop is set if nothing but labels and the counted property is asked of the far node, so that the graph may count by itself.
 	hop *hop
 	// place and nodePlace are those of the caches by the near node and by the far node, or -1. tablesPlace has the branchTables.
 	place, nodePlace, tablesPlace int
@@ -130,10 +130,13 @@ func (c *compiler) branches(planned []*plan.Branch, all *int) (list []*branch) {
 		if b.children = c.branches(p.Branches, all); p.Counted != "" {
 			b.counted = c.key(p.Counted)
 		}
-		if h, plain := p.Hop(); plain {
-			b.hop = new(c.hop(h))
-		} else if !p.OnlyLabels() {
+		if !p.OnlyLabels() {
 			b.nodePlace = c.cachePlace()
+		}
+		uncounted := *p
+		uncounted.Counted = ""
+		if h, plain := uncounted.Hop(); plain {
+			b.hop = new(c.hop(h))
 		}
 		list = append(list, b)
 	}
@@ -228,7 +231,7 @@ func (o *countBranches) state(r *run, b *branch) *branchState {
 func (s *branchState) resolve(r *run, b *branch) {
 	g := r.graph()
 	*s = branchState{version: g}
-	if s.types, s.any = b.choice.types(r, nil); b.hop != nil && !g.Tracked() {
+	if s.types, s.any = b.choice.types(r, nil); b.hop != nil && !g.Tracked() && b.countsEveryEnd(r) {
 		var h graph.Hop
 		if h, s.any = b.hop.resolve(r); s.any {
 			s.reach = new(g.Reach(h))
@@ -238,6 +241,15 @@ func (s *branchState) resolve(r *run, b *branch) {
 	if b.pair != nil && b.pair.unlinked != nil {
 		s.linkTypes, _ = b.pair.unlinked.choice.types(r, []graph.Type{})
 	}
+}
+
+// countsEveryEnd reports whether no property is counted, or an index shows that all nodes with one of the hop's labels have it.
+func (b *branch) countsEveryEnd(r *run) bool {
+	return b.counted < 0 || r.draft == nil && slices.ContainsFunc(b.hop.labels, func(label int) bool {
+		x := indexing{over: label, keys: []int{b.counted}}
+		index, exists := x.find(r)
+		return exists && index.Len() == x.count(r)
+	})
 }
 
 // count adds up the matches beyond each relationship of the near node.

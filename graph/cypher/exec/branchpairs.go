@@ -1,6 +1,9 @@
 package exec
 
 import (
+	"cmp"
+	"errors"
+
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 )
@@ -33,6 +36,11 @@ func (o *countBranches) countPair(r *run, b *branch) (matches, error) {
 	if !o.state(r, b).any || !o.state(r, other).any {
 		return matches{}, nil
 	}
+	if o.exists {
+		if m, settled, err := o.tryFirst(r, b); settled || err != nil {
+			return m, err
+		}
+	}
 	if b.pair.nodesDiffer {
 		return o.countWithDifferentEnds(r, b)
 	}
@@ -50,6 +58,25 @@ func (o *countBranches) countPair(r *run, b *branch) (matches, error) {
 	}
 	shared, err := o.countShared(r, b)
 	return all.minus(shared), err
+}
+
+// tryFirst looks for a partner of a branch's first match, which mostly settles whether the pair has any.
+func (o *countBranches) tryFirst(r *run, b *branch) (m matches, settled bool, err error) {
+	err = o.eachMatch(r, b, func(own graph.RelationshipID, ownEnd graph.NodeID, _ matches) error {
+		err := o.eachMatch(r, b.pair.with, func(id graph.RelationshipID, to graph.NodeID, _ matches) error {
+			fit, err := o.endsFit(r, b, ownEnd, to)
+			if err != nil || !fit || id == own {
+				return err
+			}
+			m = oneMatch
+			return errFound
+		})
+		return cmp.Or(err, errFound)
+	})
+	if errors.Is(err, errFound) {
+		return m, m.rows > 0, nil
+	}
+	return m, true, err
 }
 
 // countShared returns the combinations in which both branches of a pair begin with the same relationship.
@@ -162,8 +189,21 @@ func (o *countBranches) endsFit(r *run, b *branch, own, theirs graph.NodeID) (fi
 	return fit, err
 }
 
-// countPairSlowly visits every combination of the first relationships of a pair.
+// countPairSlowly visits every combination of the first relationships of a pair, beginning with the branch that has fewer.
 func (o *countBranches) countPairSlowly(r *run, b *branch) (sum matches, err error) {
+	var found [2]int
+	for i, side := range []*branch{b, b.pair.with} {
+		err = o.eachMatch(r, side, func(graph.RelationshipID, graph.NodeID, matches) error {
+			found[i]++
+			return nil
+		})
+		if err != nil {
+			return sum, err
+		}
+	}
+	if found[1] < found[0] {
+		b = b.pair.with
+	}
 	err = o.eachMatch(r, b, func(id graph.RelationshipID, to graph.NodeID, own matches) error {
 		theirs, err := o.partnersOf(r, b, id, to)
 		sum = sum.plus(own.times(theirs))

@@ -92,3 +92,32 @@ func TestCounts_HaveNoNewRuleAtLevel22(t *testing.T) {
 		}
 	}
 }
+
+func TestPairs_CostLittleMoreThanListing(t *testing.T) {
+	g := write(t, graph.Empty(), "CREATE (h:H) WITH h UNWIND range(0, 1999) AS i CREATE (h)-[:K]->(:P {v: i % 3})")
+	const match = "MATCH (a)<-[:K]-(h:H)-[:K]->(c) WHERE a <> c "
+	if _, got := hits(t, g, match+"RETURN DISTINCT h LIMIT 1"); got > 100 {
+		t.Errorf("one match takes %d hits", got)
+	}
+	if _, got := hits(t, g, match+"AND a.v > 5 AND COUNT { (c)--()--(y) WHERE y.v = c.v } > 0 RETURN count(*)"); got > 20_000 {
+		t.Errorf("a subquery behind a filter that passes nothing takes %d hits", got)
+	}
+}
+
+func TestLookAhead_KeepsWhatTheConditionsAccept(t *testing.T) {
+	g := write(t, graph.Empty(), `CREATE (h:H) WITH h UNWIND range(1, 100) AS i UNWIND [0, -0.0, 1, 1.0, 1.5, -1, 0.0 / 0.0, 1.0 / 0.0, -1.0 / 0.0, '1', [1], true, null] AS v
+		CREATE (h)-[:R]->(:P {v: v, w: v, i: i})`)
+	g = write(t, write(t, g, "CREATE INDEX FOR (p:P) ON (p.v)"), "CREATE INDEX FOR (p:P) ON (p.i)")
+	queries := []string{"MATCH (h:H)-->(p:P) RETURN h, count(p.v)", "MATCH (h:H)-->(p:P) RETURN h, count(p.i)"}
+	for _, match := range []string{"(p:P)", "(:H)-->(p)", "(:H)-[*]->(p)"} {
+		for _, condition := range []string{"v > 0", "v >= 1", "v < 1", "v <= 0", "w = 1", "w = '1'"} {
+			queries = append(queries, "MATCH "+match+" WHERE p."+condition+" RETURN DISTINCT id(p)")
+		}
+	}
+	for _, query := range queries {
+		want, _ := answer(t, g, query, 0, 0)
+		if got, _ := answer(t, g, query, plan.AllRules, 0); got != want {
+			t.Errorf("%s: got %.80s, want %.80s", query, got, want)
+		}
+	}
+}

@@ -92,6 +92,7 @@ type expand struct {
 	// filters are those of the two known nodes, with the places of their caches; nil for none.
 	filters *[2]neighbours
 	places  [2]int
+	ahead   lookAhead
 }
 
 func (c *compiler) expand(e *plan.Expand) stage {
@@ -104,7 +105,10 @@ func (c *compiler) expand(e *plan.Expand) stage {
 		}
 	}
 	if !e.Into || !filters {
-		return func(next operator, _ *pipe) operator { return &expand{through: through{next}, expansion: x} }
+		ahead := lookAheadFor(c, x.to)
+		return func(next operator, _ *pipe) operator {
+			return &expand{through: through{next}, expansion: x, ahead: ahead}
+		}
 	}
 	places := [2]int{c.cachePlace(), c.cachePlace()}
 	return func(next operator, _ *pipe) operator {
@@ -127,7 +131,11 @@ func (o *expand) push(r *run) error {
 	}
 	r.hit()
 	e := r.graph().Expand(from.NodeID(), o.direction, types)
+	screen := o.ahead.screen(r)
 	for e.Next() {
+		if screen.on && screen.drops(r, e.Other()) {
+			continue
+		}
 		if err := r.visit(); err != nil {
 			return err
 		}

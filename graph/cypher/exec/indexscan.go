@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"math"
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
@@ -25,6 +26,8 @@ type indexing struct {
 	temporal  bool
 	narrowers []*indexing
 	reaching  pipeline
+	// repeated is the result of repeatsScan.
+	repeated bool
 }
 
 func (c *compiler) indexScan(o *plan.IndexScan) stage {
@@ -34,7 +37,9 @@ func (c *compiler) indexScan(o *plan.IndexScan) stage {
 	if o.IfComplete {
 		return c.seekIfComplete(o)
 	}
+	repeated := repeatsScan(c, o)
 	x := c.indexing(o)
+	x.repeated = repeated
 	return func(next operator, _ *pipe) operator { return &indexScan{through{next}, x} }
 }
 
@@ -66,7 +71,7 @@ func (c *compiler) indexing(o *plan.IndexScan) *indexing {
 }
 
 // indexScan finds nodes or relationships by an index. If the graph lacks the index, or if the index cannot answer a
-// condition, it scans the whole label or type; the plan checks the conditions again in any case.
+// condition, it scans the whole label or type; the plan checks the conditions again.
 type indexScan struct {
 	through
 	shared *indexing
@@ -80,6 +85,13 @@ func (o *indexScan) scan(r *run) error {
 	index, ok := x.find(r)
 	var buf [4]value.Value
 	part, err := x.part(r, buf[:0])
+	if filter, isGate := o.next.(*gate); x.repeated && isGate && ok && !part.all && r.draft == nil && !r.graph().Tracked() && part.ofSmallIntegers() {
+		if part.from != nil && part.to == nil { // NaN sorts after all numbers, but is not greater
+			part.to = &graph.Bound{Value: value.Float(math.Inf(1)), Inclusive: true}
+		}
+		o.next = filter.next
+		defer func() { o.next = filter }()
+	}
 	switch {
 	case err != nil:
 		return err

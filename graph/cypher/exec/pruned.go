@@ -18,6 +18,7 @@ type prunedExpand struct {
 	through
 	pathSearch
 	unlisted bool
+	ahead    lookAhead
 	// oneWay is true for a pattern without a direction whose conditions may allow a step but not its reverse.
 	oneWay bool
 	// passed has the ends of the current row, if there are several searches.
@@ -33,7 +34,8 @@ type cycle struct {
 }
 
 func (c *compiler) prunedExpand(o *plan.PrunedExpand) stage {
-	made := prunedExpand{pathSearch: c.pathSearch(&o.Expand, &o.Search), unlisted: o.Unlisted, oneWay: o.Search.Step != nil && o.Direction == graph.Both}
+	ahead := lookAheadFor(c, o.To.Symbol.Slot)
+	made := prunedExpand{ahead: ahead, pathSearch: c.pathSearch(&o.Expand, &o.Search), unlisted: o.Unlisted, oneWay: o.Search.Step != nil && o.Direction == graph.Both}
 	return func(next operator, _ *pipe) operator {
 		v := made
 		v.through = through{next}
@@ -82,7 +84,11 @@ func (o *prunedExpand) spread(r *run, root graph.NodeID, seeksCycle bool) error 
 	var back cycle
 	defer t.release(r)
 	begun := int64(len(o.path.ids))
+	screen := o.ahead.screen(r)
 	reached := func(from, to int, over graph.RelationshipID, fresh bool) error {
+		if fresh && screen.on && !o.into && screen.drops(r, t.nodes[to]) {
+			return nil
+		}
 		if fresh {
 			return o.emit(r, t.nodes[to], o.trace(&t, cycle{from: to}))
 		}

@@ -51,6 +51,9 @@ func (c *compiler) labelScan(o *plan.LabelScan) stage {
 	label, slot := c.label(o.Label), o.Node.Symbol.Slot
 	open := func(r *run) (graph.NodeCursor, error) { return labelled(r, label), nil }
 	if o.Sought == nil {
+		if ahead := lookAheadFor(c, slot); ahead.equal != nil {
+			return func(next operator, _ *pipe) operator { return &screenedScan{through{next}, &ahead, label, slot} }
+		}
 		return scanStage(slot, open)
 	}
 	sought := c.indexing(o.Sought)

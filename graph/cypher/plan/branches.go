@@ -92,6 +92,8 @@ type counting struct {
 	target *bind.Project
 	// separations has an entry for each condition, or nil.
 	separations []*separation
+	// searching is set if another condition has a pattern. Its cost is a guess, so no pair may put a cheap condition behind it.
+	searching bool
 }
 
 func (m *costModel) counting() counting {
@@ -122,7 +124,9 @@ func (m *costModel) counting() counting {
 		}
 	}
 	for _, w := range m.weighed {
-		k.separations = append(k.separations, m.separationOf(w.condition))
+		s := m.separationOf(w.condition)
+		k.separations = append(k.separations, s)
+		k.searching = k.searching || s == nil && searches(w.reads())
 		if e := w.reads(); m.readsSlots(e) || slices.ContainsFunc(m.used(e, nil), func(s *bind.Symbol) bool { return m.bits[s] == 0 }) {
 			k.listed |= w.needs // it depends on the row
 		}
@@ -219,7 +223,7 @@ func (k *counting) placeConditions(list []limb, known elements) bool {
 			list[at].node = append(list[at].node, i)
 		} else if at := slices.IndexFunc(list, func(l limb) bool { return (l.bit | l.ends[0] | l.ends[1]).has(needs) }); at >= 0 {
 			list[at].edge = append(list[at].edge, i)
-		} else if !k.separate(list, i) {
+		} else if k.searching || !k.separate(list, i) {
 			return false
 		}
 	}
@@ -241,7 +245,7 @@ func (k *counting) keepUnique(list []limb, known elements) bool {
 				continue
 			}
 			rival := slices.IndexFunc(list, func(o limb) bool { return o.bit == other.bit })
-			if rival >= 0 && k.rules.has(RuleCountPairs) && pairUp(list, i, rival) != nil {
+			if rival >= 0 && !k.searching && k.rules.has(RuleCountPairs) && pairUp(list, i, rival) != nil {
 				continue
 			}
 			if l.parent >= 0 || !known.has(other.bit) || other.Variable {
