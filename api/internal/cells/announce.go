@@ -139,7 +139,7 @@ func (d *directory) record(ctx context.Context, a *announcement, c *fsm.PublishT
 			}
 		}
 		if i < len(a.LastNames) {
-			if err := d.takeLastName(ctx, news, &c.Facts.Tenants[i], &p, a.LastNames[i]); err != nil {
+			if err := d.takeLastName(news, &c.Facts.Tenants[i], &p, a.LastNames[i]); err != nil {
 				return err
 			}
 		}

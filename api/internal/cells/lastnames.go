@@ -1,7 +1,6 @@
 package cells
 
 import (
-	"context"
 	"slices"
 
 	"github.com/hivellm/nexus/fsm"
@@ -10,8 +9,8 @@ import (
 )
 
 // A tenant that has moved to the home after the home's backup is lost with it, and so are its renames. Its former cell still has the
-// name with which it left. The restored home takes that name instead of the backup's. Another tenant may have got it since, so it has
-// only the rights of a restored cell's name: it displaces a tenant that had it in the backup, unless a cell confirms that.
+// name with which it left. The restored home takes that name instead of the backup's, but from no other tenant: one that is served
+// may have got it since.
 
 // lastNames returns, for each publication, the name with which its tenant left this cell for the home, or "".
 func (b *batch) lastNames() []string {
@@ -25,14 +24,11 @@ func (b *batch) lastNames() []string {
 }
 
 // takeLastName gives such a name to a publication, if the home has missed the move. before is the tenant's record.
-func (d *directory) takeLastName(ctx context.Context, news *fsm.Publication, facts *command.TenantFacts, before *fsm.Placement, name string) error {
+func (d *directory) takeLastName(news *fsm.Publication, facts *command.TenantFacts, before *fsm.Placement, name string) error {
 	if name == "" || news.Epoch <= max(before.Epoch, d.machine.Registry().Location(news.Tenant).Epoch) || d.machine.FeatureLevel() < command.LevelKeyOrigins {
 		return nil
 	}
 	known, err := d.machine.Directory().Facts(news.Tenant)
-	if err != nil {
-		return err
-	}
 	if route := tenancy.RouteOfName(name); !slices.Contains(news.Routes, route) { // the cell has deleted its copy, with the keys
 		kept := slices.DeleteFunc(slices.Clone(before.Routes), func(r tenancy.Route) bool {
 			return r == route || r == tenancy.RouteOfName(known.Name) || slices.Contains(news.Routes, r)
@@ -42,5 +38,5 @@ func (d *directory) takeLastName(ctx context.Context, news *fsm.Publication, fac
 	}
 	news.RevisionMs = 1 // before all that the home will publish
 	facts.Name = name
-	return d.freeName(ctx, &announcement{Complete: true, Restored: true}, news, before, name)
+	return err
 }

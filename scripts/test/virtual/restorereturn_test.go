@@ -168,23 +168,3 @@ func TestRestore_AHomeLearnsWhatASurvivingCellHasSeen(t *testing.T) {
 		expect(t, "the deleted tenant", home.query(0, cli.importKey(backup, "--tenant", "gone").Key, "RETURN 1"), refusal.TenantSuspended)
 	})
 }
-
-func TestRestore_ALostTenantsNameDisplacesItsEarlierOwner(t *testing.T) {
-	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
-		cli := commandLine{s: s, via: home}
-		s.tenantIn(home, "shop", "home")
-		bob, _ := s.tenantIn(home, "store", "east")
-		time.Sleep(3 * time.Second)
-		earlier, backup := home.copyOf(t), cli.save("backup", "create", "--cell", "east")
-		cli.run(0, "tenant", "set", "shop", "--name", "shop-2019")
-		cli.run(0, "tenant", "set", "store", "--name", "shop")
-		s.move(bob.ID, home)
-		time.Sleep(time.Minute)
-		home.recoverFrom(t, earlier)
-		time.Sleep(untilSilent)
-		var made types.Tenant
-		if out, _ := cli.run(0, "tenant", "import", backup, "--tenant", "id:"+bob.ID); json.Unmarshal(out, &made) != nil || made.Name != "shop" {
-			t.Errorf("got %s, want the name shop", out)
-		}
-	})
-}
