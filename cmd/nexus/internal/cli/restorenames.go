@@ -43,14 +43,43 @@ func (t *tenantImport) checkNames(ctx context.Context, o tenantOptions) error {
 	if t.origin == originStranger {
 		return nil
 	}
-	if err := t.checkName(ctx, "--tenant", o.tenant, o.replace && o.into == ""); err != nil {
+	if err := t.checkName(ctx, "--tenant", o.tenant); err != nil {
 		return err
 	}
-	return t.checkName(ctx, "--into", o.into, o.replace)
+	if err := t.checkName(ctx, "--into", o.into); err != nil {
+		return err
+	}
+	return t.checkReusedID(ctx, o)
+}
+
+// checkReusedID refuses a target that has the id and the name of the image's tenant, but neither its time of creation nor one of its
+// keys. Two restores of one backup give out the same ids.
+func (t *tenantImport) checkReusedID(ctx context.Context, o tenantOptions) error {
+	implied := o.into == t.account.Name || o.into == "" && o.replace
+	if !implied || t.origin != originMissing && t.origin != originRelative || len(t.image.Registry().KeysOf(t.account.ID)) == 0 {
+		return nil
+	}
+	to, err := found(t.service.API().Admin().Tenant(ctx, t.account.ID.String()))
+	if to == nil || to.Name != t.account.Name {
+		return err
+	}
+	keys, err := t.cluster.InCell(to.Cell).API().Admin().Keys(ctx)
+	if err != nil {
+		return fmt.Errorf("compare the keys of %s with the backup's (--into id:%[1]s needs no comparison): %w", to.ID, err)
+	}
+	keys = slices.DeleteFunc(keys, func(key types.Key) bool { return key.TenantID == nil || *key.TenantID != to.ID })
+	shared := slices.ContainsFunc(keys, func(key types.Key) bool {
+		_, had := t.image.Registry().Key(key.KeyID)
+		return had
+	})
+	if shared || len(keys) == 0 {
+		return nil
+	}
+	return usage("nothing was changed: %q has the id %s in the backup and now, but other keys and another time of creation; they may be two customers. If they are one, use --into id:%[2]s", to.Name, to.ID)
 }
 
 // checkName refuses a name that means one tenant in the image and another one now.
-func (t *tenantImport) checkName(ctx context.Context, flag, name string, overwrites bool) error {
+func (t *tenantImport) checkName(ctx context.Context, flag, name string) error {
 	then, had := t.image.Registry().AccountNamed(name)
 	if _, byID := explicitTenantID(name); byID || !had {
 		return nil
@@ -59,8 +88,6 @@ func (t *tenantImport) checkName(ctx context.Context, flag, name string, overwri
 	switch {
 	case err != nil:
 		return fmt.Errorf("look up %q, which is %s in the backup (%s id:%[2]s needs no lookup): %[4]w", name, then.ID, flag, err)
-	case now == t.account.ID.String() && now == then.ID.String() && (t.origin == originMissing || t.origin == originRelative) && overwrites:
-		return usage("nothing was changed: %q has the id %s in the backup and now, but was created at another time; they may be two customers. If they are one, use --tenant id:%[2]s --into id:%[2]s", name, now)
 	case now != "" && now != then.ID.String():
 		advice := "use --into id:%[2]s or --into id:%[3]s"
 		if flag == "--tenant" {
