@@ -107,7 +107,10 @@ func (r *Record) Plan(list []Script, o Options) (p *Plan, err error) {
 		if last < 0 {
 			return nil, &Error{Message: fmt.Sprintf("the baseline %.200q is not in the list", o.Baseline)}
 		}
-		p.rewrite = r.baseline(list[:last+1], list[last+1:], scripts)
+		p.rewrite, err = r.baseline(list[:last+1], list[last+1:], scripts)
+		if err != nil {
+			return nil, err
+		}
 	case r.Importing:
 		return nil, &Error{NeedsBaseline, "", "the import of an export into this database has not ended", "if it has stopped, " + resumeHint + "; to keep only what has arrived, name a baseline"}
 	case r.Exists():
@@ -137,26 +140,34 @@ func (r *Record) Plan(list []Script, o Options) (p *Plan, err error) {
 const keptUnordered = 1000
 
 // baseline returns the entries for the applied scripts of a list. The newest scripts that have run and are not in the list stay, as
-// unordered ones: without their entries, a job that still sends one would run it again.
-func (r *Record) baseline(applied, later []Script, listed map[string]*Script) (entries []Entry) {
+// unordered ones: without their entries, a job that still sends one would run it again. A later script that has stopped
+// halfway keeps its progress, since no name of a baseline could say that.
+func (r *Record) baseline(applied, later []Script, listed map[string]*Script) (entries []Entry, err error) {
 	for i, s := range applied {
 		entries = append(entries, s.entry(i+1, len(s.Statements)))
 	}
-	for _, e := range r.Entries { // if the next script has stopped halfway, it goes on from there
-		if len(later) > 0 && e.Name == later[0].Name && !e.Unordered && !e.Complete() && fits(&later[0], e.Applied, e.Statements) && e.hasRun(&later[0]) {
-			e.Position = len(entries) + 1
-			entries = append(entries, e)
+	known := slices.Concat(r.Entries, entriesOfMarkers(r.markers))
+	for _, e := range known {
+		if e.Complete() {
+			continue
+		}
+		switch at := slices.IndexFunc(later, func(s Script) bool { return s.Name == e.Name }); {
+		case at == 0 && e.hasRun(&later[0]):
+			entries = append(entries, later[0].entry(len(entries)+1, e.Applied))
+		case at >= 0:
+			return nil, &Error{
+				NeedsBaseline, e.Name, fmt.Sprintf("the script %q has stopped after %d of its statements, which would run again after this baseline", e.Name, e.Applied),
+				"restore their text and name the script before it; or finish it by hand and name it; or, to run it anew, change its name and those statements",
+			}
 		}
 	}
-	unlisted := slices.DeleteFunc(slices.Concat(r.Entries, entriesOfMarkers(r.markers)), func(e Entry) bool {
-		return listed[e.Name] != nil || !e.Unordered && !e.Complete()
-	})
+	unlisted := slices.DeleteFunc(known, func(e Entry) bool { return listed[e.Name] != nil })
 	for _, e := range unlisted[max(0, len(unlisted)-min(keptUnordered, MaxScripts-len(listed))):] {
 		e.Position = len(entries) + 1
 		e.Unordered = true
 		entries = append(entries, e)
 	}
-	return entries
+	return entries, nil
 }
 
 // hasRun reports whether the applied statements of an entry are the first of a script. One that a baseline has made of a marker has its checksum.
