@@ -203,6 +203,8 @@ var (
 	// mostly German words before a noun, which has a capital too.
 	particles      = setOf("abu af al ap av ben bin bint binti d da dal dalla de degli dei del dell della delle der di do dos du e el i ibn la le op te ten ter van von y zu")
 	laterParticles = setOf("dem den las les los und")
+	// suffixes make the name of another person or of a firm, with the sign before them.
+	suffixes = setOf(",jr ,jnr ,sr ,snr ,ii ,iii ,iv &associates &co &company &partners &son &sons")
 	// afterNames are degrees, and the fields of forms.
 	afterNames = setOf("ceo cfo cpa cto dds dob email esq id mba md mrn phd phone rn ssn tel")
 	// pastTenses are those that often begin an observation and do not end in -ed.
@@ -238,6 +240,9 @@ func (s spelling) extended(text []token, at int) bool {
 		return capitalised(t.written) && !stopWords[t.key] && !titles[t.key] && !legalForms[t.key]
 	}
 	next := at + len(s.words)
+	if next < len(text) && suffixes[strings.TrimSpace(text[next].before)+text[next].key] {
+		return true
+	}
 	follows := func(i int) bool { // d'Angelo, al-Hassan
 		return text[i].before == " " || text[i].before == "  " || i > at+len(s.words) && slices.Contains([]string{"'", "’", "-", "‐"}, text[i].before)
 	}
