@@ -138,6 +138,13 @@ func (p *Plan) CheckLabels(stored func(label string) ([]string, error)) error {
 		lacking := slices.IndexFunc(theirs, func(name string) bool {
 			return !slices.ContainsFunc(t.columns, func(c *column) bool { return c.property == name })
 		})
+		generic := len(theirs) > 0 && (len(label) == 1 || anyTable.MatchString(label))
+		if generic && (added >= 0 || lacking >= 0) {
+			return t.named(fmt.Errorf("its name could be that of any table, and the nodes of %s have other properties: say --label %s=LABEL, which may be %[1]s", label, file))
+		}
+		if generic {
+			t.note("its rows are merged into the stored nodes of %s, as a label drops numbers; --label %s=LABEL gives another", label, file)
+		}
 		if added >= 0 && lacking >= 0 {
 			return t.named(fmt.Errorf("it has %s but not %s, unlike the nodes of %s, so it may be another table: say --label %s=LABEL, which may be %[3]s",
 				t.properties[added].property, theirs[lacking], label, file))
