@@ -36,11 +36,21 @@ func (o *countBranches) countPair(r *run, b *branch) (matches, error) {
 	if !o.state(r, b).any || !o.state(r, other).any {
 		return matches{}, nil
 	}
-	if o.exists {
-		if m, settled, err := o.tryFirst(r, b); settled || err != nil {
-			return m, err
-		}
+	if !o.exists {
+		return o.countCombinations(r, b)
 	}
+	m, settled, err := o.tryFirst(r, b)
+	if !settled && err == nil {
+		m, err = o.countCombinations(r, b)
+	}
+	if m.rows > 0 { // a parent subtracts it from an earlier result, which may have had more memory
+		m = oneMatch
+	}
+	return m, err
+}
+
+func (o *countBranches) countCombinations(r *run, b *branch) (matches, error) {
+	other := b.pair.with
 	if b.pair.nodesDiffer {
 		return o.countWithDifferentEnds(r, b)
 	}
@@ -207,9 +217,12 @@ func (o *countBranches) countPairSlowly(r *run, b *branch) (sum matches, err err
 	err = o.eachMatch(r, b, func(id graph.RelationshipID, to graph.NodeID, own matches) error {
 		theirs, err := o.partnersOf(r, b, id, to)
 		sum = sum.plus(own.times(theirs))
+		if err == nil && o.exists && sum.rows > 0 {
+			return errFound
+		}
 		return err
 	})
-	return sum, err
+	return sum, unlessFound(err)
 }
 
 // partnersOf returns the matches of a branch's partner that go with one relationship of the branch.

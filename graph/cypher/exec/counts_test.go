@@ -99,6 +99,9 @@ func TestPairs_CostLittleMoreThanListing(t *testing.T) {
 	if _, got := hits(t, g, match+"RETURN DISTINCT h LIMIT 1"); got > 100 {
 		t.Errorf("one match takes %d hits", got)
 	}
+	if _, got := hits(t, g, match+"AND a.v > 5 AND any(i IN range(9, 99) WHERE c.v = i) RETURN count(*)"); got > 20_000 {
+		t.Errorf("a loop behind a filter that passes nothing takes %d hits", got)
+	}
 	if _, got := hits(t, g, match+"AND a.v > 5 AND COUNT { (c)--()--(y) WHERE y.v = c.v } > 0 RETURN count(*)"); got > 20_000 {
 		t.Errorf("a subquery behind a filter that passes nothing takes %d hits", got)
 	}

@@ -92,7 +92,7 @@ type counting struct {
 	target *bind.Project
 	// separations has an entry for each condition, or nil.
 	separations []*separation
-	// searching is set if another condition has a pattern. Its cost is a guess, so no pair may put a cheap condition behind it.
+	// searching is set if another condition has a pattern or a loop. Its cost is a guess, so no pair may put a cheap condition behind it.
 	searching bool
 }
 
@@ -126,7 +126,7 @@ func (m *costModel) counting() counting {
 	for _, w := range m.weighed {
 		s := m.separationOf(w.condition)
 		k.separations = append(k.separations, s)
-		k.searching = k.searching || s == nil && searches(w.reads())
+		k.searching = k.searching || s == nil && (searches(w.reads()) || loopsOverList(w.reads()))
 		if e := w.reads(); m.readsSlots(e) || slices.ContainsFunc(m.used(e, nil), func(s *bind.Symbol) bool { return m.bits[s] == 0 }) {
 			k.listed |= w.needs // it depends on the row
 		}

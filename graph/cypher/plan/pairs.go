@@ -223,3 +223,14 @@ func (b *Branch) exclusions() (text string) {
 	}
 	return text
 }
+
+func loopsOverList(e ast.Expr) (found bool) {
+	ast.Walk(e, func(n ast.Node) bool {
+		switch n.(type) {
+		case *ast.ListComprehension, *ast.Quantifier, *ast.Reduce:
+			found = true
+		}
+		return !found
+	})
+	return found
+}

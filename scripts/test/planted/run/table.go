@@ -167,6 +167,8 @@ var table = []row{
 	// A counted branch uses a relationship of the row again. Trigger: random graphs and queries, planned for invented statistics and
 	// without any rule.
 	{"branch-takes-known-relationship", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
+	// A scan before n.x = 1 skips the nodes with 1.0.
+	{"screen-drops-equal-float", "planner", "./graph/cypher/exec", "TestLookAhead_KeepsWhatTheConditionsAccept"},
 	// Two counted branches may begin with the same relationship.
 	{"pair-shares-a-relationship", "planner", "./graph/cypher/internal/differential", "TestCounts_ChangeNoAnswer"},
 	// NOT (a)--(c) rules a pair out once for each link.
