@@ -76,7 +76,24 @@ func (l *learner) matchEnd(said []*utterance, prefix position, continues bool) b
 	}
 	end, _ = l.endOf(prefix, len(said)+forgotten) // the program may have removed those turns from its transcript too
 	end = slices.DeleteFunc(end, func(f *fact) bool { return f != nil && f.isTombstone() })
-	return l.matchTurns(said, end[max(0, len(end)-len(said)):], false, continues)
+	if l.matchTurns(said, end[max(0, len(end)-len(said)):], false, continues) {
+		return true
+	}
+	l.noteLateRetry(said, prefix)
+	return false
+}
+
+// maxLateTurns is by how many turns a retry may be late and still get a note.
+const maxLateTurns = 64
+
+// noteLateRetry notes messages that equal the beginning of a conversation around a forgotten turn. They are stored, since a scripted
+// dialogue may begin again with another answer.
+func (l *learner) noteLateRetry(said []*utterance, prefix position) {
+	turns, whole := l.endOf(prefix, len(said)+maxLateTurns)
+	if whole && len(turns) > len(said) {
+		equal, forgotten, fits := l.compare(said, turns[:len(said)])
+		l.mayResendForgotten = l.mayResendForgotten || fits && equal > 0 && forgotten > 0
+	}
 }
 
 // matchTurns is matchEnd for the results of endOf.

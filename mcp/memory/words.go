@@ -60,6 +60,8 @@ func continues(edge, neighbour token, gap string, single bool) bool {
 	switch gap {
 	case "-", "‐": // Anne-Marie, Min-jun
 		return single || capitalised(neighbour.written) || !compounds[neighbour.key] && !strings.HasSuffix(neighbour.key, "ed")
+	case "–": // Garcia–Lopez
+		return capitalised(neighbour.written)
 	case "'", "’": // O'Brien, but not ADA'S
 		return capitalised(neighbour.written) && neighbour.key != "s"
 	}
