@@ -116,13 +116,15 @@ func (t *table) sharesFirstPart(first string) bool {
 	})
 }
 
-// CheckLabels refuses to merge a file whose label has lost a number, as in export (2).csv, into the nodes of what seems to be another
+// CheckLabels refuses to merge a file whose label has lost a number or a part of its name, as in export (2).csv, into the nodes of what seems to be another
 // table. stored returns the properties of some nodes with a label.
 func (p *Plan) CheckLabels(stored func(label string) ([]string, error)) error {
 	known := map[string][]string{}
 	for _, t := range p.tables {
 		file := filepath.Base(t.Name)
-		if !p.Merge || t.namedByFile != "label" || t.from != nil || !strings.ContainsAny(file, "0123456789") {
+		_, dropped := t.nameParts()
+		shortened := len(dropped) > 0 || strings.ContainsAny(file, "0123456789")
+		if !p.Merge || t.namedByFile != "label" || t.from != nil || !shortened {
 			continue
 		}
 		label := t.labels[0]
