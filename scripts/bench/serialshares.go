@@ -15,6 +15,7 @@ import (
 var serialSections = []struct{ name, functions, shared string }{
 	{name: "audit log", functions: `audit\.\(\*Log\)\.write`},
 	{name: "running queries", functions: `running\.\(\*Table\)\.(enter|leave)`},
+	{name: "scheduler", functions: `running\.\(\*scheduler\)\.(acquire|release|noteShortQuery)`},
 	{name: "Apply", functions: `fsm\.\(\*Machine\)\.ApplyBatch`, shared: "fsm.(*chainQueue).drain"},
 	{name: "Raft's loop", functions: `raft\.\(\*Raft\)\.run`},
 	{name: "memtable flush", functions: `\(\*DB\)\.flush`},
