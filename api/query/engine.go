@@ -70,7 +70,7 @@ type Engine struct {
 	databases    Databases
 	maxStaleness time.Duration
 	stopping     *stopping.Stages
-	remoteWrites remoteWrites
+	remoteWrites *remoteWrites
 
 	preparer     *statement.Preparer
 	consistency  *consistency.Resolver
@@ -114,6 +114,7 @@ func New(c Config) (*Engine, error) {
 		IDs: ids, Running: c.Running, Preparer: e.preparer, Consistency: e.consistency, Activity: e.activity, Files: files,
 		Explainer: c.Explainer, AutoCommit: e,
 	})
+	e.remoteWrites = &remoteWrites{}
 	c.Node.HandleStream(MethodCypher, tenancy.FunctionPeerForward, e.serveCypher)
 	c.Node.HandleCall(methodWithdraw, tenancy.FunctionPeerForward, e.remoteWrites.serveWithdraw)
 	return e, nil
