@@ -86,8 +86,8 @@ func TestCounts_HaveNoNewRuleAtLevel22(t *testing.T) {
 	} {
 		q := prepare(t, query)
 		then := plan.MakeFrom(q, g, plan.Basis{Rules: plan.AllRules, Level22: true})
-		without, now := plan.Make(q, g, plan.RuleCountPairs-1), plan.Make(q, g, plan.AllRules)
-		if then.String() != without.String() || then.String() == now.String() || then.Basis().Rules >= plan.RuleCountPairs {
+		without, now := plan.MakeFrom(q, g, plan.Basis{Rules: plan.AllRules, Without: ^plan.Refinements(0)}), plan.Make(q, g, plan.AllRules)
+		if then.String() != without.String() || then.String() == now.String() {
 			t.Errorf("%s: level 22 has\n%s\nand level 23\n%s", query, then, now)
 		}
 	}

@@ -22,25 +22,26 @@ type Basis struct {
 	Level21 bool `msgpack:"-"`
 	// Level22 asks for the plans of level 22, likewise. The other four imply it.
 	Level22 bool `msgpack:"-"`
+	// Without turns refinements off. It is not sent: nodes use all that their level has.
+	Without Refinements `msgpack:"-"`
 	// Settings make a plan that is only correct for parameters that give them, so each run replaces them with its own.
 	Settings []Setting `msgpack:"-"`
 }
 
 // SameButForFacts reports whether two bases differ at most in their facts.
 func (b *Basis) SameButForFacts(other *Basis) bool {
-	return b.rules() == other.rules() && b.Level14 == other.Level14 && b.Level19 == other.Level19 && b.Level20 == other.Level20 &&
+	return b.Rules == other.Rules && b.Without == other.Without && b.Level14 == other.Level14 && b.Level19 == other.Level19 && b.Level20 == other.Level20 &&
 		b.Level21 == other.Level21 && b.Level22 == other.Level22 && slices.EqualFunc(b.Settings, other.Settings, sameSetting)
 }
 
 // Earlier reports whether the basis asks for the plans of level 21 or below.
 func (b *Basis) Earlier() bool { return b.Level14 || b.Level19 || b.Level20 || b.Level21 }
 
-// rules returns those of its rules that its level has.
-func (b *Basis) rules() Rules {
-	if b.Earlier() || b.Level22 {
-		return b.Rules & level22Rules
+func (b *Basis) refinements() Refinements {
+	if b.Earlier() || b.Level22 || !b.Rules.has(RulePushAggregates) {
+		return 0
 	}
-	return b.Rules
+	return ^b.Without
 }
 
 // Fact is one statistic. Its kinds are sent between nodes, and keep their numbers.
@@ -69,7 +70,6 @@ func (k factKind) fromSchema() bool {
 
 func basisOf(given Basis, facts []fact) Basis {
 	basis := given
-	basis.Rules = given.rules()
 	basis.Facts = make([]Fact, 0, len(facts))
 	for i := range facts {
 		basis.Facts = facts[i].appendSent(basis.Facts)

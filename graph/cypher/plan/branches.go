@@ -245,7 +245,7 @@ func (k *counting) keepUnique(list []limb, known elements) bool {
 				continue
 			}
 			rival := slices.IndexFunc(list, func(o limb) bool { return o.bit == other.bit })
-			if rival >= 0 && !k.searching && k.rules.has(RuleCountPairs) && pairUp(list, i, rival) != nil {
+			if rival >= 0 && !k.searching && k.refinements.has(RuleCountPairs) && pairUp(list, i, rival) != nil {
 				continue
 			}
 			if l.parent >= 0 || !known.has(other.bit) || other.Variable {
@@ -309,7 +309,7 @@ func (k *counting) cost(p *partial) (cost float64) {
 
 // onlyStarts reports whether the rows of a partial order are the nodes of one scan.
 func (k *counting) onlyStarts(p *partial) bool {
-	return k.rules.has(RuleCountPairs) && !k.preceded && k.bound == 0 && p == p.first() && p.last.node != nil && p.last.semi == nil && p.tried >= k.population[p.last.node]
+	return k.refinements.has(RuleCountPairs) && !k.preceded && k.bound == 0 && p == p.first() && p.last.node != nil && p.last.semi == nil && p.tried >= k.population[p.last.node]
 }
 
 // operator returns the operator that counts what an ordering has not found, and notes the weights of the aggregates.

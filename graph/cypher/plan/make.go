@@ -23,8 +23,9 @@ type planner struct {
 	// aliases are those of the query graph that is being planned.
 	aliases map[int]*bind.Symbol
 	// weights are those of the projections that get their rows from a CountBranches.
-	weights map[*bind.Project][]Weight
-	nested  nestedCounts
+	weights     map[*bind.Project][]Weight
+	nested      nestedCounts
+	refinements Refinements
 	// priced counts the work of the searches for join orders.
 	priced int
 	// references counts the variables of each slot; nil until it is needed.
@@ -38,11 +39,11 @@ func Make(q *bind.Query, g *graph.Graph, rules Rules) *Plan {
 
 // MakeFrom is Make with the rules and facts of a basis.
 func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
-	stats, rules := &statistics{graph: g, given: basis.Facts}, basis.rules()
+	stats, rules := &statistics{graph: g, given: basis.Facts}, basis.Rules
 	p := &planner{
 		query: q, stats: stats, rules: rules, level14: basis.Level14, level19: basis.Level14 || basis.Level19,
 		level20: basis.Level14 || basis.Level19 || basis.Level20, level21: basis.Earlier(), level22: basis.Earlier() || basis.Level22, settings: basis.Settings,
-		nested:  nestedCounts{on: rules.has(RuleCountNested) && !q.Writes},
+		nested: nestedCounts{on: basis.refinements().has(RuleCountNested) && !q.Writes}, refinements: basis.refinements(),
 		present: map[property]bool{}, weights: map[*bind.Project][]Weight{}, estimates: cardinality{query: q, stats: stats},
 		plan: &Plan{Query: q, Rules: rules, Patterns: map[ast.Expr]Pipeline{}, Subqueries: map[*ast.Subquery]*Union{}},
 	}

@@ -44,7 +44,7 @@ type limbPair struct {
 
 // separationOf returns a condition as a separation, or nil.
 func (m *costModel) separationOf(c *condition) *separation {
-	if !m.rules.has(RuleCountPairs) || c.expr == nil || m.readsSlots(c.expr) || m.query.Deletes {
+	if !m.refinements.has(RuleCountPairs) || c.expr == nil || m.readsSlots(c.expr) || m.query.Deletes {
 		return nil
 	}
 	var s separation

@@ -1,7 +1,7 @@
 package plan
 
 // Rules is a set of optimizer rules.
-type Rules uint64
+type Rules uint32
 
 // The rules.
 const (
@@ -67,19 +67,10 @@ const (
 	RulePrune
 	// RulePushAggregates counts the branches of a pattern that an aggregation does not read, instead of listing them.
 	RulePushAggregates
-	// RuleCountPairs also counts branches that could take the same relationship, or whose nodes must differ.
-	RuleCountPairs
-	// RuleCountNested counts branches in and before OPTIONAL MATCH, and in COUNT { }.
-	RuleCountNested
-	// RuleScanGroups groups a whole scan by the ids of labels and types, and by a relationship's property.
-	RuleScanGroups
 )
 
 // AllRules is the set of all rules.
-const AllRules = RuleScanGroups | (RuleScanGroups - 1)
-
-// level22Rules are the rules of the releases before feature level 23, which send them in 32 bits.
-const level22Rules = RuleCountPairs - 1
+const AllRules = RulePushAggregates | (RulePushAggregates - 1)
 
 // WrittenOrderRules are the rules of the releases before feature level 11, which plan each clause alone. They give the same rows in
 // the same order as those releases.
@@ -91,10 +82,27 @@ var RuleNames = []string{
 	"node-by-id", "type-scan", "index-composite", "index-prefix", "index-exists", "index-order", "index-min-max", "relationship-index",
 	"columns", "path-count", "degree-count", "end-count", "both-ends", "index-text", "index-point",
 	"merge-clauses", "semi-join", "join-order", "hash-join", "hash-lookups", "union-seek", "prune", "push-aggregates",
-	"count-pairs", "count-nested", "scan-groups",
 }
 
 func (r Rules) has(rule Rules) bool { return r&rule != 0 }
 
 // since21 reports whether the rewrites are on that feature level 21 has added to a rule.
 func (p *planner) since21(rule Rules) bool { return !p.level20 && p.rules.has(rule) }
+
+// Refinements is a set of the rules of feature level 23, for which Rules has no bits left. They need RulePushAggregates.
+type Refinements uint64
+
+// The refinements.
+const (
+	// RuleCountPairs also counts branches that could take the same relationship, or whose nodes must differ.
+	RuleCountPairs Refinements = 1 << iota
+	// RuleCountNested counts branches in and before OPTIONAL MATCH, and in COUNT { }.
+	RuleCountNested
+	// RuleScanGroups groups a whole scan by the ids of labels and types, and by a relationship's property.
+	RuleScanGroups
+)
+
+// RefinementNames are the names of the refinements, in the order of their bits.
+var RefinementNames = []string{"count-pairs", "count-nested", "scan-groups"}
+
+func (r Refinements) has(rule Refinements) bool { return r&rule != 0 }

@@ -55,7 +55,7 @@ func (o *ScanGroups) Symbols() []*bind.Symbol {
 
 // scanGroups returns the operators that replace those of a query graph which begin with a whole scan; nil if none can.
 func (q *queryGraph) scanGroups(p *planner, planned Pipeline, later []bind.Clause) Pipeline {
-	if !p.mayOmitWork(RuleScanGroups) || p.query.Writes || q.preceded || q.wanted != nil || len(q.parts) > 1 || !isBareHop(q.pattern) {
+	if !p.refinements.has(RuleScanGroups) || !p.mayOmitWork(RulePushAggregates) || p.query.Writes || q.preceded || q.wanted != nil || len(q.parts) > 1 || !isBareHop(q.pattern) {
 		return nil
 	}
 	scan, where := groupedScanFor(q.pattern, planned[0]), q.parts[0].where

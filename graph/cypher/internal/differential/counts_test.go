@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/scripts/test/size"
 )
@@ -89,14 +90,12 @@ func TestCounts_ChangeNoAnswer(t *testing.T) {
 			comparePlans(r, seed, d, draw(), rand.New(rand.NewPCG(g.Uint64(), 0)))
 		}
 	}
-	for _, rule := range countingRules {
+	for _, rule := range plan.RefinementNames {
 		if r.rules[rule] == 0 {
 			t.Errorf("the rule %s has changed no plan", rule)
 		}
 	}
 }
-
-var countingRules = []string{"count-pairs", "count-nested", "scan-groups"}
 
 // TestCounts_AreRightBesideHubs reaches the runs and the dense tables with their real thresholds.
 func TestCounts_AreRightBesideHubs(t *testing.T) {

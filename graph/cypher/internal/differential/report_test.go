@@ -101,6 +101,12 @@ func (r *report) count(d *database, q query, got outcome) string {
 			r.rules[name]++
 		}
 	}
+	for i, name := range plan.RefinementNames {
+		without := got.basis
+		if without.Without |= 1 << i; r.rules[name] == 0 && planFor(without).String() != text {
+			r.rules[name]++
+		}
+	}
 	return text
 }
 
@@ -123,7 +129,7 @@ func (r *report) fail(seed int, d *database, q query, got outcome, problem strin
 // requireCoverage fails for a rule or an operator that no plan has used.
 func (r *report) requireCoverage() {
 	for i, name := range plan.RuleNames {
-		if r.rules[name] == 0 && 1<<i != plan.RuleHashLookups && !slices.Contains(countingRules, name) { // the first changes no plan; TestCounts_ChangeNoAnswer requires the others
+		if r.rules[name] == 0 && 1<<i != plan.RuleHashLookups { // which only changes how operators run
 			r.t.Errorf("the rule %s has changed no plan", name)
 		}
 	}

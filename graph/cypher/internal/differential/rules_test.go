@@ -58,7 +58,9 @@ func invent(random *rand.Rand, basis plan.Basis) plan.Basis {
 	}
 	switch basis.Rules = plan.AllRules; random.IntN(4) {
 	case 0:
-		basis.Rules &^= 1 << random.IntN(len(plan.RuleNames))
+		off := uint64(1) << random.IntN(len(plan.RuleNames)+len(plan.RefinementNames))
+		basis.Rules &^= plan.Rules(off)
+		basis.Without = plan.Refinements(off >> len(plan.RuleNames))
 	case 1: // the other rewrites then meet the shape that was written
 		basis.Rules &^= plan.RuleJoinOrder | plan.RuleStartByCounts | plan.RuleTypeScan
 	}
