@@ -130,7 +130,7 @@ func (l *Log) Inherit(p Piece) (next uint64, err error) {
 		err = l.noteCustody(p.NodeID, p.First)
 	}
 	next = chains[p.NodeID].Last + 1
-	return next, errors.Join(err, l.displace(chains, p.NodeID))
+	return next, errors.Join(err, l.noteEnd(p.NodeID, next-1), l.displace(chains, p.NodeID))
 }
 
 func (l *Log) store(old Chain, p Piece) error {

@@ -121,6 +121,9 @@ func TestVerifyCustody_TellsDeletedFromDisplaced(t *testing.T) {
 	if err := VerifyCustody(dir); err != nil || len(l.Inherited()) != 1 {
 		t.Fatalf("got %v with %d chains", err, len(l.Inherited()))
 	}
+	if err := os.Truncate(l.Inherited()[0].files[0].path, 0); err != nil || VerifyCustody(dir) == nil {
+		t.Errorf("the truncation went unnoticed (%v)", err)
+	}
 	if err := os.RemoveAll(l.dirOf("deleted")); err != nil || VerifyCustody(dir) == nil {
 		t.Errorf("the deletion went unnoticed (%v)", err)
 	}
