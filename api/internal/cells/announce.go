@@ -147,7 +147,13 @@ func (d *directory) record(ctx context.Context, a *announcement, c *fsm.PublishT
 	if d.machine.FeatureLevel() < command.LevelRestores {
 		c.Facts = nil
 	}
+	if err := d.cedeReimportedKeys(ctx, c); err != nil {
+		return err
+	}
 	if err := d.proposePublications(ctx, c); err != nil {
+		return err
+	}
+	if err := d.withdrawContested(ctx, a, c); err != nil {
 		return err
 	}
 	return d.noteStatuses(ctx, a.Statuses)

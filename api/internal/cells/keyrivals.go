@@ -80,6 +80,43 @@ func (d *directory) withoutEarlierRivals(keys []heldKey) (later []heldKey, err e
 	return later, nil
 }
 
+// cedeReimportedKeys gives up the keys of a restored home's tenants that another tenant of its backup has got since. That shows only
+// before the publications replace the backup's records.
+func (d *directory) cedeReimportedKeys(ctx context.Context, c *fsm.PublishTenants) error {
+	registry := d.machine.Registry()
+	if !registry.Cells().Unconfirmed || d.machine.FeatureLevel() < command.LevelKeyOrigins {
+		return nil
+	}
+	gained := map[tenancy.Route]tenancy.ID{}
+	for _, news := range c.Publications {
+		before, err := d.machine.Directory().Placement(news.Tenant)
+		if err != nil {
+			return err
+		}
+		if before.Cell == 0 || !before.Accepts(&news) || news.Cell == tenancy.HomeCell {
+			continue
+		}
+		for _, route := range news.Routes {
+			gained[route] = news.Tenant
+		}
+		for _, route := range before.Routes {
+			if gained[route] == news.Tenant {
+				delete(gained, route)
+			}
+		}
+	}
+	for _, key := range registry.Keys() {
+		to, found := gained[tenancy.RouteOfKey(key.ID)]
+		if !found || to == key.Tenant || key.Tenant.IsZero() || key.RevokedAtMs != 0 || registry.CheckOwned(key.Tenant) != nil {
+			continue
+		}
+		if _, err := d.propose(ctx, &command.ReassignKey{KeyID: key.ID, To: to}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // yieldKeys gives up the keys that another cell's tenant has too: imported ones before a restored cell serves, all before a restored home does,
 // and afterwards those of
 // the tenants that a restored home has created.

@@ -1,6 +1,8 @@
 package cells
 
 import (
+	"context"
+	"maps"
 	"slices"
 
 	"github.com/hivellm/nexus/fsm"
@@ -9,8 +11,11 @@ import (
 )
 
 // A tenant that has moved to the home after the home's backup is lost with it, and so are its renames. Its former cell still has the
-// name with which it left. The restored home takes that name instead of the backup's, but from no other tenant: one that is served
-// may have got it since.
+// name with which it left. The restored home takes that name instead of the backup's. If two of the home's tenants then have one
+// name, only the lost entries could tell which had it last. So neither keeps it, and the operator decides.
+
+// lastNameRevision is the revision of such a tenant's record: before all that the home will publish.
+const lastNameRevision = 1
 
 // lastNames returns, for each publication, the name with which its tenant left this cell for the home, or "".
 func (b *batch) lastNames() []string {
@@ -36,7 +41,73 @@ func (d *directory) takeLastName(news *fsm.Publication, facts *command.TenantFac
 		news.Routes = slices.Concat([]tenancy.Route{route}, news.Routes, kept)
 		news.Routes = news.Routes[:min(len(news.Routes), command.MaxRoutes)]
 	}
-	news.RevisionMs = 1 // before all that the home will publish
+	news.RevisionMs = lastNameRevision
 	facts.Name = name
+	return err
+}
+
+// withdrawContested takes each last name of an announcement from all of the home's tenants, if several have it. The facts keep a
+// withdrawn name, so the result does not depend on the order in which cells publish.
+func (d *directory) withdrawContested(ctx context.Context, a *announcement, c *fsm.PublishTenants) error {
+	claimants := map[string][]tenancy.ID{}
+	for i, name := range a.LastNames[:min(len(a.LastNames), len(c.Publications))] {
+		p, err := d.machine.Directory().Placement(c.Publications[i].Tenant)
+		if err != nil {
+			return err
+		}
+		if name != "" && p.RevisionMs == lastNameRevision && slices.Contains(p.Routes, tenancy.RouteOfName(name)) {
+			claimants[name] = nil
+		}
+	}
+	if err := d.findClaimants(claimants); err != nil {
+		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(claimants)) {
+		for _, id := range claimants[name] {
+			createdSince := id.Number() >= d.machine.History().FirstTenant
+			if len(claimants[name]) == 1 || createdSince {
+				continue
+			}
+			if err := d.displace(ctx, id, name); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// findClaimants lists the home's tenants that have each name of the map, or have had to give it up.
+func (d *directory) findClaimants(byName map[string][]tenancy.ID) error {
+	if len(byName) == 0 {
+		return nil
+	}
+	registry := d.machine.Registry()
+	for name := range byName {
+		own, named := registry.AccountNamed(name)
+		if !named || registry.CheckOwned(own.ID) != nil {
+			continue
+		}
+		p, err := d.machine.Directory().Placement(own.ID)
+		if err != nil {
+			return err
+		}
+		if p.Epoch == 0 { // a first tenant, which has no record
+			byName[name] = append(byName[name], own.ID)
+		}
+	}
+	var atHome []tenancy.ID
+	err := d.machine.Directory().Scan(0, func(p *fsm.Placement) bool {
+		if p.Cell == tenancy.HomeCell {
+			atHome = append(atHome, p.Tenant)
+		}
+		return true
+	})
+	for i := 0; i < len(atHome) && err == nil; i++ {
+		var facts fsm.PlacementFacts
+		facts, err = d.machine.Directory().Facts(atHome[i])
+		if others, wanted := byName[facts.Name]; wanted {
+			byName[facts.Name] = append(others, atHome[i])
+		}
+	}
 	return err
 }

@@ -168,3 +168,49 @@ func TestRestore_AHomeLearnsWhatASurvivingCellHasSeen(t *testing.T) {
 		expect(t, "the deleted tenant", home.query(0, cli.importKey(backup, "--tenant", "gone").Key, "RETURN 1"), refusal.TenantSuspended)
 	})
 }
+
+func TestRestore_AHomeGivesAContestedNameToNobody(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		earlier := home.copyOf(t)
+		ann, _ := s.tenantIn(home, "shop", "east")
+		bob, _ := s.tenantIn(home, "store", "east")
+		backup := cli.save("backup", "create", "--cell", "east")
+		s.move(ann.ID, home)
+		time.Sleep(time.Minute)
+		cli.run(0, "tenant", "set", "shop", "--name", "shop-2019")
+		time.Sleep(3 * time.Second)
+		cli.run(0, "tenant", "set", "store", "--name", "shop")
+		s.move(bob.ID, home)
+		time.Sleep(time.Minute)
+		home.recoverFrom(t, earlier)
+		time.Sleep(untilSilent)
+		for _, id := range []string{ann.ID, bob.ID} {
+			var made types.Tenant
+			if out, _ := cli.run(0, "tenant", "import", backup, "--tenant", "id:"+id); json.Unmarshal(out, &made) != nil || !strings.HasPrefix(made.Name, "unnamed-") {
+				t.Errorf("got %s", out)
+			}
+		}
+	})
+}
+
+func TestRestore_AHomeCedesAKeyWithoutOriginThatWasImportedAgain(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		first, key := s.tenantIn(home, "first", home.name)
+		second, _ := s.tenantIn(home, "second", "east")
+		time.Sleep(3 * time.Second)
+		earlier, record := home.copyOf(t), recordOf(home, key)
+		s.deleteTenant(first.ID)
+		proposeFor(t, east, second.ID, func(h fsm.Header, id tenancy.ID) fsm.Command {
+			record.Tenant = id
+			return &fsm.CreateKey{Header: h, Record: record}
+		})
+		time.Sleep(3 * time.Second)
+		home.recoverFrom(t, earlier)
+		time.Sleep(untilSilent)
+		if _, has := home.Nodes[0].Machine.Registry().Key(key.KeyID); has {
+			t.Error("two tenants have the key")
+		}
+		expect(t, "through the home", home.query(0, key.Key, "RETURN 1"), "")
+	})
+}
