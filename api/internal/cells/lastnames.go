@@ -63,11 +63,12 @@ func (d *directory) withdrawContested(ctx context.Context, a *announcement, c *f
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(claimants)) {
-		for _, id := range claimants[name] {
-			createdSince := id.Number() >= d.machine.History().FirstTenant
-			if len(claimants[name]) == 1 || createdSince {
-				continue
-			}
+		createdSince := func(id tenancy.ID) bool { return id.Number() >= d.machine.History().FirstTenant }
+		rivals := slices.DeleteFunc(claimants[name], createdSince)
+		if len(rivals) < 2 {
+			continue
+		}
+		for _, id := range rivals {
 			if err := d.displace(ctx, id, name); err != nil {
 				return err
 			}

@@ -214,3 +214,27 @@ func TestRestore_AHomeCedesAKeyWithoutOriginThatWasImportedAgain(t *testing.T) {
 		expect(t, "through the home", home.query(0, key.Key, "RETURN 1"), "")
 	})
 }
+
+func TestRestore_ATenantComesBackOnlyOnce(t *testing.T) {
+	for _, deleted := range []bool{false, true} {
+		withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+			cli, earlier := commandLine{s: s, via: home}, home.copyOf(t)
+			s.tenantIn(home, "shop", home.name)
+			older := cli.save("tenant", "export", "shop")
+			time.Sleep(time.Second)
+			var second struct{ Key string }
+			if out, _ := cli.run(0, "key", "create", "--tenant", "shop", "--name", "second"); json.Unmarshal(out, &second) != nil || second.Key == "" {
+				t.Fatalf("got %s", out)
+			}
+			newer := cli.save("tenant", "export", "shop")
+			home.recoverFrom(t, earlier)
+			time.Sleep(untilSilent)
+			cli.run(0, "tenant", "import", older)
+			if time.Sleep(3 * time.Second); deleted {
+				cli.run(0, "tenant", "delete", "shop", "--yes")
+			}
+			cli.run(0, "tenant", "import", newer)
+			expect(t, "the key of the newer file", home.query(0, second.Key, "RETURN 1"), refusal.InvalidToken)
+		})
+	}
+}

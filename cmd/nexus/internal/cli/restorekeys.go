@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -42,8 +43,18 @@ func (t *tenantImport) isCopy(to types.Tenant, o tenantOptions) bool {
 // deleted, and one without the hub that could revoke them, get new ones with the same rights. Derived keys are left out: their parents derive new ones.
 func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOptions) ([]importedKey, error) {
 	renew := t.isCopy(to, o) || (!t.lost || to.ID != t.account.ID.String()) && t.account.UserID != "" || t.origin.isOwn() && slices.Contains(t.image.Withdrawn.Tenants, t.account.ID)
+	// A tenant without a record here comes back only once. If an earlier import has done that and was deleted, the cluster gives a new
+	// key for the oldest one, and the later ones follow.
+	returns := t.origin >= originMissing && !t.lost
+	if returns && !renew {
+		var err error
+		if renew, err = t.hasReturned(ctx, to); err != nil {
+			return nil, err
+		}
+	}
 	keys := []importedKey{}
-	for _, record := range t.image.Registry().KeysOf(t.account.ID) {
+	byAge := func(a, b tenancy.KeyRecord) int { return cmp.Compare(a.CreatedAtMs, b.CreatedAtMs) }
+	for _, record := range slices.SortedStableFunc(slices.Values(t.image.Registry().KeysOf(t.account.ID)), byAge) {
 		if record.Narrowing.Parent != "" || record.ExpiresAtMs != 0 && record.ExpiresAtMs <= time.Now().UnixMilli() {
 			continue
 		}
@@ -71,6 +82,7 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOp
 		} else if err != nil {
 			return nil, fmt.Errorf("key %s: %w", record.ID, err)
 		}
+		renew = renew || returns && key.Text != ""
 		if key.RevokedAt != nil && key.GraceUntil == nil {
 			t.printer().Note("key %s was revoked after the backup, and stays revoked", key.ID)
 			continue
@@ -78,6 +90,26 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOp
 		keys = append(keys, key)
 	}
 	return keys, nil
+}
+
+// hasReturned reports whether another tenant has taken the place of the image's: as its successor, or with one of its keys.
+func (t *tenantImport) hasReturned(ctx context.Context, to types.Tenant) (bool, error) {
+	if last := t.last(); last.ID != "" && last.ID != to.ID && !last.GivenUp && !last.Deleted {
+		return true, nil
+	}
+	for _, record := range t.image.Registry().KeysOf(t.account.ID) {
+		if record.Narrowing.Parent != "" {
+			continue
+		}
+		held, err := found(t.service.API().Admin().Key(ctx, record.ID))
+		if err != nil {
+			return false, fmt.Errorf("key %s: %w", record.ID, err)
+		}
+		if held != nil && held.TenantID != nil && *held.TenantID != to.ID {
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
 // copyKey adds a key, or a new one in its place. The cluster also gives a new one for the key of another tenant.
