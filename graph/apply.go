@@ -28,6 +28,7 @@ type Output struct {
 	Graph *Graph      // nil if the database is not in memory
 	Cold  *ColdSchema // nil if it is
 
+	base  *Graph // the version that was changed, if it is in memory
 	made  entities
 	names []nameID // that were added or freed
 	log   touchedLog
@@ -55,7 +56,7 @@ func Apply(in Input) (*Output, error) {
 		m.end()
 		idleMutations.Put(m)
 	}()
-	out, before := &Output{made: of}, of.g.names
+	out, before := &Output{base: in.Graph, made: of}, of.g.names
 	m.log = &out.log
 	m.g.meta.Stamp, m.g.namesUsed = in.Changes.Stamp, false
 	if err := m.applyAll(in.Changes); err != nil {
@@ -124,7 +125,7 @@ func applyBuilt(in Input) (*Output, error) {
 		return nil, err
 	}
 	defer r.close()
-	out := &Output{Meta: in.Built.meta, Graph: in.Built, made: entities{g: in.Built}}
+	out := &Output{Meta: in.Built.meta, Graph: in.Built, base: in.Graph, made: entities{g: in.Built}}
 	out.findNames(&in.Graph.names, in.Changes.Strings)
 	created := func(now, before uint64) []uint64 { return make([]uint64, 0, now-min(now, before)) }
 	out.log.nodes, out.log.relationships = created(out.Meta.Nodes, in.Meta.Nodes), created(out.Meta.Relationships, in.Meta.Relationships)
@@ -154,19 +155,20 @@ func applyBuilt(in Input) (*Output, error) {
 }
 
 // WriteTo writes the changed records, names and the meta record. It may be called once.
-func (o *Output) WriteTo(w Writer) error {
+func (o *Output) WriteTo(w Writer) error { return o.write(&recordWriter{Writer: w}) }
+
+func (o *Output) write(w *recordWriter) error {
 	o.writeNames(w)
 	o.writeState(w)
-	put := putter(w)
 	for _, id := range unique(o.log.schema) {
-		put(store.Schema, id, o.made.g.schemaRecord(id))
+		w.put(store.Schema, id, o.made.g.schemaRecord(id))
 	}
 	for _, id := range unique(o.log.nodes) {
 		record, err := o.made.node(NodeID(id))
 		if err != nil {
 			return err
 		}
-		put(store.Node, id, record)
+		w.putEntity(NodeEntity, id, record, nodeProperties(record))
 	}
 	scratch := make([]byte, 0, 96)
 	for _, id := range unique(o.log.relationships) {
@@ -178,23 +180,10 @@ func (o *Output) WriteTo(w Writer) error {
 		if found {
 			scratch = appendRelationshipRecord(scratch, r, properties)
 		}
-		put(store.Relationship, id, scratch)
+		w.putEntity(RelationshipEntity, id, scratch, properties)
 	}
 	w.Set(store.Meta, nil, appendMeta(scratch[:0], o.Meta))
 	return nil
-}
-
-// putter returns a function that writes a record, or deletes it if record is empty.
-func putter(w Writer) func(kind store.Kind, id uint64, record []byte) {
-	var suffix [8]byte
-	return func(kind store.Kind, id uint64, record []byte) {
-		binary.BigEndian.PutUint64(suffix[:], id)
-		if len(record) == 0 {
-			w.Delete(kind, suffix[:])
-			return
-		}
-		w.Set(kind, suffix[:], record)
-	}
 }
 
 // findNames notes the ids whose names have changed. All such names are among the strings of the changes.

@@ -1,15 +1,13 @@
 package graph
 
-import (
-	"github.com/hivellm/nexus/graph/store"
-)
-
 // coldRecords gives access to the entities of a database that is not in memory: the stored records, overlaid with those
 // that the mutation has written. The overlay is never iterated.
 type coldRecords struct {
 	reader        Reader
 	nodes         map[NodeID][]byte // nil: deleted
 	relationships map[RelationshipID]coldRelationship
+	// largeProperties has, by EntityKind and id, the stored properties that were read and may include a large value.
+	largeProperties [2]map[uint64][]byte
 }
 
 type coldRelationship struct {
@@ -54,21 +52,37 @@ func (c *coldRecords) node(g *Graph, id NodeID) ([]byte, error) {
 	if record, found := c.nodes[id]; found {
 		return record, nil
 	}
-	record, found, err := c.reader.Read(store.Node, store.AppendID(nil, uint64(id)))
+	record, found, err := readEntity(c.reader, NodeEntity, uint64(id))
 	if err != nil || !found {
 		return nil, err
 	}
-	return record, checkNodeRecord(record, g)
+	if err := checkNodeRecord(record, g); err != nil {
+		return nil, err
+	}
+	c.noteStored(NodeEntity, uint64(id), nodeProperties(record))
+	return record, nil
 }
 
 func (c *coldRecords) relationship(g *Graph, id RelationshipID) (Relationship, []byte, bool, error) {
 	if r, found := c.relationships[id]; found {
 		return r.relationship, r.properties, r.exists, nil
 	}
-	record, found, err := c.reader.Read(store.Relationship, store.AppendID(nil, uint64(id)))
+	record, found, err := readEntity(c.reader, RelationshipEntity, uint64(id))
 	if err != nil || !found {
 		return Relationship{}, nil, false, err
 	}
 	r, properties, err := decodeRelationshipRecord(record, g)
+	c.noteStored(RelationshipEntity, uint64(id), properties)
 	return r, properties, err == nil, err
+}
+
+// noteStored keeps stored properties until the Output is written, if they may include a large value.
+func (c *coldRecords) noteStored(entity EntityKind, id uint64, properties []byte) {
+	if len(properties) <= maxUnsplitBytes {
+		return
+	}
+	if c.largeProperties[entity] == nil {
+		c.largeProperties[entity] = map[uint64][]byte{}
+	}
+	c.largeProperties[entity][id] = properties
 }

@@ -20,23 +20,23 @@ type digester struct {
 
 func newDigester() digester { return digester{hash: newHash()} }
 
-// node hashes a node's record.
-func (d *digester) node(g *Graph, id NodeID, record []byte) Digest {
+// node hashes a node's record. If large is not nil, it has that record, is private, and keeps a part of the work (digestresume.go).
+func (d *digester) node(g *Graph, id NodeID, record []byte, large *largeRecord) Digest {
 	b := d.begin(store.Node, uint64(id))
 	labels := scanLabels(record)
 	b = appendArray(append(b, 0x92), labels.left)
 	for l, ok := labels.next(); ok; l, ok = labels.next() {
 		b = value.AppendEncodedString(b, g.LabelName(l))
 	}
-	return d.finish(d.properties(g, b, labels.rest))
+	return d.finish(d.properties(g, b, labels.rest, large))
 }
 
-// relationship hashes a relationship's record.
-func (d *digester) relationship(g *Graph, id RelationshipID, r Relationship, properties []byte) Digest {
+// relationship is node for a relationship.
+func (d *digester) relationship(g *Graph, id RelationshipID, r Relationship, properties []byte, large *largeRecord) Digest {
 	b := append(d.begin(store.Relationship, uint64(id)), 0x94)
 	b = value.AppendEncodedString(b, g.TypeName(r.Type))
 	b = appendUint(appendUint(b, uint64(r.Start)), uint64(r.End))
-	return d.finish(d.properties(g, b, properties))
+	return d.finish(d.properties(g, b, properties, large))
 }
 
 // schema hashes the record of an index or constraint, which already contains names as text.
@@ -57,9 +57,12 @@ func (d *digester) begin(kind store.Kind, id uint64) []byte {
 	return append(b, recordFormat)
 }
 
-func (d *digester) properties(g *Graph, b, properties []byte) []byte {
+func (d *digester) properties(g *Graph, b, properties []byte, large *largeRecord) []byte {
 	s := scanProperties(properties)
 	b = appendMap(b, s.left)
+	if large != nil && large.saved().end() > 0 {
+		s, b = d.resume(large, b)
+	}
 	for p, ok := s.next(); ok; p, ok = s.next() {
 		b = value.AppendEncodedString(b, g.PropertyKeyName(p.key))
 		if len(p.value) <= maxCopiedBytes {
@@ -69,6 +72,9 @@ func (d *digester) properties(g *Graph, b, properties []byte) []byte {
 		d.hash.Write(b)
 		d.hash.Write(p.value)
 		b = b[:0]
+		if large != nil && len(p.value) > maxUnsplitBytes {
+			d.save(large, s)
+		}
 	}
 	return b
 }

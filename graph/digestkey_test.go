@@ -21,7 +21,7 @@ func TestDigester_HashesAsKeyedBlake2bDoes(t *testing.T) {
 		}
 		keyed.Write(slices.Concat([]byte{'n', 8: 7, recordFormat, 0x92, 0x90, 0x82, 0xa1, 'a'}, text, []byte{0xa1, 'b', 1}))
 		record := appendNodeRecord(nil, nil, []property{{PropertyKey(a), text}, {PropertyKey(b), []byte{1}}})
-		if got, want := d.node(g, 7, record), Digest(keyed.Sum(nil)); got != want {
+		if got, want := d.node(g, 7, record, nil), Digest(keyed.Sum(nil)); got != want {
 			t.Fatalf("a text of %d bytes: got %x, want %x", length, got, want)
 		}
 	}

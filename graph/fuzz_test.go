@@ -69,13 +69,13 @@ func FuzzDecodeRecord(f *testing.F) {
 	f.Fuzz(func(t *testing.T, record []byte) {
 		m := newMutation(g)
 		if err := checkNodeRecord(record, g); err == nil {
-			m.digests.node(g, 0, record)
+			m.digests.node(g, 0, record, nil)
 			m.nodeBytes(record)
 		} else if !errors.Is(err, ErrMalformed) {
 			t.Fatalf("error %v, want ErrMalformed", err)
 		}
 		if r, properties, err := decodeRelationshipRecord(record, g); err == nil {
-			m.digests.relationship(g, 0, r, properties)
+			m.digests.relationship(g, 0, r, properties, nil)
 		} else if !errors.Is(err, ErrMalformed) {
 			t.Fatalf("error %v, want ErrMalformed", err)
 		}

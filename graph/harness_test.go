@@ -50,7 +50,7 @@ func (b *database) space() store.Space { return b.disk.store.Space(tenant, b.num
 func (b *database) commit(out *graph.Output) {
 	b.disk.t.Helper()
 	batch := b.disk.store.NewBatch()
-	if err := out.WriteTo(batch.Space(tenant, b.number)); err != nil {
+	if err := b.write(out, batch.Space(tenant, b.number)); err != nil {
 		b.disk.t.Fatal(err)
 	}
 	b.disk.index++
@@ -59,10 +59,18 @@ func (b *database) commit(out *graph.Output) {
 	}
 }
 
+// write stores the first version with whole records, as an earlier release would.
+func (b *database) write(out *graph.Output, to store.BatchSpace) error {
+	if out.Meta.Stamp.Sequence <= 1 {
+		return out.WriteTo(to)
+	}
+	return out.WriteSplitTo(to, to)
+}
+
 // dump returns all records as text, and their storage size without index entries.
 func (b *database) dump() string {
 	var text bytes.Buffer
-	for _, kind := range []store.Kind{store.Name, store.Schema, store.Node, store.Relationship, store.Meta} {
+	for _, kind := range []store.Kind{store.Name, store.Schema, store.Node, store.Relationship, store.NodeValue, store.RelationshipValue, store.Meta} {
 		err := b.space().Scan(kind, nil, func(suffix, value []byte) error {
 			fmt.Fprintf(&text, "%c %x %x\n", kind, suffix, value)
 			return nil

@@ -41,6 +41,11 @@ type Digest [16]byte
 // String returns 32 hexadecimal digits.
 func (d Digest) String() string { return hex.EncodeToString(d[:]) }
 
+// After reports whether s is the stamp of a later version than other.
+func (s Stamp) After(other Stamp) bool {
+	return s.Term > other.Term || s.Term == other.Term && s.Sequence > other.Sequence
+}
+
 // Meta has the figures of a version. They are exact and updated with every write.
 type Meta struct {
 	Stamp            Stamp

@@ -2,35 +2,23 @@ package graph
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/binary"
 	"io"
 	"math/bits"
-
-	"github.com/cespare/xxhash/v2"
+	"slices"
 
 	"github.com/hivellm/nexus/graph/internal/btree"
 )
 
-// An image is a version's pages and range indexes as they are in memory, so that it loads at the speed of copying
+// An image is a version's pages and indexes as they are in memory, so that it loads at the speed of copying
 // (docs/specs/compact-graph.md). It is no record of the database: it repeats what the store has, and is only read beside it.
 
 // imageFormat changes with any layout that an image contains, including the keys of indexes.
-const imageFormat = 3
+const imageFormat = 4
 
 // imageBufferBytes is the buffer for writing and reading an image.
 const imageBufferBytes = 64 << 10
-
-// appendImageHeader appends all that decides whether an image stands for a version. The digest has names as text, so their ids are
-// compared here.
-func appendImageHeader(dst []byte, g *Graph, meta Meta) []byte {
-	names := xxhash.New()
-	for kind := range nameKinds {
-		for id := range g.names[kind].ids {
-			_, _ = names.Write(appendNameRecord(nameSuffix(kind, uint32(id)), g.names[kind].name(uint32(id)))) // never fails
-		}
-	}
-	return names.Sum(appendMeta(append(dst, imageFormat), meta))
-}
 
 // imageWriter writes an image. After an error of the destination it drops what it gets.
 type imageWriter struct {
@@ -38,12 +26,12 @@ type imageWriter struct {
 	scratch []byte
 }
 
-// WriteImage writes the image of a version, without its vector and full-text indexes. The bytes have no checksum.
+// WriteImage writes the image of a version. It has nothing of deleted values. The bytes have no checksum.
 func (g *Graph) WriteImage(to io.Writer) error {
 	w := &imageWriter{Writer: bufio.NewWriterSize(to, imageBufferBytes)}
-	w.sized(appendImageHeader(nil, g, g.meta))
+	w.catalog(catalogOf(g))
 	writePages(w, &g.nodes, func(p *nodePage) {
-		w.number(uint64(p.live))
+		w.Number(uint64(p.live))
 		w.packed(&p.records, p.live)
 	})
 	writePages(w, &g.relationships, w.relationships)
@@ -55,63 +43,72 @@ func (g *Graph) WriteImage(to io.Writer) error {
 		if at := itemAt(&g.keyUses, key); at != nil {
 			uses = *at
 		}
-		w.number(uses)
+		w.Number(uses)
 	}
 	for _, x := range g.schema.indexes {
-		w.index(x)
+		w.index(g, x)
 	}
 	return w.Flush()
 }
 
 // writePages writes each page after its first id plus one and its offsets, and then a zero.
 func writePages[P any, Page idPage[P]](w *imageWriter, s *spine[P], write func(*P)) {
-	for p, after := pageFrom(s, 0); p != nil && !w.failed(); p, after = pageFrom(s, after) {
+	for p, after := pageFrom(s, 0); p != nil && !w.Failed(); p, after = pageFrom(s, after) {
 		l, _ := Page(p).header()
-		w.number(l.first + 1)
+		w.Number(l.first + 1)
 		w.scratch = append(w.scratch[:0], l.offsets...)
-		w.sized(w.scratch)
+		w.Sized(w.scratch)
 		write(p)
 	}
-	w.number(0)
+	w.Number(0)
 }
 
-func (w *imageWriter) failed() bool {
+// Failed implements imageio.Writer.
+func (w *imageWriter) Failed() bool {
 	_, err := w.Write(nil)
 	return err != nil
 }
 
-func (w *imageWriter) bytes(b []byte) { _, _ = w.Write(b) } // Flush returns the error
+// Bytes implements imageio.Writer.
+func (w *imageWriter) Bytes(b []byte) { _, _ = w.Write(b) } // Flush returns the error
 
-func (w *imageWriter) number(n uint64) { w.bytes(binary.AppendUvarint(w.AvailableBuffer(), n)) }
+// Number implements imageio.Writer.
+func (w *imageWriter) Number(n uint64) { w.Bytes(binary.AppendUvarint(w.AvailableBuffer(), n)) }
 
-func (w *imageWriter) sized(b []byte) {
-	w.number(uint64(len(b)))
-	w.bytes(b)
+// Sized implements imageio.Writer.
+func (w *imageWriter) Sized(b []byte) {
+	w.Number(uint64(len(b)))
+	w.Bytes(b)
 }
 
-// packed writes the lengths up to the last slot in use, then the records of the arena, then the large ones with their digests.
+// packed writes the lengths up to the last slot in use, the records of the arena, the sizes of the large records' directories,
+// and then the large records with their directories and digests.
 func (w *imageWriter) packed(p *packed, live uint32) {
 	w.scratch = w.scratch[:0]
 	for slot := range uint64(bits.Len32(live)) {
 		w.scratch = binary.AppendUvarint(w.scratch, uint64(len(p.at(slot))))
 	}
-	w.sized(w.scratch)
-	for _, large := range [...]bool{false, true} {
-		for slot, n := range p.length {
-			if n != 0 && (n == lengthLarge) == large {
-				if w.bytes(p.at(uint64(slot))); large {
-					w.bytes(p.largeAt(uint64(slot)).digest[:])
-				}
-			}
+	w.Sized(w.scratch)
+	for slot := range uint64(pageSize) {
+		if !p.isLarge(slot) {
+			w.Bytes(p.at(slot))
 		}
+	}
+	large := slices.SortedFunc(slices.Values(p.large), func(a, b largeRecord) int { return cmp.Compare(a.slot, b.slot) })
+	for i := range large {
+		w.Number(uint64(large[i].properties))
+	}
+	for i := range large {
+		w.Bytes(large[i].data)
+		w.Bytes(large[i].digest[:])
 	}
 }
 
 func (w *imageWriter) relationships(p *relationshipPage) {
-	w.number(uint64(p.live))
-	w.number(uint64(p.idBytes))
-	w.bytes(p.links)
-	if w.number(oneIf(p.properties != nil)); p.properties != nil {
+	w.Number(uint64(p.live))
+	w.Number(uint64(p.idBytes))
+	w.Bytes(p.links)
+	if w.Number(oneIf(p.properties != nil)); p.properties != nil {
 		w.packed(p.properties, p.live)
 	}
 }
@@ -122,13 +119,13 @@ func (w *imageWriter) edges(p *edgePage) {
 		w.scratch = p.appendBase(w.scratch[:0], func(dst []byte, slot uint) []byte { return append(dst, p.list(slot)...) })
 		base = w.scratch
 	}
-	w.sized(base)
-	w.number(uint64(p.inHubs))
+	w.Sized(base)
+	w.Number(uint64(p.inHubs))
 	for _, h := range p.hubs {
-		w.number(btree.Len(&h.leaves[Outgoing]) + btree.Len(&h.leaves[Incoming]))
+		w.Number(btree.Len(&h.leaves[Outgoing]) + btree.Len(&h.leaves[Incoming]))
 		h.eachLeaf(func(key uint64, leaf edgeList) {
-			w.number(key)
-			w.sized(leaf)
+			w.Number(key)
+			w.Sized(leaf)
 		})
 	}
 }
@@ -141,30 +138,35 @@ func (w *imageWriter) sets(sets *table[idSet], of *names) {
 		}
 		writePages(w, &set.pages, func(p *bitPage) {
 			for _, word := range p.words {
-				w.bytes(binary.LittleEndian.AppendUint64(w.AvailableBuffer(), word))
+				w.Bytes(binary.LittleEndian.AppendUint64(w.AvailableBuffer(), word))
 			}
 		})
 	}
 }
 
-// index writes the size of an index and, for a complete range index, its keys: leaf by leaf, and then an empty one.
-func (w *imageWriter) index(x *Index) {
-	complete := x.searched == nil && x.whole()
-	w.number(x.bytes)
-	if w.number(oneIf(complete)); !complete {
+// index writes the size of an index and, if it is complete, its content. The keys of a range index come leaf by leaf, and then
+// an empty one.
+func (w *imageWriter) index(g *Graph, x *Index) {
+	complete := x.whole()
+	w.Number(x.bytes)
+	if w.Number(oneIf(complete)); !complete {
 		return
 	}
-	w.number(x.distinct)
+	if x.searched != nil {
+		x.searched.writeImage(w, searchedIn{g, x})
+		return
+	}
+	w.Number(x.distinct)
 	c := btree.From(&x.entries, "")
 	eachLeaf(func() (string, bool) {
 		key, _, ok := btree.Next(&c)
 		return key, ok
 	}, func(keys []byte, lengths []int) {
-		w.number(uint64(len(lengths)))
+		w.Number(uint64(len(lengths)))
 		for _, n := range lengths {
-			w.number(uint64(n))
+			w.Number(uint64(n))
 		}
-		w.bytes(keys)
+		w.Bytes(keys)
 	})
-	w.number(0)
+	w.Number(0)
 }

@@ -2,11 +2,11 @@ package graph
 
 import (
 	"bufio"
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"math/bits"
 	"slices"
 
@@ -30,24 +30,22 @@ type imageReader struct {
 	unchecked int
 }
 
-// LoadImage is LoadWithin with an image in place of the records of nodes and relationships, which are neither read nor compared
-// with the digest. The image must be of the version that r has, and its reader must detect damage before it passes bytes on.
-func LoadImage(image io.Reader, r Reader, maxMemoryBytes uint64) (*Graph, error) {
-	g, meta, err := beginLoad(r)
+// readImage returns the version that an image has.
+func readImage(image io.Reader, maxMemoryBytes uint64) (*Graph, error) {
+	in := &imageReader{from: bufio.NewReaderSize(image, imageBufferBytes), maxBytes: maxMemoryBytes}
+	g, meta, err := beginLoad(in.catalog(math.MaxInt))
 	if err != nil {
-		return nil, err
+		in.fail(err)
+		return nil, in.err
 	}
-	in := &imageReader{from: bufio.NewReaderSize(image, imageBufferBytes), g: g, maxBytes: maxMemoryBytes}
-	if !bytes.Equal(in.borrow(in.size()), appendImageHeader(nil, g, meta)) {
-		in.fail(errors.New("it is of another version or format"))
-	}
+	in.g = g
 	in.pages(in.nodes)
 	in.pages(in.relationships)
 	in.pages(in.edges)
 	in.sets(&g.labelSets, &g.names[labelNames])
 	in.sets(&g.typeSets, &g.names[typeNames])
 	for key := range g.names[keyNames].ids {
-		*ownItem(&g.keyUses, key, g.token) = in.number()
+		*ownItem(&g.keyUses, key, g.token) = in.Number()
 	}
 	for _, x := range g.schema.indexes {
 		in.index(x)
@@ -71,7 +69,8 @@ func (in *imageReader) fail(err error) {
 	}
 }
 
-func (in *imageReader) number() uint64 {
+// Number implements imageio.Reader.
+func (in *imageReader) Number() uint64 {
 	if in.err != nil {
 		return 0
 	}
@@ -83,8 +82,9 @@ func (in *imageReader) number() uint64 {
 	return n
 }
 
-func (in *imageReader) size() int {
-	n := in.number()
+// Size implements imageio.Reader.
+func (in *imageReader) Size() int {
+	n := in.Number()
 	if n > maxImagePieceBytes {
 		in.fail(fmt.Errorf("it has a piece of %d bytes", n))
 		return 0
@@ -92,15 +92,15 @@ func (in *imageReader) size() int {
 	return int(n)
 }
 
-// fill reads into memory that the version keeps.
-func (in *imageReader) fill(b []byte) []byte {
+// Fill implements imageio.Reader.
+func (in *imageReader) Fill(b []byte) []byte {
 	if in.err != nil {
 		return b
 	}
 	if _, err := io.ReadFull(in.from, b); err != nil {
 		in.fail(err)
 	}
-	if in.unchecked += len(b); in.unchecked >= memoryCheckBytes {
+	if in.unchecked += len(b); in.unchecked >= memoryCheckBytes && in.g != nil {
 		in.unchecked = 0
 		in.checkMemory()
 	}
@@ -116,12 +116,12 @@ func (in *imageReader) checkMemory() {
 // borrow reads bytes that are valid until its next call.
 func (in *imageReader) borrow(n int) []byte {
 	in.scratch = slices.Grow(in.scratch[:0], n)
-	return in.fill(in.scratch[:n])
+	return in.Fill(in.scratch[:n])
 }
 
 func (in *imageReader) pages(read func(layout)) {
-	for first := in.number(); first != 0; first = in.number() {
-		if offsets := in.borrow(in.size()); in.err == nil {
+	for first := in.Number(); first != 0; first = in.Number() {
+		if offsets := in.borrow(in.Size()); in.err == nil {
 			read(layout{first - 1, string(offsets)})
 		}
 	}
@@ -129,7 +129,7 @@ func (in *imageReader) pages(read func(layout)) {
 
 func (in *imageReader) packed(p *packed) {
 	var lengths [pageSize]int
-	encoded, inline := in.borrow(in.size()), 0
+	encoded, inline := in.borrow(in.Size()), 0
 	if in.err != nil {
 		return
 	}
@@ -144,20 +144,48 @@ func (in *imageReader) packed(p *packed) {
 			inline += int(n)
 		}
 	}
-	p.arena = in.fill(make([]byte, inline))
-	for slot, n := range lengths {
-		if n > maxInline {
-			if record := in.borrow(n); in.err == nil {
-				p.set(uint64(slot), record)
-				in.fill(p.largeAt(uint64(slot)).digest[:])
-			}
-		}
-	}
-	p.tidy(fullWaste)
+	p.arena = in.Fill(make([]byte, inline))
+	in.largeRecords(p, &lengths)
 }
 
+// largeRecords reads the large records of a page to where they stay: into a slab if tidy would make one.
+func (in *imageReader) largeRecords(p *packed, lengths *[pageSize]int) {
+	used, sample := 0, 0
+	for slot, n := range lengths {
+		if n <= maxInline {
+			continue
+		}
+		properties := in.Size()
+		p.large = append(p.large, largeRecord{slot: uint8(slot), savedBytes: uint8(savedBytesFor(n)), properties: uint32(properties)})
+		p.length[slot] = lengthLarge
+		if lengths[slot] += properties*directoryEntryBytes + savedBytesFor(n); lengths[slot] <= maxSlabbed {
+			used += lengths[slot]
+			sample = lengths[slot]
+		}
+	}
+	var slab []byte
+	if used > minSlabSaving && worthSlab(used, used/sample*cap(allocate(sample)), fullWaste) { // one record stands for all
+		slab = allocate(used)
+		p.slabBytes = uint32(cap(slab))
+	}
+	for i := range p.large {
+		l := &p.large[i]
+		n := lengths[l.slot]
+		if l.inSlab = slab != nil && n <= maxSlabbed; l.inSlab {
+			l.data, slab = slab[:n:n], slab[n:]
+		} else {
+			l.data = allocate(n)
+		}
+		in.Fill(l.data)
+		in.Fill(l.digest[:])
+	}
+}
+
+// allocate returns bytes whose capacity is what the allocator has taken for them.
+func allocate(n int) []byte { return slices.Grow([]byte(nil), n)[:n] }
+
 func (in *imageReader) entityPage(l layout) entityPage {
-	return entityPage{token: in.g.token, layout: l, live: uint32(in.number())}
+	return entityPage{token: in.g.token, layout: l, live: uint32(in.Number())}
 }
 
 func (in *imageReader) nodes(l layout) {
@@ -167,9 +195,9 @@ func (in *imageReader) nodes(l layout) {
 }
 
 func (in *imageReader) relationships(l layout) {
-	p := &relationshipPage{entityPage: in.entityPage(l), idBytes: uint8(in.number())}
-	p.links = in.fill(make([]byte, p.slots(pageBits)*p.linkBytes()))
-	if in.number() != 0 {
+	p := &relationshipPage{entityPage: in.entityPage(l), idBytes: uint8(in.Number())}
+	p.links = in.Fill(make([]byte, p.slots(pageBits)*p.linkBytes()))
+	if in.Number() != 0 {
 		p.properties = &packed{}
 		in.packed(p.properties)
 	}
@@ -178,11 +206,11 @@ func (in *imageReader) relationships(l layout) {
 
 func (in *imageReader) edges(l layout) {
 	p := &edgePage{layout: l, token: in.g.token}
-	p.setBase(in.fill(make([]byte, in.size())))
-	for slots := uint32(in.number()); slots != 0; slots &= slots - 1 {
+	p.setBase(in.Fill(make([]byte, in.Size())))
+	for slots := uint32(in.Number()); slots != 0; slots &= slots - 1 {
 		slot, h := uint(bits.TrailingZeros32(slots)), &hub{token: p.token}
-		for leaves := in.number(); leaves > 0 && in.err == nil; leaves-- {
-			if key, leaf := in.number(), in.fill(make([]byte, in.size())); in.err == nil {
+		for leaves := in.Number(); leaves > 0 && in.err == nil; leaves-- {
+			if key, leaf := in.Number(), in.Fill(make([]byte, in.Size())); in.err == nil {
 				h.addLeaf(key, leaf, NodeID(p.id(uint64(slot))))
 			}
 		}
@@ -208,9 +236,16 @@ func (in *imageReader) sets(sets *table[idSet], of *names) {
 
 // index reads an index, or builds a range index that was not complete.
 func (in *imageReader) index(x *Index) {
-	x.bytes = in.number()
-	complete := in.number() != 0
-	if in.checkMemory(); in.err != nil || x.searched != nil {
+	x.bytes = in.Number()
+	complete := in.Number() != 0
+	if in.checkMemory(); in.err != nil {
+		return
+	}
+	if x.searched != nil {
+		if complete {
+			x.searched.readImage(in)
+			x.progress = nil
+		}
 		return
 	}
 	if !complete {
@@ -219,14 +254,14 @@ func (in *imageReader) index(x *Index) {
 		}
 		return
 	}
-	x.distinct = in.number()
+	x.distinct = in.Number()
 	var b keyBuilder
 	b.Token = in.g.token
 	var lengths [btree.LeafEntries]int
-	for n := min(in.size(), len(lengths)); n > 0; n = min(in.size(), len(lengths)) {
+	for n := min(in.Size(), len(lengths)); n > 0; n = min(in.Size(), len(lengths)) {
 		sum := 0
 		for i := range n {
-			lengths[i] = in.size()
+			lengths[i] = in.Size()
 			sum += lengths[i]
 		}
 		b.addLeaf(in.borrow(sum), lengths[:n])

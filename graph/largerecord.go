@@ -2,21 +2,21 @@ package graph
 
 import (
 	"bytes"
-	"slices"
 
 	"github.com/hivellm/nexus/graph/value"
 )
 
 // largeRecord is a record outside its page's arena. A directory before the record leads to a property without passing the others,
-// whose lengths would have to be measured. It exists only in memory.
+// whose lengths would have to be measured. The store does not have it.
 //
 // The directory has the lowest byte of each property's key, and then three bytes for each: the offset of its key in the record,
 // and floatListFlag.
 type largeRecord struct {
 	slot       uint8
 	inSlab     bool
+	savedBytes uint8
 	properties uint32 // entries of the directory
-	data       []byte // directory and record
+	data       []byte // directory, savedHash and record
 	// digest saves hashing the record again when it is replaced or deleted. It is set before the version is frozen.
 	digest Digest
 }
@@ -36,7 +36,9 @@ func newLargeRecord(slot uint64, record []byte) largeRecord {
 	}
 	n, at := readCount(properties, 0x80, 0xde)
 	at += len(record) - len(properties)
-	directory := slices.Grow([]byte(nil), n*directoryEntryBytes+len(record))[:n*directoryEntryBytes]
+	saved := savedBytesFor(len(record))
+	data := copyAfter(n*directoryEntryBytes+saved, record)
+	directory := data[:n*directoryEntryBytes]
 	for i := range n {
 		key, width := readUint(record[at:])
 		raw := record[at+width:]
@@ -51,10 +53,23 @@ func newLargeRecord(slot uint64, record []byte) largeRecord {
 		directory[i], directory[n+3*i], directory[n+3*i+1], directory[n+3*i+2] = byte(key), byte(entry), byte(entry>>8), byte(entry>>16)
 		at += width + size
 	}
-	return largeRecord{slot: uint8(slot), properties: uint32(n), data: append(directory, record...)}
+	return largeRecord{slot: uint8(slot), savedBytes: uint8(saved), properties: uint32(n), data: data}
 }
 
-func (l *largeRecord) record() []byte { return l.data[l.properties*directoryEntryBytes:] }
+// zeroRoom is never written.
+var zeroRoom [maxInline / 2]byte
+
+// copyAfter returns a copy of a record with room before it.
+func copyAfter(room int, record []byte) []byte {
+	if room < len(zeroRoom) { // append then allocates just enough, and does not clear what it overwrites
+		return append(zeroRoom[:room:room], record...)
+	}
+	return append(allocate(room + len(record))[:room], record...)
+}
+
+func (l *largeRecord) record() []byte {
+	return l.data[l.properties*directoryEntryBytes+uint32(l.savedBytes):]
+}
 
 func (l *largeRecord) entry(i int) int {
 	b := l.data[int(l.properties)+3*i:]
@@ -78,12 +93,17 @@ func (l *largeRecord) find(key PropertyKey) (raw []byte, floats bool) {
 // at returns the property at a position, and whether it is a list of floats.
 func (l *largeRecord) at(i int) (p property, floats bool) {
 	record, entry := l.record(), l.entry(i)
-	from, to := entry&^floatListFlag, len(record)
-	if i+1 < int(l.properties) {
-		to = l.entry(i+1) &^ floatListFlag
-	}
+	from, to := entry&^floatListFlag, l.end(i)
 	key, width := readUint(record[from:])
 	return property{PropertyKey(key), record[from+width : to : to]}, entry&floatListFlag != 0
+}
+
+// end returns the offset in the record at which the property at a position ends.
+func (l *largeRecord) end(i int) int {
+	if i+1 < int(l.properties) {
+		return l.entry(i+1) &^ floatListFlag
+	}
+	return len(l.record())
 }
 
 // decodeFound decodes the result of find.

@@ -29,7 +29,7 @@ func LoadWithin(r Reader, maxMemoryBytes uint64) (*Graph, error) {
 		return nil, err
 	}
 	m := newMutation(g)
-	bounded := boundedReader{Reader: r, g: g, maxBytes: maxMemoryBytes}
+	bounded := boundedReader{Reader: wholeRecords{r}, g: g, maxBytes: maxMemoryBytes}
 	if err := m.loadNodes(&bounded); err != nil {
 		return nil, fmt.Errorf("load nodes: %w", err)
 	}
@@ -244,11 +244,11 @@ func (g *Graph) loadIndex(d IndexDefinition) error {
 	return nil
 }
 
-// leaveSearches leaves the vector and full-text indexes of a loaded version to a build beside the log, which takes longer
+// leaveSearches leaves the incomplete vector and full-text indexes of a loaded version to a build beside the log, which takes longer
 // than loading the data. Those without data are complete.
 func (g *Graph) leaveSearches() {
 	for _, x := range g.schema.indexes {
-		if x.searched == nil {
+		if x.searched == nil || x.whole() {
 			continue
 		}
 		if n := g.coveredCount(x); n > 0 {

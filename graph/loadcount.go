@@ -16,21 +16,22 @@ type pagePart struct {
 func (g *Graph) countPart(part pagePart, loading bool) Meta {
 	scan := Graph{names: g.names, schema: g.schema}
 	m := newMutation(&scan)
-	keep := func(p *packed, slot uint64, d Digest) {
+	keeper := func(p *packed, slot uint64) *largeRecord {
 		if loading && p != nil && p.isLarge(slot) {
-			p.largeAt(slot).digest = d
+			return p.largeAt(slot)
 		}
+		return nil
 	}
 	for _, p := range part.nodes {
 		for live := p.live; live != 0; live &= live - 1 {
 			slot := uint64(bits.TrailingZeros32(live))
-			keep(&p.records, slot, m.countNode(NodeID(p.id(slot)), p.records.at(slot)))
+			m.countNode(NodeID(p.id(slot)), p.records.at(slot), keeper(&p.records, slot))
 		}
 	}
 	for _, p := range part.relationships {
 		for live := p.live; live != 0; live &= live - 1 {
 			slot := uint64(bits.TrailingZeros32(live))
-			keep(p.properties, slot, m.countRelationship(RelationshipID(p.id(slot)), p.link(slot), p.propertiesAt(slot)))
+			m.countRelationship(RelationshipID(p.id(slot)), p.link(slot), p.propertiesAt(slot), keeper(p.properties, slot))
 		}
 	}
 	return scan.meta
@@ -70,20 +71,16 @@ func (g *Graph) RecomputeDigest() (Digest, uint64) {
 	return scan.meta.Digest, scan.meta.Bytes
 }
 
-func (m *mutation) countNode(id NodeID, record []byte) Digest {
+func (m *mutation) countNode(id NodeID, record []byte, large *largeRecord) {
 	m.g.meta.Nodes++
 	m.g.meta.Bytes += m.nodeBytes(record)
-	d := m.digests.node(m.g, id, record)
-	m.addDigest(d, nil)
-	return d
+	m.addDigest(m.digests.node(m.g, id, record, large), large)
 }
 
-func (m *mutation) countRelationship(id RelationshipID, r Relationship, properties []byte) Digest {
+func (m *mutation) countRelationship(id RelationshipID, r Relationship, properties []byte, large *largeRecord) {
 	m.g.meta.Relationships++
 	m.g.meta.Bytes += m.relationshipBytes(r, properties)
-	d := m.digests.relationship(m.g, id, r, properties)
-	m.addDigest(d, nil)
-	return d
+	m.addDigest(m.digests.relationship(m.g, id, r, properties, large), large)
 }
 
 // countFixed adds the size and digest of names and schema to meta.

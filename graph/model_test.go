@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -20,6 +21,8 @@ type replicas struct {
 	stamp                 uint64
 	coldSchema            *graph.ColdSchema
 	build                 *graph.Build // of the version's incomplete indexes, started some versions ago
+	image                 []byte       // of an earlier version
+	journal               []graph.Changes
 }
 
 func newReplicas(d *disk) *replicas {
@@ -71,6 +74,9 @@ func (r *replicas) apply(t reporter, d *graph.Draft) {
 	built, changes := d.Graph(), d.Changes()
 	if err := graph.CheckChanges(changes); err != nil {
 		t.Fatal(err)
+	}
+	if r.journal = append(r.journal, changes); r.image == nil || changes.Count%3 == 0 {
+		r.image = imageOf(t, r.version)
 	}
 	meta := r.version.Meta()
 	output := func(in graph.Input) *graph.Output {
@@ -132,7 +138,7 @@ func (r *replicas) check(t reporter, m *model) {
 	if recount, err := graph.RecountStore(r.resident.space()); err != nil || recount != meta {
 		t.Fatalf("a recount gives %+v (%v)\nmeta says %+v", recount, err, meta)
 	}
-	for _, loaded := range []*graph.Graph{r.fromRecords(t), r.fromImage(t)} {
+	for _, loaded := range []*graph.Graph{r.fromRecords(t), r.fromImage(t), r.fromJournal(t)} {
 		if loaded.Meta() != meta || graphText(loaded) != graphText(r.version) {
 			t.Fatal("the loaded version differs")
 		}
@@ -160,15 +166,29 @@ func (r *replicas) fromImage(t reporter) *graph.Graph {
 	return loaded
 }
 
+func (r *replicas) fromJournal(t reporter) *graph.Graph {
+	t.Helper()
+	if r.image == nil { // the test has applied its changes by itself
+		return r.fromImage(t)
+	}
+	loaded, err := graph.LoadImageWith(bytes.NewReader(r.image), slices.Values(r.journal), r.resident.space(), math.MaxUint64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return loaded
+}
+
 // rearrange may replace the version by one with the same content in another layout.
 func (r *replicas) rearrange(t reporter, choose func(int) int) {
 	t.Helper()
-	switch way := choose(6); {
+	switch way := choose(7); {
 	case way < 3:
 		r.version = r.version.Merged(func() bool { return choose(2) == 0 })
 	case r.stamp == 0:
 	case way == 3:
 		r.version, r.build = r.fromImage(t), nil
+	case way == 5:
+		r.version, r.build = r.fromJournal(t), nil
 	case way == 4:
 		r.version, r.build = r.fromRecords(t), nil
 	}

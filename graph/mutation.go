@@ -158,7 +158,8 @@ func (m *mutation) settle() error {
 		}
 		if record != nil {
 			meta.Bytes += m.nodeBytes(record)
-			m.addDigest(m.digests.node(m.g, NodeID(id), record), m.large(NodeEntity, id, len(record)))
+			large := m.large(NodeEntity, id, len(record))
+			m.addDigest(m.digests.node(m.g, NodeID(id), record, large), large)
 		}
 	}
 	for _, id := range m.touched.relationships.list() {
@@ -168,7 +169,8 @@ func (m *mutation) settle() error {
 		}
 		if found {
 			meta.Bytes += m.relationshipBytes(r, properties)
-			m.addDigest(m.digests.relationship(m.g, RelationshipID(id), r, properties), m.large(RelationshipEntity, id, len(properties)))
+			large := m.large(RelationshipEntity, id, len(properties))
+			m.addDigest(m.digests.relationship(m.g, RelationshipID(id), r, properties, large), large)
 		}
 	}
 	if m.log != nil {
@@ -197,7 +199,7 @@ func (m *mutation) touchNode(id NodeID, old []byte) {
 		m.g.meta.Digest = m.g.meta.Digest.subtract(l.digest)
 		return
 	}
-	m.g.meta.Digest = m.g.meta.Digest.subtract(m.digests.node(m.g, id, old))
+	m.g.meta.Digest = m.g.meta.Digest.subtract(m.digests.node(m.g, id, old, nil))
 }
 
 func (m *mutation) touchRelationship(id RelationshipID, r Relationship, properties []byte, existed bool) {
@@ -209,7 +211,7 @@ func (m *mutation) touchRelationship(id RelationshipID, r Relationship, properti
 		m.g.meta.Digest = m.g.meta.Digest.subtract(l.digest)
 		return
 	}
-	m.g.meta.Digest = m.g.meta.Digest.subtract(m.digests.relationship(m.g, id, r, properties))
+	m.g.meta.Digest = m.g.meta.Digest.subtract(m.digests.relationship(m.g, id, r, properties, nil))
 }
 
 // entityKeyBytes is the length of the key of a node or relationship without tenant and database: kind and id.

@@ -58,12 +58,17 @@ func (p *packed) largeAt(slot uint64) *largeRecord {
 
 // set copies a record into a slot.
 func (p *packed) set(slot uint64, record []byte) {
-	p.remove(slot)
 	if len(record) > maxInline {
-		p.large = append(p.large, newLargeRecord(slot, record))
+		l := newLargeRecord(slot, record)
+		if p.isLarge(slot) {
+			l.inherit(p.largeAt(slot))
+		}
+		p.remove(slot)
+		p.large = append(p.large, l)
 		p.length[slot] = lengthLarge
 		return
 	}
+	p.remove(slot)
 	if len(record) == 0 {
 		return
 	}

@@ -1,6 +1,7 @@
 package graph_test
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"slices"
@@ -35,7 +36,7 @@ func (p *program) value() value.Value {
 	case 4:
 		return value.Bool(p.choose(2) == 0)
 	case 5:
-		return value.Bytes(make([]byte, p.choose(3)*700))
+		return value.Bytes(bytes.Repeat([]byte{byte(p.choose(2))}, []int{0, 700, 1400, 4093, 4094, 4200}[p.choose(6)]))
 	case 6:
 		return value.List([]value.Value{value.Int(int64(p.choose(5) - 2)), value.Int(int64(p.choose(5) - 2))})
 	}

@@ -31,7 +31,7 @@ func NewRecount(r Reader) (*Recount, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Recount{reader: r, stored: stored, m: newMutation(g), kinds: []store.Kind{store.Node, store.Relationship}}, nil
+	return &Recount{reader: wholeRecords{r}, stored: stored, m: newMutation(g), kinds: []store.Kind{store.Node, store.Relationship}}, nil
 }
 
 // Step reads roughly sizeBytes of records, at least one, and reports whether the recount is complete. An error is
@@ -74,7 +74,7 @@ func (c *Recount) count(suffix, record []byte) error {
 		if err := checkNodeRecord(record, c.m.g); err != nil {
 			return err
 		}
-		c.m.countNode(NodeID(id), record)
+		c.m.countNode(NodeID(id), record, nil)
 		meta.NextNode = id + 1
 		return nil
 	}
@@ -82,7 +82,7 @@ func (c *Recount) count(suffix, record []byte) error {
 	if err != nil {
 		return err
 	}
-	c.m.countRelationship(RelationshipID(id), found, properties)
+	c.m.countRelationship(RelationshipID(id), found, properties, nil)
 	meta.NextRelationship = id + 1
 	return nil
 }

@@ -14,6 +14,9 @@ type searched interface {
 	clone() searched
 	// same may be false for equal contents, but is true only for the same.
 	same(other searched) bool
+	// writeImage writes the content, and readImage fills an empty index with it.
+	writeImage(w *imageWriter, in searchedIn)
+	readImage(in *imageReader)
 	entries() uint64
 	memory() uint64
 }

@@ -23,7 +23,7 @@ func (p *packed) tidy(share int) {
 			used, held = used+len(l.data), held+l.ownBytes()
 		}
 	}
-	if used > 0 && held-used <= max(used/share, minSlabSaving) {
+	if used > 0 && !worthSlab(used, held, share) {
 		return
 	}
 	slab := slices.Grow([]byte(nil), used)
@@ -35,6 +35,9 @@ func (p *packed) tidy(share int) {
 	}
 	p.slabBytes = uint32(cap(slab))
 }
+
+// worthSlab reports whether records of used bytes waste enough of the held ones for a new slab.
+func worthSlab(used, held, share int) bool { return held-used > max(used/share, minSlabSaving) }
 
 // ownBytes returns the memory of a record outside the slab.
 func (l *largeRecord) ownBytes() int {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -86,7 +87,7 @@ func (b *Batch) set(key, value []byte) {
 	if b.err == nil {
 		b.err = batchOf(b).Set(key, value, nil)
 	}
-	if key[0] != partTenant || Kind(key[spacePrefixSize]) != Node && Kind(key[spacePrefixSize]) != Relationship {
+	if key[0] != partTenant || !slices.Contains(entityKinds[:], Kind(key[spacePrefixSize])) {
 		return
 	}
 	if kindPrefix(key) != b.run {

@@ -24,7 +24,13 @@ const (
 	Schema       Kind = 's'
 	Meta         Kind = 'm'
 	State        Kind = 't'
+	// NodeValue and RelationshipValue are large values that are stored apart. Their suffixes begin with the entity's id.
+	NodeValue         Kind = 'v'
+	RelationshipValue Kind = 'w'
 )
+
+// entityKinds are the kinds whose suffixes begin with the id of a node or relationship.
+var entityKinds = [...]Kind{Node, Relationship, NodeValue, RelationshipValue}
 
 // SystemKind is the kind of a record of the system space.
 type SystemKind byte

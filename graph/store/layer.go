@@ -43,9 +43,9 @@ func (f *FirstIDs) of(kind Kind) (id uint64, bounded bool) {
 	switch {
 	case f == nil:
 		return 0, false
-	case kind == Node:
+	case kind == Node, kind == NodeValue:
 		return f.Nodes, true
-	case kind == Relationship:
+	case kind == Relationship, kind == RelationshipValue:
 		return f.Relationships, true
 	}
 	return 0, false
@@ -213,7 +213,7 @@ func (w LayerWriter) Delete(kind Kind, suffix []byte) {
 func (w LayerWriter) Drop() {
 	s := w.space
 	s.batch.deleteRange(s.key(layered, binary.BigEndian.AppendUint32(nil, w.layer)))
-	for _, kind := range []Kind{Node, Relationship} {
+	for _, kind := range entityKinds {
 		first, _ := w.from.of(kind)
 		s.batch.deleteBetween(s.key(kind, AppendID(nil, first)), after(s.key(kind, nil)))
 	}

@@ -1,0 +1,169 @@
+package vector
+
+import (
+	"math"
+	"slices"
+	"unsafe"
+
+	"github.com/hivellm/nexus/graph/internal/imageio"
+)
+
+// An index in memory keeps traces of removed vectors: unused slots have their rows, and centres and the origin are means that
+// include them. The first centre even is the first vector. An image stays on the disk after an erasure, so it must have none.
+//
+// WriteImage therefore takes from the index only which entities share a partition. It computes the origin, the rows and the centres
+// anew from those entities' vectors, one partition at a time. Reading is then a matter of copying.
+
+// originSamples is how many vectors decide the origin of an image.
+const originSamples = 63
+
+// WriteImage writes the content of the index. fetch must return the vector of each of its entities.
+func (x *Index) WriteImage(w imageio.Writer, fetch Fetch) {
+	size := x.config.size()
+	c := recoder{config: x.config, fetch: fetch, s: borrow(size)}
+	defer scratches.Put(c.s)
+	var pages []*page
+	if x.root != nil {
+		if pages = x.root.pages; x.root.origin != nil {
+			c.origin = c.median(x.IDs())
+		}
+	}
+	w.Number(uint64(len(c.origin)))
+	for _, f := range c.origin {
+		writeFloat(w, f)
+	}
+	for _, page := range pages {
+		for _, p := range page.partitions {
+			if p != nil && p.n > 0 && !w.Failed() {
+				fresh, centre := c.recode(p)
+				fresh.write(w, centre)
+			}
+		}
+	}
+	w.Number(0)
+}
+
+// ReadImage fills an empty index with what WriteImage wrote for one with the same Config.
+func (x *Index) ReadImage(from imageio.Reader, token uint64) {
+	r, size := &root{token: token}, x.config.size()
+	for range from.Size() {
+		r.origin = append(r.origin, readFloat(from))
+	}
+	centre := member{row: make([]int8, size)}
+	for n := from.Size(); n > 0; n = from.Size() {
+		p := &partition{token: token, n: n, radius: readFloat(from)}
+		centre.code = readCode(from)
+		from.Fill(bytesOf(centre.row))
+		for left := n; left > 0; left -= slots {
+			p.blocks = append(p.blocks, readBlock(from, min(left, slots), size, token))
+		}
+		number := r.place(p, centre)
+		for i := range n {
+			r.places.Set(p.id(i), uint32(number), token)
+		}
+		r.bytes += memory(n, size)
+		x.root = r
+	}
+}
+
+// recoder codes vectors anew.
+type recoder struct {
+	config Config
+	fetch  Fetch
+	origin []float32
+	s      *scratch
+	exact  []float32
+	rows   []int8
+}
+
+// prepare makes an entity's vector the vector of the working memory.
+func (c *recoder) prepare(id uint64) (lost float64) {
+	c.exact = c.fetch(id, c.exact[:0])
+	return c.config.prepare(c.exact, c.origin, c.s)
+}
+
+// median returns the median of each component in a sample. Unlike a mean, it is not drawn away by a few outliers.
+func (c *recoder) median(ids []uint64) []float32 {
+	n, origin := min(len(ids), originSamples), make([]float32, c.config.size())
+	components := make([]float32, n*len(origin))
+	for sample := range n {
+		c.prepare(ids[sample*len(ids)/n])
+		for i, f := range c.s.vector {
+			components[i*n+sample] = f
+		}
+	}
+	for i := range origin {
+		slices.Sort(components[i*n:][:n])
+		origin[i] = components[i*n+n/2]
+	}
+	return origin
+}
+
+// recode returns a new partition with the same entities, and its centre.
+func (c *recoder) recode(old *partition) (*partition, member) {
+	size := c.config.size()
+	c.rows = slices.Grow(c.rows[:0], old.n*size)
+	members, mean := make([]member, old.n), make([]float32, size)
+	for i := range members {
+		m, lost := &members[i], c.prepare(old.id(i))
+		m.row = c.rows[i*size : (i+1)*size]
+		m.code = encode(m.row, c.s.vector)
+		m.error = shortAbove(m.error.float() + float32(lost))
+		accumulate(mean, m.row, m.scale.float()/float32(old.n))
+	}
+	fresh, centre := &partition{}, member{row: make([]int8, size)}
+	centre.code = encode(centre.row, mean)
+	for i, m := range members {
+		fresh.add(old.id(i), m, centre)
+	}
+	return fresh, centre
+}
+
+func (p *partition) write(w imageio.Writer, centre member) {
+	w.Number(uint64(p.n))
+	writeFloat(w, p.radius)
+	centre.code.write(w)
+	w.Bytes(bytesOf(centre.row))
+	for i, b := range p.blocks {
+		w.Bytes(b.signs)
+		for slot := range min(slots, p.n-i*slots) {
+			w.Number(b.id(slot))
+			b.code(slot).write(w)
+			w.Number(uint64(b.factor[slot]))
+			writeFloat(w, b.add[slot])
+			w.Bytes(bytesOf(b.row(slot, len(centre.row))))
+		}
+	}
+}
+
+func readBlock(r imageio.Reader, members, size int, token uint64) *block {
+	b := newBlock(size, token)
+	r.Fill(b.signs)
+	for slot := range members {
+		b.setID(slot, r.Number())
+		c := readCode(r)
+		b.scale[slot], b.error[slot], b.norm[slot] = c.scale, c.error, c.norm
+		b.factor[slot] = short(r.Number())
+		b.add[slot] = readFloat(r)
+		r.Fill(bytesOf(b.ownRow(slot, size)))
+	}
+	return b
+}
+
+func (c code) write(w imageio.Writer) {
+	w.Number(uint64(c.norm)<<32 | uint64(c.error)<<16 | uint64(c.scale))
+}
+
+func readCode(r imageio.Reader) code {
+	n := r.Number()
+	return code{scale: short(n), error: short(n >> 16), norm: uint32(n >> 32)}
+}
+
+func writeFloat(w imageio.Writer, f float32) { w.Number(uint64(math.Float32bits(f))) }
+
+func readFloat(r imageio.Reader) float32 { return math.Float32frombits(uint32(r.Number())) }
+
+// bytesOf returns the memory of a row.
+func bytesOf(row []int8) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(row))), len(row))
+}
