@@ -2,11 +2,14 @@ package fsm
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/hivellm/nexus/fsm/internal/cachedir"
+	"github.com/hivellm/nexus/fsm/internal/imagefiles"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft/files"
 )
@@ -14,13 +17,10 @@ import (
 const (
 	// defaultCacheMinBytes is the storage size from which a database is cached. A smaller one loads from its records in about 10 ms.
 	defaultCacheMinBytes = 512 << 10
-	// cacheQuiet is how long a database in memory must be unchanged before its image is written.
-	cacheQuiet = 2 * time.Second
-	// rewriteBytesPerSecond bounds how often a database that keeps changing is written again.
-	rewriteBytesPerSecond = 1 << 20
-	// replayWait is how long after a start an image may be ahead of the store, which a crash sets back until the log is applied.
-	replayWait = time.Minute
+	// flushQueuedBytes is how much may wait for the journals before Step is called early.
+	flushQueuedBytes = 1 << 20
 	// maxEvictedBytes bounds the evicted versions that stay in memory, beyond the budget, until their images are written.
+	// It also bounds a cold database that is loaded only for a new image.
 	maxEvictedBytes = 128 << 20
 )
 
@@ -35,45 +35,58 @@ type CacheOptions struct {
 	SpareBytes func() int64
 }
 
-// Cache keeps images of large databases on this node's disk, from which they load much faster than from their records
-// (docs/specs/compact-graph.md). An image is used only for exactly its version, and nothing depends on its existence.
+// Cache keeps images of large databases on this node's disk, each with a journal of the writes since. From those a database loads
+// much faster than from its records (docs/specs/compact-graph.md). Nothing depends on their existence.
 type Cache struct {
 	env     environment
 	options CacheOptions
-	dir     cachedir.Dir
+	dir     imagefiles.Directory
 	work    chan struct{}
 
 	hits, misses atomic.Uint64
-	diskBytes    atomic.Int64
+	// failing is set from a reported error until an image is written, and erasing while dropDeleted waits for stepping.
+	failing, erasing atomic.Bool
 
-	mu           sync.Mutex // acquired after apply
-	arrived      []place    // in memory since the last Step; guarded by mu
+	mu           sync.Mutex // acquired after apply; guards the next fields
+	entries      map[place]*cacheEntry
+	changed      map[*cacheEntry]bool // have queued writes, or if true were dropped
 	evicted      []evictedVersion
-	evictedBytes uint64 // also of those being written; guarded by mu, as evicted is
+	evictedBytes uint64 // also of those being written
 
-	stepping sync.Mutex // held by Step and SaveAll, and guards what follows
-	entries  map[place]*cacheEntry
-	failing  bool
+	stepping sync.Mutex // held while images are written or erased
+	started  time.Time  // the time of the first step; guarded by stepping
 }
 
 type evictedVersion struct {
-	at    place
-	graph *graph.Graph
-	bytes uint64
+	at place
+	*version
 }
 
 // cacheEntry is a database that has an image, or is in memory and large enough for one.
 type cacheEntry struct {
-	file      string // "" for none
-	fileBytes int64
-	// seen is its version since the time unchanged. It is not written before the time due.
-	seen           graph.Meta
-	unchanged, due time.Time
-	// awaitsLog is until when a file of the previous run stays although it is not of the applied version.
-	awaitsLog time.Time
+	at      place
+	files   *imagefiles.Pair
+	adopted bool // from the previous run
+	// lacksIndexes says that an index was still being built when the image was written.
+	lacksIndexes atomic.Bool
+
+	// The remaining fields are guarded by Cache.stepping.
+
+	// The database has had the stamp seen since the time unchanged, and has needed an image since the time needed.
+	seen              graph.Stamp
+	unchanged, needed time.Time
+	// The earliest times for its next image, if it is quiet or busy then.
+	nextQuiet, nextBusy time.Time
 }
 
-// CacheFigures are the loads of large databases from images and from records, and the size of the images.
+func newCache(env environment, o CacheOptions) *Cache {
+	c := &Cache{env: env, options: o, work: make(chan struct{}, 1), changed: map[*cacheEntry]bool{}}
+	c.dir.Dir = cachedir.Dir{Path: o.Dir, Files: o.Files}
+	c.adoptFiles()
+	return c
+}
+
+// CacheFigures are the loads of large databases from images and from records, and the size of the files.
 type CacheFigures struct {
 	Hits, Misses uint64
 	DiskBytes    int64
@@ -81,7 +94,7 @@ type CacheFigures struct {
 
 // Figures returns the cache's figures since the machine was opened.
 func (c *Cache) Figures() CacheFigures {
-	return CacheFigures{c.hits.Load(), c.misses.Load(), c.diskBytes.Load()}
+	return CacheFigures{c.hits.Load(), c.misses.Load(), c.dir.DiskBytes.Load()}
 }
 
 // Work returns a channel that is signalled when Step should be called, whatever it returned last.
@@ -106,7 +119,7 @@ func (c *Cache) track(d *database, meta graph.Meta) {
 	d.tracked = true
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.arrived = append(c.arrived, d.place)
+	c.entry(d.place)
 	c.signal()
 }
 
@@ -116,55 +129,62 @@ func (c *Cache) evict(d *database, v *version) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if v.graph != nil && c.covers(v.meta) && c.evictedBytes+v.memoryBytes <= maxEvictedBytes {
-		c.evicted, c.evictedBytes = append(c.evicted, evictedVersion{d.place, v.graph, v.memoryBytes}), c.evictedBytes+v.memoryBytes
+		c.evicted, c.evictedBytes = append(c.evicted, evictedVersion{d.place, v}), c.evictedBytes+v.memoryBytes
 		c.signal()
 	}
 }
 
-// Step removes the images of versions that are gone, and writes those that are due. It reports whether it should be called again
-// in about a second. It calls pause while it writes, and ends early if that fails. The machine must be loaded.
-func (c *Cache) Step(now time.Time, pause func() error) (again bool) {
-	return c.step(now, pause, func(e *cacheEntry) bool { return now.Sub(e.unchanged) >= cacheQuiet && !now.Before(e.due) })
+// record queues a write for its database's journal. result is the version that it has made. The caller holds apply.
+func (c *Cache) record(at place, result graph.Meta, changes graph.Changes) {
+	if !c.covers(result) {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if e := c.entries[at]; e != nil && e.files.Queue(changes) {
+		c.changed[e] = false
+	}
+	if c.dir.QueuedBytes.Load() >= flushQueuedBytes {
+		c.signal()
+	}
 }
 
-// SaveAll is Step for a node that stops: all images are due.
-func (c *Cache) SaveAll(pause func() error) {
-	c.step(time.Time{}, pause, func(*cacheEntry) bool { return true })
+// drop has the files of a deleted database removed. The caller holds apply.
+func (c *Cache) drop(at place) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if e := c.entries[at]; e != nil {
+		c.changed[e] = true
+		c.signal()
+	}
 }
 
-func (c *Cache) step(now time.Time, pause func() error, due func(*cacheEntry) bool) (again bool) {
-	if c.dir.Path == "" {
-		return false
+// flushChanged carries out what record and drop have noted.
+func (c *Cache) flushChanged() {
+	c.mu.Lock()
+	changed := c.changed
+	c.changed = map[*cacheEntry]bool{}
+	c.mu.Unlock()
+	for e, dropped := range changed {
+		if dropped {
+			c.report(e.files.Remove())
+		} else {
+			c.flush(e)
+		}
 	}
-	c.stepping.Lock()
-	defer c.stepping.Unlock()
-	if c.entries == nil {
-		c.list(now)
+}
+
+func (c *Cache) flush(e *cacheEntry) imagefiles.State {
+	state, err := e.files.Flush()
+	c.report(err)
+	return state
+}
+
+// report logs the first of a series of errors.
+func (c *Cache) report(err error) {
+	if err != nil && !c.failing.Swap(true) {
+		c.env.logger.Warn("a file of the graph cache cannot be used; its database loads from its records, which is slower", "error", err)
 	}
-	c.saveEvicted(now, pause)
-	spare := c.spareBytes()
-	for at, e := range c.entries {
-		v := c.current(at)
-		if now.Before(e.awaitsLog) && (v == nil || v.graph == nil) && spare >= 0 {
-			continue
-		}
-		if e.file != "" && (v == nil || v.meta != e.seen && e.file != imageName(at, v.meta) || spare < 0) {
-			spare += c.forget(e)
-		}
-		if v == nil || v.graph == nil && e.file == "" {
-			delete(c.entries, at)
-			c.untrack(at)
-			continue
-		}
-		if v.meta != e.seen {
-			e.seen, e.unchanged = v.meta, now
-		}
-		if e.file == "" && c.covers(v.meta) && due(e) && pause() == nil {
-			c.save(at, e, v.graph, now, pause)
-		}
-		c.saveEvicted(now, pause)
-	}
-	return len(c.entries) > 0
 }
 
 // current returns the applied version of a database, nil if it is gone or damaged.
@@ -175,61 +195,41 @@ func (c *Cache) current(at place) *version {
 	return nil
 }
 
-// untrack lets track report a database again.
-func (c *Cache) untrack(at place) {
+// forget removes an entry without an image, and lets track report its database again.
+func (c *Cache) forget(e *cacheEntry) {
+	c.report(e.files.Remove()) // writes may be queued for an image that was never written
 	c.env.apply.Lock()
 	defer c.env.apply.Unlock()
-	if d := c.env.registry().find(at); d != nil {
+	c.mu.Lock()
+	delete(c.entries, e.at)
+	delete(c.changed, e)
+	c.mu.Unlock()
+	if d := c.env.registry().find(e.at); d != nil {
 		d.tracked = false
-		if v := c.current(at); v != nil && v.graph != nil { // it was loaded meanwhile
+		if v := c.current(e.at); v != nil && v.graph != nil { // it was loaded meanwhile
 			c.track(d, v.meta)
 		}
 	}
 }
 
-// list takes over the files of the previous run.
-func (c *Cache) list(now time.Time) {
-	c.entries = map[place]*cacheEntry{}
-	for _, file := range c.dir.List() {
-		e := &cacheEntry{file: file.Name, fileBytes: file.Bytes, awaitsLog: now.Add(replayWait)}
-		c.diskBytes.Add(e.fileBytes)
-		if at, ok := placeOfImage(e.file); ok && c.entries[at] == nil {
-			c.entries[at] = e
-		} else {
-			c.forget(e)
-		}
-	}
-}
-
-// saveEvicted takes in what track and evict have reported.
-func (c *Cache) saveEvicted(now time.Time, pause func() error) {
-	c.mu.Lock()
-	arrived, evicted := c.arrived, c.evicted
-	c.arrived, c.evicted = nil, nil
-	c.mu.Unlock()
-	for _, at := range arrived {
-		if e := c.entry(at); e.file != "" && !c.dir.Has(e.file) { // the load found it damaged
-			c.forget(e)
-		}
-	}
-	for i, one := range evicted {
-		e, v := c.entry(one.at), c.current(one.at)
-		if v != nil && v.meta == one.graph.Meta() && e.file != imageName(one.at, v.meta) {
-			c.forget(e)
-			c.save(one.at, e, one.graph, now, pause)
-		}
-		evicted[i].graph = nil
-		c.mu.Lock()
-		c.evictedBytes -= one.bytes
-		c.mu.Unlock()
-	}
-}
-
+// entry returns a database's entry, which it creates if necessary. The caller holds mu.
 func (c *Cache) entry(at place) *cacheEntry {
 	if c.entries[at] == nil {
-		c.entries[at] = &cacheEntry{}
+		c.entries[at] = &cacheEntry{at: at, files: c.dir.Pair(cacheName(at), false)}
 	}
 	return c.entries[at]
+}
+
+func (c *Cache) find(at place) *cacheEntry {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.entries[at]
+}
+
+func (c *Cache) list() []*cacheEntry {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Collect(maps.Values(c.entries))
 }
 
 func (c *Cache) spareBytes() int64 {
@@ -237,34 +237,4 @@ func (c *Cache) spareBytes() int64 {
 		return 1 << 62
 	}
 	return c.options.SpareBytes()
-}
-
-func (c *Cache) save(at place, e *cacheEntry, g *graph.Graph, now time.Time, pause func() error) {
-	most := g.MemoryBytes() // an image is smaller
-	e.due = now.Add(time.Duration(most/rewriteBytesPerSecond) * time.Second)
-	if c.spareBytes() < int64(most) {
-		return
-	}
-	name := imageName(at, g.Meta())
-	size, err := c.dir.Write(name, g.WriteImage, pause)
-	if err == nil {
-		e.file, e.fileBytes, e.seen = name, size, g.Meta()
-		c.diskBytes.Add(size)
-	} else if !c.failing && pause() == nil {
-		c.env.logger.Warn("writing to the graph cache failed; databases load from their records, which is slower", "error", err)
-	}
-	c.failing = err != nil
-}
-
-// forget removes an entry's file, if it has one, and returns its size.
-func (c *Cache) forget(e *cacheEntry) (freed int64) {
-	if e.file == "" {
-		return 0
-	}
-	if err := c.dir.Remove(e.file); err != nil {
-		c.env.logger.Warn("removing a file of the graph cache failed", "error", err)
-	}
-	freed, e.file, e.fileBytes = e.fileBytes, "", 0
-	c.diskBytes.Add(-freed)
-	return freed
 }

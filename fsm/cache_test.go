@@ -98,6 +98,16 @@ func (n *cachedNode) loads(fromImage bool) *graph.Graph {
 	return g
 }
 
+// journal returns the file beside the tenant's image.
+func (n *cachedNode) journal() string {
+	n.t.Helper()
+	files := n.after(time.Minute)
+	if len(files) != 2 {
+		n.t.Fatalf("the cache has %v, want an image and a journal", files)
+	}
+	return files[1]
+}
+
 func TestCache_WritesAQuietDatabaseAndLoadsItAfterARestart(t *testing.T) {
 	n := newCachedNode(t)
 	n.must(n.write(n.tenant("small"), 0, create(10, 0)))
@@ -117,9 +127,9 @@ func TestCache_WritesAQuietDatabaseAndLoadsItAfterARestart(t *testing.T) {
 	}
 	n.loads(true)
 	n.must(n.write(n.id, 0, create(3, 0)))
-	if n.saved() == file {
-		t.Fatal("the file was not replaced after a write")
-	}
+	n.journal()
+	n.must(n.write(n.id, 0, create(100, 0)))
+	n.saved() // the journal has become too long
 	evictAll(n.m)
 	n.loads(true)
 }
@@ -135,20 +145,91 @@ func TestCache_WritesAtAnEvictionAndAtAStop(t *testing.T) {
 	n.loads(true)
 }
 
-func TestCache_IsNotUsedAfterAWriteToTheColdDatabase(t *testing.T) {
+func TestCache_SurvivesWritesToTheColdDatabase(t *testing.T) {
 	n := newCachedNode(t)
 	n.saved()
-	write := n.write(n.id, 0, create(3, 0))
-	evictAll(n.m)
-	n.must(write)
-	n.loads(false)
-	n.saved()
-	write = n.write(n.id, 0, create(3, 0))
-	evictAll(n.m)
-	n.must(write)
-	if files := n.after(0); len(files) > 0 {
-		t.Fatalf("the cache keeps %v of a version that is gone", files)
+	for _, leave := range []func(){func() { evictAll(n.m) }, func() { n.restart(func() {}) }} {
+		write := n.write(n.id, 0, create(3, 0))
+		leave()
+		n.must(write)
+		n.loads(true)
 	}
+	write := n.write(n.id, 0, create(100, 0))
+	evictAll(n.m)
+	n.must(write)
+	if n.saved(); n.m.Residency().Resident(n.id, 0) {
+		t.Error("the new image has made the database resident")
+	}
+	n.loads(true)
+}
+
+func TestCache_WritesADatabaseThatIsNeverQuiet(t *testing.T) {
+	n := newCachedNode(t)
+	write := func() error { n.must(n.write(n.id, 0, create(1, 0))); return nil }
+	for range 3 * cacheBusy / time.Second {
+		n.must(n.write(n.id, 0, create(3, 0)))
+		n.now = n.now.Add(time.Second)
+		n.m.Cache().Step(n.now, write) // also while the image is written
+	}
+	n.restart(func() {})
+	n.loads(true)
+}
+
+func TestCache_AWrongJournalIsNotUsed(t *testing.T) {
+	other := newCachedNode(t)
+	other.saved()
+	other.must(other.write(other.id, 0, create(1, 7)))
+	other.must(other.write(other.id, 0, create(1, 8)))
+	for name, damage := range map[string]func(whole []byte) []byte{
+		"torn":    func(whole []byte) []byte { return whole[:len(whole)-1] },
+		"stale":   func(whole []byte) []byte { return whole[:len(whole)/2] },
+		"gap":     func(whole []byte) []byte { return whole[len(whole)/2:] },
+		"flipped": func(whole []byte) []byte { whole[len(whole)-1]++; return whole },
+		"swapped": func([]byte) []byte { return readOn(t, vfs.Default, other.journal()) },
+	} {
+		for _, stopped := range []bool{false, true} {
+			t.Run(name, func(t *testing.T) {
+				n := newCachedNode(t)
+				n.saved()
+				n.must(n.write(n.id, 0, create(1, 1)))
+				n.must(n.write(n.id, 0, create(1, 2)))
+				file := n.journal()
+				writeOn(t, vfs.Default, file, damage(readOn(t, vfs.Default, file)))
+				if evictAll(n.m); stopped {
+					n.restart(func() {})
+				}
+				n.loads(false)
+				n.saved()
+			})
+		}
+	}
+}
+
+func TestCache_ErasureRemovesOnlyFilesWithDeletedData(t *testing.T) {
+	n := newCachedNode(t)
+	erase := func(want int) {
+		t.Helper()
+		done, err := n.m.Reclaimer().DropStaleImages()
+		if files, _ := os.ReadDir(n.dir); !done || err != nil || len(files) != want {
+			t.Fatalf("got %v, %v and %v, want %d files", done, err, files, want)
+		}
+	}
+	remove := func(id graph.NodeID) {
+		n.must(n.write(n.id, 0, func(d *graph.Draft) {
+			if err := d.DeleteNode(id); err != nil {
+				t.Fatal(err)
+			}
+		}))
+		evictAll(n.m)
+	}
+	n.saved()
+	n.must(n.write(n.id, 0, create(1, 0)))
+	erase(2)
+	remove(100)
+	n.after(cacheSettled)
+	erase(1)
+	remove(101)
+	erase(0)
 }
 
 func TestCache_ADamagedFileIsReplaced(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"log/slog"
 	"sync"
 
-	"github.com/hivellm/nexus/fsm/internal/cachedir"
 	"github.com/hivellm/nexus/fsm/internal/watch"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -36,7 +35,7 @@ func newMachine(config Config) *Machine {
 	}
 	m.integrity = &Integrity{env: env, damaged: make(chan struct{}, 1)}
 	m.integrity.impaired.places = newIndex(Place.Compare)
-	m.cache = &Cache{env: env, options: config.Cache, dir: cachedir.Dir{Path: config.Cache.Dir, Files: config.Cache.Files}, work: make(chan struct{}, 1)}
+	m.cache = newCache(env, config.Cache)
 	m.residency = &Residency{
 		env: env, cache: m.cache, integrity: m.integrity, unbuilt: m.unbuilt,
 		tenant: func(number uint64) (*tenant, bool) { return m.state.tenants.Get(number) },

@@ -160,6 +160,7 @@ func (b *databaseBatch) delete(d *database) {
 // markDropped marks a database as dropped, removes its layer record and releases its accounted memory.
 func (b *databaseBatch) markDropped(d *database) {
 	d.dropped = true
+	b.residency.cache.drop(d.place)
 	if d.layers != nil { // the layers' data is deleted with the database's records
 		d.layers = nil
 		b.records.System().Delete(store.Layers, databaseSuffix(d.place))

@@ -8,21 +8,27 @@ import (
 
 // DatabaseState returns the Meta and the state records of a database's applied version, without loading the database.
 func (m *Machine) DatabaseState(at Place) (meta graph.Meta, state graph.State, err error) {
-	m.handles.RLock()
-	defer m.handles.RUnlock()
-	m.apply.Lock() // so that the layers are those of the snapshot
-	d := m.Registry().find(place{at.Tenant, at.Database})
-	if d == nil || m.store == nil {
-		m.apply.Unlock()
-		return meta, state, ErrDatabaseUnknown
-	}
-	view := m.store.Snapshot()
-	records := view.Space(at.Tenant, at.Database).Seen(d.view())
-	m.apply.Unlock()
-	defer func() { err = errors.Join(err, view.Close()) }()
-	if meta, err = graph.LoadMeta(records); err != nil {
-		return meta, state, err
-	}
-	state, err = graph.LoadState(records)
+	err = m.residency.env.readRecords(place{at.Tenant, at.Database}, func(records graph.Reader) (err error) {
+		if meta, err = graph.LoadMeta(records); err == nil {
+			state, err = graph.LoadState(records)
+		}
+		return err
+	})
 	return meta, state, err
+}
+
+// readRecords calls read with the records of a database's applied version, while Apply goes on.
+func (env environment) readRecords(at place, read func(graph.Reader) error) error {
+	env.handles.RLock()
+	defer env.handles.RUnlock()
+	env.apply.Lock() // so that the layers are those of the snapshot
+	d := env.registry().find(at)
+	if d == nil || env.store() == nil {
+		env.apply.Unlock()
+		return ErrDatabaseUnknown
+	}
+	view := env.store().Snapshot()
+	records := view.Space(at.tenant, at.database).Seen(d.view())
+	env.apply.Unlock()
+	return errors.Join(read(records), view.Close())
 }

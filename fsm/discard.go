@@ -17,7 +17,7 @@ var errDiscarded = errors.New("the store was deleted to make room for a snapshot
 
 // DiscardableBytes returns the disk space that this node can free for a snapshot: that of its store and its images.
 func (r *Reclaimer) DiscardableBytes() uint64 {
-	return r.live.Load().DiskUsage() + uint64(max(0, r.machine.cache.diskBytes.Load()))
+	return r.live.Load().DiskUsage() + uint64(max(0, r.machine.cache.dir.DiskBytes.Load()))
 }
 
 // Damaged reports whether this node's copy of some data is known to be damaged. It makes no call to the disk.
@@ -42,7 +42,7 @@ func (r *Reclaimer) DiscardStore(missingBytes uint64) (bool, error) {
 		return false, err
 	}
 	// Images and pinned tables make way by themselves. If tables of the snapshot are missing, it pins nothing.
-	imageBytes := uint64(max(0, m.cache.diskBytes.Load()))
+	imageBytes := uint64(max(0, m.cache.dir.DiskBytes.Load()))
 	if pinnedBytes == snapshot.LacksTables {
 		pinnedBytes = 0
 	}

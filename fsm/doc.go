@@ -26,7 +26,7 @@
 // Machine with its name:
 //
 //	Residency    loads, pins and evicts databases within the memory budget (R21)
-//	Cache        keeps images of large databases on disk, from which Residency loads them quickly
+//	Cache        keeps images and journals of large databases on disk, from which Residency loads them quickly
 //	Indexer      builds indexes in the background (R19)
 //	LayerMerger  merges the store layers of multi-part writes in the background
 //	Reclaimer    removes deleted data from the store, the snapshot and the images

@@ -50,7 +50,7 @@ func (b *writeBatch) installLost(d *database, meta graph.Meta) {
 // skipLost skips a write to a lost database whose command does not state the resulting size. Only the version stamp
 // advances.
 func (b *writeBatch) skipLost(d *database, c *GraphWrite) Result {
-	if meta := d.current().meta; after(c.Changes.Stamp, meta.Stamp) {
+	if meta := d.current().meta; c.Changes.Stamp.After(meta.Stamp) {
 		meta.Stamp = c.Changes.Stamp
 		b.installLost(d, meta)
 	}

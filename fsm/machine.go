@@ -114,6 +114,7 @@ func (m *Machine) Close() error {
 	if m.store == nil {
 		return nil
 	}
+	m.cache.flushChanged()
 	err := errors.Join(m.integrity.scrub.end(), m.store.Close())
 	m.store = nil
 	return err

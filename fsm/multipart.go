@@ -48,7 +48,8 @@ func (b *partBatch) apply(t *tenant, d *database, c *GraphWrite) Result {
 		b.abort(d)
 		return b.quotas.reject(t, c, refused)
 	}
-	made, err := b.writes.evaluate(d, c, b.stagedBase(d))
+	base := b.stagedBase(d)
+	made, err := b.writes.evaluate(d, c, base)
 	if err != nil {
 		b.abort(d)
 		return Result{Err: err}
@@ -59,7 +60,7 @@ func (b *partBatch) apply(t *tenant, d *database, c *GraphWrite) Result {
 		return b.quotas.reject(t, c, refused)
 	}
 	if made.out != nil {
-		b.must(made.out.WriteTo(b.records.Space(d.place.tenant, d.place.database).Layer(s.layer, s.from)))
+		b.writes.store(made.out, b.records.Space(d.place.tenant, d.place.database).Layer(s.layer, s.from), base.records)
 	}
 	s.next, s.meta, s.graph = s.next+1, made.meta, nil
 	if made.resident && made.out != nil {

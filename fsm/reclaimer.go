@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"sync/atomic"
 
@@ -88,25 +87,9 @@ func (r *Reclaimer) Layered() bool {
 	return false
 }
 
-// DropStaleImages removes the images of all versions but the applied ones. It returns false while an image is being written.
-func (r *Reclaimer) DropStaleImages() (done bool, err error) {
-	c := r.machine.cache
-	if !c.stepping.TryLock() {
-		return false, nil
-	}
-	defer c.stepping.Unlock()
-	for _, file := range c.dir.List() {
-		at, _ := placeOfImage(file.Name)
-		if v := c.current(at); v != nil && file.Name == imageName(at, v.meta) {
-			continue
-		}
-		err = errors.Join(err, c.dir.Remove(file.Name))
-		if e := c.entries[at]; e != nil && e.file == file.Name {
-			c.forget(e)
-		}
-	}
-	return true, err
-}
+// DropStaleImages removes the images and journals that may have deleted data. It returns false while an image is being written.
+// That write then ends, and no other begins until the next call.
+func (r *Reclaimer) DropStaleImages() (done bool, err error) { return r.machine.cache.dropDeleted() }
 
 // measurement is a result of Measure, which holds until the store's files or the snapshot change.
 type measurement struct {

@@ -3,6 +3,7 @@ package fsm
 import (
 	"errors"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -63,14 +64,10 @@ func (b *writeBatch) checkBase(c *GraphWrite, d *database) error {
 		return ErrConflict
 	case c.Changes.Base != current:
 		return ErrConflict
-	case !after(c.Changes.Stamp, current):
+	case !c.Changes.Stamp.After(current):
 		return ErrConflict // stamps must strictly increase
 	}
 	return nil
-}
-
-func after(a, b graph.Stamp) bool {
-	return a.Term > b.Term || a.Term == b.Term && a.Sequence > b.Sequence
 }
 
 // write computes the database's next version, checks quotas against its exact size, and adds its records to the batch.
@@ -187,7 +184,8 @@ func (b *writeBatch) install(d *database, c *GraphWrite, made outcome) {
 		b.installLost(d, made.meta)
 		return
 	}
-	b.must(made.out.WriteTo(b.databases.space(d)))
+	space := b.databases.space(d)
+	b.store(made.out, &space, &space)
 	built := d.current().graph
 	next := &version{meta: made.meta, index: b.entry}
 	if made.resident {
@@ -197,7 +195,17 @@ func (b *writeBatch) install(d *database, c *GraphWrite, made outcome) {
 		next.graph = graph.CarryIndexes(built, next.graph)
 	}
 	b.databases.setPending(d, next)
+	b.databases.residency.cache.record(d.place, made.meta, c.Changes)
 	if d.loading != nil {
 		d.loading.add(c.Changes)
+	}
+}
+
+// store writes the records of a result, in the format of the cluster's level. stored has those of the version before.
+func (b *writeBatch) store(out *graph.Output, to graph.Writer, stored graph.Reader) {
+	if b.atLevel(command.LevelLargeValues) {
+		b.must(out.WriteSplitTo(to, stored))
+	} else {
+		b.must(out.WriteTo(to))
 	}
 }

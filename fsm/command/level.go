@@ -87,6 +87,8 @@ const (
 	LevelState = 23
 	// LevelAuditLinksLast puts seq and prev at the end of the lines of the audit log.
 	LevelAuditLinksLast = 23
+	// LevelLargeValues stores large values apart from their records.
+	LevelLargeValues = 23
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 23

@@ -116,6 +116,8 @@ var actions = []action{
 	{"cell-key-end", "cells", 3, newest, endCellKey},
 	{"key-return", "backups", 1, newest, returnKey},
 	{"migrate", "schema", 8, command.LevelState, migrate},
+	{"large-values", "bulk", 5, 0, writeLargeValues},
+	{"journal", "crashes", 4, 0, damageJournals},
 }
 
 // Actions returns the names of the actions that are drawn.

@@ -48,6 +48,7 @@ var Table = []Threshold{
 	{"raft/disk/segments.go", "segmentBytes", 64 << 10, "the log begins another segment"},
 	{"raft/disk/cache.go", "maxCachedEntries", 4, "entries are read from the disk"},
 	{"api/query/internal/statement/prepare.go", "planCacheBytes", 256 << 10, "prepared queries are evicted"},
+	{"fsm/cachestep.go", "blocksPerFlush", 2, "journals are flushed while an image is written"},
 	{"graph/image.go", "imageBufferBytes", 256, "an image is written and read in pieces"},
 
 	// Pages, lists and tables of a graph.

@@ -50,6 +50,18 @@ func Update(every int) Statement {
 	}}
 }
 
+// Retext replaces the text of some items with consecutive keys.
+func Retext(first, count int, text string) Statement {
+	parameters := map[string]any{"first": first, "count": count, "text": text}
+	return Statement{"MATCH (n:Item) WHERE 0 <= n.k - $first < $count SET n.text = $text, n.v = n.v + 1", parameters, func(d Database) {
+		for key, item := range d.Items {
+			if first <= key && key < first+count {
+				d.Items[key] = Item{item.Value + 1, text}
+			}
+		}
+	}}
+}
+
 // Migration is the script with a number, from 1. No two of them commute.
 func Migration(number int) Statement {
 	return Statement{Query: fmt.Sprintf("MATCH (n:Item) SET n.v = (n.v * 3 + %d) %% 1009", number), Apply: func(d Database) {
