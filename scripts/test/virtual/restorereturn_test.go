@@ -3,6 +3,7 @@ package virtual
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -235,6 +237,29 @@ func TestRestore_ATenantComesBackOnlyOnce(t *testing.T) {
 			}
 			cli.run(0, "tenant", "import", newer)
 			expect(t, "the key of the newer file", home.query(0, second.Key, "RETURN 1"), refusal.InvalidToken)
+		})
+	}
+}
+
+func TestRestore_AnExportThatWasImportedBelowLevel23KeepsItsKeysAgain(t *testing.T) {
+	for _, place := range []string{"home", "east"} {
+		bubble.Test(t, func(t *testing.T) {
+			s, abroad := newService(t, 1, bornAt(command.LevelKeyOrigins-1)), newService(t, 1)
+			home, east := s.cells[0], s.addCell("east")
+			_, key := abroad.tenantIn(abroad.cells[0], "shop", "")
+			export := asOfRelease22(t, commandLine{s: abroad, via: abroad.cells[0]}.save("tenant", "export", "shop"))
+			time.Sleep(time.Second)
+			cli := commandLine{s: s, via: home}
+			cli.importKey(export, "--cell", place)
+			for _, c := range []*cell{east, home} {
+				expect(t, "finalizing", s.operate(c, http.MethodPost, "/cluster/upgrade", nil), "")
+			}
+			time.Sleep(5 * time.Second)
+			cli.run(0, "tenant", "delete", "shop", "--yes")
+			time.Sleep(5 * time.Second)
+			if got := cli.importKey(export, "--cell", place); got.KeyID != key.KeyID {
+				t.Errorf("in %s, key %s became %s", place, key.KeyID, got.KeyID)
+			}
 		})
 	}
 }

@@ -144,6 +144,7 @@ type tenantImport struct {
 	aboveLimits bool   // its data exceeds them
 	features    fsm.Features
 	origin      origin
+	foreign     bool                // a stranger cannot be a former tenant from a cluster whose id release 0.22.0 has erased
 	line        []types.KnownTenant // see findLine; nil unless the tenant was given up
 	successor   bool                // see isSuccessor
 	image       *restore.Image

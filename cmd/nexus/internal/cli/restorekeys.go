@@ -115,14 +115,13 @@ func (t *tenantImport) hasReturned(ctx context.Context, to types.Tenant) (bool, 
 // copyKey adds a key, or a new one in its place. The cluster also gives a new one for the key of another tenant.
 func (t *tenantImport) copyKey(ctx context.Context, record tenancy.KeyRecord, to types.Tenant, renew bool) (key importedKey, err error) {
 	terms := url.Values{}
-	_, named := t.image.Service()
 	switch {
 	case t.origin.isOwn():
 		terms.Set("own", strconv.FormatBool(!t.lost || t.origin == originGivenUp))
 		if t.lost || t.origin >= originMissing { // a restored home may route the key to a predecessor that was given up
 			terms.Set("from", t.account.ID.String())
 		}
-	case t.origin == originMoved, t.origin == originStranger && named,
+	case t.origin == originMoved, t.foreign,
 		record.CreatedAtMs < t.account.CreatedAtMs: // a key that is older than its tenant was imported there, perhaps from here
 		terms.Set("returning", "true")
 	}

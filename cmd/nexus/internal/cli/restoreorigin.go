@@ -79,7 +79,17 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 	case removed && err != nil:
 		return originRelative, nil
 	}
+	t.foreign = named || err == nil || answered && t.hasNeverHad(ctx)
 	return originStranger, nil
+}
+
+// hasNeverHad reports whether the directory lacks the id of the image's tenant. If it cannot be asked, the answer is no.
+func (t *tenantImport) hasNeverHad(ctx context.Context) bool {
+	if t.askedCell == "" {
+		return true
+	}
+	known, answered, _ := t.recall(ctx, "id", t.account.ID.String())
+	return answered && !known.Deleted && !known.GivenUp
 }
 
 // maxSuccessions bounds how often a tenant is followed to its successor.
