@@ -27,7 +27,7 @@ type member struct {
 	wakeup, changed chan struct{}
 	// away is set while the home does not answer, and inStep while it has all of this cell's publications of earlier histories.
 	away, inStep atomic.Bool
-	// outdated is set if the directory may have a claim that was given up.
+	// outdated is set if the directory may have a claim that was given up, or a revocation that this cell has missed.
 	outdated atomic.Bool
 	// homeLevel is the home's feature level, and namesakes has tenants of this cell with others that have their names.
 	homeLevel atomic.Uint32
@@ -50,6 +50,7 @@ func newMember(c *Config, l *links) *member {
 		return struct{}{}, m.compare(ctx, []tenancy.Location{at}, &differences{})
 	})
 	remind.serve(l, m.serveReminder)
+	revokeShared.serve(l, m.serveRevokeShared)
 	return m
 }
 
@@ -80,6 +81,7 @@ func (m *member) beat(ctx context.Context) {
 		switch {
 		case err == nil && logged != "":
 			logged = ""
+			m.outdated.Store(true)
 			m.Logger.Info("the home cell answers again")
 		case err != nil && err.Error() != logged && ctx.Err() == nil:
 			logged = err.Error()

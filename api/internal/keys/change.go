@@ -92,7 +92,7 @@ func (a *Admin) revokeKey(ctx context.Context, _ tenancy.Principal, id string) (
 	return a.endKey(ctx, id, nil, func(h fsm.Header) fsm.Command { return &fsm.RevokeKey{Header: h, KeyID: id} })
 }
 
-// endKey proposes a command that revokes or rotates a key, if id names one. The end of an operator's key reaches all cells.
+// endKey proposes a command that revokes or rotates a key, if id names one. The end of a key reaches all cells.
 func (a *Admin) endKey(ctx context.Context, id string, successor *tenancy.KeyRecord, command func(fsm.Header) fsm.Command) (made tenancy.KeyRecord, index uint64, err error) {
 	propose := func() (err error) {
 		made, index, err = operation.Made[tenancy.KeyRecord](a.config.Leader.Command(ctx, command))
@@ -100,8 +100,8 @@ func (a *Admin) endKey(ctx context.Context, id string, successor *tenancy.KeyRec
 	}
 	if key, known := a.config.Machine.Registry().Key(id); known && key.Tenant.IsZero() {
 		err = a.config.Cells.EndOperatorKey(ctx, id, successor, propose)
-	} else {
-		err = propose()
+	} else if err = propose(); err == nil {
+		a.config.Placer.RevokeElsewhere(ctx, id)
 	}
 	return made, index, err
 }

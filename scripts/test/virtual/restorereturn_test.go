@@ -263,3 +263,35 @@ func TestRestore_AnExportThatWasImportedBelowLevel23KeepsItsKeysAgain(t *testing
 		})
 	}
 }
+
+func TestRevoke_EndsAKeyThatRelease22HasSharedInBothCells(t *testing.T) {
+	for _, asked := range []string{"home", "east"} {
+		for _, otherIsDown := range []bool{false, true} {
+			if otherIsDown && asked == "east" { // the command needs the home
+				continue
+			}
+			withCells(t, func(t *testing.T, s *service, home, east *cell) {
+				_, key := s.tenantIn(home, "shop", "east")
+				copied, _ := s.tenantIn(home, "copy", "home")
+				record := recordOf(east, key)
+				proposeFor(t, home, copied.ID, func(h fsm.Header, id tenancy.ID) fsm.Command {
+					record.Tenant = id
+					return &fsm.CreateKey{Header: h, Record: record}
+				})
+				time.Sleep(3 * time.Second)
+				if otherIsDown {
+					east.kill(t, 0)
+				}
+				commandLine{s: s, via: home}.run(0, "key", "revoke", key.KeyID, "--cell", asked)
+				if otherIsDown {
+					s.deleteTenant(copied.ID)
+					east.restart(t, 0)
+					time.Sleep(10 * time.Second)
+				}
+				for _, c := range s.cells {
+					expect(t, "through "+c.name, c.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+				}
+			})
+		}
+	}
+}
