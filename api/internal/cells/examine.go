@@ -3,6 +3,7 @@ package cells
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"slices"
 
 	"github.com/hivellm/nexus/api/operation"
@@ -31,6 +32,16 @@ type ownCopy struct {
 	// Name is "" if the cell has no account of it. Routes and Revoked count what the cell would publish.
 	Name            string
 	Routes, Revoked int
+	// Keys is sumOfKeys of those routes; 0 from an earlier release.
+	Keys uint64 `msgpack:",omitempty"`
+}
+
+// sumOfKeys is a checksum of a publication's routes without the first, which is that of the name.
+func sumOfKeys(routes []tenancy.Route) (sum uint64) {
+	for _, route := range routes[min(1, len(routes)):] {
+		sum += binary.BigEndian.Uint64(route[:])
+	}
+	return sum
 }
 
 // naming compares the name of a copy with the directory.
@@ -124,7 +135,7 @@ func (d *directory) compareName(c ownCopy, p *fsm.Placement) (*naming, error) {
 	holder, badHolder := directory.Tenant(route)
 	facts, badFacts := directory.Facts(c.Tenant)
 	n := &naming{Rival: cmp.Or(rivals...), Changed: p.RevisionMs != 0 && !slices.Contains(p.Routes, route)}
-	n.Outdated = len(p.Routes) != c.Routes || holder != c.Tenant && n.Rival.IsZero() ||
+	n.Outdated = len(p.Routes) != c.Routes || c.Keys != 0 && c.Keys != sumOfKeys(p.Routes) || holder != c.Tenant && n.Rival.IsZero() ||
 		d.machine.FeatureLevel() >= command.LevelRestores && (facts.Name != c.Name || facts.Revoked != uint64(c.Revoked))
 	if err := cmp.Or(badRivals, badHolder, badFacts); err != nil || !n.Changed || facts.Name == "" {
 		return n, err

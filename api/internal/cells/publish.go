@@ -2,6 +2,7 @@ package cells
 
 import (
 	"context"
+	"math"
 	"time"
 
 	"github.com/hivellm/nexus/fsm"
@@ -68,11 +69,12 @@ func (m *member) publishSome(ctx context.Context) (more bool) {
 	return more && err == nil
 }
 
-// publishAll tells a home that may have lost entries about every tenant that this cell has, or has passed on.
+// publishAll tells a home that may have lost entries about every tenant that this cell has, has passed on, or has lost. The home
+// must know of the last kind before it serves: its backup may have an older copy.
 func (m *member) publishAll(ctx context.Context) error {
-	var ids []tenancy.ID
+	ids, _ := m.cells().Lost(math.MaxInt)
 	for id, residence := range m.Machine.Registry().Residences() {
-		if residence.Epoch != 0 {
+		if residence.Epoch != 0 && m.cells().LostAt(id) == 0 {
 			ids = append(ids, id)
 		}
 	}
@@ -142,6 +144,9 @@ func (m *member) newBatch() *batch {
 
 func (b *batch) add(id tenancy.ID) {
 	p, facts := b.registry.Publication(id, b.revisionMs), b.registry.Facts(id, b.settledMs)
+	if cells := b.registry.Cells(); cells.LostAt(id) > p.Epoch {
+		p.Location, b.NextTenant = tenancy.Location{Tenant: id, Cell: cells.Self, Epoch: cells.LostAt(id)}, max(b.NextTenant, id.Number()+1)
+	}
 	b.Publications, b.Facts.Tenants = append(b.Publications, p), append(b.Facts.Tenants, facts)
 	b.routes += len(p.Routes) + len(facts.Revoked)
 }

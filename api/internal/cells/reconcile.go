@@ -104,7 +104,8 @@ func (m *member) compare(ctx context.Context, tenants []tenancy.Location, found 
 
 func (m *member) describeCopy(id tenancy.ID) ownCopy {
 	registry := m.Machine.Registry()
-	c := ownCopy{Tenant: id, Routes: len(registry.Publication(id, 0).Routes), Revoked: len(registry.Facts(id, m.Machine.Time().SettledMs).Revoked)}
+	routes := registry.Publication(id, 0).Routes
+	c := ownCopy{Tenant: id, Routes: len(routes), Keys: sumOfKeys(routes), Revoked: len(registry.Facts(id, m.Machine.Time().SettledMs).Revoked)}
 	if h, owned := m.Machine.Holding(id); owned {
 		c.User, c.Name = h.Account.UserID, h.Account.Name
 	} else if account, exists := registry.Account(id); exists { // a copy that was arriving may turn out to be the tenant
@@ -120,9 +121,6 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 		if err := m.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepFind, Epoch: lost}); err != nil {
 			return err
 		}
-	}
-	if err := m.reportLoss(ctx, id, p); err != nil {
-		return err
 	}
 	holding, owned := m.Machine.Holding(id)
 	c := copyState{self: cells.Self, revisionMs: m.revisionMs(), revived: cells.Unconfirmed && owned}
@@ -175,18 +173,6 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 		return err
 	}
 	return cmp.Or(err, m.discardUnwritten(ctx, id))
-}
-
-// reportLoss gives the location of a lost tenant to a restored home that has never heard of it, so that its import finds this cell.
-func (m *member) reportLoss(ctx context.Context, id tenancy.ID, p placement) error {
-	at := tenancy.Location{Tenant: id, Cell: m.cells().Self, Epoch: m.cells().LostAt(id)}
-	if at.Epoch == 0 || p.At.Cell != 0 {
-		return nil
-	}
-	if found, err := locate.call(ctx, m.links, tenancy.HomeCell, []Name{{Tenant: id}}); err != nil || len(found) != 1 || found[0].Cell != 0 { // one of the home's first tenants
-		return err
-	}
-	return m.links.publish(ctx, &fsm.PublishTenants{Publications: []fsm.Publication{{Location: at}}, NextTenant: id.Number() + 1})
 }
 
 // askTarget returns a tenant's location after a move that this cell may have decided, and the home has not heard of.

@@ -214,3 +214,36 @@ func TestCells_TheSourceKeepsTheLastCopy(t *testing.T) {
 		})
 	}
 }
+
+func TestCells_ARecoveredHomeDoesNotServeItsOlderCopyOfALostTenant(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		shop, key := s.tenantIn(home, "shop", "home")
+		earlierHome, earlierEast := home.copyOf(t), east.copyOf(t)
+		s.move(shop.ID, east)
+		east.recoverFrom(t, earlierEast)
+		home.recoverFrom(t, earlierHome)
+		if got := home.query(0, key.Key, "CREATE ()"); got.ok() {
+			t.Errorf("the home serves a tenant that east has lost: %s", got)
+		}
+		s.says(home, "GET /cluster/doctor", "", "east has lost 1 tenant: "+shop.ID)
+	})
+}
+
+func TestCells_TheDirectoryGetsTheKeysOfASecondRecovery(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		shop, _ := s.tenantIn(home, "shop", "east")
+		newKey := func() string {
+			var issued struct{ Key string }
+			s.operate(east, http.MethodPost, "/admin/keys", map[string]any{"tenant_id": shop.ID, "name": "spare"}).into(t, &issued)
+			time.Sleep(2 * time.Second)
+			return issued.Key
+		}
+		tooOld := east.copyOf(t)
+		key := newKey()
+		right := east.copyOf(t)
+		east.recoverFrom(t, tooOld)
+		newKey() // the directory has as many routes as the right copy
+		east.recoverFrom(t, right)
+		s.wantNodes(key, 0)
+	})
+}
