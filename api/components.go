@@ -37,6 +37,8 @@ func (s *Service) addOperations() {
 		Node: s.node, Leader: s.leader, Gate: s.gate, Begin: s.Group.Begin, Steers: members.Steers,
 	})
 	s.Group.Register(t)
+	s.databases.Register(t)
+	s.expirer.Register(t)
 	planAdmin := plans.NewAdmin(s.catalog, s.cells.Admin, s.gate, t, s.node.NowMs)
 	s.components = Components{
 		Plans: planAdmin,

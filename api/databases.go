@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
@@ -13,11 +14,10 @@ import (
 )
 
 // DatabaseInfo describes one database of a tenant.
-type DatabaseInfo struct {
-	Name                        string
-	CreatedAtMs                 int64
-	Nodes, Relationships, Bytes uint64
-}
+type DatabaseInfo = databases.Info
+
+// DatabaseAdmin returns what lists and copies databases. It is for the frontends of this module.
+func (s *Service) DatabaseAdmin() *databases.Admin { return s.databases }
 
 // CreateDatabase creates an empty database. The request's cost is stored in charged, which may be nil.
 func (s *Service) CreateDatabase(ctx context.Context, p tenancy.Principal, name string, charged *admission.Charge) (DatabaseInfo, error) {
@@ -121,24 +121,8 @@ func (s *Service) TenantDatabases(ctx context.Context, p tenancy.Principal) (ten
 	if account, known := registry.Account(p.Tenant()); known {
 		tenant = account.Name
 	}
-	list, err = s.databasesOf(registry, p)
+	list, err = s.databases.List(registry, p)
 	return tenant, list, err
-}
-
-func (s *Service) databasesOf(registry *fsm.Registry, p tenancy.Principal) ([]DatabaseInfo, error) {
-	databases := admission.DatabasesFor(registry, p)
-	list := make([]DatabaseInfo, 0, len(databases))
-	for _, d := range databases {
-		meta, err := s.machine.Meta(p.Tenant(), d.Number)
-		if err != nil {
-			return nil, s.Explain(err)
-		}
-		list = append(list, DatabaseInfo{
-			Name: d.Name, CreatedAtMs: d.CreatedAtMs,
-			Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes,
-		})
-	}
-	return list, nil
 }
 
 func (s *Service) createDatabase(ctx context.Context, p tenancy.Principal, name string) (DatabaseInfo, uint64, error) {

@@ -16,7 +16,7 @@
 // rows as clients get them).
 //
 // This package's Service connects them, follows leadership, and implements the operations on databases and audit records. Its
-// Components serve tenants, plans, keys, restores and cells, from the packages of those names in api/internal. forwarders.go keeps
+// Components serve tenants, plans, keys, restores, databases and cells, from the packages of those names in api/internal. forwarders.go keeps
 // the released names of their methods and types.
 //
 // Invariants: a request's tenant comes from its principal and nothing else. A write that may have been applied is never

@@ -19,7 +19,7 @@ type Figure struct {
 // Figures returns this node's metrics. They come from its memory: no other node is asked, no disk is read and nothing is
 // loaded.
 func (s *Service) Figures() []Figure {
-	return slices.Concat(s.groupFigures(), s.queryFigures(), s.lockFigures(), s.memoryFigures(), s.auditFigures(), s.controlFigures(), s.oauthFigures(), s.cellFigures(), s.frontendFigures())
+	return slices.Concat(s.groupFigures(), s.queryFigures(), s.lockFigures(), s.memoryFigures(), expiryFigures(s.expirer), s.auditFigures(), s.controlFigures(), s.oauthFigures(), s.cellFigures(), s.frontendFigures())
 }
 
 // AddFigures adds metrics of a frontend. It must be called before the node serves requests.

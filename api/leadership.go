@@ -116,6 +116,7 @@ func (s *Service) followLeadership() {
 			s.owned.Go(func() { s.noteHeads(term) })
 			s.owned.Go(func() { s.cells.Lead(term) })
 			s.owned.Go(func() { s.catalog.Lead(term) })
+			s.owned.Go(func() { s.expirer.Lead(term, change.Term) })
 			s.owned.Go(func() { s.health.RememberBackups(term, s.leader.Command) })
 			if s.control != nil {
 				s.owned.Go(func() { s.control.Lead(term) })

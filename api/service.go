@@ -14,6 +14,8 @@ import (
 	"github.com/hivellm/nexus/api/digest"
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/internal/databases"
+	"github.com/hivellm/nexus/api/internal/expirer"
 	"github.com/hivellm/nexus/api/internal/handover"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/lock"
@@ -116,6 +118,8 @@ type Service struct {
 	frontends []func() []Figure // the metrics of each frontend
 
 	cells           *cells.Service
+	databases       *databases.Admin
+	expirer         *expirer.Expirer
 	catalog         *plans.Catalog
 	components      Components
 	courier         *handover.Courier
@@ -220,10 +224,12 @@ func (s *Service) openParts(c Config) (err error) {
 		Machine: c.Machine, Node: c.Node, Gate: s.gate, Digests: s.digests, Control: s.control, Audit: c.Audit, Host: c.Host, Logger: c.Logger,
 		Group: s.Group, Cells: s.cells.Admin.Overview, Tokens: s.tokens,
 	})
+	s.databases = databases.New(databases.Config{Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Lanes: s.lanes, Running: s.running})
+	s.expirer = expirer.New(expirer.Config{Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Lanes: s.lanes, Record: s.recordEvent, Logger: c.Logger})
 	s.Engine, err = query.New(query.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Group: s.Group, Lanes: s.lanes, Txs: s.txs, Reads: s.reads, Running: s.running,
 		Sealer: sealer, Secret: c.Secret, ClusterID: c.ClusterID, MaxStaleness: c.MaxStaleness, Explainer: s.Explainer, Databases: s, Files: c.Files,
-		Stopping: s.pipeline.Stopping(),
+		Commands: s.databases, Stopping: s.pipeline.Stopping(),
 	})
 	return err
 }

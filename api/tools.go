@@ -71,7 +71,7 @@ func (s *Service) ToolDatabases(ctx context.Context, p tenancy.Principal, charge
 	if err != nil {
 		return nil, err
 	}
-	return s.databasesOf(registry, p)
+	return s.databases.List(registry, p)
 }
 
 // ToolClusterStatus returns the cluster as this node sees it, for the operator's mcp.cluster_status.

@@ -123,6 +123,7 @@ func (b *batch) applyCommand(c Command) Result {
 	}
 	switch c := c.(type) {
 	case *TermStart:
+		b.restores.cancelCopies()
 		return b.cluster.startTerm(c)
 	case *GiveUpWrite:
 		return b.parts.giveUp(c)
@@ -149,7 +150,16 @@ func (b *batch) applyCommand(c Command) Result {
 	case *CreateDatabase:
 		return b.databases.create(c)
 	case *DropDatabase:
-		return b.databases.drop(c)
+		return b.restores.dropDatabase(c)
+	case *command.ChangeDatabase:
+		return b.restores.changeDatabase(c)
+	case *command.PrepareCopy:
+		return b.restores.prepareCopy(c)
+	case *command.SwapCopy:
+		return b.restores.swapCopy(c)
+	case *command.ResumeExpiry:
+		b.setExpiryPause(ClusterRuns)
+		return Result{}
 	case *PrepareRestore:
 		return b.restores.prepare(c)
 	case *SwapRestore:

@@ -52,8 +52,12 @@ func (b *moveBatch) beginArrival(c *BeginArrival) Result {
 
 func (b *moveBatch) checkArrival(c *BeginArrival) error {
 	names := &PrepareRestore{}
+	seen := make(map[string]bool, len(c.Databases))
 	for _, d := range c.Databases {
-		names.Databases = append(names.Databases, RestoreDatabase{Name: d.Name})
+		if !seen[d.Name] || !b.atLevel(command.LevelCopies) { // the seal says which one a copy has replaced
+			names.Databases = append(names.Databases, RestoreDatabase{Name: d.Name})
+		}
+		seen[d.Name] = true
 	}
 	if err := checkRestoreNames(names); err != nil {
 		return &InvalidError{Err: err}
@@ -145,6 +149,10 @@ func (b *moveBatch) sealArrival(c *SealArrival) Result {
 	if account.UserID != t.account.UserID || c.User != nil && c.User.Row.UserID != account.UserID || !c.Usage.Period.Valid() {
 		return Result{Err: &InvalidError{Err: errors.New("the seal has another user than the arrival, or no period")}}
 	}
+	states, err := sealedStates(t, c)
+	if err != nil {
+		return Result{Err: &InvalidError{Err: err}}
+	}
 	retained := account.Status == tenancy.StatusDeleted && t.history != nil && c.User != nil
 	if retained {
 		account.Status = tenancy.StatusSuspended
@@ -156,14 +164,7 @@ func (b *moveBatch) sealArrival(c *SealArrival) Result {
 		return replaced
 	}
 	t, _ = b.state.tenants.Get(account.ID.Number())
-	var usage tenancy.Usage
-	for i, d := range t.databases {
-		b.restores.makeLive(d, graph.Meta{NextNode: c.Databases[i].NextNode, NextRelationship: c.Databases[i].NextRelationship})
-		usage = usage.Plus(usageOf(d.current().meta))
-		usage.Databases++
-	}
-	b.tenants.setUsage(t, usage)
-	t = b.restores.put(t, nil, nil)
+	t = b.completeDatabases(t, c, states)
 	if c.User != nil {
 		b.hub.setUser(&hubUser{row: c.User.Row, tenant: account.ID, checkedMs: c.User.CheckedMs})
 		b.records.System().Set(store.Hub, []byte(hubCheckPrefix+account.UserID), encodeTime(c.User.CheckedMs))
@@ -176,6 +177,46 @@ func (b *moveBatch) sealArrival(c *SealArrival) Result {
 	b.must(err)
 	b.setResidence(t, &sealed)
 	return Result{}
+}
+
+// sealedStates returns the state of each database of a seal, and checks that the live ones have different names.
+func sealedStates(t *tenant, c *SealArrival) ([]command.SealedState, error) {
+	states := make([]command.SealedState, len(t.databases))
+	if c.More != nil {
+		if states = c.More.Databases; len(states) != len(t.databases) {
+			return nil, errors.New("the seal lacks the state of a database")
+		}
+	}
+	live := &PrepareRestore{}
+	for i, d := range t.databases {
+		if states[i].ExpiresAtMs == 0 {
+			live.Databases = append(live.Databases, RestoreDatabase{Name: d.Name})
+		}
+	}
+	return states, checkRestoreNames(live)
+}
+
+// completeDatabases makes the databases of a sealed tenant live, or retains them as the source has, and returns the changed tenant.
+func (b *moveBatch) completeDatabases(t *tenant, c *SealArrival, states []command.SealedState) *tenant {
+	var usage tenancy.Usage
+	var replaced []DatabaseSet
+	arrival := t.preparedSet().ID
+	for i, d := range t.databases {
+		b.restores.makeLive(d, graph.Meta{NextNode: c.Databases[i].NextNode, NextRelationship: c.Databases[i].NextRelationship}, states[i].Pause)
+		if states[i].ExpiresAtMs == 0 {
+			usage = usage.Plus(usageOf(d.current().meta))
+			usage.Databases++
+			continue
+		}
+		set := DatabaseSet{
+			Only: d.Name, ReplacedBy: arrival, AsOfMs: states[i].ReplacedAtMs, ExpiresAtMs: states[i].ExpiresAtMs, Members: []SetMember{{Number: d.Number}}, Copy: true,
+		}
+		t, set.ID = b.restores.takeSetID(t)
+		replaced = append(replaced, set)
+		b.restores.residency.unloadLater(d)
+	}
+	b.tenants.setUsage(t, usage)
+	return b.restores.put(t, replaced, nil)
 }
 
 // ArrivingDatabases returns the databases of an attempt that has not been sealed, in the order of its BeginArrival.

@@ -70,7 +70,7 @@ func (b *batch) connect(m *Machine) {
 		ledger: &b.ledger, hub: &b.hub, billing: &b.billing,
 	}
 	b.keys = keyBatch{batchContext: c, tenants: &b.tenants, cells: &b.cells, clock: &b.clock}
-	b.databases = databaseBatch{batchContext: c, tenants: &b.tenants, residency: m.residency, unbuilt: m.unbuilt}
+	b.databases = databaseBatch{batchContext: c, tenants: &b.tenants, residency: m.residency, unbuilt: m.unbuilt, expiries: &m.expiries}
 	b.writes = writeBatch{
 		batchContext: c, tenants: &b.tenants, databases: &b.databases, parts: &b.parts, quotas: &b.quotas,
 		idempotency: &b.idempotency, offers: m.offers, integrity: m.integrity, coldSchemas: &m.coldSchemas,
@@ -83,7 +83,7 @@ func (b *batch) connect(m *Machine) {
 	b.idempotency = idempotencyBatch{batchContext: c}
 	b.restores = restoreBatch{
 		batchContext: c, tenants: &b.tenants, databases: &b.databases, parts: &b.parts, quotas: &b.quotas,
-		ledger: &b.ledger, clock: &b.clock, residency: m.residency,
+		ledger: &b.ledger, clock: &b.clock, idempotency: &b.idempotency, residency: m.residency,
 	}
 	b.cells = cellBatch{
 		batchContext: c, tenants: &b.tenants, keys: &b.keys, databases: &b.databases, moves: &b.moves,

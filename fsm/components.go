@@ -27,7 +27,7 @@ func newMachine(config Config) *Machine {
 	m := &Machine{
 		config: config, watches: watch.NewTable(), offers: newOffers(), unbuilt: &indexQueue{work: make(chan struct{}, 1)},
 	}
-	m.events = m.watches
+	m.events, m.expiries.machine = m.watches, m
 	m.reclaimer = &Reclaimer{machine: m}
 	env := environment{
 		logger: config.Logger, handles: &m.handles, apply: &m.apply, registry: m.Registry,

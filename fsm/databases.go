@@ -97,6 +97,7 @@ type databaseBatch struct {
 	tenants   *tenantBatch
 	residency *Residency
 	unbuilt   *indexQueue
+	expiries  *Expiries
 
 	touched []*database // the databases with a pending version
 }
@@ -161,6 +162,7 @@ func (b *databaseBatch) delete(d *database) {
 func (b *databaseBatch) markDropped(d *database) {
 	d.dropped = true
 	b.residency.cache.drop(d.place)
+	b.expiries.note(d.place, graph.Expiry{})
 	if d.layers != nil { // the layers' data is deleted with the database's records
 		d.layers = nil
 		b.records.System().Delete(store.Layers, databaseSuffix(d.place))
@@ -233,6 +235,9 @@ func (b *databaseBatch) setPending(d *database, next *version) {
 func (b *databaseBatch) publish() {
 	for _, d := range b.touched {
 		if d.pending != nil {
+			if now := d.pending.meta.Expiry; now != d.published.Load().meta.Expiry && !d.dropped {
+				b.expiries.note(d.place, now)
+			}
 			b.residency.setVersion(d, d.pending)
 			b.unbuilt.queueIndexBuild(d, d.pending.graph)
 			d.pending = nil

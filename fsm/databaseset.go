@@ -27,6 +27,8 @@ type DatabaseSet struct {
 	AsOfMs, ExpiresAtMs int64
 	// Members are ordered by number.
 	Members []SetMember
+	// Copy marks the set of a tenant's own copy (copies.go). It has one member.
+	Copy bool `msgpack:"-"`
 }
 
 // SetMember is a database of a set.
@@ -97,6 +99,21 @@ func (t *tenant) findSet(match func(*DatabaseSet) bool) *DatabaseSet {
 		}
 	}
 	return nil
+}
+
+// preparedSet returns the tenant's one prepared set, or nil.
+func (t *tenant) preparedSet() *DatabaseSet {
+	return t.findSet(func(s *DatabaseSet) bool { return !s.Retained() })
+}
+
+// restoreSets counts the sets that are not those of copies.
+func (t *tenant) restoreSets() (count int) {
+	for _, s := range t.sets() {
+		if !s.Copy {
+			count++
+		}
+	}
+	return count
 }
 
 func (t *tenant) setByID(id uint32) *DatabaseSet {
@@ -210,8 +227,32 @@ func (r *restores) fields(f *fields.Codec) {
 	})
 }
 
+// markedFields are those of a record in which a set is a copy's: fields, and then the mark of each set.
+func (r *restores) markedFields(f *fields.Codec) {
+	r.fields(f)
+	marks := make([]bool, len(r.sets))
+	for i := range marks {
+		marks[i] = r.sets[i].Copy
+	}
+	if fields.List(f, &marks, len(r.sets), (*fields.Codec).Bool); f.Reading() {
+		for i, mark := range marks {
+			r.sets[i].Copy = mark
+		}
+	}
+}
+
+func (r *restores) encode() []byte {
+	if slices.ContainsFunc(r.sets, func(s DatabaseSet) bool { return s.Copy }) {
+		return sysrecord.Encode(restoresFields+1, r.markedFields)
+	}
+	return sysrecord.Encode(restoresFields, r.fields)
+}
+
 func decodeRestores(raw []byte) (*restores, error) {
 	r := &restores{}
+	if sysrecord.HasFields(raw, restoresFields+1) {
+		return r, sysrecord.Decode(raw, restoresFields+1, r.markedFields)
+	}
 	return r, sysrecord.Decode(raw, restoresFields, r.fields)
 }
 

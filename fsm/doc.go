@@ -11,7 +11,7 @@
 //	 ├ writes             checks tenant, database, idempotency key, term, base version and quotas, then writes records
 //	 ├ parts              stages one part of a large write, invisible until the last (multipart.go, layers.go)
 //	 ├ tenants, keys, …   update the registry and the cluster (tenants.go, keys.go, databases.go, members.go, cluster.go)
-//	 ├ restores           prepares databases that their tenant does not see, and swaps them in (restores.go)
+//	 ├ restores           prepares databases that their tenant does not see, and swaps them in (restores.go, copies.go)
 //	 ├ cells, moves, …    keep the service's cells, a tenant's moves, and the home's directory (cells.go, moves.go, directory.go)
 //	 ├ ledger             updates the usage ledger by the rules of tenancy/ledger (Machine.Ledger)
 //	 ├ hub, billing       turn HiveHub's users and keys into tenants and API keys, and usage into reports (hub*.go)

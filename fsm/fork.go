@@ -87,6 +87,7 @@ func (b *clusterBatch) fork(f Fork) {
 		b.cells.leaveService()
 	}
 	b.beginHistory(f.NowMs)
+	b.pauseAfterFork()
 	b.cells.unconfirm()
 	if b.atLevel(command.LevelBounds) {
 		series := f.ClusterID

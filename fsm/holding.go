@@ -10,7 +10,7 @@ type Holding struct {
 	// User is nil unless HiveHub has reported the tenant's user. DeletedMs is when it reported the user as deleted, or 0.
 	User      *ArrivingUser
 	DeletedMs int64
-	// The sizes of the live databases: together, of the largest, and together in memory.
+	// The sizes of the live databases: together, of the largest, and together in memory. Bytes includes what copies have replaced.
 	Bytes, LargestBytes, MemoryBytes uint64
 	// Restores says that the tenant has databases of a restore in place.
 	Restores     bool
@@ -24,13 +24,15 @@ func (m *Machine) Holding(id tenancy.ID) (Holding, bool) {
 	if !ok || t.dropped() || !t.phase().Owns() {
 		return Holding{}, false
 	}
-	h := Holding{Account: *t.account, Restores: len(t.sets()) > 0, NextDatabase: t.nextDatabase}
+	h := Holding{Account: *t.account, Restores: t.restoreSets() > 0, NextDatabase: t.nextDatabase}
 	if user, known := now.hub.users.Get(t.account.UserID); known {
 		h.User, h.DeletedMs = &ArrivingUser{Row: user.row, CheckedMs: user.checkedMs}, user.deletedMs
 	}
 	for _, d := range t.databases {
 		if v := d.published.Load(); t.isLive(d) {
 			h.Bytes, h.LargestBytes, h.MemoryBytes = h.Bytes+v.meta.Bytes, max(h.LargestBytes, v.meta.Bytes), h.MemoryBytes+v.memoryBytes
+		} else if set := t.setOf(d.Number); set.Copy && set.Retained() {
+			h.Bytes += v.meta.Bytes
 		}
 	}
 	return h, true

@@ -64,6 +64,7 @@ type Machine struct {
 	merger     *LayerMerger
 	ledgerFeed *LedgerFeed
 	reclaimer  *Reclaimer
+	expiries   Expiries
 
 	progress      notify.Cond // signalled whenever a state is published
 	unreadableErr atomic.Pointer[error]
@@ -230,6 +231,7 @@ func (m *Machine) Digests() (applied uint64, list []DatabaseDigest) {
 // publishAll publishes the entire state at an applied index. The caller holds apply, or has exclusive access to the
 // machine.
 func (m *Machine) publishAll(applied uint64) {
+	m.expiries.reset()
 	m.ledgerFeed.record(nil, true, func() {
 		m.publish(applied, m.state.registry(), m.state.members.Copy(), m.state.ledger.snapshot(), m.state.hub.snapshot())
 	})

@@ -48,6 +48,12 @@ func (b *moveBatch) fenced(c Command) bool {
 		id = c.Tenant
 	case *DropDatabase:
 		id = c.Tenant
+	case *command.ChangeDatabase:
+		id = c.Tenant
+	case *command.PrepareCopy:
+		id = c.Tenant
+	case *command.SwapCopy:
+		id = c.Tenant
 	case *PrepareRestore:
 		id = c.Tenant
 	case *SwapRestore:
@@ -80,6 +86,8 @@ func (b *moveBatch) step(c *MoveTenant) Result {
 		return Result{Err: err}
 	}
 	switch {
+	case kind == tenancy.StepLeave:
+		t = b.restores.cancelCopy(t)
 	case next.Phase == tenancy.PhaseFenced:
 		for _, d := range t.databases {
 			b.parts.abort(d)

@@ -61,6 +61,17 @@ func (r *Residency) Resident(t tenancy.ID, db tenancy.DatabaseID) bool {
 	return d != nil && d.published.Load().graph != nil
 }
 
+// KeepAge is for work that does not count as a use of a tenant. The returned function gives the tenant back its place in the order of
+// eviction. That also forgets the requests in between, but an active tenant's next one counts again.
+func (r *Residency) KeepAge(id tenancy.ID) (restore func()) {
+	t, ok := r.env.registry().tenant(id)
+	if !ok {
+		return func() {}
+	}
+	used := t.memory.used.Load()
+	return func() { r.tenants.stamp(t.memory, used) }
+}
+
 // growthShare is the fraction of the memory budget, in eighths, that one tenant may grow to. The remainder ensures that
 // the tenant can still be loaded to delete data.
 const growthShare = 7

@@ -28,10 +28,12 @@ func (b *quotaBatch) usageAfterWrite(t *tenant, d *database, after graph.Meta) (
 // check returns an error if a write would exceed the tenant's quotas or the size limit of one database.
 func (b *quotaBatch) check(t *tenant, used, next tenancy.Usage, bytes, nextBytes uint64) error {
 	if refused := tenancy.CheckGrowth(t.account.Limits, used, next); refused != nil {
+		refused.ExpiryPaused = b.state.pausesRules(t)
 		return refused
 	}
 	limit := t.account.MaxDatabaseBytes.Or(tenancy.LimitOf(b.maxDatabaseBytes()))
 	if refused := tenancy.CheckDatabaseGrowth(limit, bytes, nextBytes); refused != nil {
+		refused.ExpiryPaused = b.state.pausesRules(t)
 		return refused
 	}
 	return nil

@@ -37,7 +37,12 @@ func (r *recency) use(memory *tenantMemory) {
 	if memory.used.Load() == r.clock.Load() {
 		return
 	}
-	memory.used.Store(r.clock.Add(1))
+	r.stamp(memory, r.clock.Add(1))
+}
+
+// stamp sets the time of a tenant's last use.
+func (r *recency) stamp(memory *tenantMemory, used uint64) {
+	memory.used.Store(used)
 	if memory.stacked.Swap(true) {
 		return
 	}

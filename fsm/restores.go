@@ -41,13 +41,14 @@ var (
 // restoreBatch prepares, swaps and discards the database sets of restores in place.
 type restoreBatch struct {
 	*batchContext
-	tenants   *tenantBatch
-	databases *databaseBatch
-	parts     *partBatch
-	quotas    *quotaBatch
-	ledger    *ledgerBatch
-	clock     *clockBatch
-	residency *Residency
+	tenants     *tenantBatch
+	databases   *databaseBatch
+	parts       *partBatch
+	quotas      *quotaBatch
+	ledger      *ledgerBatch
+	clock       *clockBatch
+	idempotency *idempotencyBatch
+	residency   *Residency
 }
 
 func (b *restoreBatch) prepare(c *PrepareRestore) Result {
@@ -58,8 +59,8 @@ func (b *restoreBatch) prepare(c *PrepareRestore) Result {
 	if err := checkRestoreNames(c); err != nil {
 		return Result{Err: &InvalidError{Err: err}}
 	}
-	earlier := t.findSet(func(s *DatabaseSet) bool { return !s.Retained() })
-	if earlier == nil && len(t.sets()) >= MaxRetainedSets {
+	earlier := t.preparedSet()
+	if (earlier == nil || earlier.Copy) && t.restoreSets() >= MaxRetainedSets {
 		return Result{Err: ErrTooManySets}
 	}
 	set := DatabaseSet{Only: c.Only, AsOfMs: c.AsOfMs, ExpiresAtMs: b.clock.timeOf(&c.Header) + PreparedLifeMs}
@@ -70,7 +71,7 @@ func (b *restoreBatch) prepare(c *PrepareRestore) Result {
 	if _, refused := b.usageAfterSwap(t, &set, sizes); refused != nil && !c.IgnoreLimits {
 		return Result{Err: refused}
 	}
-	if earlier != nil && t.preparesSame(earlier, c) {
+	if earlier != nil && !earlier.Copy && t.preparesSame(earlier, c) {
 		set.ID, set.Members = earlier.ID, earlier.Members
 		b.put(t, append(t.setsWithout(set.ID), set), t.swaps())
 		return Result{Value: &set}
@@ -159,6 +160,12 @@ func (b *restoreBatch) swap(c *SwapRestore) Result {
 		}
 		return Result{Err: ErrSetUnknown}
 	}
+	switch {
+	case set.Copy && !set.Retained(): // only its own SwapCopy may end it
+		return Result{Err: ErrSetUnknown}
+	case set.Copy && t.restoreSets() >= MaxRetainedSets:
+		return Result{Err: ErrTooManySets}
+	}
 	incoming, outgoing := t.membersOf(set), t.replacedBy(set)
 	verified := func(d *database, stamp graph.Stamp) bool { return d.current().meta.Stamp == stamp }
 	if !set.Retained() && !slices.EqualFunc(incoming, c.Verified, verified) {
@@ -178,20 +185,30 @@ func (b *restoreBatch) swap(c *SwapRestore) Result {
 	}
 	now := b.clock.timeOf(&c.Header)
 	retained := DatabaseSet{Only: set.Only, ReplacedBy: set.ID, AsOfMs: now, ExpiresAtMs: now + c.KeepMs}
-	retained.Members = b.exchange(incoming, outgoing)
-	t, retained.ID = b.takeSetID(t)
+	b.complete(t, set, &retained, usage)
+	return Result{Value: &retained}
+}
+
+// complete makes a set live, after all checks. It fills in retained, and keeps it unless a copy has replaced nothing.
+func (b *restoreBatch) complete(t *tenant, set, retained *DatabaseSet, usage tenancy.Usage) {
+	incoming := t.membersOf(set)
+	retained.Members = b.exchange(incoming, t.replacedBy(set))
+	sets := t.setsWithout(set.ID)
+	if !retained.Copy || len(retained.Members) > 0 {
+		t, retained.ID = b.takeSetID(t)
+		sets = append(sets, *retained)
+	}
 	swaps := slices.DeleteFunc(slices.Clone(t.swaps()), func(m swapMark) bool {
 		return retained.member(m.number) != nil || t.byNumber(m.number) == nil
 	})
 	for _, d := range incoming {
 		swaps = append(swaps, swapMark{d.Number, b.entry})
 	}
-	b.put(t, append(t.setsWithout(set.ID), retained), swaps)
+	b.put(t, sets, swaps)
 	b.tenants.setUsage(t, usage)
-	if book, ok := b.state.ledger.books.Get(c.Tenant.Number()); ok {
+	if book, ok := b.state.ledger.books.Get(t.account.ID.Number()); ok {
 		b.ledger.setBook(book.Resampled(usage.Bytes, b.state.clock.settledMs()))
 	}
-	return Result{Value: &retained}
 }
 
 // exchange readies the databases of both sides for a swap, and returns the outgoing ones as the members of a set.
@@ -204,9 +221,17 @@ func (b *restoreBatch) exchange(incoming, outgoing []*database) (members []SetMe
 		members = append(members, SetMember{Number: d.Number})
 	}
 	for _, d := range incoming {
-		b.makeLive(d, before[d.Name])
+		b.makeLive(d, before[d.Name], pausedByCopy(d.current().meta.Expiry))
 	}
 	return members
+}
+
+// pausedByCopy returns the pause of a database that a swap brings in. Its data may be older than its rules' periods.
+func pausedByCopy(e graph.Expiry) graph.ExpiryPause {
+	if e.Rules > 0 && e.Pause == graph.ExpiryRuns {
+		return graph.PausedByCopy
+	}
+	return e.Pause
 }
 
 // swapSequenceGap is how far a swap advances the sequence in a database's stamp. A lane may have issued stamps beyond the
@@ -216,15 +241,16 @@ const swapSequenceGap = 1 << 32
 // makeLive gives an incoming database a new version with the same contents. Its stamp rejects all writes that were
 // computed before the swap, its log index makes bookmarks include the swap, and its next ids are above all that the
 // replaced database has handed out.
-func (b *restoreBatch) makeLive(d *database, replaced graph.Meta) {
+func (b *restoreBatch) makeLive(d *database, replaced graph.Meta, pause graph.ExpiryPause) {
 	b.parts.abort(d)
 	now := d.current()
 	next := &version{meta: now.meta, index: b.entry}
 	next.meta.Stamp = graph.Stamp{Term: b.term, Sequence: now.meta.Stamp.Sequence + swapSequenceGap}
 	next.meta.NextNode = max(now.meta.NextNode, replaced.NextNode)
 	next.meta.NextRelationship = max(now.meta.NextRelationship, replaced.NextRelationship)
+	next.meta.Expiry.Pause = pause
 	if now.graph != nil {
-		next.graph = now.graph.Advanced(next.meta.Stamp, next.meta.NextNode, next.meta.NextRelationship)
+		next.graph = graph.WithExpiry(now.graph.Advanced(next.meta.Stamp, next.meta.NextNode, next.meta.NextRelationship), next.meta.Expiry)
 	}
 	graph.WriteMeta(b.databases.space(d), next.meta)
 	b.databases.setPending(d, next)
@@ -291,7 +317,7 @@ func (b *restoreBatch) put(t *tenant, sets []DatabaseSet, swaps []swapMark) *ten
 		t.restores = nil
 		b.records.System().Delete(store.Databases, suffix)
 	} else {
-		b.records.System().Set(store.Databases, suffix, sysrecord.Encode(restoresFields, t.restores.fields))
+		b.records.System().Set(store.Databases, suffix, t.restores.encode())
 	}
 	b.state.putTenant(t)
 	b.registryChanged = true

@@ -28,7 +28,8 @@ type clusterRecord struct {
 	// origin is the id of the current series of usage reports after a restore or a recovery; otherwise "". It has a record
 	// of its own.
 	origin string
-	// history and expectsBackups have records of their own too.
+	// The next fields have records of their own too.
+	expiryPause    ClusterPause
 	history        History
 	expectsBackups bool
 }
@@ -119,7 +120,7 @@ func beginState(s *store.Store) (*state, error) {
 		setExpiry:   newMultimap[int64, uint64](),
 		clock:       clockRecord{nextTenant: 1},
 	}
-	if err := loadSystem(s.System(), st.loadCluster, st.loadHistory, st.loadBackups, st.loadMembers); err != nil {
+	if err := loadSystem(s.System(), st.loadCluster, st.loadHistory, st.loadBackups, st.loadExpiryPause, st.loadMembers); err != nil {
 		return nil, err
 	}
 	return st, checkLevel(st.cluster.featureLevel)

@@ -95,7 +95,9 @@ func (b *clockBatch) read(entry []byte) {
 	b.agreed = r.ClockMs != 0
 	switch clock := &b.state.clock; {
 	case timed && clock.time.Begun():
+		lead := leadMs(&clock.time)
 		b.timeMoved(clock.time.Advance(b.term, r))
+		b.pauseAfterJump(lead)
 	case b.agreed && b.atLevel(command.LevelClusterTime):
 		clock.time = clustertime.Begin(clock.logTimeMs, b.term, r)
 		b.timeMoved(clustertime.Rewind{})
@@ -148,7 +150,9 @@ func (b *clockBatch) set(c *SetClock) Result {
 	case c.NowMs <= 0:
 		return Result{Err: &InvalidError{Err: errors.New("the time must be after 1970")}}
 	case clock.time.Begun():
+		lead := leadMs(&clock.time)
 		b.timeMoved(clock.time.Set(c.NowMs))
+		b.pauseAfterJump(lead)
 	default:
 		clock.logTimeMs = c.NowMs
 	}

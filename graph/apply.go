@@ -144,7 +144,7 @@ func applyBuilt(in Input) (*Output, error) {
 			out.log.relationships = append(out.log.relationships, o.id)
 		case opSetState:
 			out.log.state = append(out.log.state, in.Changes.Strings[o.properties[0].key])
-		case opFreeName, opRaiseIDs:
+		case opFreeName, opRaiseIDs, opSetExpiry:
 		default:
 			if out.log.schema == nil {
 				out.log.schema = schemaDifference(in.Graph, in.Built)

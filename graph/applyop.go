@@ -14,6 +14,8 @@ func (m *mutation) apply(t *stringTable, o *op) (changed int, err error) {
 		return m.applyProperties(t, o, RelationshipEntity)
 	case opRaiseIDs:
 		return m.raiseIDs(o), nil
+	case opSetExpiry:
+		return m.setExpiry(o), nil
 	case opSetState:
 		return m.setState(t.strings[o.properties[0].key], o.properties[0].value)
 	case opFreeName:

@@ -3,6 +3,7 @@ package graph
 import (
 	"cmp"
 	"errors"
+	"math"
 	"slices"
 )
 
@@ -42,10 +43,14 @@ func (c *Copy) Made() Meta { return c.made.Meta() }
 
 // Next returns the next piece, or one without operations when everything is copied. If the values of an entity do not
 // fit into half a piece, the error may be a *LimitError.
-func (c *Copy) Next() (Changes, error) {
-	draft := NewDraft(c.made, Stamp{Term: 1, Sequence: c.made.Stamp().Sequence + 1}, c.limits)
+func (c *Copy) Next() (Changes, error) { return c.NextOn(c.made, math.MaxInt) }
+
+// NextOn is Next for a caller that has the target in memory, with all pieces so far. The Copy then needs no graph of its own. The
+// piece ends with the item that brings it to enoughBytes.
+func (c *Copy) NextOn(target *Graph, enoughBytes int) (Changes, error) {
+	draft := NewDraft(target, Stamp{Term: 1, Sequence: target.Stamp().Sequence + 1}, c.limits)
 	draft.m.copies = true
-	for len(c.phases) > 0 {
+	for len(c.phases) > 0 && draft.Bytes() < enoughBytes {
 		more, err := c.copyNext(draft)
 		if full := (*LimitError)(nil); errors.As(err, &full) && !draft.Empty() {
 			break
@@ -91,6 +96,9 @@ func (c *Copy) schema() copyPhase {
 			x := indexes[0]
 			if next < x.ID {
 				return true, skipSchemaIDs(d, x.ID, x)
+			}
+			if x.isRule() && d.m.g.meta.Expiry.Pause == ExpiryRuns {
+				return true, SetExpiryPause(d, PausedByCopy)
 			}
 			if _, err := d.copyIndex(x); err != nil {
 				return true, err

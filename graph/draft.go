@@ -47,6 +47,8 @@ type DraftLimits struct {
 	NoCopySlack error
 	// NoState is the same for setting a state record.
 	NoState error
+	// NoExpiry is the same for creating an expiry rule, and for pausing expiry.
+	NoExpiry error
 	// RaisesIDs allows the operation with which a Copy skips the ids of what was deleted.
 	RaisesIDs bool
 	// NoPropertyLists forbids the operations that set several properties.
@@ -241,6 +243,8 @@ func (d *Draft) replay(o *op, strings []string) error {
 		return nil
 	case o.code == opRaiseIDs:
 		return d.raiseIDs(o.start, o.end, o.id)
+	case o.code == opSetExpiry:
+		return setExpiry(d, ExpiryPause(o.id), int64(o.bytes))
 	case d.limits.NoPropertyLists && (o.code == opSetNodeProperties || o.code == opSetRelationshipProperties):
 		return errNoPropertyLists
 	case o.defines():

@@ -42,6 +42,9 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 	if d.limits.NoVectorTuning != nil && definition.hasVectorTuning() {
 		return IndexDefinition{}, d.limits.NoVectorTuning
 	}
+	if d.limits.NoExpiry != nil && definition.isRule() {
+		return IndexDefinition{}, d.limits.NoExpiry
+	}
 	if definition.Name == "" {
 		definition.Name = generatedName(indexWords[definition.Kind], definition.Entity, definition.LabelsOrTypes, definition.Properties)
 	}
@@ -51,17 +54,11 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 	if err := cmp.Or(d.m.g.readExisting(d.m.g.checkIndex(&definition)), d.checkSchemaLevel()); err != nil {
 		return IndexDefinition{}, err
 	}
-	bytes := uint64(0)
-	if x, known := d.m.g.indexOver(definition); known || x.searched != nil { // a range index needs all of them
-		err := d.m.eachIn(x, func(_ uint64, properties []byte) error {
-			bytes += x.entryBytes(properties)
-			return nil
-		})
-		if err != nil {
-			return IndexDefinition{}, err
-		}
+	create := createUnbuilt
+	if definition.isRule() {
+		create = createRule
 	}
-	if err := d.defineIndex(&definition, bytes); err != nil {
+	if err := create(d, &definition); err != nil {
 		return IndexDefinition{}, err
 	}
 	d.m.locking.lockDefinition(&definition)
@@ -69,6 +66,21 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 	definition = x.definition
 	definition.State, definition.Percent = x.state()
 	return definition, nil
+}
+
+// createUnbuilt is the end of copyIndex for an index whose entries are built later.
+func createUnbuilt(d *Draft, definition *IndexDefinition) error {
+	bytes := uint64(0)
+	if x, known := d.m.g.indexOver(*definition); known || x.searched != nil { // a range index needs all of them
+		err := d.m.eachIn(x, func(_ uint64, properties []byte) error {
+			bytes += x.entryBytes(properties)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return d.defineIndex(definition, bytes)
 }
 
 // CreateConstraint creates a constraint and, if it needs one, its index, which is built now. If the data violates the
@@ -137,7 +149,7 @@ var indexWords = [...]string{"index", "vector", "fulltext", "text", "point", "lo
 // properties.
 var constraintWords = [...]string{"constraint", "existence", "key", "type"}
 
-// buildOwned builds the index of a constraint, separately from the version.
+// buildOwned builds the index of a constraint or a rule, separately from the version.
 func (d *Draft) buildOwned(index IndexDefinition) (*Index, error) {
 	built, known := d.m.g.indexOver(index)
 	if !known {
@@ -156,7 +168,7 @@ func (x *Index) storageBytes() uint64 {
 
 // defineIndex records the creation of an index.
 func (d *Draft) defineIndex(x *IndexDefinition, bytes uint64) error {
-	if x.Kind == RangeIndex {
+	if x.Kind == RangeIndex && !x.isRule() {
 		return d.define(opCreateIndex, &ConstraintDefinition{}, x, bytes)
 	}
 	if x.Kind > FulltextIndex && d.limits.NoTypedSchema != nil {
@@ -193,6 +205,9 @@ func (d *Draft) DropIndex(name string) error { return d.drop(opDropIndex, name, 
 func (d *Draft) DropConstraint(name string) error {
 	index := ""
 	if c := d.m.g.schema.constraint(name); c != nil {
+		if err := checkNoRuleNeeds(d.m.g, c); err != nil {
+			return err
+		}
 		index = c.OwnedIndex
 	}
 	return d.drop(opDropConstraint, name, index)

@@ -2,6 +2,7 @@ package graph_test
 
 import (
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -86,11 +87,29 @@ func constraintsDraft(t *testing.T) *graph.Draft {
 	return d
 }
 
+// expiryDraft creates a paused expiry rule, and a node that it covers.
+func expiryDraft(t *testing.T) *graph.Draft {
+	t.Helper()
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 6, Sequence: 1}, graph.DraftLimits{})
+	seen := []string{"seen"}
+	_, constraint := d.CreateConstraint(graph.ConstraintDefinition{
+		Name: "typed", Kind: graph.Typed, LabelOrType: "S", Properties: seen, PropertyType: graph.ParsePropertyType("ZONED DATETIME"),
+	})
+	period := value.NewMap([]string{graph.ExpirySetting}, []value.Value{value.DurationOf(value.Duration{Days: 1, Seconds: 60})})
+	_, rule := d.CreateIndex(graph.IndexDefinition{Name: "rule", LabelsOrTypes: []string{"S"}, Properties: seen, Settings: period})
+	_, node := d.CreateNode([]string{"S"}, value.NewMap(seen, []value.Value{value.DateTimeOf(value.DateTime{EpochSeconds: 1_800_000_000})}))
+	if err := errors.Join(constraint, rule, node, graph.SetExpiryPause(d, graph.PausedByHand), graph.NoteExpiry(d)); err != nil {
+		t.Fatal(err)
+	}
+	return d
+}
+
 // TestGolden_Formats compares operations, records, meta and digest with golden bytes, which must never change. A new
 // format needs a new version byte.
 func TestGolden_Formats(t *testing.T) {
 	t.Run("first", func(t *testing.T) { sameFormats(t, "formats.golden", goldenDraft(t)) })
 	t.Run("constraints", func(t *testing.T) { sameFormats(t, "constraints.golden", constraintsDraft(t)) })
+	t.Run("expiry", func(t *testing.T) { sameFormats(t, "expiry.golden", expiryDraft(t)) })
 	t.Run("property lists", func(t *testing.T) { sameFormats(t, "propertylists.golden", propertyListsDraft(t)) })
 }
 

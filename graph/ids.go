@@ -57,6 +57,7 @@ type Meta struct {
 	Bytes            uint64 // storage bytes (docs/specs/records.md)
 	Digest           Digest
 	SchemaVersion    uint64 // increases whenever an index or constraint is created or dropped
+	Expiry           Expiry
 }
 
 // Direction selects relationships of a node.

@@ -29,7 +29,7 @@ type IndexNeed uint8
 
 // The needs; each includes those before it.
 const (
-	NeedConstraints IndexNeed = iota // those of constraints: without them no draft can decide
+	NeedConstraints IndexNeed = iota // those of constraints and expiry rules: without them no draft can decide
 	NeedRanges                       // all range indexes
 	NeedAll                          // vector and full-text indexes too
 )
@@ -37,7 +37,7 @@ const (
 // Unbuilt reports whether one of the needed indexes is incomplete.
 func (g *Graph) Unbuilt(need IndexNeed) bool {
 	for x := range g.schema.unbuilt {
-		if x.awaited() && (x.constraint != "" || need == NeedAll || need == NeedRanges && x.searched == nil) {
+		if x.awaited() && (x.constraint != "" || x.definition.isRule() || need == NeedAll || need == NeedRanges && x.searched == nil) {
 			return true
 		}
 	}

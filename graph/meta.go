@@ -33,13 +33,24 @@ func WriteMeta(w Writer, m Meta) { w.Set(store.Meta, nil, appendMeta(nil, m)) }
 
 // appendMeta appends the meta record (docs/specs/records.md).
 func appendMeta(dst []byte, m Meta) []byte {
-	dst = append(dst, recordFormat, 0x9a)
+	extended := m.Expiry != Expiry{}
+	if extended {
+		dst = append(dst, extendedMetaFormat, 0x9d)
+	} else {
+		dst = append(dst, recordFormat, 0x9a)
+	}
 	for _, n := range m.figures() {
 		dst = appendUint(dst, *n)
 	}
-	dst = append(dst, 0xc4, byte(len(m.Digest)))
-	return append(dst, m.Digest[:]...)
+	dst = append(append(dst, 0xc4, byte(len(m.Digest))), m.Digest[:]...)
+	if extended {
+		dst = appendUint(appendUint(appendUint(dst, uint64(m.Expiry.Rules)), uint64(m.Expiry.Pause)), uint64(m.Expiry.DueMs))
+	}
+	return dst
 }
+
+// extendedMetaFormat is the first byte of a meta record that also has the state of expiry.
+const extendedMetaFormat = 2
 
 func (m *Meta) figures() [9]*uint64 {
 	return [...]*uint64{
@@ -55,9 +66,18 @@ func decodeMeta(record []byte) (Meta, error) {
 	for _, n := range m.figures() {
 		*n = r.uint()
 	}
-	if r.bad || format != recordFormat || shape != 0x9a || len(r.rest) != 2+len(m.Digest) || r.byte() != 0xc4 || r.byte() != byte(len(m.Digest)) {
+	extended := format == extendedMetaFormat && shape == 0x9d
+	if r.bad || !extended && (format != recordFormat || shape != 0x9a) || len(r.rest) < 2+len(m.Digest) || r.byte() != 0xc4 || r.byte() != byte(len(m.Digest)) {
 		return Meta{}, malformed("meta record")
 	}
-	m.Digest = Digest(r.rest)
+	m.Digest, r.rest = Digest(r.rest), r.rest[len(m.Digest):]
+	if extended {
+		m.Expiry.Rules = r.uint32()
+		m.Expiry.Pause = ExpiryPause(min(r.uint(), uint64(expiryPauses)))
+		m.Expiry.DueMs = int64(r.uint())
+	}
+	if r.bad || len(r.rest) > 0 || m.Expiry.Pause == expiryPauses || m.Expiry.DueMs < 0 || extended == (m.Expiry == Expiry{}) {
+		return Meta{}, malformed("meta record")
+	}
 	return m, nil
 }

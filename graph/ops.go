@@ -28,13 +28,14 @@ const (
 	opDropIndex
 	opCreateConstraint
 	opDropConstraint
-	opCreateSearch // an index that is no range index; only since feature level LevelSearch
+	opCreateSearch // an index of another kind than range, or with settings; only since feature level LevelSearch
 	opFreeName     // only since feature level LevelFreeNames
 	opRaiseIDs     // only since feature level LevelRaiseIDs. Its start, end and id are the next ids of nodes, relationships and the schema
 	// These two exist since feature level LevelLargeBatches.
 	opSetNodeProperties
 	opSetRelationshipProperties
-	opSetState // only since feature level LevelState. Its one property is the name and the value of the record
+	opSetState  // only since feature level LevelState. Its one property is the name and the value of the record
+	opSetExpiry // only since feature level LevelExpiry. Its id is the pause, and its bytes are the due time
 )
 
 // Changes are the operations of a draft, with explicit ids. They refer to labels, types and keys by their own table of
@@ -138,6 +139,9 @@ func (r *opReader) next() (*op, error) {
 		r.definition()
 	case opRaiseIDs:
 		o.start, o.end, o.id = f.uint(), f.uint(), f.uint()
+	case opSetExpiry:
+		o.id, o.bytes = f.uint(), f.uint()
+		f.bad = f.bad || o.id >= uint64(expiryPauses) || o.bytes > math.MaxInt64
 	case opFreeName:
 		if o.id = f.uint(); o.id >= uint64(nameKinds) {
 			f.bad = true
@@ -177,7 +181,7 @@ func (r *opReader) definition() {
 func (r *opReader) searchDefinition() {
 	o, f := &r.current, &r.frame
 	kind, entity := f.uint(), f.uint()
-	if kind == uint64(RangeIndex) || kind > uint64(LookupIndex) || entity > uint64(RelationshipEntity) {
+	if kind > uint64(LookupIndex) || entity > uint64(RelationshipEntity) {
 		f.bad = true
 	}
 	o.search.kind, o.entity = IndexKind(kind), EntityKind(entity)
@@ -192,6 +196,7 @@ func (r *opReader) searchDefinition() {
 		return
 	}
 	f.rest, o.search.settings = rest, settings.Map()
+	f.bad = !o.search.kind.holds(o.search.settings)
 }
 
 func (r *opReader) name() {
@@ -333,6 +338,8 @@ func appendOp(dst []byte, o *op) []byte {
 		return dst
 	case opRaiseIDs:
 		return appendUint(appendUint(appendUint(dst, o.start), o.end), o.id)
+	case opSetExpiry:
+		return appendUint(appendUint(dst, o.id), o.bytes)
 	case opFreeName:
 		return appendUint(appendUint(dst, o.id), uint64(o.names[0]))
 	case opCreateSearch:

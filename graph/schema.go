@@ -61,7 +61,7 @@ type IndexDefinition struct {
 	Entity           EntityKind
 	LabelsOrTypes    []string
 	Properties       []string   // in the order of the index
-	Settings         *value.Map // of a vector or full-text index, by Neo4j's names; the draft adds those left out
+	Settings         *value.Map // of a vector or full-text index or an expiry rule; the draft adds those left out
 	OwningConstraint string
 	State            IndexState
 	Percent          float64 // how much of it is built, 0 to 100

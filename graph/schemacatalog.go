@@ -91,11 +91,11 @@ func (c *catalog) removeConstraint(d *ConstraintDefinition) {
 	}
 }
 
-// kindName is the pseudo-name under which the indexes of a kind, other than range indexes, are listed.
+// kindName is the pseudo-name under which the indexes of a kind are listed. Of range indexes, only expiry rules are.
 func kindName(k IndexKind) nameID { return nameID{nameKinds, uint32(k)} }
 
 func (x *Index) usedNames(yield func(nameID) bool) {
-	if k := x.definition.Kind; k == RangeIndex || yield(kindName(k)) {
+	if k := x.definition.Kind; k == RangeIndex && !x.definition.isRule() || yield(kindName(k)) {
 		eachName(x.definition.Entity, x.names, x.keys, yield)
 	}
 }

@@ -3,6 +3,8 @@ package graph
 import (
 	"cmp"
 	"slices"
+
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // The limits of one database. The index of a constraint counts as an index.
@@ -83,6 +85,12 @@ func (k IndexKind) takes(over, properties int) bool {
 		return over == 1 && properties == 1
 	}
 	return k <= FulltextIndex && over > 0 && properties > 0
+}
+
+// holds reports whether stored settings are those of an index of this kind. A range index is stored with settings only as an expiry rule.
+func (k IndexKind) holds(settings *value.Map) bool {
+	_, allowed := expiryPeriod(settingOf(settings, ExpirySetting))
+	return k != RangeIndex || allowed == ""
 }
 
 func (g *Graph) checkDefinition(d *IndexDefinition) error {

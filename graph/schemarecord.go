@@ -8,18 +8,18 @@ import (
 const (
 	schemaIndex      = 0 // a range index
 	schemaConstraint = 1
-	schemaSearch     = 2 // an index of another kind
+	schemaSearch     = 2 // an index of another kind, or an expiry rule
 )
 
 // appendIndexRecord appends the record of an index (docs/specs/records.md).
 func appendIndexRecord(dst []byte, d IndexDefinition) []byte {
-	if d.Kind != RangeIndex {
+	if d.Kind != RangeIndex || d.isRule() {
 		return appendSearchRecord(dst, d)
 	}
 	return appendSchemaRecord(dst, schemaIndex, 0, d.Name, d.Entity, d.LabelsOrTypes[0], d.Properties, d.OwningConstraint)
 }
 
-// appendSearchRecord appends the record of an index that is no range index.
+// appendSearchRecord appends the record of an index with settings.
 func appendSearchRecord(dst []byte, d IndexDefinition) []byte {
 	dst = append(dst, recordFormat, 0x97, schemaSearch, byte(d.Kind))
 	dst = append(value.AppendEncodedString(dst, d.Name), byte(d.Entity))
@@ -75,14 +75,14 @@ func decodeSchemaRecord(id uint64, record []byte) (*IndexDefinition, *Constraint
 	return nil, &ConstraintDefinition{id, name, ConstraintKind(kind), EntityKind(entity), over, properties, partner, allowed}, nil
 }
 
-// decodeSearchRecord decodes the record of an index that is no range index.
+// decodeSearchRecord decodes the record of an index with settings.
 func decodeSearchRecord(id uint64, record []byte) (*IndexDefinition, error) {
 	r := frameReader{rest: record}
 	format, shape, _, kind := r.byte(), r.byte(), r.byte(), r.byte()
 	d := &IndexDefinition{ID: id, Kind: IndexKind(kind), Name: r.text(), Entity: EntityKind(r.byte()), LabelsOrTypes: r.texts(), Properties: r.texts()}
 	settings, rest, err := value.Decode(r.rest)
 	if r.bad || err != nil || len(rest) > 0 || format != recordFormat || shape != 0x97 || settings.Kind() != value.KindMap ||
-		d.Kind == RangeIndex || d.Entity > RelationshipEntity || !d.Kind.takes(len(d.LabelsOrTypes), len(d.Properties)) {
+		!d.Kind.holds(settings.Map()) || d.Entity > RelationshipEntity || !d.Kind.takes(len(d.LabelsOrTypes), len(d.Properties)) {
 		return nil, malformed("schema record %d", id)
 	}
 	d.loadSettings(settings.Map())

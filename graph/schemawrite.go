@@ -146,6 +146,7 @@ func (m *mutation) putIndex(x *Index) {
 	m.g.schema.addIndex(x, m.g.token)
 	m.g.meta.NextSchema++
 	m.g.meta.Bytes += x.bytes
+	m.g.meta.Expiry.Rules += uint32(oneIf(x.definition.isRule()))
 	m.countSchema(x.definition.ID, appendIndexRecord(nil, x.definition), true)
 }
 
@@ -190,6 +191,7 @@ func (m *mutation) removeIndex(i int, bytes uint64) error {
 		return malformed("the entries of index `%s` have %d bytes, not %d", x.definition.Name, x.bytes, bytes)
 	}
 	m.g.meta.Bytes -= bytes
+	m.g.meta.Expiry.Rules -= uint32(oneIf(x.definition.isRule()))
 	m.g.schema.removeIndex(i, m.g.token)
 	m.countSchema(x.definition.ID, appendIndexRecord(nil, x.definition), false)
 	return nil

@@ -42,6 +42,7 @@ type setting struct {
 // searchSettings has the settings of each kind, by name. The two of HNSW, the expansion factor and the difference between SCALAR and
 // BINARY tune Neo4j's method. They are kept for programs that read them back.
 var searchSettings = [...][]setting{
+	RangeIndex: {{ExpirySetting, value.Null, expiryPeriod}},
 	VectorIndex: {
 		{settingExpansion, value.Null, between(1, 10_000)},
 		{settingDimensions, value.Null, whole(1, vector.MaxDimensions)},
@@ -158,6 +159,9 @@ func (d *IndexDefinition) settle() error {
 		if !slices.ContainsFunc(searchSettings[d.Kind], func(s setting) bool { return s.name == name }) {
 			return &SettingError{Name: name, Allowed: "left out: an index of type " + d.Kind.String() + " has no such setting"}
 		}
+	}
+	if d.Kind == RangeIndex && (len(keys) == 0 || len(d.Properties) != 1) { // null must not give an index that never deletes
+		return &SettingError{Name: ExpirySetting, Allowed: "a duration, in an index on one property"}
 	}
 	if d.enables(settingPartitioned) && len(d.Properties) < 2 {
 		return &SettingError{Name: settingPartitioned, Allowed: "left out of an index with one property"}

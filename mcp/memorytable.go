@@ -57,7 +57,7 @@ var (
 // memoryTools are the rows of the table for the memory with sources and times.
 var memoryTools = []tool{
 	{
-		tenancy.FunctionMCPRemember, "Remember",
+		own(tenancy.FunctionMCPRemember), "Remember",
 		"Store any number of facts. Entities are matched by name, alias and spelling, or created; a known fact is not stored twice. A fact that ends is kept as history. " +
 			"Times are ISO 8601: a year, month, day or moment. The answer says what changed, and which names may be the same.",
 		adding, []field{
@@ -83,7 +83,7 @@ var memoryTools = []tool{
 		}, remember,
 	},
 	{
-		tenancy.FunctionMCPRecall, "Recall",
+		own(tenancy.FunctionMCPRecall), "Recall",
 		"Find the facts that best match a question, with their sources, times and surroundings. Letter case, accents and small typing errors do not matter.",
 		reading, []field{
 			{name: "query", kind: factText, description: "A question, a name or some words. Without one: the latest facts."},
@@ -103,7 +103,7 @@ var memoryTools = []tool{
 		}, recall,
 	},
 	{
-		tenancy.FunctionMCPForget, "Forget",
+		own(tenancy.FunctionMCPForget), "Forget",
 		"Erase for good, with history: entities and all that mentions them, facts, an episode or a span of time. Several conditions narrow each other. " +
 			"For a fact that merely ended, use remember.",
 		removing, []field{
@@ -119,7 +119,7 @@ var memoryTools = []tool{
 		}, []field{{name: "deleted", kind: anyObject, required: true, description: "Numbers of entities, observations and relations."}}, forget,
 	},
 	{
-		tenancy.FunctionMCPMergeEntities, "Merge entities",
+		own(tenancy.FunctionMCPMergeEntities), "Merge entities",
 		"Make one entity of several that are the same. It gets all their facts, and their names as aliases.",
 		replacing, []field{
 			{name: "into", kind: memoryName, required: true, description: "The entity that stays."},
@@ -129,7 +129,7 @@ var memoryTools = []tool{
 		}, []field{{name: "merged", kind: anyObject, required: true, description: "Numbers of entities, observations and relations."}}, mergeEntities,
 	},
 	{
-		tenancy.FunctionMCPConnect, "Connect",
+		own(tenancy.FunctionMCPConnect), "Connect",
 		"Show the shortest chains of relations between two entities.",
 		reading, []field{
 			{name: "a", kind: memoryName, required: true, description: "A name."},

@@ -24,7 +24,7 @@ var scopeLimitFields = []field{
 // does not have them.
 var scopeTools = []tool{
 	{
-		tenancy.FunctionMCPListScopes, "List scopes", "List the scopes of the memory by name, with their sizes and limits.",
+		own(tenancy.FunctionMCPListScopes), "List scopes", "List the scopes of the memory by name, with their sizes and limits.",
 		reading, []field{
 			{name: "cursor", kind: text, description: "The scope at which to begin, such as next_cursor of the page before."},
 			{name: "limit", kind: integer(1, maxRows), description: "Most scopes; by default 100."},
@@ -35,7 +35,7 @@ var scopeTools = []tool{
 		}, listScopes,
 	},
 	{
-		tenancy.FunctionMCPLimitScopes, "Limit scopes", "Bound the size of each scope of the memory. Limits that are left out stay as they are.",
+		own(tenancy.FunctionMCPLimitScopes), "Limit scopes", "Bound the size of each scope of the memory. Limits that are left out stay as they are.",
 		replacing, slices.Concat(scopeLimitFields, []field{
 			{name: "only", kind: text, description: "The one scope that gets these limits, in place of those of every scope."},
 			{name: "reset", kind: boolean, description: "First remove the limits that were set."},

@@ -108,13 +108,17 @@ func TestTools_Walk(t *testing.T) {
 	all := slices.Concat(tools.Tools, operators.Tools)
 	cells := 0
 	for _, tool := range all {
+		if needed, borrows := borrowedFunctions[tool.Name]; borrows {
+			cells += w.walkCopy(tool.Name, needed)
+			continue
+		}
 		function, known := tenancy.LookupTool(tool.Name)
 		if !known || tool.Annotations.ReadOnlyHint && function.Writes() {
 			t.Fatalf("%s: its hints or name contradict the functions in tenancy", tool.Name)
 		}
 		cells += w.walk(tool.Name, function)
 	}
-	registered := 0
+	registered := len(borrowedFunctions)
 	for _, f := range tenancy.Functions() {
 		if f.Tool() != "" {
 			registered++
@@ -124,6 +128,30 @@ func TestTools_Walk(t *testing.T) {
 		t.Errorf("%d tools are served and %d are in the table, want the %d of tenancy", len(all), len(mcp.Table), registered)
 	}
 	t.Logf("%d tools, %d cells", len(all), cells)
+}
+
+// borrowedFunctions has the tools that need the permissions of their statements.
+var borrowedFunctions = map[string][]string{
+	"copy_database":    {"database.write", "data.export"},
+	"replace_database": {"database.write", "data.export", "cypher.write", "schema.write"},
+}
+
+func (w *world) walkCopy(tool string, needed []string) (cells int) {
+	w.t.Helper()
+	arguments := `{"name":"by_` + tool + `","copy_of":"default"}`
+	for i, lacking := range needed {
+		key := w.key(w.ownerA(), slices.Delete(slices.Clone(needed), i, i+1)...)
+		if _, list := w.message(key, "tools/list", map[string]any{}); w.call(key, tool, arguments).protocol == "" || strings.Contains(list, `"name":"`+tool+`"`) {
+			w.t.Errorf("%s is served without %s", tool, lacking)
+		}
+	}
+	w.cypher(w.keyA, "CREATE (:"+tool+")")
+	w.works(w.key(w.ownerA(), needed...), tool, arguments)
+	if got := fmt.Sprint(firstCell(w.cypher(w.keyA, "USE by_"+tool+" MATCH (n:"+tool+") RETURN count(n)"))); got != "1" {
+		w.t.Errorf("%s: the copy has %s nodes, want 1", tool, got)
+	}
+	w.cypher(w.keyA, "DROP DATABASE by_"+tool)
+	return len(needed) + 1
 }
 
 func (w *world) walk(tool string, f tenancy.Function) (cells int) {

@@ -10,8 +10,7 @@ import (
 
 // tool is a row of the table.
 type tool struct {
-	// function is the permission that a caller needs. It also names the tool.
-	function    tenancy.Function
+	access
 	title       string
 	description string
 	hints       hints
@@ -21,6 +20,17 @@ type tool struct {
 	// run implements the tool. Its errors become results, so that the language model can correct its call.
 	run func(*work, arguments) (*result, error)
 }
+
+// access is a tool's name, and what a caller needs for it.
+type access struct {
+	called string
+	// function is the permission that the audit log records. more are further ones.
+	function tenancy.Function
+	more     []tenancy.Function
+}
+
+// own is the access of a tool that has a permission of its own, which also names it.
+func own(f tenancy.Function) access { return access{called: f.Tool(), function: f} }
 
 // hints tell clients what a call may do, for example to ask the user first.
 type hints struct{ reads, destroys, idempotent bool }
@@ -34,7 +44,7 @@ var (
 	removing  = replacing
 )
 
-func (t *tool) name() string { return t.function.Tool() }
+func (t *tool) name() string { return t.called }
 
 // described returns the tool's public description, which has only constants.
 func (t *tool) described() *mcp.Tool {
@@ -60,5 +70,5 @@ func lookup(name string) (*tool, bool) {
 
 // may reports whether a caller may see and call the tool.
 func (t *tool) may(p tenancy.Principal) bool {
-	return p.Allows(t.function)
+	return p.Allows(t.function) && !slices.ContainsFunc(t.more, func(f tenancy.Function) bool { return !p.Allows(f) })
 }

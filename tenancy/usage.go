@@ -43,11 +43,17 @@ type QuotaError struct {
 	Used uint64
 	// Wanted is the usage with the change.
 	Wanted uint64
+	// ExpiryPaused says that a pause keeps expiry rules of the tenant from making room. It is not stored.
+	ExpiryPaused bool `msgpack:"-"`
 }
 
 // Error implements error.
 func (e *QuotaError) Error() string {
-	return fmt.Sprintf("the quota %s would be exceeded: limit %d, used %d, with this change %d", e.Quota, e.Limit, e.Used, e.Wanted)
+	text := fmt.Sprintf("the quota %s would be exceeded: limit %d, used %d, with this change %d", e.Quota, e.Limit, e.Used, e.Wanted)
+	if e.ExpiryPaused {
+		text += ". Expiry is paused in a database of the tenant: CALL db.expiry.status() shows what is overdue"
+	}
+	return text
 }
 
 // CheckGrowth returns an error if a change from before to after grows a usage beyond its limit. It checks databases, nodes,

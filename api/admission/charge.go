@@ -157,3 +157,25 @@ func (g *Gate) count(p tenancy.Principal, done meter.RequestCost) {
 		t.Count(done)
 	}
 }
+
+// ChargeWrites charges several writes for a request that was admitted at any node. It charges none if this node knows that the
+// month has too few left. Errors are *refusal.Error.
+func (g *Gate) ChargeWrites(ctx context.Context, p tenancy.Principal, count uint64) error {
+	t, err := g.config.Meter.Tenant(p.Tenant())
+	if err == nil {
+		err = t.QuotaStatus().CheckWrites(count)
+	}
+	if err != nil {
+		return g.Explain(err)
+	}
+	for ; count > 0 && err == nil; count-- {
+		_, err = g.spend(ctx, p, true)
+	}
+	return err
+}
+
+// AddWrites adds what ChargeWrites has charged at another node.
+func (c *Charge) AddWrites(count uint64) {
+	before := c.Cost()
+	c.cost.Store(&Cost{Requests: before.Requests + count, Writes: before.Writes + count})
+}

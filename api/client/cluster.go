@@ -68,6 +68,11 @@ func (c Cluster) SetLimits(ctx context.Context, limits types.ClusterLimits) (typ
 	return doJSON[types.ClusterLimits](ctx, c.client, Request{Method: http.MethodPatch, Path: "/cluster/limits"}, limits)
 }
 
+// ResumeExpiry ends the cluster's pause of expiry.
+func (c Cluster) ResumeExpiry(ctx context.Context) (types.ExpiryResumption, error) {
+	return post[types.ExpiryResumption](ctx, c.client, "/cluster/expiry/resume", nil)
+}
+
 // RepairTime sets the cluster's time to what the clocks of a majority of the voters show.
 func (c Cluster) RepairTime(ctx context.Context) (types.TimeRepair, error) {
 	return post[types.TimeRepair](ctx, c.client, "/cluster/time", nil)

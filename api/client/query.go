@@ -83,6 +83,7 @@ func milliseconds(d time.Duration) int64 {
 //
 // A tenant can have 100 000 keys at a time. Beyond that the write is sent without a key: it is still applied at most once,
 // but a lost response is an [UnknownOutcomeError] instead of being retried. [WithIdempotencyKey] prevents that.
+// CREATE OR REPLACE DATABASE always runs without a key, and is never retried once it may have been executed.
 func (c *Client) Query(ctx context.Context, cypher string, params Params, options ...QueryOption) (*Result, error) {
 	request, err := c.queryRequest(cypher, params, options)
 	if err != nil {
@@ -101,7 +102,7 @@ func (c *Client) Stream(ctx context.Context, cypher string, params Params, optio
 	return sendQuery(ctx, request, c.stream)
 }
 
-// sendQuery sends a query, and again without its generated idempotency key if the tenant has no room for that.
+// sendQuery sends a query, and again without its generated idempotency key if the server refuses only that.
 func sendQuery[T any](ctx context.Context, request Request, send func(context.Context, Request) (T, error)) (T, error) {
 	result, err := send(ctx, request)
 	if !request.mayDropKey(err) {

@@ -45,11 +45,11 @@ type Request struct {
 	optionalKey bool
 }
 
-// mayDropKey reports whether err rejected the request, without any effect, only because the tenant has no room for its
-// optional idempotency key.
+// mayDropKey reports whether err rejected the request, without any effect, only because of its optional idempotency key: the tenant
+// has no room for it, or the query replaces a database.
 func (r *Request) mayDropKey(err error) bool {
 	response, ok := errors.AsType[*Error](err)
-	return ok && r.optionalKey && ErrorCode(err) == types.CodeOverloaded && strings.HasPrefix(response.Detail, "idempotency:")
+	return ok && r.optionalKey && (response.Code == types.CodeOverloaded || response.Code == types.CodeBadRequest) && strings.HasPrefix(response.Detail, "idempotency:")
 }
 
 func (r *Request) safe() bool {

@@ -45,6 +45,7 @@ var checks = []struct {
 	{name: "archive", examined: checkArchiveDir},
 	{name: "backups", examined: checkTarget},
 	{name: "erasure", examined: checkErasure},
+	{name: "expiry", cluster: checkExpiry},
 	{name: "hub", cluster: checkHub},
 	{name: "plans", cluster: checkPlans},
 	{name: "settings", cluster: checkSettings},

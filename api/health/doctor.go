@@ -38,6 +38,7 @@ type facts struct {
 	cells    cells.Overview
 	time     timeFacts
 	plans    planFacts
+	expiry   expiryFacts
 	level    uint32
 	forked   bool // the cluster was restored or recovered
 }
@@ -50,7 +51,7 @@ func (m *Monitor) Diagnose(ctx context.Context, p tenancy.Principal) (Diagnosis,
 	}
 	f := facts{Status: c.Node.Status(ctx), examined: map[string]examination{}, hub: control.Status{State: hivehub.StateOff}, level: c.Machine.FeatureLevel()}
 	f.hub.LastPull, f.forked = c.Machine.Hub().LastPull(), c.Machine.Epoch() > 0
-	f.plans = planFactsOf(c.Machine.Registry())
+	f.plans, f.expiry = planFactsOf(c.Machine.Registry()), m.expiryFacts()
 	var asking sync.WaitGroup
 	asking.Go(func() { f.time = m.timeFacts(c.Node.CompareClocks()) })
 	if c.Group != nil {

@@ -125,6 +125,7 @@ func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *lar
 	limits.NoVectorTuning = l.set.config.Machine.Features().CheckVectorTuning()
 	limits.NoCopySlack = l.set.config.Machine.Features().CheckCopySlack()
 	limits.NoState = l.set.config.Machine.Features().CheckState()
+	limits.NoExpiry = l.set.config.Machine.Features().CheckExpiry()
 	limits.RaisesIDs = l.set.config.Machine.Features().RaisesIDs()
 	if inParts := l.set.config.Machine.Features().Can(anyPart); !first || !inParts {
 		limits.BoundIndexWork = inParts // a job that hits this bound is executed again as the first job of a batch
@@ -175,7 +176,7 @@ func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *gr
 	return l.stage(m, current, draft)
 }
 
-// run executes the job on a draft of current, and frees the names that it leaves unused. Those that were left at an earlier feature
+// run executes the job on a draft of current, notes when data expires next, and frees the names that it leaves unused. Those that were left at an earlier feature
 // level go first, since they count for the limit.
 func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 	frees := l.set.config.Machine.Features().FreesNames()
@@ -196,6 +197,9 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 	}
 	if err == nil && (step != nil || !graph.StateOf(current).Empty()) {
 		err = migration.CheckMarkers(draft.Peek())
+	}
+	if err == nil {
+		err = graph.NoteExpiry(draft)
 	}
 	if err != nil || !frees {
 		return err

@@ -24,8 +24,20 @@ var (
 	ErrExpired = errors.New("the deadline passed before the write ran")
 )
 
-// ErrReplaced means that a restore has replaced the job's database, so the job had no effect.
-var ErrReplaced error = &ConflictError{About: "an operator has restored the database"}
+// ExplainGone returns ErrReplaced in the place of fsm.ErrDatabaseUnknown if a job's database is gone because its name was replaced
+// more than once.
+func ExplainGone(machine *fsm.Machine, at fsm.Place, name string, err error) error {
+	if !errors.Is(err, fsm.ErrDatabaseUnknown) {
+		return err
+	}
+	if registry := machine.Registry(); !registry.Has(at.Tenant, at.Database) && registry.Restored(at.Tenant, name) {
+		return ErrReplaced
+	}
+	return err
+}
+
+// ErrReplaced means that a copy or a restore has replaced the job's database, so the job had no effect.
+var ErrReplaced error = &ConflictError{About: "the database was replaced by a copy or a restore"}
 
 // ConflictError means that a transaction was not committed because data that it read has changed since it began.
 type ConflictError struct {
@@ -97,6 +109,8 @@ type Result struct {
 	Summary  cypher.Summary
 	Index    uint64
 	Replayed bool
+	// RecordedAt is the log index of the write whose record is replayed, or 0. Index may be later.
+	RecordedAt uint64
 	// Compute is the duration of the query's last execution, with its waits for time slices. It is zero for a replayed result.
 	Compute time.Duration
 }

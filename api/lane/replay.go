@@ -137,7 +137,7 @@ func replayed(record *fsm.IdempotencyRecord) (Result, error) {
 		return Result{Replayed: true, Index: record.Index}, record.Err
 	}
 	result, err := decodeAnswer(record.Index, record.Stats, record.Rows)
-	result.Replayed = true
+	result.Replayed, result.RecordedAt = true, record.Index
 	return result, err
 }
 

@@ -45,10 +45,15 @@ type ExhaustedError struct {
 	Limit, Used uint64
 	// ResetsAtMs is the end of the billing period, in Unix milliseconds.
 	ResetsAtMs int64
+	// Wanted is how many more units the request needs, if some are left.
+	Wanted uint64
 }
 
 // Error implements error.
 func (e *ExhaustedError) Error() string {
+	if e.Wanted > 0 {
+		return fmt.Sprintf("the quota %s has no room for %d more: limit %d, used %d", e.Quota, e.Wanted, e.Limit, e.Used)
+	}
 	return fmt.Sprintf("the quota %s is used up: limit %d, used %d", e.Quota, e.Limit, e.Used)
 }
 

@@ -49,6 +49,23 @@ type QuotaStatus struct {
 	EndsAtMs int64
 }
 
+// CheckWrites returns an *ExhaustedError if the period has no room for so many more writes.
+func (s QuotaStatus) CheckWrites(count uint64) error {
+	if s.Terms == nil {
+		return nil
+	}
+	for _, q := range []struct {
+		name  string
+		limit tenancy.Limit
+		used  uint64
+	}{{QuotaRequests, s.Requests, s.UsedRequests}, {QuotaWrites, s.Writes, s.UsedWrites}} {
+		if limit, limited := q.limit.Number(); limited && Left(q.limit, q.used) < count {
+			return &ExhaustedError{Quota: q.name, Limit: limit, Used: q.used, ResetsAtMs: s.EndsAtMs, Wanted: count}
+		}
+	}
+	return nil
+}
+
 // Left returns how much of a limit remains after used, or 0 if the limit is exceeded.
 func Left(limit tenancy.Limit, used uint64) uint64 {
 	number, _ := limit.Number()

@@ -35,7 +35,7 @@ func (e *Engine) cypher(ctx context.Context, in statement.Input, sink Sink) (Sum
 	if r.System && r.Query.Writes() {
 		return Summary{}, statement.ErrSystemWrite
 	}
-	if err := e.charge(ctx, request, r.Query.Writes()); err != nil {
+	if err := e.charge(ctx, request, r.Query.BilledAsWrite()); err != nil {
 		return Summary{}, err
 	}
 	if err := r.StageFiles(ctx, false); err != nil {

@@ -3,9 +3,13 @@ package query
 import (
 	"context"
 	"errors"
+	"fmt"
 
+	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -27,18 +31,58 @@ func (e *Engine) changeDatabase(ctx context.Context, r *statement.Run, sink Sink
 	if err != nil {
 		return Summary{}, err
 	}
+	if command.CopyOf != "" { // for the audit log
+		statement.NoteDatabase(&r.Input.Request, command.Name)
+	}
+	var outcome databases.Outcome
+	if key := e.idempotencyKey(r); key == nil && command.CopyOf == "" {
+		outcome.Changed, err = e.changePlainly(ctx, r, command)
+	} else {
+		outcome, err = e.commands.Run(ctx, r.Input.Principal, databases.Command{
+			Name: command.Name, Drop: command.Drop, Lenient: command.Lenient, Idempotency: key,
+			CopyOf: command.CopyOf, Replace: command.Replace, ReplacedID: r.Input.ReplacedID, Text: r.Input.Query, Running: r.Running,
+		}, r.Input.Charge)
+	}
+	if err != nil {
+		return Summary{}, r.EndCause(ctx, err)
+	}
+	summary := Summary{Effect: r.Query.Effect(), Node: e.node.Self().Name, Leader: e.leader.Name(), Consistency: Strong, Replayed: outcome.Replayed}
+	if outcome.Changed {
+		summary.Databases = 1
+	}
+	if command.CopyOf != "" {
+		summary.Bookmark = e.consistency.Bookmark(r.Input.Principal.Tenant(), e.machine.Applied())
+		summary.Notifications = notificationsOfCopy(command.Name, outcome)
+	}
+	return summary, sink.Columns(nil)
+}
+
+// changePlainly runs a command that has neither a source nor an idempotency key, and reports whether it has changed anything.
+func (e *Engine) changePlainly(ctx context.Context, r *statement.Run, command cypher.DatabaseCommand) (bool, error) {
 	change, harmless := e.databases.AddDatabase, refusal.AlreadyExists
 	if command.Drop {
 		change, harmless = e.databases.DropDatabase, refusal.NotFound
 	}
-	summary := Summary{Databases: 1, Effect: r.Query.Effect(), Node: e.node.Self().Name, Leader: e.leader.Name(), Consistency: Strong}
-	err = change(ctx, r.Input.Principal, command.Name, r.Input.Charge)
+	err := change(ctx, r.Input.Principal, command.Name, r.Input.Charge)
 	var refused *refusal.Error
 	if command.Lenient && errors.As(err, &refused) && refused.Code == harmless {
-		summary.Databases, err = 0, nil
+		return false, nil
 	}
-	if err != nil {
-		return Summary{}, err
+	return err == nil, err
+}
+
+func notificationsOfCopy(name string, outcome databases.Outcome) []cypher.Notification {
+	switch {
+	case !outcome.Changed:
+		return []cypher.Notification{{
+			Code: "DATABASE_KEPT", Severity: "WARNING", Title: "Nothing was copied",
+			Description: fmt.Sprintf("The database %q exists already, and keeps its older data", name),
+		}}
+	case outcome.ExpiryPaused:
+		return []cypher.Notification{{
+			Code: types.WarningExpiryPaused, Severity: "WARNING", Title: "Expiry is paused in the copy",
+			Description: fmt.Sprintf("Nothing expires in the database %q until CALL db.expiry.resume() runs there", name),
+		}}
 	}
-	return summary, sink.Columns(nil)
+	return nil
 }

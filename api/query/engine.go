@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/bookmark"
+	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
@@ -45,6 +46,8 @@ type Config struct {
 	MaxStaleness time.Duration
 	Explainer    *refusal.Explainer
 	Databases    Databases
+	// Commands runs copies, and the database commands that have an idempotency key.
+	Commands *databases.Admin
 	// Files says what LOAD CSV may read; the zero value is valid.
 	Files FileSettings
 	// Stopping is the node's stop; nil if nothing stops it in order.
@@ -68,6 +71,7 @@ type Engine struct {
 	lanes        *lane.Lanes
 	running      *running.Table
 	databases    Databases
+	commands     *databases.Admin
 	maxStaleness time.Duration
 	stopping     *stopping.Stages
 	remoteWrites *remoteWrites
@@ -94,7 +98,7 @@ func New(c Config) (*Engine, error) {
 	}
 	e := &Engine{
 		Explainer: c.Explainer, machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, group: c.Group, lanes: c.Lanes,
-		running: c.Running, databases: c.Databases, maxStaleness: c.MaxStaleness, files: files, stopping: cmp.Or(c.Stopping, stopping.New()),
+		running: c.Running, databases: c.Databases, commands: c.Commands, maxStaleness: c.MaxStaleness, files: files, stopping: cmp.Or(c.Stopping, stopping.New()),
 		consistency: consistency.New(c.Machine, c.Node, c.Leader, c.Sealer),
 	}
 	e.activity = activity.New(activity.Config{

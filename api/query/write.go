@@ -57,7 +57,7 @@ func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id fsm.Request
 		if err == nil {
 			return e.deliver(r, result, sink)
 		}
-		if !errors.Is(err, lane.ErrReplaced) || ctx.Err() != nil {
+		if !errors.Is(lane.ExplainGone(e.machine, r.Place(), r.Database.Name, err), lane.ErrReplaced) || ctx.Err() != nil {
 			return Summary{}, err
 		}
 	}
@@ -97,6 +97,9 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink Sink) (Summa
 			return Summary{}, resultLost(r, &refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
 		}
 		result.Summary.Notifications = append(result.Summary.Notifications, rowsNotCached)
+	}
+	if result.RecordedAt != 0 && result.RecordedAt < e.machine.Registry().SwappedAt(r.Place()) {
+		result.Summary.Notifications = append(result.Summary.Notifications, replayedBeforeSwap)
 	}
 	err := sink.Columns(columns)
 	for i := 0; i < len(result.Rows) && err == nil; i++ {
@@ -141,6 +144,13 @@ var rowsNotCached = cypher.Notification{
 	Code: "ROWS_NOT_KEPT", Severity: "WARNING", Title: "The rows of this result were not cached",
 	Description: "The write was applied exactly once under this Idempotency-Key. The result was too large to cache, " +
 		"so its rows are omitted. Query the written data if you need them",
+}
+
+// replayedBeforeSwap accompanies the replay of a write whose database has been replaced since.
+var replayedBeforeSwap = cypher.Notification{
+	Code: "REPLAYED_BEFORE_REPLACEMENT", Severity: "WARNING", Title: "The database may lack this write",
+	Description: "The write was applied under this Idempotency-Key before a copy or a restore replaced the database, and was not applied again. " +
+		"Send it under a new key if the database needs it",
 }
 
 // idempotencyKey returns the key under which a write is recorded, or nil if the client sent none.

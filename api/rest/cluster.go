@@ -245,3 +245,14 @@ func (h clusterHandlers) erase(c *call) error {
 	}
 	return c.answer(http.StatusOK, state)
 }
+
+func (h clusterHandlers) resumeExpiry(c *call) error {
+	if err := c.noBody(); err != nil {
+		return err
+	}
+	done, err := h.service.Expirer().Resume(c.context, c.principal)
+	if err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, done)
+}

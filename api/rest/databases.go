@@ -1,10 +1,16 @@
 package rest
 
 import (
+	"context"
 	"net/http"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // databaseHandlers serves a tenant's databases, their schemas, and single nodes.
@@ -23,7 +29,7 @@ func (h databaseHandlers) list(c *call) error {
 	rows := make([]types.Database, 0, len(databases))
 	for _, d := range databases {
 		rows = append(rows, types.Database{
-			Name: d.Name, CreatedAt: timestamp(d.CreatedAtMs), Nodes: d.Nodes, Relationships: d.Relationships, Bytes: d.Bytes,
+			Name: d.Name, CreatedAt: timestamp(d.CreatedAtMs), Nodes: d.Nodes, Relationships: d.Relationships, Bytes: d.Bytes, ID: d.ID, ExpiryPaused: d.ExpiryPaused,
 		})
 	}
 	return c.answer(http.StatusOK, types.DatabaseList{Databases: rows, TenantName: tenant})
@@ -31,21 +37,95 @@ func (h databaseHandlers) list(c *call) error {
 
 func (h databaseHandlers) create(c *call) error {
 	var request types.DatabaseRequest
-	if err := c.decode(&request); err != nil {
+	err := c.fields(func(o *body.Object) {
+		asksForCopy := o.Present("copy_of")
+		if o.Decode(&request); asksForCopy && request.CopyOf == "" {
+			o.Refuse("copy_of", "must name a database: leave it out for an empty one")
+		}
+	})
+	if err != nil {
 		return err
 	}
-	made, err := h.service.CreateDatabase(c.context, c.principal, request.Name, &c.charge)
+	key, err := h.honouredKey(c)
+	switch {
+	case err != nil:
+		return err
+	case request.CopyOf == "" && request.Replace != "":
+		return refusal.New(refusal.BadRequest, "replace needs copy_of")
+	case request.CopyOf != "" || key != "":
+		return h.createByStatement(c, request, key)
+	}
+	ctx, cancel := context.WithTimeout(c.context, operationTimeout) // the route has none, for copies
+	defer cancel()
+	made, err := h.service.CreateDatabase(ctx, c.principal, request.Name, &c.charge)
 	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusCreated, types.NewDatabase{Name: made.Name, CreatedAt: timestamp(made.CreatedAtMs)})
 }
 
+// honouredKey returns the request's idempotency key. Until the cluster can record it, the request runs without, as in release 0.22.0.
+func (h databaseHandlers) honouredKey(c *call) (string, error) {
+	if !h.service.DatabaseAdmin().RecordsKeys() {
+		return "", nil
+	}
+	return c.idempotencyKey()
+}
+
+// createByStatement runs a creation as CREATE DATABASE, so that it is listed and can be terminated like one.
+func (h databaseHandlers) createByStatement(c *call, request types.DatabaseRequest, key string) error {
+	if err := tenancy.CheckDatabaseName(request.Name); err != nil { // Cypher would take it in any case
+		return h.service.Explain(err)
+	}
+	statement := query.Request{Query: "CREATE DATABASE $name", IdempotencyKey: key, ReplacedID: request.Replace}
+	if request.Replace != "" {
+		statement.Query = "CREATE OR REPLACE DATABASE $name"
+	}
+	if request.CopyOf != "" {
+		statement.Query += " AS COPY OF $source"
+	}
+	statement.Parameters = value.NewMap([]string{"name", "source"}, []value.Value{value.String(request.Name), value.String(request.CopyOf)})
+	summary, err := h.run(c, statement)
+	if err != nil {
+		return err
+	}
+	made := types.NewDatabase{Name: request.Name, CreatedAt: timestamp(h.service.DatabaseAdmin().CreatedAtMs(c.principal, request.Name))}
+	for _, n := range summary.Notifications {
+		made.Warnings = append(made.Warnings, n.Description)
+	}
+	return c.answer(http.StatusCreated, made)
+}
+
+// run runs a database command for a request.
+func (h databaseHandlers) run(c *call, r query.Request) (query.Summary, error) {
+	r.Principal, r.Charge, r.RequestID, r.TraceID = c.principal, &c.charge, c.requestID, c.traceID
+	r.Route, r.ArrivedMs = c.request.Method+" /databases", c.arrivedMs
+	return h.service.Cypher(c.context, r, noRows{})
+}
+
+// noRows is the sink of a statement that returns none.
+type noRows struct{}
+
+// Columns implements query.Sink.
+func (noRows) Columns([]string) error { return nil }
+
+// Row implements query.Sink.
+func (noRows) Row([]byte) error { return nil }
+
 func (h databaseHandlers) drop(c *call) error {
 	if err := c.noBody(); err != nil {
 		return err
 	}
-	if err := h.service.DropDatabase(c.context, c.principal, c.parameter("name"), &c.charge); err != nil {
+	name := c.parameter("name")
+	key, err := h.honouredKey(c)
+	switch {
+	case err != nil:
+	case key == "" || tenancy.CheckDatabaseName(name) != nil:
+		err = h.service.DropDatabase(c.context, c.principal, name, &c.charge)
+	default:
+		_, err = h.run(c, query.Request{Query: "DROP DATABASE $name", Parameters: value.NewMap([]string{"name"}, []value.Value{value.String(name)}), IdempotencyKey: key})
+	}
+	if err != nil {
 		return err
 	}
 	return c.done()

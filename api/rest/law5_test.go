@@ -110,6 +110,8 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"tenant_id":"`+w.tenantA+`"`) }}, true
 	case "GET /cluster/erasure", "POST /cluster/erasure":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"erased_through":`) }}, true
+	case "POST /cluster/expiry/resume":
+		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"was_paused":false`) }}, true
 	case "POST /cluster/time":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"previous":`) }}, true
 	case "GET /cluster/limits":

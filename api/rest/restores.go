@@ -28,14 +28,14 @@ func (restoreHandlers) From(s *Server) restoreHandlers {
 func restoreRowOf(info restores.Info) types.Restore {
 	row := types.Restore{
 		ID: info.Set.ID, State: types.RestorePrepared, Database: orNull(info.Set.Only), AsOf: timestamp(info.Set.AsOfMs),
-		ExpiresAt: timestamp(info.Set.ExpiresAtMs), Databases: make([]types.RestoreDatabase, 0, len(info.Databases)),
+		ExpiresAt: timestamp(info.Set.ExpiresAtMs), Databases: make([]types.RestoreDatabase, 0, len(info.Databases)), Copy: info.Set.Copy,
 	}
 	if info.Set.Retained() {
 		row.State = types.RestoreReplaced
 	}
 	for _, d := range info.Databases {
 		row.Databases = append(row.Databases, types.RestoreDatabase{
-			Name: d.Name, Digest: d.State.Digest.String(), Nodes: d.State.Nodes, Relationships: d.State.Relationships, Bytes: d.State.Bytes,
+			Name: d.Name, Digest: d.State.Digest.String(), Nodes: d.State.Nodes, Relationships: d.State.Relationships, Bytes: d.State.Bytes, ExpiryRules: uint64(d.ExpiryRules),
 		})
 	}
 	return row

@@ -112,10 +112,10 @@ var routes = []route{
 
 	{method: http.MethodGet, path: "/databases", function: tenancy.FunctionDatabaseRead, handle: on(databaseHandlers.list),
 		doc: openapi.Describe("listDatabases", "List the tenant's databases").Returns(200, types.DatabaseList{})},
-	{method: http.MethodPost, path: "/databases", function: tenancy.FunctionDatabaseWrite, handle: on(databaseHandlers.create),
-		doc: openapi.Describe("createDatabase", "Create a database").Takes(types.DatabaseRequest{}).Returns(201, types.NewDatabase{})},
+	{method: http.MethodPost, path: "/databases", function: tenancy.FunctionDatabaseWrite, handle: on(databaseHandlers.create), streams: true,
+		doc: openapi.Describe("createDatabase", "Create a database, or a copy of one").Header(headerIdempotencyKey).Takes(types.DatabaseRequest{}).Returns(201, types.NewDatabase{})},
 	{method: http.MethodDelete, path: "/databases/:name", function: tenancy.FunctionDatabaseWrite, handle: on(databaseHandlers.drop),
-		doc: openapi.Describe("dropDatabase", "Delete a database with its data").Returns(204, nil)},
+		doc: openapi.Describe("dropDatabase", "Delete a database with its data").Header(headerIdempotencyKey).Returns(204, nil)},
 
 	{method: http.MethodGet, path: "/schema", function: tenancy.FunctionSchemaRead, handle: on(databaseHandlers.schema),
 		doc: openapi.Describe("getSchema", "Show the schema of a database").Query("database").Returns(200, types.Schema{})},
@@ -168,6 +168,8 @@ var routes = []route{
 		doc: openapi.Describe("changeClusterLimits", "Change the limits that apply to all tenants").Takes(types.ClusterLimits{}).Returns(200, types.ClusterLimits{})},
 	{method: http.MethodPost, path: "/cluster/time", function: tenancy.FunctionClusterWrite, handle: on(clusterHandlers.repairTime),
 		doc: openapi.Describe("repairTime", "Set the cluster's time to what the clocks of a majority show").Returns(200, types.TimeRepair{})},
+	{method: http.MethodPost, path: "/cluster/expiry/resume", function: tenancy.FunctionClusterWrite, handle: on(clusterHandlers.resumeExpiry),
+		doc: openapi.Describe("resumeExpiry", "End the cluster's pause of expiry").Returns(200, types.ExpiryResumption{})},
 	{method: http.MethodGet, path: "/cluster/erasure", function: tenancy.FunctionClusterRead, handle: on(clusterHandlers.erasure),
 		doc: openapi.Describe("getErasure", "Show how far the nodes have erased deleted data").Returns(200, types.Erasure{})},
 	{method: http.MethodPost, path: "/cluster/erasure", function: tenancy.FunctionClusterWrite, handle: on(clusterHandlers.erase),

@@ -43,6 +43,9 @@ func (im *Import) Write(ctx context.Context) (Report, error) {
 	} else if n > 1 {
 		w.report.Notes = append(w.report.Notes, fmt.Sprintf("%d earlier links stay beside the new ones, because their columns have changed; --old-links delete replaces them", n))
 	}
+	if w.pausedExpiry {
+		w.report.Notes = append(w.report.Notes, "expiry is paused in the database: CALL db.expiry.status() shows what is overdue, and CALL db.expiry.resume() lets it go")
+	}
 	return w.report, cmp.Or(writeErr, readErr)
 }
 
@@ -82,6 +85,8 @@ func (im *Import) fill(ctx context.Context, batches chan<- *batch) error {
 
 // writer writes batch after batch.
 type writer struct {
+	pausedExpiry bool // a step has said so
+
 	config Config
 	report Report
 	nodes  node       // in the steps so far
@@ -105,6 +110,7 @@ func (w *writer) write(ctx context.Context, b *batch) error {
 		return b.locate(err)
 	}
 	w.learn(b, receipt)
+	w.pausedExpiry = w.pausedExpiry || receipt.PausedExpiry
 	r := &w.report
 	if b.records[0].merges {
 		r.Merged += receipt.Statements - min(receipt.Statements, receipt.Nodes+receipt.Relationships)

@@ -2,13 +2,16 @@ package types
 
 // DatabaseRequest is the body of POST /databases.
 type DatabaseRequest struct {
-	Name string `json:"name" doc:"A lower-case letter, then at most 62 lower-case letters, digits, _ or -."`
+	Name    string `json:"name" doc:"A lower-case letter, then at most 62 lower-case letters, digits, _ or -."`
+	CopyOf  string `json:"copy_of,omitempty" doc:"The database of which the new one is a copy."`
+	Replace string `json:"replace,omitempty" doc:"With copy_of: the id of the database that has the name now, and that the copy replaces."`
 }
 
 // NewDatabase is the response to POST /databases.
 type NewDatabase struct {
-	Name      string  `json:"name" doc:"The database's name."`
-	CreatedAt *string `json:"created_at" doc:"When it was created."`
+	Name      string   `json:"name" doc:"The database's name."`
+	CreatedAt *string  `json:"created_at" doc:"When it was created."`
+	Warnings  []string `json:"warnings,omitempty" doc:"What to know about a copy, such as that its expiry is paused."`
 }
 
 // Database is a database with its size.
@@ -18,6 +21,8 @@ type Database struct {
 	Nodes         uint64  `json:"nodes" doc:"The number of nodes."`
 	Relationships uint64  `json:"relationships" doc:"The number of relationships."`
 	Bytes         uint64  `json:"bytes" doc:"The size that counts against the storage quota."`
+	ID            string  `json:"id" doc:"Identifies the database within its tenant. A replacement or a restore gives it another one."`
+	ExpiryPaused  bool    `json:"expiry_paused,omitempty" doc:"The database has expiry rules, and a pause keeps them from running."`
 }
 
 // DatabaseList is the response to GET /databases.
@@ -103,3 +108,6 @@ type ImportTarget struct {
 	NextRelationship uint64 `json:"next_relationship,omitempty" doc:"A number above all relationship ids that the database has given."`
 	Migrations       bool   `json:"migrations,omitempty" doc:"The database has a record of migrations."`
 }
+
+// WarningExpiryPaused is the code of the notification that a new expiry rule, or that of a copy, deletes nothing yet.
+const WarningExpiryPaused = "EXPIRY_PAUSED"

@@ -16,6 +16,7 @@ type RestoreDatabase struct {
 	Relationships uint64 `json:"relationships" doc:"The number of relationships."`
 	Bytes         uint64 `json:"bytes" doc:"The size that counts against the storage quota."`
 	CreatedAt     string `json:"created_at,omitempty" doc:"In a request: when the database was created, as an RFC 3339 time."`
+	ExpiryRules   uint64 `json:"expiry_rules,omitempty" doc:"In a list: the number of its expiry rules, which a swap pauses."`
 }
 
 // SwapRequest is the body of POST /admin/tenants/{id}/restores/{restore}/swap.
@@ -42,6 +43,7 @@ type Restore struct {
 	AsOf      *string           `json:"as_of" doc:"The moment whose data it holds."`
 	ExpiresAt *string           `json:"expires_at" doc:"When it is deleted."`
 	Databases []RestoreDatabase `json:"databases" doc:"Its databases."`
+	Copy      bool              `json:"copy,omitempty" doc:"It belongs to a copy that the tenant has made, and not to a restore."`
 }
 
 // RestoreList is the response to GET /admin/tenants/{id}/restores.

@@ -2,6 +2,12 @@ package types
 
 import "time"
 
+// ExpiryResumption is the response to POST /cluster/expiry/resume.
+type ExpiryResumption struct {
+	WasPaused       bool `json:"was_paused" doc:"The cluster's expiry was paused until now."`
+	PausedDatabases int  `json:"paused_databases" doc:"How many databases still have a pause of their own, which their tenants end."`
+}
+
 // TimeRepair is the response to POST /cluster/time: the cluster's time before and after the repair.
 type TimeRepair struct {
 	Previous time.Time `json:"previous" doc:"The cluster's time before the repair."`

@@ -178,6 +178,27 @@ groups:
         annotations:
           summary: "Nodes hold different data"
           runbook: docs/observability/RUNBOOKS.md#nexusdatadiffers
+      - alert: NexusExpiryPaused
+        expr: max by (job) (nexus_expiry_cluster_paused) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "No data expires in the cluster"
+          runbook: docs/observability/RUNBOOKS.md#nexusexpirypaused
+      - alert: NexusExpiryPausedInDatabases
+        expr: min by (job) (nexus_expiry_paused_databases) > 0
+        for: 24h
+        labels: {severity: warning}
+        annotations:
+          summary: "No data expires in {{ $value }} databases with rules"
+          runbook: docs/observability/RUNBOOKS.md#nexusexpirypausedindatabases
+      - alert: NexusExpiryOverdue
+        expr: min by (job) (nexus_expiry_overdue_seconds) > 7200 unless max by (job) (nexus_expiry_cluster_paused) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Data that expired {{ $value | humanizeDuration }} ago is not deleted"
+          runbook: docs/observability/RUNBOOKS.md#nexusexpiryoverdue
       - alert: NexusUnreadableCommands
         expr: increase(nexus_unreadable_commands_total[10m]) > 0
         for: 0s

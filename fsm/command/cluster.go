@@ -157,3 +157,9 @@ func (*AuditHeads) kind() kind { return kindAuditHeads }
 func (c *AuditHeads) fields(f *fields.Codec) {
 	fields.List(f, &c.Heads, MaxAuditHeads, func(f *fields.Codec, h *AuditHead) { h.Fields(f) })
 }
+
+// ResumeExpiry ends the cluster's pause of expiry.
+type ResumeExpiry struct{ Header }
+
+func (*ResumeExpiry) kind() kind           { return kindResumeExpiry }
+func (*ResumeExpiry) fields(*fields.Codec) {}

@@ -89,6 +89,10 @@ const (
 	LevelAuditLinksLast = 23
 	// LevelLargeValues stores large values apart from their records.
 	LevelLargeValues = 23
+	// LevelCopies adds PrepareCopy, SwapCopy and ChangeDatabase, and lets a move carry what a copy has replaced.
+	LevelCopies = 23
+	// LevelExpiry adds expiry rules, their state in a database's meta record, the cluster's pause, and ResumeExpiry.
+	LevelExpiry = 23
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 23

@@ -108,6 +108,18 @@ type SealArrival struct {
 	// User is nil unless HiveHub has reported the tenant's user.
 	User  *ArrivingUser
 	Usage ledger.Carry
+	// More is nil unless a database is paused, or one that a copy has replaced.
+	More *SealExtension
+}
+
+// SealExtension has an item for each database of a seal.
+type SealExtension struct{ Databases []SealedState }
+
+// SealedState is what a database has outside of its digest.
+type SealedState struct {
+	Pause graph.ExpiryPause
+	// ReplacedAtMs and ExpiresAtMs are those of the retained set of a copy; 0 for a live database.
+	ReplacedAtMs, ExpiresAtMs int64
 }
 
 // SealedDatabase is the final state of a database.
@@ -124,7 +136,12 @@ type ArrivingUser struct {
 	CheckedMs int64
 }
 
-func (*SealArrival) kind() kind { return kindSealArrival }
+func (c *SealArrival) kind() kind {
+	if c.More != nil {
+		return kindExtendedSeal
+	}
+	return kindSealArrival
+}
 
 func (c *SealArrival) fields(f *fields.Codec) {
 	f.Uint(&c.Epoch)
@@ -143,5 +160,14 @@ func (c *SealArrival) fields(f *fields.Codec) {
 	t, lost := &c.Usage.Totals, &c.Usage.Lost
 	for _, count := range []*uint64{&t.Requests, &t.Writes, &t.Reads, &t.RowsOut, &t.BytesIn, &t.BytesOut, &t.ComputeMs, &lost.Requests, &lost.Writes} {
 		f.Uint(count)
+	}
+	if c.More != nil {
+		fields.List(f, &c.More.Databases, MaxRestoreDatabases, func(f *fields.Codec, d *SealedState) {
+			if Small(f, &d.Pause); d.Pause > graph.PausedByMove {
+				f.Fail(fields.Malformed("the pause %d", d.Pause))
+			}
+			f.Int(&d.ReplacedAtMs)
+			f.Int(&d.ExpiresAtMs)
+		})
 	}
 }

@@ -150,6 +150,14 @@ func samples() []struct {
 			Header: h, Epoch: 5, Account: account, Databases: []SealedDatabase{{graph.Digest{1, 15: 2}, graph.Stamp{Term: 3, Sequence: 4}, 5, 6}},
 			User: &ArrivingUser{userRow("u-1", 4, tenancy.StatusActive), testTimeMs}, Usage: ledger.Carry{Period: 202701, Lost: ledger.Units{Requests: 2, Writes: 1}},
 		}},
+		{"extended-seal", &SealArrival{
+			Header: h, Epoch: 5, Account: account, Databases: []SealedDatabase{{graph.Digest{1, 15: 2}, graph.Stamp{Term: 3, Sequence: 4}, 5, 6}},
+			More: &SealExtension{[]SealedState{{graph.PausedByMove, testTimeMs, testTimeMs + 7}}},
+		}},
+		{"prepare-copy", &PrepareCopy{Header: h, Tenant: account.ID, Name: "before", Size: Size{Nodes: 3, Relationships: 2, Bytes: 400}}},
+		{"swap-copy", &SwapCopy{Header: h, Tenant: account.ID, Set: 4, Verified: changes.Stamp, Replaces: new(tenancy.DatabaseID(2)), Idempotency: kept}},
+		{"change-database", &ChangeDatabase{Header: h, Tenant: account.ID, Name: "shop", Action: ActionDrop, Lenient: true, Idempotency: *kept}},
+		{"resume-expiry", &ResumeExpiry{Header: h}},
 		{"set-plans", &SetPlans{Header: h, Base: 3, Table: tenancy.PlanTable{Revision: 4, Stored: []tenancy.Plan{
 			{Name: "team", Limits: tenancy.Limits{MaxNodes: tenancy.NoLimit(), MaxDerivedKeys: tenancy.LimitOf(5000)}},
 		}}}},

@@ -57,6 +57,11 @@ const (
 	kindNoteStatuses          kind = 49
 	kindReassignKey           kind = 50
 	kindAddTombstone          kind = 51
+	kindPrepareCopy           kind = 52
+	kindSwapCopy              kind = 53
+	kindChangeDatabase        kind = 54
+	kindResumeExpiry          kind = 55
+	kindExtendedSeal          kind = 56
 )
 
 // row holds the properties of one kind of command.
@@ -121,6 +126,11 @@ var table = [...]row{
 	kindReassignKey:           {make: func() Command { return &ReassignKey{} }, level: LevelKeyOrigins},
 	kindAddTombstone:          {make: func() Command { return &AddTombstone{} }, level: LevelLastingRevocations},
 	kindNoteStatuses:          {make: func() Command { return &NoteStatuses{} }, level: LevelLastingRevocations},
+	kindPrepareCopy:           {make: func() Command { return &PrepareCopy{} }, level: LevelCopies},
+	kindSwapCopy:              {make: func() Command { return &SwapCopy{} }, level: LevelCopies, administrative: true},
+	kindChangeDatabase:        {make: func() Command { return &ChangeDatabase{} }, level: LevelCopies, administrative: true},
+	kindResumeExpiry:          {make: func() Command { return &ResumeExpiry{} }, level: LevelExpiry, administrative: true},
+	kindExtendedSeal:          {make: func() Command { return &SealArrival{More: &SealExtension{}} }, level: LevelCopies, administrative: true},
 }
 
 // known returns the row of a kind.

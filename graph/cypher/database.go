@@ -1,6 +1,7 @@
 package cypher
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -14,24 +15,35 @@ type DatabaseCommand struct {
 	Drop bool
 	// Lenient is IF NOT EXISTS or IF EXISTS.
 	Lenient bool
+	// CopyOf is the database after AS COPY OF, or "". Replace is OR REPLACE.
+	CopyOf  string
+	Replace bool
 }
 
 // DatabaseCommand returns the command of a query of KindDatabase.
 func (q *Query) DatabaseCommand(parameters *value.Map) (DatabaseCommand, error) {
 	var command DatabaseCommand
-	var name *ast.SchemaName
+	var name, source *ast.SchemaName
 	switch s := q.bound.Schema.(type) {
 	case *ast.CreateDatabase:
-		name, command.Lenient = &s.Name, s.IfNotExists
+		name, source = &s.Name, s.CopyOf
+		command.Lenient, command.Replace = s.IfNotExists, s.Replace
 	case *ast.DropDatabase:
 		name, command.Lenient, command.Drop = &s.Name, s.IfExists, true
 	}
-	text, err := exec.SchemaName(name, parameters)
-	if err != nil {
+	text, badName := exec.SchemaName(name, parameters)
+	copyOf, badSource := exec.SchemaName(source, parameters)
+	if err := cmp.Or(badName, badSource); err != nil {
 		return command, convertError(err)
 	}
-	command.Name = strings.ToLower(text) // names of databases have no case in Neo4j, and are lower-case here
+	command.Name, command.CopyOf = strings.ToLower(text), strings.ToLower(copyOf) // names of databases have no case in Neo4j, and are lower-case here
 	return command, nil
+}
+
+// CopiesDatabase reports whether the query is CREATE DATABASE … AS COPY OF, and whether it has OR REPLACE.
+func (q *Query) CopiesDatabase() (copies, replaces bool) {
+	s, ok := q.bound.Schema.(*ast.CreateDatabase)
+	return ok && s.CopyOf != nil, ok && s.Replace
 }
 
 func (q *Query) changesDatabases() bool {

@@ -115,6 +115,9 @@ func (q *Query) Kind() Kind {
 // Writes reports whether the query needs a draft.
 func (q *Query) Writes() bool { return q.bound.Writes }
 
+// BilledAsWrite is Writes, except for a query that only pauses or resumes expiry.
+func (q *Query) BilledAsWrite() bool { return q.bound.Writes && !q.bound.Unbilled }
+
 // InTransactions reports whether the query commits several times while it runs, as CALL { … } IN TRANSACTIONS does, or is none of a
 // graph, as CREATE DATABASE. Such a
 // query cannot be a part of a transaction.

@@ -101,7 +101,7 @@ func (a *attempt) begin(ctx context.Context) error {
 	if account.Status == tenancy.StatusDeleted { // nothing can be written to a deleted tenant, so only the seal has that status
 		account.Status = tenancy.StatusSuspended
 	}
-	a.databases = registry.Databases(a.to.Tenant)
+	a.databases = movingDatabases(registry, a.to.Tenant)
 	a.sent = make([]graph.Meta, len(a.databases))
 	c := &fsm.BeginArrival{From: a.from, Epoch: a.to.Epoch, Account: account}
 	for _, d := range a.databases {
@@ -117,6 +117,18 @@ func (a *attempt) begin(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// movingDatabases returns a tenant's live databases, and then those that its copies have replaced.
+func movingDatabases(registry *fsm.Registry, id tenancy.ID) []fsm.Database {
+	list := registry.Databases(id)
+	for _, set := range registry.DatabaseSets(id) {
+		if set.Copy && set.Retained() {
+			replaced, _ := registry.DatabaseAt(fsm.Place{Tenant: id, Database: set.Members[0].Number})
+			list = append(list, replaced)
+		}
+	}
+	return list
 }
 
 // copyDatabase sends a database as it is now.
@@ -198,7 +210,8 @@ func (a *attempt) sendChanges(ctx context.Context) error {
 	if residence, _ := a.Machine.Registry().Residence(a.to.Tenant); residence.Move != a.to.Epoch || residence.Target == 0 {
 		return tenancy.ErrStep
 	}
-	if registry := a.Machine.Registry(); !slices.Equal(registry.Databases(a.to.Tenant), a.databases) || len(registry.DatabaseSets(a.to.Tenant)) > 0 {
+	registry, ofRestore := a.Machine.Registry(), func(s fsm.DatabaseSet) bool { return !s.Copy }
+	if !slices.Equal(movingDatabases(registry, a.to.Tenant), a.databases) || slices.ContainsFunc(registry.DatabaseSets(a.to.Tenant), ofRestore) {
 		return refusal.New(refusal.Conflict, "The tenant's databases were created, dropped or restored during the copy")
 	}
 	writes := map[tenancy.DatabaseID][]fsm.TappedWrite{}

@@ -8,6 +8,8 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -69,6 +71,7 @@ func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 	if err := a.sendHistory(ctx, &h, c.Usage.Period); err != nil {
 		return err
 	}
+	var states []command.SealedState
 	for i, d := range a.databases {
 		meta, err := a.Machine.Meta(id, d.Number)
 		if err != nil {
@@ -77,6 +80,10 @@ func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 			return refusal.New(refusal.Conflict, "A write to the database %s was not sent", d.Name)
 		}
 		c.Databases = append(c.Databases, fsm.SealedDatabase{Digest: meta.Digest, NextNode: meta.NextNode, NextRelationship: meta.NextRelationship})
+		states = append(states, a.stateOf(registry, d.Number, meta.Expiry))
+	}
+	if slices.ContainsFunc(states, func(s command.SealedState) bool { return s != command.SealedState{} }) {
+		c.More = &command.SealExtension{Databases: states}
 	}
 	if err := a.sendKeys(ctx, changedKeys(a.sentKeys, registry.KeysOf(id), a.Node.NowMs())); err != nil {
 		return err
@@ -89,6 +96,20 @@ func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 		}
 	}
 	return sendCommand(ctx, a, seal, c)
+}
+
+// stateOf returns what a database has outside of its digest. The pause of this cluster goes along as one of the database.
+func (a *attempt) stateOf(registry *fsm.Registry, number tenancy.DatabaseID, expiry graph.Expiry) command.SealedState {
+	state := command.SealedState{Pause: expiry.Pause}
+	if expiry.Rules > 0 && state.Pause == graph.ExpiryRuns && a.Machine.Expiries().ClusterPause() != fsm.ClusterRuns {
+		state.Pause = graph.PausedByMove
+	}
+	for _, set := range registry.DatabaseSets(a.to.Tenant) {
+		if set.Copy && set.Members[0].Number == number {
+			state.ReplacedAtMs, state.ExpiresAtMs = set.AsOfMs, set.ExpiresAtMs
+		}
+	}
+	return state
 }
 
 // recordUsage puts into the ledger what the nodes have spent and not yet reported. The tenant takes that usage along, so a

@@ -77,6 +77,8 @@ type Info struct {
 type DatabaseInfo struct {
 	Name  string
 	State ImportState
+	// ExpiryRules is set only by List.
+	ExpiryRules uint32 `msgpack:"-"`
 }
 
 // Config holds what an Admin depends on. All fields are required.

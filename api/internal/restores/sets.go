@@ -19,7 +19,7 @@ func (a *Admin) describeSet(tenant tenancy.ID, set fsm.DatabaseSet) Info {
 	for _, m := range set.Members {
 		database, found := a.config.Machine.Registry().DatabaseAt(fsm.Place{Tenant: tenant, Database: m.Number})
 		if meta, err := a.config.Machine.Meta(tenant, m.Number); found && err == nil {
-			info.Databases = append(info.Databases, DatabaseInfo{database.Name, importStateOf(meta)})
+			info.Databases = append(info.Databases, DatabaseInfo{database.Name, importStateOf(meta), meta.Expiry.Rules})
 		}
 	}
 	return info
@@ -89,7 +89,7 @@ func (a *Admin) preparedPlace(id ID, name string) (fsm.Place, error) {
 	switch {
 	case err != nil:
 		return fsm.Place{}, err
-	case set == nil:
+	case set == nil, set.Copy && !set.Retained():
 		return fsm.Place{}, fsm.ErrSetUnknown
 	case set.Retained():
 		return fsm.Place{}, refusal.New(refusal.BadRequest, "Restore %d holds replaced databases, which cannot be changed", set.ID)
@@ -142,7 +142,7 @@ func (a *Admin) swapRestore(ctx context.Context, _ tenancy.Principal, in Swap) (
 	}
 	var verified []graph.Stamp
 	var guard *command.SwapGuard
-	if set != nil && !set.Retained() { // Apply knows whether a missing set was swapped in before
+	if set != nil && !set.Retained() && !set.Copy { // Apply knows whether a missing set was swapped in before
 		if verified, err = a.verifySet(ctx, tenant, set); err != nil {
 			return Info{}, 0, explainRestoreMemory(err)
 		}

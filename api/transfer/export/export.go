@@ -40,7 +40,7 @@ type encoder interface {
 	end(dst []byte) []byte
 }
 
-// item is a node, a relationship, an index, a constraint, or a statement on the record of migrations.
+// item is a node, a relationship, an index, a constraint, or a statement on the record of migrations or on expiry.
 type item struct {
 	kind           record.Kind
 	id, start, end uint64
@@ -178,6 +178,9 @@ func (w *walk) schema() ([]item, error) {
 		}
 	}
 	slices.SortFunc(found, func(a, b item) int { return cmp.Compare(a.id, b.id) })
+	if w.graph.Meta().Expiry.Rules > 0 {
+		found = slices.Insert(found, 0, item{kind: record.Schema, names: []string{record.PauseExpiry}})
+	}
 	return found, nil
 }
 

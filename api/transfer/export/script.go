@@ -47,7 +47,7 @@ func beginScript(w *walk) (encoder, []byte, error) {
 func (s *script) item(dst []byte, it *item) []byte {
 	switch {
 	case it.kind != record.Schema:
-	case strings.HasPrefix(it.names[0], "CALL "+migration.ExpectProcedure):
+	case strings.HasPrefix(it.names[0], "CALL "+migration.ExpectProcedure), it.names[0] == record.PauseExpiry:
 		return append(dst, it.names[0]+";\n"...)
 	case strings.HasPrefix(it.names[0], "CALL "+migration.SetProcedure):
 		s.last = it.names[0] + ";\n"

@@ -74,6 +74,9 @@ type Record struct {
 	Values []value.Value
 }
 
+// PauseExpiry precedes the schema in the export of a database with expiry rules. Otherwise nodes would expire before their relationships arrive.
+const PauseExpiry = "CALL db.expiry.pause()"
+
 // OldLinks selects, among the relationships of a link's start and type, those that its row no longer has.
 type OldLinks struct {
 	// Label is that of their ends. "" stands for the labels of the import's nodes in the link's space, if it has any.

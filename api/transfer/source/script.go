@@ -120,13 +120,13 @@ func takeStatement(r *record.Record, text string, column int) *record.Fault {
 	return nil
 }
 
-// takeSchema takes the statement in a file of data, which may only create an index or a constraint, or carry the record of migrations.
+// takeSchema takes the statement in a file of data, which may only create an index or a constraint, pause expiry, or carry the record of migrations.
 func takeSchema(r *record.Record, text string) *record.Fault {
 	if fault := takeStatement(r, text, 0); fault != nil {
 		return fault
 	}
 	isRecord := strings.HasPrefix(text, "CALL "+migration.ExpectProcedure+"(") || strings.HasPrefix(text, "CALL "+migration.SetProcedure+"(")
-	if r.Kind != record.Schema || !strings.HasPrefix(strings.ToUpper(text), "CREATE") && !isRecord {
+	if r.Kind != record.Schema || !strings.HasPrefix(strings.ToUpper(text), "CREATE") && !isRecord && text != record.PauseExpiry {
 		return record.Faultf(r.Line, 0, "the statement creates neither an index nor a constraint")
 	}
 	return nil

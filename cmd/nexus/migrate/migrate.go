@@ -112,7 +112,7 @@ func Database(ctx context.Context, source *graph.Graph, target Target, progress 
 	if err != nil {
 		return report, err
 	}
-	if err := fsm.Features(level).CheckState(); level != 0 && !graph.StateOf(source).Empty() && err != nil {
+	if err := fsm.Features(level).CheckContent(source.Meta(), graph.StateOf(source)); level != 0 && err != nil {
 		return report, err
 	}
 	var pieces *graph.Copy

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -115,6 +116,33 @@ func (l Level) CheckCopySlack() error {
 func (l Level) CheckState() error {
 	if has := uint32(l); has < command.LevelState {
 		return &LevelError{What: "records of migrations", Needs: command.LevelState, Has: has}
+	}
+	return nil
+}
+
+// CheckExpiry returns a *LevelError unless all nodes know expiry rules. Pass the result as graph.DraftLimits.NoExpiry.
+func (l Level) CheckExpiry() error {
+	if has := uint32(l); has < command.LevelExpiry {
+		return &LevelError{What: "expiry rules", Needs: command.LevelExpiry, Has: has}
+	}
+	return nil
+}
+
+// CheckContent returns a *LevelError unless all nodes can store a database's state records and expiry rules.
+func (l Level) CheckContent(meta graph.Meta, state graph.State) error {
+	if err := l.CheckState(); err != nil && !state.Empty() {
+		return err
+	}
+	if meta.Expiry.Rules > 0 {
+		return l.CheckExpiry()
+	}
+	return nil
+}
+
+// CheckCopies returns a *LevelError unless all nodes can apply the commands of copies.
+func (l Level) CheckCopies() error {
+	if has := uint32(l); has < command.LevelCopies {
+		return &LevelError{What: "copies of databases", Needs: command.LevelCopies, Has: has}
 	}
 	return nil
 }

@@ -44,6 +44,9 @@ func Decode(raw []byte, count int, describe func(*fields.Codec)) error {
 	})
 }
 
+// HasFields reports whether Encode has produced a record with a count of fields, which must be below 16.
+func HasFields(raw []byte, count byte) bool { return len(raw) > 1 && raw[1] == 0x90|count }
+
 // Load decodes a record of kind store.Cluster. If there is no such record, describe is not called.
 func Load(sys store.System, suffix []byte, count int, describe func(*fields.Codec)) error {
 	raw, found, err := sys.Read(store.Cluster, suffix)

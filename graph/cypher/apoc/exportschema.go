@@ -36,15 +36,26 @@ func (w *cypherExport) schema(wanted func(graph.EntityKind, string) bool, import
 		return
 	}
 	w.add(w.shell.begin)
+	var rules []*graph.IndexDefinition // they need their constraints
 	for i := range indexes {
-		if indexes[i].OwningConstraint == "" && w.style.whole {
-			w.index(&indexes[i])
+		switch x := &indexes[i]; {
+		case x.OwningConstraint != "" || !w.style.whole:
+		case x.Kind == graph.RangeIndex && x.Settings.Len() > 0:
+			rules = append(rules, x)
+		default:
+			w.index(x)
 		}
 	}
 	for i := range constraints {
 		if w.style.whole {
 			w.constraint(&constraints[i])
 		}
+	}
+	if len(rules) > 0 { // or nodes would expire before their relationships arrive
+		w.add("CALL db.expiry.pause();\n")
+	}
+	for _, x := range rules {
+		w.index(x)
 	}
 	w.add(w.shell.commit, w.shell.schemaAwait)
 	if w.shell.awaitsIndexes && (whole || len(indexes) > 0) {

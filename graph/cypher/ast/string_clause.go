@@ -339,11 +339,7 @@ func (p *printer) schema(s Statement) {
 	case *CreateIndex:
 		p.createIndex(x)
 	case *CreateDatabase:
-		p.write("CREATE DATABASE ")
-		p.schemaName(&x.Name)
-		if x.IfNotExists {
-			p.write(" IF NOT EXISTS")
-		}
+		p.createDatabase(x)
 	case *DropDatabase:
 		p.write("DROP DATABASE ")
 		p.schemaName(&x.Name)

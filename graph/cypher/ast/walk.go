@@ -26,6 +26,7 @@ func Children(node Node, visit func(Node)) {
 		schemaNameChild(&n.Name, visit)
 	case *CreateDatabase:
 		schemaNameChild(&n.Name, visit)
+		schemaNameChild(n.CopyOf, visit)
 	case *DropDatabase:
 		schemaNameChild(&n.Name, visit)
 	case *CreateConstraint:

@@ -30,6 +30,7 @@ func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
 	}
 	b.query.Volatile = b.query.Volatile || p.Server || p.Volatile
 	b.query.Projections = b.query.Projections || p.Projections
+	b.query.Unbilled = p.Unbilled && c.Standalone
 	b.query.ReadsGraph = b.query.ReadsGraph || !p.Server && !p.Apart && !p.Defines
 	if p.Apart {
 		b.apart = c

@@ -66,6 +66,8 @@ type Query struct {
 	CrossProduct bool
 	// Volatile reports whether the query has a SHOW or a function that is volatile.
 	Volatile bool
+	// Unbilled reports whether the query is only the call of a procedure with fn.Procedure.Unbilled.
+	Unbilled bool
 	// Projections reports whether the query uses projected graphs.
 	Projections bool
 	// Deletes reports whether nodes or relationships may be deleted while the query runs.

@@ -67,6 +67,7 @@ func classify(at ast.Node, err error) error {
 		owned     *graph.OwnedIndexError
 		no        *graph.UnsupportedError
 		setting   *graph.SettingError
+		rule      *graph.ExpiryError
 	)
 	switch {
 	case errors.As(err, &function):
@@ -89,6 +90,8 @@ func classify(at ast.Node, err error) error {
 		return fail(at, constraintFailed, "UniqueConstraintViolation", "%s", unique.Error())
 	case errors.As(err, &setting):
 		return fail(at, "ArgumentError", "InvalidArgumentValue", "%s", setting.Error())
+	case errors.As(err, &rule):
+		return fail(at, ast.SemanticError, "InvalidExpiryRule", "%s", rule.Error())
 	case errors.As(err, &lacking) && lacking.Type != 0:
 		return fail(at, constraintFailed, "PropertyTypeViolation", "%s", lacking.Error())
 	case errors.As(err, &lacking):

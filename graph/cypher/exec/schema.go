@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
+	"github.com/hivellm/nexus/graph/cypher/internal/expiry"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -21,8 +22,7 @@ func runSchema(ctx context.Context, q *bind.Query, d *graph.Draft, in *Inputs, s
 		return Result{}, err
 	}
 	if d != nil {
-		var throttle Throttle
-		d.OnLongWork(func() error { return checkpoint(ctx, time.Now(), &throttle, in.Pacer, 0, 0) })
+		d.OnLongWork(longWorkPause(ctx, in))
 	}
 	var result Result
 	if q.Mode == ast.ModeProfile {
@@ -31,7 +31,7 @@ func runSchema(ctx context.Context, q *bind.Query, d *graph.Draft, in *Inputs, s
 	var err error
 	switch s := q.Schema.(type) {
 	case *ast.CreateIndex:
-		err = createIndex(ctx, q, s, d, in, &result.Stats)
+		err = createIndex(ctx, q, s, d, in, &result)
 	case *ast.DropIndex:
 		err = dropIndex(s, d, in, &result.Stats)
 	case *ast.CreateConstraint:
@@ -42,6 +42,12 @@ func runSchema(ctx context.Context, q *bind.Query, d *graph.Draft, in *Inputs, s
 		err = fail(q.Schema, ast.SemanticError, "UnsupportedFeature", "%T is not supported", q.Schema)
 	}
 	return result, withPosition(q.Text, err)
+}
+
+// longWorkPause returns what a schema command calls regularly while it visits many entities.
+func longWorkPause(ctx context.Context, in *Inputs) func() error {
+	var throttle Throttle
+	return func() error { return checkpoint(ctx, time.Now(), &throttle, in.Pacer, 0, 0) }
 }
 
 func schemaPlan(q *bind.Query) *plan.Node {
@@ -93,7 +99,7 @@ func SchemaName(name *ast.SchemaName, parameters *value.Map) (string, error) {
 	return v.Str(), nil
 }
 
-func createIndex(ctx context.Context, q *bind.Query, s *ast.CreateIndex, d *graph.Draft, in *Inputs, stats *Stats) error {
+func createIndex(ctx context.Context, q *bind.Query, s *ast.CreateIndex, d *graph.Draft, in *Inputs, result *Result) error {
 	name, err := SchemaName(s.Name, in.Parameters)
 	if err != nil {
 		return err
@@ -102,11 +108,31 @@ func createIndex(ctx context.Context, q *bind.Query, s *ast.CreateIndex, d *grap
 	if err != nil {
 		return err
 	}
-	_, err = d.CreateIndex(graph.IndexDefinition{
+	definition := graph.IndexDefinition{
 		Name: name, Kind: indexKinds[s.Kind], Entity: entity(&s.Target), LabelsOrTypes: textsOf(s.Target.Labels),
 		Properties: textsOf(s.Target.Properties), Settings: settings,
-	})
-	return counted(s, err, s.IfNotExists, &stats.IndexesAdded)
+	}
+	if definition.Kind == graph.RangeIndex && expiry.Mentioned(settings) {
+		rule := expiry.Creation{Definition: definition, IfNotExists: s.IfNotExists, Server: in.Server, Now: in.Clock.Statement, Pause: longWorkPause(ctx, in)}
+		return convertError(s, createRule(rule, d, result))
+	}
+	_, err = d.CreateIndex(definition)
+	return counted(s, err, s.IfNotExists, &result.Stats.IndexesAdded)
+}
+
+// createRule creates an expiry rule, and warns if it is paused.
+func createRule(rule expiry.Creation, d *graph.Draft, result *Result) error {
+	created, err := rule.Run(d)
+	if err != nil {
+		return err
+	}
+	if created {
+		result.Stats.IndexesAdded++
+	}
+	if reason, paused := expiry.Hold(d.View(), rule.Server); paused {
+		result.Warnings.Add(bind.Warning{Code: "EXPIRY_PAUSED", Title: "The rule deletes nothing yet", Description: reason})
+	}
+	return nil
 }
 
 var indexKinds = [...]graph.IndexKind{

@@ -20,6 +20,9 @@ func (w schemaWriter) CreateConstraint(definition graph.ConstraintDefinition) er
 	return w.count(err, &w.run.stats.ConstraintsAdded)
 }
 
+// Draft is for the procedures that pause and resume expiry.
+func (w schemaWriter) Draft() *graph.Draft { return w.run.draft }
+
 // SetState is for the procedures that write state records.
 func (w schemaWriter) SetState(name, text string) error {
 	return graph.SetState(w.run.draft, name, text)

@@ -43,6 +43,8 @@ type Procedure struct {
 	Ranked bool
 	// Commits: it does so in transactions of its own. Nothing else can write in the query that calls it.
 	Commits bool
+	// Unbilled: a query that is only its call counts as no write, so that it works when those are used up.
+	Unbilled bool
 	// Defines: it changes indexes and constraints, through Context.Schema, and nothing else. It also has Writes. It must be the
 	// first clause of its query, in which nothing else may read or write the graph.
 	Defines bool

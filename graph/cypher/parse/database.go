@@ -6,9 +6,24 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 )
 
-// createDatabase reads what follows CREATE DATABASE.
-func (p schemaParser) createDatabase(start int) ast.Statement {
-	s := &ast.CreateDatabase{Name: p.schemaName("a database name"), IfNotExists: p.ifNotExists()}
+// createDatabase reads what follows CREATE DATABASE, or with replace CREATE OR REPLACE DATABASE.
+func (p schemaParser) createDatabase(start int, replace bool) ast.Statement {
+	s := &ast.CreateDatabase{Name: p.schemaName("a database name"), IfNotExists: p.ifNotExists(), Replace: replace}
+	if p.acceptKeyword(keywordAs) {
+		p.expectWord("COPY")
+		p.expectWord("OF")
+		s.CopyOf = new(p.schemaName("a database name"))
+	}
+	switch {
+	case p.err != nil:
+	case s.CopyOf != nil && s.CopyOf.Parameter == nil && s.CopyOf.Text == "":
+		p.failAt(s.CopyOf.Start, detailSyntax, "the name after AS COPY OF is empty", "name a database")
+	case !replace:
+	case s.CopyOf == nil:
+		p.failAt(start, detailUnsupported, "CREATE OR REPLACE DATABASE without AS COPY OF is not supported", schemaRefusals["OR"])
+	case s.IfNotExists:
+		p.failAt(start, detailUnsupported, "OR REPLACE together with IF NOT EXISTS is not supported", "leave one of them out")
+	}
 	p.refuseOptions()
 	p.wait()
 	s.Span = p.span(start)

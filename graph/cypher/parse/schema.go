@@ -45,7 +45,10 @@ func (p schemaParser) createSchema(start int, next token) ast.Statement {
 		return p.createConstraint(start)
 	case next.keyword == keywordDatabase:
 		p.at += 2
-		return p.createDatabase(start)
+		return p.createDatabase(start, false)
+	case next.keyword == keywordOr && after.keyword == keywordReplace && p.peekAt(3).keyword == keywordDatabase:
+		p.at += 4
+		return p.createDatabase(start, true)
 	}
 	return nil
 }

@@ -184,6 +184,8 @@ func literal(v value.Value) ast.Expr {
 		return list
 	case value.KindFloat:
 		return &ast.FloatLiteral{Value: v.Float()}
+	case value.KindDuration:
+		return &ast.FunctionCall{Name: ast.Name{Text: "duration"}, Args: []ast.Expr{&ast.StringLiteral{Value: value.FormatTemporal(v)}}}
 	case value.KindBool:
 		return &ast.BooleanLiteral{Value: v.Bool()}
 	case value.KindInt:

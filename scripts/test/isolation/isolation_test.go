@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -90,7 +91,9 @@ func (s *session) run(ctx context.Context, steps []step) error {
 
 func (s *session) do(ctx context.Context, one step) ([]byte, error) {
 	node := s.c.Nodes[one.node]
-	if one.path != "" {
+	if one.body != nil {
+		return s.post(ctx, node, one)
+	} else if one.path != "" {
 		return s.get(ctx, node, one.path)
 	}
 	q := one.query
@@ -155,6 +158,22 @@ func (s *session) get(ctx context.Context, node *cluster.Node, path string) ([]b
 	}
 	// Usage is counted once a second, so it also depends on timing.
 	return without(content, "instance", "tenant_id", "tenant_name", "created_at", "usage", "requests_used", "writes_used")
+}
+
+// post sends a copy's request. Its response is compared also if it is an error.
+func (s *session) post(ctx context.Context, node *cluster.Node, one step) ([]byte, error) {
+	var content json.RawMessage
+	err := s.Call(ctx, http.MethodPost, node, one.path, one.body, &content)
+	if refused, ok := errors.AsType[*cluster.Refusal](err); ok && refused.Problem.Status < http.StatusInternalServerError {
+		return []byte(refused.Problem.Code + refused.Problem.Detail), nil
+	} else if err != nil {
+		return nil, err
+	}
+	s.bookmark = "" // it may be older than the copy
+	if err := s.awaitIndexes(ctx, ""); err != nil {
+		return nil, err
+	}
+	return without(content, "created_at")
 }
 
 // without removes fields from an object at any depth, and keeps numbers as they were written.

@@ -10,23 +10,25 @@ import (
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
-// step is one operation: a query, or a GET request to another route.
+// step is one operation: a query, or a request to another route, which is a POST if it has a body.
 type step struct {
 	node  int
 	query cluster.Query
 	path  string
+	body  map[string]any
 }
 
 func (s step) String() string {
 	if s.path != "" {
-		return "GET " + s.path
+		return fmt.Sprint(s.path, " ", s.body)
 	}
 	return fmt.Sprintf("%s %v", s.query.Text, s.query.Parameters)
 }
 
 // definesIndex reports whether indexes are built after the step.
 func (s step) definesIndex() bool {
-	return strings.HasPrefix(s.query.Text, "CREATE INDEX") || strings.HasPrefix(s.query.Text, "CREATE CONSTRAINT")
+	return strings.HasPrefix(s.query.Text, "CREATE INDEX") || strings.HasPrefix(s.query.Text, "CREATE CONSTRAINT") ||
+		strings.Contains(s.query.Text, "COPY OF")
 }
 
 // template is a query and how often programs choose it.
@@ -54,6 +56,14 @@ var writes = []template{
 	{1, "DROP INDEX a_k IF EXISTS"},
 	{1, "CREATE CONSTRAINT u_k IF NOT EXISTS FOR (n:U) REQUIRE n.k IS UNIQUE"}, // fails if there are duplicates
 	{1, "DROP CONSTRAINT u_k IF EXISTS"},
+	{1, "CREATE OR REPLACE DATABASE kept AS COPY OF neo4j"},
+	{1, "CREATE OR REPLACE DATABASE neo4j AS COPY OF kept"}, // fails if there is none
+	{1, "DROP DATABASE kept IF EXISTS"},
+	{1, "CREATE CONSTRAINT s_at IF NOT EXISTS FOR (n:S) REQUIRE n.at IS :: ZONED DATETIME"},
+	{1, "CREATE INDEX s_expiry IF NOT EXISTS FOR (n:S) ON (n.at) OPTIONS {indexConfig: {`expiry.after`: duration('P1D')}}"}, // fails without the constraint
+	{2, "CREATE (:S {v: $v, at: datetime({year: 3000 + $k})})"},
+	{1, "CALL db.expiry.pause()"},
+	{1, "CALL db.expiry.resume()"},
 	{1, "CREATE (:%s {v: $v})"}, // the tenant's own label
 }
 
@@ -70,6 +80,8 @@ var reads = []template{
 	{2, "MATCH (n) WITH labels(n) AS l, n UNWIND l AS label RETURN label, count(*) ORDER BY label"},
 	{2, "MATCH (a)-[*1..2]->(b) RETURN count(*)"},
 	{2, "SHOW INDEXES"},
+	{2, "CALL db.expiry.status()"},
+	{2, "USE kept MATCH (n) RETURN n"},
 	{2, "SHOW CONSTRAINTS"},
 	{1, "EXPLAIN MATCH (n) RETURN n"},
 	// How often awaitIndexes asks depends on timing.
@@ -85,6 +97,18 @@ var mistakes = []template{
 }
 
 var paths = []string{"/stats", "/schema", "/schema/labels", "/schema/rel_types", "/schema/indexes", "/databases", "/cluster/stats/self", "/nosuch"}
+
+// copyCalls copy a database without Cypher. Some fail, depending on what came before.
+var copyCalls = []step{
+	{path: "/databases", body: map[string]any{"name": "kept", "copy_of": "default"}},
+	{path: "/databases", body: map[string]any{"name": "kept", "copy_of": "default", "replace": "2"}},
+	toolCall("copy_database", "kept", "default"), toolCall("replace_database", "kept", "default"), toolCall("replace_database", "default", "kept"),
+}
+
+func toolCall(tool, name, source string) step {
+	parameters := map[string]any{"name": tool, "arguments": map[string]any{"name": name, "copy_of": source}}
+	return step{path: "/mcp", body: map[string]any{"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": parameters}}
+}
 
 // generator generates a tenant's program.
 type generator struct {
@@ -119,6 +143,8 @@ func (g *generator) step() step {
 		return step{query: g.query(mistakes)}
 	case dice < 93:
 		return step{query: cluster.Query{Text: "MATCH (n) RETURN n", Database: "nosuch"}}
+	case dice < 96:
+		return copyCalls[g.random.IntN(len(copyCalls))]
 	}
 	return step{path: paths[g.random.IntN(len(paths))]}
 }

@@ -31,8 +31,10 @@ var exceptions = []struct{ pkg, what, function, reason string }{
 	{"graph/store", "crypto/rand", "gapAfter", compactionOnly},
 	{"graph/store", "go statement", "(*Store).splitSoon", compactionOnly},
 	{"fsm", "go statement", "(*Residency).joinLoad", "it runs a reader's load, which is concurrent with Apply; Apply never calls it"},
-	{"fsm", "range over a map", "(*Cache).step", "it decides the order in which local files are written; Apply never calls it"},
+	{"fsm", "range over a map", "(*Cache).flushChanged", "it decides the order in which local files are written; Apply never calls it"},
 	{"graph", "range over a map", "(*Column).prune", "a reader removes cached cells, in any order; Apply never calls it"},
+	{"fsm", "range over a map", "(*Expiries).Paused", "it serves metrics and the doctor; Apply never calls it"},
+	{"fsm/internal/imagefiles", "os", "", "an image and its journal are used only in place of records with the same stamp and digest"},
 	{"fsm/internal/cachedir", "os", "", "a file is used only in place of records with the same stamp and digest"},
 }
 

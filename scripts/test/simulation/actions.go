@@ -118,6 +118,10 @@ var actions = []action{
 	{"migrate", "schema", 8, command.LevelState, migrate},
 	{"large-values", "bulk", 5, 0, writeLargeValues},
 	{"journal", "crashes", 4, 0, damageJournals},
+	{"copy", "copies", 8, command.LevelCopies, copyDatabase},
+	{"copy-beside-writes", "copies", 1, command.LevelCopies, copyBesideWrites},
+	{"visits", "copies", 5, command.LevelExpiry, addVisits},
+	{"expiry-resume", "copies", 3, command.LevelExpiry, resumeExpiry},
 }
 
 // Actions returns the names of the actions that are drawn.

@@ -81,6 +81,8 @@ var (
 	settledAhead     = granted("specs/time.md", "Nodes check the expiry of keys by the agreed time, or by settled time if that is over 2 s later.")
 	withdrawnJump    = granted("specs/time.md", "If the jump was right and the clocks that withdrew it are wrong, such a key ends early once they are corrected.")
 	noRoomForRecords = granted("CLUSTER.md", "A node keeps inherited records up to the size of its allowance, beside its own; beyond that the oldest go.")
+	clocksAhead      = granted("EXPIRY.md", "So it is never deleted early, unless most clocks are ahead for over an hour, and then by at most a day.")
+	pausedExpiry     = granted("HEALTH.md", "is paused in a database or in the cluster, or data has been due for two hours")
 	clocksJumped     = granted("HEALTH.md", "no majority of clocks agrees; they have jumped while the node ran")
 )
 
@@ -131,6 +133,9 @@ func (w *world) expected(c *cell, f types.Finding) bool {
 	if f.Check == "time" && w.wrongClock {
 		// A clock that was behind at a start seems to jump when it is corrected.
 		return w.allow(clocksJumped, strings.Contains(f.Why, "have jumped")) || w.allow(earlyLevelClock, strings.HasPrefix(f.Why, "log time"))
+	}
+	if f.Check == "expiry" {
+		return w.allow(pausedExpiry, w.expiring && strings.HasPrefix(f.Why, "nothing expires in"))
 	}
 	warns := []string{"limits"} // those of the real machine
 	if len(c.hosts) == 2 {

@@ -78,7 +78,9 @@ func createBackup(s step, c *cell, kind string) *backup {
 		b.facts[t] = factsOf(t)
 		b.complete = b.complete && t.certain() && t.movingTo == nil
 		if t.cell == c && t.movingTo == nil && !t.announced {
-			b.accounts[t], b.moves[t] = t.Account, t.moves
+			then := t.Account
+			then.Content = t.Content.WithEach(model.Pause(time.Now())) // as it is after any restore
+			b.accounts[t], b.moves[t] = then, t.moves
 		}
 	}
 	if kind == "moment" {

@@ -170,6 +170,7 @@ func compare(w *world, check string, t *tenant, hosts ...*site.Host) {
 			w.fail(check, "%s differs at %s: %s", t, h, t.Content.Difference(lines))
 		}
 		t.Content, t.Possible = content, nil
+		checkVisits(w, t, h)
 	}
 }
 

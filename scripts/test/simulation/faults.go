@@ -88,6 +88,7 @@ func stepClock(s step) {
 	}
 	s.faults["clock"], s.wrongClock = true, true
 	whole := slices.ContainsFunc(s.cells, func(c *cell) bool { return len(c.hosts) == len(hosts) && c.hosts[0] == hosts[0] })
+	s.clocksLed = s.clocksLed || ahead > 0
 	s.unmeasuredStep = s.unmeasuredStep || !whole || s.stepIsUnmeasured()
 }
 
@@ -109,7 +110,7 @@ func correctClock(s step) {
 	for _, h := range c.hosts {
 		h.SetClock(ahead)
 	}
-	s.wrongClock = true
+	s.wrongClock, s.clocksLed = true, true
 	time.Sleep(2 * spreadTime)
 	s.at(c.hosts...).must("cluster", "repair-time", "--yes")
 	for _, h := range c.hosts {

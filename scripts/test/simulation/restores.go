@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
 // copyTenant restores a tenant under a new name, and compares it.
@@ -57,7 +58,7 @@ func restoreInPlace(s step) {
 		compare(s.world, "data", t, s.next(s.hosts()))
 		b.checkMoment(s.world, s.must(arguments...))
 	}
-	t.undo, t.undoSince, t.Content, t.importing = t.Content, time.Now(), next, nil
+	t.undo, t.undoSince, t.Content, t.importing = t.Content.WithEach(model.Pause(time.Now())), time.Now(), next, nil
 	if t.restores++; slices.Contains(arguments, "--database") {
 		t.undo = nil
 	}
@@ -68,7 +69,7 @@ func undoRestore(s step) {
 	t := s.working(func(t *tenant) bool { return t.undo != nil })
 	s.repair()
 	s.must("tenant", "restores", "undo", t.argument(), "--ignore-limits")
-	t.undo, t.undoSince, t.Content, t.importing = t.Content, time.Now(), t.undo, nil
+	t.undo, t.undoSince, t.Content, t.importing = t.Content.WithEach(model.Pause(time.Now())), time.Now(), t.undo, nil
 }
 
 func discardRestore(s step) {

@@ -100,7 +100,7 @@ func (r *tenantRestore) chooseInto() string {
 	kind := choose(r.step, "into", "empty", "small", "small", "existing")
 	if kind == "existing" {
 		r.target = choose(r.step, "target", filter(r.tenants, func(t *tenant) bool {
-			unchanged := r.level >= command.LevelGuardedSwaps && slices.Equal(t.Content.Lines(), r.then.Content.Lines())
+			unchanged := r.level >= command.LevelGuardedSwaps && slices.Equal(t.Content.Lines(), r.then.Content.Lines()) && !hasRules(t.Content)
 			return t.works() && t.restores < 7 && (r.flags.has("replace") || r.holdsOtherData(t) || unchanged)
 		})...)
 		return r.target.argument()

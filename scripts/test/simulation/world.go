@@ -29,6 +29,8 @@ type world struct {
 	onTheClock bool
 	// migrated says that a database may have a record of migrations.
 	migrated bool
+	// expiring says that a database may have an expiry rule, and clocksLed that clocks were ahead at some time.
+	expiring, clocksLed bool
 
 	// These are chosen at the start.
 	scale     site.Scale

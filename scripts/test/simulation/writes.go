@@ -144,6 +144,9 @@ func toggleDatabase(s step) {
 	if _, exists := t.Content[name]; exists {
 		r, next = request{route: "DELETE /databases/" + name, cost: oneWrite}, t.Content.Without(name)
 	}
+	if s.level >= command.LevelCopies && s.flag("keyed") {
+		r.headers, r.repeatable = []string{"Idempotency-Key", s.unique("database")}, true
+	}
 	conclude(s.world, t, s.send(t, r), next)
 }
 

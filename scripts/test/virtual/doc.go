@@ -8,6 +8,8 @@
 //	TestLimits_UnderFaults    a monthly and a rate limit on nodes that are isolated, killed, slow and with wrong clocks:
 //	                          neither is ever exceeded, and in the end the month can be used up and is billed
 //	TestCells_*               cells: joining, placement, moves, a home that is away, and faults at each step of a move
+//	TestCheckpoint_*          a tenant copies a database, and goes back
+//	TestExpiry_*              what expiry rules delete, refuse and spare
 //	TestAudit_*               the audit log after drains and losses of nodes and cells
 //	TestStall_*               the disk of a leader, of a single node or of all nodes stalls
 //	TestCatchUp_*             a follower behind a slow link, and archives after an outage, catch up while clients write

@@ -80,7 +80,8 @@ func (m *Monitor) Watch(ctx context.Context) {
 // admitted the query.
 func (m *Monitor) Recheck(q running.Spec) error {
 	registry := m.machine.Registry()
-	if !registry.Has(q.Tenant, q.Database) && !registry.Restored(q.Tenant, q.DatabaseName) {
+	// A statement on the system database has no name here.
+	if q.DatabaseName != "" && !registry.Has(q.Tenant, q.Database) && !registry.Restored(q.Tenant, q.DatabaseName) {
 		return fsm.ErrDatabaseUnknown
 	}
 	return m.gate.Recheck(registry, q.KeyID, q.AuthVersion, q.Function)

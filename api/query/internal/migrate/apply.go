@@ -194,6 +194,11 @@ func (c *call) write(ctx context.Context, work *migration.Work) error {
 			return err
 		}
 		result.Stats = types.QueryStats(summary.Stats)
+		for _, n := range summary.Notifications {
+			if n.Code == types.WarningExpiryPaused && !slices.Contains(c.report.Warnings, n.Description) {
+				c.report.Warnings = append(c.report.Warnings, n.Description)
+			}
+		}
 	}
 	if !writes {
 		in.Query, in.Function, in.Migration = migration.DeleteMarkers, tenancy.FunctionSchemaWrite, &work.Step

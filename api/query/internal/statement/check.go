@@ -79,7 +79,7 @@ func checkOptions(request Request, query *cypher.Query) error {
 		return refusal.New(refusal.BadRequest, "A query that writes cannot have consistency local: writes always go through the leader")
 	case request.Consistency == AtBookmark && request.Bookmark == "":
 		return refusal.New(refusal.BadRequest, "consistency bookmark needs a bookmark")
-	case request.IdempotencyKey != "" && query.InTransactions():
+	case request.IdempotencyKey != "" && query.InTransactions() && query.Kind() != cypher.KindDatabase:
 		return refusal.New(refusal.BadRequest, "A query with CALL { … } IN TRANSACTIONS cannot have an Idempotency-Key: it commits in batches, and would repeat them")
 	case request.IdempotencyKey != "" && !validIdempotencyKey(request.IdempotencyKey):
 		return refusal.New(refusal.BadRequest, "Idempotency-Key must be 1 to %d visible ASCII characters", maxIdempotencyKey)

@@ -31,7 +31,8 @@ func (r *Run) setLimits(limits tenancy.Limits) running.TimeLimit {
 		WarnOfUnknownNames: r.Input.expectsNeo4j(),
 	}
 	timeout, name := r.Input.Timeout, refusal.LimitTimeout
-	if most, limited := limits.QueryTime(); limited {
+	copies, _ := r.Query.CopiesDatabase() // its size is bounded by the quotas, and it is paced
+	if most, limited := limits.QueryTime(); limited && !copies {
 		if r.Input.Forwarded && r.Input.Files != nil && r.Query.InTransactions() {
 			most = min(max(most, timeout), most+maxExtension) // the forwarding node extended the limit for the files
 		}

@@ -106,7 +106,9 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	}
 	r.registry = registry
 	r.Database, err = pr.FindDatabase(ctx, request.Request)
-	if r.System = IsSystem(request.Principal.Binding().Resolve(request.Database), err); err != nil && !r.System {
+	// A bound key may create its own first database.
+	homeless := request.Database == "" && query.Kind() == cypher.KindDatabase && admission.IsNotFound(err)
+	if r.System = homeless || IsSystem(request.Principal.Binding().Resolve(request.Database), err); err != nil && !r.System {
 		return nil, nil, err
 	}
 	if err := checkZeroLimits(account.Limits); err != nil {
@@ -116,7 +118,7 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	if err != nil {
 		return nil, nil, err
 	}
-	r.server = serverInfo{ctx: ctx, preparer: pr, principal: request.Principal, database: r.Database, metadata: request.Metadata, running: r.Running, notifications: &r.Notifications}
+	r.server = serverInfo{ctx: ctx, preparer: pr, principal: request.Principal, database: r.Database, function: request.Function, metadata: request.Metadata, running: r.Running, notifications: &r.Notifications}
 	r.Options.Server = &r.server
 	if !r.System && (query.UsesProjections() || query.Writes()) { // both run on the leader; a write may call gds in an inner query
 		r.projections = projection.Session{Catalog: pr.catalog, Place: r.Place(), Limit: int64(r.Options.Limits.MaxMemoryBytes)}

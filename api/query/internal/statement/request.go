@@ -46,6 +46,8 @@ type Request struct {
 	Patience *running.Pauser
 	// IdempotencyKey is the client's key, "" for none.
 	IdempotencyKey string
+	// ReplacedID, unless it is "", is the id that the target of CREATE OR REPLACE DATABASE must have.
+	ReplacedID string
 	// Metadata is the client's annotation of the request. Queries of the same API key can read it.
 	Metadata *value.Map
 	// Format is the encoding of the rows that the sink receives; zero = JSON.

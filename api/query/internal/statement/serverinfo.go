@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/internal/routing"
 	"github.com/hivellm/nexus/api/query/internal/activity"
@@ -25,6 +26,8 @@ type serverInfo struct {
 	preparer  *Preparer
 	principal tenancy.Principal
 	database  fsm.Database
+	// function is the permission that the frontend has required, if any.
+	function tenancy.Function
 	// metadata is the client's, unless replaced says that tx.setMetaData has set it. running lists it.
 	metadata *value.Map
 	replaced bool
@@ -75,9 +78,10 @@ func (s *serverInfo) User() string {
 func (s *serverInfo) Databases() []fn.Database {
 	leads := s.preparer.leader.Term() != 0
 	var list []fn.Database
-	for _, d := range admission.DatabasesFor(s.preparer.machine.Registry(), s.principal) {
+	registry := s.preparer.machine.Registry()
+	for _, d := range admission.DatabasesFor(registry, s.principal) {
 		known := fn.Database{
-			ID: strconv.FormatUint(uint64(d.Number), 10), Name: activity.DisplayName(d.Name), Created: time.UnixMilli(d.CreatedAtMs),
+			ID: databases.ID(registry, fsm.Place{Tenant: s.principal.Tenant(), Database: d.Number}), Name: activity.DisplayName(d.Name), Created: time.UnixMilli(d.CreatedAtMs),
 			Default: d.Name == s.principal.Binding().Home(), Current: d.Name == s.database.Name, Writer: leads, Address: s.preparer.node.Self().Bolt,
 		}
 		if d.Name == tenancy.DefaultDatabase {

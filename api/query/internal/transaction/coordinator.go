@@ -141,7 +141,7 @@ func (c *Coordinator) runCharged(ctx context.Context, given statement.Request, q
 	defer request.Files.Close()
 	charging, cancel := c.gate.WithTimeLimit(ctx, request.Principal, cmp.Or(request.Since, started), request.Timeout)
 	defer cancel()
-	if err := c.gate.Charge(charging, request.Principal, query.Writes(), request.Charge); err != nil {
+	if err := c.gate.Charge(charging, request.Principal, query.BilledAsWrite(), request.Charge); err != nil {
 		return statement.Summary{}, c.explainer.Explain(err)
 	}
 	if request.Uploads != nil {

@@ -143,9 +143,16 @@ func (t *HeldTx) authorize() (err error) {
 	return err
 }
 
+var errReplacement = &refusal.Error{
+	Code: refusal.BadRequest, Detail: "CREATE OR REPLACE DATABASE cannot run in a transaction: drivers repeat those, and a repetition would erase newer writes",
+	Hint: "send it as an auto-commit query, with session.run()",
+}
+
 // accepts returns an error if the query is not allowed in the transaction's current state.
 func (t *HeldTx) accepts(query *cypher.Query) error {
-	switch {
+	switch _, replaces := query.CopiesDatabase(); {
+	case replaces:
+		return errReplacement
 	case t.ended:
 		return tx.ErrEnded
 	case t.autoCommit:

@@ -45,7 +45,7 @@ func (h *host) commitHeld(ctx context.Context, p tenancy.Principal, transaction 
 	var result lane.Result
 	job, err := h.txs.Commit(transaction, 0)
 	if err == nil {
-		result, err = h.lanes.Run(ctx, transaction.ID().Term, transaction.Place(), job)
+		result, err = h.runCommit(ctx, transaction, job)
 	}
 	h.txs.End(transaction, tx.End{Kind: tx.Committed})
 	h.countConflict(err)
@@ -60,6 +60,11 @@ func (h *host) commitHeld(ctx context.Context, p tenancy.Principal, transaction 
 	return h.outcomes.commitResult(p, result), nil
 }
 
+func (h *host) runCommit(ctx context.Context, transaction *tx.Transaction, job *lane.Job) (lane.Result, error) {
+	result, err := h.lanes.Run(ctx, transaction.ID().Term, transaction.Place(), job)
+	return result, lane.ExplainGone(h.machine, transaction.Place(), transaction.Database(), err)
+}
+
 // commitRetryable commits a transaction whose client may have sent the commit before, and may send it again.
 func (h *host) commitRetryable(ctx context.Context, p tenancy.Principal, transaction *tx.Transaction, arrivedMs int64) (TxCommit, error) {
 	id, retry := transaction.ID(), transaction.Committing()
@@ -68,7 +73,7 @@ func (h *host) commitRetryable(ctx context.Context, p tenancy.Principal, transac
 		h.txs.Release(transaction)
 		return h.outcomes.lookUpCommit(ctx, p, id)
 	}
-	result, err := h.lanes.Run(ctx, id.Term, transaction.Place(), job)
+	result, err := h.runCommit(ctx, transaction, job)
 	switch {
 	case err == nil:
 		h.txs.End(transaction, tx.End{Kind: tx.Committed})

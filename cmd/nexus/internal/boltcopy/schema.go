@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/neo4j/neo4j-go-driver/v5/neo4j/dbtype"
+
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -75,6 +77,8 @@ func literal(setting any) string {
 		return value.FormatFloat(v)
 	case bool, int64:
 		return fmt.Sprint(v)
+	case dbtype.Duration:
+		return fmt.Sprintf("duration({months: %d, days: %d, seconds: %d, nanoseconds: %d})", v.Months, v.Days, v.Seconds, v.Nanos)
 	case []any:
 		for _, item := range v {
 			items = append(items, literal(item))

@@ -38,7 +38,7 @@ func targetSchema(ctx context.Context, t Target) ([]string, error) {
 	if err == nil {
 		err = ask(ctx, t, "SHOW CONSTRAINTS YIELD createStatement RETURN collect(createStatement)", &constraints)
 	}
-	return append(indexes, constraints...), err
+	return append(constraints, indexes...), err // an expiry rule needs its constraint
 }
 
 // Compare returns what the source has now, and what the target has gained since the download began.

@@ -17,7 +17,7 @@ func (p *program) clusterCommand() *cobra.Command {
 	command := &cobra.Command{Use: "cluster", Short: "Create, inspect and manage a cluster", Args: cobra.NoArgs, RunE: needsSubcommand}
 	command.AddCommand(p.clusterInitCommand(), p.clusterStatusCommand(), p.clusterMembersCommand(), p.transferLeaderCommand(),
 		p.drainCommand(), p.removeCommand(), p.inviteCommand(), p.joinCommand(), p.renewCommand(), p.recoverCommand())
-	command.AddCommand(p.clusterLimitsCommand(), p.clusterEraseCommand(), p.repairTimeCommand(), p.secretsCommand(), p.seedCommand())
+	command.AddCommand(p.clusterLimitsCommand(), p.clusterEraseCommand(), p.clusterExpiryCommand(), p.repairTimeCommand(), p.secretsCommand(), p.seedCommand())
 	return command
 }
 

@@ -72,7 +72,11 @@ func (p *program) migrate(ctx context.Context, o migrateOptions) error {
 		return usage("%s is not the data directory of a standalone node", o.from)
 	}
 	return server.ReadStandalone(ctx, o.from, func(machine *fsm.Machine, tenant tenancy.ID) error {
-		list, err := sourceOf(machine, tenant).migrate(ctx, p, cluster, target, o.dryRun)
+		from := sourceOf(machine, tenant)
+		list, err := from.migrate(ctx, p, cluster, target, o.dryRun)
+		if err == nil && !o.dryRun {
+			from.noteRules(p)
+		}
 		return errors.Join(err, p.printMigrated(list, o.dryRun))
 	})
 }
@@ -122,13 +126,14 @@ func (s *source) migrate(ctx context.Context, p *program, cluster *client.Client
 	return list, nil
 }
 
-// checkLevel refuses a cluster that cannot store the state records of the databases. They would come last.
+// checkLevel refuses a cluster that cannot store the state records or the expiry rules of the databases, before anything is sent.
 func (s *source) checkLevel(features fsm.Features) error {
-	tooLow := features.CheckState()
-	for i := 0; tooLow != nil && i < len(s.databases); i++ {
-		if _, state, err := s.machine.DatabaseState(fsm.Place{Tenant: s.tenant, Database: s.databases[i].Number}); err != nil {
+	for _, d := range s.databases {
+		meta, state, err := s.machine.DatabaseState(fsm.Place{Tenant: s.tenant, Database: d.Number})
+		if err != nil {
 			return err
-		} else if !state.Empty() {
+		}
+		if tooLow := features.CheckContent(meta, state); tooLow != nil {
 			return &client.Problem{Code: refusal.Conflict, Status: http.StatusConflict, Detail: "nothing was copied: " + tooLow.Error()}
 		}
 	}

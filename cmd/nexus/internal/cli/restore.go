@@ -150,6 +150,9 @@ func (p *program) restoreCluster(ctx context.Context, o *sourceOptions, dir stri
 		for _, r := range image.Withdrawn.Renames(image.Registry()) {
 			state += fmt.Sprintf("\ntenant %s is named %q, since another tenant has taken its name after that moment", r.Tenant, r.Name)
 		}
+		if image.Expiries().Count() > 0 {
+			state += "\n" + clusterExpiryPaused
+		}
 		if len(nodes) == 0 {
 			if err := image.SeedStandalone(dir); err != nil {
 				return err

@@ -281,6 +281,7 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 	if err != nil {
 		return err
 	}
+	sourceOf(t.image.Machine, t.account.ID).noteRules(t.program)
 	t.printer().Note("tenant %s (%s) holds what %s held at %s; the digests of its databases are equal", to.ID, to.Name, t.account.ID, restore.Format(t.image.Time))
 	return t.printValue(map[string]any{"id": to.ID, "name": to.Name, "time": restore.Format(t.image.Time), "databases": databases, "keys": keys},
 		"keys", []string{"tenant_id", "key_id", "name", "key"})

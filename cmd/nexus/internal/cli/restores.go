@@ -130,7 +130,7 @@ func (p *program) printRestores(list []types.Restore) error {
 		row.Names = strings.Join(names, ",")
 		rows[i] = row
 	}
-	return p.printValue(map[string]any{"restores": rows}, "restores", []string{"id", "state", "as_of", "expires_at", "names", "nodes", "relationships", "bytes"})
+	return p.printValue(map[string]any{"restores": rows}, "restores", []string{"id", "state", "as_of", "expires_at", "names", "nodes", "relationships", "bytes", "copy"})
 }
 
 func parseRestoreID(text string) (uint32, error) {
@@ -144,7 +144,7 @@ func parseRestoreID(text string) (uint32, error) {
 func (p *program) restoresUndoCommand() *cobra.Command {
 	var o swapOptions
 	command := &cobra.Command{
-		Use: "undo TENANT [ID]", Short: "Bring replaced data back (default: the most recent); what is live now is kept in turn", Args: cobra.RangeArgs(1, 2),
+		Use: "undo TENANT [ID]", Short: "Bring replaced data back (default: that of the most recent restore); what is live now is kept in turn", Args: cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, arguments []string) (err error) {
 			var id uint32
 			if len(arguments) == 2 {
@@ -159,7 +159,7 @@ func (p *program) restoresUndoCommand() *cobra.Command {
 	return command
 }
 
-// undoRestore swaps in the replaced data with an id, or the most recent for 0.
+// undoRestore swaps in the replaced data with an id, or for 0 the most recent of a restore.
 func (p *program) undoRestore(ctx context.Context, argument string, id uint32, o swapOptions) error {
 	cluster, tenant, list, err := p.restoresOf(ctx, argument)
 	if err != nil {
@@ -167,7 +167,7 @@ func (p *program) undoRestore(ctx context.Context, argument string, id uint32, o
 	}
 	var chosen *types.Restore
 	for i, one := range list {
-		if one.State == types.RestoreReplaced && (id == 0 || one.ID == id) {
+		if one.State == types.RestoreReplaced && (id == 0 && !one.Copy || one.ID == id) {
 			chosen = &list[i]
 		}
 	}
@@ -178,6 +178,11 @@ func (p *program) undoRestore(ctx context.Context, argument string, id uint32, o
 	replaced, err := p.swapIn(ctx, cluster, tenant, chosen.ID, o)
 	if err != nil {
 		return err
+	}
+	for _, d := range chosen.Databases {
+		if d.ExpiryRules > 0 {
+			p.notePausedExpiry(d.Name)
+		}
 	}
 	p.printer().Note("tenant %s has back what was replaced at %s\n%s", tenant, *chosen.AsOf, undoHint(tenant, replaced))
 	return p.printRestores([]types.Restore{replaced})

@@ -187,10 +187,13 @@ func (r *Report) take(report types.MigrationReport, err error) {
 		return
 	}
 	r.Applied, r.Pending, r.Remaining = report.Applied, report.Pending, report.Remaining
+	for _, text := range report.Warnings {
+		r.warn(text)
+	}
 	for _, result := range report.Results {
 		r.Results = append(r.Results, Result{result.Line, result.Columns, result.Rows, result.Stats})
 		if result.RowsOmitted {
-			r.Warning = fmt.Sprintf("the statement in line %d has returned more rows than are shown", result.Line)
+			r.warn(fmt.Sprintf("the statement in line %d has returned more rows than are shown", result.Line))
 		}
 	}
 }

@@ -73,7 +73,7 @@ type Report struct {
 	Applied []string `json:"applied,omitempty"`
 	Pending []string `json:"pending,omitempty"`
 	Error   *Failure `json:"error,omitempty"`
-	// Warning says why the tenant's key was left to expire, or that rows are left out.
+	// Warning says why the tenant's key was left to expire, that rows are left out, or that expiry is paused.
 	Warning string `json:"warning,omitempty"`
 	// UsesMarkers says that Options.Once has kept its progress in a node.
 	UsesMarkers bool `json:"-"`
@@ -234,7 +234,7 @@ func (j *Job) withKey(ctx context.Context, operator *client.Client, tenant types
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), revokeTimeout)
 		defer cancel()
 		if _, err := operator.API().Admin().RevokeKey(ctx, key.KeyID, false); err != nil && apiclient.ErrorCode(err) != types.CodeNotFound {
-			r.Warning = fmt.Sprintf("the key %s was not revoked, and works until it expires: %v", key.KeyID, err)
+			r.warn(fmt.Sprintf("the key %s was not revoked, and works until it expires: %v", key.KeyID, err))
 		}
 	}()
 	db, err := operator.ForJob(tenancy.NewSecret(key.Key), j.options.Database, patience)
@@ -278,4 +278,16 @@ func (r *Report) add(line int, result *apiclient.Result) {
 		rows[i] = record.Values
 	}
 	r.Results = append(r.Results, Result{line, result.Columns, rows, result.Summary.Stats})
+	for _, n := range result.Summary.Notifications {
+		if n.Code == types.WarningExpiryPaused {
+			r.warn(n.Description)
+		}
+	}
+}
+
+func (r *Report) warn(text string) {
+	if r.Warning != "" {
+		r.Warning += "; "
+	}
+	r.Warning += text
 }

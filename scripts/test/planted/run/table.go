@@ -378,6 +378,14 @@ var table = []row{
 	{"fill-erases-writes", "restores", "./scripts/test/simulation", "TestSimulation/fill_above_limits_erases_write"},
 	// A restored cell repeats only the revocations of its tenants' keys. Trigger: its own operator key was revoked after the backup.
 	{"restore-revives-operator-key", "restores", "./scripts/test/simulation", "TestSimulation/restored_cell_revives_operator_key"},
+	// A copy ends after its first piece, and nobody compares digests. Trigger: a source of several pieces.
+	{"copy-ends-early", "copies", "./scripts/test/simulation", "TestSimulation/tour_of_copies"},
+	// A swap ends the pause of what it brings in. Trigger: data in a copy becomes due.
+	{"swap-resumes-expiry", "copies", "./scripts/test/simulation", "TestSimulation/tour_of_expiry"},
+	// Expiry goes by the nodes' clocks. Trigger: they are years ahead.
+	{"expiry-believes-clocks", "copies", "./scripts/test/simulation", "TestSimulation/tour_of_expiry"},
+	// A write only raises the due time. Trigger: new data is due before the old.
+	{"due-time-never-lowered", "copies", "./scripts/test/simulation", "TestSimulation/tour_of_expiry"},
 	// Standby units keep the feature level of the node's start. Trigger: a quiet tenant's read in a new cluster waits for the log.
 	{"standby-level-of-start", "budgets", "./scripts/test/budget", "TestBudgets_Requests"},
 	// Every query is parsed and planned again. Trigger: the allocations of a read.

@@ -28,6 +28,7 @@ type Database struct {
 	Entities map[string]string
 	// Migrations has the numbers of the scripts in its record.
 	Migrations map[int]bool
+	Expiry     *Expiry
 }
 
 // Content is all data of a tenant, by the names of its databases. It is never changed: its methods return another.
@@ -39,7 +40,7 @@ func Empty() Content { return Content{}.With(DefaultDatabase) }
 // With returns the content after some changes of a database, which is created if there is none.
 func (c Content) With(database string, changes ...func(Database)) Content {
 	next, old := maps.Clone(c), c[database]
-	next[database] = Database{cloned(old.Items), cloned(old.Links), cloned(old.Schema), cloned(old.Entities), cloned(old.Migrations)}
+	next[database] = Database{cloned(old.Items), cloned(old.Links), cloned(old.Schema), cloned(old.Entities), cloned(old.Migrations), old.Expiry.clone()}
 	for _, change := range changes {
 		change(next[database])
 	}
@@ -71,7 +72,7 @@ func (c Content) Nodes() (count int) {
 // there is one.
 const Dump = `MATCH (n) RETURN CASE WHEN n:Item THEN 'item ' + n.k + ' ' + n.v + ' ' + size(n.text) + ' ' + right(n.text, 8)
   ELSE 'entity ' + coalesce(n.name, labels(n)[0]) END AS line
-UNION ALL MATCH (a)-[r]->(b) RETURN 'link ' + a.k + ' ' + b.k AS line
+UNION ALL MATCH (a)-[r]->(b) WHERE type(r) <> 'VISIT' RETURN 'link ' + a.k + ' ' + b.k AS line
 UNION ALL MATCH (n:Item) WHERE n.v > 0 RETURN 'updated ' + count(n) AS line`
 
 // Lines describes the content in sorted lines, each of which begins with its database.

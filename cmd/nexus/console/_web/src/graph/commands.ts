@@ -114,7 +114,12 @@ export async function exists({ key }: Target, name: string, signal: AbortSignal)
 }
 
 /** Says what CREATE DATABASE or DROP DATABASE has done, given whether the database was there before. */
-export function databaseOutcome(creates: boolean, name: string, existed: boolean | undefined, current: string): Outcome {
+export function databaseOutcome(
+  { creates, replaces, name }: { creates: boolean; replaces: boolean; name: string },
+  existed: boolean | undefined,
+  current: string,
+): Outcome {
+  if (replaces) return { kind: "message", title: `The database ${clip(name)} is now the copy`, offer: name };
   const [unknown, idle, done] = creates
     ? ["exists now", "exists already: nothing changed", "was created"]
     : ["does not exist now", "does not exist: nothing changed", "was dropped with all its data"];

@@ -68,7 +68,7 @@ export const withoutMode = (text: string) => text.replace(/^(EXPLAIN|PROFILE)\b/
 /** The first tokens of a statement, with one space between them. */
 function headOf(text: string) {
   const head = [];
-  for (const token of tokensOf(text)) if (head.push(token.text) === 8) break;
+  for (const token of tokensOf(text)) if (head.push(token.text) === 16) break;
   return head.join(" ");
 }
 
@@ -80,9 +80,10 @@ export function usedDatabase(text: string) {
 
 /** Recognizes CREATE DATABASE and DROP DATABASE, of which the server's response says nothing. */
 export function databaseCommand(text: string, parameters: Record<string, unknown>) {
-  const parts = /^(CREATE|DROP) DATABASE (\$ )?(`[^`]+`|\w+(?: - \w+)*)( IF\b)?(?! =)/i.exec(headOf(text));
+  const parts = /^(CREATE OR REPLACE|CREATE|DROP) DATABASE (\$ )?(`[^`]+`|\w+(?: - \w+)*)( IF\b)?(?! =)/i.exec(headOf(text));
   if (!parts) return undefined;
   const written = unquoted(parts[3]).replaceAll(" ", "");
   const name = String(parts[2] ? parameters[written] : written).toLowerCase();
-  return { creates: parts[1].toUpperCase() === "CREATE", name, conditional: !!parts[4] };
+  const verb = parts[1].toUpperCase();
+  return { creates: verb !== "DROP", replaces: verb.endsWith("REPLACE"), name, conditional: !!parts[4] };
 }

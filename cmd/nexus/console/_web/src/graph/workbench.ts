@@ -141,7 +141,9 @@ export class Workbench {
     step.run = new Run({ key: target.key, database }, mode ? `${mode} ${withoutMode(text)}` : text, parameters, room);
     this.listener.changed();
     await step.run.finished;
-    if (about && step.run.state === "done" && !step.run.columns.length && !step.run.changes.length)
-      step.outcome = databaseOutcome(about.creates, about.name, existed, target.database);
+    if (about && step.run.state === "done" && !step.run.columns.length && !step.run.changes.length) {
+      const warnings = step.run.summary?.notifications.map(({ description }) => description).join(" ");
+      step.outcome = { ...databaseOutcome(about, existed, target.database), ...(warnings && { detail: warnings }) };
+    }
   }
 }

@@ -7,6 +7,7 @@ import { bytes, duration, moment, number } from "../ui/format";
 import { useGet } from "../ui/hooks";
 import { Await } from "../ui/states";
 import { Table } from "../ui/Table";
+import { Databases } from "./Databases";
 import { Migrations } from "./Migrations";
 import { QueryShapes } from "./QueryShapes";
 
@@ -59,6 +60,7 @@ export function TenantPage({ target }: { target: Target }) {
           </>
         )}
       </Await>
+      <Databases tenant={tenant} />
       <QueryShapes target={target} />
       <Migrations reader={tenant} path="/migrations" database={target.database} />
       <Audit reader={tenant} />

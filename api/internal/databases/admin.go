@@ -1,0 +1,207 @@
+package databases
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Config holds what an Admin depends on. All fields are required.
+type Config struct {
+	Machine *fsm.Machine
+	Node    *raft.Node
+	Leader  *leader.Leader
+	Gate    *admission.Gate
+	Lanes   *lane.Lanes
+	Running *running.Table
+}
+
+// Admin serves the commands on any node. It is safe for concurrent use.
+type Admin struct {
+	config  Config
+	running *copySlots
+
+	change  operation.Operation[change, Outcome]
+	copy    operation.Operation[copyOrder, Outcome]
+	awaited operation.Operation[fsm.RequestID, struct{}]
+}
+
+// New returns an Admin, which needs Register before it is used.
+func New(c Config) *Admin { return &Admin{config: c, running: newCopySlots()} }
+
+// Register adds the operations to a table.
+func (a *Admin) Register(t *operation.Table) {
+	a.change = operation.Add(t, "database.change", tenancy.FunctionDatabaseWrite, a.changeOnLeader)
+	a.copy = operation.Add(t, "database.copy", tenancy.FunctionDatabaseWrite, a.copyOnLeader)
+	a.awaited = operation.Add(t, "database.copy_awaited", tenancy.FunctionDatabaseWrite, a.renewOnLeader)
+}
+
+// Command creates, copies or drops a database.
+type Command struct {
+	Name string
+	Drop bool
+	// Lenient is IF NOT EXISTS or IF EXISTS.
+	Lenient bool
+	// CopyOf is the source of a copy, or "". Replace lets the copy take the place of a database, and ReplacedID, unless it is "", only
+	// of the one with that ID.
+	CopyOf     string
+	Replace    bool
+	ReplacedID string
+	// Idempotency is the client's key. It may be nil for a copy.
+	Idempotency *fsm.IdempotencyKey
+	// Text is the statement, and Running its entry in this node's list.
+	Text    string
+	Running *running.Query
+}
+
+// Outcome is what a command has done.
+type Outcome struct {
+	Changed, Replayed bool
+	// ExpiryPaused says that the copy has expiry rules.
+	ExpiryPaused bool
+	// MoreWrites is what the leader has billed for the size of a copy.
+	MoreWrites uint64
+}
+
+// ID returns what identifies a database to its tenant. It stays through moves, and a replacement has another one.
+func ID(registry *fsm.Registry, at fsm.Place) string { return fmt.Sprint(registry.Origin(at)) }
+
+// errKeyedReplacement begins like the refusal of a key for which there is no room, on which the Go client drops the key that it has made up.
+var errKeyedReplacement = refusal.New(refusal.BadRequest,
+	"idempotency: a replacement cannot have an Idempotency-Key, since a retry after the key has expired would erase newer writes. Send it without one")
+
+// Run runs a command, and stores its cost in charged, which may be nil.
+func (a *Admin) Run(ctx context.Context, p tenancy.Principal, c Command, charged *admission.Charge) (Outcome, error) {
+	if err := a.authorize(p, &c); err != nil {
+		return Outcome{}, err
+	}
+	if err := c.resolveNames(p); err != nil {
+		return Outcome{}, err
+	}
+	if err := a.config.Leader.CatchUp(ctx); err != nil { // in any case, nothing was done
+		return Outcome{}, fmt.Errorf("%w: %w", leader.ErrNone, err)
+	}
+	if err := a.config.Machine.Features().CheckCopies(); err != nil {
+		return Outcome{}, err
+	}
+	if c.Idempotency != nil {
+		if record, found := a.config.Machine.IdempotencyRecord(p.Tenant(), c.Idempotency.Key); found {
+			return replayed(record, c.Idempotency)
+		}
+	}
+	_, exists := a.config.Machine.Registry().Database(p.Tenant(), c.Name)
+	switch {
+	case c.CopyOf != "" && (!exists || c.Replace):
+		return a.runCopy(ctx, p, &c, charged)
+	case exists == c.Drop:
+		if err := a.config.Gate.Charge(ctx, p, true, charged); err != nil {
+			return Outcome{}, err
+		}
+	case !c.Lenient && exists:
+		return Outcome{}, fsm.ErrDatabaseExists
+	case !c.Lenient:
+		return Outcome{}, refusal.NoDatabase(c.Name)
+	default:
+		return a.recordNothing(ctx, p, &c, charged)
+	}
+	action := command.ActionCreate
+	if c.Drop {
+		action = command.ActionDrop
+	}
+	return a.change.Do(ctx, p, change{c.Name, action, c.Lenient, *c.Idempotency})
+}
+
+// recordNothing ends a lenient command that has nothing to do. Its key is recorded, or a late retry could find something to do.
+func (a *Admin) recordNothing(ctx context.Context, p tenancy.Principal, c *Command, charged *admission.Charge) (Outcome, error) {
+	if c.Idempotency == nil {
+		return Outcome{}, nil
+	}
+	if err := a.config.Gate.Charge(ctx, p, true, charged); err != nil {
+		return Outcome{}, err
+	}
+	return a.change.Do(ctx, p, change{Name: c.Name, Action: command.ActionNone, Idempotency: *c.Idempotency})
+}
+
+// Permissions returns what a copy needs. A replacement can empty the default database.
+func Permissions(replace bool) []tenancy.Function {
+	if replace {
+		return []tenancy.Function{tenancy.FunctionDatabaseWrite, tenancy.FunctionDataExport, tenancy.FunctionCypherWrite, tenancy.FunctionSchemaWrite}
+	}
+	return []tenancy.Function{tenancy.FunctionDatabaseWrite, tenancy.FunctionDataExport}
+}
+
+func (a *Admin) authorize(p tenancy.Principal, c *Command) error {
+	if c.CopyOf == "" {
+		return a.config.Gate.Check(p, tenancy.FunctionDatabaseWrite)
+	}
+	return a.allow(p, Permissions(c.Replace))
+}
+
+func (a *Admin) allow(p tenancy.Principal, needed []tenancy.Function) error {
+	for _, function := range needed {
+		if err := a.config.Gate.Check(p, function); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// resolveNames makes the names canonical, and checks what can be checked without the databases.
+func (c *Command) resolveNames(p tenancy.Principal) error {
+	if err := tenancy.CheckDatabaseName(c.Name); err != nil && !c.Drop {
+		return err
+	}
+	c.Name = tenancy.CanonicalDatabase(c.Name)
+	if c.Drop && c.Name == tenancy.DefaultDatabase {
+		return refusal.New(refusal.BadRequest, "The database %q cannot be deleted", tenancy.DefaultDatabase)
+	}
+	if err := p.Binding().CheckDatabase(c.Name); err != nil || c.CopyOf == "" {
+		return err
+	}
+	switch c.CopyOf = tenancy.CanonicalDatabase(c.CopyOf); {
+	case c.Replace && c.Idempotency != nil:
+		return errKeyedReplacement
+	case c.CopyOf == c.Name:
+		return refusal.New(refusal.BadRequest, "The database %q cannot be a copy of itself", c.Name)
+	}
+	return p.Binding().CheckDatabase(c.CopyOf)
+}
+
+func replayed(record *fsm.IdempotencyRecord, key *fsm.IdempotencyKey) (Outcome, error) {
+	if record.Hash != key.Hash {
+		return Outcome{}, fsm.ErrIdempotencyMismatch
+	}
+	return Outcome{Changed: len(record.Stats) > 0, Replayed: true}, nil
+}
+
+func outcomeOf(result fsm.Result) Outcome {
+	return Outcome{Changed: len(result.Stats) > 0, Replayed: result.Replay != nil}
+}
+
+// change is a command.ChangeDatabase on its way to the leader.
+type change struct {
+	Name        string
+	Action      command.DatabaseAction
+	Lenient     bool
+	Idempotency fsm.IdempotencyKey
+}
+
+func (a *Admin) changeOnLeader(ctx context.Context, p tenancy.Principal, c change) (Outcome, uint64, error) {
+	if err := p.Binding().CheckDatabase(c.Name); err != nil {
+		return Outcome{}, 0, err
+	}
+	result, err := a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
+		return &command.ChangeDatabase{Header: h, Tenant: p.Tenant(), Name: c.Name, Action: c.Action, Lenient: c.Lenient, Idempotency: c.Idempotency}
+	})
+	return outcomeOf(result), result.Index, err
+}

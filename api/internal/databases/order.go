@@ -1,0 +1,93 @@
+package databases
+
+import (
+	"context"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// copyOrder is a copy whose names are resolved.
+type copyOrder struct {
+	Name   string
+	Source tenancy.DatabaseID
+	// Replaces is the database that has the name, or nil. Replace says that the command may replace one.
+	Replaces    *tenancy.DatabaseID
+	Replace     bool
+	Idempotency *fsm.IdempotencyKey
+	// Call tells this copy from others, Origin is the id of the client's node, and Text the statement.
+	Call         fsm.RequestID
+	Origin, Text string
+}
+
+// runCopy refuses what the leader would refuse now, before it bills one write. It then has the leader run the copy.
+func (a *Admin) runCopy(ctx context.Context, p tenancy.Principal, c *Command, charged *admission.Charge) (Outcome, error) {
+	order, err := a.resolve(p.Tenant(), c)
+	if err != nil {
+		return Outcome{}, err
+	}
+	if err := a.checkRoom(p.Tenant(), &order); err != nil {
+		return Outcome{}, err
+	}
+	if err := a.config.Gate.Charge(ctx, p, true, charged); err != nil {
+		return Outcome{}, err
+	}
+	if a.config.Leader.Term() == 0 {
+		c.Running.Set(running.Elsewhere)
+	}
+	stop := a.keepAwaited(ctx, p, order.Call)
+	outcome, err := a.copy.Do(ctx, p, order)
+	if stop(); charged != nil {
+		charged.AddWrites(outcome.MoreWrites)
+	}
+	if c.Lenient && refusal.CodeOf(err) == refusal.AlreadyExists { // it was created meanwhile
+		return a.recordNothing(ctx, p, c, charged)
+	}
+	return outcome, err
+}
+
+func (a *Admin) resolve(tenant tenancy.ID, c *Command) (copyOrder, error) {
+	registry := a.config.Machine.Registry()
+	source, err := admission.FindDatabase(registry, tenant, c.CopyOf)
+	if err != nil {
+		return copyOrder{}, err
+	}
+	order := copyOrder{Name: c.Name, Source: source.Number, Replace: c.Replace, Idempotency: c.Idempotency}
+	order.Call, order.Origin, order.Text = leader.NewRequestID(), a.config.Node.Self().ID, c.Text
+	target, exists := registry.Database(tenant, c.Name)
+	if c.ReplacedID != "" && (!exists || c.ReplacedID != ID(registry, fsm.Place{Tenant: tenant, Database: target.Number})) {
+		return order, refusal.New(refusal.Conflict, "No database %q has the id %.32q, so nothing was replaced: an earlier request may have done that already", c.Name, c.ReplacedID)
+	}
+	if exists && c.Replace {
+		order.Replaces = &target.Number
+	}
+	return order, registry.CheckCopy(tenant)
+}
+
+// checkRoom checks the tenant's quotas and the disks. Apply decides again.
+func (a *Admin) checkRoom(tenant tenancy.ID, order *copyOrder) error {
+	machine := a.config.Machine
+	registry := machine.Registry()
+	source, err := machine.Meta(tenant, order.Source)
+	account, exists := registry.Account(tenant)
+	if err != nil || !exists {
+		return fsm.ErrDatabaseUnknown
+	}
+	used := registry.Usage(tenant)
+	next := used.Plus(tenancy.Usage{Nodes: source.Nodes, Relationships: source.Relationships, Bytes: source.Bytes, Databases: 1})
+	if order.Replaces != nil {
+		old, _ := machine.Meta(tenant, *order.Replaces) // if it is gone, the swap fails
+		next.Nodes -= min(next.Nodes, old.Nodes)
+		next.Relationships -= min(next.Relationships, old.Relationships)
+		next.Bytes -= min(next.Bytes, old.Bytes)
+		next.Databases--
+	}
+	if refused := tenancy.CheckGrowth(account.Limits, used, next); refused != nil {
+		return refused
+	}
+	return a.config.Node.CheckDisks()
+}

@@ -1,0 +1,16 @@
+// Package expirer deletes, on the leader, the data whose expiry rules say that it is due (docs/EXPIRY.md).
+//
+// Every node knows from the meta records when each database is due (fsm.Expiries), so a database with nothing due is never looked at.
+// One that is due gets a run: batches in its lane, until nothing is due.
+//
+// The danger is to delete what a client has just renewed, or what a pause or a wrong clock should have spared. So a batch decides
+// everything inside the lane, on the version that it changes.
+//
+// Invariants:
+//   - A batch goes by the earlier of settled time and the agreed time, and reads the cluster's pause after that time.
+//   - At most maxWorking batches run at once. A batch that waits for a lock does not count, and after lockWait the run passes over what is locked.
+//   - A cold database is loaded at most once in coldEvery, and one at a time. No run counts as a use of its tenant.
+//
+// An example: a session is due at 17:00, and a transaction renews it at 17:00:03. The batch of 17:00:05 selects the session, finds
+// it locked, and waits. After the commit it runs again on the new version, in which the session is not due.
+package expirer

@@ -1,0 +1,155 @@
+package expirer
+
+import (
+	"context"
+	"log/slog"
+	"maps"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft"
+)
+
+const (
+	// lookEvery is how often the leader looks for databases that are due. So one whose data expires all the time gets a write that often.
+	lookEvery = 10 * time.Second
+	// coldEvery is how often a cold database may be loaded. With lookEvery, deletion begins within an hour.
+	coldEvery = time.Hour - time.Minute
+	// maxWorking bounds the batches that run at once, and maxRuns the databases that take turns at that.
+	maxWorking, maxRuns = 2, 1024
+)
+
+// Config holds what an Expirer depends on. All fields are required.
+type Config struct {
+	Machine *fsm.Machine
+	Node    *raft.Node
+	Leader  *leader.Leader
+	Gate    *admission.Gate
+	Lanes   *lane.Lanes
+	// Record appends to the audit log.
+	Record func(audit.Record)
+	Logger *slog.Logger
+}
+
+// Expirer carries out the expiry rules. It is safe for concurrent use.
+type Expirer struct {
+	config Config
+	resume operation.Operation[struct{}, bool]
+	// Deleted counts the nodes and relationships that this node has deleted as a leader.
+	Deleted atomic.Uint64
+}
+
+// New returns an Expirer, which needs Register before it is used.
+func New(c Config) *Expirer { return &Expirer{config: c} }
+
+// leading is an Expirer in one term.
+type leading struct {
+	*Expirer
+	term uint64
+	// working has a token for each batch that runs, and runs one for each run. Those who wait for one are served in order.
+	working, runs chan struct{}
+	owned         sync.WaitGroup
+
+	mu     sync.Mutex
+	active map[fsm.Place]bool // have a run; guarded by mu
+}
+
+// Lead serves the databases that are due, until ctx ends with the term.
+func (e *Expirer) Lead(ctx context.Context, term uint64) {
+	l := &leading{Expirer: e, term: term, working: make(chan struct{}, maxWorking), runs: make(chan struct{}, maxRuns), active: map[fsm.Place]bool{}}
+	defer l.owned.Wait()
+	l.owned.Go(func() {
+		loaded := map[fsm.Place]time.Time{}
+		for sleep(ctx, lookEvery) {
+			l.serveCold(ctx, loaded)
+		}
+	})
+	for sleep(ctx, lookEvery) {
+		for _, d := range l.due() {
+			if l.resident(d.Place) && acquire(ctx, l.runs) {
+				l.start(ctx, d.Place, func() {})
+			}
+		}
+	}
+}
+
+func (l *leading) due() []fsm.DueDatabase {
+	x := l.config.Machine.Expiries()
+	if x.ClusterPause() != fsm.ClusterRuns {
+		return nil
+	}
+	return x.Due(NowMs(l.config.Machine, l.config.Node))
+}
+
+func (l *leading) resident(at fsm.Place) bool {
+	return l.config.Machine.Residency().Resident(at.Tenant, at.Database)
+}
+
+// serveCold loads the cold databases that are due, one after another, and starts their runs. loaded has when each was loaded last.
+func (l *leading) serveCold(ctx context.Context, loaded map[fsm.Place]time.Time) {
+	maps.DeleteFunc(loaded, func(_ fsm.Place, at time.Time) bool { return time.Since(at) >= coldEvery })
+	for _, d := range l.due() {
+		if _, lately := loaded[d.Place]; lately || l.resident(d.Place) || isMoving(l.config.Machine, d.Tenant) || !acquire(ctx, l.runs) {
+			continue
+		}
+		loaded[d.Place] = time.Now()
+		firstBatch := make(chan struct{}) // which loads the database
+		l.start(ctx, d.Place, sync.OnceFunc(func() { close(firstBatch) }))
+		<-firstBatch
+	}
+}
+
+// start begins a run, unless the database has one. It takes over a token of runs, and calls begun after each batch or else at once.
+func (l *leading) start(ctx context.Context, at fsm.Place, begun func()) {
+	if l.setActive(at, true) {
+		<-l.runs
+		begun()
+		return
+	}
+	l.owned.Go(func() {
+		l.run(ctx, at, begun)
+		begun()
+		l.setActive(at, false)
+		<-l.runs
+	})
+}
+
+func (l *leading) setActive(at fsm.Place, active bool) (was bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if was = l.active[at]; active {
+		l.active[at] = true
+	} else {
+		delete(l.active, at)
+	}
+	return was
+}
+
+// acquire puts a token into a channel, and returns false if ctx ends first.
+func acquire(ctx context.Context, tokens chan<- struct{}) bool {
+	select {
+	case tokens <- struct{}{}:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// sleep returns false if ctx ends first.
+func sleep(ctx context.Context, span time.Duration) bool {
+	timer := time.NewTimer(span)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}

@@ -1,0 +1,60 @@
+package expirer
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// NowMs returns the Unix time by which data expires.
+func NowMs(machine *fsm.Machine, node *raft.Node) int64 {
+	return min(machine.Time().SettledMs, node.NowMs())
+}
+
+// Hold says why the cluster deletes nothing for a tenant now, or later than the clocks say; otherwise "". paused says that only an
+// operator ends that.
+func Hold(machine *fsm.Machine, node *raft.Node, tenant tenancy.ID) (reason string, paused bool) {
+	if cause := machine.Expiries().ClusterPause(); cause != fsm.ClusterRuns {
+		return fmt.Sprintf("Expiry is paused in the whole cluster, because %s: an operator ends that with nexus cluster expiry resume", cause), true
+	}
+	if isMoving(machine, tenant) {
+		return "The tenant is moving to another cell", false
+	}
+	if behind := time.Duration(node.NowMs()-NowMs(machine, node)) * time.Millisecond; behind > time.Minute {
+		return fmt.Sprintf("The cluster's time is %v behind its clocks, as after an outage, and has not followed them yet", behind.Round(time.Second)), false
+	}
+	return "", false
+}
+
+func isMoving(machine *fsm.Machine, tenant tenancy.ID) bool {
+	residence, _ := machine.Registry().Residence(tenant)
+	return residence.Phase == tenancy.PhaseLeaving || residence.Phase == tenancy.PhaseFenced
+}
+
+// Figures describe the expiry of a cluster.
+type Figures struct {
+	// Databases counts those with rules, and Paused has those with a pause of their own.
+	Databases int
+	Paused    []fsm.Place
+	Cluster   fsm.ClusterPause
+	// Oldest is the database that has been due for the longest time without a pause of its own, Overdue. That is 0 if none is due.
+	Oldest  fsm.Place
+	Overdue time.Duration
+}
+
+// Figures is Measure on this node.
+func (e *Expirer) Figures() Figures { return Measure(e.config.Machine, e.config.Node) }
+
+// Measure returns the figures as a node has applied them. It loads nothing.
+func Measure(machine *fsm.Machine, node *raft.Node) Figures {
+	x, nowMs := machine.Expiries(), NowMs(machine, node)
+	f := Figures{Databases: x.Count(), Paused: x.Paused(), Cluster: x.ClusterPause()}
+	if due := x.Due(nowMs); len(due) > 0 {
+		const maxOverdueMs = 100 * 366 * 24 * 60 * 60 * 1000 // fits a time.Duration
+		f.Oldest, f.Overdue = due[0].Place, time.Duration(min(nowMs-due[0].DueMs, maxOverdueMs))*time.Millisecond
+	}
+	return f
+}

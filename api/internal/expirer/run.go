@@ -1,0 +1,136 @@
+package expirer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher"
+)
+
+const (
+	// batchEntities bounds a batch, unless one node has more relationships.
+	batchEntities = 500
+	// pauseFactor is the pause after a batch that leaves more, as a multiple of its time. It keeps other tenants' latency low.
+	pauseFactor, maxPause = 4, time.Second
+	// lockWait is how long a run waits for a transaction, once. The next run tries again.
+	lockWait = time.Second
+	// maxSkipped bounds the locked entities that a run passes over.
+	maxSkipped = 4096
+	// Function names the runs in the audit log.
+	Function = "expiry"
+)
+
+var errLocked = errors.New("a transaction has locked what is due")
+
+// selection is what the next batch of a run takes. After a lock, the run takes single entities until it has passed the locked ones,
+// and then doubles its batches again.
+type selection struct {
+	cutoffMs       int64
+	limit, skipped uint64
+	metLock        bool
+}
+
+func (s *selection) adapt(locked bool) {
+	switch {
+	case !locked:
+		s.limit = min(2*s.limit, batchEntities)
+	case s.limit == 1:
+		s.skipped++
+	default:
+		s.limit, s.metLock = 1, true
+	}
+}
+
+// run deletes batches until nothing is due in a database, or one fails. It calls afterBatch after each.
+func (l *leading) run(ctx context.Context, at fsm.Place, afterBatch func()) {
+	var total graph.Expired
+	began := time.Now()
+	defer func() { l.record(at, total, time.Since(began)) }()
+	// What becomes due later waits for the next run, so that this one ends.
+	next := selection{cutoffMs: NowMs(l.config.Machine, l.config.Node), limit: batchEntities}
+	for more := true; more && acquire(ctx, l.working); {
+		since := time.Now()
+		deleted, err := l.deleteBatch(ctx, at, next)
+		locked := errors.Is(err, errLocked)
+		next.adapt(locked)
+		afterBatch()
+		total.Nodes, total.Relationships = total.Nodes+deleted.Nodes, total.Relationships+deleted.Relationships
+		meta, _ := l.config.Machine.Meta(at.Tenant, at.Database) // a database that is gone has nothing due
+		progress := deleted != (graph.Expired{}) || locked && next.skipped < maxSkipped
+		if more = progress && meta.Expiry.DueMs != 0 && meta.Expiry.DueMs <= next.cutoffMs; more && !locked {
+			sleep(ctx, min(pauseFactor*time.Since(since), maxPause))
+		}
+		<-l.working
+		if err != nil && ctx.Err() == nil && !locked && !errors.Is(err, leader.ErrNotTaken) {
+			l.config.Logger.Warn("expired data was not deleted", "tenant", at.Tenant.String(), "database", at.Database, "error", err)
+		}
+	}
+}
+
+// deleteBatch deletes some of what was due at the cutoff, and still is. The caller has a token of working.
+func (l *leading) deleteBatch(ctx context.Context, at fsm.Place, s selection) (deleted graph.Expired, err error) {
+	machine := l.config.Machine
+	defer machine.Residency().KeepAge(at.Tenant)()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	job := &lane.Job{Request: leader.NewRequestID(), Background: true, Waiter: &waiter{working: l.working, giveUp: cancel, impatient: s.metLock}}
+	job.Draft = func(on *graph.Graph, draft *graph.Draft) (none cypher.Summary, err error) {
+		deleted = graph.Expired{}
+		nowMs := min(s.cutoffMs, NowMs(machine, l.config.Node))
+		if on.Meta().Expiry.Pause == graph.ExpiryRuns && machine.Expiries().ClusterPause() == fsm.ClusterRuns && !isMoving(machine, at.Tenant) {
+			deleted, err = graph.DeleteExpired(draft, nowMs, s.limit, s.skipped)
+		}
+		return none, err
+	}
+	if _, err := l.config.Lanes.Run(ctx, l.term, at, job); err != nil {
+		return graph.Expired{}, errors.Join(err, context.Cause(ctx))
+	}
+	l.Deleted.Add(deleted.Nodes + deleted.Relationships)
+	return deleted, nil
+}
+
+func (l *leading) record(at fsm.Place, deleted graph.Expired, took time.Duration) {
+	if deleted == (graph.Expired{}) {
+		return
+	}
+	database, _ := l.config.Machine.Registry().DatabaseAt(at)
+	l.config.Record(audit.Record{
+		TenantID: at.Tenant.String(), Function: Function, Outcome: audit.OK, Database: database.Name, Duration: took,
+		Object: fmt.Sprintf("%d nodes, %d relationships", deleted.Nodes, deleted.Relationships), Rows: int64(deleted.Nodes + deleted.Relationships),
+	})
+}
+
+// waiter implements lock.Waiter for a batch. It lends the batch's token to others during the wait.
+type waiter struct {
+	working   chan struct{}
+	giveUp    context.CancelCauseFunc
+	timer     *time.Timer
+	impatient bool
+}
+
+// Number implements lock.Waiter: a batch is no listed query.
+func (*waiter) Number() uint64 { return 0 }
+
+// Block implements lock.Waiter.
+func (w *waiter) Block(*lock.Owner, int64) error {
+	if w.impatient {
+		return errLocked
+	}
+	<-w.working
+	w.timer = time.AfterFunc(lockWait, func() { w.giveUp(errLocked) })
+	return nil
+}
+
+// Unblock implements lock.Waiter.
+func (w *waiter) Unblock() {
+	w.timer.Stop()
+	w.working <- struct{}{}
+}

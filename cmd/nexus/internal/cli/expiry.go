@@ -1,0 +1,36 @@
+package cli
+
+import (
+	"net/http"
+
+	"github.com/spf13/cobra"
+)
+
+// clusterExpiryPaused is the note of the commands that pause a cluster's expiry.
+const clusterExpiryPaused = `expiry is paused in the whole cluster: once you have checked the data, "nexus cluster expiry resume" lets it go on`
+
+func (p *program) clusterExpiryCommand() *cobra.Command {
+	command := &cobra.Command{Use: "expiry", Short: "End the pause of the cluster's expiry rules", Args: cobra.NoArgs, RunE: needsSubcommand}
+	command.AddCommand(&cobra.Command{
+		Use: "resume", Short: "Let data expire again after a restore, a recovery or a jump of the time (operator key)", Args: cobra.NoArgs,
+		Long: "Ends the pause of expiry that a restore, a recovery or a jump of the time by more than a day has set. All data that is due by\n" +
+			"the cluster's time is then deleted, so check the clocks first. Databases that have a pause of their own keep it.",
+		RunE: func(c *cobra.Command, _ []string) error {
+			return p.printObject(c.Context(), http.MethodPost, "/cluster/expiry/resume", nil, []string{"was_paused", "paused_databases"})
+		},
+	})
+	return command
+}
+
+// noteRules tells the operator in which of the databases expiry is paused at the target.
+func (s *source) noteRules(p *program) {
+	for _, d := range s.databases {
+		if meta, err := s.machine.Meta(s.tenant, d.Number); err == nil && meta.Expiry.Rules > 0 {
+			p.notePausedExpiry(d.Name)
+		}
+	}
+}
+
+func (p *program) notePausedExpiry(database string) {
+	p.printer().Note("expiry is paused in database %s, until its tenant runs CALL db.expiry.resume() there", database)
+}

@@ -1,0 +1,52 @@
+package mcp
+
+import (
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+var (
+	copyFields = []field{
+		{name: "name", kind: name, required: true, description: "The database that gets the data."},
+		{name: "copy_of", kind: name, required: true, description: "The database that is copied; the default one is called default."},
+	}
+	answerCopy = []field{{name: "name", kind: text, required: true}, {name: "notes", kind: listOf(text), description: "What to know about the copy."}}
+)
+
+// copyTools are the rows of the table for checkpoints. They need the permissions of their statements, and none of their own.
+var copyTools = []tool{
+	{
+		access{"copy_database", tenancy.FunctionDatabaseWrite, []tenancy.Function{tenancy.FunctionDataExport}}, "Copy a database",
+		"Create a new database as a copy of another, for example as a checkpoint before risky changes. The copy counts against the quotas.",
+		adding, copyFields, answerCopy, copyWith("CREATE DATABASE $name AS COPY OF $source"),
+	},
+	{
+		access{"replace_database", tenancy.FunctionDatabaseWrite, []tenancy.Function{tenancy.FunctionDataExport, tenancy.FunctionCypherWrite, tenancy.FunctionSchemaWrite}},
+		"Replace a database",
+		"Replace all data of a database with a copy of another, to go back to a checkpoint or to renew one. Everything in the database `name` is discarded. " +
+			"If the outcome is unknown, look at its data before you call this again.",
+		changing, copyFields, answerCopy, copyWith("CREATE OR REPLACE DATABASE $name AS COPY OF $source"),
+	},
+}
+
+// copyWith returns the code of a tool that runs a statement which copies $source to $name.
+func copyWith(statement string) func(*work, arguments) (*result, error) {
+	return func(w *work, a arguments) (*result, error) {
+		var release func()
+		w.context, release = w.service.Pipeline().Stopping().WithGrace(w.context) // a stop may refuse the one statement
+		defer release()
+		names := value.NewMap([]string{"name", "source"}, []value.Value{value.String(a.text("name")), value.String(a.text("copy_of"))})
+		out, err := w.execute(a, statement, names, 0)
+		if err != nil {
+			return nil, err
+		}
+		var notes []string
+		for _, n := range out.summary.Notifications {
+			notes = append(notes, n.Description)
+		}
+		return resultOf(struct {
+			Name  string   `json:"name"`
+			Notes []string `json:"notes,omitempty"`
+		}{a.text("name"), notes})
+	}
+}

@@ -1,0 +1,213 @@
+package virtual
+
+import (
+	"maps"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+)
+
+const (
+	setCheckpoint = "CREATE DATABASE before AS COPY OF neo4j"
+	goBack        = "CREATE OR REPLACE DATABASE neo4j AS COPY OF before"
+	countNodes    = "MATCH (n) RETURN count(n)"
+)
+
+func (s shopper) restores() []types.Restore {
+	var list types.RestoreList
+	s.send(0, s.OperatorKey, http.MethodGet, "/admin/tenants/"+s.id+"/restores", nil).into(s.T, &list)
+	return list.Restores
+}
+
+func TestCheckpoint_HasTheDigestOfAnAgedSource(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		s.run("CREATE INDEX gone FOR (n:A) ON n.k", "CREATE CONSTRAINT FOR (n:A) REQUIRE n.id IS UNIQUE", "CREATE FULLTEXT INDEX FOR (n:A) ON EACH [n.text]",
+			"UNWIND range(1, 3000) AS i CREATE (:A {id: i, text: 'word ' + i})-[:R {i: i}]->(:B)", "MATCH (a:A) WHERE a.id % 3 = 0 DETACH DELETE a", "DROP INDEX gone",
+			setCheckpoint)
+		source, copied := versionAt(s.T, s.Leader(s.T), s.id, "default").Meta(), versionAt(s.T, s.Leader(s.T), s.id, "before").Meta()
+		if copied.Digest != source.Digest || copied.NextNode != source.NextNode || len(s.restores()) != 0 {
+			s.Errorf("the copy is %+v, its source %+v, and the tenant keeps %+v", copied, source, s.restores())
+		}
+	})
+}
+
+func TestCheckpoint_KeepsTheLastReplacedStateForADay(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run("CREATE ()", setCheckpoint)
+		for range 10 { // more than a tenant may have restores
+			s.run("CREATE (), ()", goBack)
+			s.wantCount(countNodes, 1)
+		}
+		list := s.restores()
+		if len(list) != 1 || !list[0].Copy || list[0].Databases[0].Nodes != 3 {
+			s.Fatalf("the tenant keeps %+v, want one state with 3 nodes", list)
+		}
+		if until := time.Until(succeeded(time.Parse(time.RFC3339, *list[0].ExpiresAt))); until.Round(time.Minute) != 24*time.Hour {
+			s.Errorf("it is kept for %v", until)
+		}
+		s.run("CREATE OR REPLACE DATABASE before AS COPY OF neo4j", "DROP DATABASE before")
+		if list := s.restores(); len(list) != 1 {
+			s.Errorf("after the drop, the tenant keeps %+v", list)
+		}
+	})
+}
+
+func TestCheckpoint_AReplacementIsNeverRepeated(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		s.run(setCheckpoint)
+		s.wantSaid(goBack, "cannot have an Idempotency-Key", "Idempotency-Key", "k")
+		var tx types.Transaction
+		s.call(http.MethodPost, "/tx", nil).into(s.T, &tx)
+		if r := s.call(http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": goBack}); r.ok() {
+			s.Errorf("in a transaction: %s", r)
+		}
+		var list types.DatabaseList
+		s.call(http.MethodGet, "/databases", nil).into(s.T, &list)
+		replace := types.DatabaseRequest{Name: "default", CopyOf: "before", Replace: list.Databases[0].ID}
+		s.wantSaid("CREATE ()", `"nodes_created":1`, "Idempotency-Key", "job")
+		expect(s.T, "the replacement", s.call(http.MethodPost, "/databases", replace), "")
+		s.wantSaid("CREATE ()", "REPLAYED_BEFORE_REPLACEMENT", "Idempotency-Key", "job")
+		s.run("CREATE (), ()")
+		expect(s.T, "its repetition", s.call(http.MethodPost, "/databases", replace), refusal.Conflict)
+		s.wantCount(countNodes, 2)
+	})
+}
+
+func TestCheckpoint_NeedsItsPermissionsAndBothNames(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run(setCheckpoint)
+		copying := []string{"database.write", "data.export"}
+		for _, c := range []struct {
+			functions, databases []string
+			text                 string
+			allowed              bool
+		}{
+			{[]string{"database.write"}, nil, "CREATE DATABASE a AS COPY OF neo4j", false},
+			{copying, nil, "CREATE DATABASE a AS COPY OF neo4j", true},
+			{append(copying, "cypher.write"), nil, goBack, false},
+			{append(copying, "cypher.write", "schema.write"), nil, goBack, true},
+			{nil, []string{"b"}, "CREATE DATABASE b AS COPY OF neo4j", false},
+			{nil, []string{"before"}, "CREATE DATABASE b AS COPY OF before", false},
+			{nil, []string{"b", "before"}, "CREATE DATABASE b AS COPY OF before", true},
+		} {
+			var issued struct{ Key string }
+			body := map[string]any{"tenant_id": s.id, "name": "narrow", "allowed_functions": c.functions, "databases": c.databases}
+			maps.DeleteFunc(body, func(_ string, v any) bool { list, ok := v.([]string); return ok && list == nil })
+			s.send(0, s.OperatorKey, http.MethodPost, "/admin/keys", body).into(s.T, &issued)
+			if r := s.query(0, issued.Key, c.text); r.ok() != c.allowed {
+				s.Errorf("%s with %v in %v: %s", c.text, c.functions, c.databases, r)
+			}
+		}
+	})
+}
+
+func TestDatabaseCommands_HonourAnIdempotencyKey(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		for key, create := range map[string]string{"empty": "CREATE DATABASE a", "copy": "CREATE DATABASE a AS COPY OF neo4j"} {
+			const drop = "DROP DATABASE a IF EXISTS"
+			s.must(s.T, s.key, drop, "Idempotency-Key", "drop"+key)
+			for attempt := range 2 {
+				if r := s.must(s.T, s.key, create, "Idempotency-Key", key); r.Replayed != (attempt > 0) {
+					s.Errorf("attempt %d of %s: replayed is %t", attempt, create, r.Replayed)
+				}
+			}
+			s.must(s.T, s.key, drop, "Idempotency-Key", "drop"+key)
+			s.wantCount("USE a "+countNodes, 0)
+			s.wantSaid("DROP DATABASE a", string(refusal.IdempotencyMismatch), "Idempotency-Key", key)
+			s.run(drop)
+		}
+	})
+}
+
+func TestCheckpoint_RefusesAnEmptySource(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		for _, r := range []response{
+			s.query(0, s.key, "CREATE DATABASE a AS COPY OF ``"),
+			s.call(http.MethodPost, "/databases", map[string]any{"name": "b", "copy_of": ""}),
+			s.call(http.MethodPost, "/databases", map[string]any{"name": "c", "copy_of": nil}),
+		} {
+			if r.status != http.StatusBadRequest {
+				s.Errorf("got %s", r)
+			}
+		}
+	})
+}
+
+func TestCheckpoint_IsBilledOnlyIfItBegins(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run("UNWIND range(1, 25000) AS i CREATE ()")
+		for i, c := range []struct {
+			limit, used uint64
+			code        refusal.Code
+		}{{4, 2, refusal.QuotaExceeded}, {6, 6, ""}} {
+			s.setLimit("writes_per_month", int(c.limit))
+			expect(s.T, "the copy", s.query(0, s.key, setCheckpoint), c.code)
+			var usage types.Usage
+			if s.call(http.MethodGet, "/cluster/stats/self", nil).into(s.T, &usage); usage.Period.WritesUsed != c.used {
+				s.Errorf("after copy %d, %d writes are used, want %d", i, usage.Period.WritesUsed, c.used)
+			}
+		}
+	})
+}
+
+func TestCheckpoint_OpenWorkOutlivesTwoReplacements(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run("CREATE (:A {v: 0})", setCheckpoint)
+		var tx types.Transaction
+		s.call(http.MethodPost, "/tx", map[string]any{"locks": true}).into(s.T, &tx)
+		s.call(http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": "MATCH (a:A) SET a.v = 1"}).into(s.T, new(result))
+		waiter := make(chan response)
+		go func() { waiter <- s.query(0, s.key, "MATCH (a:A) SET a.v = a.v + 10") }()
+		synctest.Wait()
+		s.run(goBack, goBack)
+		expect(s.T, "the commit", s.call(http.MethodPost, "/tx/"+tx.ID+"/commit", nil), refusal.Conflict)
+		expect(s.T, "the waiting write", <-waiter, "")
+	})
+}
+
+func TestCheckpoint_EndsWhenItsNodeFallsSilent(t *testing.T) {
+	var delay atomic.Int64
+	withShopper(t, 3, func(s shopper) {
+		s.run("UNWIND range(1, 30000) AS i CREATE ()", setCheckpoint)
+		delay.Store(int64(60 * time.Millisecond)) // a copy then takes longer than its lease
+		leader := s.leader(s.T)
+		via, began := (leader+1)%3, time.Now()
+		if r := s.query(via, s.key, goBack); !r.ok() || time.Since(began) < 6*time.Second {
+			s.Fatalf("after %v: %s", time.Since(began), r)
+		}
+		s.run("CREATE ()")
+		var client sync.WaitGroup
+		client.Go(func() { s.query(via, s.key, goBack) })
+		time.Sleep(time.Second)
+		if r := s.query(leader, s.key, "SHOW TRANSACTIONS"); !strings.Contains(r.String(), goBack) {
+			s.Errorf("the leader does not list the copy: %s", r)
+		}
+		s.Links.Freeze(s.Nodes[via].Name)
+		time.Sleep(20 * time.Second)
+		s.Links.Heal(s.Nodes[via].Name)
+		client.Wait()
+		var after result
+		if s.query(leader, s.key, countNodes).into(s.T, &after); after.Rows[0][0] != 30001 {
+			s.Errorf("the database has %d nodes: it was replaced", after.Rows[0][0])
+		}
+	}, func(o *apitest.Options) {
+		o.Network.Delay = func() time.Duration { return time.Duration(delay.Load()) }
+	})
+}
+
+func TestSystemDatabase_AnswersAfterATenantHasMovedBack(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		shop, key := s.tenantIn(home, "shop", "home")
+		s.move(shop.ID, east)
+		s.move(shop.ID, home)
+		expect(t, "SHOW DATABASES", home.send(0, key.Key, http.MethodPost, "/cypher", map[string]any{"query": "SHOW DATABASES", "database": "system"}), "")
+	})
+}

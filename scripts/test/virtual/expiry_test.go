@@ -1,0 +1,250 @@
+package virtual
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+)
+
+const (
+	typeSessions  = "CREATE CONSTRAINT seen FOR (s:Session) REQUIRE s.seen IS :: ZONED DATETIME"
+	countSessions = "MATCH (s:Session) RETURN count(s)"
+	// expiryLag is the time within which deletion begins.
+	expiryLag = time.Minute
+)
+
+func sessionRule(period string) string {
+	return "CREATE INDEX sessions FOR (s:Session) ON (s.seen) OPTIONS {indexConfig: {`expiry.after`: duration('" + period + "')}}"
+}
+
+// shopper is a tenant of a cluster without a hub.
+type shopper struct {
+	*testing.T
+	*cell
+	id, key string
+}
+
+func withShopper(t *testing.T, nodes int, test func(s shopper), adjust ...func(*apitest.Options)) {
+	bubble.Test(t, func(t *testing.T) {
+		options := apitest.Options{Network: &apitest.Network{}, Unaudited: true}
+		for _, change := range adjust {
+			change(&options)
+		}
+		c := (&service{t: t}).add("home", apitest.StartWith(t, nodes, options))
+		test(shopper{T: t, cell: c}.neighbour("shop"))
+	})
+}
+
+func (s shopper) neighbour(name string) shopper {
+	account, key := s.Tenant(s.T, name)
+	return shopper{s.T, s.cell, account.ID.String(), key}
+}
+
+func (s shopper) run(statements ...string) {
+	s.Helper()
+	for _, text := range statements {
+		if r := s.query(len(s.Nodes)-1, s.key, text); !r.ok() {
+			s.Fatalf("%s: %s", text, r)
+		}
+	}
+}
+
+func (s shopper) wantCount(text string, want int64) {
+	s.Helper()
+	if got := s.must(s.T, s.key, text).Rows[0][0]; got != want {
+		s.Fatalf("%s: got %d, want %d", text, got, want)
+	}
+}
+
+// wantSaid wants a part of the response to a statement.
+func (s shopper) wantSaid(text, want string, header ...string) {
+	s.Helper()
+	if r := s.query(0, s.key, text, header...); !strings.Contains(string(r.body), want) {
+		s.Errorf("%s: got %s, want %q", text, r, want)
+	}
+}
+
+func (s shopper) call(method, path string, in any, header ...string) response {
+	return s.send(len(s.Nodes)-1, s.key, method, path, in, header...)
+}
+
+func TestExpiry_DeletesWhatIsDueWithoutABill(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		s.run(typeSessions, sessionRule("PT2M"), "CREATE (:Session {k: 0}), (:User)",
+			"MATCH (u:User) UNWIND range(1, 1200) AS k CREATE (u)-[:HAS]->(:Session {k: k, seen: datetime()})",
+			"MATCH (s:Session {k: 1}), (u:User) UNWIND range(1, 2000) AS i CREATE (s)-[:SAW]->(u)")
+		time.Sleep(2*time.Minute - time.Second)
+		s.wantCount(countSessions, 1201)
+		s.run("MATCH (s:Session {k: 7}) SET s.seen = datetime()")
+		time.Sleep(expiryLag)
+		s.wantCount("MATCH (s:Session) RETURN sum(s.k)", 7)
+		s.wantCount("MATCH (:User)-[r]-() RETURN count(r)", 1)
+		var usage types.Usage
+		if s.call(http.MethodGet, "/cluster/stats/self", nil).into(s.T, &usage); usage.Period.WritesUsed != 6 {
+			s.Errorf("%d writes are billed, want the tenant's own 6", usage.Period.WritesUsed)
+		}
+	})
+}
+
+func TestExpiry_RefusesRulesThatWouldSurprise(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		again := func(period string) string {
+			return strings.Replace(sessionRule(period), " FOR", " IF NOT EXISTS FOR", 1)
+		}
+		s.wantSaid(sessionRule("PT1H"), "needs a type constraint first")
+		s.run(typeSessions, "CREATE (:Session {seen: datetime() - duration('P1D')})")
+		s.wantSaid(sessionRule("P1M"), "without months")
+		s.wantSaid(sessionRule("PT-1S"), "from zero")
+		s.wantSaid(sessionRule("PT1H"), "would delete 1 node at once")
+		s.run("CREATE INDEX sessions FOR (s:Session) ON (s.seen)")
+		s.wantSaid(again("P2D"), "has no expiry rule")
+		s.run("DROP INDEX sessions", sessionRule("P2D"), again("PT48H"))
+		s.wantSaid(again("P3D"), "expires after P2D")
+		s.wantSaid("DROP CONSTRAINT seen", "drop that index first")
+		s.wantSaid("CREATE (:Session {seen: timestamp()})", string(refusal.ConstraintViolation))
+		time.Sleep(expiryLag)
+		s.wantCount(countSessions, 1)
+		s.run("DROP INDEX sessions", strings.Replace(sessionRule("PT1H"), "}}", ", `expiry.deleteOverdue`: true}}", 1))
+		time.Sleep(expiryLag)
+		s.wantCount(countSessions, 0)
+	})
+}
+
+func TestExpiry_ACommittedRenewalWins(t *testing.T) {
+	for _, locks := range []bool{false, true} {
+		t.Run(fmt.Sprint("locks=", locks), func(t *testing.T) {
+			withShopper(t, 1, func(s shopper) {
+				s.run(typeSessions, sessionRule("PT5S"), "CREATE (:Session {seen: datetime()})")
+				var tx types.Transaction
+				s.call(http.MethodPost, "/tx", map[string]any{"locks": locks}).into(s.T, &tx)
+				for range 5 {
+					s.call(http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": "MATCH (s:Session) SET s.seen = datetime() + duration('P1D')"}).into(s.T, new(result))
+					time.Sleep(5 * time.Second)
+				}
+				committed := s.call(http.MethodPost, "/tx/"+tx.ID+"/commit", nil)
+				time.Sleep(expiryLag)
+				if locks {
+					expect(s.T, "the commit", committed, "")
+					s.wantCount(countSessions, 1)
+				} else {
+					expect(s.T, "the commit", committed, refusal.Conflict)
+					s.wantCount(countSessions, 0)
+				}
+			})
+		})
+	}
+}
+
+func TestExpiry_ClocksAMonthAheadDeleteNothing(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run(typeSessions, sessionRule("P7D"), "CREATE (:Session {seen: datetime()})")
+		s.Nodes[0].Ahead.Store(int64(30 * 24 * time.Hour))
+		time.Sleep(2 * time.Hour)
+		s.wantCount(countSessions, 1)
+		s.wantSaid("CALL db.expiry.status()", "its time has jumped by more than a day")
+		if paused := s.Nodes[0].Figure("nexus_expiry_cluster_paused"); paused != 1 {
+			s.Errorf("the metric of the pause is %v", paused)
+		}
+		s.send(0, s.OperatorKey, http.MethodPost, "/cluster/expiry/resume", nil).into(s.T, new(types.ExpiryResumption))
+		time.Sleep(expiryLag)
+		s.wantCount(countSessions, 0)
+	})
+}
+
+func TestExpiry_LoadsADatabaseOnlyWhenItIsDue(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		idle, n := s.neighbour("idle"), s.Nodes[0]
+		idle.run(typeSessions, sessionRule("P7D"), "CREATE (:Session {seen: datetime()})")
+		s.run(typeSessions, sessionRule("PT5M"), "CREATE (:Session {seen: datetime()})")
+		s.close(0)
+		n.Stop(s.T)
+		s.restart(s.T, 0)
+		time.Sleep(4 * time.Minute)
+		if resident := n.Figure("nexus_resident_bytes"); resident != 0 {
+			s.Errorf("%v bytes are loaded while nothing is due", resident)
+		}
+		time.Sleep(2 * time.Minute)
+		if deleted := n.Figure("nexus_expiry_deleted_total"); deleted != 1 {
+			s.Errorf("%v entities are deleted, want 1", deleted)
+		}
+		idle.wantCount(countSessions, 1)
+	})
+}
+
+func TestExpiry_AnImportKeepsOverdueData(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run(typeSessions, sessionRule("PT1S"), "CREATE (:Session {seen: datetime() - duration('P1D')})-[:OF]->(:User)")
+		other := s.neighbour("other")
+		s.exportTo(other)
+		time.Sleep(expiryLag)
+		s.wantCount(countSessions, 0)
+		other.wantCount("MATCH (:Session)-->(u:User) RETURN count(u)", 1)
+		other.wantSaid("CALL db.expiry.status()", "an import has brought a rule")
+		other.run("CALL db.expiry.resume()")
+		time.Sleep(expiryLag)
+		other.wantCount(countSessions, 0)
+	})
+}
+
+func TestExpiry_AnImportPausesOnlyForDataThatIsDue(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		target := s.neighbour("target")
+		target.run(typeSessions, sessionRule("PT1H"))
+		for age, paused := range []string{"false", "true"} {
+			s.run("MATCH (n) DELETE n", fmt.Sprintf("CREATE (:Session {seen: datetime() - duration({days: %d})})", age))
+			s.exportTo(target)
+			time.Sleep(expiryLag)
+			target.wantCount(countSessions, int64(1+age))
+			target.wantSaid("CALL db.expiry.status() YIELD paused RETURN paused", "[["+paused+"]]")
+		}
+	})
+}
+
+func TestExpiry_PassesOverWhatIsLocked(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run(typeSessions, sessionRule("PT5S"), "UNWIND range(1, 2000) AS k CREATE (:Session {k: k, seen: datetime() + duration({milliseconds: k})})")
+		var tx types.Transaction
+		s.call(http.MethodPost, "/tx", map[string]any{"locks": true}).into(s.T, &tx)
+		s.call(http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": "MATCH (s:Session) WHERE s.k IN [1, 2, 700] SET s.busy = true"}).into(s.T, new(result))
+		for range 5 {
+			time.Sleep(5 * time.Second)
+			s.call(http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": "RETURN 1"})
+		}
+		s.wantCount("MATCH (s:Session) RETURN sum(s.k)", 703)
+	})
+}
+
+func TestExpiry_AtTheLimitsOfAPlan(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		s.run(typeSessions, sessionRule("PT1S"), "CALL db.expiry.pause()", "CREATE (:Session {seen: datetime()})")
+		s.setLimit("max_nodes", 1)
+		s.wantSaid("CREATE ()", "Expiry is paused")
+		s.setLimit("writes_per_month", 1)
+		time.Sleep(expiryLag) // for units that nodes hold
+		s.run("CALL db.expiry.resume()")
+		time.Sleep(expiryLag)
+		s.wantCount(countSessions, 0)
+		s.wantSaid("CREATE ()", string(refusal.QuotaExceeded))
+		s.run("CALL db.expiry.pause()")
+	})
+}
+
+func (s shopper) exportTo(other shopper) {
+	s.Helper()
+	exported := s.call(http.MethodGet, "/export", nil)
+	if r := s.Nodes[0].Do(http.MethodPost, "/ingest", other.key, string(exported.body), "Content-Type", "application/x-ndjson"); r.Code != http.StatusOK {
+		s.Fatalf("the import of %s: %s", exported, r.Body)
+	}
+}
+
+func (s shopper) setLimit(name string, value int) {
+	s.send(0, s.OperatorKey, http.MethodPatch, "/admin/tenants/"+s.id, map[string]any{"limits": map[string]int{name: value}}).into(s.T, new(types.Tenant))
+	time.Sleep(3 * time.Second)
+}
