@@ -40,6 +40,21 @@ func TestMemory_AnIndexThatDoesNotFitFailsAndCanBeDropped(t *testing.T) {
 	}
 }
 
+func TestMemory_ADatabaseLoadsWithoutTheIndexThatMakesItsImageTooLarge(t *testing.T) {
+	c := apitest.Start(t, 1)
+	n := c.Nodes[0]
+	_, key := c.Tenant(t, "words")
+	must(t, n, key, "CREATE FULLTEXT INDEX words FOR (a:A) ON EACH [a.text]")
+	must(t, n, key, "CALL db.awaitIndex('words')")
+	must(t, n, key, `UNWIND range(0, 149) AS i CREATE (:A {i: i, text: apoc.text.join([w IN range(1, 1000) | apoc.text.hexValue(i * 1000 + w)], ' ')})`)
+	apitest.WaitFor(t, "an image", func() bool { return n.Machine.Cache().Figures().DiskBytes > 0 })
+	again(t, n, 3<<20)
+	if got := must(t, n, key, "MATCH (a:A) RETURN count(a)").text(); got != "[150]" {
+		t.Errorf("got %s", got)
+	}
+	must(t, n, key, "DROP INDEX words")
+}
+
 func TestMemory_AWriteUnderManyIndexesIsRefusedBeforeItsEntriesAreBuilt(t *testing.T) {
 	c := apitest.Start(t, 1)
 	n := c.Nodes[0]

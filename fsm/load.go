@@ -125,7 +125,8 @@ func (r *Residency) loadFor(d *database, l *loading) (*version, error) {
 		g, err := r.read(d, records, most)
 		err = errors.Join(err, view.Close())
 		r.env.apply.Lock()
-		if err != nil || !l.full {
+		outgrown := err == nil && d.unverified.Load() && g.MemoryBytes() > r.memoryLimit(d) // the limit has fallen, and the records may fit
+		if err != nil || !l.full && !outgrown {
 			defer r.env.apply.Unlock()
 			return r.finishLoad(d, l, g, err)
 		}

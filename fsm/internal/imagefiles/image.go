@@ -90,8 +90,8 @@ func (p *Pair) Load(records graph.Reader, stamp graph.Stamp, maxMemoryBytes uint
 	defer opened.close()
 	opened.pause = pause
 	g, err := graph.LoadImageWith(opened, opened.changes, records, maxMemoryBytes)
-	if _, large := errors.AsType[*graph.TooLargeError](err); large && opened.state.Image.Stamp != stamp {
-		return nil, ErrNoImage // the database may have shrunk since
+	if _, large := errors.AsType[*graph.TooLargeError](err); large || err == nil && g.MemoryBytes() > maxMemoryBytes {
+		return nil, ErrNoImage // the database may have shrunk since, or fit without its search indexes
 	}
 	if errors.Is(err, graph.ErrImage) {
 		if opened.state.Writing { // the new image may have just overtaken the version
