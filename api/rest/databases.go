@@ -90,8 +90,8 @@ func (h databaseHandlers) createByStatement(c *call, request types.DatabaseReque
 		return err
 	}
 	made := types.NewDatabase{Name: request.Name, CreatedAt: timestamp(h.service.DatabaseAdmin().CreatedAtMs(c.principal, request.Name))}
-	for _, n := range summary.Notifications {
-		made.Warnings = append(made.Warnings, n.Description)
+	if len(summary.Notifications) > 0 { // there is at most one
+		made.Warning = summary.Notifications[0].Description
 	}
 	return c.answer(http.StatusCreated, made)
 }

@@ -9,9 +9,9 @@ type DatabaseRequest struct {
 
 // NewDatabase is the response to POST /databases.
 type NewDatabase struct {
-	Name      string   `json:"name" doc:"The database's name."`
-	CreatedAt *string  `json:"created_at" doc:"When it was created."`
-	Warnings  []string `json:"warnings,omitempty" doc:"What to know about a copy, such as that its expiry is paused."`
+	Name      string  `json:"name" doc:"The database's name."`
+	CreatedAt *string `json:"created_at" doc:"When it was created."`
+	Warning   string  `json:"warning,omitempty" doc:"What to know about a copy, such as that its expiry is paused."`
 }
 
 // Database is a database with its size.
