@@ -82,6 +82,7 @@ func (s *Service) followLeadership() {
 	s.owned.Go(func() { s.Activity().Watch(ctx) })
 	s.owned.Go(func() { s.Transactions().EndAbandoned(ctx) })
 	s.owned.Go(func() { s.warm(ctx) })
+	s.owned.Go(func() { s.databases.Watch(ctx) })
 	s.owned.Go(func() { s.ledger.Follow(ctx) })
 	s.owned.Go(func() { s.keepRefusals(ctx) })
 	s.owned.Go(func() { s.cells.Follow(ctx) })

@@ -75,7 +75,11 @@ func (b *restoreBatch) prepareCopy(c *command.PrepareCopy) Result {
 	t = b.cancelCopy(t) // the leader runs one at a time, so this one has failed
 	t, set.ID = b.takeSetID(t)
 	set.Members = []SetMember{{Number: tenancy.DatabaseID(t.nextDatabase), Bytes: c.Size.Bytes}}
-	t = b.databases.add(t, c.Name, now)
+	createdMs := now
+	if live := t.byName(c.Name); live != nil { // as after a restore in place: clients know an unfinished import by it
+		createdMs = live.CreatedAtMs
+	}
+	t = b.databases.add(t, c.Name, createdMs)
 	b.put(t, append(t.setsWithout(set.ID), set), t.swaps())
 	return Result{Value: &set}
 }

@@ -137,7 +137,7 @@ func replayed(record *fsm.IdempotencyRecord) (Result, error) {
 		return Result{Replayed: true, Index: record.Index}, record.Err
 	}
 	result, err := decodeAnswer(record.Index, record.Stats, record.Rows)
-	result.Replayed, result.RecordedAt = true, record.Index
+	result.Replayed, result.RecordedAt, result.RecordedMs = true, record.Index, record.ArrivedMs
 	return result, err
 }
 

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
+	"slices"
 
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
@@ -98,7 +99,7 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink Sink) (Summa
 		}
 		result.Summary.Notifications = append(result.Summary.Notifications, rowsNotCached)
 	}
-	if result.RecordedAt != 0 && result.RecordedAt < e.machine.Registry().SwappedAt(r.Place()) {
+	if result.RecordedAt != 0 && replacedSince(e.machine.Registry(), r, &result) {
 		result.Summary.Notifications = append(result.Summary.Notifications, replayedBeforeSwap)
 	}
 	err := sink.Columns(columns)
@@ -144,6 +145,17 @@ var rowsNotCached = cypher.Notification{
 	Code: "ROWS_NOT_KEPT", Severity: "WARNING", Title: "The rows of this result were not cached",
 	Description: "The write was applied exactly once under this Idempotency-Key. The result was too large to cache, " +
 		"so its rows are omitted. Query the written data if you need them",
+}
+
+// replacedSince reports whether a run's database was replaced after the write that it replays. After a move, only the state that a
+// copy has replaced tells that.
+func replacedSince(registry *fsm.Registry, r *statement.Run, replay *lane.Result) bool {
+	if swapped := registry.SwappedAt(r.Place()); swapped != 0 {
+		return replay.RecordedAt < swapped
+	}
+	return slices.ContainsFunc(registry.DatabaseSets(r.Place().Tenant), func(set fsm.DatabaseSet) bool {
+		return set.Copy && set.Retained() && set.Only == r.Database.Name && replay.RecordedMs < set.AsOfMs
+	})
 }
 
 // replayedBeforeSwap accompanies the replay of a write whose database has been replaced since.

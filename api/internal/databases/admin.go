@@ -30,13 +30,14 @@ type Config struct {
 type Admin struct {
 	config  Config
 	running *copySlots
+	pulse   pulse
 
 	change  operation.Operation[change, Outcome]
 	copy    operation.Operation[copyOrder, Outcome]
-	awaited operation.Operation[fsm.RequestID, struct{}]
+	awaited operation.Operation[fsm.RequestID, bool]
 }
 
-// New returns an Admin, which needs Register before it is used.
+// New returns an Admin, which needs Register and Watch before it is used.
 func New(c Config) *Admin { return &Admin{config: c, running: newCopySlots()} }
 
 // Register adds the operations to a table.

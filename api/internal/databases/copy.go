@@ -48,7 +48,9 @@ type copying struct {
 
 func (a *Admin) copyOnLeader(ctx context.Context, p tenancy.Principal, order copyOrder) (Outcome, uint64, error) {
 	c := &copying{Config: &a.config, order: order, principal: p, term: a.config.Leader.Term()}
-	c.lease = &lease{call: order.Call, renewed: time.Now()}
+	if c.lease = newLease(order.Call); order.Replaces != nil && a.pulse.tick() {
+		return Outcome{}, 0, errHung
+	}
 	if order.Origin != c.Node.Self().ID { // so that every node lists it
 		listed, query, err := c.Running.Begin(ctx, running.Spec{
 			Tenant: p.Tenant(), KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Function: tenancy.FunctionDatabaseWrite,
@@ -123,7 +125,7 @@ func (c *copying) run(ctx context.Context, reauthorize func() error) (result fsm
 	result, err = c.command(ctx, func(h fsm.Header) fsm.Command {
 		return &command.SwapCopy{Header: h, Tenant: c.target.Tenant, Set: c.set, Verified: verified, Replaces: c.order.Replaces, Idempotency: c.order.Idempotency}
 	})
-	if errors.Is(err, fsm.ErrSetUnknown) {
+	if errors.Is(err, fsm.ErrSetUnknown) || errors.Is(err, leader.ErrNotTaken) {
 		err = c.withoutEffect(ctx, err)
 	}
 	return result, err
@@ -135,7 +137,10 @@ func (c *copying) withoutEffect(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
-	case c.Leader.Term() != c.term, errors.Is(err, leader.ErrUnknownOutcome):
+	case c.Leader.Term() != c.term, errors.Is(err, leader.ErrUnknownOutcome), errors.Is(err, leader.ErrNotTaken):
+		if c.order.Replaces != nil {
+			return errAbandoned
+		}
 		return leader.ErrNotTaken
 	case errors.Is(err, fsm.ErrSetUnknown), errors.Is(err, fsm.ErrDatabaseUnknown):
 		return errCancelled

@@ -10,21 +10,35 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// A copy has no time limit. If the client's node hangs, a relay or the client gives up, finds the database unchanged, and writes to it.
-// A later swap would erase that write. So the client's node keeps saying that it waits, and a copy ends for good once it has not.
+// A copy has no time limit. If a node hangs, a relay or the client gives up, finds the database unchanged, and writes to it. A later
+// swap would erase that write. So a copy must be followed without a gap:
+//
+//   - The client's node and the leader confirm to each other that it runs. Each gives it up for good after leaseTime without that.
+//   - A node that has just hung begins no replacement: the request may have waited in its socket meanwhile.
+//   - A replacement that has begun is not begun again under another leader.
 
-// leaseTime is well below the ten seconds after which a relaying cell gives a node up.
-const renewEvery, leaseTime = time.Second, 5 * time.Second
+const (
+	// leaseTime is well below the ten seconds after which a relaying cell gives a node up.
+	renewEvery, leaseTime = time.Second, 5 * time.Second
+	// A gap of hangTime between two ticks is a hang, and replacements are refused for as long afterwards.
+	hangTime = 3 * time.Second
+)
 
-var errAbandoned = refusal.New(refusal.NotReady, "The node that took the request has not responded for a while, so the copy was cancelled and nothing was changed")
+var (
+	errAbandoned = refusal.New(refusal.NotReady, "The copy was cancelled, because a node did not respond or the leader has changed. Nothing was changed")
+	errHung      = refusal.New(refusal.NotReady, "A node has just been unresponsive, so this replacement may be stale. Nothing was changed")
+	errLost      = refusal.New(refusal.UnknownOutcome, "The leader has stopped responding during the copy")
+)
 
-// lease says until when a copy's client is known to wait.
+// lease says until when the other side is known to follow a copy.
 type lease struct {
 	call fsm.RequestID
 
 	mu      sync.Mutex
 	renewed time.Time // guarded by mu
 }
+
+func newLease(call fsm.RequestID) *lease { return &lease{call: call, renewed: time.Now()} }
 
 // check returns errAbandoned once the lease has run out. Otherwise it extends it, if asked to.
 func (l *lease) check(renew bool) error {
@@ -39,29 +53,64 @@ func (l *lease) check(renew bool) error {
 	return nil
 }
 
-// keepAwaited renews the lease of a copy, until stop is called.
-func (a *Admin) keepAwaited(ctx context.Context, p tenancy.Principal, call fsm.RequestID) (stop func()) {
-	ctx, cancel := context.WithCancel(ctx)
+// await has the leader run a copy, and renews its lease meanwhile.
+func (a *Admin) await(ctx context.Context, p tenancy.Principal, order copyOrder) (Outcome, error) {
+	ctx, cancel := context.WithCancelCause(ctx)
 	var renewing sync.WaitGroup
 	renewing.Go(func() {
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(renewEvery):
-				_, _ = a.awaited.Do(ctx, p, call) // the copy itself reports a lease that has run out
+		for own := newLease(order.Call); sleep(ctx, renewEvery); {
+			asking, done := context.WithTimeout(ctx, leaseTime/2)
+			runs, _ := a.awaited.Do(asking, p, order.Call) // a failure renews nothing
+			if done(); own.check(runs) != nil {
+				cancel(errLost)
 			}
 		}
 	})
-	return func() {
-		cancel()
-		renewing.Wait()
+	defer renewing.Wait()
+	defer cancel(nil)
+	outcome, err := a.copy.Do(ctx, p, order)
+	if err != nil && context.Cause(ctx) == errLost {
+		err = errLost
+	}
+	return outcome, err
+}
+
+func (a *Admin) renewOnLeader(_ context.Context, p tenancy.Principal, call fsm.RequestID) (runs bool, index uint64, err error) {
+	l := a.running.leaseOf(p.Tenant())
+	return l != nil && l.call == call && l.check(true) == nil, 0, nil
+}
+
+// pulse tells whether this process has just hung.
+type pulse struct {
+	mu            sync.Mutex
+	last, resumed time.Time // guarded by mu; the last tick, and the last one after a hang
+}
+
+// Watch notices when this node hangs, until ctx ends.
+func (a *Admin) Watch(ctx context.Context) {
+	for a.pulse.tick(); sleep(ctx, renewEvery); {
+		a.pulse.tick()
 	}
 }
 
-func (a *Admin) renewOnLeader(_ context.Context, p tenancy.Principal, call fsm.RequestID) (_ struct{}, index uint64, err error) {
-	if l := a.running.leaseOf(p.Tenant()); l != nil && l.call == call {
-		err = l.check(true)
+// tick reports whether a hang has ended within hangTime.
+func (p *pulse) tick() (hung bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	now := time.Now()
+	if !p.last.IsZero() && now.Sub(p.last) > hangTime {
+		p.resumed = now
 	}
-	return struct{}{}, 0, err
+	p.last = now
+	return now.Sub(p.resumed) < hangTime
+}
+
+// sleep returns false if ctx ends first.
+func sleep(ctx context.Context, span time.Duration) bool {
+	select {
+	case <-time.After(span):
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }

@@ -30,6 +30,9 @@ func (a *Admin) runCopy(ctx context.Context, p tenancy.Principal, c *Command, ch
 	if err != nil {
 		return Outcome{}, err
 	}
+	if order.Replaces != nil && a.pulse.tick() {
+		return Outcome{}, errHung
+	}
 	if err := a.checkRoom(p.Tenant(), &order); err != nil {
 		return Outcome{}, err
 	}
@@ -39,9 +42,8 @@ func (a *Admin) runCopy(ctx context.Context, p tenancy.Principal, c *Command, ch
 	if a.config.Leader.Term() == 0 {
 		c.Running.Set(running.Elsewhere)
 	}
-	stop := a.keepAwaited(ctx, p, order.Call)
-	outcome, err := a.copy.Do(ctx, p, order)
-	if stop(); charged != nil {
+	outcome, err := a.await(ctx, p, order)
+	if charged != nil {
 		charged.AddWrites(outcome.MoreWrites)
 	}
 	if c.Lenient && refusal.CodeOf(err) == refusal.AlreadyExists { // it was created meanwhile

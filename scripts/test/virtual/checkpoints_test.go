@@ -3,6 +3,7 @@ package virtual
 import (
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -209,5 +210,48 @@ func TestSystemDatabase_AnswersAfterATenantHasMovedBack(t *testing.T) {
 		s.move(shop.ID, east)
 		s.move(shop.ID, home)
 		expect(t, "SHOW DATABASES", home.send(0, key.Key, http.MethodPost, "/cypher", map[string]any{"query": "SHOW DATABASES", "database": "system"}), "")
+	})
+}
+
+func TestCheckpoint_AReplacementEndsWithItsLeader(t *testing.T) {
+	var delay atomic.Int64
+	withShopper(t, 3, func(s shopper) {
+		s.run("UNWIND range(1, 30000) AS i CREATE ()", setCheckpoint, "CREATE ()")
+		delay.Store(int64(60 * time.Millisecond))
+		leader, answered := s.leader(s.T), make(chan response)
+		go func() { answered <- s.query((leader+1)%3, s.key, goBack) }()
+		time.Sleep(time.Second)
+		s.Links.Freeze(s.Nodes[leader].Name)
+		began := time.Now()
+		if r := <-answered; r.ok() || time.Since(began) > 10*time.Second {
+			s.Errorf("after %v: %s", time.Since(began), r)
+		}
+		s.Links.Heal(s.Nodes[leader].Name)
+		time.Sleep(30 * time.Second)
+		s.wantCount(countNodes, 30001)
+	}, func(o *apitest.Options) {
+		o.Network.Delay = func() time.Duration { return time.Duration(delay.Load()) }
+	})
+}
+
+func TestCheckpoint_AMoveKeepsTheLineageAndTheWarningOfAReplay(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		account, key := s.tenantIn(home, "shop", "home")
+		shop := shopper{t, home, account.ID, key.Key}
+		createdAt := func() string {
+			var list types.DatabaseList
+			shop.call(http.MethodGet, "/databases", nil).into(t, &list)
+			return *list.Databases[slices.IndexFunc(list.Databases, func(d types.Database) bool { return d.Name == "default" })].CreatedAt
+		}
+		before := createdAt()
+		shop.run(setCheckpoint)
+		shop.must(t, key.Key, "CREATE ()", "Idempotency-Key", "job")
+		time.Sleep(time.Second)
+		shop.run(goBack)
+		s.move(account.ID, east)
+		shop.wantSaid("CREATE ()", "REPLAYED_BEFORE_REPLACEMENT", "Idempotency-Key", "job")
+		if after := createdAt(); after != before {
+			t.Errorf("the database was created at %s, and now at %s", before, after)
+		}
 	})
 }
