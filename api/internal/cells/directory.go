@@ -44,6 +44,8 @@ type placement struct {
 	// GivenUp says that it was lost with a removed cell. LastName is then set, if the home knows it.
 	GivenUp  bool   `msgpack:",omitempty"`
 	LastName string `msgpack:",omitempty"`
+	// Revoked has the routes of its revoked keys, if the caller has lost it.
+	Revoked []tenancy.Route `msgpack:",omitempty"`
 }
 
 func (p *placement) deleted() bool { return p.RevisionMs != 0 && !p.Named }

@@ -34,6 +34,7 @@ type ownCopy struct {
 	Routes, Revoked int
 	// Keys is sumOfKeys of those routes; 0 from an earlier release.
 	Keys uint64 `msgpack:",omitempty"`
+	Lost bool   `msgpack:",omitempty"`
 }
 
 // sumOfKeys is a checksum of a publication's routes without the first, which is that of the name.
@@ -117,6 +118,11 @@ func (d *directory) examine(_ context.Context, from tenancy.CellID, copies []own
 		if list[i].GivenUp = list[i].Named && isRemoved(d.machine.Registry().Cells(), p.Cell); list[i].GivenUp {
 			facts, err := d.machine.Directory().Facts(c.Tenant)
 			if list[i].LastName = facts.Name; err != nil {
+				return nil, err
+			}
+		}
+		if c.Lost {
+			if list[i].Revoked, err = revokedAmong(d.machine, p.Routes); err != nil {
 				return nil, err
 			}
 		}

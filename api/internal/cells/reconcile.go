@@ -96,7 +96,7 @@ func (m *member) compare(ctx context.Context, tenants []tenancy.Location, found 
 		if tenants[i].Epoch > p.At.Epoch {
 			p.At = tenants[i]
 		}
-		err = cmp.Or(err, m.correct(ctx, copies[i].Tenant, p), m.compareStatus(copies[i].Tenant, &p.Status, found))
+		err = cmp.Or(err, m.correct(ctx, copies[i].Tenant, p), m.compareStatus(copies[i].Tenant, &p.Status, found), m.keepRevocations(ctx, p.Revoked))
 		found.add(m.Machine, copies[i], &p)
 	}
 	return err
@@ -105,7 +105,7 @@ func (m *member) compare(ctx context.Context, tenants []tenancy.Location, found 
 func (m *member) describeCopy(id tenancy.ID) ownCopy {
 	registry := m.Machine.Registry()
 	routes := registry.Publication(id, 0).Routes
-	c := ownCopy{Tenant: id, Routes: len(routes), Keys: sumOfKeys(routes), Revoked: len(registry.Facts(id, m.Machine.Time().SettledMs).Revoked)}
+	c := ownCopy{Tenant: id, Routes: len(routes), Keys: sumOfKeys(routes), Lost: registry.Cells().LostAt(id) != 0, Revoked: len(registry.Facts(id, m.Machine.Time().SettledMs).Revoked)}
 	if h, owned := m.Machine.Holding(id); owned {
 		c.User, c.Name = h.Account.UserID, h.Account.Name
 	} else if account, exists := registry.Account(id); exists { // a copy that was arriving may turn out to be the tenant
@@ -207,6 +207,7 @@ func (m *member) markIfLost(ctx context.Context, p placement) error {
 	}
 	err := m.newStep(ctx, at.Tenant, tenancy.Step{Kind: tenancy.StepLose, Epoch: at.Epoch})
 	if err == nil {
+		m.outdated.Store(true) // the next comparison fetches its status and its revocations
 		m.Logger.Error("a tenant of this cell is not in its backup, and is lost", "tenant", at.Tenant)
 	}
 	return err

@@ -80,8 +80,8 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 		err = refusal.New(refusal.Conflict, "Tenant %s has not been recreated", r.Tenant)
 	case r.Action != types.ResolveDiscard:
 		err = refusal.New(refusal.BadRequest, "The action must be recreate, serve, discard or succeed")
-	case exists:
-		_, err = a.propose(ctx, &fsm.DeleteTenant{Tenant: r.Tenant})
+	default:
+		err = a.deleteLost(ctx, r.Tenant, exists)
 	}
 	if err == nil && r.Action == types.ResolveDiscard {
 		err = a.publishDeleted(ctx, at)
@@ -92,6 +92,22 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 	a.member.publishSoon(ctx)
 	signal(a.member.wakeup)
 	return none, err
+}
+
+// deleteLost deletes a lost tenant. It first creates one that has no record here: the cell must be able to tell a restored home of the deletion.
+func (a *Admin) deleteLost(ctx context.Context, id tenancy.ID, exists bool) error {
+	if !exists {
+		plan, limits, err := tenancy.ResolveLimits("free", tenancy.Limits{})
+		if err == nil {
+			account := tenancy.Account{ID: id, Name: fsm.DeletedName(id, "lost"), Status: tenancy.StatusActive, Plan: plan, Limits: limits}
+			_, err = a.propose(ctx, &fsm.AdoptTenant{Account: account})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	_, err := a.propose(ctx, &fsm.DeleteTenant{Tenant: id})
+	return err
 }
 
 // recreate creates a lost tenant from an account, unless that is of another tenant with the same id. It gets its newest name.

@@ -70,7 +70,7 @@ func (m *member) compareStatus(id tenancy.ID, home *command.TenantStatus, found 
 			found.outdated = append(found.outdated, id)
 		}
 	case m.cells().Unconfirmed && own.Status == "" && m.precedesBackup(home): // below level 23, a later change has no stamp
-	case m.cells().Unconfirmed && home.Status != "":
+	case m.cells().Unconfirmed && home.Status != "", home.After(&own) && m.cells().LostAt(id) != 0:
 		found.statuses = append(found.statuses, *home)
 	case home.After(&own) && m.missedByRestoredHome(id, home):
 		if own.RevisionMs > home.RevisionMs { // both have served the tenant, and only their clocks order the changes

@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // rejoin has a cluster join under the name of a cell that exists, or did.
@@ -180,13 +181,14 @@ func TestCells_ARecoveredHomeBringsBackADiscardedTenant(t *testing.T) {
 		west := s.addCell("west")
 		shop, key := s.tenantIn(home, "shop", "home")
 		home.must(t, key.Key, "CREATE ()")
-		earlierHome, earlierEast := home.copyOf(t), east.copyOf(t)
+		earlierHome, earlierEast, sameEast := home.copyOf(t), east.copyOf(t), east.copyOf(t)
 		s.move(shop.ID, east)
 		east.recoverFrom(t, earlierEast)
 		for _, via := range s.cells {
 			expect(t, "the lost tenant", via.query(0, key.Key, "RETURN 1"), refusal.NotReady)
 		}
 		s.says(home, "POST /admin/tenants/"+shop.ID+"/resolve", `{"action":"discard"}`, `^204`)
+		east.recoverFrom(t, sameEast) // which forgets the deletion
 		home.recoverFrom(t, earlierHome)
 		west.must(t, key.Key, "CREATE ()")
 		s.wantNodes(key.Key, 2)
@@ -245,5 +247,33 @@ func TestCells_TheDirectoryGetsTheKeysOfASecondRecovery(t *testing.T) {
 		newKey() // the directory has as many routes as the right copy
 		east.recoverFrom(t, right)
 		s.wantNodes(key, 0)
+	})
+}
+
+func TestCells_ADiscardedTenantStaysDeletedAfterARecoveryOfTheHome(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		shop, key := s.tenantIn(home, "shop", "home")
+		earlierHome, earlierEast := home.copyOf(t), east.copyOf(t)
+		s.move(shop.ID, east)
+		east.recoverFrom(t, earlierEast)
+		s.says(home, "POST /admin/tenants/"+shop.ID+"/resolve", `{"action":"discard"}`, `^204`)
+		home.recoverFrom(t, earlierHome)
+		expect(t, "its key", home.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+	})
+}
+
+func TestCells_ACellKeepsTheRevocationsAndTheStatusOfALostTenant(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlierEast := east.copyOf(t)
+		shop, key := s.tenantIn(home, "shop", "east")
+		s.says(east, "POST /admin/keys/"+key.KeyID+"/revoke", "", `^20`)
+		s.says(east, "PATCH /admin/tenants/"+shop.ID, `{"status":"suspended"}`, `^200`)
+		time.Sleep(2 * time.Second)
+		east.recoverFrom(t, earlierEast)
+		directory := east.Nodes[0].Machine.Directory()
+		revoked, _, err := directory.Revocation(tenancy.RouteOfKey(key.KeyID))
+		if status := succeeded(directory.Status(succeeded(tenancy.ParseID(shop.ID)))); !revoked || err != nil || status.Status != tenancy.StatusSuspended {
+			t.Errorf("east has the key as revoked: %t (%v), and the status %+v", revoked, err, status)
+		}
 	})
 }
