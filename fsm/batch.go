@@ -72,7 +72,7 @@ func (b *batch) connect(m *Machine) {
 	b.keys = keyBatch{batchContext: c, tenants: &b.tenants, cells: &b.cells, clock: &b.clock}
 	b.databases = databaseBatch{batchContext: c, tenants: &b.tenants, residency: m.residency, unbuilt: m.unbuilt, expiries: &m.expiries}
 	b.writes = writeBatch{
-		batchContext: c, tenants: &b.tenants, databases: &b.databases, parts: &b.parts, quotas: &b.quotas,
+		batchContext: c, tenants: &b.tenants, databases: &b.databases, parts: &b.parts, quotas: &b.quotas, ledger: &b.ledger,
 		idempotency: &b.idempotency, offers: m.offers, integrity: m.integrity, coldSchemas: &m.coldSchemas,
 	}
 	b.parts = partBatch{

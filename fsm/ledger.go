@@ -257,7 +257,7 @@ func (st *state) loadLedger(sys store.System) error {
 	})
 }
 
-// resample samples the storage of a tenant that has arrived or left, for the next report to HiveHub.
+// resample samples the storage of a tenant that has arrived, left, or lost expired data, for the next report to HiveHub.
 func (b *ledgerBatch) resample(t *tenant) {
 	if book, ok := b.state.ledger.books.Get(t.account.ID.Number()); ok {
 		b.setBook(book.Resampled(t.ownUsage(t.usage.working).Bytes, b.state.clock.settledMs()))

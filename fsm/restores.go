@@ -228,7 +228,7 @@ func (b *restoreBatch) exchange(incoming, outgoing []*database) (members []SetMe
 
 // pausedByCopy returns the pause of a database that a swap brings in. Its data may be older than its rules' periods.
 func pausedByCopy(e graph.Expiry) graph.ExpiryPause {
-	if e.Rules > 0 && e.Pause == graph.ExpiryRuns {
+	if e.Rules > 0 && !e.Pause.Lasts() {
 		return graph.PausedByCopy
 	}
 	return e.Pause

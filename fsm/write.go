@@ -16,6 +16,7 @@ type writeBatch struct {
 	databases   *databaseBatch
 	parts       *partBatch
 	quotas      *quotaBatch
+	ledger      *ledgerBatch
 	idempotency *idempotencyBatch
 	offers      *Offers
 	integrity   *Integrity
@@ -106,7 +107,10 @@ func (b *writeBatch) checkStatedSize(t *tenant, d *database, c *GraphWrite) erro
 // finish updates the tenant's usage after a successful write, stores the idempotency record if there is a key, and
 // returns the result.
 func (b *writeBatch) finish(t *tenant, c *GraphWrite, made graph.Meta, next tenancy.Usage) Result {
-	b.tenants.setUsage(t, next)
+	shrinks := next.Bytes < t.usage.working.Bytes
+	if b.tenants.setUsage(t, next); shrinks && made.Expiry.Rules > 0 { // expiry is no usage, so no tick of the ledger may follow
+		b.ledger.resample(t)
+	}
 	if c.Idempotency != nil {
 		b.idempotency.put(t, c, IdempotencyRecord{
 			Hash: c.Idempotency.Hash, Index: b.entry, Stamp: made.Stamp, ArrivedMs: c.Idempotency.ArrivedMs,

@@ -37,11 +37,12 @@ type ExpiryPause uint8
 
 // The causes of a pause.
 const (
-	ExpiryRuns     ExpiryPause = iota
-	PausedByHand               // by db.expiry.pause()
-	PausedByCopy               // the data was copied or restored
-	PausedByImport             // an import has brought a rule, or data that is due
-	PausedByMove               // the tenant came from a cluster in which expiry was paused
+	ExpiryRuns         ExpiryPause = iota
+	PausedByHand                   // by db.expiry.pause()
+	PausedByCopy                   // the data was copied or restored
+	PausedByImport                 // an import has brought a rule, or data that is due
+	PausedByMove                   // the tenant came from a cluster in which expiry was paused
+	PausedDuringImport             // an import has steps to come. Its last one ends this pause
 	expiryPauses
 )
 
@@ -119,10 +120,10 @@ func createRule(d *Draft, rule *IndexDefinition) error {
 	return nil
 }
 
-// SetExpiryPause pauses a database's expiry, or with ExpiryRuns resumes it. A pause keeps its first cause.
+// SetExpiryPause pauses a database's expiry, or with ExpiryRuns resumes it. A pause keeps its first cause, unless that is an unfinished import.
 func SetExpiryPause(d *Draft, cause ExpiryPause) error {
 	now := d.m.g.meta.Expiry
-	if cause != ExpiryRuns && now.Pause != ExpiryRuns {
+	if cause == now.Pause || cause != ExpiryRuns && now.Pause.Lasts() {
 		return nil
 	}
 	return setExpiry(d, cause, now.DueMs)
@@ -173,10 +174,13 @@ func WithExpiry(g *Graph, e Expiry) *Graph {
 	return &next
 }
 
+// Lasts reports whether only a user ends the pause.
+func (p ExpiryPause) Lasts() bool { return p != ExpiryRuns && p != PausedDuringImport }
+
 // String describes the cause to a user.
 func (p ExpiryPause) String() string {
 	return [...]string{
 		"it runs", "db.expiry.pause() was called", "the database was copied or restored", "an import has brought a rule or overdue data",
-		"it was paused in the cluster that the tenant came from",
+		"it was paused in the cluster that the tenant came from", "an import is unfinished",
 	}[p]
 }

@@ -85,7 +85,7 @@ func (im *Import) fill(ctx context.Context, batches chan<- *batch) error {
 
 // writer writes batch after batch.
 type writer struct {
-	pausedExpiry bool // a step has said so
+	pausedExpiry bool // after the latest step
 
 	config Config
 	report Report
@@ -110,7 +110,7 @@ func (w *writer) write(ctx context.Context, b *batch) error {
 		return b.locate(err)
 	}
 	w.learn(b, receipt)
-	w.pausedExpiry = w.pausedExpiry || receipt.PausedExpiry
+	w.pausedExpiry = receipt.PausedExpiry
 	r := &w.report
 	if b.records[0].merges {
 		r.Merged += receipt.Statements - min(receipt.Statements, receipt.Nodes+receipt.Relationships)

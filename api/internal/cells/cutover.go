@@ -101,7 +101,7 @@ func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 // stateOf returns what a database has outside of its digest. The pause of this cluster goes along as one of the database.
 func (a *attempt) stateOf(registry *fsm.Registry, number tenancy.DatabaseID, expiry graph.Expiry) command.SealedState {
 	state := command.SealedState{Pause: expiry.Pause}
-	if expiry.Rules > 0 && state.Pause == graph.ExpiryRuns && a.Machine.Expiries().ClusterPause() != fsm.ClusterRuns {
+	if expiry.Rules > 0 && !state.Pause.Lasts() && a.Machine.Expiries().ClusterPause() != fsm.ClusterRuns {
 		state.Pause = graph.PausedByMove
 	}
 	for _, set := range registry.DatabaseSets(a.to.Tenant) {

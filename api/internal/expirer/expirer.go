@@ -22,6 +22,8 @@ const (
 	lookEvery = 10 * time.Second
 	// coldEvery is how often a cold database may be loaded. With lookEvery, deletion begins within an hour.
 	coldEvery = time.Hour - time.Minute
+	// coldTurn is how long the next cold database waits for the run of one.
+	coldTurn = time.Minute
 	// maxWorking bounds the batches that run at once, and maxRuns the databases that take turns at that.
 	maxWorking, maxRuns = 2, 1024
 )
@@ -74,7 +76,7 @@ func (e *Expirer) Lead(ctx context.Context, term uint64) {
 	for sleep(ctx, lookEvery) {
 		for _, d := range l.due() {
 			if l.resident(d.Place) && acquire(ctx, l.runs) {
-				l.start(ctx, d.Place, func() {})
+				l.start(ctx, d.Place)
 			}
 		}
 	}
@@ -100,25 +102,26 @@ func (l *leading) serveCold(ctx context.Context, loaded map[fsm.Place]time.Time)
 			continue
 		}
 		loaded[d.Place] = time.Now()
-		firstBatch := make(chan struct{}) // which loads the database
-		l.start(ctx, d.Place, sync.OnceFunc(func() { close(firstBatch) }))
-		<-firstBatch
+		select { // runs that took turns would evict each other's databases
+		case <-l.start(ctx, d.Place):
+		case <-time.After(coldTurn):
+		}
 	}
 }
 
-// start begins a run, unless the database has one. It takes over a token of runs, and calls begun after each batch or else at once.
-func (l *leading) start(ctx context.Context, at fsm.Place, begun func()) {
-	if l.setActive(at, true) {
-		<-l.runs
-		begun()
-		return
-	}
+// start begins a run, unless the database has one. It takes over a token of runs, and closes ended when it returns that.
+func (l *leading) start(ctx context.Context, at fsm.Place) (ended chan struct{}) {
+	ended = make(chan struct{})
+	isNew := !l.setActive(at, true)
 	l.owned.Go(func() {
-		l.run(ctx, at, begun)
-		begun()
-		l.setActive(at, false)
+		if isNew {
+			l.run(ctx, at)
+			l.setActive(at, false)
+		}
 		<-l.runs
+		close(ended)
 	})
+	return ended
 }
 
 func (l *leading) setActive(at fsm.Place, active bool) (was bool) {

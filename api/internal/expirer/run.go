@@ -20,8 +20,8 @@ const (
 	batchEntities = 500
 	// pauseFactor is the pause after a batch that leaves more, as a multiple of its time. It keeps other tenants' latency low.
 	pauseFactor, maxPause = 4, time.Second
-	// lockWait is how long a run waits for a transaction, once. The next run tries again.
-	lockWait = time.Second
+	// lockWait is how long a batch may wait in the queue of a lock. It is below lock.DefaultWait, after which the batch could overtake a renewal.
+	lockWait = 3 * time.Second
 	// maxSkipped bounds the locked entities that a run passes over.
 	maxSkipped = 4096
 	// Function names the runs in the audit log.
@@ -31,26 +31,33 @@ const (
 var errLocked = errors.New("a transaction has locked what is due")
 
 // selection is what the next batch of a run takes. After a lock, the run takes single entities until it has passed the locked ones,
-// and then doubles its batches again.
+// and then doubles its batches again. At last it waits for those that it has passed.
 type selection struct {
 	cutoffMs       int64
 	limit, skipped uint64
-	metLock        bool
+	waits          bool
 }
 
-func (s *selection) adapt(locked bool) {
+// advance prepares the batch after one with this outcome, and reports whether there is one.
+func (s *selection) advance(deleted graph.Expired, err error) bool {
+	locked := errors.Is(err, errLocked)
 	switch {
-	case !locked:
+	case deleted != graph.Expired{}:
 		s.limit = min(2*s.limit, batchEntities)
+	case s.waits, err != nil && !locked, !locked && s.skipped == 0:
+		return false
+	case !locked, s.skipped == maxSkipped:
+		s.limit, s.skipped, s.waits = 1, 0, true
 	case s.limit == 1:
 		s.skipped++
 	default:
-		s.limit, s.metLock = 1, true
+		s.limit = 1
 	}
+	return true
 }
 
-// run deletes batches until nothing is due in a database, or one fails. It calls afterBatch after each.
-func (l *leading) run(ctx context.Context, at fsm.Place, afterBatch func()) {
+// run deletes batches until nothing is due in a database, or one fails.
+func (l *leading) run(ctx context.Context, at fsm.Place) {
 	var total graph.Expired
 	began := time.Now()
 	defer func() { l.record(at, total, time.Since(began)) }()
@@ -60,12 +67,9 @@ func (l *leading) run(ctx context.Context, at fsm.Place, afterBatch func()) {
 		since := time.Now()
 		deleted, err := l.deleteBatch(ctx, at, next)
 		locked := errors.Is(err, errLocked)
-		next.adapt(locked)
-		afterBatch()
 		total.Nodes, total.Relationships = total.Nodes+deleted.Nodes, total.Relationships+deleted.Relationships
 		meta, _ := l.config.Machine.Meta(at.Tenant, at.Database) // a database that is gone has nothing due
-		progress := deleted != (graph.Expired{}) || locked && next.skipped < maxSkipped
-		if more = progress && meta.Expiry.DueMs != 0 && meta.Expiry.DueMs <= next.cutoffMs; more && !locked {
+		if more = next.advance(deleted, err) && meta.Expiry.DueMs != 0 && meta.Expiry.DueMs <= next.cutoffMs; more && !locked {
 			sleep(ctx, min(pauseFactor*time.Since(since), maxPause))
 		}
 		<-l.working
@@ -81,7 +85,7 @@ func (l *leading) deleteBatch(ctx context.Context, at fsm.Place, s selection) (d
 	defer machine.Residency().KeepAge(at.Tenant)()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	job := &lane.Job{Request: leader.NewRequestID(), Background: true, Waiter: &waiter{working: l.working, giveUp: cancel, impatient: s.metLock}}
+	job := &lane.Job{Request: leader.NewRequestID(), Background: true, Waiter: &waiter{working: l.working, giveUp: cancel, impatient: !s.waits}}
 	job.Draft = func(on *graph.Graph, draft *graph.Draft) (none cypher.Summary, err error) {
 		deleted = graph.Expired{}
 		nowMs := min(s.cutoffMs, NowMs(machine, l.config.Node))

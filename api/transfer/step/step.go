@@ -47,7 +47,7 @@ type Receipt struct {
 	Relationships uint64   `json:"relationships" doc:"The number of relationships written."`
 	Statements    uint64   `json:"statements" doc:"The number of statements that have run."`
 	OldLinks      uint64   `json:"old_links,omitempty" doc:"The earlier links that the statements of a merge have found beside those of their rows."`
-	PausedExpiry  bool     `json:"paused_expiry,omitempty" doc:"The step has brought an expiry rule, overdue data or a pause, so nothing expires in the database."`
+	PausedExpiry  bool     `json:"paused_expiry,omitempty" doc:"Expiry is paused in the database after this step."`
 	Skipped       []int    `json:"skipped,omitempty" doc:"The positions of the records that were left out, from 0."`
 	Reasons       []string `json:"reasons,omitempty" doc:"Why the first of them were left out."`
 	Replayed      bool     `json:"replayed,omitempty" doc:"The step had been written before."`

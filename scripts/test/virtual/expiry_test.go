@@ -4,11 +4,14 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
@@ -247,4 +250,38 @@ func (s shopper) exportTo(other shopper) {
 func (s shopper) setLimit(name string, value int) {
 	s.send(0, s.OperatorKey, http.MethodPatch, "/admin/tenants/"+s.id, map[string]any{"limits": map[string]int{name: value}}).into(s.T, new(types.Tenant))
 	time.Sleep(3 * time.Second)
+}
+
+func TestExpiry_WaitsForTheEndOfAnImport(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run(typeSessions, sessionRule("PT1S"), "CREATE (:Session {seen: datetime()})")
+		transfer := query.Transfer{Principal: apitest.Authenticate(s.T, s.Nodes[0], s.key), IdempotencyKey: "import"}
+		for number, left := range []int64{1, 0} {
+			succeeded(s.Nodes[0].Service.Transfers().ImportStep(s.Context(), transfer, step.Step{Number: uint32(number), Last: left == 0, Data: new(step.Builder).Data(nil)}))
+			time.Sleep(expiryLag)
+			s.wantCount(countSessions, left)
+		}
+	})
+}
+
+func TestExpiry_QueuesForABusyNeighbour(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run(typeSessions, sessionRule("PT5S"), "CREATE (u:User) WITH u UNWIND range(1, 50) AS k CREATE (u)-[:HAS]->(:Session {seen: datetime()})")
+		var clients sync.WaitGroup
+		until := time.Now().Add(expiryLag)
+		for range 4 {
+			clients.Go(func() {
+				for time.Now().Before(until) {
+					var tx types.Transaction
+					s.call(http.MethodPost, "/tx", map[string]any{"locks": true}).into(s.T, &tx)
+					s.call(http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": "MATCH (u:User) SET u.at = datetime()"})
+					time.Sleep(400 * time.Millisecond)
+					s.call(http.MethodPost, "/tx/"+tx.ID+"/commit", nil)
+				}
+			})
+		}
+		defer clients.Wait()
+		time.Sleep(expiryLag - time.Second)
+		s.wantCount(countSessions, 0)
+	})
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -62,6 +63,7 @@ func (x *Transfers) checkQuota(registry *fsm.Registry, tenant tenancy.ID, databa
 	}
 	used, limit := registry.Usage(tenant), account.MaxDatabaseBytes.Or(tenancy.LimitOf(cmp.Or(x.machine.MaxDatabaseBytes(), fsm.DefaultMaxDatabaseBytes)))
 	if refused := cmp.Or(tenancy.CheckGrowth(account.Limits, used, used.Plus(growth)), tenancy.CheckDatabaseGrowth(limit, meta.Bytes, meta.Bytes+growth.Bytes)); refused != nil {
+		refused.ExpiryPaused = meta.Expiry.Rules > 0 && meta.Expiry.Pause != graph.ExpiryRuns
 		return refused
 	}
 	return nil

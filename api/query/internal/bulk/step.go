@@ -102,12 +102,11 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 			return cypher.Summary{}, err
 		}
 		receipt.OldLinks = oldLinks
-		if err := pauseForOverdue(before, draft, max(w.machine.Time().SettledMs, r.Input.ArrivedMs)); err != nil {
+		if err := holdExpiry(before, draft, s.Last, max(w.machine.Time().SettledMs, r.Input.ArrivedMs)); err != nil {
 			return cypher.Summary{}, err
 		}
 		after := &counter{graph: draft.Graph(), pace: in.Pace}
-		had, has := before.Meta().Expiry, after.graph.Meta().Expiry
-		receipt.PausedExpiry = has.Pause != graph.ExpiryRuns && (has.Pause != had.Pause || has.Rules > had.Rules)
+		receipt.PausedExpiry = after.graph.Meta().Expiry.Pause != graph.ExpiryRuns
 		written := stepRecord{receipt, ids.finish(before, after)}
 		if after.err != nil {
 			return cypher.Summary{}, after.err
@@ -123,24 +122,6 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 		return lane.Result{}, err
 	}
 	return result, nil
-}
-
-// pauseForOverdue pauses expiry if a step has brought data that is due already. It would otherwise be deleted
-// before its relationships arrive.
-func pauseForOverdue(before *graph.Graph, draft *graph.Draft, nowMs int64) error {
-	if e := before.Meta().Expiry; e.Rules == 0 || e.Pause != graph.ExpiryRuns || countDue(draft.View(), nowMs) <= countDue(before, nowMs) {
-		return nil
-	}
-	return graph.SetExpiryPause(draft, graph.PausedByImport)
-}
-
-func countDue(g *graph.Graph, nowMs int64) (count int) {
-	for _, rule := range graph.ExpiryRules(g) {
-		for range rule.Due(nowMs) {
-			count++
-		}
-	}
-	return count
 }
 
 var errImportRestored = &refusal.Error{
