@@ -39,6 +39,7 @@ func parameterDescriptions() map[string]string {
 		"after":       "The `next` of the previous page.",
 		"since":       "An RFC 3339 time, or the `next` of the previous page.",
 		"tenant_id":   "Lists only the records of this tenant.",
+		"more":        "`true` if steps with data follow. Nothing expires in the database until a step without it.",
 		"on_error":    "What a bad line does: `stop` (the default) ends the import, and `skip` leaves the line out.",
 
 		"listTenants name":          "Finds the one tenant with this name. It cannot be combined with `limit` or `after`.",

@@ -102,7 +102,7 @@ var routes = []route{
 	{method: http.MethodPost, path: "/ingest/check", function: tenancy.FunctionDataImport, handle: on(transferHandlers.checkImport),
 		doc: openapi.Describe("checkImport", "Check whether an import fits into the quotas").Query("database", "nodes", "relationships", "bytes").Returns(200, types.ImportTarget{})},
 	{method: http.MethodPost, path: "/ingest/steps", function: tenancy.FunctionDataImport, handle: on(transferHandlers.importStep), streams: true, uploads: true,
-		doc: openapi.Describe("importStep", "Write a step of nexus import").Query("database", "number", "on_error").Header(headerIdempotencyKey).TakesMedia(step.MediaType).Returns(200, step.Receipt{})},
+		doc: openapi.Describe("importStep", "Write a step of nexus import").Query("database", "number", "more", "on_error").Header(headerIdempotencyKey).TakesMedia(step.MediaType).Returns(200, step.Receipt{})},
 	{method: http.MethodGet, path: "/export", function: tenancy.FunctionDataExport, handle: on(transferHandlers.export), streams: true, doc: describeExport()},
 
 	{method: http.MethodPost, path: "/migrations", function: tenancy.FunctionSchemaWrite, handle: on(migrationHandlers.apply), streams: true,

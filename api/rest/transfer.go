@@ -141,7 +141,7 @@ func (h transferHandlers) checkImport(c *call) error {
 func (h transferHandlers) importStep(c *call) error {
 	var one step.Step
 	t, err := c.transfer()
-	err = cmp.Or(err, parsed(c, "on_error", &one.Skip, transfer.ParseOnError), parsed(c, "number", &one.Number, func(text string) (uint32, error) {
+	err = cmp.Or(err, parsed(c, "on_error", &one.Skip, transfer.ParseOnError), parsed(c, "more", &one.More, strconv.ParseBool), parsed(c, "number", &one.Number, func(text string) (uint32, error) {
 		n, err := strconv.ParseUint(text, 10, 32)
 		return uint32(n), err
 	}))

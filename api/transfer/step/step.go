@@ -34,6 +34,8 @@ type Step struct {
 	// Number counts from 0. Last says that the import ends with it.
 	Number uint32
 	Last   bool
+	// More says that steps with data follow, until which nothing expires in the database.
+	More bool
 	// Skip leaves out the records that the database refuses; otherwise the first one fails the step.
 	Skip bool
 	Data []byte

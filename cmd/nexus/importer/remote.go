@@ -68,6 +68,9 @@ func (r *Remote) Query(ctx context.Context, text string) ([]byte, error) {
 // Write implements transfer.Target.
 func (r *Remote) Write(ctx context.Context, s step.Step) (receipt step.Receipt, err error) {
 	path := fmt.Sprintf("/ingest/steps?database=%s&number=%d", url.QueryEscape(r.Database), s.Number)
+	if s.More {
+		path += "&more=true"
+	}
 	if s.Skip {
 		path += "&on_error=skip"
 	}

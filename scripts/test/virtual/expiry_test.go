@@ -201,7 +201,7 @@ func TestExpiry_AnImportPausesOnlyForDataThatIsDue(t *testing.T) {
 		target := s.neighbour("target")
 		target.run(typeSessions, sessionRule("PT1H"))
 		for age, paused := range []string{"false", "true"} {
-			s.run("MATCH (n) DELETE n", fmt.Sprintf("CREATE (:Session {seen: datetime() - duration({days: %d})})", age))
+			s.run("MATCH (n) DELETE n", fmt.Sprintf("CREATE (:Session {seen: datetime() - duration({days: %d})}), (:User)", age))
 			s.exportTo(target)
 			time.Sleep(expiryLag)
 			target.wantCount(countSessions, int64(1+age))
@@ -242,7 +242,7 @@ func TestExpiry_AtTheLimitsOfAPlan(t *testing.T) {
 func (s shopper) exportTo(other shopper) {
 	s.Helper()
 	exported := s.call(http.MethodGet, "/export", nil)
-	if r := s.Nodes[0].Do(http.MethodPost, "/ingest", other.key, string(exported.body), "Content-Type", "application/x-ndjson"); r.Code != http.StatusOK {
+	if r := s.Nodes[0].Do(http.MethodPost, "/ingest?step_size=1", other.key, string(exported.body), "Content-Type", "application/x-ndjson"); r.Code != http.StatusOK {
 		s.Fatalf("the import of %s: %s", exported, r.Body)
 	}
 }
@@ -257,7 +257,7 @@ func TestExpiry_WaitsForTheEndOfAnImport(t *testing.T) {
 		s.run(typeSessions, sessionRule("PT1S"), "CREATE (:Session {seen: datetime()})")
 		transfer := query.Transfer{Principal: apitest.Authenticate(s.T, s.Nodes[0], s.key), IdempotencyKey: "import"}
 		for number, left := range []int64{1, 0} {
-			succeeded(s.Nodes[0].Service.Transfers().ImportStep(s.Context(), transfer, step.Step{Number: uint32(number), Last: left == 0, Data: new(step.Builder).Data(nil)}))
+			succeeded(s.Nodes[0].Service.Transfers().ImportStep(s.Context(), transfer, step.Step{Number: uint32(number), More: left > 0, Data: new(step.Builder).Data(nil)}))
 			time.Sleep(expiryLag)
 			s.wantCount(countSessions, left)
 		}

@@ -23,8 +23,8 @@ import (
 // stepParameters encodes a step as the parameters of a request. since is the log index at which the import began, or 0 if
 // only the idempotency record of its first step tells.
 func stepParameters(s step.Step, since uint64) *value.Map {
-	return value.NewMap([]string{"data", "last", "number", "since", "skip"},
-		[]value.Value{value.Bytes(s.Data), value.Bool(s.Last), value.Int(int64(s.Number)), value.Int(int64(since)), value.Bool(s.Skip)})
+	return value.NewMap([]string{"data", "last", "more", "number", "since", "skip"},
+		[]value.Value{value.Bytes(s.Data), value.Bool(s.Last), value.Bool(s.More), value.Int(int64(s.Number)), value.Int(int64(since)), value.Bool(s.Skip)})
 }
 
 // stepOf reverses stepParameters. Malformed parameters yield a step without data, which step.Apply rejects.
@@ -34,7 +34,8 @@ func stepOf(r *statement.Run) step.Step {
 	if data.Kind() != value.KindBytes || last.Kind() != value.KindBool || number.Kind() != value.KindInt || skip.Kind() != value.KindBool {
 		return step.Step{}
 	}
-	return step.Step{Data: data.Bytes(), Last: last.Bool(), Number: uint32(number.Int()), Skip: skip.Bool()}
+	more := record.Field(all, "more") // an earlier release sends none
+	return step.Step{Data: data.Bytes(), Last: last.Bool(), More: more.Kind() == value.KindBool && more.Bool(), Number: uint32(number.Int()), Skip: skip.Bool()}
 }
 
 // IdempotencyKey returns the key under which a step is recorded, or nil if the client sent none. The hash excludes Step.Skip, so
@@ -102,7 +103,7 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 			return cypher.Summary{}, err
 		}
 		receipt.OldLinks = oldLinks
-		if err := holdExpiry(before, draft, s.Last, max(w.machine.Time().SettledMs, r.Input.ArrivedMs)); err != nil {
+		if err := holdExpiry(before, draft, !s.More, max(w.machine.Time().SettledMs, r.Input.ArrivedMs)); err != nil {
 			return cypher.Summary{}, err
 		}
 		after := &counter{graph: draft.Graph(), pace: in.Pace}
