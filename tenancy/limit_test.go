@@ -168,7 +168,7 @@ func TestCheckGrowth_RefusesGrowthAlone(t *testing.T) {
 		} {
 			number, _ := c.limit.Number()
 			if want == nil && c.after > c.before && !c.limit.None() && c.after > number {
-				want = &QuotaError{c.quota, number, c.before, c.after}
+				want = &QuotaError{Quota: c.quota, Limit: number, Used: c.before, Wanted: c.after}
 			}
 		}
 		got := CheckGrowth(limits, before, after)
