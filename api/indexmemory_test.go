@@ -55,6 +55,24 @@ func TestMemory_ADatabaseLoadsWithoutTheIndexThatMakesItsImageTooLarge(t *testin
 	must(t, n, key, "DROP INDEX words")
 }
 
+func TestMemory_AReadLoadsNoSearchIndexThatASiblingMayNeedRoomFor(t *testing.T) {
+	c := apitest.Start(t, 1)
+	n := c.Nodes[0]
+	_, key := c.Tenant(t, "words")
+	must(t, n, key, "CREATE FULLTEXT INDEX words FOR (a:A) ON EACH [a.text]")
+	must(t, n, key, `UNWIND range(0, 149) AS i CREATE (:A {i: i, text: apoc.text.join([w IN range(1, 1000) | apoc.text.hexValue(i * 1000 + w)], ' ')})`)
+	apitest.WaitFor(t, "an image", func() bool { return n.Machine.Cache().Figures().DiskBytes > 0 })
+	must(t, n, key, "CREATE DATABASE two")
+	must(t, n, key, "USE two UNWIND range(1, 30000) AS i CREATE (:B {i: i})")
+	for budget, hits := range map[uint64]uint64{10 << 20: 0, 100 << 20: 1} {
+		again(t, n, budget)
+		must(t, n, key, "MATCH (a:A) RETURN count(a)")
+		if got := n.Machine.Cache().Figures(); got.Hits < hits || hits == 0 && got.Misses == 0 {
+			t.Errorf("with %d bytes: %+v, want %d loads from the image", budget, got, hits)
+		}
+	}
+}
+
 func TestMemory_AWriteUnderManyIndexesIsRefusedBeforeItsEntriesAreBuilt(t *testing.T) {
 	c := apitest.Start(t, 1)
 	n := c.Nodes[0]

@@ -49,18 +49,18 @@ func (c *Cache) removeStrays() (err error) {
 }
 
 // load builds the version that records has, from its image if there is one, and reports whether there was.
-func (c *Cache) load(at place, records graph.Reader, maxMemoryBytes uint64) (g *graph.Graph, cached bool, err error) {
+func (c *Cache) load(at place, records graph.Reader, limit loadLimit) (g *graph.Graph, cached bool, err error) {
 	if meta, err := graph.LoadMeta(records); err == nil && c.covers(meta) {
-		if g, err = c.read(c.find(at), records, meta.Stamp, maxMemoryBytes, func() {}); err != nil {
+		if g, err = c.read(c.find(at), records, meta.Stamp, limit.bytes, func() {}); err != nil {
 			return nil, false, err
 		}
-		if g != nil {
+		if g != nil && limit.admitsImage(g) {
 			c.hits.Add(1)
 			return g, true, nil
 		}
 		c.misses.Add(1)
 	}
-	g, err = graph.LoadWithin(records, maxMemoryBytes)
+	g, err = graph.LoadWithin(records, limit.bytes)
 	return g, false, err
 }
 

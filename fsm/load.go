@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/hivellm/nexus/graph"
 )
@@ -118,7 +119,7 @@ func (r *Residency) loadFor(d *database, l *loading) (*version, error) {
 	for range maxLoadAttempts {
 		r.env.apply.Lock()
 		l.restart()
-		most := r.memoryLimit(d)
+		most := r.loadLimit(d)
 		view := r.env.store().Snapshot()
 		records := view.Space(d.place.tenant, d.place.database).Seen(d.view())
 		r.env.apply.Unlock()
@@ -135,13 +136,37 @@ func (r *Residency) loadFor(d *database, l *loading) (*version, error) {
 	r.env.apply.Lock()
 	defer r.env.apply.Unlock()
 	l.restart()
-	g, err := r.read(d, r.env.store().Space(d.place.tenant, d.place.database).Seen(d.view()), r.memoryLimit(d))
+	g, err := r.read(d, r.env.store().Space(d.place.tenant, d.place.database).Seen(d.view()), r.loadLimit(d))
 	return r.finishLoad(d, l, g, err)
 }
 
+// loadLimit is the most memory that a loaded database may take, and the most with the search indexes of its image.
+type loadLimit struct{ bytes, withSearches uint64 }
+
+// loadLimit leaves cold siblings several times their estimates before it admits search indexes. A plain read does not need those, and
+// must not take the room of another database.
+func (r *Residency) loadLimit(d *database) loadLimit {
+	const spareEstimates = 3
+	most, spare := r.memoryLimit(d), uint64(0)
+	if t, ok := r.env.registry().tenant(d.place.tenant); ok {
+		for _, one := range t.databases {
+			if v := one.published.Load(); one != d && t.sharesMemory(d, one) && v.graph == nil {
+				spare += spareEstimates * v.memoryBytes
+			}
+		}
+	}
+	return loadLimit{most, most - min(most, spare)}
+}
+
+func (l loadLimit) admitsImage(g *graph.Graph) bool {
+	return g.MemoryBytes() <= l.withSearches || !slices.ContainsFunc(g.Indexes(), func(x graph.IndexDefinition) bool {
+		return x.Kind == graph.VectorIndex || x.Kind == graph.FulltextIndex
+	})
+}
+
 // read builds a database's version. A load from its records checks them; after one from an image, the scrub has to.
-func (r *Residency) read(d *database, records graph.Reader, maxMemoryBytes uint64) (*graph.Graph, error) {
-	g, cached, err := r.cache.load(d.place, records, maxMemoryBytes)
+func (r *Residency) read(d *database, records graph.Reader, limit loadLimit) (*graph.Graph, error) {
+	g, cached, err := r.cache.load(d.place, records, limit)
 	d.unverified.Store(cached)
 	return g, err
 }
