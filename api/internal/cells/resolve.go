@@ -131,6 +131,9 @@ func (a *Admin) recreate(ctx context.Context, r Resolution) error {
 	if record[0].Named && !r.Force && !slices.Contains(named, record[0].At) {
 		return refusal.New(refusal.Conflict, "The lost tenant %s had another name or user: --into id:%[1]s restores it all the same, and --name makes a copy", r.Tenant)
 	}
+	if account.UserID != "" && slices.ContainsFunc(named, func(at tenancy.Location) bool { return at.Cell != 0 && at.Tenant != r.Tenant }) {
+		return refusal.New(refusal.Conflict, "The user of the lost tenant %s has another tenant by now: restore into that one with --into id:%s --replace", r.Tenant, named[0].Tenant)
+	}
 	account.Name = record[0].nameFor(r.Tenant, account.Name)
 	_, err = a.propose(ctx, &fsm.AdoptTenant{Account: *account})
 	return err

@@ -224,9 +224,10 @@ func TestCells_ARecoveredHomeDoesNotServeItsOlderCopyOfALostTenant(t *testing.T)
 		s.move(shop.ID, east)
 		east.recoverFrom(t, earlierEast)
 		home.recoverFrom(t, earlierHome)
-		if got := home.query(0, key.Key, "CREATE ()"); got.ok() {
-			t.Errorf("the home serves a tenant that east has lost: %s", got)
+		for _, via := range s.cells {
+			expect(t, "the lost tenant through "+via.name, via.query(0, key.Key, "CREATE ()"), refusal.NotReady)
 		}
+		s.says(home, "POST /admin/tenants", `{"name":"shop"}`, `^409`)
 		s.says(home, "GET /cluster/doctor", "", "east has lost 1 tenant: "+shop.ID)
 	})
 }
