@@ -180,7 +180,7 @@ func (p ExpiryPause) Lasts() bool { return p != ExpiryRuns && p != PausedDuringI
 // String describes the cause to a user.
 func (p ExpiryPause) String() string {
 	return [...]string{
-		"it runs", "db.expiry.pause() was called", "the database was copied or restored", "an import has brought a rule or overdue data",
+		"it runs", "db.expiry.pause() was called", "the database was copied or restored", "an import has brought a rule or overdue data, or has begun before another had ended",
 		"it was paused in the cluster that the tenant came from", "an import is unfinished",
 	}[p]
 }

@@ -44,10 +44,13 @@ func (im *Import) Write(ctx context.Context) (Report, error) {
 		w.report.Notes = append(w.report.Notes, fmt.Sprintf("%d earlier links stay beside the new ones, because their columns have changed; --old-links delete replaces them", n))
 	}
 	if w.pausedExpiry {
-		w.report.Notes = append(w.report.Notes, "expiry is paused in the database: CALL db.expiry.status() shows what is overdue, and CALL db.expiry.resume() lets it go")
+		w.report.Notes = append(w.report.Notes, NotePausedExpiry)
 	}
 	return w.report, cmp.Or(writeErr, readErr)
 }
+
+// NotePausedExpiry is among the notes of a report if nothing expires in the database after the import.
+const NotePausedExpiry = "expiry is paused in the database: CALL db.expiry.status() shows what is overdue, and CALL db.expiry.resume() lets it go"
 
 // fill reads the files into batches, unless Check has kept those.
 func (im *Import) fill(ctx context.Context, batches chan<- *batch) error {

@@ -15,6 +15,7 @@ import (
 //
 //   - The client's node and the leader confirm to each other that it runs. Each gives it up for good after leaseTime without that.
 //   - A node that has just hung begins no replacement: the request may have waited in its socket meanwhile.
+//   - A replacement waits closeTime before it begins.
 //   - A replacement that has begun is not begun again under another leader.
 
 const (
@@ -22,11 +23,14 @@ const (
 	renewEvery, leaseTime = time.Second, 5 * time.Second
 	// A gap of hangTime between two ticks is a hang, and replacements are refused for as long afterwards.
 	hangTime = 3 * time.Second
+	// closeTime lets a node notice that a client has closed its connection, if the request and the close arrive together.
+	closeTime = 200 * time.Millisecond
 )
 
+// Clients repeat none of these by themselves.
 var (
-	errAbandoned = refusal.New(refusal.NotReady, "The copy was cancelled, because a node did not respond or the leader has changed. Nothing was changed")
-	errHung      = refusal.New(refusal.NotReady, "A node has just been unresponsive, so this replacement may be stale. Nothing was changed")
+	errAbandoned = refusal.New(refusal.QueryKilled, "The copy was cancelled, because a node did not respond or the leader has changed. Nothing was changed")
+	errHung      = refusal.New(refusal.QueryKilled, "A node has just been unresponsive, so this replacement may be stale. Nothing was changed")
 	errLost      = refusal.New(refusal.UnknownOutcome, "The leader has stopped responding during the copy")
 )
 

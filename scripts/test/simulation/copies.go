@@ -59,6 +59,9 @@ func copyDatabase(s step) {
 	} else {
 		o = s.send(t, r)
 	}
+	if s.allow(abandonedCopy, s.disturbed() && !o.unknown && o.is(types.CodeQueryKilled)) {
+		return
+	}
 	next := withCopy(t.Content, target, t.Content[source])
 	if o.unknown { // the source may be pinned later, and expire until then
 		next[target] = t.Content[source]

@@ -258,6 +258,8 @@ func TestExpiry_WaitsForTheEndOfAnImport(t *testing.T) {
 		transfer := query.Transfer{Principal: apitest.Authenticate(s.T, s.Nodes[0], s.key), IdempotencyKey: "import"}
 		for number, left := range []int64{1, 0} {
 			succeeded(s.Nodes[0].Service.Transfers().ImportStep(s.Context(), transfer, step.Step{Number: uint32(number), More: left > 0, Data: new(step.Builder).Data(nil)}))
+			other := query.Transfer{Principal: transfer.Principal}
+			succeeded(s.Nodes[0].Service.Transfers().ImportStep(s.Context(), other, step.Step{Last: true, Data: new(step.Builder).Data(nil)}))
 			time.Sleep(expiryLag)
 			s.wantCount(countSessions, left)
 		}

@@ -1,17 +1,22 @@
 package bulk
 
-import "github.com/hivellm/nexus/graph"
+import (
+	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/graph"
+)
 
 // holdExpiry keeps expiry from deleting what an import writes. It pauses it until the last step, since nodes must stay until their
-// relationships arrive, and for good if a step brings data that is due already.
-func holdExpiry(before *graph.Graph, draft *graph.Draft, last bool, nowMs int64) error {
+// relationships arrive, and for good if a step brings data that is due already, or if two imports overlap.
+func holdExpiry(before *graph.Graph, draft *graph.Draft, s step.Step, nowMs int64) error {
 	after := draft.View()
 	switch now := after.Meta().Expiry; {
 	case now.Pause.Lasts(), now.Rules == 0 && now.Pause == graph.ExpiryRuns:
 		return nil
-	case bringsOverdue(before, after, nowMs):
+	case bringsOverdue(before, after, nowMs), s.Number == 0 && s.More && now.Pause == graph.PausedDuringImport:
 		return graph.SetExpiryPause(draft, graph.PausedByImport)
-	case last:
+	case s.Number == 0 && !s.More: // the pause may be that of another import
+		return nil
+	case !s.More:
 		return graph.SetExpiryPause(draft, graph.ExpiryRuns)
 	}
 	return graph.SetExpiryPause(draft, graph.PausedDuringImport)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/api/query/internal/statement"
@@ -46,6 +47,9 @@ func (x *Transfers) Ingest(ctx context.Context, t Transfer, in Ingestion) (trans
 		refused = refused.AfterBatches(report.Steps)
 		if refused.Detail, refused.Hint = detail, "sending the body again would write them twice; only an import with an Idempotency-Key can be resumed"; t.IdempotencyKey != "" {
 			refused.Hint = "send the body again under the same Idempotency-Key: they are not written twice"
+		}
+		if slices.Contains(report.Notes, transfer.NotePausedExpiry) {
+			refused.Hint += "; " + transfer.NotePausedExpiry
 		}
 	}
 	return report, refused
