@@ -49,7 +49,7 @@ type Request struct {
 // has no room for it, or the query replaces a database.
 func (r *Request) mayDropKey(err error) bool {
 	response, ok := errors.AsType[*Error](err)
-	return ok && r.optionalKey && (response.Code == types.CodeOverloaded || response.Code == types.CodeBadRequest) && strings.HasPrefix(response.Detail, "idempotency:")
+	return ok && r.optionalKey && (ErrorCode(err) == types.CodeOverloaded || ErrorCode(err) == types.CodeBadRequest) && strings.HasPrefix(response.Detail, "idempotency:")
 }
 
 func (r *Request) safe() bool {
