@@ -231,7 +231,7 @@ func TestRestoreInPlace_OpenWork(t *testing.T) {
 	wantCode(t, "a commit", err, refusal.Conflict)
 	_, err = late.run("CREATE (:P)")
 	wantCode(t, "a write in an older transaction", err, refusal.Conflict)
-	wantSaid(t, "a step of an older import", importStep(1), refusal.BadRequest, "restored the database")
+	wantSaid(t, "a step of an older import", importStep(1), refusal.BadRequest, "replaced or restored")
 	if again, err := ask(n, r.key, once); err != nil || !again.summary.Replayed {
 		t.Errorf("a retried write: got %+v and error %v, want a replay", again, err)
 	}

@@ -52,12 +52,12 @@ func (b *moveBatch) beginArrival(c *BeginArrival) Result {
 
 func (b *moveBatch) checkArrival(c *BeginArrival) error {
 	names := &PrepareRestore{}
-	seen := make(map[string]bool, len(c.Databases))
+	seen := make(map[string]int, len(c.Databases))
 	for _, d := range c.Databases {
-		if !seen[d.Name] || !b.atLevel(command.LevelCopies) { // the seal says which one a copy has replaced
+		if seen[d.Name] != 1 || !b.atLevel(command.LevelCopies) { // of two with one name, the seal says which a copy has replaced
 			names.Databases = append(names.Databases, RestoreDatabase{Name: d.Name})
 		}
-		seen[d.Name] = true
+		seen[d.Name]++
 	}
 	if err := checkRestoreNames(names); err != nil {
 		return &InvalidError{Err: err}

@@ -62,7 +62,7 @@ func TestArrival_ARefusedOneLeavesNoTenant(t *testing.T) {
 		"a deleted account":     {func(c *BeginArrival) { c.Account.Status = tenancy.StatusDeleted }, ErrTenantUnknown},
 		"a foreign account":     {func(c *BeginArrival) { c.Account.ID = resident }, nil},
 		"no database":           {func(c *BeginArrival) { c.Databases = nil }, nil},
-		"a database twice":      {func(c *BeginArrival) { c.Databases = slices.Repeat(c.Databases, 2) }, nil},
+		"a name three times":    {func(c *BeginArrival) { c.Databases = slices.Repeat(c.Databases, 3) }, nil},
 		"no default database":   {func(c *BeginArrival) { c.Databases = []command.ArrivingDatabase{{Name: "other"}} }, nil},
 	} {
 		begin := valid
@@ -226,5 +226,15 @@ func TestArrival_DeletesAMonthThatLacksTheUsageInOtherCells(t *testing.T) {
 				t.Errorf("%s, at level %d: the month is kept: %v", name, level, kept)
 			}
 		}
+	}
+}
+
+func TestArrival_OnlyOneOfTwoDatabasesWithANameIsLive(t *testing.T) {
+	twice := &tenant{databases: []*database{{Database: Database{Name: "default"}}, {Database: Database{Name: "default"}}}}
+	if _, err := sealedStates(twice, &SealArrival{}); err == nil {
+		t.Error("a seal makes both live")
+	}
+	if _, err := sealedStates(twice, &SealArrival{More: &command.SealExtension{Databases: []command.SealedState{{}, {ExpiresAtMs: 1}}}}); err != nil {
+		t.Error(err)
 	}
 }

@@ -231,7 +231,6 @@ func (m *Machine) Digests() (applied uint64, list []DatabaseDigest) {
 // publishAll publishes the entire state at an applied index. The caller holds apply, or has exclusive access to the
 // machine.
 func (m *Machine) publishAll(applied uint64) {
-	m.expiries.reset()
 	m.ledgerFeed.record(nil, true, func() {
 		m.publish(applied, m.state.registry(), m.state.members.Copy(), m.state.ledger.snapshot(), m.state.hub.snapshot())
 	})

@@ -84,6 +84,7 @@ func (m *Machine) Load() {
 	if err != nil {
 		m.fail(m.Applied(), err)
 	}
+	m.expiries.reset()
 	m.publishAll(m.Applied())
 }
 

@@ -82,6 +82,7 @@ func (m *Machine) shadow(fresh *store.Store, st *state) *Machine {
 	shadow := newMachine(config)
 	shadow.store, shadow.state, shadow.isShadow = fresh, st, true
 	applied, _ := fresh.Applied()
+	shadow.expiries.reset()
 	shadow.publishAll(applied)
 	return shadow
 }

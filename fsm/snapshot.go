@@ -184,6 +184,7 @@ func (m *Machine) replaceStore(fresh *store.Store, st *state) {
 	m.offers.drop()
 	m.integrity.voted.forget()
 	m.unbuilt.databases = nil // the queued index builds belong to the old store
+	m.expiries.reset()
 	m.publishAll(applied)
 	m.merger.signal()
 	if err := errors.Join(old.Close(), m.live.Remove(old.Dir())); err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -38,7 +39,11 @@ func TestSetLimits_CapsTheTimeout(t *testing.T) {
 		{time.Millisecond, time.Millisecond, refusal.LimitTimeout, 0},
 		{time.Minute, time.Second, refusal.LimitQueryMs, 1},
 	} {
-		r := &Run{Input: Input{Request: Request{Timeout: c.asked}}, Started: started}
+		query, err := cypher.Prepare("RETURN 1")
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := &Run{Input: Input{Request: Request{Timeout: c.asked}}, Query: query, Started: started}
 		got := r.setLimits(tenancy.Limits{MaxQueryMs: tenancy.LimitOf(1000)}).Ends.Sub(started)
 		if got != c.want || r.limit.Name != c.limit || len(r.Notifications) != c.notifications {
 			t.Errorf("timeout %v: got %v by %s with %d notifications, want %+v", c.asked, got, r.limit.Name, len(r.Notifications), c)

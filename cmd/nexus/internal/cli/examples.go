@@ -51,6 +51,7 @@ var examples = map[string][]string{
 	"nexus cluster status":          {"nexus cluster status --key-file prod/operator.key", "nexus cluster status --wait 2m"},
 	"nexus cluster members":         {"nexus cluster members -o json"},
 	"nexus cluster limits":          {"nexus cluster limits", "nexus cluster limits --max-database-bytes 8GiB"},
+	"nexus cluster expiry":          {"nexus cluster expiry resume"},
 	"nexus cluster expiry resume":   {"nexus cluster expiry resume"},
 	"nexus cluster repair-time":     {"nexus cluster repair-time --yes"},
 	"nexus cluster erase":           {"nexus cluster erase", "nexus cluster erase --status"},
