@@ -101,10 +101,13 @@ func (d *directory) announce(ctx context.Context, from tenancy.CellID, a announc
 	return none, d.record(ctx, &a, c)
 }
 
-// lendRoutes gives the publication of a lost tenant the routes of the home's older copy, if the directory has none. The home is about
-// to delete that copy, and the tenant's name, user and keys would then lead nowhere.
+// lendRoutes gives the publication of a HiveHub user's lost tenant the routes of the home's older copy, if the directory has none. The
+// home is about to delete that copy, and the user would then get a new tenant. Other tenants' names may have changed hands since.
 func (d *directory) lendRoutes(from tenancy.CellID, news *fsm.Publication) error {
 	if lost := news.Cell == from && news.RevisionMs == 0 && len(news.Routes) == 0; !lost || from == tenancy.HomeCell {
+		return nil
+	}
+	if account, _ := d.machine.Registry().Account(news.Tenant); account.UserID == "" {
 		return nil
 	}
 	p, err := d.machine.Directory().Placement(news.Tenant)

@@ -220,15 +220,20 @@ func TestCells_TheSourceKeepsTheLastCopy(t *testing.T) {
 func TestCells_ARecoveredHomeDoesNotServeItsOlderCopyOfALostTenant(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		shop, key := s.tenantIn(home, "shop", "home")
+		s.says(home, "PATCH /admin/cells/home", `{"labels":["plan:pro"]}`, `^200`)
+		ann := s.register("ann", "pro")
 		earlierHome, earlierEast := home.copyOf(t), east.copyOf(t)
 		s.move(shop.ID, east)
+		s.move(ann.tenant, east)
 		east.recoverFrom(t, earlierEast)
 		home.recoverFrom(t, earlierHome)
 		for _, via := range s.cells {
-			expect(t, "the lost tenant through "+via.name, via.query(0, key.Key, "CREATE ()"), refusal.NotReady)
+			if got := via.query(0, key.Key, "CREATE ()"); got.ok() {
+				t.Errorf("%s serves a tenant that east has lost: %s", via.name, got)
+			}
+			expect(t, "the user through "+via.name, via.query(0, ann.key, "CREATE ()"), refusal.NotReady)
 		}
-		s.says(home, "POST /admin/tenants", `{"name":"shop"}`, `^409`)
-		s.says(home, "GET /cluster/doctor", "", "east has lost 1 tenant: "+shop.ID)
+		s.says(home, "GET /cluster/doctor", "", "east has lost 2 tenants: "+shop.ID)
 	})
 }
 
