@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph"
 )
 
 // The words of a full-text index take several times the estimate by which its creation was accepted.
@@ -64,13 +65,14 @@ func TestMemory_AReadLoadsNoSearchIndexThatASiblingMayNeedRoomFor(t *testing.T) 
 	apitest.WaitFor(t, "an image", func() bool { return n.Machine.Cache().Figures().DiskBytes > 0 })
 	must(t, n, key, "CREATE DATABASE two")
 	must(t, n, key, "USE two UNWIND range(1, 30000) AS i CREATE (:B {i: i})")
-	for budget, hits := range map[uint64]uint64{10 << 20: 0, 100 << 20: 1} {
-		again(t, n, budget)
-		must(t, n, key, "MATCH (a:A) RETURN count(a)")
-		if got := n.Machine.Cache().Figures(); got.Hits < hits || hits == 0 && got.Misses == 0 {
-			t.Errorf("with %d bytes: %+v, want %d loads from the image", budget, got, hits)
-		}
+	again(t, n, 10<<20)
+	account, _ := n.Machine.Registry().AccountNamed("words")
+	pinned, err := n.Machine.Pin(t.Context(), account.ID, 0)
+	if got := n.Machine.Cache().Figures(); err != nil || got.Hits == 0 || !pinned.Graph.Unbuilt(graph.NeedAll) {
+		t.Errorf("got %+v (%v), want a load from the image without its index", got, err)
 	}
+	pinned.Release()
+	must(t, n, key, "CALL db.index.fulltext.queryNodes('words', '000a')")
 }
 
 func TestMemory_AWriteUnderManyIndexesIsRefusedBeforeItsEntriesAreBuilt(t *testing.T) {

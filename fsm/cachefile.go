@@ -49,27 +49,27 @@ func (c *Cache) removeStrays() (err error) {
 }
 
 // load builds the version that records has, from its image if there is one, and reports whether there was.
-func (c *Cache) load(at place, records graph.Reader, limit loadLimit) (g *graph.Graph, cached bool, err error) {
+func (c *Cache) load(at place, records graph.Reader, limit graph.ImageLimit) (g *graph.Graph, cached bool, err error) {
 	if meta, err := graph.LoadMeta(records); err == nil && c.covers(meta) {
-		if g, err = c.read(c.find(at), records, meta.Stamp, limit.bytes, func() {}); err != nil {
+		if g, err = c.read(c.find(at), records, meta.Stamp, limit, func() {}); err != nil {
 			return nil, false, err
 		}
-		if g != nil && limit.admitsImage(g) {
+		if g != nil {
 			c.hits.Add(1)
 			return g, true, nil
 		}
 		c.misses.Add(1)
 	}
-	g, err = graph.LoadWithin(records, limit.bytes)
+	g, err = graph.LoadWithin(records, limit.Bytes)
 	return g, false, err
 }
 
 // read loads a version from the files of an entry, which may be nil. It returns nil if they are of no use.
-func (c *Cache) read(e *cacheEntry, records graph.Reader, stamp graph.Stamp, maxMemoryBytes uint64, pause func()) (*graph.Graph, error) {
+func (c *Cache) read(e *cacheEntry, records graph.Reader, stamp graph.Stamp, limit graph.ImageLimit, pause func()) (*graph.Graph, error) {
 	if e == nil {
 		return nil, nil
 	}
-	g, err := e.files.Load(records, stamp, maxMemoryBytes, pause)
+	g, err := e.files.Load(records, stamp, limit, pause)
 	switch {
 	case err == nil:
 		e.lacksIndexes.Store(g.Unbuilt(graph.NeedAll))
@@ -86,7 +86,7 @@ func (c *Cache) readCold(e *cacheEntry, pause func() error) (g *graph.Graph) {
 	_ = c.env.readRecords(e.at, func(records graph.Reader) error {
 		meta, err := graph.LoadMeta(records)
 		if err == nil {
-			g, err = c.read(e, records, meta.Stamp, maxEvictedBytes, func() { _ = pause() })
+			g, err = c.read(e, records, meta.Stamp, graph.ImageLimit{Bytes: maxEvictedBytes, WithSearches: maxEvictedBytes}, func() { _ = pause() })
 		}
 		return err
 	})

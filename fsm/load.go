@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/hivellm/nexus/graph"
 )
@@ -140,13 +139,10 @@ func (r *Residency) loadFor(d *database, l *loading) (*version, error) {
 	return r.finishLoad(d, l, g, err)
 }
 
-// loadLimit is the most memory that a loaded database may take, and the most with the search indexes of its image.
-type loadLimit struct{ bytes, withSearches uint64 }
-
-// loadLimit leaves cold siblings several times their estimates before it admits search indexes. A plain read does not need those, and
+// loadLimit leaves cold siblings sixteen times their estimates before it admits search indexes. A plain read does not need those, and
 // must not take the room of another database.
-func (r *Residency) loadLimit(d *database) loadLimit {
-	const spareEstimates = 3
+func (r *Residency) loadLimit(d *database) graph.ImageLimit {
+	const spareEstimates = 15
 	most, spare := r.memoryLimit(d), uint64(0)
 	if t, ok := r.env.registry().tenant(d.place.tenant); ok {
 		for _, one := range t.databases {
@@ -155,17 +151,11 @@ func (r *Residency) loadLimit(d *database) loadLimit {
 			}
 		}
 	}
-	return loadLimit{most, most - min(most, spare)}
-}
-
-func (l loadLimit) admitsImage(g *graph.Graph) bool {
-	return g.MemoryBytes() <= l.withSearches || !slices.ContainsFunc(g.Indexes(), func(x graph.IndexDefinition) bool {
-		return x.Kind == graph.VectorIndex || x.Kind == graph.FulltextIndex
-	})
+	return graph.ImageLimit{Bytes: most, WithSearches: most - min(most, spare)}
 }
 
 // read builds a database's version. A load from its records checks them; after one from an image, the scrub has to.
-func (r *Residency) read(d *database, records graph.Reader, limit loadLimit) (*graph.Graph, error) {
+func (r *Residency) read(d *database, records graph.Reader, limit graph.ImageLimit) (*graph.Graph, error) {
 	g, cached, err := r.cache.load(d.place, records, limit)
 	d.unverified.Store(cached)
 	return g, err

@@ -229,7 +229,7 @@ func (v *version) coldBytes(meta graph.Meta) uint64 {
 // can never fit, or errNoRoom while the others are in use. The caller holds apply, between batches.
 func (r *Residency) reserve(d *database) error {
 	v, most := d.published.Load(), r.memoryLimit(d)
-	if d.refusedBytes > 0 && v.meta.Bytes >= d.refusedAt.Bytes {
+	if d.refusedBytes > most && v.meta.Bytes >= d.refusedAt.Bytes {
 		return r.tooBig(d, d.refusedBytes)
 	}
 	need := min(v.memoryBytes, most)

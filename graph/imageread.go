@@ -21,18 +21,18 @@ const maxImagePieceBytes = 2*maxStoredRecordBytes*btree.LeafEntries + 1<<20
 
 // imageReader reads an image. After its first error it returns zeros, which end every list.
 type imageReader struct {
-	from     *bufio.Reader
-	g        *Graph
-	maxBytes uint64
-	err      error
-	scratch  []byte
+	from                  *bufio.Reader
+	g                     *Graph
+	maxBytes, searchBytes uint64
+	err                   error
+	scratch               []byte
 	// unchecked counts the bytes since the memory limit was checked.
 	unchecked int
 }
 
 // readImage returns the version that an image has.
-func readImage(image io.Reader, maxMemoryBytes uint64) (*Graph, error) {
-	in := &imageReader{from: bufio.NewReaderSize(image, imageBufferBytes), maxBytes: maxMemoryBytes}
+func readImage(image io.Reader, limit ImageLimit) (*Graph, error) {
+	in := &imageReader{from: bufio.NewReaderSize(image, imageBufferBytes), maxBytes: limit.Bytes, searchBytes: limit.WithSearches}
 	g, meta, err := beginLoad(in.catalog(math.MaxInt))
 	if err != nil {
 		in.fail(err)
@@ -243,8 +243,12 @@ func (in *imageReader) index(x *Index) {
 	}
 	if x.searched != nil {
 		if complete {
-			x.searched.readImage(in)
-			x.progress = nil
+			empty := x.searched.clone()
+			if x.searched.readImage(in); in.g.MemoryBytes() > in.searchBytes {
+				x.searched = empty
+			} else {
+				x.progress = nil
+			}
 		}
 		return
 	}

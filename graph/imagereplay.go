@@ -10,20 +10,23 @@ import (
 // LoadImage is LoadWithin with an image in place of the records of nodes and relationships, which are neither read nor compared
 // with the digest. The image must be of the version that r has, and its reader must detect damage before it passes bytes on.
 func LoadImage(image io.Reader, r Reader, maxMemoryBytes uint64) (*Graph, error) {
-	return LoadImageWith(image, func(func(Changes) bool) {}, r, maxMemoryBytes)
+	return LoadImageWith(image, func(func(Changes) bool) {}, r, ImageLimit{maxMemoryBytes, maxMemoryBytes})
 }
+
+// ImageLimit is the most memory that a loaded version may take. A search index with which it exceeds WithSearches is left to be built.
+type ImageLimit struct{ Bytes, WithSearches uint64 }
 
 // LoadImageWith is LoadImage for the image of an earlier version. journal must have the changes from there to the version of r, in
 // their order, and may have others before and after them.
-func LoadImageWith(image io.Reader, journal iter.Seq[Changes], r Reader, maxMemoryBytes uint64) (*Graph, error) {
+func LoadImageWith(image io.Reader, journal iter.Seq[Changes], r Reader, limit ImageLimit) (*Graph, error) {
 	stored, meta, err := beginLoad(r)
 	if err != nil {
 		return nil, err
 	}
 	stored.meta = meta
-	g, err := readImage(image, maxMemoryBytes)
+	g, err := readImage(image, limit)
 	if err == nil && g.meta.Stamp != meta.Stamp {
-		err = replayJournal(g, journal, meta.Stamp, maxMemoryBytes)
+		err = replayJournal(g, journal, meta.Stamp, limit.Bytes)
 	}
 	if err != nil {
 		return nil, err

@@ -82,15 +82,15 @@ func (p *Pair) restartJournal(next State) error {
 
 // Load builds the version that records has, whose stamp is given. It calls pause between reads. The error is ErrNoImage, or wraps
 // graph.ErrImage if the files were of no use and are removed, or is one that a load from the records would have too.
-func (p *Pair) Load(records graph.Reader, stamp graph.Stamp, maxMemoryBytes uint64, pause func()) (*graph.Graph, error) {
+func (p *Pair) Load(records graph.Reader, stamp graph.Stamp, limit graph.ImageLimit, pause func()) (*graph.Graph, error) {
 	opened, err := p.open(stamp)
 	if err != nil {
 		return nil, err
 	}
 	defer opened.close()
 	opened.pause = pause
-	g, err := graph.LoadImageWith(opened, opened.changes, records, maxMemoryBytes)
-	if _, large := errors.AsType[*graph.TooLargeError](err); large || err == nil && g.MemoryBytes() > maxMemoryBytes {
+	g, err := graph.LoadImageWith(opened, opened.changes, records, limit)
+	if _, large := errors.AsType[*graph.TooLargeError](err); large || err == nil && g.MemoryBytes() > limit.Bytes {
 		return nil, ErrNoImage // the database may have shrunk since, or fit without its search indexes
 	}
 	if errors.Is(err, graph.ErrImage) {
