@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
-const copyColumns = "relationships: | a copy: | its processor time: | most added memory: | processor time of an export and an import: | ratio:"
+const copyColumns = "relationships: | a copy: | its processor time: | most added memory: | an export and an import, at the node: | at the client: | ratio:"
 
 // measureCopies compares the copy of a database with its export and import, at two sizes.
 func measureCopies(ctx context.Context, o options, r *report.Report) error {
@@ -47,12 +47,13 @@ func measureCopy(ctx context.Context, o options, r *report.Report, relationships
 		return err
 	}
 	file := filepath.Join(n.cluster.Dir, "export.jsonl")
+	var client time.Duration
 	moved, err := n.spend(true, func() error {
-		return errors.Join(n.command("export", file), n.command("import", file, "--database", "copy", "--yes"))
+		return errors.Join(n.command(&client, "export", file), n.command(&client, "import", file, "--database", "copy", "--yes"))
 	})
-	ratio := float64(copied.processor) / float64(moved.processor)
+	ratio := float64(copied.processor) / float64(moved.processor+client)
 	r.Results.Row(copyColumns, report.Count(relationships), report.Time(float64(copied.elapsed)), report.Time(float64(copied.processor)),
-		report.Number(addedMiB)+" MiB", report.Time(float64(moved.processor)), report.Number(ratio))
+		report.Number(addedMiB)+" MiB", report.Time(float64(moved.processor)), report.Time(float64(client)), report.Number(ratio))
 	r.Target("a copy against an export and an import", report.Number(ratio)+" ×", "≤ 1 ×", ratio <= 1)
 	return err
 }
@@ -95,12 +96,13 @@ func (n *nexus) watchMemory(addedMiB *float64) (stop func()) {
 	return func() { <-stopped }
 }
 
-// command runs the binary as a client with the tenant's key.
-func (n *nexus) command(arguments ...string) error {
+// command runs the binary as a client with the tenant's key, and adds its processor time to spent.
+func (n *nexus) command(spent *time.Duration, arguments ...string) error {
 	child := cluster.Child(n.cluster.Binary(), arguments...)
 	child.Env = append(os.Environ(), "NEXUS_ADDR="+n.cluster.Nodes[0].HTTP, "NEXUS_API_KEY="+n.tenant.Key())
 	if output, err := child.CombinedOutput(); err != nil {
 		return fmt.Errorf("nexus %s: %w: %s", arguments[0], err, output)
 	}
+	*spent += child.ProcessState.UserTime() + child.ProcessState.SystemTime()
 	return nil
 }
