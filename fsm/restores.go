@@ -248,7 +248,7 @@ func (b *restoreBatch) makeLive(d *database, replaced graph.Meta, pause graph.Ex
 	next.meta.Stamp = graph.Stamp{Term: b.term, Sequence: now.meta.Stamp.Sequence + swapSequenceGap}
 	next.meta.NextNode = max(now.meta.NextNode, replaced.NextNode)
 	next.meta.NextRelationship = max(now.meta.NextRelationship, replaced.NextRelationship)
-	next.meta.Expiry.Pause = pause
+	next.meta.Expiry.Pause, next.meta.Expiry.Import = pause, 0
 	if now.graph != nil {
 		next.graph = graph.WithExpiry(now.graph.Advanced(next.meta.Stamp, next.meta.NextNode, next.meta.NextRelationship), next.meta.Expiry)
 	}

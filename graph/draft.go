@@ -244,7 +244,7 @@ func (d *Draft) replay(o *op, strings []string) error {
 	case o.code == opRaiseIDs:
 		return d.raiseIDs(o.start, o.end, o.id)
 	case o.code == opSetExpiry:
-		return setExpiry(d, ExpiryPause(o.id), int64(o.bytes))
+		return setExpiry(d, o.id, int64(o.bytes))
 	case d.limits.NoPropertyLists && (o.code == opSetNodeProperties || o.code == opSetRelationshipProperties):
 		return errNoPropertyLists
 	case o.defines():

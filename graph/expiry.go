@@ -30,6 +30,17 @@ type Expiry struct {
 	DueMs int64
 	Rules uint32
 	Pause ExpiryPause
+	// Import tells which import has set PausedDuringImport; otherwise 0.
+	Import uint32
+}
+
+// pauseNumber returns Pause and Import as records and operations have them.
+func (e *Expiry) pauseNumber() uint64 { return uint64(e.Pause) | uint64(e.Import)<<8 }
+
+// setPauseNumber reverses pauseNumber, and reports whether the number is valid.
+func (e *Expiry) setPauseNumber(n uint64) bool {
+	e.Pause, e.Import = ExpiryPause(n), uint32(n>>8)
+	return e.pauseNumber() == n && e.Pause < expiryPauses
 }
 
 // ExpiryPause is the cause for which nothing expires in a database. Records and operations contain the numbers.
@@ -126,7 +137,13 @@ func SetExpiryPause(d *Draft, cause ExpiryPause) error {
 	if cause == now.Pause || cause != ExpiryRuns && now.Pause.Lasts() {
 		return nil
 	}
-	return setExpiry(d, cause, now.DueMs)
+	return setExpiry(d, uint64(cause), now.DueMs)
+}
+
+// PauseDuringImport pauses a database's expiry, which must be running, for the import with a number.
+func PauseDuringImport(d *Draft, number uint32) error {
+	paused := Expiry{Pause: PausedDuringImport, Import: number}
+	return setExpiry(d, paused.pauseNumber(), d.m.g.meta.Expiry.DueMs)
 }
 
 // NoteExpiry brings Meta.Expiry.DueMs up to date. It must follow the last change of a write.
@@ -147,14 +164,14 @@ func NoteExpiry(d *Draft) error {
 	if earliest == now.DueMs {
 		return nil
 	}
-	return setExpiry(d, now.Pause, earliest)
+	return setExpiry(d, now.pauseNumber(), earliest)
 }
 
-func setExpiry(d *Draft, pause ExpiryPause, dueMs int64) error {
+func setExpiry(d *Draft, pauseNumber uint64, dueMs int64) error {
 	if d.limits.NoExpiry != nil {
 		return d.limits.NoExpiry
 	}
-	o := d.begin(opSetExpiry, uint64(pause))
+	o := d.begin(opSetExpiry, pauseNumber)
 	o.bytes = uint64(dueMs)
 	_, err := d.run(o, len(d.table.strings))
 	return err
@@ -163,7 +180,8 @@ func setExpiry(d *Draft, pause ExpiryPause, dueMs int64) error {
 // setExpiry applies the operation, and returns 1 if it has changed anything.
 func (m *mutation) setExpiry(o *op) int {
 	now, before := &m.g.meta.Expiry, m.g.meta.Expiry
-	now.Pause, now.DueMs = ExpiryPause(o.id), int64(o.bytes)
+	now.DueMs = int64(o.bytes)
+	now.setPauseNumber(o.id) // the decoder has checked it
 	return int(oneIf(*now != before))
 }
 
@@ -180,7 +198,7 @@ func (p ExpiryPause) Lasts() bool { return p != ExpiryRuns && p != PausedDuringI
 // String describes the cause to a user.
 func (p ExpiryPause) String() string {
 	return [...]string{
-		"it runs", "db.expiry.pause() was called", "the database was copied or restored", "an import has brought a rule or overdue data, or has begun before another had ended",
+		"it runs", "db.expiry.pause() was called", "the database was copied or restored", "an import has brought a rule or overdue data, or has met another import or a move",
 		"it was paused in the cluster that the tenant came from", "an import is unfinished",
 	}[p]
 }

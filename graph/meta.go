@@ -44,7 +44,7 @@ func appendMeta(dst []byte, m Meta) []byte {
 	}
 	dst = append(append(dst, 0xc4, byte(len(m.Digest))), m.Digest[:]...)
 	if extended {
-		dst = appendUint(appendUint(appendUint(dst, uint64(m.Expiry.Rules)), uint64(m.Expiry.Pause)), uint64(m.Expiry.DueMs))
+		dst = appendUint(appendUint(appendUint(dst, uint64(m.Expiry.Rules)), m.Expiry.pauseNumber()), uint64(m.Expiry.DueMs))
 	}
 	return dst
 }
@@ -73,10 +73,10 @@ func decodeMeta(record []byte) (Meta, error) {
 	m.Digest, r.rest = Digest(r.rest), r.rest[len(m.Digest):]
 	if extended {
 		m.Expiry.Rules = r.uint32()
-		m.Expiry.Pause = ExpiryPause(min(r.uint(), uint64(expiryPauses)))
+		r.bad = !m.Expiry.setPauseNumber(r.uint()) || r.bad
 		m.Expiry.DueMs = int64(r.uint())
 	}
-	if r.bad || len(r.rest) > 0 || m.Expiry.Pause == expiryPauses || m.Expiry.DueMs < 0 || extended == (m.Expiry == Expiry{}) {
+	if r.bad || len(r.rest) > 0 || m.Expiry.DueMs < 0 || extended == (m.Expiry == Expiry{}) {
 		return Meta{}, malformed("meta record")
 	}
 	return m, nil

@@ -141,7 +141,7 @@ func (r *opReader) next() (*op, error) {
 		o.start, o.end, o.id = f.uint(), f.uint(), f.uint()
 	case opSetExpiry:
 		o.id, o.bytes = f.uint(), f.uint()
-		f.bad = f.bad || o.id >= uint64(expiryPauses) || o.bytes > math.MaxInt64
+		f.bad = f.bad || !new(Expiry).setPauseNumber(o.id) || o.bytes > math.MaxInt64
 	case opFreeName:
 		if o.id = f.uint(); o.id >= uint64(nameKinds) {
 			f.bad = true

@@ -103,6 +103,8 @@ func (a *attempt) stateOf(registry *fsm.Registry, number tenancy.DatabaseID, exp
 	state := command.SealedState{Pause: expiry.Pause}
 	if expiry.Rules > 0 && !state.Pause.Lasts() && a.Machine.Expiries().ClusterPause() != fsm.ClusterRuns {
 		state.Pause = graph.PausedByMove
+	} else if state.Pause == graph.PausedDuringImport { // the seal does not say by which
+		state.Pause = graph.PausedByImport
 	}
 	for _, set := range registry.DatabaseSets(a.to.Tenant) {
 		if set.Copy && set.Members[0].Number == number {

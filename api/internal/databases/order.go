@@ -30,9 +30,6 @@ func (a *Admin) runCopy(ctx context.Context, p tenancy.Principal, c *Command, ch
 	if err != nil {
 		return Outcome{}, err
 	}
-	if order.Replaces != nil && !sleep(ctx, closeTime) {
-		return Outcome{}, context.Cause(ctx)
-	}
 	if order.Replaces != nil && a.pulse.tick() {
 		return Outcome{}, errHung
 	}

@@ -228,7 +228,10 @@ func TestCheckpoint_AReplacementEndsWithItsLeader(t *testing.T) {
 		}
 		s.Links.Heal(s.Nodes[leader].Name)
 		time.Sleep(30 * time.Second)
-		s.wantCount(countNodes, 30001)
+		var after result
+		if s.query((leader+1)%3, s.key, countNodes).into(s.T, &after); after.Rows[0][0] != 30001 {
+			s.Errorf("the database has %d nodes: it was replaced", after.Rows[0][0])
+		}
 	}, func(o *apitest.Options) {
 		o.Network.Delay = func() time.Duration { return time.Duration(delay.Load()) }
 	})

@@ -259,7 +259,7 @@ func TestExpiry_WaitsForTheEndOfAnImport(t *testing.T) {
 		for number, left := range []int64{1, 0} {
 			succeeded(s.Nodes[0].Service.Transfers().ImportStep(s.Context(), transfer, step.Step{Number: uint32(number), More: left > 0, Data: new(step.Builder).Data(nil)}))
 			other := query.Transfer{Principal: transfer.Principal}
-			succeeded(s.Nodes[0].Service.Transfers().ImportStep(s.Context(), other, step.Step{Last: true, Data: new(step.Builder).Data(nil)}))
+			succeeded(s.Nodes[0].Service.Transfers().ImportStep(s.Context(), other, step.Step{Number: 1, Last: true, Data: new(step.Builder).Data(nil)}))
 			time.Sleep(expiryLag)
 			s.wantCount(countSessions, left)
 		}

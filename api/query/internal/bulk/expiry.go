@@ -1,25 +1,39 @@
 package bulk
 
 import (
-	"github.com/hivellm/nexus/api/transfer/step"
+	"hash/crc32"
+	"strconv"
+
+	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // holdExpiry keeps expiry from deleting what an import writes. It pauses it until the last step, since nodes must stay until their
 // relationships arrive, and for good if a step brings data that is due already, or if two imports overlap.
-func holdExpiry(before *graph.Graph, draft *graph.Draft, s step.Step, nowMs int64) error {
+func holdExpiry(before *graph.Graph, draft *graph.Draft, own uint32, more bool, nowMs int64) error {
 	after := draft.View()
 	switch now := after.Meta().Expiry; {
 	case now.Pause.Lasts(), now.Rules == 0 && now.Pause == graph.ExpiryRuns:
 		return nil
-	case bringsOverdue(before, after, nowMs), s.Number == 0 && s.More && now.Pause == graph.PausedDuringImport:
+	case bringsOverdue(before, after, nowMs), more && now.Pause == graph.PausedDuringImport && now.Import != own:
 		return graph.SetExpiryPause(draft, graph.PausedByImport)
-	case s.Number == 0 && !s.More: // the pause may be that of another import
-		return nil
-	case !s.More:
+	case more && now.Pause == graph.ExpiryRuns:
+		return graph.PauseDuringImport(draft, own)
+	case !more && now.Pause == graph.PausedDuringImport && now.Import == own:
 		return graph.SetExpiryPause(draft, graph.ExpiryRuns)
 	}
-	return graph.SetExpiryPause(draft, graph.PausedDuringImport)
+	return nil
+}
+
+// importNumber tells the import of a step from others: by its key, or without one by when it began.
+func importNumber(r *statement.Run) uint32 {
+	name := r.Input.IdempotencyKey
+	if since := record.Field(value.MapOf(r.Input.Parameters), "since"); name == "" && since.Kind() == value.KindInt {
+		name = strconv.FormatInt(since.Int(), 10)
+	}
+	return crc32.ChecksumIEEE([]byte(name))
 }
 
 // bringsOverdue reports whether an entity is due after a step, and was not before it.

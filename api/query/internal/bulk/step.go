@@ -103,7 +103,7 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 			return cypher.Summary{}, err
 		}
 		receipt.OldLinks = oldLinks
-		if err := holdExpiry(before, draft, s, max(w.machine.Time().SettledMs, r.Input.ArrivedMs)); err != nil {
+		if err := holdExpiry(before, draft, importNumber(r), s.More, max(w.machine.Time().SettledMs, r.Input.ArrivedMs)); err != nil {
 			return cypher.Summary{}, err
 		}
 		after := &counter{graph: draft.Graph(), pace: in.Pace}
