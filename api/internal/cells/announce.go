@@ -107,7 +107,7 @@ func (d *directory) lendRoutes(from tenancy.CellID, news *fsm.Publication) error
 	if lost := news.Cell == from && news.RevisionMs == 0 && len(news.Routes) == 0; !lost || from == tenancy.HomeCell {
 		return nil
 	}
-	if account, _ := d.machine.Registry().Account(news.Tenant); account.UserID == "" {
+	if account, known := d.machine.Registry().Account(news.Tenant); !known || account.UserID == "" {
 		return nil
 	}
 	p, err := d.machine.Directory().Placement(news.Tenant)

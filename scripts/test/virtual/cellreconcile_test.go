@@ -270,16 +270,18 @@ func TestCells_ADiscardedTenantStaysDeletedAfterARecoveryOfTheHome(t *testing.T)
 
 func TestCells_ACellKeepsTheRevocationsAndTheStatusOfALostTenant(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
-		earlierEast := east.copyOf(t)
+		earlierHome, earlierEast := home.copyOf(t), east.copyOf(t)
 		shop, key := s.tenantIn(home, "shop", "east")
 		s.says(east, "POST /admin/keys/"+key.KeyID+"/revoke", "", `^20`)
 		s.says(east, "PATCH /admin/tenants/"+shop.ID, `{"status":"suspended"}`, `^200`)
 		time.Sleep(2 * time.Second)
 		east.recoverFrom(t, earlierEast)
-		directory := east.Nodes[0].Machine.Directory()
+		home.recoverFrom(t, earlierHome)
+		s.says(home, "GET /ready", "", `^200`)
+		directory := home.Nodes[0].Machine.Directory()
 		revoked, _, err := directory.Revocation(tenancy.RouteOfKey(key.KeyID))
 		if status := succeeded(directory.Status(succeeded(tenancy.ParseID(shop.ID)))); !revoked || err != nil || status.Status != tenancy.StatusSuspended {
-			t.Errorf("east has the key as revoked: %t (%v), and the status %+v", revoked, err, status)
+			t.Errorf("the home has the key as revoked: %t (%v), and the status %+v", revoked, err, status)
 		}
 	})
 }
