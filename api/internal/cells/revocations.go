@@ -49,12 +49,12 @@ func endedAmong(machine *fsm.Machine, keys []backedKey) (ended []int, err error)
 	return ended, nil
 }
 
-// revokedAmong returns the keys that were revoked or rotated. The end of a grace period is not known, so it counts as over.
+// revokedAmong returns the keys that have ended without a grace period. A tombstone would cut that of another short.
 func revokedAmong(machine *fsm.Machine, routes []tenancy.Route) (list []tenancy.Route, err error) {
 	for _, route := range routes {
-		if revoked, _, err := machine.Directory().Revocation(route); err != nil {
+		if _, final, err := machine.Directory().Revocation(route); err != nil {
 			return nil, err
-		} else if revoked {
+		} else if final {
 			list = append(list, route)
 		}
 	}
