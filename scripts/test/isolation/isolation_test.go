@@ -136,6 +136,9 @@ func (s *session) do(ctx context.Context, one step) ([]byte, error) {
 func (s *session) awaitIndexes(ctx context.Context, database string) error {
 	for _, node := range s.c.Nodes {
 		q := cluster.Query{Text: "SHOW ALL INDEXES", Database: database, Consistency: "bookmark", Bookmark: s.bookmark}
+		if s.bookmark == "" {
+			q.Consistency = "strong"
+		}
 		err := cluster.Until(ctx, "indexes to be built", func() (bool, error) {
 			answer, _, err := s.Cypher(ctx, node, q)
 			return err == nil && answer.Problem == nil && !bytes.Contains(answer.RawRows, []byte(`"POPULATING"`)), err
