@@ -8,7 +8,6 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/graph"
 )
 
 // The words of a full-text index take several times the estimate by which its creation was accepted.
@@ -56,23 +55,50 @@ func TestMemory_ADatabaseLoadsWithoutTheIndexThatMakesItsImageTooLarge(t *testin
 	must(t, n, key, "DROP INDEX words")
 }
 
-func TestMemory_AReadLoadsNoSearchIndexThatASiblingMayNeedRoomFor(t *testing.T) {
+// The estimate of a cold database with many sets of labels is far too low, so its sibling's index takes its room.
+func TestMemory_ADatabaseLoadsBesideTheSearchIndexOfItsSibling(t *testing.T) {
 	c := apitest.Start(t, 1)
 	n := c.Nodes[0]
 	_, key := c.Tenant(t, "words")
 	must(t, n, key, "CREATE FULLTEXT INDEX words FOR (a:A) ON EACH [a.text]")
 	must(t, n, key, `UNWIND range(0, 149) AS i CREATE (:A {i: i, text: apoc.text.join([w IN range(1, 1000) | apoc.text.hexValue(i * 1000 + w)], ' ')})`)
-	apitest.WaitFor(t, "an image", func() bool { return n.Machine.Cache().Figures().DiskBytes > 0 })
+	first := n.Machine.Residency().ResidentBytes()
 	must(t, n, key, "CREATE DATABASE two")
-	must(t, n, key, "USE two UNWIND range(1, 30000) AS i CREATE (:B {i: i})")
-	again(t, n, 10<<20)
-	account, _ := n.Machine.Registry().AccountNamed("words")
-	pinned, err := n.Machine.Pin(t.Context(), account.ID, 0)
-	if got := n.Machine.Cache().Figures(); err != nil || got.Hits == 0 || !pinned.Graph.Unbuilt(graph.NeedAll) {
-		t.Errorf("got %+v (%v), want a load from the image without its index", got, err)
-	}
-	pinned.Release()
+	must(t, n, key, "USE two UNWIND range(1, 7500) AS i CREATE (n:B) SET n:$([j IN range(1, 6) | 'L' + toString((i + j * 131) % 4000)])")
+	budget := (first + n.Machine.Residency().ResidentBytes()) / 2
+	again(t, n, budget)
 	must(t, n, key, "CALL db.index.fulltext.queryNodes('words', '000a')")
+	for range 2 {
+		if got := must(t, n, key, "USE two MATCH (b:B) RETURN count(b)").text() + must(t, n, key, "MATCH (a:A) RETURN count(a)").text(); got != "[7500][150]" {
+			t.Errorf("got %s", got)
+		}
+	}
+	apitest.WaitFor(t, "memory within the budget", func() bool { return n.Machine.Residency().ResidentBytes() <= budget })
+}
+
+// The estimates of vector indexes, and of a cold database that has them, are far too high.
+func TestMemory_AnEstimateRefusesNoLoadWriteOrIndex(t *testing.T) {
+	c := apitest.Start(t, 1)
+	n := c.Nodes[0]
+	_, key := c.Tenant(t, "vectors")
+	must(t, n, key, "CREATE VECTOR INDEX a FOR (n:A) ON n.e")
+	must(t, n, key, "CREATE VECTOR INDEX b FOR (n:B) ON n.e")
+	must(t, n, key, "UNWIND range(1, 300) AS i CREATE (:A:B {e: [x IN range(1, 768) | rand()]})")
+	must(t, n, key, "CREATE DATABASE two")
+	must(t, n, key, "USE two CREATE (:C {text: 'word'})")
+	budget := n.Machine.Residency().ResidentBytes() * 5 / 4
+	const search = "CALL db.index.vector.queryNodes('b', 1, [x IN range(1, 768) | 1.0])"
+	for _, statements := range [][]string{
+		{search},
+		{"USE two MATCH (c:C) RETURN c", "USE two UNWIND range(1, 100) AS i CREATE (:C)", search},
+		{"USE two CREATE FULLTEXT INDEX words FOR (c:C) ON EACH [c.text]", "USE two CALL db.awaitIndex('words')"},
+		{"USE two CALL db.awaitIndex('words')", search},
+	} {
+		again(t, n, budget)
+		for _, text := range statements {
+			must(t, n, key, text)
+		}
+	}
 }
 
 func TestMemory_AWriteUnderManyIndexesIsRefusedBeforeItsEntriesAreBuilt(t *testing.T) {

@@ -129,7 +129,7 @@ func (x *Indexer) buildIndexes(d *database, pause Pause) error {
 // roomForIndexes reports whether a database may take this much memory with the indexes that are being built. It evicts other
 // tenants for what exceeds the estimate that is accounted for.
 func (x *Indexer) roomForIndexes(d *database, bytes uint64) bool {
-	if bytes > x.residency.memoryLimit(d) {
+	if budget := x.residency.budgetBytes; x.residency.tenantBytes(d, bytes, budget) > budget {
 		x.env.logger.Error("an index does not fit in memory.budget", "tenant", d.place.tenant.String(), "database", d.Name, "bytes", bytes)
 		return false
 	}

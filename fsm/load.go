@@ -125,8 +125,7 @@ func (r *Residency) loadFor(d *database, l *loading) (*version, error) {
 		g, err := r.read(d, records, most)
 		err = errors.Join(err, view.Close())
 		r.env.apply.Lock()
-		outgrown := err == nil && d.unverified.Load() && g.MemoryBytes() > r.memoryLimit(d) // the limit has fallen, and the records may fit
-		if err != nil || !l.full && !outgrown {
+		if err != nil || !l.full {
 			defer r.env.apply.Unlock()
 			return r.finishLoad(d, l, g, err)
 		}
@@ -137,21 +136,6 @@ func (r *Residency) loadFor(d *database, l *loading) (*version, error) {
 	l.restart()
 	g, err := r.read(d, r.env.store().Space(d.place.tenant, d.place.database).Seen(d.view()), r.loadLimit(d))
 	return r.finishLoad(d, l, g, err)
-}
-
-// loadLimit leaves cold siblings sixteen times their estimates before it admits search indexes. A plain read does not need those, and
-// must not take the room of another database.
-func (r *Residency) loadLimit(d *database) graph.ImageLimit {
-	const spareEstimates = 15
-	most, spare := r.memoryLimit(d), uint64(0)
-	if t, ok := r.env.registry().tenant(d.place.tenant); ok {
-		for _, one := range t.databases {
-			if v := one.published.Load(); one != d && t.sharesMemory(d, one) && v.graph == nil {
-				spare += spareEstimates * v.memoryBytes
-			}
-		}
-	}
-	return graph.ImageLimit{Bytes: most, WithSearches: most - min(most, spare)}
 }
 
 // read builds a database's version. A load from its records checks them; after one from an image, the scrub has to.
@@ -203,7 +187,7 @@ func (r *Residency) checkLoaded(d *database, g *graph.Graph, err error) (*versio
 		return nil, fmt.Errorf("load database %s of tenant %s: loaded version %v, but the applied version is %v",
 			d.Name, d.place.tenant, g.Stamp(), shown.meta.Stamp)
 	}
-	if found := g.MemoryBytes(); found > r.memoryLimit(d) {
+	if found := graph.RequiredMemory(g); found > r.loadLimit(d).Bytes {
 		return nil, r.refuseLoad(d, found)
 	}
 	return &version{meta: shown.meta, graph: g, index: shown.index}, nil

@@ -80,7 +80,6 @@ const growthShare = 7
 // this node's memory. A write that does not grow the database always passes. The leader calls it before proposing;
 // Apply must not, because budgets differ between nodes (LAW 4).
 func (r *Residency) CheckRoom(id tenancy.ID, db tenancy.DatabaseID, base, built *graph.Graph) error {
-	most := r.MaxTenantBytes()
 	if built.Meta().Bytes <= base.Meta().Bytes || built.MemoryBytes() <= base.MemoryBytes() {
 		return nil
 	}
@@ -92,7 +91,21 @@ func (r *Residency) CheckRoom(id tenancy.ID, db tenancy.DatabaseID, base, built 
 	if d == nil {
 		return nil
 	}
-	if size := built.MemoryBytes() + r.siblingBytes(d); size > most {
+	return r.checkGrowth(d, built.MemoryBytes())
+}
+
+// CheckRoomForCopy is CheckRoom for a second database as large as a pinned one.
+func (r *Residency) CheckRoomForCopy(id tenancy.ID, source tenancy.DatabaseID) error {
+	d := r.env.registry().find(place{id, source})
+	if d == nil {
+		return ErrDatabaseUnknown
+	}
+	return r.checkGrowth(d, 2*d.published.Load().memoryBytes)
+}
+
+func (r *Residency) checkGrowth(d *database, own uint64) error {
+	most := r.MaxTenantBytes()
+	if size := r.tenantBytes(d, own, most); size > most {
 		return &TooBigError{SizeBytes: size, BudgetBytes: r.budgetBytes, Growth: true}
 	}
 	return nil

@@ -228,11 +228,11 @@ func (v *version) coldBytes(meta graph.Meta) uint64 {
 // reserve reserves memory for loading a database, and evicts others if needed. It returns a *TooBigError if the tenant
 // can never fit, or errNoRoom while the others are in use. The caller holds apply, between batches.
 func (r *Residency) reserve(d *database) error {
-	v, most := d.published.Load(), r.memoryLimit(d)
-	if d.refusedBytes > most && v.meta.Bytes >= d.refusedAt.Bytes {
+	v, others := d.published.Load(), r.siblingSizes(d)
+	if d.refusedBytes > r.left(others.required) && v.meta.Bytes >= d.refusedAt.Bytes {
 		return r.tooBig(d, d.refusedBytes)
 	}
-	need := min(v.memoryBytes, most)
+	need := min(v.memoryBytes, r.left(others.resident))
 	if !r.makeRoom(need) {
 		return errNoRoom
 	}
@@ -259,39 +259,6 @@ func (r *Residency) yieldToAccounts(more uint64) {
 		}
 		r.evict(number, memory)
 	}
-}
-
-// memoryLimit returns the most memory that a database may use: the budget minus the size of its tenant's other databases.
-func (r *Residency) memoryLimit(d *database) uint64 {
-	return r.budgetBytes - min(r.budgetBytes, r.siblingBytes(d))
-}
-
-// siblingBytes returns the total memory size of the tenant's other databases, estimated for those that are cold.
-func (r *Residency) siblingBytes(d *database) (sum uint64) {
-	t, ok := r.env.registry().tenant(d.place.tenant)
-	if !ok {
-		return 0
-	}
-	for _, one := range t.databases {
-		if one != d && t.sharesMemory(d, one) {
-			sum += one.published.Load().memoryBytes
-		}
-	}
-	return sum
-}
-
-// refuseLoad remembers the size of a database that is too large, so that it is not loaded again before it has shrunk.
-// The caller holds apply.
-func (r *Residency) refuseLoad(d *database, found uint64) error {
-	v := d.published.Load().cold()
-	v.memoryBytes = max(v.memoryBytes, found)
-	d.refusedAt, d.refusedBytes = v.meta, found
-	d.published.Store(v)
-	return r.tooBig(d, found)
-}
-
-func (r *Residency) tooBig(d *database, found uint64) error {
-	return &TooBigError{SizeBytes: found + r.siblingBytes(d), BudgetBytes: r.budgetBytes}
 }
 
 // loadChecker marks a database as damaged if the error of loading it shows corruption.

@@ -21,18 +21,20 @@ const maxImagePieceBytes = 2*maxStoredRecordBytes*btree.LeafEntries + 1<<20
 
 // imageReader reads an image. After its first error it returns zeros, which end every list.
 type imageReader struct {
-	from                  *bufio.Reader
-	g                     *Graph
-	maxBytes, searchBytes uint64
-	err                   error
-	scratch               []byte
+	from    *bufio.Reader
+	g       *Graph
+	limit   ImageLimit
+	err     error
+	scratch []byte
 	// unchecked counts the bytes since the memory limit was checked.
 	unchecked int
+	// filled counts all bytes. While a search index is read, which the version does not count yet, searchFrom is where it began.
+	filled, searchFrom uint64
 }
 
 // readImage returns the version that an image has.
 func readImage(image io.Reader, limit ImageLimit) (*Graph, error) {
-	in := &imageReader{from: bufio.NewReaderSize(image, imageBufferBytes), maxBytes: limit.Bytes, searchBytes: limit.WithSearches}
+	in := &imageReader{from: bufio.NewReaderSize(image, imageBufferBytes), limit: limit}
 	g, meta, err := beginLoad(in.catalog(math.MaxInt))
 	if err != nil {
 		in.fail(err)
@@ -100,6 +102,7 @@ func (in *imageReader) Fill(b []byte) []byte {
 	if _, err := io.ReadFull(in.from, b); err != nil {
 		in.fail(err)
 	}
+	in.filled += uint64(len(b))
 	if in.unchecked += len(b); in.unchecked >= memoryCheckBytes && in.g != nil {
 		in.unchecked = 0
 		in.checkMemory()
@@ -108,8 +111,12 @@ func (in *imageReader) Fill(b []byte) []byte {
 }
 
 func (in *imageReader) checkMemory() {
-	if found := in.g.MemoryBytes(); found > in.maxBytes && in.err == nil {
-		in.err = &TooLargeError{MaxBytes: in.maxBytes, FoundBytes: found}
+	uncounted := uint64(0)
+	if in.searchFrom > 0 {
+		uncounted = in.filled - in.searchFrom
+	}
+	if in.err == nil {
+		in.err = in.limit.enforce(in.g, uncounted)
 	}
 }
 
@@ -243,12 +250,9 @@ func (in *imageReader) index(x *Index) {
 	}
 	if x.searched != nil {
 		if complete {
-			empty := x.searched.clone()
-			if x.searched.readImage(in); in.g.MemoryBytes() > in.searchBytes {
-				x.searched = empty
-			} else {
-				x.progress = nil
-			}
+			in.searchFrom = in.filled
+			x.searched.readImage(in)
+			in.searchFrom, x.progress = 0, nil
 		}
 		return
 	}

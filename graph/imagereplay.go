@@ -16,6 +16,22 @@ func LoadImage(image io.Reader, r Reader, maxMemoryBytes uint64) (*Graph, error)
 // ImageLimit is the most memory that a loaded version may take. A search index with which it exceeds WithSearches is left to be built.
 type ImageLimit struct{ Bytes, WithSearches uint64 }
 
+// enforce empties search indexes of a version that nobody else has, until it fits beside some other bytes. It returns a *TooLargeError
+// if that is not enough.
+func (l ImageLimit) enforce(g *Graph, beside uint64) error {
+	found := g.MemoryBytes() + beside
+	for i := g.schema.len() - 1; i >= 0 && found > min(l.Bytes, l.WithSearches); i-- {
+		if x := g.schema.at(i); x.searched != nil && x.bytes > 0 && (x.whole() || x.progress.reserves) {
+			g.schema.empty(i, newProgress(g.coveredCount(x)), g.token)
+			found = g.MemoryBytes() + beside
+		}
+	}
+	if found > l.Bytes {
+		return &TooLargeError{MaxBytes: l.Bytes, FoundBytes: found}
+	}
+	return nil
+}
+
 // LoadImageWith is LoadImage for the image of an earlier version. journal must have the changes from there to the version of r, in
 // their order, and may have others before and after them.
 func LoadImageWith(image io.Reader, journal iter.Seq[Changes], r Reader, limit ImageLimit) (*Graph, error) {
@@ -26,7 +42,10 @@ func LoadImageWith(image io.Reader, journal iter.Seq[Changes], r Reader, limit I
 	stored.meta = meta
 	g, err := readImage(image, limit)
 	if err == nil && g.meta.Stamp != meta.Stamp {
-		err = replayJournal(g, journal, meta.Stamp, limit.Bytes)
+		err = replayJournal(g, journal, meta.Stamp, limit)
+	}
+	if err == nil {
+		err = limit.enforce(g, 0)
 	}
 	if err != nil {
 		return nil, err
@@ -39,7 +58,7 @@ func LoadImageWith(image io.Reader, journal iter.Seq[Changes], r Reader, limit I
 
 // replayJournal applies changes to a version that nobody else has, up to a stamp. They all share one mutation, so a page is copied
 // and an entity is hashed only once.
-func replayJournal(g *Graph, journal iter.Seq[Changes], until Stamp, maxMemoryBytes uint64) (err error) {
+func replayJournal(g *Graph, journal iter.Seq[Changes], until Stamp, limit ImageLimit) (err error) {
 	g.token++
 	m, unchecked := newMutation(g), 0
 	for c := range journal {
@@ -54,8 +73,8 @@ func replayJournal(g *Graph, journal iter.Seq[Changes], until Stamp, maxMemoryBy
 			continue
 		}
 		unchecked = 0
-		if found := g.MemoryBytes(); found > maxMemoryBytes {
-			return &TooLargeError{MaxBytes: maxMemoryBytes, FoundBytes: found}
+		if err := limit.enforce(g, 0); err != nil {
+			return err
 		}
 	}
 	if err = errors.Join(err, m.settle()); err != nil {

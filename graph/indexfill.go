@@ -9,6 +9,8 @@ const entitiesPerPause, bytesPerPause = 256, 1 << 20
 type progress struct {
 	done, total atomic.Uint64 // only for display
 	failed      atomic.Bool
+	// reserves says that a search index was just created, and counts with an estimate of its memory. It is set before it is shared.
+	reserves bool
 }
 
 func newProgress(total uint64) *progress {

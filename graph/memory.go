@@ -24,8 +24,27 @@ func (g *Graph) MemoryBytes() uint64 {
 	return total + g.schemaBytes() + g.state.memoryBytes()
 }
 
-// unbuiltBytes estimates the memory of an incomplete index. It counts as if it were built, because it soon will be.
+// RequiredMemory returns MemoryBytes without the vector and full-text indexes, which a version can be used without.
+func RequiredMemory(g *Graph) uint64 {
+	total := g.MemoryBytes()
+	for _, x := range g.schema.indexes {
+		switch {
+		case x.searched == nil:
+		case x.whole():
+			total -= x.builtBytes()
+		default:
+			total -= g.unbuiltBytes(x)
+		}
+	}
+	return total
+}
+
+// unbuiltBytes estimates the memory of an incomplete index. It counts as if it were built, because it soon will be. The estimate of a
+// search index can be several times too high, so it decides only whether one is created: after a load or a failure, it is 0.
 func (g *Graph) unbuiltBytes(x *Index) uint64 {
+	if x.searched != nil && (x.failed() || !x.progress.reserves) {
+		return 0
+	}
 	if x.searched != nil || x.bytes == 0 {
 		return x.bytes
 	}

@@ -171,7 +171,7 @@ func (r *replicas) fromJournal(t reporter) *graph.Graph {
 	if r.image == nil { // the test has applied its changes by itself
 		return r.fromImage(t)
 	}
-	loaded, err := graph.LoadImageWith(bytes.NewReader(r.image), slices.Values(r.journal), r.resident.space(), graph.ImageLimit{Bytes: math.MaxUint64, WithSearches: math.MaxUint64 * uint64(len(r.journal)%2)})
+	loaded, err := graph.LoadImageWith(bytes.NewReader(r.image), slices.Values(r.journal), r.resident.space(), graph.ImageLimit{Bytes: math.MaxUint64, WithSearches: [...]uint64{0, math.MaxUint64, uint64(len(r.image))}[len(r.journal)%3]})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -160,6 +160,16 @@ func (s *schema) complete(i int, built *Index, token uint64) {
 	c.unbuilt = slices.DeleteFunc(c.unbuilt, func(at int) bool { return at == i })
 }
 
+// empty reverses complete for a search index.
+func (s *schema) empty(i int, p *progress, token uint64) {
+	x, c := s.ownIndex(i, token), s.ownCatalog(token)
+	x.searched, x.progress = newSearched(&x.definition), p
+	if !slices.Contains(c.unbuilt, i) {
+		c.unbuilt = append(c.unbuilt, i)
+		slices.Sort(c.unbuilt)
+	}
+}
+
 // unbuilt visits the incomplete indexes.
 func (s *schema) unbuilt(yield func(*Index) bool) {
 	for _, i := range s.defined().unbuilt {

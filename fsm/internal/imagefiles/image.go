@@ -90,7 +90,7 @@ func (p *Pair) Load(records graph.Reader, stamp graph.Stamp, limit graph.ImageLi
 	defer opened.close()
 	opened.pause = pause
 	g, err := graph.LoadImageWith(opened, opened.changes, records, limit)
-	if _, large := errors.AsType[*graph.TooLargeError](err); large || err == nil && g.MemoryBytes() > limit.Bytes {
+	if _, large := errors.AsType[*graph.TooLargeError](err); large {
 		return nil, ErrNoImage // the database may have shrunk since, or fit without its search indexes
 	}
 	if errors.Is(err, graph.ErrImage) {

@@ -1,0 +1,97 @@
+package fsm
+
+import (
+	"iter"
+
+	"github.com/hivellm/nexus/graph"
+)
+
+// A tenant is evicted as a whole, so its databases must fit into the budget together. The size of a cold one is an estimate, which can
+// be several times too high or too low. And a vector or full-text index can be larger than its data, although reads do without it.
+//
+// Invariants:
+//   - A load is refused only for what was measured: its own data and range indexes, and those of the siblings in memory.
+//   - Search indexes and writes get the room that all siblings leave. Before one is refused, the cold siblings are loaded and measured.
+//   - If a load finds its room taken by a sibling's search index, the tenant exceeds the budget until it is unpinned and evicted. Both
+//     sizes are known then, so the next load leaves that index out.
+//
+// An example: the budget is 16 MiB. One database has 6 MiB of embeddings and an index of 1 MiB, but is estimated at 15 MiB after a
+// start. A write to its sibling of 2 MiB seems not to fit. So the first is loaded, turns out to take 7 MiB, and the write goes ahead.
+
+// siblingSizes is the memory of the databases that must fit beside one.
+type siblingSizes struct {
+	// all includes the estimates of the cold ones, and resident does not. required is resident without the search indexes.
+	all, resident, required uint64
+}
+
+// siblings returns the other databases that must fit into memory together with d.
+func (r *Residency) siblings(d *database) iter.Seq[*database] {
+	return func(yield func(*database) bool) {
+		t, ok := r.env.registry().tenant(d.place.tenant)
+		if !ok {
+			return
+		}
+		for _, one := range t.databases {
+			if one != d && t.sharesMemory(d, one) && !yield(one) {
+				return
+			}
+		}
+	}
+}
+
+func (r *Residency) siblingSizes(d *database) (sum siblingSizes) {
+	for one := range r.siblings(d) {
+		v := one.published.Load()
+		sum.all += v.memoryBytes
+		if v.graph != nil {
+			sum.resident += v.memoryBytes
+			sum.required += graph.RequiredMemory(v.graph)
+		}
+	}
+	return sum
+}
+
+// left returns what remains of the budget beside some bytes.
+func (r *Residency) left(beside uint64) uint64 { return r.budgetBytes - min(r.budgetBytes, beside) }
+
+func (r *Residency) loadLimit(d *database) graph.ImageLimit {
+	others := r.siblingSizes(d)
+	return graph.ImageLimit{Bytes: r.left(others.required), WithSearches: r.left(others.all)}
+}
+
+// tenantBytes returns the memory of a pinned tenant if d takes own bytes. While that is above most, it replaces estimates by loading
+// cold siblings. The caller does not hold apply.
+func (r *Residency) tenantBytes(d *database, own, most uint64) uint64 {
+	size := own
+	for one := range r.siblings(d) {
+		size += one.published.Load().memoryBytes
+	}
+	if size <= most || own > most {
+		return size
+	}
+	for one := range r.siblings(d) {
+		if one.published.Load().graph != nil {
+			continue
+		}
+		pinned, _ := r.load(one.place) // one that cannot be loaded keeps its estimate
+		pinned.Release()
+		if size = own + r.siblingSizes(d).all; size <= most {
+			break
+		}
+	}
+	return size
+}
+
+// refuseLoad remembers the size of a database that is too large, so that it is not loaded again before it has shrunk.
+// The caller holds apply.
+func (r *Residency) refuseLoad(d *database, found uint64) error {
+	v := d.published.Load().cold()
+	v.memoryBytes = max(v.memoryBytes, found)
+	d.refusedAt, d.refusedBytes = v.meta, found
+	d.published.Store(v)
+	return r.tooBig(d, found)
+}
+
+func (r *Residency) tooBig(d *database, found uint64) error {
+	return &TooBigError{SizeBytes: found + r.siblingSizes(d).required, BudgetBytes: r.budgetBytes}
+}
