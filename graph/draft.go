@@ -75,6 +75,7 @@ type Draft struct {
 	// mixed means that the version was not made by the operations alone, and absorbed is the cost of that, in operations (Rebase).
 	mixed    bool
 	absorbed int
+	guards   ruleGuards
 
 	op      op      // scratch
 	values  []byte  // scratch: the encoded properties of op

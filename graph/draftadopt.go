@@ -12,6 +12,9 @@ type Frozen struct {
 	cost     indexCost
 	bytes    int
 	guarded  bool // see replayFrom
+	// due is what guards count in the draft.
+	guards ruleGuards
+	due    map[string]int
 }
 
 // Freeze returns the draft's result, for another draft's Continue. The draft must not hand out parts.
@@ -19,6 +22,7 @@ func (d *Draft) Freeze() *Frozen {
 	m := d.m
 	f := &Frozen{Changes: d.Changes(), base: d.origin, suspects: m.suspects, cost: m.cost, bytes: d.Bytes(), guarded: d.rebases && m.g.reads == nil}
 	f.suspects.list, f.cost.reserver = slices.Clone(f.suspects.list), nil
+	f.guards, f.due = d.guards, d.guards.countDue(d)
 	version := *d.Graph()
 	if d.mixed || len(m.incomplete.nodes)+len(m.incomplete.relationships) > 0 || version.meta.SchemaVersion != d.origin.meta.SchemaVersion {
 		return f
@@ -51,7 +55,10 @@ func (d *Draft) usesNewName() bool {
 // this one's. If both have the same base and the changes fit into one part, it adopts the version instead of building it again.
 func (d *Draft) Continue(f *Frozen) error {
 	if !d.canAdopt(f) {
-		return replayFrom(d, f.base, f.Changes, f.guarded)
+		if err := replayFrom(d, f.base, f.Changes, f.guarded); err != nil {
+			return err
+		}
+		return f.guards.check(d, f.due)
 	}
 	m, g := d.m, *f.version
 	g.token, g.meta.Stamp, g.namesUsed = max(g.token, m.g.token)+1, m.g.meta.Stamp, false

@@ -28,7 +28,7 @@ func (e *OverwriteError) Error() string {
 }
 
 // Rebase returns a draft with the same changes, limits, unused ids and read set on a later version of its base. Nothing that the draft
-// has read may differ in that version. What was read since Seal is dropped. The errors are those of Replay and *OverwriteError; the
+// has read may differ in that version. What was read since Seal is dropped. The errors are those of Replay, *OverwriteError and *ExpiryError; the
 // old draft stays valid then, and must not be used otherwise.
 //
 // It either replays its own operations on the later version, or copies what others have changed into its own. It copies until that
@@ -42,6 +42,10 @@ func (d *Draft) Rebase(later *Graph) (*Draft, error) {
 				return nil, err
 			}
 		}
+		if err := d.guards.check(moved, d.guards.countDue(d)); err != nil {
+			return nil, err
+		}
+		moved.guards = d.guards
 	}
 	if r != nil {
 		r.rebase(later)

@@ -92,8 +92,11 @@ func conflicting(err error) error {
 		lacking   *graph.MissingPropertyError
 		defined   *graph.AlreadyExistsError
 		written   *graph.OverwriteError
+		rule      *graph.ExpiryError
 	)
 	switch {
+	case errors.As(err, &rule):
+		return &lane.ConflictError{About: rule.Message}
 	case errors.As(err, &written):
 		return &lane.ConflictError{About: written.Error()}
 	case errors.As(err, &defined):

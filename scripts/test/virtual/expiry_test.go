@@ -1,6 +1,7 @@
 package virtual
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"strings"
@@ -286,4 +287,35 @@ func TestExpiry_QueuesForABusyNeighbour(t *testing.T) {
 		time.Sleep(expiryLag - time.Second)
 		s.wantCount(countSessions, 0)
 	})
+}
+
+func TestExpiry_ANewRuleConflictsWithOverdueDataOfOthers(t *testing.T) {
+	for _, isolation := range []string{"serializable", "read-committed"} {
+		for _, c := range []struct {
+			name, written, then string
+			code                refusal.Code
+		}{
+			{"at the commit", "datetime() - duration('P1D')", "", refusal.Conflict},
+			{"at a later statement", "datetime() - duration('P1D')", "CREATE INDEX FOR (a:A) ON a.k", refusal.Conflict},
+			{"not with fresh data", "datetime()", "", ""},
+		} {
+			t.Run(isolation+"/"+c.name, func(t *testing.T) {
+				withShopper(t, 1, func(s shopper) {
+					expect(s.T, "the setting", s.send(0, s.OperatorKey, http.MethodPatch, "/admin/tenants/"+s.id, map[string]any{"isolation": isolation}), "")
+					s.run(typeSessions)
+					var tx types.Transaction
+					s.call(http.MethodPost, "/tx", map[string]any{"locks": true}).into(s.T, &tx)
+					s.call(http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": sessionRule("PT1H")}).into(s.T, new(result))
+					s.run("CREATE (:Session {seen: " + c.written + "})")
+					last := s.call(http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": cmp.Or(c.then, "RETURN 1")})
+					if last.ok() {
+						last = s.call(http.MethodPost, "/tx/"+tx.ID+"/commit", nil)
+					}
+					expect(s.T, "the transaction", last, c.code)
+					time.Sleep(expiryLag)
+					s.wantCount(countSessions, 1)
+				})
+			})
+		}
+	}
 }

@@ -60,7 +60,7 @@ func Hold(g *graph.Graph, server fn.Server) (reason string, paused bool) {
 // Overdue counts the entities of a rule that are due at a time. It calls pause regularly.
 func Overdue(rule graph.ExpiryRule, now value.Instant, pause func() error) (count int64, err error) {
 	const pauseEvery = 1024
-	for range rule.Due(now.EpochSeconds*1000 + int64(now.Nano)/1e6) {
+	for range rule.Due(unixMs(now)) {
 		if count++; count%pauseEvery == 0 {
 			if err := pause(); err != nil {
 				return 0, err
@@ -69,3 +69,5 @@ func Overdue(rule graph.ExpiryRule, now value.Instant, pause func() error) (coun
 	}
 	return count, nil
 }
+
+func unixMs(t value.Instant) int64 { return t.EpochSeconds*1000 + int64(t.Nano)/1e6 }
