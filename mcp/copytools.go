@@ -25,8 +25,16 @@ var copyTools = []tool{
 		"Replace a database",
 		"Replace all data of a database with a copy of another, to go back to a checkpoint or to renew one. Everything in the database `name` is discarded. " +
 			"If the outcome is unknown, look at its data before you call this again.",
-		changing, copyFields, answerCopy, copyWith("CREATE OR REPLACE DATABASE $name AS COPY OF $source"),
+		changing, copyFields, answerCopy, replaceDatabase,
 	},
+}
+
+// replaceDatabase refuses a target that does not exist. The statement would create it, and a mistyped name would pass for going back.
+func replaceDatabase(w *work, a arguments) (*result, error) {
+	if err := w.service.HasDatabase(w.context, w.Principal, a.text("name")); err != nil {
+		return nil, err
+	}
+	return copyWith("CREATE OR REPLACE DATABASE $name AS COPY OF $source")(w, a)
 }
 
 // copyWith returns the code of a tool that runs a statement which copies $source to $name.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -47,7 +48,7 @@ func (k *Keeper) replacements(ctx context.Context) {
 				told = err.Error()
 				k.config.Logger.Error("replacing the damaged store failed, will retry", "error", told)
 			}
-			if err != nil && !pause(ctx, min(minInterval, k.config.Every)) {
+			if err != nil && !sleep.For(ctx, min(minInterval, k.config.Every)) {
 				return
 			}
 		}

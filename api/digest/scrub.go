@@ -3,6 +3,8 @@ package digest
 import (
 	"context"
 	"time"
+
+	"github.com/hivellm/nexus/api/internal/sleep"
 )
 
 const (
@@ -88,7 +90,7 @@ func (k *Keeper) recountAll(ctx context.Context, r *recount) {
 	for round, rested := false, began; !round && r.err == nil; {
 		round, r.err = k.config.Machine.Integrity().ScrubStep()
 		if worked := time.Since(rested); worked > workSlice {
-			if !pause(ctx, worked) {
+			if !sleep.For(ctx, worked) {
 				r.err = ctx.Err()
 			}
 			rested = time.Now()
@@ -98,16 +100,4 @@ func (k *Keeper) recountAll(ctx context.Context, r *recount) {
 	defer k.mu.Unlock()
 	r.expires = time.Now().Add(max(leastRecountLife, recountShare*time.Since(began)/2))
 	close(r.done)
-}
-
-// pause waits, and reports whether the context is still active.
-func pause(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -89,6 +89,7 @@ type Query struct {
 	pinned       atomic.Int64                // bytes charged for the pinned version
 	blocked      atomic.Pointer[lock.Owner]  // non-nil while the query waits for locks
 	metadata     atomic.Pointer[value.Value] // replaces spec.Metadata; nil if nothing does
+	replaced     atomic.Pointer[string]      // the name of the database that it replaces; nil for none
 	position     int                         // in Table.queries, or -1 after its end; guarded by Table.mu
 	slotReleased bool                        // the slot is released during a lock wait; guarded by Table.mu
 
@@ -104,6 +105,9 @@ func (q *Query) Set(s State) { q.state.Store(uint32(s)) }
 
 // SetMetadata replaces Spec.Metadata in lists of queries.
 func (q *Query) SetMetadata(metadata *value.Map) { q.metadata.Store(new(value.MapOf(metadata))) }
+
+// SetReplaced notes that the query replaces a database, which all keys of that database may know.
+func (q *Query) SetReplaced(database string) { q.replaced.Store(&database) }
 
 func (q *Query) currentMetadata() *value.Map {
 	if replaced := q.metadata.Load(); replaced != nil {

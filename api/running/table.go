@@ -321,6 +321,19 @@ func (t *Table) OfKey(id string) []KeyQuery {
 	return list
 }
 
+// Replacements returns the queries on this node that replace a database of a tenant. Database is the one that is replaced.
+func (t *Table) Replacements(tenant tenancy.ID) []Info {
+	var list []Info
+	for _, q := range t.all() {
+		if replaced := q.replaced.Load(); replaced != nil && q.spec.Tenant == tenant && q.State() != Elsewhere {
+			info := q.info()
+			info.Database = *replaced
+			list = append(list, info)
+		}
+	}
+	return list
+}
+
 func (t *Table) all() []*Query {
 	t.mu.Lock()
 	list := slices.Clone(t.queries)

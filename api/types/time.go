@@ -4,7 +4,7 @@ import "time"
 
 // ExpiryResumption is the response to POST /cluster/expiry/resume.
 type ExpiryResumption struct {
-	WasPaused       bool `json:"was_paused" doc:"The cluster's expiry was paused until now."`
+	WasPaused       bool `json:"was_paused" doc:"This call has ended a pause of the cluster's expiry."`
 	PausedDatabases int  `json:"paused_databases" doc:"How many databases still have a pause of their own, which their tenants end."`
 }
 

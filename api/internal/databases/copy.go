@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
@@ -60,6 +61,7 @@ func (a *Admin) copyOnLeader(ctx context.Context, p tenancy.Principal, order cop
 			return Outcome{}, 0, err
 		}
 		defer query.End()
+		order.announce(query)
 		ctx = listed
 	}
 	release, err := a.running.take(ctx, p.Tenant(), c.lease)
@@ -67,7 +69,7 @@ func (a *Admin) copyOnLeader(ctx context.Context, p tenancy.Principal, order cop
 		return Outcome{}, 0, err
 	}
 	defer release()
-	if order.Replaces != nil && !sleep(ctx, closeTime) { // only now, when every node lists it
+	if order.Replaces != nil && !sleep.For(ctx, closeTime) { // only now, when every node lists it
 		return Outcome{}, 0, context.Cause(ctx)
 	}
 	if order.Idempotency != nil { // an earlier attempt may have ended while this one was on its way
@@ -164,9 +166,8 @@ func (c *copying) command(ctx context.Context, build func(fsm.Header) fsm.Comman
 
 func (c *copying) prepare(ctx context.Context) error {
 	tenant, meta := c.principal.Tenant(), c.source.Meta()
-	held, _ := c.Machine.Holding(tenant)
-	if needed := held.MemoryBytes + c.source.MemoryBytes(); needed > c.Machine.Residency().MaxTenantBytes() {
-		return &fsm.TooBigError{SizeBytes: needed, BudgetBytes: c.Machine.Residency().Budget(), Growth: true}
+	if err := c.Machine.Residency().CheckRoomForCopy(tenant, c.order.Source); err != nil {
+		return err
 	}
 	set, _, err := operation.Made[fsm.DatabaseSet](c.command(ctx, func(h fsm.Header) fsm.Command {
 		return &command.PrepareCopy{Header: h, Tenant: tenant, Name: c.order.Name, Size: command.Size{Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes}}

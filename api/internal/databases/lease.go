@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
@@ -62,7 +63,7 @@ func (a *Admin) await(ctx context.Context, p tenancy.Principal, order copyOrder)
 	ctx, cancel := context.WithCancelCause(ctx)
 	var renewing sync.WaitGroup
 	renewing.Go(func() {
-		for own := newLease(order.Call); sleep(ctx, renewEvery); {
+		for own := newLease(order.Call); sleep.For(ctx, renewEvery); {
 			asking, done := context.WithTimeout(ctx, leaseTime/2)
 			runs, _ := a.awaited.Do(asking, p, order.Call) // a failure renews nothing
 			if done(); own.check(runs) != nil {
@@ -92,7 +93,7 @@ type pulse struct {
 
 // Watch notices when this node hangs, until ctx ends.
 func (a *Admin) Watch(ctx context.Context) {
-	for a.pulse.tick(); sleep(ctx, renewEvery); {
+	for a.pulse.tick(); sleep.For(ctx, renewEvery); {
 		a.pulse.tick()
 	}
 }
@@ -107,14 +108,4 @@ func (p *pulse) tick() (hung bool) {
 	}
 	p.last = now
 	return now.Sub(p.resumed) < hangTime
-}
-
-// sleep returns false if ctx ends first.
-func sleep(ctx context.Context, span time.Duration) bool {
-	select {
-	case <-time.After(span):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

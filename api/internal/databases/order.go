@@ -24,6 +24,13 @@ type copyOrder struct {
 	Origin, Text string
 }
 
+// announce lets other keys see a replacement.
+func (o *copyOrder) announce(q *running.Query) {
+	if o.Replaces != nil {
+		q.SetReplaced(o.Name)
+	}
+}
+
 // runCopy refuses what the leader would refuse now, before it bills one write. It then has the leader run the copy.
 func (a *Admin) runCopy(ctx context.Context, p tenancy.Principal, c *Command, charged *admission.Charge) (Outcome, error) {
 	order, err := a.resolve(p.Tenant(), c)
@@ -33,6 +40,7 @@ func (a *Admin) runCopy(ctx context.Context, p tenancy.Principal, c *Command, ch
 	if order.Replaces != nil && a.pulse.tick() {
 		return Outcome{}, errHung
 	}
+	order.announce(c.Running)
 	if err := a.checkRoom(p.Tenant(), &order); err != nil {
 		return Outcome{}, err
 	}

@@ -11,6 +11,7 @@
 //   - At most maxWorking batches run at once. A batch that waits for a lock does not count, and gives up after lockWait.
 //   - A cold database is loaded at most once in coldEvery, and one at a time. No run counts as a use of its tenant.
 //
-// An example: a session is due at 17:00, and a transaction renews it at 17:00:03. The batch of 17:00:05 selects the session, finds
-// it locked, and waits. After the commit it runs again on the new version, in which the session is not due.
+// An example: a session is due at 17:00, and a transaction renews it at 17:00:03. The batch of 17:00:05 finds the session locked,
+// and passes over it. With nothing else left, the run waits for that lock. After the commit it looks at the new version, in which the
+// session is not due.
 package expirer

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
@@ -69,11 +70,11 @@ func (e *Expirer) Lead(ctx context.Context, term uint64) {
 	defer l.owned.Wait()
 	l.owned.Go(func() {
 		loaded := map[fsm.Place]time.Time{}
-		for sleep(ctx, lookEvery) {
+		for sleep.For(ctx, lookEvery) {
 			l.serveCold(ctx, loaded)
 		}
 	})
-	for sleep(ctx, lookEvery) {
+	for sleep.For(ctx, lookEvery) {
 		for _, d := range l.due() {
 			if l.resident(d.Place) && acquire(ctx, l.runs) {
 				l.start(ctx, d.Place)
@@ -139,18 +140,6 @@ func (l *leading) setActive(at fsm.Place, active bool) (was bool) {
 func acquire(ctx context.Context, tokens chan<- struct{}) bool {
 	select {
 	case tokens <- struct{}{}:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
-
-// sleep returns false if ctx ends first.
-func sleep(ctx context.Context, span time.Duration) bool {
-	timer := time.NewTimer(span)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
 		return true
 	case <-ctx.Done():
 		return false

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm"
@@ -70,7 +71,7 @@ func (l *leading) run(ctx context.Context, at fsm.Place) {
 		total.Nodes, total.Relationships = total.Nodes+deleted.Nodes, total.Relationships+deleted.Relationships
 		meta, _ := l.config.Machine.Meta(at.Tenant, at.Database) // a database that is gone has nothing due
 		if more = next.advance(deleted, err) && meta.Expiry.DueMs != 0 && meta.Expiry.DueMs <= next.cutoffMs; more && !locked {
-			sleep(ctx, min(pauseFactor*time.Since(since), maxPause))
+			sleep.For(ctx, min(pauseFactor*time.Since(since), maxPause))
 		}
 		<-l.working
 		if err != nil && ctx.Err() == nil && !locked && !errors.Is(err, leader.ErrNotTaken) {

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/hivehub"
 )
 
@@ -67,7 +68,7 @@ func (p *pacer) wait(ctx context.Context, c class) error {
 
 // run releases calls until ctx ends. It begins with a pause, since the previous leader may just have made a call.
 func (p *pacer) run(ctx context.Context) {
-	for sleep(ctx, p.interval) {
+	for sleep.For(ctx, p.interval) {
 		for !p.release() {
 			select {
 			case <-p.wake:
@@ -99,18 +100,6 @@ func (p *pacer) release() bool {
 	p.credit[best] -= total
 	close(p.waiting[best].Remove(p.waiting[best].Front()).(chan struct{}))
 	return true
-}
-
-// sleep waits, and reports whether ctx has lasted.
-func sleep(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return ctx.Err() == nil
-	case <-ctx.Done():
-		return false
-	}
 }
 
 func signal(c chan<- struct{}) {

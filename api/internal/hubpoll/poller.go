@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
@@ -161,7 +162,7 @@ func (p *Poller) awaitLevel(ctx context.Context) bool {
 		p.Logger.Error("the hub is not asked", "error", err)
 	}
 	for p.CheckLevel() != nil {
-		if !sleep(ctx, time.Second) {
+		if !sleep.For(ctx, time.Second) {
 			return false
 		}
 	}

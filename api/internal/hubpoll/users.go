@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -150,7 +151,7 @@ func (t *term) pollUsers(ctx context.Context, c class, queue <-chan string) {
 	for {
 		select {
 		case id := <-queue:
-			for t.Client.Breaker() == hivehub.BreakerOpen && sleep(ctx, hivehub.BreakerDelay) {
+			for t.Client.Breaker() == hivehub.BreakerOpen && sleep.For(ctx, hivehub.BreakerDelay) {
 			}
 			began := time.Now()
 			hold := time.Duration(0)
@@ -280,7 +281,7 @@ func (t *term) recordUser(row hivehub.UserRow, asked time.Time) *outcome {
 
 // beginMonths begins the next month of the users whose month has ended. It needs no hub.
 func (t *term) beginMonths(ctx context.Context) {
-	for sleep(ctx, time.Second) {
+	for sleep.For(ctx, time.Second) {
 		for after := ""; ; {
 			now := time.Now()
 			if cluster := t.Machine.Time(); cluster.Trusted {

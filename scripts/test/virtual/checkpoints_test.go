@@ -258,3 +258,33 @@ func TestCheckpoint_AMoveKeepsTheLineageAndTheWarningOfAReplay(t *testing.T) {
 		}
 	})
 }
+
+func TestCheckpoint_EveryKeyOfTheTargetSeesAReplacement(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		s.run(setCheckpoint)
+		keyFor := func(database string) string {
+			var issued struct{ Key string }
+			body := map[string]any{"tenant_id": s.id, "name": database, "databases": []string{database}}
+			s.send(0, s.OperatorKey, http.MethodPost, "/admin/keys", body).into(s.T, &issued)
+			return issued.Key
+		}
+		readers := []struct {
+			key, database string
+			sees          bool
+		}{{keyFor("default"), "default", true}, {keyFor("before"), "before", false}, {s.neighbour("other").key, "default", false}}
+		for via := range s.Nodes {
+			var client sync.WaitGroup
+			client.Go(func() { s.query(via, s.key, goBack) })
+			time.Sleep(100 * time.Millisecond)
+			for node := range s.Nodes {
+				for i, reader := range readers {
+					r := s.send(node, reader.key, http.MethodPost, "/cypher", map[string]any{"query": "SHOW TRANSACTIONS", "database": reader.database})
+					if listed := strings.Count(string(r.body), "REPLACE"); !r.ok() || (listed == 1) != reader.sees || strings.Contains(string(r.body), goBack) {
+						s.Errorf("sent to node %d, key %d gets on node %d: %s", via, i, node, r)
+					}
+				}
+			}
+			client.Wait()
+		}
+	})
+}

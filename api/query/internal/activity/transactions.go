@@ -41,10 +41,10 @@ type listedQuery struct {
 	Locks                *fn.Locks
 }
 
-// OfKey implements SHOW TRANSACTIONS. It returns the queries and transactions of p's API key on this node and on the leader.
-// The User of each is left empty.
+// OfKey implements SHOW TRANSACTIONS. It returns the queries and transactions of p's API key on this node and on the leader,
+// and the replacements of its databases. The User of each is left empty.
 func (m *Monitor) OfKey(ctx context.Context, p tenancy.Principal) []fn.RunningQuery {
-	list := m.localOfKey(p.KeyID())
+	list := append(m.localOfKey(p.KeyID()), m.replacementsOfOthers(p)...)
 	for _, q := range m.askLeader(ctx, p, nil).Shown {
 		list = append(list, fn.RunningQuery{
 			ID: q.ID, Database: q.Database, Text: q.Text, Started: time.Unix(0, q.StartedNs), Elapsed: time.Duration(q.ElapsedNs),
@@ -78,6 +78,21 @@ func (m *Monitor) localOfKey(keyID string) (list []fn.RunningQuery) {
 				Locks: m.describeLocks(l.Status),
 			})
 		}
+	}
+	return list
+}
+
+// replacementsOfOthers returns the queries of other keys that will discard what p writes to a database. Their text stays private.
+func (m *Monitor) replacementsOfOthers(p tenancy.Principal) (list []fn.RunningQuery) {
+	for _, q := range m.running.Replacements(p.Tenant()) {
+		if q.KeyID == p.KeyID() || p.Binding().CheckDatabase(q.Database) != nil {
+			continue
+		}
+		name := DisplayName(q.Database)
+		list = append(list, fn.RunningQuery{
+			ID: m.queryID(q.Number), Database: name, Text: "CREATE OR REPLACE DATABASE `" + name + "` AS COPY OF … (by another key)",
+			Started: q.Started, Elapsed: time.Since(q.Started),
+		})
 	}
 	return list
 }
@@ -135,7 +150,7 @@ func (m *Monitor) serveTransactions(ctx context.Context, _ string, encoded []byt
 		answer.Ended = m.terminateLocal(p.KeyID(), request.Terminate)
 		return wire.Marshal(&answer)
 	}
-	list := m.localOfKey(p.KeyID())
+	list := append(m.localOfKey(p.KeyID()), m.replacementsOfOthers(p)...)
 	for _, q := range list {
 		shown := listedQuery{
 			ID: q.ID, Database: q.Database, Text: truncate(q.Text, maxListedBytes/len(list)), StartedNs: q.Started.UnixNano(), ElapsedNs: int64(q.Elapsed),
