@@ -203,6 +203,8 @@ func (b *batch) applyCommand(c Command) Result {
 	case *command.AddTombstone:
 		b.keys.queueTombstone(lastingQueue, command.Revocation{Key: c.Key, Final: true})
 		return Result{}
+	case *command.CopyDirectory:
+		return b.cells.copyDirectory(c)
 	case *command.NoteStatuses:
 		return b.cells.noteStatuses(c, &b.directory)
 	case *MoveTenant:

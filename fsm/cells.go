@@ -26,12 +26,13 @@ var (
 
 // Suffixes of the records of kind store.Cells.
 const (
-	membershipSuffix  = "m"
-	cellPrefix        = "c"
-	residencePrefix   = "t"
-	unpublishedPrefix = "u"
-	reservationPrefix = "r"
-	lostTenantPrefix  = "l"
+	membershipSuffix   = "m"
+	cellPrefix         = "c"
+	residencePrefix    = "t"
+	unpublishedPrefix  = "u"
+	reservationPrefix  = "r"
+	lostTenantPrefix   = "l"
+	copiedRecordPrefix = "d"
 )
 
 // Cells is what a cluster knows of the service that it is a cell of (docs/specs/cells.md). A Registry's Cells is immutable.
@@ -303,7 +304,7 @@ func (st *state) loadCells(sys store.System) error {
 			st.cells.unpublished.Set(binary.BigEndian.Uint64(suffix[1:]), binary.BigEndian.Uint64(value))
 		case kind == lostTenantPrefix && len(suffix) == 9 && len(value) == 8:
 			st.cells.lost.Set(binary.BigEndian.Uint64(suffix[1:]), binary.BigEndian.Uint64(value))
-		case kind != reservationPrefix:
+		case kind != reservationPrefix && kind != copiedRecordPrefix:
 			return malformed("an unknown record %q about cells", suffix)
 		}
 		return nil

@@ -59,9 +59,13 @@ func revokedSuffix(key tenancy.Route) []byte { return append([]byte(revokedPrefi
 func readRevocation(sys store.System, key tenancy.Route) (revoked, final bool, err error) {
 	raw, revoked, err := sys.Read(store.Directory, revokedSuffix(key))
 	if err == nil && revoked {
-		err = sysrecord.Decode(raw, 1, func(f *fields.Codec) { f.Bool(&final) })
+		err = decodeFinal(raw, &final)
 	}
 	return revoked, final, err
+}
+
+func decodeFinal(raw []byte, final *bool) error {
+	return sysrecord.Decode(raw, 1, func(f *fields.Codec) { f.Bool(final) })
 }
 
 // Facts returns the facts of a tenant; zero if there are none.

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -53,6 +54,9 @@ func (b *cellBatch) markLost(id tenancy.ID, s tenancy.Step) Result {
 	case s.Kind == tenancy.StepFind && s.Epoch == cells.LostAt(id):
 		cells.lost.Delete(id.Number())
 		sys.Delete(store.Cells, tenantKeyed(lostTenantPrefix, id))
+		if b.atLevel(command.LevelLastingRevocations) {
+			sys.Delete(store.Cells, tenantKeyed(copiedRecordPrefix, id))
+		}
 		b.markUnpublished(id)
 	case s.Kind == tenancy.StepLose && (!known || t.phase().Left() && t.residence.Epoch < s.Epoch):
 		cells.lost.Set(id.Number(), s.Epoch)

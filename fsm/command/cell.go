@@ -171,11 +171,42 @@ type Revocation struct {
 
 func tenantFacts(f *fields.Codec, t *TenantFacts) {
 	fields.Text(f, &t.Name, tenancy.MaxAccountName)
-	fields.List(f, &t.Revoked, MaxRoutes, func(f *fields.Codec, r *Revocation) {
-		f.Fixed(r.Key[:])
-		f.Bool(&r.Final)
-		f.Int(&r.ExpiresAtMs)
-	})
+	fields.List(f, &t.Revoked, MaxRoutes, revocation)
+}
+
+func revocation(f *fields.Codec, r *Revocation) {
+	f.Fixed(r.Key[:])
+	f.Bool(&r.Final)
+	f.Int(&r.ExpiresAtMs)
+}
+
+// CopiedRecord is the directory's record of a tenant that a cell has lost, or that was deleted there after its backup.
+type CopiedRecord struct {
+	Publication
+	Name string
+}
+
+// CopiedRecordFields is the number of fields of a CopiedRecord.
+const CopiedRecordFields = 6
+
+// Fields encodes or decodes a record.
+func (r *CopiedRecord) Fields(f *fields.Codec) {
+	r.Publication.Fields(f)
+	fields.Text(f, &r.Name, tenancy.MaxAccountName)
+}
+
+// CopyDirectory stores in a restored cell what only the home has known since that restore.
+type CopyDirectory struct {
+	Header
+	Records     []CopiedRecord
+	Revocations []Revocation
+}
+
+func (*CopyDirectory) kind() kind { return kindCopyDirectory }
+
+func (c *CopyDirectory) fields(f *fields.Codec) {
+	fields.List(f, &c.Records, MaxPlacements, func(f *fields.Codec, r *CopiedRecord) { r.Fields(f) })
+	fields.List(f, &c.Revocations, MaxRoutes, revocation)
 }
 
 // Alias is a route to a tenant.

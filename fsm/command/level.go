@@ -76,8 +76,8 @@ const (
 	LevelGuardedSwaps = 23
 	// LevelKeyOrigins lets a service remember the keys of deleted tenants and its cells' former cluster ids, and an import give a new key for one that is taken.
 	LevelKeyOrigins = 23
-	// LevelLastingRevocations keeps tombstones of revoked keys and the last change of each tenant's status, and adds NoteStatuses and
-	// AddTombstone.
+	// LevelLastingRevocations keeps tombstones of revoked keys and the last change of each tenant's status, and adds NoteStatuses,
+	// AddTombstone and CopyDirectory.
 	LevelLastingRevocations = 23
 	// LevelGuardedSeeks lets a read that the leader repeats use an index for a condition with a guard.
 	LevelGuardedSeeks = 23

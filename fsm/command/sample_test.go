@@ -104,6 +104,9 @@ func samples() []struct {
 		{"expect-backups", &ExpectBackups{Header: h, Expected: true}},
 		{"reassign-key", &ReassignKey{Header: h, KeyID: "k1", To: tenancy.IDFromNumber(7)}},
 		{"add-tombstone", &AddTombstone{Header: h, Key: tenancy.RouteOfKey("k1")}},
+		{"copy-directory", &CopyDirectory{Header: h, Revocations: []Revocation{{Key: tenancy.RouteOfKey("k1"), Final: true, ExpiresAtMs: 9}}, Records: []CopiedRecord{{Name: "shop", Publication: Publication{
+			Location: tenancy.Location{Tenant: tenancy.IDFromNumber(7), Cell: 2, Epoch: 3}, RevisionMs: 5, Routes: []tenancy.Route{tenancy.RouteOfName("shop")},
+		}}}}},
 		{"note-statuses", &NoteStatuses{Header: h, Statuses: []TenantStatus{
 			{Tenant: tenancy.IDFromNumber(7), Status: tenancy.StatusSuspended, HubStatus: tenancy.StatusActive, Epoch: 3, RevisionMs: 1_700_000_000_000, Chosen: true, Successor: tenancy.IDFromNumber(9), Predecessor: tenancy.IDFromNumber(5)},
 		}}},

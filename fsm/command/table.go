@@ -62,6 +62,7 @@ const (
 	kindChangeDatabase        kind = 54
 	kindResumeExpiry          kind = 55
 	kindExtendedSeal          kind = 56
+	kindCopyDirectory         kind = 57
 )
 
 // row holds the properties of one kind of command.
@@ -126,6 +127,7 @@ var table = [...]row{
 	kindReassignKey:           {make: func() Command { return &ReassignKey{} }, level: LevelKeyOrigins},
 	kindAddTombstone:          {make: func() Command { return &AddTombstone{} }, level: LevelLastingRevocations},
 	kindNoteStatuses:          {make: func() Command { return &NoteStatuses{} }, level: LevelLastingRevocations},
+	kindCopyDirectory:         {make: func() Command { return &CopyDirectory{} }, level: LevelLastingRevocations},
 	kindPrepareCopy:           {make: func() Command { return &PrepareCopy{} }, level: LevelCopies},
 	kindSwapCopy:              {make: func() Command { return &SwapCopy{} }, level: LevelCopies, administrative: true},
 	kindChangeDatabase:        {make: func() Command { return &ChangeDatabase{} }, level: LevelCopies, administrative: true},

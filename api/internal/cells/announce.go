@@ -93,28 +93,7 @@ func (d *directory) announce(ctx context.Context, from tenancy.CellID, a announc
 	case a.Claim != "":
 		return none, d.claim(ctx, &a, c)
 	}
-	for i := range c.Publications {
-		if err := d.lendRoutes(from, &c.Publications[i]); err != nil {
-			return none, err
-		}
-	}
 	return none, d.record(ctx, &a, c)
-}
-
-// lendRoutes gives the publication of a HiveHub user's lost tenant the routes of the home's older copy, if the directory has none. The
-// home is about to delete that copy, and the user would then get a new tenant. Other tenants' names may have changed hands since.
-func (d *directory) lendRoutes(from tenancy.CellID, news *fsm.Publication) error {
-	if lost := news.Cell == from && news.RevisionMs == 0 && len(news.Routes) == 0; !lost || from == tenancy.HomeCell {
-		return nil
-	}
-	if account, known := d.machine.Registry().Account(news.Tenant); !known || account.UserID == "" {
-		return nil
-	}
-	p, err := d.machine.Directory().Placement(news.Tenant)
-	if own := d.machine.Registry().Publication(news.Tenant, 0); err == nil && len(p.Routes) == 0 && p.RevisionMs == 0 && own.Epoch < news.Epoch {
-		news.Routes = own.Routes
-	}
-	return err
 }
 
 // claim publishes a tenant with one more name, unless another tenant has that.

@@ -44,8 +44,6 @@ type placement struct {
 	// GivenUp says that it was lost with a removed cell. LastName is then set, if the home knows it.
 	GivenUp  bool   `msgpack:",omitempty"`
 	LastName string `msgpack:",omitempty"`
-	// Revoked has the routes of its revoked keys, if the caller has lost it.
-	Revoked []tenancy.Route `msgpack:",omitempty"`
 }
 
 func (p *placement) deleted() bool { return p.RevisionMs != 0 && !p.Named }
@@ -75,6 +73,8 @@ func (d *directory) serve(l *links) {
 	examine.serve(l, d.examine)
 	holdings.serve(l, d.holdings)
 	reclaim.serve(l, d.reclaim)
+	copyRecords.serve(l, d.records)
+	copyRevocations.serve(l, d.revocations)
 }
 
 var errIncomplete = refusal.New(refusal.NotReady, `The home was restored, and its directory is incomplete until every cell has reported: see "nexus cell ls"`)

@@ -8,7 +8,7 @@
 //	home       on the home's leader: the records of cells (home.go), the directory (directory.go), who has a name (announce.go),
 //	           the choice of a cell (choose.go), calling cells that have lost its addresses (findhome.go)
 //	member     on each cell's leader: heartbeats (member.go), publishing (publish.go), operator keys (operators.go), plans (plans.go),
-//	           reconciling with the directory (reconcile.go, differences.go, revocations.go, hubkeys.go, statuses.go;
+//	           reconciling with the directory (reconcile.go, differences.go, revocations.go, hubkeys.go, statuses.go, relearn.go;
 //	           at the home examine.go, rejoin.go; the operator's part resolve.go)
 //	mover      on the source's leader: runs moves (mover.go), each attempt a copy (copy.go) and a cutover (cutover.go)
 //	           with the checks before (fit.go), its progress (jobs.go, moves.go), and the moves of a drain (drain.go)

@@ -34,7 +34,6 @@ type ownCopy struct {
 	Routes, Revoked int
 	// Keys is sumOfKeys of those routes; 0 from an earlier release.
 	Keys uint64 `msgpack:",omitempty"`
-	Lost bool   `msgpack:",omitempty"`
 }
 
 // sumOfKeys is a checksum of a publication's routes without the first, which is that of the name.
@@ -69,6 +68,8 @@ func (p *placement) nameFor(id tenancy.ID, name string) string {
 
 type holdingsPage struct {
 	Tenants []placement
+	// Deleted has the tenants that were deleted in the cell.
+	Deleted []tenancy.Location `msgpack:",omitempty"`
 	Last    uint64
 	More    bool
 }
@@ -118,11 +119,6 @@ func (d *directory) examine(_ context.Context, from tenancy.CellID, copies []own
 		if list[i].GivenUp = list[i].Named && isRemoved(d.machine.Registry().Cells(), p.Cell); list[i].GivenUp {
 			facts, err := d.machine.Directory().Facts(c.Tenant)
 			if list[i].LastName = facts.Name; err != nil {
-				return nil, err
-			}
-		}
-		if c.Lost {
-			if list[i].Revoked, err = revokedAmong(d.machine, p.Routes); err != nil {
 				return nil, err
 			}
 		}
@@ -206,6 +202,8 @@ func (d *directory) holdings(_ context.Context, from tenancy.CellID, after uint6
 	err = d.machine.Directory().Scan(after, func(p *fsm.Placement) bool {
 		if scanned++; p.Cell == from && hasData(p) {
 			page.Tenants = append(page.Tenants, placementOf(p))
+		} else if p.Cell == from && p.Deleted() {
+			page.Deleted = append(page.Deleted, p.Location)
 		}
 		page.Last, page.More = p.Tenant.Number(), scanned == holdingsScanned
 		return !page.More

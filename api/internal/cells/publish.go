@@ -1,6 +1,7 @@
 package cells
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"time"
@@ -69,12 +70,21 @@ func (m *member) publishSome(ctx context.Context) (more bool) {
 	return more && err == nil
 }
 
-// publishAll tells a home that may have lost entries about every tenant that this cell has, has passed on, or has lost. The home
-// must know of the last kind before it serves: its backup may have an older copy.
+// publishAll tells a home that may have lost entries about every tenant that this cell has, has passed on, has deleted or has lost.
+// The home must know of the last kind before it serves: its backup may have an older copy.
 func (m *member) publishAll(ctx context.Context) error {
 	ids, _ := m.cells().Lost(math.MaxInt)
 	for id, residence := range m.Machine.Registry().Residences() {
 		if residence.Epoch != 0 && m.cells().LostAt(id) == 0 {
+			ids = append(ids, id)
+		}
+	}
+	copied, err := m.Machine.Directory().CopiedTenants()
+	if err != nil {
+		return err
+	}
+	for _, id := range copied {
+		if residence, _ := m.Machine.Registry().Residence(id); residence.Epoch == 0 && m.cells().LostAt(id) == 0 {
 			ids = append(ids, id)
 		}
 	}
@@ -121,6 +131,9 @@ type batch struct {
 	registry              *fsm.Registry
 	revisionMs, settledMs int64
 	routes                int
+	directory             fsm.Directory
+	// err is the first failure of add.
+	err error
 }
 
 // revisionMs returns the revision of what the cell knows now.
@@ -133,7 +146,7 @@ func (m *member) revisionMs() int64 {
 }
 
 func (m *member) newBatch() *batch {
-	b := &batch{revisionMs: m.revisionMs(), settledMs: m.Machine.Time().SettledMs}
+	b := &batch{revisionMs: m.revisionMs(), settledMs: m.Machine.Time().SettledMs, directory: m.Machine.Directory()}
 	b.registry, b.NextTenant, b.Facts = m.Machine.Registry(), m.Machine.NextTenant(), &command.Facts{}
 	// A restored cell knows only what its backup knew. Whatever it has published in that millisecond or later is newer.
 	if b.registry.Cells().Unconfirmed {
@@ -144,9 +157,19 @@ func (m *member) newBatch() *batch {
 
 func (b *batch) add(id tenancy.ID) {
 	p, facts := b.registry.Publication(id, b.revisionMs), b.registry.Facts(id, b.settledMs)
-	if cells := b.registry.Cells(); cells.LostAt(id) > p.Epoch {
-		p.Location, b.NextTenant = tenancy.Location{Tenant: id, Cell: cells.Self, Epoch: cells.LostAt(id)}, max(b.NextTenant, id.Number()+1)
+	cells := b.registry.Cells()
+	lost := cells.LostAt(id)
+	if lost > p.Epoch {
+		p.Location = tenancy.Location{Tenant: id, Cell: cells.Self, Epoch: lost}
 	}
+	if facts.Name == "" { // the cell does not have the tenant
+		copied, err := b.directory.Copied(id)
+		b.err = cmp.Or(b.err, err)
+		if copied.Epoch > p.Epoch || lost != 0 && copied.Epoch == lost {
+			p, facts.Name = copied.Publication, copied.Name
+		}
+	}
+	b.NextTenant = max(b.NextTenant, id.Number()+1)
 	b.Publications, b.Facts.Tenants = append(b.Publications, p), append(b.Facts.Tenants, facts)
 	b.routes += len(p.Routes) + len(facts.Revoked)
 }
@@ -165,12 +188,15 @@ func (b *batch) send(ctx context.Context, l *links, complete bool) error {
 }
 
 func (b *batch) announce(ctx context.Context, l *links, a announcement) (err error) {
+	if b.err != nil {
+		return b.err
+	}
 	a.Restored = b.registry.Cells().Unconfirmed
 	if a.Complete {
 		a.LastNames = b.lastNames()
 	}
 	for _, p := range b.Publications {
-		if status, err := l.Machine.Directory().Status(p.Tenant); err != nil {
+		if status, err := b.directory.Status(p.Tenant); err != nil {
 			return err
 		} else if status.Status != "" || !status.Predecessor.IsZero() {
 			a.Statuses = append(a.Statuses, status)

@@ -66,19 +66,35 @@ func (m *member) compareAll(ctx context.Context, findLost bool) (err error) {
 	if err := m.settleDifferences(ctx, &found); err != nil {
 		return err
 	}
-	for page := (holdingsPage{More: findLost}); page.More; {
+	var deleted []tenancy.ID
+	if findLost {
+		if deleted, err = m.findMissing(ctx); err != nil {
+			return err
+		}
+	}
+	return m.relearn(ctx, deleted)
+}
+
+// findMissing marks the tenants that this cell has lost, and returns those of whose deletion in it the cell knows nothing.
+func (m *member) findMissing(ctx context.Context) (deleted []tenancy.ID, err error) {
+	for page := (holdingsPage{More: true}); page.More; {
 		if page, err = holdings.call(ctx, m.links, tenancy.HomeCell, page.Last); isUnknownCall(err) {
 			m.Logger.Warn("the home's release cannot say which tenants this cell has lost")
-			return nil
+			return nil, nil
 		}
 		for _, p := range page.Tenants {
 			err = cmp.Or(err, m.markIfLost(ctx, p))
 		}
 		if err != nil {
-			return err
+			return nil, err
+		}
+		for _, at := range page.Deleted {
+			if residence, _ := m.Machine.Registry().Residence(at.Tenant); residence.Phase.Left() && residence.Epoch < at.Epoch {
+				deleted = append(deleted, at.Tenant)
+			}
 		}
 	}
-	return nil
+	return deleted, nil
 }
 
 // compare corrects the locations of tenants by the directory, or by the given ones where those are newer. It adds what else
@@ -96,7 +112,7 @@ func (m *member) compare(ctx context.Context, tenants []tenancy.Location, found 
 		if tenants[i].Epoch > p.At.Epoch {
 			p.At = tenants[i]
 		}
-		err = cmp.Or(err, m.correct(ctx, copies[i].Tenant, p), m.compareStatus(copies[i].Tenant, &p.Status, found), m.keepRevocations(ctx, p.Revoked))
+		err = cmp.Or(err, m.correct(ctx, copies[i].Tenant, p), m.compareStatus(copies[i].Tenant, &p.Status, found))
 		found.add(m.Machine, copies[i], &p)
 	}
 	return err
@@ -105,7 +121,7 @@ func (m *member) compare(ctx context.Context, tenants []tenancy.Location, found 
 func (m *member) describeCopy(id tenancy.ID) ownCopy {
 	registry := m.Machine.Registry()
 	routes := registry.Publication(id, 0).Routes
-	c := ownCopy{Tenant: id, Routes: len(routes), Keys: sumOfKeys(routes), Lost: registry.Cells().LostAt(id) != 0, Revoked: len(registry.Facts(id, m.Machine.Time().SettledMs).Revoked)}
+	c := ownCopy{Tenant: id, Routes: len(routes), Keys: sumOfKeys(routes), Revoked: len(registry.Facts(id, m.Machine.Time().SettledMs).Revoked)}
 	if h, owned := m.Machine.Holding(id); owned {
 		c.User, c.Name = h.Account.UserID, h.Account.Name
 	} else if account, exists := registry.Account(id); exists { // a copy that was arriving may turn out to be the tenant
@@ -117,7 +133,11 @@ func (m *member) describeCopy(id tenancy.ID) ownCopy {
 func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err error) {
 	registry, history := m.Machine.Registry(), m.Machine.History()
 	cells := registry.Cells()
-	if lost := cells.LostAt(id); lost != 0 && lost < p.At.Epoch && p.At.Cell != cells.Self { // it had moved on
+	lost := cells.LostAt(id)
+	_, recreated := registry.Account(id)
+	movedOn := lost < p.At.Epoch && p.At.Cell != cells.Self
+	deletedSince := cells.Unconfirmed && !recreated && lost <= p.At.Epoch && p.deleted()
+	if lost != 0 && (movedOn || deletedSince) {
 		if err := m.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepFind, Epoch: lost}); err != nil {
 			return err
 		}
@@ -207,7 +227,7 @@ func (m *member) markIfLost(ctx context.Context, p placement) error {
 	}
 	err := m.newStep(ctx, at.Tenant, tenancy.Step{Kind: tenancy.StepLose, Epoch: at.Epoch})
 	if err == nil {
-		m.outdated.Store(true) // the next comparison fetches its status and its revocations
+		m.outdated.Store(true) // the next comparison fetches its status
 		m.Logger.Error("a tenant of this cell is not in its backup, and is lost", "tenant", at.Tenant)
 	}
 	return err

@@ -49,32 +49,6 @@ func endedAmong(machine *fsm.Machine, keys []backedKey) (ended []int, err error)
 	return ended, nil
 }
 
-// revokedAmong returns the keys that have ended without a grace period. A tombstone would cut that of another short.
-func revokedAmong(machine *fsm.Machine, routes []tenancy.Route) (list []tenancy.Route, err error) {
-	for _, route := range routes {
-		if _, final, err := machine.Directory().Revocation(route); err != nil {
-			return nil, err
-		} else if final {
-			list = append(list, route)
-		}
-	}
-	return list, nil
-}
-
-// keepRevocations gives the revoked keys of a lost tenant tombstones in this cell. Only the home would know of them otherwise.
-func (m *member) keepRevocations(ctx context.Context, routes []tenancy.Route) error {
-	if m.Machine.FeatureLevel() < command.LevelLastingRevocations {
-		return nil
-	}
-	known, err := revokedAmong(m.Machine, routes)
-	for _, route := range routes {
-		if err == nil && !slices.Contains(known, route) {
-			_, err = m.propose(ctx, &command.AddTombstone{Key: route})
-		}
-	}
-	return err
-}
-
 // endedSince returns those of a backup's keys that a cell has revoked or rotated since. A home of an earlier release knows of none.
 func (m *member) endedSince(ctx context.Context, keys []tenancy.KeyRecord) (ended []tenancy.KeyRecord, err error) {
 	keys = slices.DeleteFunc(keys, func(key tenancy.KeyRecord) bool { return key.RevokedAtMs != 0 && key.GraceUntilMs == 0 })

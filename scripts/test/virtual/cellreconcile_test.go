@@ -188,8 +188,11 @@ func TestCells_ARecoveredHomeBringsBackADiscardedTenant(t *testing.T) {
 			expect(t, "the lost tenant", via.query(0, key.Key, "RETURN 1"), refusal.NotReady)
 		}
 		s.says(home, "POST /admin/tenants/"+shop.ID+"/resolve", `{"action":"discard"}`, `^204`)
-		east.recoverFrom(t, sameEast) // which forgets the deletion
+		east.Links.Isolate(east.Nodes[0].Name) // or it would learn of the deletion again
+		east.recoverFrom(t, sameEast)
 		home.recoverFrom(t, earlierHome)
+		east.Links.Heal(east.Nodes[0].Name)
+		time.Sleep(untilSilent)
 		west.must(t, key.Key, "CREATE ()")
 		s.wantNodes(key.Key, 2)
 	})
@@ -282,6 +285,53 @@ func TestCells_ACellKeepsTheRevocationsAndTheStatusOfALostTenant(t *testing.T) {
 		revoked, _, err := directory.Revocation(tenancy.RouteOfKey(key.KeyID))
 		if status := succeeded(directory.Status(succeeded(tenancy.ParseID(shop.ID)))); !revoked || err != nil || status.Status != tenancy.StatusSuspended {
 			t.Errorf("the home has the key as revoked: %t (%v), and the status %+v", revoked, err, status)
+		}
+	})
+}
+
+func TestCells_ARecoveredCellTellsARecoveredHomeWhatItHadForgotten(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		renamed, _ := s.tenantIn(home, "shop", "home")
+		deleted, deletedKey := s.tenantIn(home, "deleted", "home")
+		left, leftKey := s.tenantIn(home, "left", "home")
+		earlierHome, earlierEast := home.copyOf(t), east.copyOf(t)
+		s.says(home, "PATCH /admin/tenants/"+renamed.ID, `{"name":"store"}`, `^200`)
+		for _, id := range []string{renamed.ID, deleted.ID, left.ID} {
+			s.move(id, east)
+		}
+		s.says(east, "DELETE /admin/tenants/"+deleted.ID, "", `^20`)
+		s.says(east, "POST /admin/keys/"+leftKey.KeyID+"/revoke", "", `^20`)
+		s.move(left.ID, home)
+		s.says(home, "PATCH /admin/cells/east", `{"labels":["plan:pro"]}`, `^200`)
+		ann := s.register("ann", "pro")
+		_, rotated := s.tenantIn(home, "rotated", "east")
+		s.says(east, "POST /admin/keys/"+rotated.KeyID+"/rotate", `{"grace_seconds":3600}`, `^20`)
+		time.Sleep(2 * time.Second)
+		east.recoverFrom(t, earlierEast)
+		home.recoverFrom(t, earlierHome)
+
+		expect(t, "the key of the deleted tenant", home.query(0, deletedKey.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the key that was revoked in east", home.query(0, leftKey.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the lost user", home.query(0, ann.key, "CREATE ()"), refusal.NotReady)
+		s.says(home, "POST /admin/tenants", `{"name":"store"}`, `^(409|503)`)
+		s.says(home, "POST /admin/tenants", `{"name":"shop"}`, `^201`)
+		if revoked, final, err := home.Nodes[0].Machine.Directory().Revocation(tenancy.RouteOfKey(rotated.KeyID)); !revoked || final || err != nil {
+			t.Errorf("the home has the rotated key as revoked: %t, without a grace period: %t (%v)", revoked, final, err)
+		}
+	})
+}
+
+func TestCells_ATenantThatWasDiscardedIsNotLostAgain(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		empty := east.copyOf(t)
+		shop, _ := s.tenantIn(home, "shop", "east")
+		time.Sleep(2 * time.Second)
+		east.recoverFrom(t, empty)
+		whileLost := east.copyOf(t)
+		s.says(home, "POST /admin/tenants/"+shop.ID+"/resolve", `{"action":"discard"}`, `^204`)
+		east.recoverFrom(t, whileLost)
+		if lost, _ := east.Nodes[0].Machine.Registry().Cells().Lost(1); len(lost) > 0 {
+			t.Errorf("east has lost %v", lost)
 		}
 	})
 }
