@@ -112,6 +112,7 @@ func (b *batch) applyCommand(c Command) Result {
 	b.clock.advance(h.TimeMs)
 	b.idempotency.expire()
 	b.restores.expire()
+	b.streams.trimOld()
 	if write, ok := c.(*GraphWrite); ok {
 		return b.writes.apply(write)
 	}
@@ -153,6 +154,8 @@ func (b *batch) applyCommand(c Command) Result {
 		return b.restores.dropDatabase(c)
 	case *command.ChangeDatabase:
 		return b.restores.changeDatabase(c)
+	case *command.CreateWithWrite:
+		return b.restores.createWithWrite(c, &b.writes)
 	case *command.PrepareCopy:
 		return b.restores.prepareCopy(c)
 	case *command.SwapCopy:

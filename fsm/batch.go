@@ -20,6 +20,7 @@ type batch struct {
 	databases   databaseBatch
 	writes      writeBatch
 	parts       partBatch
+	streams     streamBatch
 	quotas      quotaBatch
 	idempotency idempotencyBatch
 	restores    restoreBatch
@@ -70,7 +71,8 @@ func (b *batch) connect(m *Machine) {
 		ledger: &b.ledger, hub: &b.hub, billing: &b.billing,
 	}
 	b.keys = keyBatch{batchContext: c, tenants: &b.tenants, cells: &b.cells, clock: &b.clock}
-	b.databases = databaseBatch{batchContext: c, tenants: &b.tenants, residency: m.residency, unbuilt: m.unbuilt, expiries: &m.expiries}
+	b.databases = databaseBatch{batchContext: c, tenants: &b.tenants, residency: m.residency, unbuilt: m.unbuilt, expiries: &m.expiries, streams: &b.streams}
+	b.streams = streamBatch{batchContext: c}
 	b.writes = writeBatch{
 		batchContext: c, tenants: &b.tenants, databases: &b.databases, parts: &b.parts, quotas: &b.quotas, ledger: &b.ledger,
 		idempotency: &b.idempotency, offers: m.offers, integrity: m.integrity, coldSchemas: &m.coldSchemas,
@@ -149,6 +151,7 @@ func (b *batch) commit() {
 		sys.Set(store.Cluster, auditSuffix, encodeAudit(b.state.audit))
 	}
 	b.billing.updateOutbox()
+	b.streams.save()
 	b.must(b.records.Commit(b.entry, b.term))
 	b.databases.publish()
 	if b.writes.deleted.Last != 0 { // before the write is answered, as its client may ask about erasure next
@@ -172,6 +175,7 @@ func (b *batch) commit() {
 		hub = b.state.hub.snapshot()
 	}
 	m.ledgerFeed.record(b.tenants.changed, false, func() { m.publish(b.entry, registry, members, books, hub) })
+	m.feed.publish(&b.streams)
 	if b.ledger.changed || b.registryChanged || b.cluster.changed {
 		m.ledgerFeed.signal()
 	}

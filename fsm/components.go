@@ -28,6 +28,7 @@ func newMachine(config Config) *Machine {
 		config: config, watches: watch.NewTable(), offers: newOffers(), unbuilt: &indexQueue{work: make(chan struct{}, 1)},
 	}
 	m.events, m.expiries.machine = m.watches, m
+	m.feed.machine, m.feed.waiting = m, map[tenancy.ID]*feedWaiters{}
 	m.reclaimer = &Reclaimer{machine: m}
 	env := environment{
 		logger: config.Logger, handles: &m.handles, apply: &m.apply, registry: m.Registry,

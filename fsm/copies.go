@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -190,4 +191,28 @@ func (b *restoreBatch) changeDatabase(c *command.ChangeDatabase) Result {
 		return result
 	}
 	return b.record(t, c.Header, &c.Idempotency, changedDatabase)
+}
+
+func (b *restoreBatch) createWithWrite(c *command.CreateWithWrite, writes *writeBatch) Result {
+	t, refused := b.activeTenant(c.Tenant, c.Idempotency)
+	if refused != nil {
+		return *refused
+	}
+	if c.Lenient && t.byName(c.Name) != nil {
+		return b.record(t, c.Header, c.Idempotency, nil)
+	}
+	out, err := graph.Apply(graph.Input{Graph: graph.Empty(), Meta: graph.Empty().Meta(), Changes: c.Changes})
+	if err == nil && usageOf(out.Meta) != usageOf(graph.Meta{}) {
+		err = errors.New("the first write of a database must not count for a quota")
+	}
+	if err != nil {
+		return Result{Err: &InvalidError{Err: err}}
+	}
+	result := b.databases.create(&CreateDatabase{Tenant: c.Tenant, Name: c.Name})
+	if result.Err != nil {
+		return result
+	}
+	t, _ = b.state.tenants.Get(c.Tenant.Number())
+	writes.install(t.byName(c.Name), &GraphWrite{Changes: c.Changes}, outcome{out.Meta, out, true})
+	return b.record(t, c.Header, c.Idempotency, changedDatabase)
 }

@@ -69,6 +69,8 @@ type database struct {
 	refusedBytes uint64
 	// layers lists the store layers that multi-part writes have added on top of the base records, or is nil.
 	layers *layers
+	// stream is nil unless the database has had to do with capture.
+	stream *stream
 	// tracked is set once the cache knows that the database is in memory.
 	tracked bool
 	// lost is set when a corrupt record prevented a write from being applied. Later writes update only the metadata.
@@ -98,6 +100,7 @@ type databaseBatch struct {
 	residency *Residency
 	unbuilt   *indexQueue
 	expiries  *Expiries
+	streams   *streamBatch
 
 	touched []*database // the databases with a pending version
 }
@@ -163,6 +166,7 @@ func (b *databaseBatch) markDropped(d *database) {
 	d.dropped = true
 	b.residency.cache.drop(d.place)
 	b.expiries.note(d.place, graph.Expiry{})
+	b.streams.forget(d)
 	if d.layers != nil { // the layers' data is deleted with the database's records
 		d.layers = nil
 		b.records.System().Delete(store.Layers, databaseSuffix(d.place))
@@ -225,10 +229,13 @@ func (b *databaseBatch) space(d *database) store.BatchSpace {
 
 // setPending sets a database's pending version, which is published when the batch commits.
 func (b *databaseBatch) setPending(d *database, next *version) {
+	before := d.current().meta.Capture
 	if d.pending == nil {
 		b.touched = append(b.touched, d)
 	}
-	d.pending = next
+	if d.pending = next; next.meta.Capture != before {
+		b.streams.follow(d, before, next.meta.Capture)
+	}
 }
 
 // publish makes the pending versions visible to readers.

@@ -13,6 +13,7 @@
 //	 ├ tenants, keys, …   update the registry and the cluster (tenants.go, keys.go, databases.go, members.go, cluster.go)
 //	 ├ restores           prepares databases that their tenant does not see, and swaps them in (restores.go, copies.go)
 //	 ├ cells, moves, …    keep the service's cells, a tenant's moves, and the home's directory (cells.go, moves.go, directory.go)
+//	 ├ streams            trims the events of change streams (streams.go)
 //	 ├ ledger             updates the usage ledger by the rules of tenancy/ledger (Machine.Ledger)
 //	 ├ hub, billing       turn HiveHub's users and keys into tenants and API keys, and usage into reports (hub*.go)
 //	 └ commit             stores data, index and term atomically; then publishes versions, watch outcomes and the index
@@ -32,6 +33,7 @@
 //	Reclaimer    removes deleted data from the store, the snapshot and the images
 //	Integrity    compares digests, scrubs records and restricts damaged databases (R18)
 //	LedgerFeed   reports which tenants' accounts and usage have changed
+//	Feed         reads the events of change streams, and wakes their readers
 //	Watches      tells waiting requests the outcome of their commands (R10; internal/watch)
 //	Tap          collects a tenant's changes for the source of a move
 //	Offers       caches dry-run results for Apply

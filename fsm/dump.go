@@ -88,8 +88,8 @@ func (f *liveFilter) keeps(key, value []byte) (bool, error) {
 	switch {
 	case err != nil:
 		return false, err
-	case !k.System:
-		return f.tenant.setOf(k.Database) == nil, nil
+	case !k.System: // no import takes events, and they hold deleted values
+		return f.tenant.setOf(k.Database) == nil && k.Kind != store.Event, nil
 	case k.SystemKind != store.Databases && k.SystemKind != store.Layers:
 	case len(k.Suffix) == tenantBytes+1:
 		f.tenant.restores, err = decodeRestores(value)

@@ -65,6 +65,7 @@ type Machine struct {
 	ledgerFeed *LedgerFeed
 	reclaimer  *Reclaimer
 	expiries   Expiries
+	feed       Feed
 
 	progress      notify.Cond // signalled whenever a state is published
 	unreadableErr atomic.Pointer[error]

@@ -50,6 +50,8 @@ func (b *moveBatch) fenced(c Command) bool {
 		id = c.Tenant
 	case *command.ChangeDatabase:
 		id = c.Tenant
+	case *command.CreateWithWrite:
+		id = c.Tenant
 	case *command.PrepareCopy:
 		id = c.Tenant
 	case *command.SwapCopy:
@@ -139,5 +141,6 @@ func (b *moveBatch) setResidence(t *tenant, r *tenancy.Residence) *tenant {
 	b.state.putTenant(t)
 	b.registryChanged = true
 	b.tenants.markChanged(t.account.ID)
+	b.databases.streams.moved = append(b.databases.streams.moved, t.account.ID)
 	return t
 }

@@ -124,6 +124,9 @@ func (b *partBatch) abort(d *database) {
 	}
 	s := d.layers.staged
 	b.records.Space(d.place.tenant, d.place.database).Layer(s.layer, s.from).Drop()
+	if kept, staged := d.current().meta.Capture.End.Number, s.meta.Capture.End.Number; kept < staged {
+		b.databases.space(d).DropEvents(kept, staged)
+	}
 	d.layers.staged = nil
 	d.storeLayers(b.records.System())
 	if s.graph != nil && d.loading == nil {

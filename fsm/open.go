@@ -86,6 +86,7 @@ func (m *Machine) Load() {
 	}
 	m.expiries.reset()
 	m.publishAll(m.Applied())
+	m.feed.reset()
 }
 
 // AwaitLoad returns once Load has finished. Every caller but Raft must wait for it.

@@ -51,9 +51,10 @@ func (r *Reclaimer) note(d Deletions) {
 	r.deleted = d
 }
 
-// onlyCreates reports whether each operation of a write has added a node or a relationship.
+// onlyCreates reports whether each operation of a write has added a node, a relationship or an event.
 func onlyCreates(c *GraphWrite, before, after graph.Meta) bool {
-	return before.Nodes+before.Relationships+uint64(c.Changes.Count) == after.Nodes+after.Relationships
+	added := func(m graph.Meta) uint64 { return m.Nodes + m.Relationships + m.Capture.End.Number - m.Capture.First }
+	return added(before)+uint64(c.Changes.Count) == added(after)
 }
 
 // noteDeletions records whether a command has left dead data. A rejected write leaves its data in the log.

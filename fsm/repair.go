@@ -84,6 +84,7 @@ func (m *Machine) shadow(fresh *store.Store, st *state) *Machine {
 	applied, _ := fresh.Applied()
 	shadow.expiries.reset()
 	shadow.publishAll(applied)
+	shadow.feed.reset()
 	return shadow
 }
 

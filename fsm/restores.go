@@ -219,6 +219,9 @@ func (b *restoreBatch) exchange(incoming, outgoing []*database) (members []SetMe
 		b.residency.unloadLater(d)
 		before[d.Name] = d.current().meta
 		members = append(members, SetMember{Number: d.Number})
+		if d.stream != nil {
+			b.databases.streams.announce(d)
+		}
 	}
 	for _, d := range incoming {
 		b.makeLive(d, before[d.Name], pausedByCopy(d.current().meta.Expiry))
@@ -254,6 +257,9 @@ func (b *restoreBatch) makeLive(d *database, replaced graph.Meta, pause graph.Ex
 	}
 	graph.WriteMeta(b.databases.space(d), next.meta)
 	b.databases.setPending(d, next)
+	if d.stream != nil || replaced.Capture.Mode != graph.CaptureOff {
+		b.databases.streams.announce(d)
+	}
 	if d.loading != nil {
 		d.loading.overflow()
 	}

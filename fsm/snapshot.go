@@ -186,6 +186,7 @@ func (m *Machine) replaceStore(fresh *store.Store, st *state) {
 	m.unbuilt.databases = nil // the queued index builds belong to the old store
 	m.expiries.reset()
 	m.publishAll(applied)
+	m.feed.reset()
 	m.merger.signal()
 	if err := errors.Join(old.Close(), m.live.Remove(old.Dir())); err != nil {
 		m.config.Logger.Warn("could not remove the old store", "dir", old.Dir(), "error", err.Error())

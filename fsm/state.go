@@ -83,6 +83,8 @@ type state struct {
 	expiry idempotency.Expiry
 	// setExpiry orders the tenants that have database sets by the log times at which those expire.
 	setExpiry ordered.Set[indexEntry[int64, uint64]]
+	// streamTrims has the streams with events.
+	streamTrims ordered.Set[streamTrim]
 }
 
 // Suffixes of the records of the whole cluster.
@@ -118,6 +120,7 @@ func beginState(s *store.Store) (*state, error) {
 		ledger:      ledgerState{books: ordered.NewMap[uint64, *ledger.Book]()},
 		expiry:      idempotency.NewExpiry(),
 		setExpiry:   newMultimap[int64, uint64](),
+		streamTrims: newStreamTrims(),
 		clock:       clockRecord{nextTenant: 1},
 	}
 	if err := loadSystem(s.System(), st.loadCluster, st.loadHistory, st.loadBackups, st.loadExpiryPause, st.loadMembers); err != nil {
@@ -137,7 +140,7 @@ func (st *state) load(s *store.Store) error {
 		if err := st.loadTenants(s, applied); err != nil {
 			return fmt.Errorf("load the tenants: %w", err)
 		}
-		return errors.Join(loadSystem(s.System(), st.loadCells, st.loadHub, st.loadLost), st.loadLayers(s))
+		return errors.Join(loadSystem(s.System(), st.loadCells, st.loadHub, st.loadLost, st.loadStreams), st.loadLayers(s))
 	})
 	if err := parts.Wait(); err != nil {
 		return err

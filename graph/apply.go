@@ -144,6 +144,8 @@ func applyBuilt(in Input) (*Output, error) {
 			out.log.relationships = append(out.log.relationships, o.id)
 		case opSetState:
 			out.log.state = append(out.log.state, in.Changes.Strings[o.properties[0].key])
+		case opSetCapture, opAppendEvent:
+			in.Meta.Capture.apply(o, &out.log)
 		case opFreeName, opRaiseIDs, opSetExpiry:
 		default:
 			if out.log.schema == nil {
@@ -160,6 +162,7 @@ func (o *Output) WriteTo(w Writer) error { return o.write(&recordWriter{Writer: 
 func (o *Output) write(w *recordWriter) error {
 	o.writeNames(w)
 	o.writeState(w)
+	o.writeEvents(w)
 	for _, id := range unique(o.log.schema) {
 		w.put(store.Schema, id, o.made.g.schemaRecord(id))
 	}

@@ -16,6 +16,9 @@ func (m *mutation) apply(t *stringTable, o *op) (changed int, err error) {
 		return m.raiseIDs(o), nil
 	case opSetExpiry:
 		return m.setExpiry(o), nil
+	case opSetCapture, opAppendEvent:
+		m.g.meta.Capture.apply(o, m.log)
+		return 1, nil
 	case opSetState:
 		return m.setState(t.strings[o.properties[0].key], o.properties[0].value)
 	case opFreeName:

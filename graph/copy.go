@@ -81,6 +81,7 @@ func (c *Copy) copyNext(d *Draft) (more bool, err error) {
 // and creates an entity under indexes that came after it.
 func (d *Draft) ReplayCopy(c Changes) error {
 	d.m.copies, d.m.noCopySlack = true, d.limits.NoCopySlack
+	d.copied = true
 	defer func() { d.m.copies = false }()
 	return d.Replay(c)
 }

@@ -18,7 +18,8 @@
 // also part of a key constraint, is checked at the end of a statement (Draft.Check), a replay, applied changes or a load: only
 // entities that lacked a property when they were written are checked again.
 //
-// A version also has state records, which are content but not graph data (state.go), and may have expiry rules (expiry.go).
+// A version also has state records, which are content but not graph data (state.go), and may have expiry rules (expiry.go)
+// and a stream of its changes (capture.go).
 //
 // Every version knows how much memory it takes (MemoryBytes): pages are counted as they are written, trees by their size.
 // LoadWithin stops loading a version that takes too much, a draft estimates index entries before it builds them

@@ -76,6 +76,7 @@ type Draft struct {
 	mixed    bool
 	absorbed int
 	guards   ruleGuards
+	copied   bool // it has replayed a copy
 
 	op      op      // scratch
 	values  []byte  // scratch: the encoded properties of op
@@ -309,7 +310,7 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 
 // withRoomFor is doubled for the bytes of operations, up to the size of a command.
 func withRoomFor(ops []byte, o *op) []byte {
-	room := 256
+	room := 256 + len(o.event)
 	for _, p := range o.properties {
 		room += len(p.value) + 3 // and its key
 	}

@@ -58,6 +58,7 @@ type Meta struct {
 	Digest           Digest
 	SchemaVersion    uint64 // increases whenever an index or constraint is created or dropped
 	Expiry           Expiry
+	Capture          Capture
 }
 
 // Direction selects relationships of a node.

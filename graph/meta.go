@@ -33,24 +33,37 @@ func WriteMeta(w Writer, m Meta) { w.Set(store.Meta, nil, appendMeta(nil, m)) }
 
 // appendMeta appends the meta record (docs/specs/records.md).
 func appendMeta(dst []byte, m Meta) []byte {
-	extended := m.Expiry != Expiry{}
-	if extended {
-		dst = append(dst, extendedMetaFormat, 0x9d)
-	} else {
-		dst = append(dst, recordFormat, 0x9a)
-	}
+	format := m.format()
+	dst = appendArray(append(dst, format), metaFields[format])
 	for _, n := range m.figures() {
 		dst = appendUint(dst, *n)
 	}
 	dst = append(append(dst, 0xc4, byte(len(m.Digest))), m.Digest[:]...)
-	if extended {
+	if format >= expiryMetaFormat {
 		dst = appendUint(appendUint(appendUint(dst, uint64(m.Expiry.Rules)), m.Expiry.pauseNumber()), uint64(m.Expiry.DueMs))
+	}
+	if format == captureMetaFormat {
+		dst = appendCapture(dst, m.Capture)
 	}
 	return dst
 }
 
-// extendedMetaFormat is the first byte of a meta record that also has the state of expiry.
-const extendedMetaFormat = 2
+// The first byte of a meta record that also has the state of expiry, and of one that has the position of a stream after that.
+const expiryMetaFormat, captureMetaFormat = 2, 3
+
+// metaFields has the number of fields of each format.
+var metaFields = [...]int{recordFormat: 10, expiryMetaFormat: 13, captureMetaFormat: 18}
+
+// format returns the lowest format that has all fields which are set.
+func (m *Meta) format() byte {
+	switch {
+	case m.Capture != Capture{}:
+		return captureMetaFormat
+	case m.Expiry != Expiry{}:
+		return expiryMetaFormat
+	}
+	return recordFormat
+}
 
 func (m *Meta) figures() [9]*uint64 {
 	return [...]*uint64{
@@ -62,21 +75,23 @@ func (m *Meta) figures() [9]*uint64 {
 func decodeMeta(record []byte) (Meta, error) {
 	var m Meta
 	r := frameReader{rest: record}
-	format, shape := r.byte(), r.byte()
+	format, fields := r.byte(), r.array()
 	for _, n := range m.figures() {
 		*n = r.uint()
 	}
-	extended := format == extendedMetaFormat && shape == 0x9d
-	if r.bad || !extended && (format != recordFormat || shape != 0x9a) || len(r.rest) < 2+len(m.Digest) || r.byte() != 0xc4 || r.byte() != byte(len(m.Digest)) {
+	if r.bad || len(r.rest) < 2+len(m.Digest) || r.byte() != 0xc4 || r.byte() != byte(len(m.Digest)) {
 		return Meta{}, malformed("meta record")
 	}
 	m.Digest, r.rest = Digest(r.rest), r.rest[len(m.Digest):]
-	if extended {
+	if format >= expiryMetaFormat {
 		m.Expiry.Rules = r.uint32()
 		r.bad = !m.Expiry.setPauseNumber(r.uint()) || r.bad
 		m.Expiry.DueMs = int64(r.uint())
 	}
-	if r.bad || len(r.rest) > 0 || m.Expiry.DueMs < 0 || extended == (m.Expiry == Expiry{}) {
+	if format == captureMetaFormat {
+		m.Capture = r.capture()
+	}
+	if r.bad || len(r.rest) > 0 || m.Expiry.DueMs < 0 || format != m.format() || fields != metaFields[format] {
 		return Meta{}, malformed("meta record")
 	}
 	return m, nil

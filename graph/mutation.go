@@ -123,6 +123,7 @@ func (l *idList) reset(fresh uint64) {
 type touchedLog struct {
 	nodes, relationships, schema []uint64
 	state                        []string
+	events                       []StoredEvent // their records share memory with the changes
 }
 
 func newMutation(g *Graph) *mutation { return newIdleMutation().begin(entities{g: g}) }

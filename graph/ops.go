@@ -36,6 +36,9 @@ const (
 	opSetRelationshipProperties
 	opSetState  // only since feature level LevelState. Its one property is the name and the value of the record
 	opSetExpiry // only since feature level LevelExpiry. Its id is the pause, and its bytes are the due time
+	// These two exist since feature level LevelCapture.
+	opSetCapture
+	opAppendEvent
 )
 
 // Changes are the operations of a draft, with explicit ids. They refer to labels, types and keys by their own table of
@@ -60,6 +63,8 @@ type op struct {
 	allowed    PropertyType // of a constraint of kind Typed
 	bytes      uint64       // storage size of the entries of an index that is created or dropped
 	search     searchOp
+	capture    Capture
+	event      []byte // a record of the stream
 }
 
 // searchOp is what only the creation of a vector or full-text index has.
@@ -142,6 +147,10 @@ func (r *opReader) next() (*op, error) {
 	case opSetExpiry:
 		o.id, o.bytes = f.uint(), f.uint()
 		f.bad = f.bad || !new(Expiry).setPauseNumber(o.id) || o.bytes > math.MaxInt64
+	case opSetCapture:
+		o.capture = f.capture()
+	case opAppendEvent:
+		o.event = f.eventRecord()
 	case opFreeName:
 		if o.id = f.uint(); o.id >= uint64(nameKinds) {
 			f.bad = true
@@ -340,6 +349,10 @@ func appendOp(dst []byte, o *op) []byte {
 		return appendUint(appendUint(appendUint(dst, o.start), o.end), o.id)
 	case opSetExpiry:
 		return appendUint(appendUint(dst, o.id), o.bytes)
+	case opSetCapture:
+		return appendCapture(dst, o.capture)
+	case opAppendEvent:
+		return append(appendUint(dst, uint64(len(o.event))), o.event...)
 	case opFreeName:
 		return appendUint(appendUint(dst, o.id), uint64(o.names[0]))
 	case opCreateSearch:

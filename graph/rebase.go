@@ -137,6 +137,7 @@ func (d *Draft) absorb(later *Graph) bool {
 	}
 	g := *copier.Graph().Advanced(later.meta.Stamp, later.meta.NextNode, later.meta.NextRelationship)
 	g.token++
+	g.meta.Capture = later.meta.Capture
 	*d.m.g = g
 	d.m.touched.nodes.reset(g.meta.NextNode)
 	d.m.touched.relationships.reset(g.meta.NextRelationship)

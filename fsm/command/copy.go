@@ -60,6 +60,28 @@ type ChangeDatabase struct {
 	Idempotency IdempotencyKey
 }
 
+// CreateWithWrite is CreateDatabase with the first write to the new database, which no other write can precede. Its Stats are as those
+// of ChangeDatabase.
+type CreateWithWrite struct {
+	Header
+	Tenant      tenancy.ID
+	Name        string
+	Lenient     bool
+	Idempotency *IdempotencyKey
+	// Changes are made for the empty database.
+	Changes graph.Changes
+}
+
+func (*CreateWithWrite) kind() kind { return kindCreateWithWrite }
+
+func (c *CreateWithWrite) fields(f *fields.Codec) {
+	TenantNumber(f, &c.Tenant)
+	fields.Text(f, &c.Name, tenancy.MaxDatabaseName)
+	f.Bool(&c.Lenient)
+	fields.Optional(f, &c.Idempotency, idempotencyFields)
+	changesFields(f, &c.Changes)
+}
+
 // DatabaseAction is what a ChangeDatabase does. Log entries contain the numbers.
 type DatabaseAction uint8
 

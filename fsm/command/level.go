@@ -79,6 +79,8 @@ const (
 	// LevelLastingRevocations keeps tombstones of revoked keys and the last change of each tenant's status, and adds NoteStatuses,
 	// AddTombstone and CopyDirectory.
 	LevelLastingRevocations = 23
+	// LevelCapture adds change streams, and CreateWithWrite.
+	LevelCapture = 23
 	// LevelGuardedSeeks lets a read that the leader repeats use an index for a condition with a guard.
 	LevelGuardedSeeks = 23
 	// LevelIndexOptions adds two settings of vector indexes, and the fourth version of the analysers.

@@ -63,6 +63,7 @@ const (
 	kindResumeExpiry          kind = 55
 	kindExtendedSeal          kind = 56
 	kindCopyDirectory         kind = 57
+	kindCreateWithWrite       kind = 58
 )
 
 // row holds the properties of one kind of command.
@@ -131,6 +132,7 @@ var table = [...]row{
 	kindPrepareCopy:           {make: func() Command { return &PrepareCopy{} }, level: LevelCopies},
 	kindSwapCopy:              {make: func() Command { return &SwapCopy{} }, level: LevelCopies, administrative: true},
 	kindChangeDatabase:        {make: func() Command { return &ChangeDatabase{} }, level: LevelCopies, administrative: true},
+	kindCreateWithWrite:       {make: func() Command { return &CreateWithWrite{} }, level: LevelCapture, administrative: true},
 	kindResumeExpiry:          {make: func() Command { return &ResumeExpiry{} }, level: LevelExpiry, administrative: true},
 	kindExtendedSeal:          {make: func() Command { return &SealArrival{More: &SealExtension{}} }, level: LevelCopies, administrative: true},
 }

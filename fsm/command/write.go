@@ -68,15 +68,7 @@ func (c *GraphWrite) kind() kind {
 func (c *GraphWrite) fields(f *fields.Codec) {
 	place(f, &c.Tenant, &c.Database)
 	fields.Optional(f, &c.Idempotency, idempotencyFields)
-	Stamp(f, &c.Changes.Base)
-	Stamp(f, &c.Changes.Stamp)
-	fields.List(f, &c.Changes.Strings, MaxBytes, func(f *fields.Codec, s *string) { fields.Text(f, s, MaxTextBytes) })
-	count := uint32(c.Changes.Count)
-	f.Uint32(&count)
-	if f.Reading() {
-		c.Changes.Count = int(count)
-	}
-	f.Shared(&c.Changes.Ops, MaxBytes)
+	changesFields(f, &c.Changes)
 	f.Bytes(&c.Stats, MaxBytes)
 	f.Bytes(&c.Rows, MaxBytes)
 	f.Bytes(&c.Refusal, MaxBytes)
@@ -89,6 +81,18 @@ func (c *GraphWrite) fields(f *fields.Codec) {
 		f.Uint32(&c.Part.Number)
 		f.Bool(&c.Part.Last)
 	}
+}
+
+func changesFields(f *fields.Codec, c *graph.Changes) {
+	Stamp(f, &c.Base)
+	Stamp(f, &c.Stamp)
+	fields.List(f, &c.Strings, MaxBytes, func(f *fields.Codec, s *string) { fields.Text(f, s, MaxTextBytes) })
+	count := uint32(c.Count)
+	f.Uint32(&count)
+	if f.Reading() {
+		c.Count = int(count)
+	}
+	f.Shared(&c.Ops, MaxBytes)
 }
 
 // GiveUpWrite aborts a write that was proposed in parts, and rolls back the parts already applied.

@@ -172,6 +172,11 @@ func (s BatchSpace) Delete(kind Kind, suffix []byte) {
 	s.dropFromLayers(kind, suffix)
 }
 
+// DropEvents removes the events from one number up to another with one range deletion.
+func (s BatchSpace) DropEvents(first, end uint64) {
+	s.batch.deleteBetween(s.key(Event, AppendID(nil, first)), s.key(Event, AppendID(nil, end)))
+}
+
 // DropAll removes the whole database with one range deletion.
 func (s BatchSpace) DropAll() { s.batch.deleteRange(s.prefix[:]) }
 

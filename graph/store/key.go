@@ -24,6 +24,8 @@ const (
 	Schema       Kind = 's'
 	Meta         Kind = 'm'
 	State        Kind = 't'
+	// Event is a record of a change stream. Its suffix is its number, as AppendID writes it.
+	Event Kind = 'e'
 	// NodeValue and RelationshipValue are large values that are stored apart. Their suffixes begin with the entity's id.
 	NodeValue         Kind = 'v'
 	RelationshipValue Kind = 'w'
@@ -53,6 +55,7 @@ const (
 	Layers             SystemKind = 's'
 	Cells              SystemKind = 'g'
 	Directory          SystemKind = 'p'
+	Streams            SystemKind = 'e'
 )
 
 const (

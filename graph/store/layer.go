@@ -184,10 +184,11 @@ func (s BatchSpace) Layer(layer uint32, from FirstIDs) LayerWriter {
 	return LayerWriter{s, layer, from}
 }
 
-// inPlace reports whether a record can be written to its own key, because no reader sees it there.
+// inPlace reports whether a record can be written to its own key, because no reader sees it there. Events are only appended, and
+// Drop leaves them to the caller.
 func (w LayerWriter) inPlace(kind Kind, suffix []byte) bool {
 	first, bounded := w.from.of(kind)
-	return bounded && binary.BigEndian.Uint64(suffix) >= first
+	return kind == Event || bounded && binary.BigEndian.Uint64(suffix) >= first
 }
 
 // Set writes a record. Key and value are copied.

@@ -128,8 +128,19 @@ func (l Level) CheckExpiry() error {
 	return nil
 }
 
+// CheckCapture returns a *LevelError unless all nodes know change streams.
+func (l Level) CheckCapture() error {
+	if has := uint32(l); has < command.LevelCapture {
+		return &LevelError{What: "change streams", Needs: command.LevelCapture, Has: has}
+	}
+	return nil
+}
+
 // CheckContent returns a *LevelError unless all nodes can store a database's state records and expiry rules.
 func (l Level) CheckContent(meta graph.Meta, state graph.State) error {
+	if err := l.CheckCapture(); err != nil && meta.Capture.Mode != graph.CaptureOff {
+		return err
+	}
 	if err := l.CheckState(); err != nil && !state.Empty() {
 		return err
 	}

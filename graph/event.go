@@ -1,0 +1,175 @@
+package graph
+
+import (
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// An event record is an EventHead and a piece of its event. The first event of a write begins with the write's EventOrigin
+// (docs/specs/records.md#events).
+
+// maxEventPieceBytes keeps a record within a command. An update of a large node has both of its states.
+const maxEventPieceBytes = 1 << 20
+
+// EventHead places a record in its write.
+type EventHead struct {
+	// CommitMs is the Unix time of the write, and Offset the Capture.Bytes before it. All its records have the same.
+	CommitMs int64
+	Offset   uint64
+	// Back counts the write's records before this one, Sequence its events, and Piece the records of this event.
+	Back, Sequence, Piece uint64
+	// More says that the event goes on in the next record.
+	More bool
+}
+
+func appendEventHead(dst []byte, h *EventHead) []byte {
+	for _, n := range [...]uint64{uint64(h.CommitMs), h.Offset, h.Back, h.Sequence, 2*h.Piece + uint64(oneIf(h.More))} {
+		dst = appendUint(dst, n)
+	}
+	return dst
+}
+
+func (r *frameReader) eventHead() EventHead {
+	h := EventHead{CommitMs: int64(r.uint()), Offset: r.uint(), Back: r.uint(), Sequence: r.uint()}
+	piece := r.uint()
+	h.Piece, h.More = piece/2, piece%2 == 1
+	return h
+}
+
+// eventRecord reads a record with its length, and checks its head.
+func (r *frameReader) eventRecord() []byte {
+	size := r.uint()
+	if r.bad || size > uint64(len(r.rest)) {
+		r.bad = true
+		return nil
+	}
+	record := frameReader{rest: r.rest[:size:size]}
+	whole := record.rest
+	record.eventHead()
+	r.rest, r.bad = r.rest[size:], record.bad
+	return whole
+}
+
+// Head returns the head of the record, which its operation has checked.
+func (e StoredEvent) Head() EventHead { return (&frameReader{rest: e.Record}).eventHead() }
+
+// Piece returns the part of the event that the record has.
+func (e StoredEvent) Piece() []byte {
+	r := frameReader{rest: e.Record}
+	r.eventHead()
+	return r.rest
+}
+
+// EventOrigin is what the events of one write share.
+type EventOrigin struct {
+	// StartMs and CommitMs are Unix times.
+	StartMs, CommitMs int64
+	Mode              CaptureMode
+	// User names the API key, Server the node that has run the write, and Connection the client's protocol.
+	User, Server, Connection string
+	Metadata                 *value.Map
+}
+
+func appendEventOrigin(dst []byte, o *EventOrigin) []byte {
+	dst = appendUint(appendUint(dst, uint64(o.StartMs)), uint64(o.Mode))
+	for _, text := range [...]string{o.User, o.Server, o.Connection} {
+		dst = value.AppendEncodedString(dst, text)
+	}
+	return value.AppendEncoded(dst, value.MapOf(o.Metadata))
+}
+
+// EventOperation is what has happened to an entity: 'c', 'u' or 'd'.
+type EventOperation byte
+
+// The operations.
+const (
+	EventCreate EventOperation = 'c'
+	EventUpdate EventOperation = 'u'
+	EventDelete EventOperation = 'd'
+)
+
+// Event is the change of one node or relationship by one write.
+type Event struct {
+	Entity    EntityKind
+	Operation EventOperation
+	// Subject describes the entity before the write, or a new one after it.
+	Subject EventEntity
+	// Start and End are the nodes of a relationship after the write, or before it if that has deleted the relationship.
+	Start, End EventEntity
+	// Before is nil for a creation, and After for a deletion.
+	Before, After *EventState
+}
+
+// EventEntity identifies an entity.
+type EventEntity struct {
+	ID uint64
+	// Names are the labels, or the type.
+	Names []string
+	Keys  []EventKey
+}
+
+// EventKey has the properties of a key constraint on one of an entity's names.
+type EventKey struct {
+	Name   string
+	Values *value.Map
+}
+
+// EventState has the labels and properties of an entity. In an update under CaptureDiff, it has only those that the other state lacks.
+type EventState struct {
+	Labels     []string
+	Properties *value.Map
+}
+
+// DecodeEvent decodes the joined pieces of an event. origin is nil unless the event is the first of its write. The results share no
+// memory with encoded.
+func DecodeEvent(head EventHead, encoded []byte) (e Event, origin *EventOrigin, err error) {
+	r := &frameReader{rest: encoded}
+	if head.Sequence == 0 {
+		origin = &EventOrigin{StartMs: int64(r.uint()), CommitMs: head.CommitMs, Mode: CaptureMode(min(r.uint(), uint64(CaptureFull)))}
+		origin.User, origin.Server, origin.Connection = r.text(), r.text(), r.text()
+		if metadata := r.value(); metadata.Kind() == value.KindMap {
+			origin.Metadata = metadata.Map()
+		}
+	}
+	e.Entity, e.Operation = EntityKind(r.byte()), EventOperation(r.byte())
+	e.Subject = r.eventEntity()
+	if e.Entity == RelationshipEntity {
+		e.Start, e.End = r.eventEntity(), r.eventEntity()
+		r.bad = r.bad || len(e.Subject.Names) != 1
+	}
+	if e.Operation != EventCreate {
+		e.Before = &EventState{r.texts(), r.namedValues()}
+	}
+	if e.Operation != EventDelete {
+		e.After = &EventState{r.texts(), r.namedValues()}
+	}
+	if r.bad || len(r.rest) > 0 || e.Entity > RelationshipEntity {
+		return Event{}, nil, malformed("an event")
+	}
+	return e, origin, nil
+}
+
+func (r *frameReader) eventEntity() EventEntity {
+	e := EventEntity{ID: r.uint(), Names: r.texts()}
+	for left := r.array(); left > 0 && !r.bad; left-- {
+		e.Keys = append(e.Keys, EventKey{r.text(), r.namedValues()})
+	}
+	return e
+}
+
+// namedValues reads an array of names and values in turn.
+func (r *frameReader) namedValues() *value.Map {
+	var values value.MapBuilder
+	for left := r.array() / 2; left > 0 && !r.bad; left-- {
+		values.Set(r.text(), r.value())
+	}
+	return values.Map()
+}
+
+func (r *frameReader) value() value.Value {
+	if r.bad {
+		return value.Null
+	}
+	v, rest, err := value.Decode(r.rest)
+	r.rest, r.bad = rest, err != nil
+	return v
+}

@@ -1,0 +1,251 @@
+package graph
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// eventOrder is the order of a write's events. A consumer that repeats them one by one never has a relationship without its nodes,
+// and frees a key before a new entity takes it.
+var eventOrder = [...]eventGroup{
+	{RelationshipEntity, EventDelete}, {NodeEntity, EventDelete}, {NodeEntity, EventUpdate}, {NodeEntity, EventCreate},
+	{RelationshipEntity, EventUpdate}, {RelationshipEntity, EventCreate},
+}
+
+type eventGroup struct {
+	entity    EntityKind
+	operation EventOperation
+}
+
+const (
+	// maxKeptEventBytes is how much of a write's records is kept while their size is added up. A larger write encodes them again.
+	maxKeptEventBytes = 1 << 20
+	// eventsPerPause is how many events are encoded between two calls of the draft's pause.
+	eventsPerPause = 256
+)
+
+// eventWriter encodes the differences between two versions.
+type eventWriter struct {
+	before, after eventSide
+	origin        EventOrigin
+	offset        uint64
+	pause         func() error
+	ids           [len(eventOrder)][]uint64
+	event, record []byte // scratch
+}
+
+// appendEvents appends the events of a draft, unless their records have more than maxBytes.
+func appendEvents(d *Draft, origin EventOrigin, maxBytes uint64) (fits bool, err error) {
+	now := d.m.g.meta.Capture
+	w := &eventWriter{before: eventSide{Graph: d.origin.Untracked()}, after: eventSide{Graph: d.Graph().Untracked()}, origin: origin, offset: now.Bytes, pause: d.m.pause}
+	w.origin.Mode = now.Mode
+	w.findChanged()
+	var kept [][]byte
+	size := uint64(0)
+	err = w.eachRecord(func(record []byte) (bool, error) {
+		if size += uint64(len(record)); size <= maxKeptEventBytes {
+			kept = append(kept, bytes.Clone(record))
+		}
+		return size <= maxBytes, nil
+	})
+	if err != nil || size > maxBytes {
+		return false, err
+	}
+	add := func(record []byte) (bool, error) {
+		o := d.begin(opAppendEvent, 0)
+		o.event = record
+		_, err := d.run(o, len(d.table.strings))
+		return true, err
+	}
+	if size > maxKeptEventBytes {
+		return true, w.eachRecord(add)
+	}
+	for i := 0; i < len(kept) && err == nil; i++ {
+		_, err = add(kept[i])
+	}
+	return true, err
+}
+
+func (w *eventWriter) findChanged() {
+	for _, entity := range [...]EntityKind{NodeEntity, RelationshipEntity} {
+		eachUnsharedEntity(w.before.Graph, w.after.Graph, entity, func(id uint64) bool {
+			if sameEntity(w.before.Graph, w.after.Graph, entity, id) {
+				return true
+			}
+			group := eventGroup{entity, EventUpdate}
+			if !w.before.hasEntity(entity, id) {
+				group.operation = EventCreate
+			} else if !w.after.hasEntity(entity, id) {
+				group.operation = EventDelete
+			}
+			i := slices.Index(eventOrder[:], group)
+			w.ids[i] = append(w.ids[i], id)
+			return true
+		})
+	}
+	for _, ids := range w.ids {
+		slices.Sort(ids)
+	}
+}
+
+// eachRecord visits the records in order, until visit returns false or an error. A record is valid only during the call.
+func (w *eventWriter) eachRecord(visit func(record []byte) (bool, error)) error {
+	head := EventHead{CommitMs: w.origin.CommitMs, Offset: w.offset}
+	for i, group := range eventOrder {
+		for _, id := range w.ids[i] {
+			if w.event = w.event[:0]; head.Sequence == 0 {
+				w.event = appendEventOrigin(w.event, &w.origin)
+			}
+			w.encode(group, id)
+			head.Piece = 0
+			for rest := w.event; len(rest) > 0; head.Piece++ {
+				n := min(len(rest), maxEventPieceBytes)
+				head.More = n < len(rest)
+				w.record = append(appendEventHead(w.record[:0], &head), rest[:n]...)
+				if more, err := visit(w.record); err != nil || !more {
+					return err
+				}
+				rest = rest[n:]
+				head.Back++
+			}
+			if head.Sequence++; head.Sequence%eventsPerPause == 0 && w.pause != nil {
+				if err := w.pause(); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func (w *eventWriter) encode(group eventGroup, id uint64) {
+	subject, ends := &w.before, &w.after
+	switch group.operation {
+	case EventCreate:
+		subject = &w.after
+	case EventDelete:
+		ends = &w.before
+	}
+	w.event = subject.appendEntity(append(w.event, byte(group.entity), byte(group.operation)), group.entity, id)
+	if group.entity == RelationshipEntity {
+		r, _ := subject.relationshipAt(RelationshipID(id))
+		w.event = ends.appendEntity(ends.appendEntity(w.event, NodeEntity, uint64(r.Start)), NodeEntity, uint64(r.End))
+	}
+	switch {
+	case group.operation != EventUpdate:
+		w.event = subject.appendState(w.event, group.entity, id, nil)
+	case w.origin.Mode == CaptureFull:
+		w.event = w.after.appendState(w.before.appendState(w.event, group.entity, id, nil), group.entity, id, nil)
+	default:
+		w.event = w.after.appendState(w.before.appendState(w.event, group.entity, id, &w.after), group.entity, id, &w.before)
+	}
+}
+
+// eventSide is the version before a write, or after it.
+type eventSide struct {
+	*Graph
+	// keys has the properties of the keys of each name that was looked up.
+	keys map[eventName][][]string
+}
+
+type eventName struct {
+	entity EntityKind
+	name   string
+}
+
+// namesOf returns the labels of a node, or the type of a relationship.
+func (s *eventSide) namesOf(entity EntityKind, id uint64) []string {
+	if entity == NodeEntity {
+		return s.LabelStrings(NodeID(id))
+	}
+	r, _ := s.relationshipAt(RelationshipID(id))
+	return []string{s.TypeName(r.Type)}
+}
+
+// keysOf returns the properties of each key of a label or type. As in Neo4j, a uniqueness constraint on required properties is one.
+func (s *eventSide) keysOf(entity EntityKind, name string) [][]string {
+	catalog := s.schema.defined()
+	if len(catalog.requirements) == 0 {
+		return nil
+	}
+	keys, known := s.keys[eventName{entity, name}]
+	if known {
+		return keys
+	}
+	required := s.RequiredProperties(entity, name)
+	optional := func(property string) bool { return !slices.Contains(required, property) }
+	for _, i := range s.usersOf(&catalog.indexUses, entity, name) {
+		if x := s.schema.at(i); x.constraint != "" && !slices.ContainsFunc(x.definition.Properties, optional) {
+			keys = append(keys, x.definition.Properties)
+		}
+	}
+	if s.keys == nil {
+		s.keys = map[eventName][][]string{}
+	}
+	s.keys[eventName{entity, name}] = keys
+	return keys
+}
+
+// property returns an encoded property by its name, or nil.
+func (s *eventSide) property(properties []byte, name string) []byte {
+	if key, known := s.names[keyNames].id(name); known {
+		return findProperty(properties, PropertyKey(key))
+	}
+	return nil
+}
+
+func (s *eventSide) appendEntity(dst []byte, entity EntityKind, id uint64) []byte {
+	names, properties := s.namesOf(entity, id), s.propertiesOf(entity, id)
+	dst = appendTexts(appendUint(dst, id), names)
+	count := 0
+	for _, name := range names {
+		count += len(s.keysOf(entity, name))
+	}
+	dst = appendArray(dst, count)
+	for _, name := range names {
+		for _, key := range s.keysOf(entity, name) {
+			dst = appendArray(value.AppendEncodedString(dst, name), 2*len(key))
+			for _, property := range key {
+				dst = value.AppendEncodedString(dst, property)
+				if raw := s.property(properties, property); raw != nil {
+					dst = append(dst, raw...)
+				} else { // the draft is about to be refused
+					dst = value.AppendEncoded(dst, value.Null)
+				}
+			}
+		}
+	}
+	return dst
+}
+
+// appendState appends an entity's labels and properties, without those that it also has on the other side, if that is not nil.
+func (s *eventSide) appendState(dst []byte, entity EntityKind, id uint64, other *eventSide) []byte {
+	var labels []string
+	if entity == NodeEntity {
+		labels = s.namesOf(entity, id)
+	}
+	var shared map[string][]byte
+	if other != nil {
+		theirs := other.namesOf(entity, id)
+		labels = slices.DeleteFunc(slices.Clone(labels), func(label string) bool { return slices.Contains(theirs, label) })
+		scan := scanProperties(other.propertiesOf(entity, id))
+		shared = make(map[string][]byte, scan.left)
+		for p, more := scan.next(); more; p, more = scan.next() {
+			shared[other.PropertyKeyName(p.key)] = p.value
+		}
+	}
+	var room [8]property
+	listed, scan := room[:0], scanProperties(s.propertiesOf(entity, id))
+	for p, more := scan.next(); more; p, more = scan.next() {
+		if other == nil || !bytes.Equal(p.value, shared[s.PropertyKeyName(p.key)]) {
+			listed = append(listed, p)
+		}
+	}
+	dst = appendArray(appendTexts(dst, labels), 2*len(listed))
+	for _, p := range listed {
+		dst = append(value.AppendEncodedString(dst, s.PropertyKeyName(p.key)), p.value...)
+	}
+	return dst
+}
