@@ -2,6 +2,7 @@ package api
 
 import (
 	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/internal/changes"
 	"github.com/hivellm/nexus/api/internal/keys"
 	"github.com/hivellm/nexus/api/internal/plans"
 	"github.com/hivellm/nexus/api/internal/restores"
@@ -18,6 +19,7 @@ type Components struct {
 	Keys     *keys.Admin
 	Restores *restores.Admin
 	Cells    *cells.Operations
+	Changes  *changes.Reader
 }
 
 // Components returns the service's components.
@@ -52,6 +54,9 @@ func (s *Service) addOperations() {
 		}, t),
 		Restores: restores.NewAdmin(restores.Config{Machine: s.machine, Node: s.node, Leader: s.leader, Gate: s.gate, Lanes: s.lanes}, t),
 		Cells:    cells.NewOperations(s.cells.Admin, s.gate, t),
+		Changes: changes.NewReader(changes.Config{Machine: s.machine, Gate: s.gate, Leaving: func() bool {
+			return s.pipeline.Stopping().Begun().Err() != nil || s.Group.Draining()
+		}}),
 	}
 	s.operations = operations{
 		createDatabase:   operation.Add(t, "database.create", tenancy.FunctionDatabaseWrite, s.createDatabase),

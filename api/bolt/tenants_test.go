@@ -130,40 +130,32 @@ func TestSession_LeavesNothingOnAConnectionBetweenCells(t *testing.T) {
 	c.count("[0]")
 }
 
-// TestChangesAdvice_LosesNoChange follows the hint of db.cdc.current() with a transaction that commits late.
-func TestChangesAdvice_LosesNoChange(t *testing.T) {
+func TestChanges_AreInTheOrderOfTheCommits(t *testing.T) {
 	w := newWorld(t, 1)
 	n, driver := w.cluster.Nodes[0], w.driver("bolt", w.cluster.Nodes[0])
-	_, write, _ := strings.Cut(n.Do("POST", "/cypher", w.key, `{"query":"CALL db.cdc.current()"}`).Body.String(), " as in ")
-	write, _, _ = strings.Cut(write, ", and query")
-	w.run(driver, "CREATE (:Feed {last: 0})")
-	for i, isolation := range []string{"serializable", "read-committed"} {
+	w.run(driver, "ALTER DATABASE neo4j SET OPTION txLogEnrichment 'DIFF'")
+	cursor := w.ask(driver, "CALL db.cdc.current()", nil).Records[0].Values[0]
+	for _, isolation := range []string{"serializable", "read-committed"} {
 		if r := n.Do("PATCH", "/admin/tenants/"+apitest.Authenticate(t, n, w.key).Tenant().String(), w.cluster.OperatorKey, `{"isolation":"`+isolation+`"}`); r.Code != http.StatusOK {
 			t.Fatal(r.Body)
 		}
-		early, late, last, seen := w.login(), w.login(), int64(2*i), 0
-		poll := func() {
-			for _, record := range w.ask(driver, "MATCH (c:Change) WHERE c.number > $last RETURN c.number", map[string]any{"last": last}).Records {
-				last, seen = max(last, record.Values[0].(int64)), seen+1
-			}
-		}
-		for _, c := range []*rawClient{early, late} {
-			c.send(tagBegin, options())
-			c.run(write)
+		clients := map[string]*rawClient{"Early": w.login(), "Late": w.login()}
+		for _, label := range []string{"Early", "Late"} {
+			c := clients[label]
+			c.send(tagBegin, options("tx_metadata", options("by", label)))
+			c.run("CREATE (:" + label + ")")
 			c.send(tagPull, options("n", -1))
-			if c == early {
-				c.expect("SUCCESS", "SUCCESS", "SUCCESS")
-			}
+			c.expect("SUCCESS", "SUCCESS", "SUCCESS")
 		}
-		late.send(tagCommit)
-		apitest.WaitFor(t, "the later write to wait", func() bool { return n.Figure("nexus_queries_running") == 1 })
-		poll()
-		early.send(tagCommit)
-		early.expect("SUCCESS")
-		poll()
-		late.expect("SUCCESS", "SUCCESS", "SUCCESS", "SUCCESS")
-		if poll(); seen != 2 {
-			t.Errorf("%s: the reader saw %d of 2 changes", isolation, seen)
+		for _, label := range []string{"Late", "Early"} {
+			clients[label].send(tagCommit)
+			clients[label].expect("SUCCESS")
+			const poll = "CALL db.cdc.query($from) YIELD id, event, metadata RETURN id, event.labels[0] + metadata.txMetadata.by + metadata.connectionType"
+			found := w.ask(driver, poll, map[string]any{"from": cursor}).Records
+			if len(found) != 1 || found[0].Values[1] != label+label+"bolt" {
+				t.Fatalf("%s: after the commit of %s, the reader got %v", isolation, label, found)
+			}
+			cursor = found[0].Values[0]
 		}
 	}
 }

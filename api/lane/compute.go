@@ -176,8 +176,8 @@ func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *gr
 	return l.stage(m, current, draft)
 }
 
-// run executes the job on a draft of current, notes when data expires next, and frees the names that it leaves unused. Those that were left at an earlier feature
-// level go first, since they count for the limit.
+// run executes the job on a draft of current, notes when data expires next, captures its changes, and frees the names that it leaves unused.
+// Those that were left at an earlier feature level go first, since they count for the limit.
 func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 	frees := l.set.config.Machine.Features().FreesNames()
 	if frees && current.NamesMayBeInTheWay() {
@@ -201,10 +201,28 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 	if err == nil {
 		err = graph.NoteExpiry(draft)
 	}
+	if err == nil {
+		err = graph.CaptureChanges(draft, func() (graph.EventOrigin, uint64) { return l.describe(m.ticket.job) })
+	}
 	if err != nil || !frees {
 		return err
 	}
 	return draft.FreeUnusedNames()
+}
+
+// describe returns the origin of a job's events, and how many bytes of them its database keeps.
+func (l *lane) describe(job *Job) (origin graph.EventOrigin, maxBytes uint64) {
+	if job.Origin != nil {
+		origin = job.Origin()
+	}
+	origin.Server, origin.CommitMs = l.set.config.Node.Self().Name, l.set.config.NowMs()
+	if origin.StartMs == 0 || origin.StartMs > origin.CommitMs {
+		origin.StartMs = origin.CommitMs
+	}
+	if account, ok := l.set.config.Machine.Registry().Account(l.place.Tenant); ok {
+		maxBytes = fsm.EventLimit(account.Limits)
+	}
+	return origin, maxBytes
 }
 
 // evaluate writes the job's changes to the draft, and stores its result in m.

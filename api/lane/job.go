@@ -91,6 +91,8 @@ type Job struct {
 	// releases them all once it is applied. AwaitLocks then takes the place of Waiter: it calls Locks.Wait.
 	Locks      *lock.Owner
 	AwaitLocks func(context.Context) error
+	// Origin, if not nil, says who writes, for the events of a database that captures its changes. It is called after the job has run.
+	Origin func() graph.EventOrigin
 	// Background makes a large write use small parts and pauses from its start, so that it does not delay other requests.
 	Background bool
 

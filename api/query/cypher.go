@@ -18,11 +18,15 @@ func (e *Engine) Cypher(ctx context.Context, request Request, sink Sink) (Summar
 	return summary, nil
 }
 
-func (e *Engine) cypher(ctx context.Context, in statement.Input, sink Sink) (Summary, error) {
+func (e *Engine) cypher(outer context.Context, in statement.Input, sink Sink) (Summary, error) {
 	request := in.Request
-	ctx, r, err := e.preparer.Prepare(ctx, in)
+	ctx, r, err := e.preparer.Prepare(outer, in)
 	if err != nil {
 		return Summary{}, err
+	}
+	if r.Query.AltersDatabase() {
+		r.End() // its write needs the slot
+		return e.alterDatabase(outer, in, r.Query, sink)
 	}
 	defer r.End()
 	if err := e.preparer.AttachFiles(&r.Input, r.Query); err != nil {

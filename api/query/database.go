@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -35,11 +37,11 @@ func (e *Engine) changeDatabase(ctx context.Context, r *statement.Run, sink Sink
 		statement.NoteDatabase(&r.Input.Request, command.Name)
 	}
 	var outcome databases.Outcome
-	if key := e.idempotencyKey(r); key == nil && command.CopyOf == "" {
+	if key := e.idempotencyKey(r); key == nil && command.CopyOf == "" && command.Capture == graph.CaptureOff {
 		outcome.Changed, err = e.changePlainly(ctx, r, command)
 	} else {
 		outcome, err = e.commands.Run(ctx, r.Input.Principal, databases.Command{
-			Name: command.Name, Drop: command.Drop, Lenient: command.Lenient, Idempotency: key,
+			Name: command.Name, Drop: command.Drop, Lenient: command.Lenient, Idempotency: key, Capture: command.Capture,
 			CopyOf: command.CopyOf, Replace: command.Replace, ReplacedID: r.Input.ReplacedID, Text: r.Input.Query, Running: r.Running,
 		}, r.Input.Charge)
 	}
@@ -57,7 +59,26 @@ func (e *Engine) changeDatabase(ctx context.Context, r *statement.Run, sink Sink
 	return summary, sink.Columns(nil)
 }
 
-// changePlainly runs a command that has neither a source nor an idempotency key, and reports whether it has changed anything.
+// alterDatabase runs ALTER DATABASE as a write to its database.
+func (e *Engine) alterDatabase(ctx context.Context, in statement.Input, query *cypher.Query, sink Sink) (Summary, error) {
+	command, err := query.DatabaseCommand(in.Parameters)
+	if err != nil {
+		return Summary{}, err
+	}
+	in.Database, in.Function = command.Name, tenancy.FunctionDatabaseWrite
+	in.Query, in.Parameters = "CALL "+cypher.SetCaptureProcedure+"('"+command.Capture.String()+"')", nil
+	summary, err := e.cypher(ctx, in, sink)
+	switch {
+	case err == nil:
+		summary.Databases = 1
+	case command.Lenient && admission.IsNotFound(err):
+		summary, err = Summary{Node: e.node.Self().Name, Leader: e.leader.Name(), Consistency: Strong}, sink.Columns(nil)
+	}
+	summary.Effect = query.Effect()
+	return summary, err
+}
+
+// changePlainly runs a command that has no source, option or idempotency key, and reports whether it has changed anything.
 func (e *Engine) changePlainly(ctx context.Context, r *statement.Run, command cypher.DatabaseCommand) (bool, error) {
 	change, harmless := e.databases.AddDatabase, refusal.AlreadyExists
 	if command.Drop {

@@ -52,7 +52,7 @@ func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id fsm.Request
 		}
 		job := &lane.Job{
 			Query: r.Query, Options: r.Options, Request: id, Idempotency: e.idempotencyKey(r), Forwarded: r.Input.Forwarded,
-			Encode: r.Encoder().AppendRow, Wrote: r.Running.Wrote, Waiter: e.transactions.WaiterOf(r), Migration: r.Input.Migration,
+			Encode: r.Encoder().AppendRow, Wrote: r.Running.Wrote, Waiter: e.transactions.WaiterOf(r), Migration: r.Input.Migration, Origin: r.Origin,
 		}
 		result, err := e.runInLane(ctx, r, term, job)
 		if err == nil {

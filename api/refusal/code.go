@@ -35,6 +35,8 @@ const (
 	MigrationChanged       Code = "MIGRATION_CHANGED"
 	MigrationOrder         Code = "MIGRATION_ORDER"
 	MigrationBaseline      Code = "MIGRATION_BASELINE"
+	CaptureOff             Code = "CAPTURE_OFF"
+	CursorInvalid          Code = "CURSOR_INVALID"
 	QueryLimitExceeded     Code = "QUERY_LIMIT_EXCEEDED"
 	QueryKilled            Code = "QUERY_KILLED"
 	IdempotencyMismatch    Code = "IDEMPOTENCY_MISMATCH"
@@ -96,6 +98,8 @@ var codes = map[Code]Traits{
 	MigrationChanged:       {409, false, ExitConflict, "A migration differs from the one that was applied"},
 	MigrationOrder:         {409, false, ExitConflict, "The migrations are not in the order of those that were applied"},
 	MigrationBaseline:      {409, false, ExitConflict, "The database does not tell which migrations it has had"},
+	CaptureOff:             {409, false, ExitConflict, "The database does not capture its changes"},
+	CursorInvalid:          {410, false, ExitConflict, "The changes after the cursor are not available"},
 	QueryLimitExceeded:     {422, false, ExitFailure, "The query exceeded a limit"},
 	QueryKilled:            {422, false, ExitFailure, "The query was killed"},
 	IdempotencyMismatch:    {422, false, ExitUsage, "The idempotency key was used for a different request"},

@@ -49,15 +49,16 @@ type call struct {
 	since     time.Time // when the body had been read
 	body      []byte    // valid until the handler returns
 	// bodyErr and releaseBody are the other results of reading it.
-	bodyErr     error
-	releaseBody func()
-	uploaded    uint64 // the bytes of a body that the handler has read
-	load        *running.Load
-	charge      admission.Charge
-	grace       stopping.Grace // of a tenant's request
-	request     *http.Request
-	response    *echo.Response
-	echo        echo.Context
+	bodyErr        error
+	releaseBody    func()
+	releaseWaiting func() // nil unless the request has exchanged its slot for a place among those that wait
+	uploaded       uint64 // the bytes of a body that the handler has read
+	load           *running.Load
+	charge         admission.Charge
+	grace          stopping.Grace // of a tenant's request
+	request        *http.Request
+	response       *echo.Response
+	echo           echo.Context
 }
 
 // parameter returns a path parameter, unescaped.
@@ -125,7 +126,10 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		if err != nil || pass.Elsewhere {
 			return err
 		}
-		defer pass.Leave()
+		if pass.Counted() {
+			c.Set(keyPass, pass)
+			defer leaveHold(c)
+		}
 		if byGateway {
 			request.Principal, err = s.authenticateGateway(&request, c.Request().Header)
 		} else {
@@ -201,8 +205,8 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		if err := s.takeSlot(principal); err != nil {
 			return err
 		}
-		defer s.releaseSlot(principal)
 		request := &call{context: c.Request().Context(), principal: principal, request: c.Request(), response: c.Response(), echo: c}
+		defer s.releaseSlotOf(request)
 		request.requestID, request.traceID, request.arrivedMs = record.ID, record.TraceID, record.Started.UnixMilli()
 		request.load = s.service.Load(request.context, principal)
 		defer request.release()

@@ -3,6 +3,8 @@ package rest
 import (
 	"context"
 	"net"
+	"sync"
+	"sync/atomic"
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
@@ -13,6 +15,8 @@ const (
 	maxConnections = 16_384
 	// maxInFlight bounds the tenants' requests that are served at once, and so the memory of small bodies. Operators have their own.
 	maxInFlight, maxOperatorsInFlight = 2048, 256
+	// maxWaiting bounds the requests that wait for changes, and maxWaitingOfTenant those of one tenant, or of all operators.
+	maxWaiting, maxWaitingOfTenant = 4096, 64
 	// maxUnverified bounds HiveHub's events whose body, and so their signature, has not arrived.
 	maxUnverified = 32
 )
@@ -27,6 +31,7 @@ func (s *Server) accepted(ctx context.Context, conn net.Conn) context.Context {
 	}
 	requests := int64(min(maxInFlight, most*3/4))
 	s.tenantsInFlight.Resize(requests, requests*3/4)
+	s.waiting.most.Store(min(maxWaiting, int64(most*7/8)-requests))
 	return s.connections.Add(ctx, conn, most)
 }
 
@@ -66,4 +71,52 @@ func (s *Server) releaseSlot(p tenancy.Principal) {
 	}
 	s.inFlight.release()
 	s.tenantsInFlight.Add(p.Tenant(), -1)
+}
+
+// waitingRequests counts the requests that wait for changes, here or in another cell.
+type waitingRequests struct {
+	most atomic.Int64
+
+	mu       sync.Mutex // guards the next fields
+	count    int64
+	byTenant map[tenancy.ID]int // without zeros
+}
+
+// take counts a request until release is called. Operators have the zero id, and no tenant takes their places.
+func (w *waitingRequests) take(id tenancy.ID) (release func(), err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch most := w.most.Load(); {
+	case w.byTenant[id] == maxWaitingOfTenant:
+		return nil, refusal.New(refusal.Overloaded, "waiting: %d requests of this caller already wait for changes on this node", maxWaitingOfTenant)
+	case w.count >= most && !id.IsZero():
+		return nil, refusal.New(refusal.Overloaded, "waiting: %d requests already wait for changes on this node", most)
+	}
+	w.count++
+	w.byTenant[id]++
+	return func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.count--
+		if w.byTenant[id]--; w.byTenant[id] == 0 {
+			delete(w.byTenant, id)
+		}
+	}, nil
+}
+
+func (s *Server) releaseSlotOf(c *call) {
+	if c.releaseWaiting != nil {
+		c.releaseWaiting()
+	} else {
+		s.releaseSlot(c.principal)
+	}
+}
+
+// beginWait exchanges the places of a request that begins to wait, so that it delays neither other requests nor a move.
+func (s *Server) beginWait(c *call) (err error) {
+	if c.releaseWaiting, err = s.waiting.take(c.principal.Tenant()); err == nil {
+		s.releaseSlot(c.principal)
+		leaveHold(c.echo)
+	}
+	return err
 }

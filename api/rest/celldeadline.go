@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptrace"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -22,8 +21,7 @@ var errOwnerLate = errors.New("no answer within timeout_ms")
 // timeout returns the timeout_ms of a query whose body this node has read, or 0.
 func (p *proxied) timeout() time.Duration {
 	timeout, _ := body.TimeoutOf(p.body, func() error { return nil }) // only an interruption is an error
-	timed := func(r route) bool { return r.timed && r.path == p.echo.Path() && r.method == p.echo.Request().Method }
-	if timeout == 0 || !slices.ContainsFunc(p.server.routes, timed) {
+	if timeout == 0 || !p.route().timed {
 		return 0
 	}
 	return timeout
@@ -35,7 +33,12 @@ func (p *proxied) roundTrip(to tenancy.Location, out *http.Request) (*http.Respo
 	var connected atomic.Bool
 	timeout := p.timeout()
 	ctx, cancel := context.WithCancelCause(out.Context()) // it ends with the client's request
-	defer context.AfterFunc(p.server.service.Pipeline().Stopping().Patience(), func() { cancel(nil) })()
+	stop, waits := p.server.service.Pipeline().Stopping(), p.route().waits
+	until := stop.Patience()
+	if waits {
+		until = stop.Begun()
+	}
+	defer context.AfterFunc(until, func() { cancel(nil) })()
 	if timeout > 0 {
 		left := time.Until(lifecycleOf(p.echo).Started.Add(timeout))
 		defer time.AfterFunc(max(left, max(0, left)+ownerGrace), func() { cancel(errOwnerLate) }).Stop()
@@ -47,7 +50,7 @@ func (p *proxied) roundTrip(to tenancy.Location, out *http.Request) (*http.Respo
 	case err == nil:
 		return response, nil
 	case context.Cause(out.Context()) != errOwnerLate:
-		return nil, p.server.cells.Lost(to, out.Method != http.MethodGet, err)
+		return nil, p.server.cells.Lost(to, out.Method != http.MethodGet && !waits, err)
 	case connected.Load():
 		return nil, refusal.New(refusal.UnknownOutcome, "The tenant's cell has not answered within the timeout_ms of %d: the request may have had its effect", timeout.Milliseconds())
 	}

@@ -118,16 +118,15 @@ func (s *Server) newProxied(c echo.Context, byGateway bool, body []byte) *proxie
 
 // forward implements cells.Forward. It answers the client, unless the tenant has moved on or there is an error.
 func (p *proxied) forward(to tenancy.Location) (moved tenancy.Location, err error) {
-	s := p.server
 	out, err := p.request(to)
 	if err != nil {
 		return moved, err
 	}
-	pool := s.proxiedTo(to.Cell)
-	if !pool.Take(to.Tenant, 1) {
-		return moved, refusal.New(refusal.Overloaded, "requests: the tenant has used up its share of the %d that this node forwards to its cell at once", maxProxied)
+	release, err := p.count(to)
+	if err != nil {
+		return moved, err
 	}
-	defer pool.Add(to.Tenant, -1)
+	defer release()
 	conn := connections.Of(out.Context())
 	if conn.UsedBy(to.Tenant, time.Now()); !conn.Keep() {
 		return moved, errConnectionClosed
@@ -146,6 +145,28 @@ func (p *proxied) forward(to tenancy.Location) (moved tenancy.Location, err erro
 		return tenancy.Location{}, refusal.New(refusal.NotReady, "The tenant has moved to another cell; the request had no effect and can be sent again")
 	}
 	return moved, p.answer(response)
+}
+
+// count counts the request among those that are forwarded to a cell, or those that wait, until release is called.
+func (p *proxied) count(to tenancy.Location) (release func(), err error) {
+	if p.route().waits {
+		return p.server.waiting.take(to.Tenant)
+	}
+	pool := p.server.proxiedTo(to.Cell)
+	if !pool.Take(to.Tenant, 1) {
+		return nil, refusal.New(refusal.Overloaded, "requests: the tenant has used up its share of the %d that this node forwards to its cell at once", maxProxied)
+	}
+	return func() { pool.Add(to.Tenant, -1) }, nil
+}
+
+// route returns the row of the request's route, or an empty one.
+func (p *proxied) route() *route {
+	for i := range p.server.routes {
+		if r := &p.server.routes[i]; r.path == p.echo.Path() && r.method == p.echo.Request().Method {
+			return r
+		}
+	}
+	return &route{}
 }
 
 // proxiedTo returns what counts the requests that are being forwarded to a cell.

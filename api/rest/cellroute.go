@@ -163,3 +163,14 @@ func aboutCells(s *Server, _ *call) (name cells.Name, to tenancy.Location, _ err
 	}
 	return name, to, nil
 }
+
+// keyPass is the key in echo's context of the pass that a move of the request's tenant waits for.
+const keyPass = "pass"
+
+// leaveHold lets a move go on without waiting for the request. It may be called again.
+func leaveHold(c echo.Context) {
+	if pass, ok := c.Get(keyPass).(cells.Pass); ok {
+		c.Set(keyPass, nil)
+		pass.Leave()
+	}
+}

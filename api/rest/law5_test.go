@@ -69,6 +69,13 @@ func samples(w *world, method, path string) (sample, bool) {
 		return sample{path, "\x01\x02\x04\x00", 200, func(w *world, a answer) { wantNumber(w, a.fields, "nodes", "1") }}, true
 	case "GET /export":
 		return sample{path + "?only=nodes", "", 200, func(w *world, a answer) { wantIn(w, a, `"labels":["Person"]`) }}, true
+	case "POST /changes":
+		w.cypher(w.keyA, "ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'")
+		w.cypher(w.keyA, "CREATE (:Captured)")
+		w.cypher(w.keyA, "MATCH (c:Captured) DELETE c")
+		return sample{path, `{"after":"earliest"}`, 200, func(w *world, a answer) { wantIn(w, a, `"labels":["Captured"]`) }}, true
+	case "GET /admin/changes":
+		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"databases":[`) }}, true
 	case "GET /schema/rel_types":
 		return sample{path, "", 200, func(w *world, a answer) { wantIn(w, a, `"relationship_types":[`) }}, true
 	case "GET /schema/indexes":

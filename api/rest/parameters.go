@@ -36,6 +36,7 @@ func parameterDescriptions() map[string]string {
 		"database":    "The name of one of the tenant's databases; without it, the default one.",
 		"external_id": "The `external_id` with which the node was created.",
 		"cpu_seconds": fmt.Sprintf("Adds CPU, mutex and block profiles, which take so many seconds, from 1 to %d.", types.MaxCPUProfileSeconds),
+		"wait_ms":     "How long to wait if nothing has changed yet, at most 300000.",
 		"after":       "The `next` of the previous page.",
 		"since":       "An RFC 3339 time, or the `next` of the previous page.",
 		"tenant_id":   "Lists only the records of this tenant.",

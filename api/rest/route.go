@@ -29,6 +29,8 @@ type route struct {
 	takesFiles bool
 	// timed marks a route that runs one query, whose timeout_ms also bounds a wait for the tenant's rate.
 	timed bool
+	// waits marks a route that only reads, and may wait for minutes. Another cell that forwards it counts it among its waiting requests.
+	waits bool
 	// ownUsage marks the route that shows a tenant its usage. A few such requests are served even when the rate is used
 	// up.
 	ownUsage bool
@@ -104,6 +106,11 @@ var routes = []route{
 	{method: http.MethodPost, path: "/ingest/steps", function: tenancy.FunctionDataImport, handle: on(transferHandlers.importStep), streams: true, uploads: true,
 		doc: openapi.Describe("importStep", "Write a step of nexus import").Query("database", "number", "more", "on_error").Header(headerIdempotencyKey).TakesMedia(step.MediaType).Returns(200, step.Receipt{})},
 	{method: http.MethodGet, path: "/export", function: tenancy.FunctionDataExport, handle: on(transferHandlers.export), streams: true, doc: describeExport()},
+
+	{method: http.MethodPost, path: "/changes", function: tenancy.FunctionDataExport, handle: on(changeHandlers.read), streams: true, waits: true,
+		doc: openapi.Describe("readChanges", "Read the changes of a database after a cursor, or wait for the next").Takes(types.ChangesRequest{}).Returns(200, types.ChangePage{})},
+	{method: http.MethodGet, path: "/admin/changes", function: tenancy.FunctionTenantRead, handle: on(changeHandlers.list), streams: true, waits: true,
+		doc: openapi.Describe("listChangedDatabases", "List the databases of a cell that have changed after a position, or wait for the next").Query("after", "wait_ms").Returns(200, types.ChangedDatabases{})},
 
 	{method: http.MethodPost, path: "/migrations", function: tenancy.FunctionSchemaWrite, handle: on(migrationHandlers.apply), streams: true,
 		doc: openapi.Describe("migrate", "Apply the scripts of a list that the database lacks").Takes(types.MigrationRequest{}).Returns(200, types.MigrationReport{})},

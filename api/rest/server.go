@@ -107,7 +107,8 @@ type Server struct {
 	connections       connections.Table
 	operatorsInFlight slots
 	unverified        slots
-	inFlight          slots            // of tenants
+	inFlight          slots // of tenants
+	waiting           waitingRequests
 	tenantsInFlight   *share.Pool      // divides those among the tenants
 	damping           *damping.Damping // nil in tests that send many invalid keys
 	echo              *echo.Echo
@@ -137,6 +138,8 @@ func New(c Config) (*Server, error) {
 	s := &Server{config: c, routes: routes, service: c.Service, logger: c.Logger, maxBodyBytes: c.MaxBodyBytes, damping: c.Damping}
 	s.inFlight, s.operatorsInFlight, s.unverified = make(slots, maxInFlight), make(slots, maxOperatorsInFlight), make(slots, maxUnverified)
 	s.tenantsInFlight = share.NewPool(maxInFlight, maxInFlight*3/4, 1)
+	s.waiting.byTenant = map[tenancy.ID]int{}
+	s.waiting.most.Store(maxWaiting)
 	if s.damping == nil {
 		s.damping = damping.New()
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/hivellm/nexus/api/transfer/export"
 	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -185,6 +186,9 @@ type download struct {
 	call   *call
 	format export.Format
 }
+
+// SetCursor sets the header with the cursor of the exported version.
+func (d download) SetCursor(cursor string) { d.call.response.Header().Set(types.HeaderCursor, cursor) }
 
 // Write implements io.Writer.
 func (d download) Write(p []byte) (int, error) {

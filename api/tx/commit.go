@@ -26,6 +26,8 @@ func (t *Table) Commit(transaction *Transaction, arrivedMs int64) (*lane.Job, er
 	job := &lane.Job{
 		Draft: c.draft, Request: transaction.id.Request(), Idempotency: transaction.id.IdempotencyKey(transaction.arrivedMs), Unused: transaction.draft.TakeUnused(),
 	}
+	origin := transaction.origin
+	job.Origin = func() graph.EventOrigin { return origin }
 	transaction.mode.beforeCommit(job)
 	return job, nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -24,6 +25,15 @@ func (t *Transaction) SetClient(keyID string, metadata *value.Map, query lock.Wa
 		t.waiter = query
 		t.client.Store(&client{keyID, value.MapOf(metadata).Detach().Map(), query.Number()})
 	}
+}
+
+// SetOrigin notes who has run the last statement, for the events of the commit. Only the running step may call it.
+func (t *Transaction) SetOrigin(origin graph.EventOrigin) {
+	origin.StartMs = t.began.EpochSeconds*1000 + int64(t.began.Nano)/1e6
+	if origin.Metadata.Len() > 0 {
+		origin.Metadata = value.MapOf(origin.Metadata).Detach().Map()
+	}
+	t.origin = origin
 }
 
 // SetMetadata keeps the metadata with which a statement has replaced the client's. Only the running step may call it.

@@ -112,9 +112,10 @@ type Transaction struct {
 	index      uint64
 	pageBytes  int // of the draft beyond base, when it had measuredAt operations
 	measuredAt int
-	metadata   value.Value // see SetMetadata; null before
-	hasRead    bool        // a statement has run
-	waiter     lock.Waiter // the running statement's query
+	metadata   value.Value       // see SetMetadata; null before
+	origin     graph.EventOrigin // see SetOrigin
+	hasRead    bool              // a statement has run
+	waiter     lock.Waiter       // the running statement's query
 	waited     time.Duration
 	draft      *graph.Draft // nil for a read-only transaction
 	mode       mode
@@ -297,6 +298,9 @@ func (t *Transaction) bytes() int {
 	bytes := t.draftBytes() + t.mode.bytes() + t.locks.Bytes()
 	if c := t.client.Load(); c != nil && c.metadata != nil {
 		bytes += int(value.MapOf(c.metadata).Spread())
+	}
+	if t.origin.Metadata != nil {
+		bytes += int(value.MapOf(t.origin.Metadata).Spread())
 	}
 	return bytes
 }

@@ -29,6 +29,8 @@ const (
 	CodeMigrationChanged       Code = "MIGRATION_CHANGED"
 	CodeMigrationOrder         Code = "MIGRATION_ORDER"
 	CodeMigrationBaseline      Code = "MIGRATION_BASELINE"
+	CodeCaptureOff             Code = "CAPTURE_OFF"
+	CodeCursorInvalid          Code = "CURSOR_INVALID"
 	CodeQueryLimitExceeded     Code = "QUERY_LIMIT_EXCEEDED"
 	CodeQueryKilled            Code = "QUERY_KILLED"
 	CodeIdempotencyMismatch    Code = "IDEMPOTENCY_MISMATCH"

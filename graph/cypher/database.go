@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// DatabaseCommand is CREATE DATABASE or DROP DATABASE. It changes no graph: whoever keeps the databases runs it.
+// DatabaseCommand is CREATE DATABASE, ALTER DATABASE or DROP DATABASE. Whoever keeps the databases runs it.
 type DatabaseCommand struct {
 	Name string
 	Drop bool
@@ -18,24 +19,31 @@ type DatabaseCommand struct {
 	// CopyOf is the database after AS COPY OF, or "". Replace is OR REPLACE.
 	CopyOf  string
 	Replace bool
+	// Capture is the mode of a new database, or the one that ALTER DATABASE sets.
+	Capture graph.CaptureMode
 }
 
 // DatabaseCommand returns the command of a query of KindDatabase.
 func (q *Query) DatabaseCommand(parameters *value.Map) (DatabaseCommand, error) {
 	var command DatabaseCommand
-	var name, source *ast.SchemaName
+	var name, source, capture *ast.SchemaName
 	switch s := q.bound.Schema.(type) {
 	case *ast.CreateDatabase:
-		name, source = &s.Name, s.CopyOf
+		name, source, capture = &s.Name, s.CopyOf, s.Capture
 		command.Lenient, command.Replace = s.IfNotExists, s.Replace
+	case *ast.AlterDatabase:
+		name, capture = &s.Name, s.Capture
+		command.Lenient = s.IfExists
 	case *ast.DropDatabase:
 		name, command.Lenient, command.Drop = &s.Name, s.IfExists, true
 	}
 	text, badName := exec.SchemaName(name, parameters)
 	copyOf, badSource := exec.SchemaName(source, parameters)
-	if err := cmp.Or(badName, badSource); err != nil {
+	mode, badMode := exec.CaptureMode(capture, parameters)
+	if err := cmp.Or(badName, badSource, badMode); err != nil {
 		return command, convertError(err)
 	}
+	command.Capture = mode
 	command.Name, command.CopyOf = strings.ToLower(text), strings.ToLower(copyOf) // names of databases have no case in Neo4j, and are lower-case here
 	return command, nil
 }
@@ -46,9 +54,15 @@ func (q *Query) CopiesDatabase() (copies, replaces bool) {
 	return ok && s.CopyOf != nil, ok && s.Replace
 }
 
+// AltersDatabase reports whether the query is ALTER DATABASE. That is run as a call of SetCaptureProcedure in its database.
+func (q *Query) AltersDatabase() bool {
+	_, alters := q.bound.Schema.(*ast.AlterDatabase)
+	return alters
+}
+
 func (q *Query) changesDatabases() bool {
 	switch q.bound.Schema.(type) {
-	case *ast.CreateDatabase, *ast.DropDatabase:
+	case *ast.CreateDatabase, *ast.AlterDatabase, *ast.DropDatabase:
 		return true
 	}
 	return false

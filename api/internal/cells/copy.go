@@ -17,6 +17,7 @@ import (
 const (
 	// A piece of the copy is small, and is followed by a pause as long as it took, so that other tenants hardly notice it.
 	pieceOperations, pieceBytes = 512, lane.MaxCommandBytes
+	eventPieceBytes             = 256 << 10
 	// The writes since the copy go in batches of this size, without pauses.
 	batchOperations, batchBytes = 4096, 1 << 20
 	// pieceTimeout bounds one call with data. The target may first have to build an index.
@@ -77,6 +78,9 @@ func (a *attempt) run(ctx context.Context) error {
 	}
 	for i := range a.databases {
 		if err := a.copyDatabase(ctx, i); err != nil {
+			return err
+		}
+		if err := a.copyEvents(ctx, i); err != nil {
 			return err
 		}
 	}
@@ -149,7 +153,7 @@ func (a *attempt) copyDatabase(ctx context.Context, i int) error {
 		if err != nil || changes.Count == 0 {
 			return err
 		}
-		if err := send(ctx, a, write, piece{a.to, i, before.Digest, pieces.Made().Digest, []graph.Changes{changes}}); err != nil {
+		if err := send(ctx, a, write, piece{a.to, i, before.Digest, pieces.Made().Digest, []graph.Changes{changes}, nil}); err != nil {
 			return err
 		}
 		a.job.update(func(p *Progress) {
@@ -160,6 +164,32 @@ func (a *attempt) copyDatabase(ctx context.Context, i int) error {
 			return ctx.Err()
 		}
 	}
+}
+
+// copyEvents sends the events that a database had when it was copied. The tap has the later ones. If some are trimmed meanwhile, the
+// target drops those before them.
+func (a *attempt) copyEvents(ctx context.Context, i int) error {
+	source, at := a.sent[i].Capture, fsm.Place{Tenant: a.to.Tenant, Database: a.databases[i].Number}
+	for has := (graph.Capture{Mode: source.Mode}); source.Mode != graph.CaptureOff && has.End != source.End; {
+		began := time.Now()
+		events, err := a.Machine.Feed().Events(at, max(has.End.Number, source.First), source.End.Number, eventPieceBytes)
+		if err != nil {
+			return err
+		}
+		var changes graph.Changes
+		if len(events) > 0 {
+			changes, has = graph.EventCopy(has, events)
+		} else {
+			changes, has = graph.EmptyEventCopy(source)
+		}
+		if err := send(ctx, a, write, piece{a.to, i, a.sent[i].Digest, a.sent[i].Digest, []graph.Changes{changes}, &has.End}); err != nil {
+			return err
+		}
+		if has.End != source.End && !pause(ctx, time.Since(began), nil) {
+			return ctx.Err()
+		}
+	}
+	return nil
 }
 
 // copyOutcomes sends the idempotency records that exist. The tap has the later ones.
@@ -244,6 +274,9 @@ func (a *attempt) sendWrites(ctx context.Context, i int, writes []fsm.TappedWrit
 			after, writes = writes[0].After, writes[1:]
 		}
 		p.After = after.Digest
+		if after.Capture.End != a.sent[i].Capture.End {
+			p.Stream = &after.Capture.End
+		}
 		if err := send(ctx, a, write, p); err != nil {
 			return err
 		}

@@ -38,6 +38,8 @@ type piece struct {
 	Database      int
 	Before, After graph.Digest
 	Changes       []graph.Changes
+	// Stream is where the database's change stream ends afterwards, if the piece moves that end. Digests do not show it.
+	Stream *graph.Cursor `msgpack:",omitempty"`
 }
 
 // receiver takes tenants in, on the target's leader.
@@ -140,7 +142,7 @@ func (r *receiver) write(ctx context.Context, from tenancy.CellID, p piece) (non
 
 func (p *piece) replay(on *graph.Graph, draft *graph.Draft) error {
 	switch has := on.Meta().Digest; {
-	case copypiece.Applied(on, p.Before, p.After, p.Changes...):
+	case p.applied(on):
 		return nil
 	case has != p.Before:
 		return refusal.New(refusal.Conflict, "The copy has the digest %s instead of %s", has, p.Before)
@@ -155,7 +157,18 @@ func (p *piece) replay(on *graph.Graph, draft *graph.Draft) error {
 	if made := draft.Graph().Meta().Digest; made != p.After {
 		return refusal.New(refusal.Conflict, "A write gives the copy the digest %s instead of %s", made, p.After)
 	}
+	if p.Stream != nil && draft.Graph().Meta().Capture.End != *p.Stream {
+		return refusal.New(refusal.Conflict, "A write gives the copy other events than its source has")
+	}
 	return nil
+}
+
+func (p *piece) applied(on *graph.Graph) bool {
+	if p.Stream == nil {
+		return copypiece.Applied(on, p.Before, p.After, p.Changes...)
+	}
+	has := on.Meta().Capture.End
+	return has == *p.Stream || has.Number > p.Stream.Number
 }
 
 // verify compares the digests of a seal with those of the copy, and notes the versions that it has looked at.

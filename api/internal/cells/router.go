@@ -48,6 +48,9 @@ type Pass struct {
 	holds *holds // that count the request
 }
 
+// Counted reports whether a move waits for the request until Leave.
+func (p Pass) Counted() bool { return p.holds != nil }
+
 // Leave must be called once when the request has ended.
 func (p Pass) Leave() {
 	if p.holds != nil {

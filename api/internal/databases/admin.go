@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -32,9 +33,10 @@ type Admin struct {
 	running *copySlots
 	pulse   pulse
 
-	change  operation.Operation[change, Outcome]
-	copy    operation.Operation[copyOrder, Outcome]
-	awaited operation.Operation[fsm.RequestID, bool]
+	change    operation.Operation[change, Outcome]
+	capturing operation.Operation[capturing, Outcome]
+	copy      operation.Operation[copyOrder, Outcome]
+	awaited   operation.Operation[fsm.RequestID, bool]
 }
 
 // New returns an Admin, which needs Register and Watch before it is used.
@@ -43,6 +45,7 @@ func New(c Config) *Admin { return &Admin{config: c, running: newCopySlots()} }
 // Register adds the operations to a table.
 func (a *Admin) Register(t *operation.Table) {
 	a.change = operation.Add(t, "database.change", tenancy.FunctionDatabaseWrite, a.changeOnLeader)
+	a.capturing = operation.Add(t, "database.create_capturing", tenancy.FunctionDatabaseWrite, a.createCapturing)
 	a.copy = operation.Add(t, "database.copy", tenancy.FunctionDatabaseWrite, a.copyOnLeader)
 	a.awaited = operation.Add(t, "database.copy_awaited", tenancy.FunctionDatabaseWrite, a.renewOnLeader)
 }
@@ -58,7 +61,9 @@ type Command struct {
 	CopyOf     string
 	Replace    bool
 	ReplacedID string
-	// Idempotency is the client's key. It may be nil for a copy.
+	// Capture is the mode of a new database that is no copy.
+	Capture graph.CaptureMode
+	// Idempotency is the client's key. It may be nil for a copy, and with a Capture.
 	Idempotency *fsm.IdempotencyKey
 	// Text is the statement, and Running its entry in this node's list.
 	Text    string
@@ -92,7 +97,7 @@ func (a *Admin) Run(ctx context.Context, p tenancy.Principal, c Command, charged
 	if err := a.config.Leader.CatchUp(ctx); err != nil { // in any case, nothing was done
 		return Outcome{}, fmt.Errorf("%w: %w", leader.ErrNone, err)
 	}
-	if err := a.config.Machine.Features().CheckCopies(); err != nil {
+	if err := a.checkLevel(&c); err != nil {
 		return Outcome{}, err
 	}
 	if c.Idempotency != nil {
@@ -115,11 +120,21 @@ func (a *Admin) Run(ctx context.Context, p tenancy.Principal, c Command, charged
 	default:
 		return a.recordNothing(ctx, p, &c, charged)
 	}
+	if c.Capture != graph.CaptureOff {
+		return a.capturing.Do(ctx, p, capturing{c.Name, c.Capture, c.Lenient, c.Idempotency})
+	}
 	action := command.ActionCreate
 	if c.Drop {
 		action = command.ActionDrop
 	}
 	return a.change.Do(ctx, p, change{c.Name, action, c.Lenient, *c.Idempotency})
+}
+
+func (a *Admin) checkLevel(c *Command) error {
+	if c.Capture != graph.CaptureOff {
+		return a.config.Machine.Features().CheckCapture()
+	}
+	return a.config.Machine.Features().CheckCopies()
 }
 
 // recordNothing ends a lenient command that has nothing to do. Its key is recorded, or a late retry could find something to do.

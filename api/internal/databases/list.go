@@ -43,3 +43,11 @@ func (a *Admin) CreatedAtMs(p tenancy.Principal, name string) int64 {
 	database, _ := admission.FindDatabaseFor(a.config.Machine.Registry(), p, name)
 	return database.CreatedAtMs
 }
+
+// DisplayName returns the name under which a database is listed. Neo4j's tools expect Neo4j's name for the default database.
+func DisplayName(database string) string {
+	if database == tenancy.DefaultDatabase {
+		return tenancy.DatabaseAlias
+	}
+	return database
+}

@@ -87,6 +87,7 @@ func (l *leading) deleteBatch(ctx context.Context, at fsm.Place, s selection) (d
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	job := &lane.Job{Request: leader.NewRequestID(), Background: true, Waiter: &waiter{working: l.working, giveUp: cancel, impatient: !s.waits}}
+	job.Origin = func() graph.EventOrigin { return graph.EventOrigin{Connection: Function} }
 	job.Draft = func(on *graph.Graph, draft *graph.Draft) (none cypher.Summary, err error) {
 		deleted = graph.Expired{}
 		nowMs := min(s.cutoffMs, NowMs(machine, l.config.Node))

@@ -38,6 +38,8 @@ var failureCodes = map[refusal.Code]string{
 	refusal.MigrationChanged:       CodeInvalid,
 	refusal.MigrationOrder:         CodeInvalid,
 	refusal.MigrationBaseline:      CodeInvalid,
+	refusal.CaptureOff:             "Neo.DatabaseError.ChangeDataCapture.Disabled",
+	refusal.CursorInvalid:          "Neo.ClientError.ChangeDataCapture.InvalidIdentifier",
 	refusal.IdempotencyMismatch:    CodeInvalid,
 	refusal.QuerySyntax:            "Neo.ClientError.Statement.SyntaxError",
 	refusal.QuerySemantic:          "Neo.ClientError.Statement.SemanticError",

@@ -20,8 +20,8 @@ var Err = errors.New("this node is stopping: send the request to another node")
 
 // Stages is the progress of one node's stop. It is safe for concurrent use.
 type Stages struct {
-	grace, patience  context.Context
-	endGrace, giveUp context.CancelCauseFunc
+	running, grace, patience context.Context
+	begin, endGrace, giveUp  context.CancelCauseFunc
 
 	mu                  sync.Mutex // guards begun, and orders additions to both groups before Wait
 	begun               bool
@@ -31,6 +31,7 @@ type Stages struct {
 // New returns the stages of a node that is not stopping.
 func New() *Stages {
 	s := new(Stages)
+	s.running, s.begin = context.WithCancelCause(context.Background())
 	s.grace, s.endGrace = context.WithCancelCause(context.Background())
 	s.patience, s.giveUp = context.WithCancelCause(context.Background())
 	return s
@@ -41,7 +42,11 @@ func (s *Stages) Begin() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.begun = true
+	s.begin(Err)
 }
+
+// Begun returns a context that ends with Begin, for requests that only wait.
+func (s *Stages) Begun() context.Context { return s.running }
 
 // EndGrace ends the contexts of WithGrace.
 func (s *Stages) EndGrace() { s.endGrace(Err) }

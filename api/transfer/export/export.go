@@ -40,7 +40,7 @@ type encoder interface {
 	end(dst []byte) []byte
 }
 
-// item is a node, a relationship, an index, a constraint, or a statement on the record of migrations or on expiry.
+// item is a node, a relationship, an index, a constraint, or a statement on the record of migrations, on expiry or on capture.
 type item struct {
 	kind           record.Kind
 	id, start, end uint64
@@ -54,7 +54,7 @@ type Export struct {
 	kinds map[record.Kind]bool
 }
 
-// state stands for the record of migrations among the kinds of an export. Its items are of the kind record.Schema.
+// state stands for the record of migrations and the mode of capture among the kinds of an export. Its items are of the kind record.Schema.
 const state = record.Statement
 
 var kindNames = map[string]record.Kind{"schema": record.Schema, "nodes": record.Node, "relationships": record.Relationship, "state": state}
@@ -135,13 +135,13 @@ func (w *walk) each(visit func(*item) error) error {
 		r, _ := g.Relationship(id)
 		next(item{record.Relationship, uint64(id), uint64(r.Start), uint64(r.End), []string{g.TypeName(r.Type)}, g.RelationshipProperties(id)})
 	}
-	if err == nil && last != nil {
-		next(last[0])
+	for i := 0; err == nil && i < len(last); i++ {
+		next(last[i])
 	}
 	return err
 }
 
-// state returns the items that carry the record of migrations: one or none each, before and after all others.
+// state returns the items that carry the record of migrations and the mode of capture, before and after all others.
 func (w *walk) state() (first, last []item, err error) {
 	r, err := migration.RecordIn(graph.StateOf(w.graph))
 	if err != nil || !w.kinds[state] {
@@ -154,7 +154,11 @@ func (w *walk) state() (first, last []item, err error) {
 		return []item{{kind: record.Schema, names: []string{statement}}}
 	}
 	expect, set := r.Statements()
-	return itemsOf(expect), itemsOf(set), nil
+	last = itemsOf(set)
+	if mode := w.graph.Meta().Capture.Mode; mode != graph.CaptureOff { // after the data, which would otherwise be written twice
+		last = append(last, itemsOf(record.SetCapture+"('"+mode.String()+"')")...)
+	}
+	return itemsOf(expect), last, nil
 }
 
 // schemaQueries give each definition once, with the first id that it takes: that of a constraint's index, if it has one.

@@ -103,7 +103,7 @@ func takeStatement(r *record.Record, text string, column int) *record.Fault {
 	case query.LoadsFiles():
 		return record.Faultf(r.Line, column, "a script with LOAD CSV must be named by itself to nexus import: not in a directory, an archive, a pipe or a request")
 	case query.Kind() == cypher.KindDatabase:
-		return record.Faultf(r.Line, column, "a script with CREATE DATABASE or DROP DATABASE must be named by itself to nexus import: not in a directory, an archive, a pipe or a request")
+		return record.Faultf(r.Line, column, "a script with CREATE DATABASE, ALTER DATABASE or DROP DATABASE must be named by itself to nexus import: not in a directory, an archive, a pipe or a request")
 	case query.UsesProjections():
 		return record.Faultf(r.Line, column, "the projections of gds are not supported in an import: run the statement with nexus query")
 	case query.InTransactions():
@@ -120,12 +120,14 @@ func takeStatement(r *record.Record, text string, column int) *record.Fault {
 	return nil
 }
 
-// takeSchema takes the statement in a file of data, which may only create an index or a constraint, pause expiry, or carry the record of migrations.
+// takeSchema takes the statement in a file of data, which may only create an index or a constraint, pause expiry, or carry the record of
+// migrations or the mode of capture.
 func takeSchema(r *record.Record, text string) *record.Fault {
 	if fault := takeStatement(r, text, 0); fault != nil {
 		return fault
 	}
-	isRecord := strings.HasPrefix(text, "CALL "+migration.ExpectProcedure+"(") || strings.HasPrefix(text, "CALL "+migration.SetProcedure+"(")
+	isRecord := strings.HasPrefix(text, "CALL "+migration.ExpectProcedure+"(") || strings.HasPrefix(text, "CALL "+migration.SetProcedure+"(") ||
+		strings.HasPrefix(text, record.SetCapture+"(")
 	if r.Kind != record.Schema || !strings.HasPrefix(strings.ToUpper(text), "CREATE") && !isRecord && text != record.PauseExpiry {
 		return record.Faultf(r.Line, 0, "the statement creates neither an index nor a constraint")
 	}

@@ -8,7 +8,21 @@ type CreateDatabase struct {
 	// CopyOf is the database after AS COPY OF, or nil. Replace is OR REPLACE, which needs one.
 	CopyOf  *SchemaName
 	Replace bool
+	// Capture is the value of the option txLogEnrichment, or nil.
+	Capture *SchemaName
 }
+
+// AlterDatabase is ALTER DATABASE, which sets the option txLogEnrichment.
+type AlterDatabase struct {
+	Span
+	Name     SchemaName
+	IfExists bool
+	// Capture is the option's value, or nil to remove it.
+	Capture *SchemaName
+}
+
+// CaptureOption is the one option of a database.
+const CaptureOption = "txLogEnrichment"
 
 // DropDatabase is DROP DATABASE.
 type DropDatabase struct {
@@ -18,6 +32,7 @@ type DropDatabase struct {
 }
 
 func (*CreateDatabase) statement() {}
+func (*AlterDatabase) statement()  {}
 func (*DropDatabase) statement()   {}
 
 func (p *printer) createDatabase(x *CreateDatabase) {
@@ -33,5 +48,31 @@ func (p *printer) createDatabase(x *CreateDatabase) {
 	if x.CopyOf != nil {
 		p.write(" AS COPY OF ")
 		p.schemaName(x.CopyOf)
+	}
+	if x.Capture != nil {
+		p.write(" OPTIONS {" + CaptureOption + ": ")
+		p.optionValue(x.Capture)
+		p.write("}")
+	}
+}
+
+func (p *printer) alterDatabase(x *AlterDatabase) {
+	p.write("ALTER DATABASE ")
+	p.schemaName(&x.Name)
+	p.ifExists(x.IfExists)
+	if x.Capture == nil {
+		p.write(" REMOVE OPTION " + CaptureOption)
+		return
+	}
+	p.write(" SET OPTION " + CaptureOption + " ")
+	p.optionValue(x.Capture)
+}
+
+// optionValue writes a parameter, or a word that the parser has checked.
+func (p *printer) optionValue(x *SchemaName) {
+	if x.Parameter != nil {
+		p.schemaName(x)
+	} else {
+		p.write("'" + x.Text + "'")
 	}
 }

@@ -18,7 +18,7 @@ type Node interface {
 }
 
 // Statement is what a Query holds: *RegularQuery, *CreateIndex, *DropIndex, *CreateConstraint,
-// *DropConstraint, *CreateDatabase or *DropDatabase.
+// *DropConstraint, *CreateDatabase, *AlterDatabase or *DropDatabase.
 type Statement interface {
 	Node
 	statement()

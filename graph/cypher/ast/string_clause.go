@@ -340,6 +340,8 @@ func (p *printer) schema(s Statement) {
 		p.createIndex(x)
 	case *CreateDatabase:
 		p.createDatabase(x)
+	case *AlterDatabase:
+		p.alterDatabase(x)
 	case *DropDatabase:
 		p.write("DROP DATABASE ")
 		p.schemaName(&x.Name)

@@ -27,6 +27,10 @@ func Children(node Node, visit func(Node)) {
 	case *CreateDatabase:
 		schemaNameChild(&n.Name, visit)
 		schemaNameChild(n.CopyOf, visit)
+		schemaNameChild(n.Capture, visit)
+	case *AlterDatabase:
+		schemaNameChild(&n.Name, visit)
+		schemaNameChild(n.Capture, visit)
 	case *DropDatabase:
 		schemaNameChild(&n.Name, visit)
 	case *CreateConstraint:

@@ -170,7 +170,7 @@ func (b *binder) schema(tree *ast.Query) (*Query, error) {
 		err = cmp.Or(b.exprs(&scope{}, s.Options), b.checkRepetitions(&s.Target))
 	case *ast.CreateConstraint:
 		err = cmp.Or(b.exprs(&scope{}, s.Options), b.checkRepetitions(&s.Target))
-	case *ast.CreateDatabase, *ast.DropDatabase:
+	case *ast.CreateDatabase, *ast.AlterDatabase, *ast.DropDatabase:
 		if tree.Mode != ast.ModeRun {
 			err = b.unsupported(tree, "EXPLAIN and PROFILE of a database command", "")
 		}

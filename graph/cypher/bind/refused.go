@@ -30,15 +30,9 @@ var refused = []struct{ names, instead string }{
 		"dbms.cluster. dbms.setDatabaseAllocator dbms.setDefaultAllocationNumbers dbms.showTopologyGraphConfig dbms.quarantineDatabase",
 		"every node has every database: CALL dbms.cluster.overview() lists the nodes, and an operator manages them with nexus cluster",
 	},
-	{"cdc. db.cdc.", changesAdvice},
+	{"cdc.", "call db.cdc.earliest(), db.cdc.current() and db.cdc.query()"},
 	{"genai.", "the server calls no other service: compute embeddings in your program, and send them as parameters"},
 }
-
-// changesAdvice names a counter because its lock makes transactions commit in the order of their numbers. Timestamps are taken
-// before the commit, so a reader can see a later one first.
-const changesAdvice = "there is no feed of changes: in each write, raise a counter on one node and store its value in what you change, as in " +
-	"MATCH (f:Feed) SET f.last = f.last + 1 CREATE (:Change {number: f.last}), and query for numbers above the last that you have seen. " +
-	"Timestamps would lose changes, since they are not in the order of the commits"
 
 // insteadOf returns what to do instead of a function or procedure that is refused by name.
 func insteadOf(name string) (string, bool) {

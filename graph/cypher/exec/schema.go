@@ -99,6 +99,27 @@ func SchemaName(name *ast.SchemaName, parameters *value.Map) (string, error) {
 	return v.Str(), nil
 }
 
+// CaptureMode returns the mode that the value of a database's option names. nil is none.
+func CaptureMode(option *ast.SchemaName, parameters *value.Map) (graph.CaptureMode, error) {
+	if option == nil {
+		return graph.CaptureOff, nil
+	}
+	text := option.Text
+	if option.Parameter != nil {
+		v, ok := parameters.Lookup(option.Parameter.Name)
+		if !ok {
+			return graph.CaptureOff, missingParameter(option.Parameter.Name, option.Start)
+		} else if v.Kind() == value.KindString {
+			text = v.Str()
+		}
+	}
+	mode, known := graph.ParseCaptureMode(text)
+	if !known {
+		return mode, fail(option, ast.TypeError, "InvalidArgumentValue", "%s must be 'OFF', 'DIFF' or 'FULL'", ast.CaptureOption)
+	}
+	return mode, nil
+}
+
 func createIndex(ctx context.Context, q *bind.Query, s *ast.CreateIndex, d *graph.Draft, in *Inputs, result *Result) error {
 	name, err := SchemaName(s.Name, in.Parameters)
 	if err != nil {

@@ -74,6 +74,8 @@ type Database struct {
 	Writer bool
 	// System: it holds no data, but answers administrative commands.
 	System bool
+	// Capture is the mode of its change capture.
+	Capture graph.CaptureMode
 }
 
 // RunningQuery is a query in progress.

@@ -63,7 +63,7 @@ func (f *fields) integer(key string) int64 { return f.get(key, value.KindInt, va
 // CheckMarkers returns an *Error if a version has both a record and markers. A program that does not know the record would take
 // the lack of its marker to mean that its script has not run, so it must fail when it creates one.
 func CheckMarkers(g *graph.Graph) error {
-	if graph.StateOf(g).Empty() {
+	if !hasRecord(g) {
 		return nil
 	}
 	if label, known := g.Label(MarkerLabel); known && g.LabelCount(label) > 0 {

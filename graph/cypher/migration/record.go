@@ -56,8 +56,27 @@ type Record struct {
 // Exists reports whether the database has a record. Without one it may have markers.
 func (r *Record) Exists() bool { return !r.state.Empty() }
 
+// ownState returns a database's state without the one record that is not about migrations.
+func ownState(state graph.State) graph.State {
+	if state.Get(graph.CaptureRecord) == "" {
+		return state
+	}
+	return state.With(graph.CaptureRecord, "")
+}
+
+// hasRecord is Exists for the record of a version, without reading it.
+func hasRecord(g *graph.Graph) bool {
+	for name := range graph.StateOf(g).All() {
+		if name != graph.CaptureRecord {
+			return true
+		}
+	}
+	return false
+}
+
 // RecordIn returns the record in a database's state. That is all there is to know, unless the state is empty and the database is not.
 func RecordIn(state graph.State) (*Record, error) {
+	state = ownState(state)
 	r := &Record{state: state, Importing: state.Get(importRecord) != ""}
 	for name, text := range state.All() {
 		if name, ok := strings.CutPrefix(name, entryPrefix); ok {
@@ -84,7 +103,7 @@ func NewRecord(entries []Entry, importing bool) *Record {
 
 // RecordOf returns the record of a version.
 func RecordOf(g *graph.Graph) (*Record, error) {
-	if !graph.StateOf(g).Empty() {
+	if hasRecord(g) {
 		return RecordIn(graph.StateOf(g))
 	}
 	r := &Record{markers: markersOf(g)}

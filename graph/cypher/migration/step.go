@@ -22,7 +22,7 @@ type Step struct {
 
 // Check returns ErrOutdated unless the step was planned for a version's record.
 func (s *Step) Check(g *graph.Graph) error {
-	r := &Record{state: graph.StateOf(g)}
+	r := &Record{state: ownState(graph.StateOf(g))}
 	if !r.Exists() {
 		r, _ = RecordOf(g) // only entries can be unreadable
 	}
@@ -34,7 +34,7 @@ func (s *Step) Check(g *graph.Graph) error {
 
 // Write changes the record in a draft of base, on which the statement has run.
 func (s *Step) Write(base *graph.Graph, d *graph.Draft) error {
-	if graph.StateOf(d.Peek()) != graph.StateOf(base) {
+	if ownState(graph.StateOf(d.Peek())).Digest() != ownState(graph.StateOf(base)).Digest() {
 		return &Error{Message: "a migration cannot change the record of migrations", Hint: "export its data with --only schema,nodes,relationships"}
 	}
 	return write(s.Changes, func(name, text string) error { return graph.SetState(d, name, text) })

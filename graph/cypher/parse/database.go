@@ -24,10 +24,67 @@ func (p schemaParser) createDatabase(start int, replace bool) ast.Statement {
 	case s.IfNotExists:
 		p.failAt(start, detailUnsupported, "OR REPLACE together with IF NOT EXISTS is not supported", "leave one of them out")
 	}
-	p.refuseOptions()
+	if s.CopyOf != nil && p.isKeyword(keywordOptions) {
+		p.unsupported("OPTIONS of a copy", "a copy has those of its source: change them with ALTER DATABASE")
+	} else if p.acceptKeyword(keywordOptions) {
+		s.Capture = p.databaseOptions()
+	}
 	p.wait()
 	s.Span = p.span(start)
 	return s
+}
+
+// databaseOptions reads the map after OPTIONS, and returns the value of its one option, or nil.
+func (p schemaParser) databaseOptions() (capture *ast.SchemaName) {
+	if p.expect('{'); p.accept('}') {
+		return nil
+	}
+	for more := true; more && p.err == nil; more = p.accept(',') {
+		p.optionName()
+		p.expect(':')
+		capture = p.captureMode()
+	}
+	p.expect('}')
+	return capture
+}
+
+// alterDatabase reads what follows ALTER DATABASE.
+func (p schemaParser) alterDatabase(start int) ast.Statement {
+	s := &ast.AlterDatabase{Name: p.schemaName("a database name"), IfExists: p.ifExists()}
+	verb := p.peek().keyword
+	if verb != keywordSet && verb != keywordRemove || p.textOf(p.peekAt(1)) != "OPTION" {
+		p.unsupported("ALTER DATABASE without SET OPTION or REMOVE OPTION", "write SET OPTION "+ast.CaptureOption+" 'FULL'; permissions belong to API keys, and every node has every database")
+		return s
+	}
+	p.at += 2
+	if p.optionName(); verb == keywordSet {
+		s.Capture = p.captureMode()
+	}
+	p.wait()
+	s.Span = p.span(start)
+	return s
+}
+
+func (p schemaParser) optionName() {
+	start := p.start()
+	if name := p.schemaName("the name of an option"); p.err == nil && !strings.EqualFold(name.Text, ast.CaptureOption) {
+		p.failAt(start, detailUnsupported, "this option of a database is not supported", "the only one is "+ast.CaptureOption)
+	}
+}
+
+// captureMode reads a parameter, or one of the modes as a string.
+func (p schemaParser) captureMode() *ast.SchemaName {
+	start, mode := p.start(), &ast.SchemaName{}
+	switch x := p.expr().(type) {
+	case *ast.Parameter:
+		mode.Parameter = x
+	case *ast.StringLiteral:
+		mode.Text = strings.ToUpper(x.Value)
+	}
+	if mode.Span = p.span(start); p.err == nil && mode.Parameter == nil && mode.Text != "OFF" && mode.Text != "DIFF" && mode.Text != "FULL" {
+		p.failAt(start, detailSyntax, "the value of "+ast.CaptureOption+" is not a mode", "write 'OFF', 'DIFF', 'FULL' or a parameter")
+	}
+	return mode
 }
 
 // dropDatabase reads what follows DROP DATABASE.

@@ -19,6 +19,10 @@ func (p schemaParser) schemaStatement() ast.Statement {
 	case keywordDrop:
 		return p.dropSchema(start, next)
 	}
+	if next.keyword == keywordDatabase && p.isText("ALTER") {
+		p.at += 2
+		return p.alterDatabase(start)
+	}
 	return nil
 }
 

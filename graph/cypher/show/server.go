@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -53,7 +55,7 @@ var databases = source[fn.Database]{
 		{"graphShards", false, nil},
 		{"propertyShards", false, nil},
 		{"defaultLanguage", false, constant[fn.Database](value.String("CYPHER 5"))},
-		{"options", false, constant[fn.Database](value.MapOf(nil))},
+		{"options", false, databaseOptions},
 	},
 }
 
@@ -180,4 +182,11 @@ var users = source[string]{
 // moment returns a time in UTC.
 func moment(t time.Time) value.Value {
 	return value.DateTimeOf(value.DateTime{EpochSeconds: t.Unix(), Nano: int32(t.Nanosecond())})
+}
+
+func databaseOptions(d fn.Database) value.Value {
+	if d.Capture == graph.CaptureOff {
+		return value.MapOf(nil)
+	}
+	return value.MapOf(value.NewMap([]string{ast.CaptureOption}, []value.Value{value.String(d.Capture.String())}))
 }

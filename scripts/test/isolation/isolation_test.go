@@ -58,6 +58,7 @@ func TestIsolation_InterleavedIsAsAlone(t *testing.T) {
 		foreign(t, programs[i], together[i], marks[1-i])
 	}
 	sameData(t, ctx, c, alone, together)
+	foreignCursors(t, ctx, c, alone[0], together[0])
 }
 
 // session is a tenant that runs a program.
@@ -163,7 +164,7 @@ func (s *session) get(ctx context.Context, node *cluster.Node, path string) ([]b
 	return without(content, "instance", "tenant_id", "tenant_name", "created_at", "usage", "requests_used", "writes_used")
 }
 
-// post sends a copy's request. Its response is compared also if it is an error.
+// post sends a request for a copy or for changes. Its response is compared also if it is an error.
 func (s *session) post(ctx context.Context, node *cluster.Node, one step) ([]byte, error) {
 	var content json.RawMessage
 	err := s.Call(ctx, http.MethodPost, node, one.path, one.body, &content)
@@ -175,6 +176,9 @@ func (s *session) post(ctx context.Context, node *cluster.Node, one step) ([]byt
 	s.bookmark = "" // it may be older than the copy
 	if err := s.awaitIndexes(ctx, ""); err != nil {
 		return nil, err
+	}
+	if one.path == "/changes" { // cursors are random, and the metadata has times
+		return without(content, "id", "next", "metadata")
 	}
 	return without(content, "created_at")
 }
@@ -263,6 +267,38 @@ func sameData(t *testing.T, ctx context.Context, c *cluster.Cluster, alone, toge
 		a, b := of[alone[i].ID], of[together[i].ID]
 		if a.Digest == "" || a.Digest != b.Digest || a.Nodes != b.Nodes || a.Bytes != b.Bytes {
 			t.Errorf("%s has the data %+v alone but %+v together", marks[i], a, b)
+		}
+	}
+}
+
+// foreignCursors gives a tenant the cursor of another with the same history, and looks for data in the operator's list.
+func foreignCursors(t *testing.T, ctx context.Context, c *cluster.Cluster, pair ...*session) {
+	t.Helper()
+	var pages [2]struct{ Next string }
+	for i, s := range pair {
+		for _, text := range []string{"ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'", "CREATE ({v: '" + marks[1] + "'})"} {
+			if _, err := s.do(ctx, step{query: cluster.Query{Text: text}}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := s.Call(ctx, http.MethodPost, c.Nodes[0], "/changes", map[string]any{"after": "now"}, &pages[i]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, one := range []step{
+		{path: "/changes", body: map[string]any{"after": pages[1].Next}}, {query: cluster.Query{Text: "CALL db.cdc.query('" + pages[1].Next + "')"}},
+	} {
+		if answer, err := pair[0].do(ctx, one); err != nil || !bytes.Contains(answer, []byte("CURSOR_INVALID")) {
+			t.Errorf("%s: got %s (%v)", one, answer, err)
+		}
+	}
+	var list struct{ Databases []map[string]string }
+	if err := c.Client(c.Operator).Call(ctx, http.MethodGet, c.Nodes[0], "/admin/changes", nil, &list); err != nil || len(list.Databases) < 2 {
+		t.Fatalf("the operator's list is %v (%v)", list, err)
+	}
+	for _, d := range list.Databases {
+		if fields := slices.Sorted(maps.Keys(d)); !slices.Equal(fields, []string{"cursor", "database", "tenant", "tenant_id"}) {
+			t.Errorf("the operator's list has the fields %v", fields)
 		}
 	}
 }

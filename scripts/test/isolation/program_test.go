@@ -64,6 +64,9 @@ var writes = []template{
 	{2, "CREATE (:S {v: $v, at: datetime({year: 3000 + $k})})"},
 	{1, "CALL db.expiry.pause()"},
 	{1, "CALL db.expiry.resume()"},
+	{3, "ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'"},
+	{1, "ALTER DATABASE neo4j SET OPTION txLogEnrichment 'DIFF'"},
+	{1, "ALTER DATABASE neo4j REMOVE OPTION txLogEnrichment"},
 	{1, "CREATE (:%s {v: $v})"}, // the tenant's own label
 }
 
@@ -81,6 +84,7 @@ var reads = []template{
 	{2, "MATCH (a)-[*1..2]->(b) RETURN count(*)"},
 	{2, "SHOW INDEXES"},
 	{2, "CALL db.expiry.status()"},
+	{4, "CALL db.cdc.earliest() YIELD id AS first CALL db.cdc.query(first) YIELD txId, seq, event RETURN txId, seq, event"},
 	{2, "USE kept MATCH (n) RETURN n"},
 	{2, "SHOW CONSTRAINTS"},
 	{1, "EXPLAIN MATCH (n) RETURN n"},
@@ -143,8 +147,10 @@ func (g *generator) step() step {
 		return step{query: g.query(mistakes)}
 	case dice < 93:
 		return step{query: cluster.Query{Text: "MATCH (n) RETURN n", Database: "nosuch"}}
-	case dice < 96:
+	case dice < 95:
 		return copyCalls[g.random.IntN(len(copyCalls))]
+	case dice < 97:
+		return step{path: "/changes", body: map[string]any{"after": "earliest"}}
 	}
 	return step{path: paths[g.random.IntN(len(paths))]}
 }

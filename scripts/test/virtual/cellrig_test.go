@@ -119,6 +119,7 @@ type response struct {
 	code    refusal.Code
 	charged bool
 	body    []byte
+	header  http.Header
 }
 
 func (r response) String() string { return fmt.Sprintf("%d %s", r.status, r.body) }
@@ -160,7 +161,7 @@ func (c *cell) send(at int, key, method, path string, in any, header ...string) 
 	_ = json.Unmarshal(got.Body.Bytes(), &problem) // only problems have a code
 	var requests, writes int
 	_, _ = fmt.Sscanf(got.Header().Get("X-Nexus-Cost"), "requests=%d, writes=%d", &requests, &writes) // others are free
-	return response{got.Code, problem.Code, requests > 0, got.Body.Bytes()}
+	return response{got.Code, problem.Code, requests > 0, got.Body.Bytes(), got.Header()}
 }
 
 // result is a part of the answer to a query.

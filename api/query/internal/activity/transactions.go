@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/query/internal/relay"
@@ -59,7 +60,7 @@ func (m *Monitor) localOfKey(keyID string) (list []fn.RunningQuery) {
 	transactions, now := m.txs.LockingOf(keyID), time.Now()
 	for _, q := range m.running.OfKey(keyID) {
 		shown := fn.RunningQuery{
-			ID: m.queryID(q.Number), Database: DisplayName(q.Database), Text: q.Text, Started: q.Started, Elapsed: now.Sub(q.Started),
+			ID: m.queryID(q.Number), Database: databases.DisplayName(q.Database), Text: q.Text, Started: q.Started, Elapsed: now.Sub(q.Started),
 			Waiting: q.State != running.Running, MemoryBytes: q.MemoryBytes, Metadata: q.Metadata,
 		}
 		if i := slices.IndexFunc(transactions, func(l tx.Locking) bool { return l.Query == q.Number }); i >= 0 {
@@ -74,7 +75,7 @@ func (m *Monitor) localOfKey(keyID string) (list []fn.RunningQuery) {
 	for _, l := range transactions {
 		if l.Held > 0 {
 			list = append(list, fn.RunningQuery{
-				Database: DisplayName(l.Database), Started: l.Began, Elapsed: now.Sub(l.Began), MemoryBytes: int64(l.Bytes), Metadata: l.Metadata,
+				Database: databases.DisplayName(l.Database), Started: l.Began, Elapsed: now.Sub(l.Began), MemoryBytes: int64(l.Bytes), Metadata: l.Metadata,
 				Locks: m.describeLocks(l.Status),
 			})
 		}
@@ -88,7 +89,7 @@ func (m *Monitor) replacementsOfOthers(p tenancy.Principal) (list []fn.RunningQu
 		if q.KeyID == p.KeyID() || p.Binding().CheckDatabase(q.Database) != nil {
 			continue
 		}
-		name := DisplayName(q.Database)
+		name := databases.DisplayName(q.Database)
 		list = append(list, fn.RunningQuery{
 			ID: m.queryID(q.Number), Database: name, Text: "CREATE OR REPLACE DATABASE `" + name + "` AS COPY OF … (by another key)",
 			Started: q.Started, Elapsed: time.Since(q.Started),
@@ -103,14 +104,6 @@ func (m *Monitor) describeLocks(s lock.Status) *fn.Locks {
 		shown.BlockedBy = append(shown.BlockedBy, m.queryID(number))
 	}
 	return shown
-}
-
-// DisplayName returns the name under which a database is listed. Neo4j's tools expect Neo4j's name for the default database.
-func DisplayName(database string) string {
-	if database == tenancy.DefaultDatabase {
-		return tenancy.DatabaseAlias
-	}
-	return database
 }
 
 // askLeader calls methodTransactions on the leader. The response is empty if this node leads, if no leader is known, if the

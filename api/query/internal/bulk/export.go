@@ -4,10 +4,12 @@ import (
 	"context"
 	"io"
 
+	"github.com/hivellm/nexus/api/internal/changes"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/transfer/export"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -45,6 +47,11 @@ func (x *Transfers) export(ctx context.Context, t Transfer, what export.Export, 
 	}
 	defer pinned.Release()
 	q.PinVersion(fsm.PinnedVersion{Machine: x.machine, Place: fsm.Place{Tenant: p.Tenant(), Database: database.Number}, Graph: pinned.Graph})
+	if capture := pinned.Graph.Meta().Capture; capture.Mode != graph.CaptureOff {
+		if receiver, ok := out.(cursorReceiver); ok {
+			receiver.SetCursor(changes.FormatCursor(capture.End))
+		}
+	}
 	client := &yieldingWriter{out: out, query: q}
 	items, err := what.Write(ctx, client, pinned.Graph, func() error { return q.Pace(0, 0) })
 	if err == nil || refusal.CodeOf(err) == refusal.QueryLimitExceeded {
@@ -53,6 +60,9 @@ func (x *Transfers) export(ctx context.Context, t Transfer, what export.Export, 
 	}
 	return items, err
 }
+
+// cursorReceiver is the writer of an export that takes the cursor of the exported version, before the first byte.
+type cursorReceiver interface{ SetCursor(string) }
 
 // yieldingWriter gives up the query's time slice during each write, which may block on the client.
 type yieldingWriter struct {

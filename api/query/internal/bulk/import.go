@@ -15,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -39,6 +40,10 @@ func (x *Transfers) ImportTarget(ctx context.Context, t Transfer, growth tenancy
 	id := t.Principal.Tenant()
 	account, _ := registry.Account(id) // checkQuota has found it
 	meta, state, err := x.machine.DatabaseState(fsm.Place{Tenant: id, Database: database.Number})
+	var migrations *migration.Record
+	if err == nil {
+		migrations, err = migration.RecordIn(state)
+	}
 	if err != nil {
 		return types.ImportTarget{}, x.explainer.Explain(err)
 	}
@@ -48,7 +53,7 @@ func (x *Transfers) ImportTarget(ctx context.Context, t Transfer, growth tenancy
 		Lineage:  hex.EncodeToString(lineage[:16]),
 		Origin:   registry.Origin(fsm.Place{Tenant: id, Database: database.Number}),
 		Epoch:    registry.Location(id).Epoch,
-		NextNode: meta.NextNode, NextRelationship: meta.NextRelationship, Migrations: !state.Empty(),
+		NextNode: meta.NextNode, NextRelationship: meta.NextRelationship, Migrations: migrations.Exists(),
 	}, nil
 }
 

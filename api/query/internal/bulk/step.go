@@ -81,7 +81,7 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 		return stats, err
 	}
 	key := IdempotencyKey(r, w.machine.Registry().Origin(r.Place()))
-	job := &lane.Job{Options: r.Options, Request: id, Idempotency: key, NewIDs: true, FreeIDs: &in.Free, Patience: relay.OutcomeWait}
+	job := &lane.Job{Options: r.Options, Request: id, Idempotency: key, NewIDs: true, FreeIDs: &in.Free, Patience: relay.OutcomeWait, Origin: r.Origin}
 	if w.machine.Registry().ReadCommitted(r.Place().Tenant) {
 		job.Waiter = waiter
 	}

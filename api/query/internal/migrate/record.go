@@ -6,7 +6,6 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -77,7 +76,7 @@ func (x *Runner) stored(at fsm.Place) (r *migration.Record, empty bool, err erro
 		return nil, false, err
 	}
 	r, err = migration.RecordIn(state)
-	return r, meta.Digest == graph.Digest{}, err
+	return r, err == nil && !r.Exists() && meta.Digest == state.Digest(), err
 }
 
 // whole returns all that a plan depends on. That takes the graph if it has no record, and may have markers.

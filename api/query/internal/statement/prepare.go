@@ -150,7 +150,7 @@ func (pr *Preparer) PrepareImported(step *Run, text string, parameters *value.Ma
 	}
 	switch database = principal.Binding().Resolve(database); {
 	case query.Kind() == cypher.KindDatabase:
-		return nil, refusal.New(refusal.BadRequest, "CREATE DATABASE and DROP DATABASE cannot run in a step of an import")
+		return nil, refusal.New(refusal.BadRequest, "CREATE DATABASE, ALTER DATABASE and DROP DATABASE cannot run in a step of an import")
 	case query.InTransactions():
 		return nil, refusal.New(refusal.BadRequest, "A statement with CALL { … } IN TRANSACTIONS cannot be imported")
 	case database == own:

@@ -9,7 +9,6 @@ import (
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/internal/routing"
-	"github.com/hivellm/nexus/api/query/internal/activity"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
@@ -35,6 +34,7 @@ type serverInfo struct {
 	// notifications are those of the run. incomplete says that they name nodes which lack in the statistics.
 	notifications *[]cypher.Notification
 	incomplete    bool
+	stream        *openedStream
 }
 
 var (
@@ -81,9 +81,11 @@ func (s *serverInfo) Databases() []fn.Database {
 	registry := s.preparer.machine.Registry()
 	for _, d := range admission.DatabasesFor(registry, s.principal) {
 		known := fn.Database{
-			ID: databases.ID(registry, fsm.Place{Tenant: s.principal.Tenant(), Database: d.Number}), Name: activity.DisplayName(d.Name), Created: time.UnixMilli(d.CreatedAtMs),
+			ID: databases.ID(registry, fsm.Place{Tenant: s.principal.Tenant(), Database: d.Number}), Name: databases.DisplayName(d.Name), Created: time.UnixMilli(d.CreatedAtMs),
 			Default: d.Name == s.principal.Binding().Home(), Current: d.Name == s.database.Name, Writer: leads, Address: s.preparer.node.Self().Bolt,
 		}
+		meta, _ := s.preparer.machine.Meta(s.principal.Tenant(), d.Number) // one that was just dropped has no options
+		known.Capture = meta.Capture.Mode
 		if d.Name == tenancy.DefaultDatabase {
 			known.Aliases = []string{d.Name}
 		}
@@ -139,6 +141,6 @@ func (s *serverInfo) Settings() []fn.Setting {
 		{Name: "db.memory.transaction.max", Value: strconv.FormatUint(limitValue(account.Limits.MaxQueryMemoryBytes), 10) + "B", Description: "The memory limit of a query; 0B is unlimited"},
 		{Name: "db.transaction.timeout", Value: strconv.FormatUint(limitValue(account.Limits.MaxQueryMs), 10) + "ms", Description: "The time limit of a query; 0ms is unlimited"},
 		{Name: "dbms.security.auth_enabled", Value: "true", Description: "Whether requests need an API key"},
-		{Name: "initial.dbms.default_database", Value: activity.DisplayName(s.principal.Binding().Home()), Description: "The database used when a query specifies none"},
+		{Name: "initial.dbms.default_database", Value: databases.DisplayName(s.principal.Binding().Home()), Description: "The database used when a query specifies none"},
 	}
 }

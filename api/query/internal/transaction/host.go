@@ -224,6 +224,9 @@ func (h *host) runPrepared(ctx context.Context, r *statement.Run, transaction *t
 	if metadata, replaced := r.Metadata(); replaced {
 		transaction.SetMetadata(metadata)
 	}
+	if transaction.Changed() { // capture may begin before the commit
+		transaction.SetOrigin(r.Origin())
+	}
 	return statement.Summary{
 		Rows: done.Rows, Compute: r.Running.Ran(),
 		Stats: done.Stats, Notifications: append(done.Notifications, r.Notifications...), Plan: done.Plan,

@@ -298,3 +298,26 @@ func TestEraser_ErasesTheRowsOfAnExpiredIdempotencyKey(t *testing.T) {
 		s.wantGone(text, s.Nodes...)
 	})
 }
+
+func TestEraser_ErasesEventsThatHaveGone(t *testing.T) {
+	inVirtualTime(t, 1, apitest.Options{}, func(t *testing.T, s service) {
+		s.Leader(t).Do("PATCH", "/admin/tenants/"+s.tenant, s.OperatorKey, `{"limits":{"max_storage_bytes":100000}}`)
+		for _, end := range [][]string{
+			{"ALTER DATABASE neo4j REMOVE OPTION txLogEnrichment"},
+			slices.Repeat([]string{"MERGE (f:Filler) SET f.text = apoc.text.repeat(randomUUID(), 500)"}, 5), // trims by size
+		} {
+			s.run("ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'")
+			text := s.secret()
+			s.run(deletePersons)
+			time.Sleep(deadline)
+			if len(s.holders(text, s.Nodes...)) == 0 {
+				t.Fatal("no event has the text")
+			}
+			for _, query := range end {
+				s.run(query)
+			}
+			time.Sleep(deadline)
+			s.wantGone(text, s.Nodes...)
+		}
+	})
+}

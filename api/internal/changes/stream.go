@@ -1,0 +1,142 @@
+package changes
+
+import (
+	"context"
+
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
+)
+
+// A stream is read in pages, which grow from the first size to the second.
+const firstPageBytes, maxPageBytes = 4 << 10, 256 << 10
+
+// Stream is the change stream of a database, up to one of its applied versions.
+type Stream struct {
+	machine *fsm.Machine
+	place   fsm.Place
+	capture graph.Capture
+}
+
+// Open returns the stream of a version with a position. If this node has not applied that version yet, as in a lane, the stream ends
+// with the applied one.
+func Open(machine *fsm.Machine, at fsm.Place, capture graph.Capture) (Stream, error) {
+	if capture.Mode == graph.CaptureOff {
+		return Stream{}, errOff
+	}
+	applied, err := machine.Meta(at.Tenant, at.Database)
+	if now := applied.Capture; now.First == capture.First && now.End.Number < capture.End.Number {
+		capture = now
+	}
+	return Stream{machine, at, capture}, err
+}
+
+// Current returns the cursor after the last event.
+func (s Stream) Current() graph.Cursor { return s.capture.End }
+
+// Earliest returns the cursor before the oldest event that is kept.
+func (s Stream) Earliest() (graph.Cursor, error) {
+	records, err := s.machine.Feed().Events(s.place, s.capture.First, s.capture.End.Number, 1)
+	if len(records) == 0 {
+		return s.capture.End, err
+	}
+	return records[0].At, err
+}
+
+// CheckAhead returns an error for a cursor beyond the stream's end. It tells with a strong read whether a later version has that cursor.
+func (s Stream) CheckAhead(ctx context.Context, from graph.Cursor, catchUp func(context.Context) error) error {
+	if from.Number <= s.capture.End.Number {
+		return nil
+	}
+	if err := catchUp(ctx); err != nil {
+		return err
+	}
+	newest, err := s.machine.Meta(s.place.Tenant, s.place.Database)
+	if err != nil {
+		return err
+	} else if from.Number > newest.Capture.End.Number {
+		return errGap
+	}
+	return errAhead
+}
+
+// Scanner returns the events after a cursor, one by one.
+type Scanner struct {
+	Stream
+	// At is the cursor after the last event that was returned, and Bytes adds up the records that were read.
+	At    graph.Cursor
+	Bytes int
+
+	page      []graph.StoredEvent
+	pageBytes int
+	// origin belongs to the write whose first record has the number write.
+	origin *graph.EventOrigin
+	write  uint64
+}
+
+// Scan returns a scanner that is at a cursor.
+func (s Stream) Scan(from graph.Cursor) *Scanner {
+	return &Scanner{Stream: s, At: from, pageBytes: firstPageBytes}
+}
+
+// Next returns the next event, or nil at the end of the stream.
+func (s *Scanner) Next() (*Change, error) {
+	if s.At == s.capture.End {
+		return nil, nil
+	}
+	number := s.At.Number
+	head, encoded, err := s.pieces()
+	if err != nil {
+		return nil, err
+	}
+	event, origin, err := graph.DecodeEvent(head, encoded)
+	if err != nil {
+		return nil, err
+	}
+	if write := number - head.Back; origin != nil {
+		s.origin, s.write = origin, write
+	} else if s.write != write {
+		if err := s.readOrigin(write); err != nil {
+			return nil, err
+		}
+	}
+	return &Change{Event: event, Origin: s.origin, Cursor: s.At, Write: s.write, Sequence: head.Sequence}, nil
+}
+
+// pieces reads the records of one event, and joins them.
+func (s *Scanner) pieces() (first graph.EventHead, encoded []byte, err error) {
+	for piece, more := uint64(0), true; more; piece++ {
+		if len(s.page) == 0 {
+			if s.page, err = s.machine.Feed().Events(s.place, s.At.Number, s.capture.End.Number, s.pageBytes); err != nil {
+				return first, nil, err
+			}
+			s.pageBytes = min(4*s.pageBytes, maxPageBytes)
+		}
+		if len(s.page) == 0 || s.page[0].At != s.At || s.page[0].Head().Piece != piece {
+			return first, nil, errGap
+		}
+		record := s.page[0]
+		if more = record.Head().More; piece == 0 {
+			first, encoded = record.Head(), record.Piece()
+		} else {
+			encoded = append(encoded, record.Piece()...)
+		}
+		s.page, s.At = s.page[1:], s.At.After(record.Record)
+		s.Bytes += len(record.Record)
+	}
+	return first, encoded, nil
+}
+
+// readOrigin reads the first event of a write, for a cursor within that write.
+func (s *Scanner) readOrigin(write uint64) error {
+	records, err := s.machine.Feed().Events(s.place, write, write+1, 1)
+	if err != nil {
+		return err
+	} else if len(records) == 0 || records[0].Head().Back != 0 {
+		return errGap
+	}
+	first, err := s.Scan(records[0].At).Next()
+	if err == nil {
+		s.origin, s.write = first.Origin, write
+	}
+	return err
+}

@@ -1,0 +1,36 @@
+package databases
+
+import (
+	"context"
+
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// capturing asks the leader for a new database that captures its changes from the first one on.
+type capturing struct {
+	Name        string
+	Mode        graph.CaptureMode
+	Lenient     bool
+	Idempotency *fsm.IdempotencyKey
+}
+
+func (a *Admin) createCapturing(ctx context.Context, p tenancy.Principal, c capturing) (Outcome, uint64, error) {
+	if err := p.Binding().CheckDatabase(c.Name); err != nil {
+		return Outcome{}, 0, err
+	}
+	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: a.config.Leader.Term()}, graph.DraftLimits{})
+	err := graph.SetCaptureMode(draft, c.Mode)
+	if err == nil {
+		err = graph.CaptureChanges(draft, nil) // a stream that begins has no events to describe
+	}
+	if err != nil {
+		return Outcome{}, 0, err
+	}
+	result, err := a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
+		return &command.CreateWithWrite{Header: h, Tenant: p.Tenant(), Name: c.Name, Lenient: c.Lenient, Idempotency: c.Idempotency, Changes: draft.Changes()}
+	})
+	return outcomeOf(result), result.Index, err
+}

@@ -1,0 +1,104 @@
+package statement
+
+import (
+	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/internal/changes"
+	"github.com/hivellm/nexus/api/internal/databases"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Origin returns who makes the run's writes, for their events.
+func (r *Run) Origin() graph.EventOrigin {
+	origin := graph.EventOrigin{StartMs: r.Started.UnixMilli(), User: r.server.User(), Connection: "http", Metadata: r.server.metadata}
+	switch r.Input.Format {
+	case answer.Bolt4, answer.Bolt4Zone, answer.Bolt5, answer.Bolt6:
+		origin.Connection = "bolt"
+	case answer.RPC:
+		origin.Connection = "rpc"
+	}
+	return origin
+}
+
+// The remaining methods make serverInfo the host of the procedures db.cdc.
+
+// openedStream is the stream of the version that a statement has first looked at.
+type openedStream struct {
+	changes.Stream
+	place   fsm.Place
+	capture graph.Capture
+}
+
+// CheckCaptureChange returns an error unless the principal may set the mode, and all nodes can capture.
+func (s *serverInfo) CheckCaptureChange() error {
+	if err := s.preparer.gate.Allow(s.principal, tenancy.FunctionDatabaseWrite); err != nil {
+		return err
+	}
+	return s.preparer.machine.Features().CheckCapture()
+}
+
+// openStream returns the same stream for all calls on one version, so that no event lies between the rows of db.cdc.query and the
+// cursor of db.cdc.current.
+func (s *serverInfo) openStream(c *fn.Context) (*openedStream, error) {
+	if err := s.preparer.gate.Allow(s.principal, tenancy.FunctionDataExport); err != nil {
+		return nil, err
+	}
+	place, capture := fsm.Place{Tenant: s.principal.Tenant(), Database: s.database.Number}, c.Graph.Untracked().Meta().Capture
+	if known := s.stream; known != nil && known.place == place && known.capture == capture {
+		return known, nil
+	}
+	stream, err := changes.Open(s.preparer.machine, place, capture)
+	if err != nil {
+		return nil, err
+	}
+	s.stream = &openedStream{stream, place, capture}
+	return s.stream, nil
+}
+
+// ChangeCursor serves db.cdc.current and db.cdc.earliest.
+func (s *serverInfo) ChangeCursor(c *fn.Context, earliest bool) (string, error) {
+	stream, err := s.openStream(c)
+	if err != nil {
+		return "", err
+	}
+	cursor := stream.Current()
+	if earliest {
+		cursor, err = stream.Earliest()
+	}
+	return changes.FormatCursor(cursor), err
+}
+
+// Changes serves db.cdc.query.
+func (s *serverInfo) Changes(c *fn.Context, from string, selectors []value.Value, yield func([]value.Value) error) error {
+	stream, err := s.openStream(c)
+	if err != nil {
+		return err
+	}
+	chosen, err := changes.ParseSelectors(selectors)
+	if err != nil || from == "" { // that stands for the current cursor
+		return err
+	}
+	cursor, err := changes.ParseCursor(from)
+	if err == nil {
+		err = stream.CheckAhead(s.ctx, cursor, s.preparer.leader.CatchUp)
+	}
+	if err != nil {
+		return err
+	}
+	renderer := changes.Renderer{Dialect: c.Dialect, DatabaseName: databases.DisplayName(s.database.Name), DatabaseID: databases.ID(s.preparer.machine.Registry(), stream.place)}
+	for scanner := stream.Scan(cursor); ; {
+		change, err := scanner.Next()
+		if err == nil {
+			err = c.Charge(0)
+		}
+		if err == nil && change != nil && chosen.Match(change) {
+			err = yield(renderer.Row(change))
+		}
+		if err != nil || change == nil {
+			return err
+		}
+	}
+}

@@ -1,0 +1,76 @@
+package rest
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/hivellm/nexus/api/internal/changes"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/rest/body"
+)
+
+// The bounds of wait_ms and limit.
+const maxWaitMs, maxChanges = 300_000, 10_000
+
+// changeHandlers serves the change streams of databases.
+type changeHandlers struct {
+	reader    *changes.Reader
+	beginWait func(*call) error
+}
+
+func (changeHandlers) From(s *Server) changeHandlers {
+	return changeHandlers{s.service.Components().Changes, s.beginWait}
+}
+
+// read is POST /changes.
+func (h changeHandlers) read(c *call) error {
+	if c.request.URL.RawQuery != "" { // ignoring a database there would follow another one
+		return refusal.New(refusal.BadRequest, "The parameters of this request belong in its body, not in its URL")
+	}
+	request := changes.Request{Principal: c.principal, Load: c.load, Charge: &c.charge}
+	var waitMs int64
+	err := c.fields(func(o *body.Object) {
+		request.Database, request.After = o.Text("database"), o.RequiredText("after")
+		o.Each("selectors", func(selector *body.Object) { request.Selectors = append(request.Selectors, selector.Whole()) })
+		request.Limit, waitMs = int(o.Integer("limit", 1, maxChanges)), o.Integer("wait_ms", 0, maxWaitMs)
+	})
+	if err != nil {
+		return err
+	}
+	lifecycleOf(c.echo).SetDatabase(request.Database)
+	request.Wait = h.wait(c, waitMs)
+	page, err := h.reader.Read(c.context, request)
+	if c.allowDelivery(); err != nil {
+		return err
+	}
+	lifecycleOf(c.echo).Rows = int64(len(page.Events))
+	return c.answer(http.StatusOK, page)
+}
+
+// list is GET /admin/changes.
+func (h changeHandlers) list(c *call) error {
+	var waitMs int64
+	after, err := c.query("after")
+	err = cmp.Or(err, c.noBody(), parsed(c, "wait_ms", &waitMs, func(text string) (int64, error) {
+		n, err := strconv.ParseInt(text, 10, 64)
+		if err != nil || n < 0 || n > maxWaitMs {
+			return 0, fmt.Errorf("it must be an integer from 0 to %d", maxWaitMs)
+		}
+		return n, nil
+	}))
+	if err != nil {
+		return err
+	}
+	changed, err := h.reader.List(c.context, c.principal, after, h.wait(c, waitMs))
+	if c.allowDelivery(); err != nil {
+		return err
+	}
+	return c.answer(http.StatusOK, changed)
+}
+
+func (h changeHandlers) wait(c *call, ms int64) changes.Wait {
+	return changes.Wait{For: time.Duration(ms) * time.Millisecond, Begin: func() error { return h.beginWait(c) }}
+}
