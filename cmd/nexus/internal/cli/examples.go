@@ -39,6 +39,7 @@ var examples = map[string][]string{
 		"nexus import neo4j+s://example.com --source-password-file password.txt",
 		"nexus import people.xlsx --merge=email",
 	},
+	"nexus changes": {"nexus changes --after earliest", `nexus changes --after now --cursor-file orders.cursor --follow --select '{"select": "n", "labels": ["Order"]}'`},
 	"nexus export":  {"nexus export graph.jsonl.gz", "nexus export --format csv --only nodes > nodes.csv"},
 	"nexus migrate": {"nexus migrate --from ./data --tenant shop --dry-run", "nexus migrate --from ./data --tenant shop"},
 	"nexus bench":   {"nexus bench --only point,create --runs 1", "nexus bench --tenants 1000 --plan pro --key-file prod/operator.key"},

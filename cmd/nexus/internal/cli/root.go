@@ -106,7 +106,7 @@ func (p *program) root() *cobra.Command {
 					return usage("%s", err)
 				}
 			}
-			if p.cell != "" && c.Parent() == c.Root() && slices.Contains([]string{"query", "shell", "mcp", "import", "export"}, c.Name()) {
+			if p.cell != "" && c.Parent() == c.Root() && slices.Contains([]string{"query", "shell", "mcp", "import", "export", "changes"}, c.Name()) {
 				return usage("--cell is for operators' commands: a tenant's key finds its own cell")
 			}
 			p.began = true
@@ -122,7 +122,7 @@ func (p *program) root() *cobra.Command {
 	flags.StringVar(&p.cell, "cell", "", "cell in which an operator's command runs, or a new tenant is created (default: that of the tenant, else of the node)")
 	root.AddCommand(p.serveCommand(), p.devCommand(), p.queryCommand(), p.shellCommand(), p.mcpCommand(), p.clusterCommand(), p.upgradeCommand(),
 		p.tenantCommand(), p.planCommand(), p.keyCommand(), p.oauthCommand(), p.benchCommand(), p.migrateCommand(), p.auditCommand(), p.hubCommand(), p.versionCommand())
-	root.AddCommand(p.importCommand(), p.exportCommand())
+	root.AddCommand(p.importCommand(), p.exportCommand(), p.changesCommand())
 	root.AddCommand(p.doctorCommand(), p.debugCommand())
 	root.AddCommand(p.backupCommand(), p.cellCommand())
 	root.AddCommand(p.consoleCommand())
