@@ -122,6 +122,7 @@ var actions = []action{
 	{"copy-beside-writes", "copies", 1, command.LevelCopies, copyBesideWrites},
 	{"visits", "copies", 5, command.LevelExpiry, addVisits},
 	{"expiry-resume", "copies", 3, command.LevelExpiry, resumeExpiry},
+	{"capture", "changes", 6, command.LevelCapture, capture},
 }
 
 // Actions returns the names of the actions that are drawn.

@@ -54,6 +54,9 @@ var (
 	writtenMeanwhile = granted("BACKUP.md", "if the tenant writes to one during the copy, the command fails with exit code 7.")
 )
 
+// A consumer loads a database again.
+var endedStream = granted("CHANGES.md", "A cursor ends when its next event is trimmed, when capture is switched off, and when the database is replaced or restored.")
+
 // An operator key is not checked any more.
 var unknownRevocation = granted("CELLS.md", "A revoked key stays revoked, an operator's too, while any surviving cell knows it.")
 

@@ -24,7 +24,7 @@ func writeLargeValues(s step) {
 	}
 	time.Sleep(4 * time.Second)
 	if apply(s.world, t, database, model.Retext(s.firstKey(), items, after), true) {
-		s.erased = append(s.erased, before)
+		expectErased(s, t, database, before)
 	}
 }
 

@@ -172,6 +172,9 @@ func compare(w *world, check string, t *tenant, hosts ...*site.Host) {
 		t.Content, t.Possible = content, nil
 		checkVisits(w, t, h)
 	}
+	if w.capturing && len(hosts) > 0 && slices.Contains(w.tenants, t) && slices.Contains(w.hosts(), hosts[0]) { // not in a backup that is opened beside
+		followChanges(w, t, hosts[0])
+	}
 }
 
 // read reads at one node, also under faults: it may fail, but not be wrong.

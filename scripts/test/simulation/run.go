@@ -86,6 +86,10 @@ func (w *world) runStep(s history.Step) {
 	w.report.History.Steps = append(before, s)
 	w.check(w.report.Save(w.options.Dir))
 	w.logf("STEP %s", s)
+	if slices.Contains(streamEnders, s.Action) { // the step may compare before and after it ends a stream
+		w.ending = true
+		defer func() { w.ending, w.streamEnds = false, w.streamEnds+1 }()
+	}
 	defer func() {
 		switch cause := recover().(type) {
 		case nil:

@@ -29,6 +29,9 @@ type world struct {
 	onTheClock bool
 	// migrated says that a database may have a record of migrations.
 	migrated bool
+	// capturing says that a database may capture its changes. ending is set during each of streamEnders, which streamEnds counts.
+	capturing, ending bool
+	streamEnds        int
 	// expiring says that a database may have an expiry rule, and clocksLed that clocks were ahead at some time.
 	expiring, clocksLed bool
 
@@ -77,6 +80,7 @@ type cell struct {
 	ownKey            string
 	member, dedicated bool
 	settings          map[string]string
+	changes           changeList
 }
 
 func (c *cell) String() string { return c.name }
@@ -107,6 +111,7 @@ type tenant struct {
 	unmetered bool
 	months    map[string]model.Usage // as last shown by "tenant usage"
 
+	followers map[string]*follower // by database
 	open      *openTransaction
 	importing *unfinishedImport
 	// restores bounds the number of its restores in place; undo is what the last one replaced, or nil.

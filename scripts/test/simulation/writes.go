@@ -183,7 +183,7 @@ func churn(s step) {
 			return
 		}
 	}
-	s.erased = append(s.erased, text)
+	expectErased(s, t, database, text)
 }
 
 // writeLarge writes more than fits into one log entry, and deletes it. The statement may also fail at its last row.

@@ -386,6 +386,14 @@ var table = []row{
 	{"expiry-believes-clocks", "copies", "./scripts/test/simulation", "TestSimulation/tour_of_expiry"},
 	// A write only raises the due time. Trigger: new data is due before the old.
 	{"due-time-never-lowered", "copies", "./scripts/test/simulation", "TestSimulation/tour_of_expiry"},
+	// The updates of some nodes get no event. Trigger: a mirror keeps the old value.
+	{"event-lost", "changes", "./scripts/test/simulation", "TestSimulation/tour_of_changes"},
+	// An answer has one of its events twice. Trigger: a mirror reads more than three.
+	{"event-repeated", "changes", "./scripts/test/simulation", "TestSimulation/tour_of_changes"},
+	// Nodes are deleted before their relationships. Trigger: DETACH DELETE.
+	{"events-reordered", "changes", "./scripts/test/simulation", "TestSimulation/tour_of_changes"},
+	// A move leaves the events behind. Trigger: a mirror that is behind when its tenant moves.
+	{"move-drops-events", "changes", "./scripts/test/simulation", "TestSimulation/tour_of_changes"},
 	// Standby units keep the feature level of the node's start. Trigger: a quiet tenant's read in a new cluster waits for the log.
 	{"standby-level-of-start", "budgets", "./scripts/test/budget", "TestBudgets_Requests"},
 	// Every query is parsed and planned again. Trigger: the allocations of a read.
