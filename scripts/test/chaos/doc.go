@@ -25,6 +25,7 @@
 //	TestCells            three cells on a hub (`make cells`): a move under load, what a request costs, a cell that is down, and
 //	                     histories while nodes are killed or paused at each step of a move
 //	TestCells_Restore    the commands, up to a cell and a home that come back from backups
+//	TestChanges_Mirrors  copies of tenants follow their change streams through kills, moves, restores and large writes
 //	TestMembers          a fourth node joins and the leader is drained under load; removed nodes are refused
 //	TestResidency        thirty tenants in turn on nodes with memory for ten: memory stays within its budget
 //	TestRestart          a node with many records restarts after a stop and a kill: soon, and without loading them

@@ -43,6 +43,7 @@ func TestClients(t *testing.T) {
 		{"Driver/Python", "pro", "python driver.py"},
 		{"LangChain", "pro", "LANGSMITH_TRACING=false LANGCHAIN_TRACING_V2=false node langchain.mjs"},
 		{"GraphQL", "pro", "node graphql.mjs"},
+		{"GraphQL/subscriptions", "pro", "node subscriptions.mjs"},
 	} {
 		t.Run(program.name, func(t *testing.T) {
 			tenant, err := c.TenantOn(ctx, program.name, program.plan, nil)

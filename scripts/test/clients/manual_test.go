@@ -6,9 +6,13 @@ import (
 	"context"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
 var (
@@ -30,6 +34,39 @@ func runExamples(ctx context.Context, t *testing.T, page, dir, address, key stri
 		command.Stdin = strings.NewReader(strings.ReplaceAll(e[2], "127.0.0.1:15478", address))
 		if out, err := command.CombinedOutput(); err != nil || string(out) != e[3] {
 			t.Errorf("%s\nprints %q (%v), want %q", e[2], out, err, e[3])
+		}
+	}
+}
+
+// The example of CHANGES.md runs after each write, and must leave a file for each order.
+func TestManual_CopyOfOrders(t *testing.T) {
+	c, ctx, dir := cluster.New(t, cluster.Options{Nodes: 1}), cluster.Within(t, time.Minute), t.TempDir()
+	page, readErr := os.ReadFile("../../../docs/CHANGES.md")
+	shop, err := c.TenantOn(ctx, "shop", "pro", nil)
+	if err != nil || readErr != nil {
+		t.Fatal(err, readErr)
+	}
+	program := regexp.MustCompile("```python\n([^`]*)```").FindSubmatch(page)[1]
+	for _, step := range []struct{ write, orders string }{
+		{"CREATE (:Order {n: 1}), (:Order {n: 2}), (:Other)", ""},
+		{"ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'", `{"n": 1}{"n": 2}`},
+		{"MATCH (a {n: 1}), (b {n: 2}) SET a.n = 3 REMOVE b:Order CREATE (:Order {n: 4})", `{"n": 3}{"n": 4}`},
+		{"MATCH (a {n: 3}) DELETE a", `{"n": 4}`},
+		{"CREATE OR REPLACE DATABASE neo4j AS COPY OF empty", ""},
+	} {
+		cluster.Ask(t, ctx, shop.Client, c.Nodes[0], cluster.Query{Text: "CREATE DATABASE empty IF NOT EXISTS OPTIONS {txLogEnrichment: 'FULL'}"})
+		cluster.Ask(t, ctx, shop.Client, c.Nodes[0], cluster.Query{Text: step.write})
+		command := exec.CommandContext(ctx, "python3", "-c", strings.ReplaceAll(string(program), "127.0.0.1:15474", c.Nodes[0].HTTP))
+		command.Dir, command.Env = dir, append(os.Environ(), "no_proxy=127.0.0.1", "OPERATOR_KEY="+c.Operator, "NEXUS_API_KEY="+shop.Key())
+		out, err := command.CombinedOutput()
+		files, _ := filepath.Glob(filepath.Join(dir, "orders/*/*/*.json"))
+		orders := ""
+		for _, file := range files {
+			content, _ := os.ReadFile(file)
+			orders += string(content)
+		}
+		if err != nil || orders != step.orders {
+			t.Fatalf("after %s, the copy has %s, want %s (%v)\n%s", step.write, orders, step.orders, err, out)
 		}
 	}
 }

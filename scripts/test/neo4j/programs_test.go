@@ -133,6 +133,16 @@ func TestNeo4j_ProgramsPrintTheSame(t *testing.T) {
 	t.Run("copy", func(t *testing.T) { copyAndReturn(t, source, cluster) })
 }
 
+// Neo4j Community has no change data capture, so this program checks its own results.
+func TestNeo4j_ClientOfChanges(t *testing.T) {
+	if out, err := exec.Command("mvn", "-B", "-q", "dependency:get", "-Dartifact=org.neo4j.connectors:cdc:2.0.0").CombinedOutput(); err != nil {
+		t.Skipf("SKIPPED: Maven does not get the client: %v\n%.300s", err, out)
+	}
+	cluster := apitest.Start(t, 3)
+	address, key := cluster.Nodes[0].BoltAddress, movedTenant(t, cluster, "changes")
+	run(t, []string{"NEO4J_URI=neo4j://" + address, "NEO4J_PASSWORD=" + key}, buildJava(t, "cdc", "Follow.java", "Follow")...)
+}
+
 // contents describes a graph without its ids.
 func contents(s *neo4j.Server) (lines []string) {
 	for _, r := range s.Records(`MATCH (n) OPTIONAL MATCH (n)-[r]->(m)
