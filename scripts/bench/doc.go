@@ -10,7 +10,7 @@
 //	batches, neo4j            package batches; batches.go and neo4j.go run them
 //	tenants, hub              tenants.go
 //	service                   package service; shops.go sends its requests, and service.go compares two releases
-//	cold, copies, expiry      files of those names, which ask with ask.go
+//	cold, copies, expiry      files of those names, which ask with ask.go; so does changes
 //	serial                    serial.go, whose profiles serialshares.go reads
 //	cost                      cost.go, with gobench.go for benchmarks in process and instructions.go for quotas
 //	failures, tck             checks.go, which reads the figures of tests

@@ -1,0 +1,187 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/scripts/bench/report"
+	"github.com/hivellm/nexus/scripts/test/cluster"
+)
+
+const (
+	captureFully = "ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'"
+
+	waitingTenants, readersEach = 100, 40
+	// waitingSpans is the length of that measurement, in units of -for.
+	waitingSpans   = 20
+	timedEvents    = 200
+	captureClients = 16
+
+	captureColumns = "nodes in a write: | processor time of three nodes: | with capture: | ratio:"
+	waitingColumns = "waiting readers: | their node's share of a processor: | databases loaded: | from sending a write to its event at a follower, median: | p99:"
+)
+
+// measureChanges measures what capture adds to a write, and what readers cost while they wait.
+func measureChanges(ctx context.Context, o options, r *report.Report) (err error) {
+	n, err := startNexus(ctx, o, cluster.Options{})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, n.Close()) }()
+	if err := n.measureWaiting(ctx, o, r); err != nil {
+		return err
+	}
+	for _, shape := range []struct{ nodes, writes int }{{1, 4000}, {1000, 64}} {
+		if err := n.measureCapture(ctx, o, r, shape.nodes, shape.writes); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// measureCapture lets a tenant without capture and one with it take turns, and reports the round with the median ratio.
+func (n *nexus) measureCapture(ctx context.Context, o options, r *report.Report, nodes, writes int) error {
+	plain, err := n.cluster.Tenant(ctx, fmt.Sprint("plain", nodes), nil)
+	if err != nil {
+		return err
+	}
+	capturing, _, err := n.addCapturing(ctx, fmt.Sprint("capturing", nodes))
+	if err != nil {
+		return err
+	}
+	create := fmt.Sprintf("UNWIND range(1, %d) AS id CREATE (:Order {id: id, customer: 'customer ' + id, total: 12.5})", nodes)
+	rounds := make([][2]float64, o.runs)
+	for i := range rounds {
+		for side, t := range []*cluster.Tenant{plain, capturing} {
+			spent, err := n.spend(true, func() error { return n.repeat(ctx, t, create, writes) })
+			if err != nil {
+				return err
+			}
+			rounds[i][side] = float64(spent.processor) / float64(writes)
+		}
+	}
+	slices.SortFunc(rounds, func(a, b [2]float64) int { return int(a[1]*b[0] - b[1]*a[0]) })
+	median := rounds[len(rounds)/2]
+	ratio := median[1] / median[0]
+	r.Results.Row(captureColumns, report.Count(nodes), report.Time(median[0]), report.Time(median[1]), report.Number(ratio))
+	r.Target(fmt.Sprintf("capture in a write of %d", nodes), report.Number(ratio)+" ×", "≤ 1.5 ×", ratio <= 1.5)
+	return nil
+}
+
+func (n *nexus) repeat(ctx context.Context, t *cluster.Tenant, text string, times int) error {
+	var clients errgroup.Group
+	clients.SetLimit(captureClients)
+	for range times {
+		clients.Go(func() error {
+			_, err := n.ask(ctx, t, text)
+			return err
+		})
+	}
+	return clients.Wait()
+}
+
+// addCapturing returns a new tenant that has an event, and the cursor after that.
+func (n *nexus) addCapturing(ctx context.Context, name string) (t *cluster.Tenant, cursor string, err error) {
+	if t, err = n.cluster.Tenant(ctx, name, nil); err != nil {
+		return nil, "", err
+	}
+	if _, err := n.ask(ctx, t, captureFully, "CREATE ()"); err != nil {
+		return nil, "", err
+	}
+	cursor, err = awaitEvent(ctx, t, n.cluster.Nodes[0], "earliest")
+	return t, cursor, err
+}
+
+// awaitEvent waits for one event, and returns the cursor after it.
+func awaitEvent(ctx context.Context, t *cluster.Tenant, node *cluster.Node, after string) (string, error) {
+	var page struct {
+		Events []any
+		Next   string
+	}
+	err := t.Call(ctx, http.MethodPost, node, "/changes", map[string]any{"after": after, "wait_ms": 300_000}, &page)
+	if err == nil && len(page.Events) != 1 {
+		err = fmt.Errorf("%s has got %d events, want 1", t.Name, len(page.Events))
+	}
+	return page.Next, err
+}
+
+// measureWaiting lets readers of cold databases wait at a follower. At the end, each must get the event of a write.
+func (n *nexus) measureWaiting(ctx context.Context, o options, r *report.Report) error {
+	cursors := map[*cluster.Tenant]string{}
+	for i := range waitingTenants {
+		t, cursor, err := n.addCapturing(ctx, fmt.Sprint("waiting", i))
+		if err != nil {
+			return err
+		}
+		cursors[t] = cursor
+	}
+	if err := n.restart(ctx); err != nil {
+		return err
+	}
+	node := n.cluster.Nodes[slices.IndexFunc(n.cluster.Nodes, func(node *cluster.Node) bool { return !n.cluster.Leads(ctx, node) })]
+	readers, waiting := errgroup.WithContext(ctx)
+	for t, cursor := range cursors {
+		for range readersEach {
+			readers.Go(func() error {
+				_, err := awaitEvent(waiting, t, node, cursor)
+				return err
+			})
+		}
+		awaitQuiet(n)
+	}
+	span, before := waitingSpans*o.span, usageOf([]int{node.PID()})
+	time.Sleep(span)
+	percent := 100 * float64(usageOf([]int{node.PID()}).since(before)) / float64(span)
+	loaded, err := n.metric(ctx, node, "nexus_cache_loads_total")
+	for t := range cursors {
+		if err == nil {
+			_, err = n.ask(waiting, t, "CREATE ()")
+		}
+	}
+	if err != nil {
+		return errors.Join(err, context.Cause(waiting))
+	}
+	if err := readers.Wait(); err != nil {
+		return err
+	}
+	delays, err := n.timeEvents(ctx, node)
+	if err != nil {
+		return err
+	}
+	median := delays.Quantile(0.5)
+	r.Results.Row(waitingColumns, report.Count(waitingTenants*readersEach), report.Number(percent)+" %", fmt.Sprint(loaded),
+		report.Time(float64(median)), report.Time(float64(delays.Quantile(0.99))))
+	r.Target("waiting readers", report.Number(percent)+" %", "< 1 %", percent < 1 && loaded == 0)
+	r.Target("an event at a follower", report.Time(float64(median)), "≤ 20 ms", median <= 20*time.Millisecond)
+	return nil
+}
+
+// timeEvents sends single writes to a quiet cluster, each while a reader waits at node.
+func (n *nexus) timeEvents(ctx context.Context, node *cluster.Node) (*load.Histogram, error) {
+	t, cursor, err := n.addCapturing(ctx, "timed")
+	delays := &load.Histogram{}
+	for i := 0; i < timedEvents && err == nil; i++ {
+		var reader errgroup.Group
+		var arrived time.Time
+		reader.Go(func() (err error) {
+			cursor, err = awaitEvent(ctx, t, node, cursor)
+			arrived = time.Now()
+			return err
+		})
+		awaitQuiet(n)
+		sent := time.Now()
+		if _, err := n.ask(ctx, t, "CREATE ()"); err != nil {
+			return nil, err
+		}
+		err = reader.Wait()
+		delays.Add(arrived.Sub(sent))
+	}
+	return delays, err
+}
