@@ -101,6 +101,27 @@ func TestMemory_AnEstimateRefusesNoLoadWriteOrIndex(t *testing.T) {
 	}
 }
 
+func TestMemory_WritesLeaveRoomForAnIndexThatIsBuiltAgain(t *testing.T) {
+	c := apitest.Start(t, 1)
+	n := c.Nodes[0]
+	_, key := c.Tenant(t, "vectors")
+	must(t, n, key, "CREATE DATABASE two")
+	must(t, n, key, "CREATE VECTOR INDEX a FOR (n:A) ON n.e")
+	must(t, n, key, "UNWIND range(1, 3000) AS i CREATE (:A {e: [x IN range(1, 16) | rand()]})") // too small for an image
+	const search = "CALL db.index.vector.queryNodes('a', 1, [x IN range(1, 16) | 1.0])"
+	must(t, n, key, search)
+	budget := n.Machine.Residency().ResidentBytes() * 8 / 7
+	for _, database := range []string{"neo4j", "two"} {
+		again(t, n, budget)
+		must(t, n, key, "MATCH (a:A) RETURN count(a)")
+		write := fmt.Sprintf("USE %s CREATE ({text: apoc.text.repeat('x', %d)})", database, budget/6)
+		if _, err := ask(n, key, query.Request{Query: write}); code(err) != refusal.Overloaded {
+			t.Errorf("a write to %s takes the index's room: %v", database, err)
+		}
+		must(t, n, key, search)
+	}
+}
+
 func TestMemory_AWriteUnderManyIndexesIsRefusedBeforeItsEntriesAreBuilt(t *testing.T) {
 	c := apitest.Start(t, 1)
 	n := c.Nodes[0]

@@ -80,18 +80,18 @@ const growthShare = 7
 // this node's memory. A write that does not grow the database always passes. The leader calls it before proposing;
 // Apply must not, because budgets differ between nodes (LAW 4).
 func (r *Residency) CheckRoom(id tenancy.ID, db tenancy.DatabaseID, base, built *graph.Graph) error {
+	if d := r.growing(place{id, db}, base, built); d != nil {
+		return r.checkGrowth(d, built.MemoryBytes())
+	}
+	return nil
+}
+
+// growing returns the database of a write that makes it larger, or else nil.
+func (r *Residency) growing(at place, base, built *graph.Graph) *database {
 	if built.Meta().Bytes <= base.Meta().Bytes || built.MemoryBytes() <= base.MemoryBytes() {
 		return nil
 	}
-	t, ok := r.env.registry().tenant(id)
-	if !ok {
-		return nil
-	}
-	d := t.byNumber(db)
-	if d == nil {
-		return nil
-	}
-	return r.checkGrowth(d, built.MemoryBytes())
+	return r.env.registry().find(at)
 }
 
 // CheckRoomForCopy is CheckRoom for a second database as large as a pinned one.

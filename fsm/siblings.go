@@ -1,7 +1,10 @@
 package fsm
 
 import (
+	"context"
 	"iter"
+	"slices"
+	"time"
 
 	"github.com/hivellm/nexus/graph"
 )
@@ -12,6 +15,7 @@ import (
 // Invariants:
 //   - A load is refused only for what was measured: its own data and range indexes, and those of the siblings in memory.
 //   - Search indexes and writes get the room that all siblings leave. Before one is refused, the cold siblings are loaded and measured.
+//   - A write leaves the estimates of the search indexes that are being built again. Before it is refused, it waits until they are built.
 //   - If a load finds its room taken by a sibling's search index, the tenant exceeds the budget until it is unpinned and evicted. Both
 //     sizes are known then, so the next load leaves that index out.
 //
@@ -22,6 +26,8 @@ import (
 type siblingSizes struct {
 	// all includes the estimates of the cold ones, and resident does not. required is resident without the search indexes.
 	all, resident, required uint64
+	// unmeasured estimates the search indexes that the resident ones are building again.
+	unmeasured uint64
 }
 
 // siblings returns the other databases that must fit into memory together with d.
@@ -46,6 +52,7 @@ func (r *Residency) siblingSizes(d *database) (sum siblingSizes) {
 		if v.graph != nil {
 			sum.resident += v.memoryBytes
 			sum.required += graph.RequiredMemory(v.graph)
+			sum.unmeasured += graph.UnmeasuredMemory(v.graph)
 		}
 	}
 	return sum
@@ -80,6 +87,39 @@ func (r *Residency) tenantBytes(d *database, own, most uint64) uint64 {
 		}
 	}
 	return size
+}
+
+// maxBuildWait bounds how long a write, and so its lane, waits to learn the size of search indexes.
+const maxBuildWait = 5 * time.Second
+
+// AwaitRoom is Residency.CheckRoom for a tenant whose search indexes may still be built after a load. It returns graph.ErrBuilding if
+// only their sizes can tell, and are not known soon.
+func (x *Indexer) AwaitRoom(ctx context.Context, at Place, base, built *graph.Graph) error {
+	r := x.residency
+	d := r.growing(place{at.Tenant, at.Database}, base, built)
+	if d == nil {
+		return nil
+	}
+	own := built.MemoryBytes()
+	if err := r.checkGrowth(d, own); err != nil {
+		return err
+	}
+	others := r.siblingSizes(d)
+	unmeasured := graph.UnmeasuredMemory(built) + others.unmeasured
+	if unmeasured == 0 || own+others.all+unmeasured <= r.MaxTenantBytes() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, maxBuildWait)
+	defer cancel()
+	for _, one := range append(slices.Collect(r.siblings(d)), d) {
+		if x.awaitIndexes(ctx, one.place, graph.NeedAll) != nil && ctx.Err() != nil { // an index that has failed takes no room
+			return graph.ErrBuilding
+		}
+	}
+	if applied := d.published.Load().graph; applied != nil {
+		own = max(own, graph.RequiredMemory(built)+applied.MemoryBytes()-graph.RequiredMemory(applied))
+	}
+	return r.checkGrowth(d, own)
 }
 
 // refuseLoad remembers the size of a database that is too large, so that it is not loaded again before it has shrunk.

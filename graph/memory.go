@@ -39,6 +39,16 @@ func RequiredMemory(g *Graph) uint64 {
 	return total
 }
 
+// UnmeasuredMemory estimates the search indexes that are being built again after a load, which MemoryBytes leaves out.
+func UnmeasuredMemory(g *Graph) (total uint64) {
+	for x := range g.schema.unbuilt {
+		if x.searched != nil && x.awaited() && !x.progress.reserves {
+			total += x.bytes
+		}
+	}
+	return total
+}
+
 // unbuiltBytes estimates the memory of an incomplete index. It counts as if it were built, because it soon will be. The estimate of a
 // search index can be several times too high, so it decides only whether one is created: after a load or a failure, it is 0.
 func (g *Graph) unbuiltBytes(x *Index) uint64 {

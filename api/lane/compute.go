@@ -280,7 +280,7 @@ func (l *lane) checkCapacity(base, built *graph.Graph) error {
 	if err := l.set.config.Node.CheckDisks(); err != nil && built.Meta().Bytes > base.Meta().Bytes {
 		return err
 	}
-	return l.set.config.Machine.Residency().CheckRoom(l.place.Tenant, l.place.Database, base, built)
+	return l.set.config.Machine.Indexer().AwaitRoom(l.alive, l.place, base, built)
 }
 
 // addRows stores the result rows in the command if another node may need them: to replay an idempotent request, or to
