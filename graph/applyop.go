@@ -15,7 +15,8 @@ func (m *mutation) apply(t *stringTable, o *op) (changed int, err error) {
 	case opRaiseIDs:
 		return m.raiseIDs(o), nil
 	case opSetExpiry:
-		return m.setExpiry(o), nil
+		m.g.meta.Expiry.apply(o)
+		return 1, nil
 	case opSetCapture, opAppendEvent:
 		m.g.meta.Capture.apply(o, m.log)
 		return 1, nil

@@ -133,8 +133,12 @@ func createRule(d *Draft, rule *IndexDefinition) error {
 
 // SetExpiryPause pauses a database's expiry, or with ExpiryRuns resumes it. A pause keeps its first cause, unless that is an unfinished import.
 func SetExpiryPause(d *Draft, cause ExpiryPause) error {
+	d.m.g.readPause()
 	now := d.m.g.meta.Expiry
-	if cause == now.Pause || cause != ExpiryRuns && now.Pause.Lasts() {
+	if cause != ExpiryRuns && now.Pause.Lasts() {
+		cause = now.Pause
+	}
+	if cause == now.Pause && !(d.rebases && cause.Lasts()) { // a transaction's pause must also hold in the version at its commit
 		return nil
 	}
 	return setExpiry(d, uint64(cause), now.DueMs)
@@ -177,12 +181,10 @@ func setExpiry(d *Draft, pauseNumber uint64, dueMs int64) error {
 	return err
 }
 
-// setExpiry applies the operation, and returns 1 if it has changed anything.
-func (m *mutation) setExpiry(o *op) int {
-	now, before := &m.g.meta.Expiry, m.g.meta.Expiry
-	now.DueMs = int64(o.bytes)
-	now.setPauseNumber(o.id) // the decoder has checked it
-	return int(oneIf(*now != before))
+// apply applies the operation that sets the state.
+func (e *Expiry) apply(o *op) {
+	e.DueMs = int64(o.bytes)
+	e.setPauseNumber(o.id) // the decoder has checked it
 }
 
 // WithExpiry returns a version with the same contents, and another state of expiry.

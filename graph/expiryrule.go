@@ -2,6 +2,7 @@ package graph
 
 import (
 	"iter"
+	"slices"
 
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -12,7 +13,7 @@ type ExpiryRule struct {
 	index *Index
 }
 
-// ExpiryRules returns the rules of a version, sorted by id. A read set does not record what is read through them.
+// ExpiryRules returns the rules of a version, sorted by id. A read set records what is read through them only after ReadExpiry.
 func ExpiryRules(g *Graph) (rules []ExpiryRule) {
 	if g.meta.Expiry.Rules == 0 {
 		return nil
@@ -22,6 +23,70 @@ func ExpiryRules(g *Graph) (rules []ExpiryRule) {
 		rules = append(rules, ExpiryRule{g, g.schema.at(i)})
 	}
 	return rules
+}
+
+// ReadExpiry records in the read set of a version its pause and its rules, with what is due at a Unix time and what is next.
+func ReadExpiry(g *Graph, nowMs int64) {
+	if g.reads == nil {
+		return
+	}
+	g.readPause()
+	g.readSchema()
+	for _, rule := range ExpiryRules(g) {
+		var next *Bound
+		for id, dueMs := range rule.entries() {
+			if dueMs > nowMs {
+				next = &Bound{Value: rule.timeOf(id), Inclusive: true}
+				break
+			}
+		}
+		rule.index.tracked(g.reads).span(nil, nil, next, false)
+	}
+}
+
+// BringsDue reports whether an entity is due at a Unix time in a later version, and is not under the same rule in an earlier one. It takes
+// time in proportion to the changes, however much is overdue.
+func BringsDue(earlier, later *Graph, nowMs int64) bool {
+	known := ExpiryRules(earlier)
+	return slices.ContainsFunc(ExpiryRules(later), func(rule ExpiryRule) bool {
+		if next := rule.NextDueMs(); next == 0 || next > nowMs {
+			return false
+		}
+		i := slices.IndexFunc(known, func(r ExpiryRule) bool { return r.Definition().ID == rule.Definition().ID })
+		return i < 0 || !eachUnsharedEntity(known[i].g, rule.g, rule.Definition().Entity, func(id uint64) bool {
+			return !rule.isDue(id, nowMs) || known[i].isDue(id, nowMs)
+		})
+	})
+}
+
+func (r ExpiryRule) isDue(id uint64, nowMs int64) bool {
+	covered := false
+	if r.index.definition.Entity == NodeEntity {
+		covered = r.index.coversNode(r.g.nodeRecord(NodeID(id)))
+	} else if found, exists := r.g.relationshipAt(RelationshipID(id)); exists {
+		covered = r.index.coversType(found.Type)
+	}
+	if !covered {
+		return false
+	}
+	dueMs, timed := r.dueMs(id, r.Period().Duration())
+	return timed && dueMs <= nowMs
+}
+
+func (r ExpiryRule) timeOf(id uint64) value.Value {
+	return decodeFound(r.g.findProperty(r.index.definition.Entity, id, r.index.keys[0]))
+}
+
+// dueMs returns when an entity is due: rounded up, and at least 1. It has no time if it lacks the property, or if the constraint is
+// about to refuse the draft.
+func (r ExpiryRule) dueMs(id uint64, period value.Duration) (ms int64, timed bool) {
+	v := r.timeOf(id)
+	if v.Kind() != value.KindDateTime {
+		return 0, false
+	}
+	t := v.DateTime()
+	seconds := min(max(t.EpochSeconds, -maxExpirySeconds), maxExpirySeconds) + secondsOf(period)
+	return max(1, seconds*1000+(int64(t.Nano)+int64(period.Nanos)+999_999)/1_000_000), true
 }
 
 // Definition returns the rule's index. It must not be changed.
@@ -54,7 +119,7 @@ func (r ExpiryRule) Due(nowMs int64) iter.Seq[uint64] {
 	}
 }
 
-// entries returns the rule's entities with their due times, in that order. A time is rounded up, and is at least 1.
+// entries returns the rule's entities with their due times, in that order.
 func (r ExpiryRule) entries() iter.Seq2[uint64, int64] {
 	return func(yield func(id uint64, dueMs int64) bool) {
 		if !r.Built() {
@@ -62,13 +127,7 @@ func (r ExpiryRule) entries() iter.Seq2[uint64, int64] {
 		}
 		period, ids := r.Period().Duration(), r.index.span(nil, nil, nil, false)
 		for id, more := ids.next(); more; id, more = ids.next() {
-			v := decodeFound(r.g.findProperty(r.index.definition.Entity, id, r.index.keys[0]))
-			if v.Kind() != value.KindDateTime { // the constraint is about to refuse the draft
-				continue
-			}
-			t := v.DateTime()
-			seconds := min(max(t.EpochSeconds, -maxExpirySeconds), maxExpirySeconds) + secondsOf(period)
-			if !yield(id, max(1, seconds*1000+(int64(t.Nano)+int64(period.Nanos)+999_999)/1_000_000)) {
+			if dueMs, timed := r.dueMs(id, period); timed && !yield(id, dueMs) {
 				return
 			}
 		}

@@ -15,6 +15,8 @@ import (
 type schemaReads struct {
 	all   bool
 	named nameReads
+	// pause says that it has learned whether expiry is paused.
+	pause bool
 }
 
 // indexName identifies an index. The id alone does not, since a draft and its later bases give the same ids.
@@ -27,6 +29,12 @@ type indexName struct {
 func (g *Graph) readSchema() {
 	if g.reads != nil {
 		g.reads.schema.all = true
+	}
+}
+
+func (g *Graph) readPause() {
+	if g.reads != nil {
+		g.reads.schema.pause = true
 	}
 }
 
@@ -58,6 +66,9 @@ func (r *ReadSet) definitionOf(x *Index) *IndexDefinition {
 
 // definitions compares the parts of the schema that were read.
 func (c *comparison) definitions(r *schemaReads) bool {
+	if r.pause && c.base.meta.Expiry.Pause != c.current.meta.Expiry.Pause {
+		return c.differs("the pause of expiry")
+	}
 	if c.base.meta.SchemaVersion == c.current.meta.SchemaVersion {
 		return true
 	}

@@ -44,6 +44,7 @@ func (r *ReadSet) add(more *ReadSet) {
 	r.addMerges(more.merges)
 	r.addNames(&r.schema.named, &more.schema.named)
 	r.schema.all = r.schema.all || more.schema.all
+	r.schema.pause = r.schema.pause || more.schema.pause
 	r.allNodes = r.allNodes || more.allNodes
 	r.allRelationships = r.allRelationships || more.allRelationships
 	r.totals = r.totals || more.totals

@@ -52,6 +52,7 @@ func yieldRules(c *fn.Context, g *graph.Graph, yield func([]value.Value) error) 
 			return graph.ErrBuilding
 		}
 	}
+	graph.ReadExpiry(g, expiry.UnixMs(c.Clock.Statement))
 	why, paused := expiry.Hold(g, c.Server)
 	for _, rule := range rules {
 		overdue, err := expiry.Overdue(rule, c.Clock.Statement, func() error { return c.Charge(0) })

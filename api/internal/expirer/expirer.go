@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -69,7 +70,7 @@ func (e *Expirer) Lead(ctx context.Context, term uint64) {
 	l := &leading{Expirer: e, term: term, working: make(chan struct{}, maxWorking), runs: make(chan struct{}, maxRuns), active: map[fsm.Place]bool{}}
 	defer l.owned.Wait()
 	l.owned.Go(func() {
-		loaded := map[fsm.Place]time.Time{}
+		loaded := map[fsm.Place]coldLoad{}
 		for sleep.For(ctx, lookEvery) {
 			l.serveCold(ctx, loaded)
 		}
@@ -95,14 +96,32 @@ func (l *leading) resident(at fsm.Place) bool {
 	return l.config.Machine.Residency().Resident(at.Tenant, at.Database)
 }
 
-// serveCold loads the cold databases that are due, one after another, and starts their runs. loaded has when each was loaded last.
-func (l *leading) serveCold(ctx context.Context, loaded map[fsm.Place]time.Time) {
-	maps.DeleteFunc(loaded, func(_ fsm.Place, at time.Time) bool { return time.Since(at) >= coldEvery })
+// coldLoad is when a cold database was loaded last, and how many requests its tenant had made by then.
+type coldLoad struct {
+	at       time.Time
+	requests uint64
+}
+
+// requests returns how many requests of a tenant the nodes have reported in this month.
+func (l *leading) requests(tenant tenancy.ID) uint64 {
+	book := l.config.Machine.Ledger().Book(tenant)
+	if book == nil {
+		return 0
+	}
+	return book.Months[len(book.Months)-1].Totals.Requests
+}
+
+// serveCold loads the cold databases that are due, one after another, and starts their runs. One whose tenant is in use does not wait
+// for coldEvery, since followers may serve it while the leader has evicted it.
+func (l *leading) serveCold(ctx context.Context, loaded map[fsm.Place]coldLoad) {
+	maps.DeleteFunc(loaded, func(at fsm.Place, last coldLoad) bool {
+		return time.Since(last.at) >= coldEvery || l.requests(at.Tenant) != last.requests
+	})
 	for _, d := range l.due() {
 		if _, lately := loaded[d.Place]; lately || l.resident(d.Place) || isMoving(l.config.Machine, d.Tenant) || !acquire(ctx, l.runs) {
 			continue
 		}
-		loaded[d.Place] = time.Now()
+		loaded[d.Place] = coldLoad{time.Now(), l.requests(d.Tenant)}
 		select { // runs that took turns would evict each other's databases
 		case <-l.start(ctx, d.Place):
 		case <-time.After(coldTurn):

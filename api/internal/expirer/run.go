@@ -21,8 +21,8 @@ const (
 	batchEntities = 500
 	// pauseFactor is the pause after a batch that leaves more, as a multiple of its time. It keeps other tenants' latency low.
 	pauseFactor, maxPause = 4, time.Second
-	// lockWait is how long a batch may wait in the queue of a lock. It is below lock.DefaultWait, after which the batch could overtake a renewal.
-	lockWait = 3 * time.Second
+	// maxLockWait bounds a batch's wait in the queue of a lock.
+	maxLockWait = 3 * time.Second
 	// maxSkipped bounds the locked entities that a run passes over.
 	maxSkipped = 4096
 	// Function names the runs in the audit log.
@@ -86,7 +86,11 @@ func (l *leading) deleteBatch(ctx context.Context, at fsm.Place, s selection) (d
 	defer machine.Residency().KeepAge(at.Tenant)()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	job := &lane.Job{Request: leader.NewRequestID(), Background: true, Waiter: &waiter{working: l.working, giveUp: cancel, impatient: !s.waits}}
+	w := &waiter{working: l.working, giveUp: cancel}
+	if s.waits { // less than the lane's own wait, after which the batch would overtake a renewal
+		w.patience = min(maxLockWait, l.config.Lanes.LockSettings().Wait*3/5)
+	}
+	job := &lane.Job{Request: leader.NewRequestID(), Background: true, Waiter: w}
 	job.Origin = func() graph.EventOrigin { return graph.EventOrigin{Connection: Function} }
 	job.Draft = func(on *graph.Graph, draft *graph.Draft) (none cypher.Summary, err error) {
 		deleted = graph.Expired{}
@@ -116,10 +120,10 @@ func (l *leading) record(at fsm.Place, deleted graph.Expired, took time.Duration
 
 // waiter implements lock.Waiter for a batch. It lends the batch's token to others during the wait.
 type waiter struct {
-	working   chan struct{}
-	giveUp    context.CancelCauseFunc
-	timer     *time.Timer
-	impatient bool
+	working  chan struct{}
+	giveUp   context.CancelCauseFunc
+	timer    *time.Timer
+	patience time.Duration
 }
 
 // Number implements lock.Waiter: a batch is no listed query.
@@ -127,11 +131,11 @@ func (*waiter) Number() uint64 { return 0 }
 
 // Block implements lock.Waiter.
 func (w *waiter) Block(*lock.Owner, int64) error {
-	if w.impatient {
+	if w.patience <= 0 {
 		return errLocked
 	}
 	<-w.working
-	w.timer = time.AfterFunc(lockWait, func() { w.giveUp(errLocked) })
+	w.timer = time.AfterFunc(w.patience, func() { w.giveUp(errLocked) })
 	return nil
 }
 

@@ -2,7 +2,6 @@ package bulk
 
 import (
 	"hash/crc32"
-	"strconv"
 
 	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/transfer/record"
@@ -17,7 +16,7 @@ func holdExpiry(before *graph.Graph, draft *graph.Draft, own uint32, more bool, 
 	switch now := after.Meta().Expiry; {
 	case now.Pause.Lasts(), now.Rules == 0 && now.Pause == graph.ExpiryRuns:
 		return nil
-	case bringsOverdue(before, after, nowMs), more && now.Pause == graph.PausedDuringImport && now.Import != own:
+	case graph.BringsDue(before, after, nowMs), more && now.Pause == graph.PausedDuringImport && now.Import != own:
 		return graph.SetExpiryPause(draft, graph.PausedByImport)
 	case more && now.Pause == graph.ExpiryRuns:
 		return graph.PauseDuringImport(draft, own)
@@ -27,33 +26,10 @@ func holdExpiry(before *graph.Graph, draft *graph.Draft, own uint32, more bool, 
 	return nil
 }
 
-// importNumber tells the import of a step from others: by its key, or without one by when it began.
+// importNumber tells the import of a step from others: by its key, or without one by the random number that its node has given it.
 func importNumber(r *statement.Run) uint32 {
-	name := r.Input.IdempotencyKey
-	if since := record.Field(value.MapOf(r.Input.Parameters), "since"); name == "" && since.Kind() == value.KindInt {
-		name = strconv.FormatInt(since.Int(), 10)
+	if drawn := record.Field(value.MapOf(r.Input.Parameters), "import"); r.Input.IdempotencyKey == "" && drawn.Kind() == value.KindInt {
+		return uint32(drawn.Int())
 	}
-	return crc32.ChecksumIEEE([]byte(name))
-}
-
-// bringsOverdue reports whether an entity is due after a step, and was not before it.
-func bringsOverdue(before, after *graph.Graph, nowMs int64) bool {
-	type entry struct {
-		rule string
-		id   uint64
-	}
-	was := map[entry]bool{}
-	for _, rule := range graph.ExpiryRules(before) {
-		for id := range rule.Due(nowMs) {
-			was[entry{rule.Definition().Name, id}] = true
-		}
-	}
-	for _, rule := range graph.ExpiryRules(after) {
-		for id := range rule.Due(nowMs) {
-			if !was[entry{rule.Definition().Name, id}] {
-				return true
-			}
-		}
-	}
-	return false
+	return crc32.ChecksumIEEE([]byte(r.Input.IdempotencyKey))
 }

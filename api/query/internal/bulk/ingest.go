@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 
@@ -75,7 +76,7 @@ func (x *Transfers) ingest(ctx context.Context, t Transfer, in Ingestion) (repor
 	if _, err := x.CheckImport(ctx, t, tenancy.Usage{}); err != nil {
 		return report, err
 	}
-	t.since = x.machine.Applied()
+	t.since, t.number = x.machine.Applied(), rand.Uint32()
 	if err := x.gate.Charge(ctx, t.Principal, !in.DryRun, t.Charge); err != nil {
 		return report, err
 	}

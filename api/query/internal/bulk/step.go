@@ -22,9 +22,10 @@ import (
 
 // stepParameters encodes a step as the parameters of a request. since is the log index at which the import began, or 0 if
 // only the idempotency record of its first step tells.
-func stepParameters(s step.Step, since uint64) *value.Map {
-	return value.NewMap([]string{"data", "last", "more", "number", "since", "skip"},
-		[]value.Value{value.Bytes(s.Data), value.Bool(s.Last), value.Bool(s.More), value.Int(int64(s.Number)), value.Int(int64(since)), value.Bool(s.Skip)})
+func stepParameters(s step.Step, t Transfer) *value.Map {
+	return value.NewMap([]string{"data", "import", "last", "more", "number", "since", "skip"}, []value.Value{
+		value.Bytes(s.Data), value.Int(int64(t.number)), value.Bool(s.Last), value.Bool(s.More), value.Int(int64(s.Number)), value.Int(int64(t.since)), value.Bool(s.Skip),
+	})
 }
 
 // stepOf reverses stepParameters. Malformed parameters yield a step without data, which step.Apply rejects.

@@ -20,7 +20,8 @@ type Transfer struct {
 	IdempotencyKey string
 	Charge         *admission.Charge
 
-	since uint64 // the applied index at which an import that this node parses began
+	since  uint64 // the applied index at which an import that this node parses began
+	number uint32 // random; it tells such an import from others
 }
 
 // Config holds the dependencies of Transfers. All fields are required.

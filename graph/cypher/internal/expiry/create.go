@@ -47,7 +47,7 @@ func (c Creation) Run(d *graph.Draft) (created bool, err error) {
 	}
 	if err == nil && created && !acceptsOverdue && !importing(c.Server) {
 		err = c.checkNothingDue(d.View(), made.Name)
-		graph.GuardRule(d, made.Name, unixMs(c.Now))
+		graph.GuardRule(d, made.Name, UnixMs(c.Now))
 	}
 	if err == nil && importing(c.Server) {
 		err = graph.SetExpiryPause(d, graph.PausedByImport)

@@ -60,7 +60,7 @@ func Hold(g *graph.Graph, server fn.Server) (reason string, paused bool) {
 // Overdue counts the entities of a rule that are due at a time. It calls pause regularly.
 func Overdue(rule graph.ExpiryRule, now value.Instant, pause func() error) (count int64, err error) {
 	const pauseEvery = 1024
-	for range rule.Due(unixMs(now)) {
+	for range rule.Due(UnixMs(now)) {
 		if count++; count%pauseEvery == 0 {
 			if err := pause(); err != nil {
 				return 0, err
@@ -70,4 +70,5 @@ func Overdue(rule graph.ExpiryRule, now value.Instant, pause func() error) (coun
 	return count, nil
 }
 
-func unixMs(t value.Instant) int64 { return t.EpochSeconds*1000 + int64(t.Nano)/1e6 }
+// UnixMs returns an instant as rules compare it.
+func UnixMs(t value.Instant) int64 { return t.EpochSeconds*1000 + int64(t.Nano)/1e6 }
