@@ -12,6 +12,8 @@ type Holding struct {
 	DeletedMs int64
 	// The sizes of the live databases: together, of the largest, and together in memory. Bytes includes what copies have replaced.
 	Bytes, LargestBytes, MemoryBytes uint64
+	// ReplacedMemoryBytes is the memory of what copies have replaced. The target of a move loads that beside the live databases.
+	ReplacedMemoryBytes uint64
 	// Restores says that the tenant has databases of a restore in place.
 	Restores     bool
 	NextDatabase uint32
@@ -33,6 +35,7 @@ func (m *Machine) Holding(id tenancy.ID) (Holding, bool) {
 			h.Bytes, h.LargestBytes, h.MemoryBytes = h.Bytes+v.meta.Bytes, max(h.LargestBytes, v.meta.Bytes), h.MemoryBytes+v.memoryBytes
 		} else if set := t.setOf(d.Number); set.Copy && set.Retained() {
 			h.Bytes += v.meta.Bytes
+			h.ReplacedMemoryBytes += v.memoryBytes
 		}
 	}
 	return h, true

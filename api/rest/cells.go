@@ -146,7 +146,7 @@ func (h cellHandlers) leave(c *call) error {
 func moveRowOf(w cells.Whereabouts) types.Move {
 	row := types.Move{
 		TenantID: w.Tenant.String(), Cell: w.Cell, Epoch: w.Epoch, Moving: w.Phase != tenancy.PhaseResident, To: w.TargetName,
-		FailedAttempts: w.Attempts, Failure: w.Failure,
+		FailedAttempts: w.Attempts, Failure: w.Failure, PausedDatabases: w.PausedDatabases,
 		Stage: w.Progress.Stage, CopiedBytes: w.Progress.CopiedBytes, TotalBytes: w.Progress.TotalBytes, Obstacle: w.Progress.Obstacle,
 	}
 	if row.Moving {

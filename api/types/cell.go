@@ -70,18 +70,19 @@ type MoveRequest struct {
 
 // Move is a tenant's cell, and the state of its move.
 type Move struct {
-	TenantID       string `json:"tenant_id" doc:"The tenant's id, such as t7."`
-	Cell           string `json:"cell" doc:"The cell that owns the tenant."`
-	Epoch          uint64 `json:"epoch" doc:"A number that grows with each change of the owner."`
-	Moving         bool   `json:"moving" doc:"Whether a move is under way."`
-	To             string `json:"to,omitempty" doc:"The target of the attempt that runs."`
-	FailedAttempts uint32 `json:"failed_attempts" doc:"How many attempts were rolled back."`
-	Failure        string `json:"failure,omitempty" doc:"Why the last of them was."`
-	Wanted         string `json:"wanted,omitempty" doc:"The name or label that the move asks for."`
-	Stage          string `json:"stage,omitempty" enum:"waiting,copying,switching,blocked" doc:"How far the move has come. While it is switching, the tenant's requests wait."`
-	CopiedBytes    uint64 `json:"copied_bytes,omitempty" doc:"How much has been copied."`
-	TotalBytes     uint64 `json:"total_bytes,omitempty" doc:"How much there is to copy."`
-	Obstacle       string `json:"obstacle,omitempty" doc:"What keeps the move from going on."`
+	TenantID        string `json:"tenant_id" doc:"The tenant's id, such as t7."`
+	Cell            string `json:"cell" doc:"The cell that owns the tenant."`
+	Epoch           uint64 `json:"epoch" doc:"A number that grows with each change of the owner."`
+	Moving          bool   `json:"moving" doc:"Whether a move is under way."`
+	To              string `json:"to,omitempty" doc:"The target of the attempt that runs."`
+	FailedAttempts  uint32 `json:"failed_attempts" doc:"How many attempts were rolled back."`
+	Failure         string `json:"failure,omitempty" doc:"Why the last of them was."`
+	Wanted          string `json:"wanted,omitempty" doc:"The name or label that the move asks for."`
+	Stage           string `json:"stage,omitempty" enum:"waiting,copying,switching,blocked" doc:"How far the move has come. While it is switching, the tenant's requests wait."`
+	CopiedBytes     uint64 `json:"copied_bytes,omitempty" doc:"How much has been copied."`
+	TotalBytes      uint64 `json:"total_bytes,omitempty" doc:"How much there is to copy."`
+	Obstacle        string `json:"obstacle,omitempty" doc:"What keeps the move from going on."`
+	PausedDatabases int    `json:"paused_databases,omitempty" doc:"In how many databases of the tenant expiry is paused. A move can cause that."`
 }
 
 // MoveList is the response of GET /admin/moves: the tenants that leave one cell, and those that its drain cannot move.

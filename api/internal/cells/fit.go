@@ -130,6 +130,9 @@ func (m *mover) exceedsLimits(o *offer, h *fsm.Holding) string {
 		return lowerLevel(o.Level, level)
 	case h.MemoryBytes > o.Space.MemoryBytes && o.Space.MemoryBytes < m.Machine.Residency().MaxTenantBytes():
 		return fmt.Sprintf("it needs %s of memory, and memory.budget there allows a tenant %s", mib(h.MemoryBytes), mib(o.Space.MemoryBytes))
+	case h.ReplacedMemoryBytes > 0 && h.MemoryBytes+h.ReplacedMemoryBytes > o.Space.MemoryBytes:
+		return fmt.Sprintf(`with what its copies have replaced it needs %s of memory, and memory.budget there allows a tenant %s: `+
+			`wait until that expires, or use "nexus tenant restores discard"`, mib(h.MemoryBytes+h.ReplacedMemoryBytes), mib(o.Space.MemoryBytes))
 	case h.LargestBytes > o.MaxDatabaseBytes && o.MaxDatabaseBytes < m.maxDatabaseBytes() &&
 		!h.Account.MaxDatabaseBytes.Or(tenancy.LimitOf(o.MaxDatabaseBytes)).Allows(h.LargestBytes):
 		return fmt.Sprintf("a database has %s, and max_database_bytes there is %s", mib(h.LargestBytes), mib(o.MaxDatabaseBytes))

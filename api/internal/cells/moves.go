@@ -84,6 +84,8 @@ type Whereabouts struct {
 	// Cell names the cell that owns the tenant. TargetName names the cell to which the running attempt copies, or is "".
 	Cell, TargetName string
 	Progress         Progress
+	// PausedDatabases counts the databases whose expiry is paused, if this cell serves the tenant.
+	PausedDatabases int `msgpack:"-"`
 }
 
 // Whereabouts describes a tenant as a registry has it, with the progress that the leader knows. Any node answers.
@@ -92,6 +94,11 @@ func (a *Admin) Whereabouts(ctx context.Context, registry *fsm.Registry, id tena
 		return Whereabouts{}, errNoCells
 	}
 	w := a.whereabouts(registry, id)
+	for _, at := range a.Machine.Expiries().Paused() {
+		if at.Tenant == id {
+			w.PausedDatabases++
+		}
+	}
 	if isLeaving(w.Residence) || a.draining() {
 		// A leader of an earlier release keeps no progress, and the rest of the answer holds without it.
 		if known, err := listMoves.callWithin(ctx, nodeTimeout, a.links, registry.Cells().Self, id); err == nil && len(known) == 1 {

@@ -92,6 +92,9 @@ func (p *program) moveTenant(ctx context.Context, id, to string, wait bool) erro
 	if err != nil {
 		return err
 	}
+	if now.PausedDatabases > 0 {
+		p.printer().Note("expiry is paused in %d of the tenant's databases, until it runs CALL db.expiry.resume() there", now.PausedDatabases)
+	}
 	return p.printRow(now, moveColumns)
 }
 
