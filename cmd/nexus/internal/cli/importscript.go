@@ -5,10 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
@@ -83,10 +81,9 @@ func (r *importRun) writeScripts(ctx context.Context, paths []string, skip bool)
 	}
 	job.Session = &shell.Session{Cluster: r.remote.Client, Database: r.remote.Database, Notes: r.notes, Files: r.scope}
 	job.Session.Files.Typed = true // the user has named the scripts
-	replaces := false
+	watch := scriptimport.NewWatch(r.target, job.Journal, r.notes)
 	job.Session.Run = func(ctx context.Context, path string, q shell.Query) error {
-		replaces = replaces || ownReplacement.MatchString(q.Text)
-		return r.runStatement(ctx, path, q, job.Place, report)
+		return watch.Around(ctx, q, func() error { return r.runStatement(ctx, path, q, job.Place, report) })
 	}
 	if skip {
 		job.Skipped = func(err error) {
@@ -105,32 +102,14 @@ func (r *importRun) writeScripts(ctx context.Context, paths []string, skip bool)
 	case err != nil:
 		return err
 	}
-	if !replaces {
-		if err := r.checkNotReplaced(ctx); err != nil {
-			return err
-		}
+	if name, replaced := watch.Replaced(ctx); replaced {
+		return &partlyDone{fmt.Sprintf("the database %s was replaced or restored during the import, and has only what the later statements wrote. "+
+			"Check what it holds before you import again", name)}
 	}
 	if err := r.print(*report); err != nil || report.BadLines == 0 {
 		return err
 	}
 	return &partlyDone{fmt.Sprintf("statements that were skipped: %d", report.BadLines)}
-}
-
-// ownReplacement matches a statement with which a script may itself replace its database.
-var ownReplacement = regexp.MustCompile(`(?is)\bREPLACE\b.*\bDATABASE\b.*\bCOPY\b`)
-
-// checkNotReplaced returns an error if a copy or a restore has replaced the database since the import began. Its statements are
-// ordinary queries, which go on in the new one.
-func (r *importRun) checkNotReplaced(ctx context.Context) error {
-	now, err := r.remote.Target(ctx)
-	switch {
-	case hasCode(err, refusal.NotFound): // the script has dropped it
-	case err != nil:
-		fmt.Fprintln(r.notes, "note: could not check that the database was not replaced meanwhile:", err)
-	case now.Lineage == r.target.Lineage && now.Origin != r.target.Origin:
-		return &partlyDone{"the database was replaced or restored during the import, and has only what the later statements wrote. Check what it holds before you import again"}
-	}
-	return nil
 }
 
 // connectScripts finds the database, and the import that is to go on.

@@ -1,0 +1,52 @@
+package scriptimport
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/importer"
+	"github.com/hivellm/nexus/cmd/nexus/shell"
+)
+
+func TestWatch_TellsAScriptsOwnReplacementsFromOthers(t *testing.T) {
+	const replace = "CREATE OR REPLACE DATABASE %s AS COPY OF empty"
+	for _, c := range []struct{ statement, own, other, want string }{
+		{fmt.Sprintf(replace, "main"), "main", "", ""},
+		{fmt.Sprintf(replace, "$name"), "second", "main", "main"},
+		{"CREATE ({text: 'Replace the database with a copy'})", "", "main", "main"},
+		{"USE second CREATE ()", "", "second", "second"},
+		{"USE second MATCH (n) RETURN n", "", "second", ""},
+	} {
+		origins := map[string]int{}
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			name := r.URL.Query().Get("database")
+			fmt.Fprintf(w, `{"lineage": %q, "origin": %d}`, name, origins[name])
+		}))
+		defer server.Close()
+		cluster, err := client.New(client.Options{Addresses: []string{strings.TrimPrefix(server.URL, "http://")}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		own, err := (&importer.Remote{Client: cluster, Database: "main"}).Target(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		journal := &Journal{Database: own.ImportTarget}
+		watch := NewWatch(own, journal, io.Discard)
+		q := shell.Query{Text: c.statement, Database: "main", Parameters: map[string]json.RawMessage{"name": []byte(`"second"`)}}
+		err = watch.Around(t.Context(), q, func() error {
+			origins[c.own]++
+			origins[c.other]++
+			return nil
+		})
+		if got, _ := watch.Replaced(t.Context()); err != nil || got != c.want || journal.Database.Origin == 1 != (c.own == "main") {
+			t.Errorf("%s: got %q (%v) and the journal has %+v, want %q", c.statement, got, err, journal.Database, c.want)
+		}
+	}
+}
