@@ -178,9 +178,12 @@ func (e *Engine) idempotencyKey(r *statement.Run) *fsm.IdempotencyKey {
 
 // requestHash hashes the route, the database, the query and the canonical parameters, each prefixed by its length (R10).
 func requestHash(r *statement.Run) [32]byte {
-	h := sha256.New()
+	h, database := sha256.New(), r.Database.Name
+	if r.Query != nil && r.Query.Kind() == cypher.KindDatabase { // it may create or drop the request's own
+		database = ""
+	}
 	for _, part := range [][]byte{
-		[]byte(r.Input.Route), []byte(r.Database.Name), []byte(r.Input.Query), relay.EncodeParameters(r.Input.Parameters),
+		[]byte(r.Input.Route), []byte(database), []byte(r.Input.Query), relay.EncodeParameters(r.Input.Parameters),
 	} {
 		var length [8]byte
 		binary.BigEndian.PutUint64(length[:], uint64(len(part)))

@@ -3,6 +3,7 @@ package databases
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/lane"
@@ -102,7 +103,9 @@ func (a *Admin) Run(ctx context.Context, p tenancy.Principal, c Command, charged
 	}
 	if c.Idempotency != nil {
 		if record, found := a.config.Machine.IdempotencyRecord(p.Tenant(), c.Idempotency.Key); found {
-			return replayed(record, c.Idempotency)
+			outcome, err := replayed(record, c.Idempotency)
+			outcome.ExpiryPaused = c.CopyOf != "" && outcome.Changed && a.isPaused(p.Tenant(), c.Name)
+			return outcome, err
 		}
 	}
 	_, exists := a.config.Machine.Registry().Database(p.Tenant(), c.Name)
@@ -198,6 +201,12 @@ func replayed(record *fsm.IdempotencyRecord, key *fsm.IdempotencyKey) (Outcome, 
 		return Outcome{}, fsm.ErrIdempotencyMismatch
 	}
 	return Outcome{Changed: len(record.Stats) > 0, Replayed: true}, nil
+}
+
+// isPaused reports whether a database has expiry rules, and a pause of its own.
+func (a *Admin) isPaused(tenant tenancy.ID, name string) bool {
+	database, _ := a.config.Machine.Registry().Database(tenant, name)
+	return slices.Contains(a.config.Machine.Expiries().Paused(), fsm.Place{Tenant: tenant, Database: database.Number})
 }
 
 func outcomeOf(result fsm.Result) Outcome {

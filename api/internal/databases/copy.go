@@ -151,6 +151,9 @@ func (c *copying) withoutEffect(ctx context.Context, err error) error {
 		return errCancelled
 	case lacksMemory:
 		refused := refusal.New(refusal.StorageQuotaExceeded, "The copy does not fit into the leader's memory.budget of %d bytes beside the tenant's databases", big.BudgetBytes)
+		if c.order.Replaces != nil {
+			refused.Hint = "the database that it replaces counts too: delete its data first, or raise memory.budget on the nodes"
+		}
 		refused.Quota, refused.Limit, refused.Used = string(tenancy.QuotaResidentBytes), big.BudgetBytes, big.SizeBytes
 		return refused
 	}

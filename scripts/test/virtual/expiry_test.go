@@ -319,3 +319,39 @@ func TestExpiry_ANewRuleConflictsWithOverdueDataOfOthers(t *testing.T) {
 		}
 	}
 }
+
+func TestExpiry_ATransactionConflictsIfWhatItHasSeenChanges(t *testing.T) {
+	const (
+		status, pause, resume = "CALL db.expiry.status()", "CALL db.expiry.pause()", "CALL db.expiry.resume()"
+		old, fresh            = "CREATE (:Session {seen: datetime() - duration('P1D')})", "CREATE (:Session {seen: datetime()})"
+	)
+	for _, c := range []struct {
+		first, other, then string
+		code               refusal.Code
+	}{
+		{status, old, resume, refusal.Conflict},
+		{status, resume, old, refusal.Conflict},
+		{pause, resume, "RETURN 1", refusal.Conflict},
+		{status, fresh, resume, ""},
+	} {
+		withShopper(t, 1, func(s shopper) {
+			s.run(typeSessions, sessionRule("PT1H"), pause, "CREATE (:Session {seen: datetime() - duration('PT1M')})")
+			var tx types.Transaction
+			s.call(http.MethodPost, "/tx", map[string]any{}).into(s.T, &tx)
+			s.call(http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": c.first}).into(s.T, new(any))
+			s.run(c.other)
+			s.call(http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": c.then}).into(s.T, new(any))
+			expect(s.T, fmt.Sprint(c), s.call(http.MethodPost, "/tx/"+tx.ID+"/commit", nil), c.code)
+		})
+	}
+}
+
+func TestCopies_AKeyedCommandIsReplayedWhenItHasChangedTheRequestsDatabase(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		for _, text := range []string{"CREATE DATABASE own", "DROP DATABASE own"} {
+			for range 2 {
+				expect(s.T, text, s.call(http.MethodPost, "/cypher", map[string]any{"query": text, "database": "own"}, "Idempotency-Key", text[:4]), "")
+			}
+		}
+	})
+}

@@ -106,8 +106,8 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	}
 	r.registry = registry
 	r.Database, err = pr.FindDatabase(ctx, request.Request)
-	// A bound key may create its own first database.
-	homeless := request.Database == "" && query.Kind() == cypher.KindDatabase && admission.IsNotFound(err)
+	// A bound key may create its own first database, and the first try of a request with a key may have dropped it.
+	homeless := (request.Database == "" || request.IdempotencyKey != "") && query.Kind() == cypher.KindDatabase && admission.IsNotFound(err)
 	if r.System = homeless || IsSystem(request.Principal.Binding().Resolve(request.Database), err); err != nil && !r.System {
 		return nil, nil, err
 	}

@@ -115,7 +115,7 @@ func (c *Coordinator) Begin(ctx context.Context, p tenancy.Principal, spec TxSpe
 func (c *Coordinator) Cypher(ctx context.Context, id string, request statement.Request, sink statement.Sink) (statement.Summary, error) {
 	query, err := c.validator.checkStatement(request)
 	if err == nil && query.InTransactions() {
-		err = refusal.New(refusal.BadRequest, "A query with CALL { … } IN TRANSACTIONS cannot run in an explicit transaction: send it to /cypher")
+		err = refusal.New(refusal.BadRequest, "A query that commits by itself, such as CALL { … } IN TRANSACTIONS or CREATE DATABASE, cannot run in an explicit transaction: send it to /cypher")
 	}
 	if err != nil {
 		return statement.Summary{}, c.explainer.Explain(err)

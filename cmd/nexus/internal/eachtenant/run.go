@@ -28,9 +28,10 @@ const (
 	keySlack = time.Minute
 )
 
-// The permissions of a temporary key, and those for a dry run that only reads a marker. audit.read is for the query statistics.
+// The permissions of a temporary key, and those for a dry run that only reads a marker. audit.read is for the query statistics,
+// and data.export for copies of databases.
 var (
-	permissions       = []string{"audit.read", "cypher.read", "cypher.write", "database.write", "schema.read", "schema.write", "tx"}
+	permissions       = []string{"audit.read", "cypher.read", "cypher.write", "data.export", "database.write", "schema.read", "schema.write", "tx"}
 	dryRunPermissions = []string{"cypher.read"}
 )
 
