@@ -17,6 +17,8 @@ const (
 	maxInFlight, maxOperatorsInFlight = 2048, 256
 	// maxWaiting bounds the requests that wait for changes, and maxWaitingOfTenant those of one tenant, or of all operators.
 	maxWaiting, maxWaitingOfTenant = 4096, 64
+	// maxSpareConnections bounds the connections that neither kind of request may occupy, which are for operators and newcomers.
+	maxSpareConnections = 2 * maxOperatorsInFlight
 	// maxUnverified bounds HiveHub's events whose body, and so their signature, has not arrived.
 	maxUnverified = 32
 )
@@ -31,7 +33,7 @@ func (s *Server) accepted(ctx context.Context, conn net.Conn) context.Context {
 	}
 	requests := int64(min(maxInFlight, most*3/4))
 	s.tenantsInFlight.Resize(requests, requests*3/4)
-	s.waiting.most.Store(min(maxWaiting, int64(most*7/8)-requests))
+	s.waiting.most.Store(min(maxWaiting, int64(most-min(most/8, maxSpareConnections))-requests))
 	return s.connections.Add(ctx, conn, most)
 }
 
