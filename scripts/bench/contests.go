@@ -153,6 +153,7 @@ var peerHeadlines = []struct {
 	{"point reads, one node, Bolt", "reads-point", singleBolt, postgres, ""},
 	{"point reads, one node, Bolt", "reads-point", singleBolt, falkor, ""},
 	{"durable creates, three nodes, Bolt, 64 clients", "creates-64", spreadBolt, etcdMembers, ""},
+	{"durable creates, three nodes, Bolt, 64 clients", "creates-64", spreadBolt, postgresQuorum, ""},
 	{"bulk creates by `UNWIND`, three nodes, Bolt", "unwind-rows", spreadBolt, postgresQuorum, ""},
 	{"private memory of a node with a small graph", "memory", spreadLocal, falkor, ""},
 }

@@ -1,5 +1,5 @@
 // Package simulation draws the life of a service at random, runs it on the shipped nodes and commands in virtual time, and
-// compares the service with a model. docs/CONTRIBUTING.md says how to use it and what it does not reach.
+// compares the service with a model. README.md says how to use it and what it does not reach.
 //
 //	site      hosts, disks, clocks, the network and the terminal
 //	model     what the service should hold and allow
