@@ -133,7 +133,7 @@ func createRule(d *Draft, rule *IndexDefinition) error {
 
 // SetExpiryPause pauses a database's expiry, or with ExpiryRuns resumes it. A pause keeps its first cause, unless that is an unfinished import.
 func SetExpiryPause(d *Draft, cause ExpiryPause) error {
-	d.m.g.readPause()
+	d.m.g.reads.readPause()
 	now := d.m.g.meta.Expiry
 	if cause != ExpiryRuns && now.Pause.Lasts() {
 		cause = now.Pause

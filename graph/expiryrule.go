@@ -30,7 +30,7 @@ func ReadExpiry(g *Graph, nowMs int64) {
 	if g.reads == nil {
 		return
 	}
-	g.readPause()
+	g.reads.readPause()
 	g.readSchema()
 	for _, rule := range ExpiryRules(g) {
 		var next *Bound

@@ -32,9 +32,10 @@ func (g *Graph) readSchema() {
 	}
 }
 
-func (g *Graph) readPause() {
-	if g.reads != nil {
-		g.reads.schema.pause = true
+// readPause records that the pause of expiry was read. r may be nil.
+func (r *ReadSet) readPause() {
+	if r != nil {
+		r.schema.pause = true
 	}
 }
 
