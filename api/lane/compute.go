@@ -114,19 +114,8 @@ func (l *lane) base() (fsm.Pinned, error) {
 // parts.
 func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *largeWrite) {
 	stamp := l.nextStamp(on.Stamp())
-	limits := graph.DraftLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes, NoSearch: l.set.config.Machine.Features().CheckSearch()}
-	limits.NoPropertyLists = !l.set.config.Machine.Features().SetsPropertyLists()
-	limits.NoTypedSchema = l.set.config.Machine.Features().CheckTypedSchema()
-	limits.NoThirdAnalyzers = l.set.config.Machine.Features().CheckThirdAnalyzers()
-	limits.NoFourthAnalyzers = l.set.config.Machine.Features().CheckFourthAnalyzers()
-	limits.NoNewAnalyzers = l.set.config.Machine.Features().CheckAnalyzers()
-	limits.NoLargeSchema = l.set.config.Machine.Features().CheckLargeSchema()
-	limits.NoPartitions = l.set.config.Machine.Features().CheckPartitions()
-	limits.NoVectorTuning = l.set.config.Machine.Features().CheckVectorTuning()
-	limits.NoCopySlack = l.set.config.Machine.Features().CheckCopySlack()
-	limits.NoState = l.set.config.Machine.Features().CheckState()
-	limits.NoExpiry = l.set.config.Machine.Features().CheckExpiry()
-	limits.RaisesIDs = l.set.config.Machine.Features().RaisesIDs()
+	limits := l.set.config.Machine.Features().Gates()
+	limits.MaxOperations, limits.MaxBytes = MaxOperations, MaxCommandBytes
 	if inParts := l.set.config.Machine.Features().Can(anyPart); !first || !inParts {
 		limits.BoundIndexWork = inParts // a job that hits this bound is executed again as the first job of a batch
 		limits.MaxIndexBytes = graph.MaxEntityIndexBytes

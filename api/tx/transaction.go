@@ -1,6 +1,7 @@
 package tx
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -59,11 +60,11 @@ type Spec struct {
 	GiveBack func(unused [2]graph.Block)
 	// InParts means that a commit may be larger than one command.
 	InParts bool
-	// NoSearch, NoTypedSchema, NoNewAnalyzers, NoThirdAnalyzers, NoLargeSchema and NoPartitions are those of its draft.
+	// Gates says what its draft may not write at the cluster's feature level. The sizes in it are ignored.
+	Gates graph.DraftLimits
+	// Deprecated: set these in Gates.
 	NoSearch, NoTypedSchema, NoNewAnalyzers, NoThirdAnalyzers, NoLargeSchema, NoPartitions error
-	// NoVectorTuning and NoFourthAnalyzers are those of its draft too.
-	NoVectorTuning, NoFourthAnalyzers error
-	// NoPropertyLists is that of its draft.
+	// Deprecated: set it in Gates.
 	NoPropertyLists bool
 	// Now is when the transaction began, for Cypher's transaction clock.
 	Now time.Time
@@ -145,15 +146,13 @@ func New(s Spec) *Transaction {
 		t.release = func() {}
 	}
 	if !s.ReadOnly {
-		limits := graph.DraftLimits{MaxOperations: lane.MaxOperations, MaxBytes: lane.MaxCommandBytes}
+		limits := s.gates()
+		limits.MaxOperations, limits.MaxBytes = lane.MaxOperations, lane.MaxCommandBytes
+		limits.MaxIndexBytes = MaxTenantBytes
 		if s.InParts { // limited by its memory alone
-			limits = graph.DraftLimits{MaxOperations: math.MaxInt, MaxBytes: MaxTenantBytes, MaxOperationBytes: lane.MaxCommandBytes}
+			limits.MaxOperations, limits.MaxBytes = math.MaxInt, MaxTenantBytes
+			limits.MaxOperationBytes = lane.MaxCommandBytes
 		}
-		limits.MaxIndexBytes, limits.NoPropertyLists = MaxTenantBytes, s.NoPropertyLists
-		limits.NoThirdAnalyzers = s.NoThirdAnalyzers
-		limits.NoSearch, limits.NoTypedSchema, limits.NoNewAnalyzers = s.NoSearch, s.NoTypedSchema, s.NoNewAnalyzers
-		limits.NoLargeSchema, limits.NoPartitions = s.NoLargeSchema, s.NoPartitions
-		limits.NoVectorTuning, limits.NoFourthAnalyzers = s.NoVectorTuning, s.NoFourthAnalyzers
 		t.draft = graph.NewDraft(s.Base, s.Base.Stamp(), limits)
 		t.draft.UseBlocks(t.block)
 	}
@@ -324,4 +323,17 @@ func (t *Transaction) measurePages() int {
 // in operations, in records and in index entries.
 func (t *Transaction) copiedBytes() int {
 	return max(0, t.draft.Bytes()+max(t.draft.Bytes(), t.measurePages())+int(t.draft.IndexBytes())-t.draftBytes())
+}
+
+// gates returns Gates with the deprecated fields.
+func (s *Spec) gates() graph.DraftLimits {
+	g := s.Gates
+	g.NoSearch = cmp.Or(g.NoSearch, s.NoSearch)
+	g.NoTypedSchema = cmp.Or(g.NoTypedSchema, s.NoTypedSchema)
+	g.NoNewAnalyzers = cmp.Or(g.NoNewAnalyzers, s.NoNewAnalyzers)
+	g.NoThirdAnalyzers = cmp.Or(g.NoThirdAnalyzers, s.NoThirdAnalyzers)
+	g.NoLargeSchema = cmp.Or(g.NoLargeSchema, s.NoLargeSchema)
+	g.NoPartitions = cmp.Or(g.NoPartitions, s.NoPartitions)
+	g.NoPropertyLists = g.NoPropertyLists || s.NoPropertyLists
+	return g
 }

@@ -224,3 +224,22 @@ func (l Level) Limits(plan string, limits tenancy.Limits) tenancy.Limits {
 	limits.MaxDerivedKeys = tenancy.Plan{Name: plan, Limits: limits}.DerivedKeys()
 	return limits
 }
+
+// Gates returns the limits of a draft that say what it may not write at this level. The caller adds the sizes.
+func (l Level) Gates() graph.DraftLimits {
+	return graph.DraftLimits{
+		NoSearch:          l.CheckSearch(),
+		NoTypedSchema:     l.CheckTypedSchema(),
+		NoNewAnalyzers:    l.CheckAnalyzers(),
+		NoThirdAnalyzers:  l.CheckThirdAnalyzers(),
+		NoFourthAnalyzers: l.CheckFourthAnalyzers(),
+		NoLargeSchema:     l.CheckLargeSchema(),
+		NoPartitions:      l.CheckPartitions(),
+		NoVectorTuning:    l.CheckVectorTuning(),
+		NoCopySlack:       l.CheckCopySlack(),
+		NoState:           l.CheckState(),
+		NoExpiry:          l.CheckExpiry(),
+		RaisesIDs:         l.RaisesIDs(),
+		NoPropertyLists:   !l.SetsPropertyLists(),
+	}
+}

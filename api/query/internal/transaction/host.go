@@ -67,12 +67,7 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 	spec := tx.Spec{
 		ID: id, Place: place, Database: database.Name, ReadOnly: start.ReadOnly, Idle: start.Idle,
 		Base: pinned.Graph, Index: max(index, pinned.Index), Release: pinned.Release, Now: start.at,
-		InParts: h.machine.Features().Can(&fsm.GraphWrite{Part: &fsm.WritePart{}}), NoSearch: h.machine.Features().CheckSearch(), NoTypedSchema: h.machine.Features().CheckTypedSchema(),
-		NoThirdAnalyzers: h.machine.Features().CheckThirdAnalyzers(),
-		NoNewAnalyzers:   h.machine.Features().CheckAnalyzers(), NoLargeSchema: h.machine.Features().CheckLargeSchema(),
-		NoPartitions:   h.machine.Features().CheckPartitions(),
-		NoVectorTuning: h.machine.Features().CheckVectorTuning(), NoFourthAnalyzers: h.machine.Features().CheckFourthAnalyzers(),
-		NoPropertyLists: !h.machine.Features().SetsPropertyLists(),
+		InParts: h.machine.Features().Can(&fsm.GraphWrite{Part: &fsm.WritePart{}}), Gates: h.machine.Features().Gates(),
 		Reserve: func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error) {
 			return h.lanes.Reserve(ctx, term, place, kind, count)
 		},
