@@ -59,6 +59,7 @@ func makeDevHub(dir, address string) error {
 func devHubSettings(root, url string) string {
 	return fmt.Sprintf(`[hivehub]
 url = %q
+contract = "extended"
 service_key_file = %q
 events_secret_file = %q
 poll = "2s"

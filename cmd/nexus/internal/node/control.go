@@ -62,6 +62,9 @@ func controlSettings(hub config.HiveHub, secrets hubSecrets, transport http.Roun
 	if hub.URL == "" {
 		return nil, nil
 	}
+	if hub.Contract == "" {
+		logger.Warn(`hivehub.contract is "extended" by default, which only the development hub serves: set it to "published" for a real HiveHub, or to "extended" to keep it`)
+	}
 	settings = &control.Settings{
 		Poll: hub.Poll, UsageEvery: hub.UsageEvery, Windows: hivehub.Windows{Fresh: hub.Fresh, Stale: hub.Stale},
 		Expired: hub.Expired, Retention: hub.Retention, Published: hub.PublishedSettings(),
