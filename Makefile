@@ -118,6 +118,11 @@ IMPORT_SIZE ?= 5000000
 import: ## an import of IMPORT_SIZE relationships is killed and resumed twice; time and memory of imports
 	NEXUS_IMPORT_SIZE=$(IMPORT_SIZE) $(GO) test -tags system -count=1 -timeout 40m -v ./scripts/test/chaos -run '^TestImport$$'
 
+.PHONY: compat
+compat: ## records the data of the release COMMIT into ../shared/compat, for TestCompat
+	$(if $(COMMIT),,$(error name a release, as in make compat COMMIT=3b0cca88))
+	NEXUS_RECORD=1 NEXUS_NEIGHBOUR=$(COMMIT) $(GO) test -tags system -count=1 -timeout 60m -v -run '^TestRecordRelease$$' ./scripts/test/upgrade
+
 upgrade: ## a cluster goes from the release before to this one and back, under load, in full size; then from each older release
 	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
 	NEXUS_FULL=1 NEXUS_NEIGHBOUR=85245b78afee $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade

@@ -29,11 +29,11 @@ type programStatement struct {
 	Keep map[string]any
 }
 
-// TestPrograms sends what seven programs send, over Bolt, each to an empty database.
+// TestPrograms sends statements like those of seven programs, written for this test, over Bolt, each to an empty database.
 func TestPrograms(t *testing.T) {
-	files, err := filepath.Glob("../../../shared/programs/*.jsonl")
+	files, err := filepath.Glob("testdata/programs/*.jsonl")
 	if err != nil || len(files) == 0 {
-		t.Skip("SKIPPED: ../shared/programs is not there, so no program was tried")
+		t.Fatal("no programs:", err)
 	}
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".jsonl"), func(t *testing.T) {

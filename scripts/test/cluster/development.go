@@ -14,7 +14,7 @@ import (
 	"syscall"
 )
 
-// Development is a run of `nexus dev` on the folder of an earlier run, by this release or another.
+// Development is a run of `nexus dev` on an empty folder, or on one of an earlier run by this release or another.
 type Development struct {
 	// Cluster is what dev runs. Its nodes are children of dev: they run as long as dev does, and End stops them.
 	*Cluster
@@ -54,7 +54,12 @@ func Develop(ctx context.Context, dir, binary string) (*Development, error) {
 	d := &Development{Cluster: &Cluster{Dir: dir, binary: binary, web: newWeb(), release: release}}
 	d.process = newNode(d.Cluster, "dev", base)
 	d.process.arguments = []string{"dev", "--no-sample", "--data", dir}
-	if err := errors.Join(moveDeveloped(dir, base+portsPerNode), forgetDeveloped(dir), d.process.Start()); err != nil {
+	if entries, _ := os.ReadDir(dir); len(entries) == 0 {
+		d.process.arguments = append(d.process.arguments, "--base-port", strconv.Itoa(base+portsPerNode))
+	} else {
+		err = errors.Join(moveDeveloped(dir, base+portsPerNode), forgetDeveloped(dir))
+	}
+	if err := errors.Join(err, d.process.Start()); err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
 	err = Until(ctx, "nexus dev to be ready", func() (bool, error) {
