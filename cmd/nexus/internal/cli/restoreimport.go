@@ -128,6 +128,8 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 				resume += " --ignore-limits"
 			}
 			return &partlyDone{fmt.Sprintf("tenant %s is incomplete: %v\n  resume with the same command and %s, or delete it", to.ID, err, resume)}
+		} else if err != nil && ctx.Err() != nil {
+			return &partlyDone{fmt.Sprintf("tenant %s may be incomplete: %v\n  resume with the same command", to.ID, err)}
 		}
 		return err
 	})
