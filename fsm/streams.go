@@ -147,9 +147,12 @@ func (b *streamBatch) trimOld() {
 		if !ok || next.atMs > nowMs {
 			return
 		}
-		b.trim(next.of, next.of.current().meta.Capture, func(h graph.EventHead) bool {
-			return h.CommitMs <= nowMs-EventLifeMs || h.CommitMs > nowMs+maxEventLeadMs
-		})
+		goes := func(h graph.EventHead) bool { return h.CommitMs <= nowMs-EventLifeMs }
+		// The newest events may be ahead too, after an outage. So that is a reason only if it holds for the oldest.
+		if oldest, _ := b.head(next.of, next.of.stream.first); oldest.CommitMs > nowMs+maxEventLeadMs {
+			goes = func(h graph.EventHead) bool { return h.CommitMs > nowMs+maxEventLeadMs }
+		}
+		b.trim(next.of, next.of.current().meta.Capture, goes)
 		if s := next.of.stream; s.trimMs != 0 && s.trimMs <= nowMs { // its clocks have gone back and forth
 			b.schedule(next.of, nowMs+trimStepMs)
 		}

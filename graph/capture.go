@@ -122,9 +122,12 @@ func CaptureChanges(d *Draft, describe func() (origin EventOrigin, maxBytes uint
 	switch {
 	case mode == CaptureOff && now.Mode == CaptureOff:
 		return nil
-	case mode == CaptureOff, now.Mode == CaptureOff:
+	case mode == CaptureOff:
 		return setCapture(d, now.restarted(mode))
 	case mode != now.Mode:
+		if now.Mode == CaptureOff {
+			now = now.restarted(mode)
+		}
 		now.Mode = mode
 		if err := setCapture(d, now); err != nil {
 			return err

@@ -95,6 +95,8 @@ type Event struct {
 	Subject EventEntity
 	// Start and End are the nodes of a relationship after the write, or before it if that has deleted the relationship.
 	Start, End EventEntity
+	// OtherLabels has the labels that Start and End have on the other side of the write, if those differ.
+	OtherLabels [2][]string
 	// Before is nil for a creation, and After for a deletion.
 	Before, After *EventState
 }
@@ -134,6 +136,7 @@ func DecodeEvent(head EventHead, encoded []byte) (e Event, origin *EventOrigin, 
 	e.Subject = r.eventEntity()
 	if e.Entity == RelationshipEntity {
 		e.Start, e.End = r.eventEntity(), r.eventEntity()
+		e.OtherLabels = [2][]string{r.texts(), r.texts()}
 		r.bad = r.bad || len(e.Subject.Names) != 1
 	}
 	if e.Operation != EventCreate {

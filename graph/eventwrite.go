@@ -121,17 +121,18 @@ func (w *eventWriter) eachRecord(visit func(record []byte) (bool, error)) error 
 }
 
 func (w *eventWriter) encode(group eventGroup, id uint64) {
-	subject, ends := &w.before, &w.after
+	subject, ends, other := &w.before, &w.after, &w.before
 	switch group.operation {
 	case EventCreate:
 		subject = &w.after
 	case EventDelete:
-		ends = &w.before
+		ends, other = other, ends
 	}
 	w.event = subject.appendEntity(append(w.event, byte(group.entity), byte(group.operation)), group.entity, id)
 	if group.entity == RelationshipEntity {
 		r, _ := subject.relationshipAt(RelationshipID(id))
 		w.event = ends.appendEntity(ends.appendEntity(w.event, NodeEntity, uint64(r.Start)), NodeEntity, uint64(r.End))
+		w.event = appendTexts(appendTexts(w.event, other.differentLabels(ends, r.Start)), other.differentLabels(ends, r.End))
 	}
 	switch {
 	case group.operation != EventUpdate:
@@ -162,6 +163,17 @@ func (s *eventSide) namesOf(entity EntityKind, id uint64) []string {
 	}
 	r, _ := s.relationshipAt(RelationshipID(id))
 	return []string{s.TypeName(r.Type)}
+}
+
+// differentLabels returns the labels of a node, unless it is missing or has the same on the other side.
+func (s *eventSide) differentLabels(other *eventSide, id NodeID) []string {
+	if !s.hasEntity(NodeEntity, uint64(id)) {
+		return nil
+	}
+	if labels := s.LabelStrings(id); !slices.Equal(labels, other.LabelStrings(id)) {
+		return labels
+	}
+	return nil
 }
 
 // keysOf returns the properties of each key of a label or type. As in Neo4j, a uniqueness constraint on required properties is one.

@@ -1,6 +1,7 @@
 package lane
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"time"
@@ -128,6 +129,10 @@ func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *lar
 	return draft, w
 }
 
+// ErrNeedsApplied is the error of a job that reads from the store what belongs to its version. The lane runs it again as the first of
+// a batch, which begins on the applied version.
+var ErrNeedsApplied = errors.New("the version is not applied yet")
+
 // execute runs one job on a draft of current. It returns the job's batch member and, if the job has a command to
 // propose, the resulting graph version. The member is nil if the job was proposed in parts, or must be executed again
 // as the first job of a batch.
@@ -149,7 +154,7 @@ func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *gr
 	case err == errLocked:
 		m.err = err
 		return m, nil
-	case large == nil && l.tooLarge(err):
+	case large == nil && (l.tooLarge(err) || errors.Is(err, ErrNeedsApplied)):
 		return nil, nil
 	case err != nil && t.job.Idempotency != nil && isViolation(err):
 		return l.stageViolation(m, current, l.nextStamp(current.Stamp()), err)

@@ -38,8 +38,8 @@ func changeProcedures() []*fn.Procedure {
 			Columns: []string{"id", "txId", "seq", "metadata", "event"}, Call: queryChanges,
 		},
 		{
-			Name: SetCaptureProcedure, Description: "no rows; `ALTER DATABASE … SET OPTION txLogEnrichment` for the database of the query", Writes: true, Defines: true,
-			Params: []fn.Param{{Name: "mode", Types: fn.Text}}, Call: setCaptureMode,
+			Name: SetCaptureProcedure, Description: "no rows; `ALTER DATABASE … SET OPTION txLogEnrichment` for the database of the query. With `ifOff`, one that captures keeps its mode",
+			Writes: true, Defines: true, Unbilled: true, Params: []fn.Param{{Name: "mode", Types: fn.Text}, {Name: "ifOff", Types: fn.Boolean}}, Optional: 1, Call: setCaptureMode,
 		},
 	}
 }
@@ -90,8 +90,12 @@ func setCaptureMode(c *fn.Context, args []value.Value, _ func([]value.Value) err
 	if !known {
 		return invalid("the mode must be 'OFF', 'DIFF' or 'FULL'")
 	}
+	d := c.Schema.(draftHolder).Draft()
+	if ifOff := !args[1].IsNull() && args[1].Bool(); ifOff && graph.StateOf(d.View()).Get(graph.CaptureRecord) != "" {
+		return nil
+	}
 	if err := host.CheckCaptureChange(); err != nil {
 		return err
 	}
-	return graph.SetCaptureMode(c.Schema.(draftHolder).Draft(), mode)
+	return graph.SetCaptureMode(d, mode)
 }

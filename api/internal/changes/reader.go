@@ -23,6 +23,8 @@ const (
 	defaultLimit = 1000
 	// An answer ends with the event that brings it to maxAnswerBytes, or its scan to maxScannedBytes.
 	maxAnswerBytes, maxScannedBytes = 4 << 20, 8 << 20
+	// maxScanTime ends an answer too, since many selectors multiply the work for each byte.
+	maxScanTime = 100 * time.Millisecond
 	// catchUpTimeout bounds the strong read with which a request begins.
 	catchUpTimeout = 30 * time.Second
 )
@@ -81,7 +83,7 @@ func (r *Reader) read(ctx context.Context, request *Request) (none types.ChangeP
 	if err != nil {
 		return none, err
 	}
-	if len(page.Events) > 0 {
+	if page.scanned > 0 {
 		gate.CountWork(p, uint64(len(page.Events)), page.ran)
 	}
 	return page.ChangePage, nil
@@ -120,7 +122,8 @@ func (p *page) fill(registry *fsm.Registry) (complete bool, err error) {
 		if err := p.addNext(scanner, &renderer); err != nil {
 			return false, err
 		}
-		complete = len(p.Events) == cmp.Or(p.Limit, defaultLimit) || p.bytes >= maxAnswerBytes || p.scanned+scanner.Bytes >= maxScannedBytes
+		complete = len(p.Events) == cmp.Or(p.Limit, defaultLimit) || p.bytes >= maxAnswerBytes || p.scanned+scanner.Bytes >= maxScannedBytes ||
+			p.ran >= maxScanTime
 	}
 	p.Next, p.More = FormatCursor(scanner.At), scanner.At != scanner.Current()
 	p.scanned += scanner.Bytes

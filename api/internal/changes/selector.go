@@ -129,7 +129,12 @@ func (p *selectorParser) end(name string, v value.Value, of func(*Change) *graph
 		}
 		labels := p.textsOf(field, v)
 		p.require(func(c *Change) bool {
-			return all(labels, func(label string) bool { return slices.Contains(of(c).Names, label) })
+			other := c.OtherLabels[0]
+			if name == "end" {
+				other = c.OtherLabels[1]
+			}
+			return all(labels, func(label string) bool { return slices.Contains(of(c).Names, label) }) ||
+				all(labels, func(label string) bool { return slices.Contains(other, label) })
 		})
 	})
 }

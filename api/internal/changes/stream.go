@@ -2,7 +2,9 @@ package changes
 
 import (
 	"context"
+	"errors"
 
+	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 )
@@ -17,15 +19,14 @@ type Stream struct {
 	capture graph.Capture
 }
 
-// Open returns the stream of a version with a position. If this node has not applied that version yet, as in a lane, the stream ends
-// with the applied one.
+// Open returns the stream of a version with a position. The store lacks the last events of a version that is still in a lane.
 func Open(machine *fsm.Machine, at fsm.Place, capture graph.Capture) (Stream, error) {
 	if capture.Mode == graph.CaptureOff {
 		return Stream{}, errOff
 	}
 	applied, err := machine.Meta(at.Tenant, at.Database)
-	if now := applied.Capture; now.First == capture.First && now.End.Number < capture.End.Number {
-		capture = now
+	if err == nil && applied.Capture.End.Number < capture.End.Number {
+		err = errors.Join(errAhead, lane.ErrNeedsApplied)
 	}
 	return Stream{machine, at, capture}, err
 }

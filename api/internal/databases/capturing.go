@@ -24,7 +24,7 @@ func (a *Admin) createCapturing(ctx context.Context, p tenancy.Principal, c capt
 	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: a.config.Leader.Term()}, graph.DraftLimits{})
 	err := graph.SetCaptureMode(draft, c.Mode)
 	if err == nil {
-		err = graph.CaptureChanges(draft, nil) // a stream that begins has no events to describe
+		err = graph.CaptureChanges(draft, func() (none graph.EventOrigin, maxBytes uint64) { return }) // it has no events
 	}
 	if err != nil {
 		return Outcome{}, 0, err

@@ -135,8 +135,8 @@ func (w *walk) each(visit func(*item) error) error {
 		r, _ := g.Relationship(id)
 		next(item{record.Relationship, uint64(id), uint64(r.Start), uint64(r.End), []string{g.TypeName(r.Type)}, g.RelationshipProperties(id)})
 	}
-	for i := 0; err == nil && i < len(last); i++ {
-		next(last[i])
+	if err == nil && last != nil {
+		next(last[0])
 	}
 	return err
 }
@@ -154,11 +154,11 @@ func (w *walk) state() (first, last []item, err error) {
 		return []item{{kind: record.Schema, names: []string{statement}}}
 	}
 	expect, set := r.Statements()
-	last = itemsOf(set)
-	if mode := w.graph.Meta().Capture.Mode; mode != graph.CaptureOff { // after the data, which would otherwise be written twice
-		last = append(last, itemsOf(record.SetCapture+"('"+mode.String()+"')")...)
+	first = itemsOf(expect)
+	if mode := w.graph.Meta().Capture.Mode; mode != graph.CaptureOff { // before the data, so that a refusal leaves none
+		first = append(first, itemsOf(record.SetCapture+"('"+mode.String()+"', true)")...)
 	}
-	return itemsOf(expect), last, nil
+	return first, itemsOf(set), nil
 }
 
 // schemaQueries give each definition once, with the first id that it takes: that of a constraint's index, if it has one.

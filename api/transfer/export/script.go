@@ -30,7 +30,7 @@ type script struct {
 	mark   string
 	nodes  int
 	unmark []uint64 // the ids at which the statements that remove the mark begin
-	last   string   // the statements that store the record of migrations and the mode of capture
+	last   string   // the statement that stores the record of migrations, or ""
 
 	// The open statement, whose items have consecutive ids:
 	first      item
@@ -47,10 +47,10 @@ func beginScript(w *walk) (encoder, []byte, error) {
 func (s *script) item(dst []byte, it *item) []byte {
 	switch {
 	case it.kind != record.Schema:
-	case strings.HasPrefix(it.names[0], "CALL "+migration.ExpectProcedure), it.names[0] == record.PauseExpiry:
+	case strings.HasPrefix(it.names[0], "CALL "+migration.ExpectProcedure), it.names[0] == record.PauseExpiry, strings.HasPrefix(it.names[0], record.SetCapture):
 		return append(dst, it.names[0]+";\n"...)
-	case strings.HasPrefix(it.names[0], "CALL "+migration.SetProcedure), strings.HasPrefix(it.names[0], record.SetCapture):
-		s.last += it.names[0] + ";\n"
+	case strings.HasPrefix(it.names[0], "CALL "+migration.SetProcedure):
+		s.last = it.names[0] + ";\n"
 		return dst
 	}
 	if it.kind != s.first.kind || it.id != s.first.id+s.count || it.kind != record.Node && !slices.Equal(it.names, s.first.names) ||

@@ -74,7 +74,7 @@ type Record struct {
 	Values []value.Value
 }
 
-// SetCapture begins the last statement in the export of a database that captures its changes.
+// SetCapture begins a statement before the data in the export of a database that captures its changes.
 const SetCapture = "CALL db.cdc.setMode"
 
 // PauseExpiry precedes the schema in the export of a database with expiry rules. Otherwise nodes would expire before their relationships arrive.

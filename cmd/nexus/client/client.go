@@ -189,6 +189,11 @@ func adaptWithin(ctx context.Context, err error) error {
 
 // Download is a GET whose response may have any size. Once read was called, no other node is tried.
 func (c *Client) Download(ctx context.Context, path string, read func(io.Reader) error) error {
+	return c.DownloadResponse(ctx, path, func(response *http.Response) error { return read(response.Body) })
+}
+
+// DownloadResponse is Download for a caller that also needs the headers.
+func (c *Client) DownloadResponse(ctx context.Context, path string, read func(*http.Response) error) error {
 	response, err := c.api.Open(ctx, apiclient.Request{Method: http.MethodGet, Path: path, Header: http.Header{"Accept": {"*/*"}}})
 	if err != nil {
 		return adaptWithin(ctx, err)
@@ -197,7 +202,7 @@ func (c *Client) Download(ctx context.Context, path string, read func(io.Reader)
 	if response.StatusCode != http.StatusOK {
 		return errors.New("the response has no content")
 	}
-	return read(response.Body)
+	return read(response)
 }
 
 // Into is Do with the response decoded into out.

@@ -57,7 +57,7 @@ type Report struct {
 }
 
 // ErrDiffers means that the target has data that does not come from this source.
-var ErrDiffers = errors.New("the target has data that is not from this source: migrate to an empty database, or resume a migration from the same source")
+var ErrDiffers = errors.New("the target has data that is not from this source: migrate to an empty database that does not capture its changes, or resume a migration from the same source")
 
 // ErrUsed means that the target is empty, but has had indexes or constraints. Their ids are part of the digest and are never
 // reused, so those of the source cannot be copied.

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -98,6 +99,10 @@ func TestChanges_Selectors(t *testing.T) {
 			"{select: 'r', type: 'R', start: {key: {id: 1}}, end: {labels: ['B']}}": 1, "{select: 'e', txMetadata: {job: 7}}": 1, "{select: 'e', executingUser: 'nobody'}": 0,
 		} {
 			s.wantCount(fmt.Sprintf(count, selectors), want)
+		}
+		s.run("CREATE (:Draft)-[:S]->(:Draft)", "MATCH (a)-[r:S]->() SET r.x = 1, a:Live REMOVE a:Draft", "MATCH ()-[r:S]->(b) SET b:Done DELETE r")
+		for selector, want := range map[string]int64{"start: {labels: ['Draft']}": 2, "start: {labels: ['Live']}": 2, "start: {labels: ['Draft', 'Live']}": 0, "end: {labels: ['Done']}": 1} {
+			s.wantCount(fmt.Sprintf(count, "{select: 'r', "+selector+"}"), want)
 		}
 		for _, wrong := range []string{"null", "{}", "{select: 'x'}", "{select: 'n', type: 'R'}", "{select: 'n', labels: null}", "{select: 'n', labels: 'A'}", "{select: 'r', start: {operation: 'c'}}"} {
 			s.wantSaid(fmt.Sprintf(count, wrong), "Selector 1 is invalid")
@@ -335,6 +340,15 @@ func TestChanges_AnExportHasTheModeAndACursor(t *testing.T) {
 		other := s.neighbour("other")
 		s.exportTo(other)
 		other.wantSaid("SHOW DATABASE neo4j YIELD options", "DIFF")
+		full := s.neighbour("full")
+		full.run(capture("FULL"))
+		s.exportTo(full)
+		full.wantSaid("SHOW DATABASE neo4j YIELD options", "FULL")
+		for _, target := range []shopper{other, full} {
+			if got := len(target.eventsAfter(types.AfterEarliest, 0)); got != 2 {
+				s.Errorf("the import has %d events", got)
+			}
+		}
 		var report json.RawMessage
 		fresh := s.neighbour("fresh")
 		fresh.run(capture("FULL"))
@@ -342,5 +356,19 @@ func TestChanges_AnExportHasTheModeAndACursor(t *testing.T) {
 		if got := len(fresh.eventsAfter(types.AfterEarliest, 0)); got != 1 {
 			s.Errorf("the migration has %d events", got)
 		}
+	})
+}
+
+func TestChanges_AWriteSeesTheEventsOfAllThatItReads(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		s.run(capture("DIFF"))
+		lagging := "CREATE (:Run) WITH 1 AS one CALL db.cdc.query('" + s.cursor() + "', [{select: 'n', labels: ['Order']}]) YIELD id " +
+			"WITH count(*) AS events RETURN COUNT { (:Order) } - events"
+		var clients sync.WaitGroup
+		for range 40 {
+			clients.Go(func() { s.run("CREATE (:Order)") })
+			clients.Go(func() { s.wantCount(lagging, 0) })
+		}
+		clients.Wait()
 	})
 }

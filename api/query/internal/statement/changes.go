@@ -25,13 +25,6 @@ func (r *Run) Origin() graph.EventOrigin {
 
 // The remaining methods make serverInfo the host of the procedures db.cdc.
 
-// openedStream is the stream of the version that a statement has first looked at.
-type openedStream struct {
-	changes.Stream
-	place   fsm.Place
-	capture graph.Capture
-}
-
 // CheckCaptureChange returns an error unless the principal may set the mode, and all nodes can capture.
 func (s *serverInfo) CheckCaptureChange() error {
 	if err := s.preparer.gate.Allow(s.principal, tenancy.FunctionDatabaseWrite); err != nil {
@@ -40,22 +33,16 @@ func (s *serverInfo) CheckCaptureChange() error {
 	return s.preparer.machine.Features().CheckCapture()
 }
 
-// openStream returns the same stream for all calls on one version, so that no event lies between the rows of db.cdc.query and the
-// cursor of db.cdc.current.
-func (s *serverInfo) openStream(c *fn.Context) (*openedStream, error) {
+func (s *serverInfo) place() fsm.Place {
+	return fsm.Place{Tenant: s.principal.Tenant(), Database: s.database.Number}
+}
+
+// openStream returns the stream of the version that the query reads.
+func (s *serverInfo) openStream(c *fn.Context) (changes.Stream, error) {
 	if err := s.preparer.gate.Allow(s.principal, tenancy.FunctionDataExport); err != nil {
-		return nil, err
+		return changes.Stream{}, err
 	}
-	place, capture := fsm.Place{Tenant: s.principal.Tenant(), Database: s.database.Number}, c.Graph.Untracked().Meta().Capture
-	if known := s.stream; known != nil && known.place == place && known.capture == capture {
-		return known, nil
-	}
-	stream, err := changes.Open(s.preparer.machine, place, capture)
-	if err != nil {
-		return nil, err
-	}
-	s.stream = &openedStream{stream, place, capture}
-	return s.stream, nil
+	return changes.Open(s.preparer.machine, s.place(), c.Graph.Untracked().Meta().Capture)
 }
 
 // ChangeCursor serves db.cdc.current and db.cdc.earliest.
@@ -88,7 +75,7 @@ func (s *serverInfo) Changes(c *fn.Context, from string, selectors []value.Value
 	if err != nil {
 		return err
 	}
-	renderer := changes.Renderer{Dialect: c.Dialect, DatabaseName: databases.DisplayName(s.database.Name), DatabaseID: databases.ID(s.preparer.machine.Registry(), stream.place)}
+	renderer := changes.Renderer{Dialect: c.Dialect, DatabaseName: databases.DisplayName(s.database.Name), DatabaseID: databases.ID(s.preparer.machine.Registry(), s.place())}
 	for scanner := stream.Scan(cursor); ; {
 		change, err := scanner.Next()
 		if err == nil {

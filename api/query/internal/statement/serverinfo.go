@@ -34,7 +34,6 @@ type serverInfo struct {
 	// notifications are those of the run. incomplete says that they name nodes which lack in the statistics.
 	notifications *[]cypher.Notification
 	incomplete    bool
-	stream        *openedStream
 }
 
 var (

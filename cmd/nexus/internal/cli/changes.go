@@ -19,7 +19,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
-// followPatience is how long --follow waits for a cluster that does not answer.
+// followPatience is how long a reader that has begun waits for a cluster that does not answer.
 const followPatience = 10 * time.Minute
 
 type changesOptions struct {
@@ -82,12 +82,12 @@ func (o *changesOptions) run(ctx context.Context, p *program) error {
 		return err
 	}
 	emit := func(page types.ChangePage) error { return printPage(p.out, page, o.cursorFile) }
-	if !o.follow {
-		return client.Adapt(readChanges(ctx, cluster.API(), request, emit))
-	}
 	patient, err := cluster.ForJob(cluster.Key(), "", followPatience)
 	if err != nil {
 		return err
+	}
+	if !o.follow {
+		return client.Adapt(readChanges(ctx, cluster.API(), patient, request, emit))
 	}
 	if err = patient.FollowChanges(ctx, request, emit); ctx.Err() != nil {
 		return nil
@@ -95,8 +95,8 @@ func (o *changesOptions) run(ctx context.Context, p *program) error {
 	return client.Adapt(err)
 }
 
-// readChanges passes on pages up to the last event.
-func readChanges(ctx context.Context, c *apiclient.Client, request types.ChangesRequest, emit func(types.ChangePage) error) error {
+// readChanges passes on pages up to the last event. The first request fails at once, and the others wait for the tenant's rate.
+func readChanges(ctx context.Context, c, patient *apiclient.Client, request types.ChangesRequest, emit func(types.ChangePage) error) error {
 	for {
 		page, err := c.Changes(ctx, request)
 		if err == nil {
@@ -105,7 +105,7 @@ func readChanges(ctx context.Context, c *apiclient.Client, request types.Changes
 		if err != nil || !page.More {
 			return err
 		}
-		request.After = page.Next
+		c, request.After = patient, page.Next
 	}
 }
 

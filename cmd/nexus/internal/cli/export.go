@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/hivellm/nexus/api/transfer/export"
 	sources "github.com/hivellm/nexus/api/transfer/source"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -41,9 +43,12 @@ func (p *program) exportCommand() *cobra.Command {
 				return err
 			}
 			query := url.Values{"database": {database}, "format": {what.Name}, "only": {only}}
-			err = cluster.Download(c.Context(), "/export?"+query.Encode(), func(body io.Reader) error {
-				if err := p.saveExport(path, body); err != nil {
+			err = cluster.DownloadResponse(c.Context(), "/export?"+query.Encode(), func(response *http.Response) error {
+				if err := p.saveExport(path, response.Body); err != nil {
 					return fmt.Errorf("the export is not complete: %w", err)
+				}
+				if cursor := response.Header.Get(types.HeaderCursor); cursor != "" {
+					p.printer().Note("the later changes follow the cursor %s", cursor)
 				}
 				return nil
 			})
