@@ -22,7 +22,7 @@ func TestMachine_ReadersBesideApplySnapshotAndRestore(t *testing.T) {
 		leader.must(leader.write(id, 0, create(2, 0)))
 	}
 	take(t, leader.m)
-	_, raw := stream(t, leader.m)
+	_, raw := snapshotBytes(t, leader.m)
 
 	m := openMachine(t, vfs.NewMem())
 	var readers sync.WaitGroup

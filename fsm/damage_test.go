@@ -246,7 +246,7 @@ func (n *hurtNode) look(t *testing.T, m *Machine) string {
 	default:
 		t.Error("nobody is told")
 	}
-	if err := m.Adopt(t.Context(), bytes.NewReader(n.stream()), nil, n.entries); err != nil {
+	if err := m.Adopt(t.Context(), bytes.NewReader(n.snapshotBytes()), nil, n.entries); err != nil {
 		t.Fatal(err)
 	}
 	if err := errors.Join(m.StoreUnreadable(), m.StoreDamage()); err != nil {

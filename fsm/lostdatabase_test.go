@@ -86,7 +86,7 @@ func TestScenario_ATornRecordStopsItsDatabaseAlone(t *testing.T) {
 	}
 	p.sick = openMachine(t, p.fs)
 	checkLost(t, p)
-	if err := p.sick.Adopt(t.Context(), bytes.NewReader(p.stream()), []Place{{p.tenant, 0}}, p.entries); err != nil {
+	if err := p.sick.Adopt(t.Context(), bytes.NewReader(p.snapshotBytes()), []Place{{p.tenant, 0}}, p.entries); err != nil {
 		t.Fatal(err)
 	}
 	p.both(p.write(p.tenant, 0, rename("third")))
@@ -187,7 +187,7 @@ func TestAdopt_RefusesATornStore(t *testing.T) {
 // TestAdopt_ATwinKeepsNothing: the temporary machine of a repair evicts its databases after each batch.
 func TestAdopt_ATwinKeepsNothing(t *testing.T) {
 	p := newPair(t)
-	snapshot := p.stream()
+	snapshot := p.snapshotBytes()
 	third := p.rig.tenant("initech")
 	p.must(p.write(third, 0, texts))
 	dir, err := p.m.live.Next()

@@ -198,7 +198,7 @@ func TestAdopt_MakesWholeWhileTheLogGoesOn(t *testing.T) {
 				p.must(p.write(p.other, 0, create(5, 1)))
 				late = p.log[len(p.log)-1]
 			}
-			raw := p.stream()
+			raw := p.snapshotBytes()
 			if !ahead {
 				for i := range 3 * catchUpEntries {
 					p.both(p.write(p.tenant, 0, create(2, int64(i))))
@@ -225,7 +225,7 @@ func TestAdopt_MakesWholeWhileTheLogGoesOn(t *testing.T) {
 	}
 }
 
-func (p *pair) stream() []byte {
+func (p *pair) snapshotBytes() []byte {
 	p.t.Helper()
 	source, err := p.m.Stream()
 	if err != nil {
@@ -242,7 +242,7 @@ func (p *pair) stream() []byte {
 func TestAdopt_RefusesAndLosesNothing(t *testing.T) {
 	p := newPair(t)
 	before := dump(t, p.sick)
-	raw := p.stream()
+	raw := p.snapshotBytes()
 	torn := bytes.Clone(raw)
 	torn[len(torn)/2] ^= 1
 	damagedToo, err := p.sick.Stream()
@@ -283,7 +283,7 @@ func TestAdopt_RefusesAndLosesNothing(t *testing.T) {
 // one, and goes on with the log.
 func TestAdopt_KilledAtAnyPoint(t *testing.T) {
 	p := newPair(t)
-	raw := p.stream()
+	raw := p.snapshotBytes()
 	p.both(p.write(p.other, 0, create(3, 1)))
 	var crashes []*vfs.MemFS
 	mem := p.fs.(*vfs.MemFS)

@@ -111,7 +111,7 @@ func TestScenario_SnapshotHoldsWhatWasApplied(t *testing.T) {
 	}
 	follower := openMachine(t, vfs.NewMem())
 	defer follower.Close()
-	meta, raw := stream(t, leader.m)
+	meta, raw := snapshotBytes(t, leader.m)
 	if err := follower.restoreFrom(follower.Snapshots(), receive(t, follower, meta, raw)); err != nil {
 		t.Fatal(err)
 	}

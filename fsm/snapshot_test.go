@@ -38,8 +38,8 @@ func take(t rapid.TB, m *Machine) *hraft.SnapshotMeta {
 	return list[0]
 }
 
-// stream reads the newest snapshot whole.
-func stream(t rapid.TB, m *Machine) (*hraft.SnapshotMeta, []byte) {
+// snapshotBytes reads the newest snapshot whole.
+func snapshotBytes(t rapid.TB, m *Machine) (*hraft.SnapshotMeta, []byte) {
 	t.Helper()
 	list, err := m.Snapshots().List()
 	if err != nil || len(list) == 0 {
@@ -79,7 +79,7 @@ func receive(t rapid.TB, m *Machine, meta *hraft.SnapshotMeta, raw []byte) strin
 func transfer(t rapid.TB, from, to *Machine) {
 	t.Helper()
 	take(t, from)
-	meta, raw := stream(t, from)
+	meta, raw := snapshotBytes(t, from)
 	if err := to.restoreFrom(to.Snapshots(), receive(t, to, meta, raw)); err != nil {
 		t.Fatal(err)
 	}
@@ -150,7 +150,7 @@ func TestBeforeStart_RepairsACrashBetweenSinkAndRestore(t *testing.T) {
 	id := leader.tenant("acme")
 	leader.must(leader.write(id, 0, create(10, 0)))
 	take(t, leader.m)
-	meta, raw := stream(t, leader.m)
+	meta, raw := snapshotBytes(t, leader.m)
 
 	fs := vfs.NewCrashableMem()
 	follower := openMachine(t, fs)
@@ -185,7 +185,7 @@ func TestBeforeStart_HeadersAppliedCounts(t *testing.T) {
 	if err := errors.Join(begun.Persist(sink), sink.Close()); err != nil {
 		t.Fatal(err)
 	}
-	meta, raw := stream(t, leader.m)
+	meta, raw := snapshotBytes(t, leader.m)
 	follower := openMachine(t, vfs.NewMem())
 	defer follower.Close()
 	if err := follower.restoreFrom(follower.Snapshots(), receive(t, follower, meta, raw)); err != nil {
@@ -220,7 +220,7 @@ func TestBeforeStart_Refuses(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer stranger.Close()
-	meta, raw := stream(t, r.m)
+	meta, raw := snapshotBytes(t, r.m)
 	receive(t, stranger, meta, raw)
 	if err := stranger.BeforeStart(100, 100, stranger.Snapshots()); err == nil || !strings.Contains(err.Error(), "belongs to cluster another") {
 		t.Fatalf("another cluster's snapshot: %v", err)
@@ -233,7 +233,7 @@ func TestRestore_KeepsTheOldStoreWhenTheStreamIsBad(t *testing.T) {
 	id := leader.tenant("acme")
 	leader.must(leader.write(id, 0, create(10, 0)))
 	take(t, leader.m)
-	_, raw := stream(t, leader.m)
+	_, raw := snapshotBytes(t, leader.m)
 	r := newRig(t)
 	r.tenant("mine")
 	before := dump(t, r.m)

@@ -15,7 +15,7 @@ func TestRestore_SharesItsTablesWithTheSnapshot(t *testing.T) {
 	leader := newRig(t)
 	leader.must(leader.write(leader.tenant("acme"), 0, create(10, 0)))
 	take(t, leader.m)
-	meta, raw := stream(t, leader.m)
+	meta, raw := snapshotBytes(t, leader.m)
 	follower, err := Open(Config{Dir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
