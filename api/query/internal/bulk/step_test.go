@@ -10,7 +10,7 @@ import (
 
 func TestIdempotencyKey_IgnoresOnlySkip(t *testing.T) {
 	keyOf := func(s step.Step) fsm.IdempotencyKey {
-		request := statement.Request{IdempotencyKey: "k", Parameters: stepParameters(s, 0)}
+		request := statement.Request{IdempotencyKey: "k", Parameters: stepParameters(s, Transfer{})}
 		return *IdempotencyKey(&statement.Run{Input: statement.Input{Request: request}}, 0)
 	}
 	want := keyOf(step.Step{Data: []byte("a"), Number: 1}).Hash
