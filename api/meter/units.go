@@ -27,8 +27,9 @@ func (m *Meter) syncUnits(t *Tenant, h ledger.Holding, now int64) (watch bool) {
 		m.setLowWater(current, h)
 		defer t.waiters.wake()
 	}
-	if h.Recalled && current.balance.Load() != 0 {
-		c.tracker.ReturnUnits(ledger.Balance(current.balance.Swap(0)))
+	if h.Recall(ledger.Balance(current.balance.Load())) != 0 {
+		before := current.updateBalance(func(r ledger.Balance) ledger.Balance { return r - h.Recall(r) })
+		c.tracker.ReturnUnits(h.Recall(before))
 		m.reportNow(t)
 	}
 	counters := ledger.Counters{Rooms: ledger.Balance(current.balance.Load()), LastNs: t.lastNs.Load()}

@@ -19,6 +19,8 @@ type Holding struct {
 	// Recalled means that a monthly limit was lowered below the units already committed, so the node must return its
 	// unspent units.
 	Recalled bool
+	// KeepsRequests and KeepsWrites exempt a kind of unit from that, because its own limit is not exceeded.
+	KeepsRequests, KeepsWrites bool
 	// Limited reports whether the tenant has a rate limit. Whole is that limit for the entire cluster, Floor is this
 	// node's minimum share of it, and Share is what the node holds on top of that.
 	Limited             bool
@@ -68,12 +70,28 @@ func HoldingOf(view View, id string, incarnation uint64, tenant tenancy.ID) (Hol
 	return h, true
 }
 
+// Recall returns the part of a node's balance that it must return.
+func (h *Holding) Recall(held Balance) Balance {
+	units := held.Units()
+	if !h.Recalled || h.KeepsRequests {
+		units.Requests = 0
+	}
+	if !h.Recalled || h.KeepsWrites {
+		units.Writes = 0
+	}
+	return BalanceOf(units)
+}
+
 func (h *Holding) units(book *Book, node Node, limits tenancy.Limits) {
 	month := book.month(h.Period)
 	if month == nil {
 		return
 	}
 	h.Recalled, h.Left = month.overLimit(limits), month.Left(limits)
+	if used := month.Committed(); h.Recalled {
+		h.KeepsRequests = limits.RequestsPerMonth.Allows(used.Requests)
+		h.KeepsWrites = limits.WritesPerMonth.Allows(used.Writes)
+	}
 	lease, ok := month.lease(node.Number)
 	switch {
 	case !ok:

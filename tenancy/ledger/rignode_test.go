@@ -191,8 +191,9 @@ func (n *rigNode) syncTracker(s *rigTracker, h Holding, now int64) {
 		return
 	}
 	s.counters.Rooms = s.counters.Rooms.Add(s.Tracker.NewlyGranted(h))
-	if h.Recalled && s.counters.Rooms != 0 {
-		s.ReturnUnits(take())
+	if recalled := h.Recall(s.counters.Rooms); recalled != 0 {
+		s.counters.Rooms -= recalled
+		s.ReturnUnits(recalled)
 	}
 	spare := s.counters.Rooms
 	if n.world.standby {
