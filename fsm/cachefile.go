@@ -73,6 +73,7 @@ func (c *Cache) read(e *cacheEntry, records graph.Reader, stamp graph.Stamp, lim
 	switch {
 	case err == nil:
 		e.lacksIndexes.Store(g.Unbuilt(graph.NeedAll))
+	case errors.Is(err, graph.ErrSlowReplay): // the files are gone, so the database gets a new image
 	case errors.Is(err, graph.ErrImage):
 		c.env.logger.Warn("a file of the graph cache is damaged; the database is loaded from its records", "error", err)
 	case !errors.Is(err, imagefiles.ErrNoImage):

@@ -112,6 +112,9 @@ func (m *mutation) applyAll(c Changes) error {
 			}
 			return nil
 		}
+		if err := m.replay.before(m.g, o); err != nil {
+			return err
+		}
 		if _, err := m.apply(&table, o); err != nil {
 			return fmt.Errorf("operation %d: %w", n, err)
 		}

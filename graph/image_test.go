@@ -4,12 +4,15 @@ import (
 	"bytes"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"math"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 func imageOf(t reporter, g *graph.Graph) []byte {
@@ -82,5 +85,45 @@ func TestLoadImage_KeepsLargeRecordsAndItsLimit(t *testing.T) {
 	var tooLarge *graph.TooLargeError
 	if _, err := graph.LoadImage(bytes.NewReader(image), records, g.MemoryBytes()/4); !errors.As(err, &tooLarge) {
 		t.Fatalf("within a quarter of its memory: got %v", err)
+	}
+}
+
+func TestLoadImage_GivesUpAJournalThatRewritesALargeEntity(t *testing.T) {
+	for _, c := range []struct {
+		key   string
+		edits int
+		want  error
+	}{{"views", 10, nil}, {"views", 1000, graph.ErrSlowReplay}, {"title", 10, graph.ErrSlowReplay}} {
+		stored, g := openDisk(t).database(), graph.Empty()
+		write := func(change func(*graph.Draft) error) graph.Changes {
+			d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
+			failed := change(d)
+			out, err := graph.Apply(graph.Input{Graph: g, Meta: g.Meta(), Changes: d.Changes()})
+			if failed != nil || err != nil {
+				t.Fatal(failed, err)
+			}
+			stored.commit(out)
+			g = out.Graph
+			return d.Changes()
+		}
+		write(func(d *graph.Draft) error {
+			_, err := d.CreateIndex(graph.IndexDefinition{Name: "words", Kind: graph.FulltextIndex, LabelsOrTypes: []string{"Doc"}, Properties: []string{"title", "body"}})
+			return err
+		})
+		write(func(d *graph.Draft) error {
+			_, err := d.CreateNode([]string{"Doc"}, properties("body", strings.Repeat("word ", 30_000)))
+			return err
+		})
+		image := imageOf(t, g)
+		journal := []graph.Changes{write(func(d *graph.Draft) (err error) {
+			for i := 0; i < c.edits && err == nil; i++ {
+				_, err = d.SetNodeProperty(0, c.key, value.String(fmt.Sprint(i)))
+			}
+			return err
+		})}
+		_, err := graph.LoadImageWith(bytes.NewReader(image), slices.Values(journal), stored.space(), graph.ImageLimit{Bytes: 1 << 30, WithSearches: 1 << 30})
+		if !errors.Is(err, c.want) {
+			t.Errorf("%d edits of %s: got %v, want %v", c.edits, c.key, err, c.want)
+		}
 	}
 }

@@ -32,6 +32,41 @@ func (l ImageLimit) enforce(g *Graph, beside uint64) error {
 	return nil
 }
 
+// The size of a journal does not bound its replay: an operation of a few bytes copies its entity's record, and may have all its texts
+// analysed again. So a replay counts that work, in bytes of records that would load in the same time, and gives up at a multiple of the
+// database's size.
+//
+// An example: a title beside 1 MB of indexed text was edited 100 times. The journal has 8 KB, and would take four seconds. The replay
+// ends after the first edit, and the records load in 10 ms.
+const (
+	replayFactor, minReplayBytes = 4, 16 << 20
+	// A byte of text takes analysisFactor times as long as loading one, and a copied byte takes a part of that.
+	analysisFactor, copyDivisor = 16, 4
+)
+
+// ErrSlowReplay means that the records load faster than an image with its journal. It wraps ErrImage.
+var ErrSlowReplay = fmt.Errorf("%w: its journal takes too long", ErrImage)
+
+// replayWork counts the work of a replay. Other mutations have no limit.
+type replayWork struct{ done, limit uint64 }
+
+// before is called with each operation.
+func (w *replayWork) before(g *Graph, o *op) error {
+	if w.limit == 0 {
+		return nil
+	}
+	switch o.code {
+	case opSetNodeProperty, opSetNodeProperties, opAddLabels, opRemoveLabels:
+		w.done += uint64(len(g.nodeRecord(NodeID(o.id)))) / copyDivisor
+	case opSetRelationshipProperty, opSetRelationshipProperties:
+		w.done += uint64(len(g.relationshipProperties(RelationshipID(o.id)))) / copyDivisor
+	}
+	if w.done > w.limit {
+		return ErrSlowReplay
+	}
+	return nil
+}
+
 // LoadImageWith is LoadImage for the image of an earlier version. journal must have the changes from there to the version of r, in
 // their order, and may have others before and after them.
 func LoadImageWith(image io.Reader, journal iter.Seq[Changes], r Reader, limit ImageLimit) (*Graph, error) {
@@ -42,7 +77,7 @@ func LoadImageWith(image io.Reader, journal iter.Seq[Changes], r Reader, limit I
 	stored.meta = meta
 	g, err := readImage(image, limit)
 	if err == nil && g.meta.Stamp != meta.Stamp {
-		err = replayJournal(g, journal, meta.Stamp, limit)
+		err = replayJournal(g, journal, meta, limit)
 	}
 	if err == nil {
 		err = limit.enforce(g, 0)
@@ -56,17 +91,18 @@ func LoadImageWith(image io.Reader, journal iter.Seq[Changes], r Reader, limit I
 	return g, nil
 }
 
-// replayJournal applies changes to a version that nobody else has, up to a stamp. They all share one mutation, so a page is copied
+// replayJournal applies changes to a version that nobody else has, up to a later one. They all share one mutation, so a page is copied
 // and an entity is hashed only once.
-func replayJournal(g *Graph, journal iter.Seq[Changes], until Stamp, limit ImageLimit) (err error) {
+func replayJournal(g *Graph, journal iter.Seq[Changes], until Meta, limit ImageLimit) (err error) {
 	g.token++
 	m, unchecked := newMutation(g), 0
+	m.replay.limit = minReplayBytes + replayFactor*until.Bytes
 	for c := range journal {
 		if c.Base != g.meta.Stamp {
 			continue
 		}
 		g.meta.Stamp = c.Stamp
-		if err = m.applyAll(c); err != nil || c.Stamp == until {
+		if err = m.applyAll(c); err != nil || c.Stamp == until.Stamp {
 			break
 		}
 		if unchecked += len(c.Ops); unchecked < memoryCheckBytes {
@@ -76,6 +112,9 @@ func replayJournal(g *Graph, journal iter.Seq[Changes], until Stamp, limit Image
 		if err := limit.enforce(g, 0); err != nil {
 			return err
 		}
+	}
+	if errors.Is(err, ErrSlowReplay) {
+		return err
 	}
 	if err = errors.Join(err, m.settle()); err != nil {
 		return fmt.Errorf("%w: its journal: %v", ErrImage, err) // the cause must not pass for damage of the store

@@ -26,6 +26,7 @@ type mutation struct {
 	progress    *progress    // counts the entities visited for an index; may be nil
 	incomplete  incomplete   // entities that may lack a required property
 	cost        indexCost    // of a draft
+	replay      replayWork   // of a journal
 	locking     locking      // of a draft
 	suspects    suspects     // of a draft
 	interned    []nameID     // by the current operation

@@ -63,7 +63,10 @@ func (m *mutation) moveSearched(x *Index, own func() *Index, token, id uint64, h
 		return
 	}
 	owned := own()
-	owned.bytes += owned.searchedBytes(has) - owned.searchedBytes(had)
+	added, removed := owned.searchedBytes(has), owned.searchedBytes(had)
+	if owned.bytes += added - removed; x.definition.Kind == FulltextIndex {
+		m.replay.done += analysisFactor * (added + removed)
+	}
 	owned.searched.move(searchedIn{m.g, x}, id, had, has, token)
 }
 
