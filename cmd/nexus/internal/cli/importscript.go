@@ -82,6 +82,11 @@ func (r *importRun) writeScripts(ctx context.Context, paths []string, skip bool)
 	job.Session = &shell.Session{Cluster: r.remote.Client, Database: r.remote.Database, Notes: r.notes, Files: r.scope}
 	job.Session.Files.Typed = true // the user has named the scripts
 	watch := scriptimport.NewWatch(r.target, job.Journal, r.notes)
+	if job.Journal.Unfinished {
+		if err := watch.Check(ctx); err != nil {
+			return err
+		}
+	}
 	job.Session.Run = func(ctx context.Context, path string, q shell.Query) error {
 		return watch.Around(ctx, q, func() error { return r.runStatement(ctx, path, q, job.Place, report) })
 	}
@@ -93,6 +98,8 @@ func (r *importRun) writeScripts(ctx context.Context, paths []string, skip bool)
 	}
 	err := job.Run(ctx, paths)
 	switch {
+	case errors.As(err, new(*scriptimport.ReplacedError)):
+		return &partlyDone{err.Error()}
 	case err != nil && job.Wrote && job.Journal.InDoubt != "":
 		r.printError(err)
 		return &partlyDone{"the import stopped in a statement that may be partly or fully applied. With --resume, the same command runs it again and continues"}
@@ -102,9 +109,8 @@ func (r *importRun) writeScripts(ctx context.Context, paths []string, skip bool)
 	case err != nil:
 		return err
 	}
-	if name, replaced := watch.Replaced(ctx); replaced {
-		return &partlyDone{fmt.Sprintf("the database %s was replaced or restored during the import, and has only what the later statements wrote. "+
-			"Check what it holds before you import again", name)}
+	if err := watch.Check(ctx); err != nil {
+		return &partlyDone{err.Error()}
 	}
 	if err := r.print(*report); err != nil || report.BadLines == 0 {
 		return err

@@ -23,6 +23,8 @@ type Journal struct {
 	InDoubt string `json:"in_doubt,omitempty"`
 	// Database is the target as the last run found it.
 	Database types.ImportTarget `json:"database,omitzero"`
+	// Watched has the databases that the scripts have written to, by the names that they use.
+	Watched map[string]types.ImportTarget `json:"watched,omitempty"`
 	// FirstIDs are the lowest ids that the import's nodes and relationships can have. Written is set by a run that stops.
 	FirstIDs [2]uint64   `json:"first_ids"`
 	Written  *[2]Written `json:"written,omitempty"`
@@ -59,11 +61,9 @@ func OpenJournal(dir, database string, paths []string, restart bool) (*Journal, 
 	return j, nil
 }
 
-// Follow notes the database of this run. It returns an error if that may lack statements which the journal counts as done: only a
-// move changes the identity and keeps all data.
+// Follow notes the database of this run. It returns an error if that may lack statements which the journal counts as done.
 func (j *Journal) Follow(now types.ImportTarget) error {
-	was := j.Database
-	if moved := now.Epoch > was.Epoch && now.Origin == was.Origin; was.Identity != "" && was.Identity != now.Identity && !moved {
+	if !hasAllOf(now, j.Database) {
 		return fmt.Errorf("the database was restored or recovered since an import of these scripts stopped after %d statements and commands: "+
 			"check what it holds, then use --restart", j.Done)
 	}
@@ -71,6 +71,12 @@ func (j *Journal) Follow(now types.ImportTarget) error {
 		j.FirstIDs = [2]uint64{now.NextNode, now.NextRelationship}
 	}
 	return nil
+}
+
+// hasAllOf reports whether a database still has what it had when it was described. Only a move changes the identity and keeps all data.
+func hasAllOf(now, was types.ImportTarget) bool {
+	moved := now.Epoch > was.Epoch && now.Origin == was.Origin
+	return was.Identity == "" || was.Identity == now.Identity || moved
 }
 
 // save puts the journal on disk.

@@ -143,7 +143,7 @@ func MayHaveWritten(err error) bool {
 func isOwnFault(err error) bool {
 	problem, answered := errors.AsType[*client.Problem](err)
 	if !answered {
-		return !errors.As(err, new(*client.Interrupted)) && !errors.As(err, new(*client.Unreachable))
+		return !errors.As(err, new(*client.Interrupted)) && !errors.As(err, new(*client.Unreachable)) && !errors.As(err, new(*ReplacedError))
 	}
 	return problem.Status == http.StatusBadRequest || problem.Code == refusal.ConstraintViolation || problem.Code == refusal.AlreadyExists
 }

@@ -19,22 +19,33 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// Watch notices that somebody else has replaced a database while a script wrote to it. The statements are ordinary queries, and go on
-// in the new one. So it describes each database before the first write, again after the script's own replacement of it, and at the end.
+// Watch notices that somebody else has replaced a database which a script has written to. The statements are ordinary queries, and
+// would go on in the new one. So the journal has a description of each such database, from before the first write or after the script's
+// own replacement of it. They are compared when a run begins, before each command on databases, which may copy or drop one, and at the end.
 //
-// An example: a script replaces "checkpoint", and then fills "neo4j", which another client replaces meanwhile. Only the first has got
-// a new description, so the second differs at the end.
+// An example: a script fills "staging", which another client replaces meanwhile. The import stops before the statement that would
+// replace "neo4j" with a copy of it.
 type Watch struct {
-	own     *importer.Target
+	cluster *client.Client
 	journal *Journal
 	notes   io.Writer
-	// seen has the descriptions by the names that the script uses. Two names have the same Lineage if they are one database.
-	seen map[string]types.ImportTarget
+}
+
+// ReplacedError names a database that has only what the later statements of an import wrote.
+type ReplacedError struct{ Database string }
+
+// Error implements error.
+func (e *ReplacedError) Error() string {
+	return fmt.Sprintf("the database %s was replaced or restored during the import: check what it holds, then use --restart", cmp.Or(e.Database, "of the key"))
 }
 
 // NewWatch begins with the import's own database.
 func NewWatch(own *importer.Target, journal *Journal, notes io.Writer) *Watch {
-	return &Watch{own, journal, notes, map[string]types.ImportTarget{own.Database: own.ImportTarget}}
+	if journal.Watched == nil {
+		journal.Watched = map[string]types.ImportTarget{}
+	}
+	journal.Watched[own.Database] = own.ImportTarget // Journal.Follow has compared it
+	return &Watch{own.Client, journal, notes}
 }
 
 // Around calls run, which sends a statement.
@@ -45,33 +56,43 @@ func (w *Watch) Around(ctx context.Context, q shell.Query, run func() error) err
 	}
 	if query.Kind() != cypher.KindDatabase {
 		name, err := query.Database(q.Database, texts(q.Parameters))
-		if _, seen := w.seen[name]; err == nil && !seen && query.Writes() {
-			w.seen[name], _ = w.describe(ctx, name)
+		if _, watched := w.journal.Watched[name]; err == nil && !watched && query.Writes() {
+			w.note(ctx, name)
+			if err := w.journal.save(); err != nil {
+				return err
+			}
 		}
 		return run()
+	}
+	if err := w.Check(ctx); err != nil {
+		return err
 	}
 	if err := run(); err != nil {
 		return err
 	}
 	switch command, err := query.DatabaseCommand(texts(q.Parameters)); {
 	case err != nil:
-	case command.Replace:
-		w.accept(ctx, command.Name)
 	case command.Drop:
-		delete(w.seen, command.Name)
+		delete(w.journal.Watched, command.Name)
+	case command.Replace, !command.Lenient && !query.AltersDatabase():
+		w.note(ctx, command.Name)
+	}
+	if copies, _ := query.CopiesDatabase(); copies { // its source may have been replaced since the check
+		return w.Check(ctx)
 	}
 	return nil
 }
 
-// accept notes that the script itself has replaced a database.
-func (w *Watch) accept(ctx context.Context, name string) {
+// note describes a database anew, under all its names.
+func (w *Watch) note(ctx context.Context, name string) {
 	now, found := w.describe(ctx, name)
 	if !found {
 		return
 	}
-	for alias, was := range w.seen {
+	w.journal.Watched[name] = now
+	for alias, was := range w.journal.Watched {
 		if was.Lineage == now.Lineage {
-			w.seen[alias] = now
+			w.journal.Watched[alias] = now
 		}
 	}
 	if w.journal.Database.Lineage == now.Lineage {
@@ -79,19 +100,19 @@ func (w *Watch) accept(ctx context.Context, name string) {
 	}
 }
 
-// Replaced returns a database that somebody else has replaced.
-func (w *Watch) Replaced(ctx context.Context) (name string, replaced bool) {
-	for _, name := range slices.Sorted(maps.Keys(w.seen)) {
-		was := w.seen[name]
-		if now, found := w.describe(ctx, name); found && now.Lineage == was.Lineage && now.Origin != was.Origin {
-			return cmp.Or(name, "of the key"), true
+// Check returns a *ReplacedError if somebody else has replaced or restored a database, or has dropped it and created it again.
+func (w *Watch) Check(ctx context.Context) error {
+	for _, name := range slices.Sorted(maps.Keys(w.journal.Watched)) {
+		was := w.journal.Watched[name]
+		if now, found := w.describe(ctx, name); found && !hasAllOf(now, was) {
+			return &ReplacedError{name}
 		}
 	}
-	return "", false
+	return nil
 }
 
 func (w *Watch) describe(ctx context.Context, name string) (now types.ImportTarget, found bool) {
-	now, err := (&importer.Remote{Client: w.own.Client, Database: name}).Describe(ctx)
+	now, err := (&importer.Remote{Client: w.cluster, Database: name}).Describe(ctx)
 	if problem, ok := errors.AsType[*client.Problem](err); err != nil && (!ok || problem.Code != refusal.NotFound) {
 		fmt.Fprintln(w.notes, "note: could not check that the database is not replaced meanwhile:", err)
 	}

@@ -1,7 +1,9 @@
 package scriptimport
 
 import (
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -26,7 +28,7 @@ func TestWatch_TellsAScriptsOwnReplacementsFromOthers(t *testing.T) {
 		origins := map[string]int{}
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			name := r.URL.Query().Get("database")
-			fmt.Fprintf(w, `{"lineage": %q, "origin": %d}`, name, origins[name])
+			fmt.Fprintf(w, `{"lineage": %[1]q, "origin": %[2]d, "identity": "%[1]s %[2]d"}`, name, origins[name])
 		}))
 		defer server.Close()
 		cluster, err := client.New(client.Options{Addresses: []string{strings.TrimPrefix(server.URL, "http://")}})
@@ -37,7 +39,7 @@ func TestWatch_TellsAScriptsOwnReplacementsFromOthers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		journal := &Journal{Database: own.ImportTarget}
+		journal := &Journal{Database: own.ImportTarget, path: t.TempDir() + "/journal"}
 		watch := NewWatch(own, journal, io.Discard)
 		q := shell.Query{Text: c.statement, Database: "main", Parameters: map[string]json.RawMessage{"name": []byte(`"second"`)}}
 		err = watch.Around(t.Context(), q, func() error {
@@ -45,7 +47,12 @@ func TestWatch_TellsAScriptsOwnReplacementsFromOthers(t *testing.T) {
 			origins[c.other]++
 			return nil
 		})
-		if got, _ := watch.Replaced(t.Context()); err != nil || got != c.want || journal.Database.Origin == 1 != (c.own == "main") {
+		next := watch.Around(t.Context(), shell.Query{Text: "DROP DATABASE second"}, func() error { return nil })
+		got := ""
+		if replaced, ok := errors.AsType[*ReplacedError](cmp.Or(err, next)); ok {
+			got = replaced.Database
+		}
+		if got != c.want || journal.Database.Origin == 1 != (c.own == "main") {
 			t.Errorf("%s: got %q (%v) and the journal has %+v, want %q", c.statement, got, err, journal.Database, c.want)
 		}
 	}
