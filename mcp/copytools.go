@@ -1,6 +1,8 @@
 package mcp
 
 import (
+	"strings"
+
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -31,7 +33,7 @@ var copyTools = []tool{
 
 // replaceDatabase refuses a target that does not exist. The statement would create it, and a mistyped name would pass for going back.
 func replaceDatabase(w *work, a arguments) (*result, error) {
-	if err := w.service.HasDatabase(w.context, w.Principal, a.text("name")); err != nil {
+	if err := w.service.HasDatabase(w.context, w.Principal, strings.ToLower(a.text("name"))); err != nil {
 		return nil, err
 	}
 	return copyWith("CREATE OR REPLACE DATABASE $name AS COPY OF $source")(w, a)

@@ -77,6 +77,7 @@ func (h databaseHandlers) createByStatement(c *call, request types.DatabaseReque
 	if err := tenancy.CheckDatabaseName(request.Name); err != nil { // Cypher would take it in any case
 		return h.service.Explain(err)
 	}
+	lifecycleOf(c.echo).SetDatabase(request.Name)
 	statement := query.Request{Query: "CREATE DATABASE $name", IdempotencyKey: key, ReplacedID: request.Replace}
 	if request.Replace != "" {
 		statement.Query = "CREATE OR REPLACE DATABASE $name"
