@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
@@ -32,8 +33,8 @@ func (p ClusterPause) String() string {
 	return "its time has jumped by more than a day"
 }
 
-// maxUnpausedJumpMs is the largest jump of settled time after which expiry goes on. Apply decides by it.
-const maxUnpausedJumpMs = 24 * 60 * 60 * 1000
+// MaxUnpausedJump is the largest jump of settled time after which expiry goes on. Apply decides by it.
+const MaxUnpausedJump = 24 * time.Hour
 
 var expiryPauseSuffix = []byte("expiry")
 
@@ -78,7 +79,7 @@ func leadMs(t *clustertime.State) int64 { return t.SettledMs - t.ElapsedMs }
 
 // pauseAfterJump pauses expiry if settled time has just believed a large jump: the log cannot tell an outage from wrong clocks.
 func (b *clockBatch) pauseAfterJump(leadBeforeMs int64) {
-	if leadMs(&b.state.clock.time)-leadBeforeMs > maxUnpausedJumpMs {
+	if leadMs(&b.state.clock.time)-leadBeforeMs > MaxUnpausedJump.Milliseconds() {
 		b.setExpiryPause(PausedByTimeJump)
 	}
 }

@@ -79,7 +79,7 @@ const hurryWithin = 15 * time.Second
 
 // pace chooses the rate of the write's next part.
 func (w *largeWrite) pace() pace {
-	if !w.ticket.job.Background {
+	if !w.ticket.job.Background || w.lane.set.Queued(w.lane.place) > 0 { // its pauses would hold up its own database's writes
 		return w.lane.set.pace()
 	}
 	if deadline, ok := w.ticket.ctx.Deadline(); ok && time.Until(deadline) < hurryWithin {

@@ -9,9 +9,14 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// NowMs returns the Unix time by which data expires.
+// NowMs returns the Unix time by which data expires. Node.NowMs would not do: it keeps a believed jump after the clocks are corrected.
 func NowMs(machine *fsm.Machine, node *raft.Node) int64 {
-	return min(machine.Time().SettledMs, node.NowMs())
+	return min(machine.Time().SettledMs, node.Clocks().NowMs)
+}
+
+// lag returns how far the time by which data expires is behind the clocks.
+func lag(machine *fsm.Machine, node *raft.Node) time.Duration {
+	return time.Duration(node.Clocks().NowMs-NowMs(machine, node)) * time.Millisecond
 }
 
 // Hold says why the cluster deletes nothing for a tenant now, or later than the clocks say; otherwise "". paused says that only an
@@ -23,7 +28,7 @@ func Hold(machine *fsm.Machine, node *raft.Node, tenant tenancy.ID) (reason stri
 	if isMoving(machine, tenant) {
 		return "The tenant is moving to another cell", false
 	}
-	if behind := time.Duration(node.NowMs()-NowMs(machine, node)) * time.Millisecond; behind > time.Minute {
+	if behind := lag(machine, node); behind > time.Minute {
 		return fmt.Sprintf("The cluster's time is %v behind its clocks, as after an outage, and has not followed them yet", behind.Round(time.Second)), false
 	}
 	return "", false

@@ -24,7 +24,12 @@ func (e *Expirer) Resume(ctx context.Context, p tenancy.Principal) (none types.E
 		return none, e.config.Gate.Explain(err)
 	}
 	wasPaused, err := e.resume.Do(ctx, p, struct{}{})
-	return types.ExpiryResumption{WasPaused: wasPaused, PausedDatabases: len(e.config.Machine.Expiries().Paused())}, err
+	resumed := types.ExpiryResumption{WasPaused: wasPaused, PausedDatabases: len(e.config.Machine.Expiries().Paused())}
+	if lag(e.config.Machine, e.config.Node) > fsm.MaxUnpausedJump {
+		resumed.Warning = `the cluster's time is over a day behind its clocks, and expiry pauses again when it follows them. ` +
+			`If the clocks are right, run "nexus cluster repair-time", and resume again`
+	}
+	return resumed, err
 }
 
 func (e *Expirer) resumeOnLeader(ctx context.Context, _ tenancy.Principal, _ struct{}) (wasPaused bool, index uint64, err error) {

@@ -87,7 +87,9 @@ func (l *leading) deleteBatch(ctx context.Context, at fsm.Place, s selection) (d
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	w := &waiter{working: l.working, giveUp: cancel}
-	if s.waits { // less than the lane's own wait, after which the batch would overtake a renewal
+	if s.waits && machine.Registry().ReadCommitted(at.Tenant) {
+		w.patience = maxLockWait
+	} else if s.waits { // less than the lane's own wait, after which the batch would overtake a renewal
 		w.patience = min(maxLockWait, l.config.Lanes.LockSettings().Wait*3/5)
 	}
 	job := &lane.Job{Request: leader.NewRequestID(), Background: true, Waiter: w}

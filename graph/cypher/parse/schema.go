@@ -318,9 +318,3 @@ func (p schemaParser) schemaProperty(t *ast.Target) ast.Name {
 	p.expect('.')
 	return p.name("a property key")
 }
-
-func (p schemaParser) refuseOptions() {
-	if p.isKeyword(keywordOptions) {
-		p.unsupported("OPTIONS", "leave it out")
-	}
-}

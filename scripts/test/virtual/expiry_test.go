@@ -355,3 +355,29 @@ func TestCopies_AKeyedCommandIsReplayedWhenItHasChangedTheRequestsDatabase(t *te
 		}
 	})
 }
+
+func TestLimits_ATenantAboveALoweredLimitOfWritesStillReads(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		s.setLimit("requests_per_month", 100_000)
+		s.run("CREATE ()", "CREATE ()", "CREATE ()")
+		s.setLimit("writes_per_month", 2)
+		time.Sleep(time.Minute)
+		for range 50 {
+			s.wantCount("MATCH (n) RETURN count(n)", 3)
+		}
+		s.wantSaid("CREATE ()", string(refusal.QuotaExceeded))
+	})
+}
+
+func TestExpiry_FollowsClocksThatHaveGoneBack(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run(typeSessions, sessionRule("PT8H"))
+		s.Nodes[0].Ahead.Store(int64(20 * time.Hour))
+		time.Sleep(70 * time.Minute)
+		s.Nodes[0].Ahead.Store(0)
+		time.Sleep(expiryLag)
+		s.run("CREATE (:Session {seen: datetime('" + time.Now().UTC().Format(time.RFC3339) + "')})")
+		time.Sleep(expiryLag)
+		s.wantCount(countSessions, 1)
+	})
+}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/refusal"
@@ -104,7 +105,7 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 			return cypher.Summary{}, err
 		}
 		receipt.OldLinks = oldLinks
-		if err := holdExpiry(before, draft, importNumber(r), s.More, max(w.machine.Time().SettledMs, r.Input.ArrivedMs)); err != nil {
+		if err := holdExpiry(before, draft, importNumber(r), s.More, w.latestMs()); err != nil {
 			return cypher.Summary{}, err
 		}
 		after := &counter{graph: draft.Graph(), pace: in.Pace}
@@ -124,6 +125,11 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 		return lane.Result{}, err
 	}
 	return result, nil
+}
+
+// latestMs returns the latest of the times by which data may soon expire. After an outage, settled time is behind for an hour.
+func (w *StepWriter) latestMs() int64 {
+	return max(w.machine.Time().SettledMs, w.machine.LogTimeMs(), leader.NowMs())
 }
 
 var errImportRestored = &refusal.Error{

@@ -4,6 +4,8 @@ import (
 	"net/http"
 
 	"github.com/spf13/cobra"
+
+	"github.com/hivellm/nexus/api/types"
 )
 
 // clusterExpiryPaused is the note of the commands that pause a cluster's expiry.
@@ -16,7 +18,18 @@ func (p *program) clusterExpiryCommand() *cobra.Command {
 		Long: "Ends the pause of expiry that a restore, a recovery or a jump of the time by more than a day has set. All data that is due by\n" +
 			"the cluster's time is then deleted, so check the clocks first. Databases that have a pause of their own keep it.",
 		RunE: func(c *cobra.Command, _ []string) error {
-			return p.printObject(c.Context(), http.MethodPost, "/cluster/expiry/resume", nil, []string{"was_paused", "paused_databases"})
+			cluster, err := p.client()
+			if err != nil {
+				return err
+			}
+			var resumed types.ExpiryResumption
+			if err := cluster.Into(c.Context(), http.MethodPost, "/cluster/expiry/resume", nil, &resumed); err != nil {
+				return err
+			}
+			if resumed.Warning != "" {
+				p.printer().Note("warning: %s", resumed.Warning)
+			}
+			return p.printRow(resumed, []string{"was_paused", "paused_databases"})
 		},
 	})
 	return command

@@ -49,7 +49,7 @@ func (c Creation) Run(d *graph.Draft) (created bool, err error) {
 		err = c.checkNothingDue(d.View(), made.Name)
 		graph.GuardRule(d, made.Name, UnixMs(c.Now))
 	}
-	if err == nil && importing(c.Server) {
+	if err == nil && created && importing(c.Server) {
 		err = graph.SetExpiryPause(d, graph.PausedByImport)
 	}
 	return created, err
