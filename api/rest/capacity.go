@@ -88,9 +88,13 @@ type waitingRequests struct {
 func (w *waitingRequests) take(id tenancy.ID) (release func(), err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	switch most := w.most.Load(); {
-	case w.byTenant[id] == maxWaitingOfTenant:
-		return nil, refusal.New(refusal.Overloaded, "waiting: %d requests of this caller already wait for changes on this node", maxWaitingOfTenant)
+	most, share := w.most.Load(), maxWaitingOfTenant
+	if !id.IsZero() { // few tenants must not take all places of a node that is short of descriptors
+		share = max(1, int(most)*maxWaitingOfTenant/maxWaiting)
+	}
+	switch {
+	case w.byTenant[id] >= share:
+		return nil, refusal.New(refusal.Overloaded, "waiting: %d requests of this caller already wait for changes on this node", share)
 	case w.count >= most && !id.IsZero():
 		return nil, refusal.New(refusal.Overloaded, "waiting: %d requests already wait for changes on this node", most)
 	}

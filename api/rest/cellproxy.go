@@ -149,8 +149,10 @@ func (p *proxied) forward(to tenancy.Location) (moved tenancy.Location, err erro
 
 // count counts the request among those that are forwarded to a cell, or those that wait, until release is called.
 func (p *proxied) count(to tenancy.Location) (release func(), err error) {
-	if p.route().waits {
-		return p.server.waiting.take(to.Tenant)
+	if p.route().waits { // only its cell knows whether it will wait, so without such a place it takes an ordinary one
+		if release, err := p.server.waiting.take(to.Tenant); err == nil {
+			return release, nil
+		}
 	}
 	pool := p.server.proxiedTo(to.Cell)
 	if !pool.Take(to.Tenant, 1) {

@@ -19,8 +19,9 @@ var (
 		Code: refusal.CursorInvalid, Hint: reloadHint,
 		Detail: "The changes after the cursor are not kept: they were too old or too many, the database was replaced or restored, its capture was off, or the cursor is of another database",
 	}
-	errAhead = refusal.New(refusal.Stale, "The cursor is newer than the data that this query reads: send it again, as a strong read or in a new transaction")
-	errOff   = &refusal.Error{Code: refusal.CaptureOff, Detail: "The database does not capture its changes", Hint: "run ALTER DATABASE name SET OPTION txLogEnrichment 'FULL'"}
+	errAhead      = refusal.New(refusal.Stale, "The cursor is newer than the data that this query reads: send it again, as a strong read or in a new transaction")
+	errBegunSince = refusal.New(refusal.Stale, "Capture was switched on after the data that this query reads: send it again, in a new transaction")
+	errOff        = &refusal.Error{Code: refusal.CaptureOff, Detail: "The database does not capture its changes", Hint: "run ALTER DATABASE name SET OPTION txLogEnrichment 'FULL'"}
 	// errEnded is errOff for a reader over HTTP that has a cursor.
 	errEnded = &refusal.Error{Code: refusal.CursorInvalid, Detail: "The database does not capture its changes, so no cursor holds", Hint: errOff.Hint + ", then " + reloadHint}
 )

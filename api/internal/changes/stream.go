@@ -21,11 +21,14 @@ type Stream struct {
 
 // Open returns the stream of a version with a position. The store lacks the last events of a version that is still in a lane.
 func Open(machine *fsm.Machine, at fsm.Place, capture graph.Capture) (Stream, error) {
-	if capture.Mode == graph.CaptureOff {
-		return Stream{}, errOff
-	}
 	applied, err := machine.Meta(at.Tenant, at.Database)
-	if err == nil && applied.Capture.End.Number < capture.End.Number {
+	switch now := applied.Capture; {
+	case err != nil:
+	case capture.Mode == graph.CaptureOff && now.Mode != graph.CaptureOff && now.First > capture.First:
+		err = errBegunSince
+	case capture.Mode == graph.CaptureOff:
+		err = errOff
+	case now.End.Number < capture.End.Number:
 		err = errors.Join(errAhead, lane.ErrNeedsApplied)
 	}
 	return Stream{machine, at, capture}, err

@@ -52,12 +52,14 @@ func TestManual_CopyOfOrders(t *testing.T) {
 		{"ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'", `{"n": 1}{"n": 2}`},
 		{"MATCH (a {n: 1}), (b {n: 2}) SET a.n = 3 REMOVE b:Order CREATE (:Order {n: 4})", `{"n": 3}{"n": 4}`},
 		{"MATCH (a {n: 3}) DELETE a", `{"n": 4}`},
+		{"ALTER DATABASE neo4j SET OPTION txLogEnrichment 'DIFF'", `{"n": 4}`},
+		{"MATCH (a {n: 4}) SET a.m = 5", `{"m": 5, "n": 4}`},
 		{"CREATE OR REPLACE DATABASE neo4j AS COPY OF empty", ""},
 	} {
 		cluster.Ask(t, ctx, shop.Client, c.Nodes[0], cluster.Query{Text: "CREATE DATABASE empty IF NOT EXISTS OPTIONS {txLogEnrichment: 'FULL'}"})
 		cluster.Ask(t, ctx, shop.Client, c.Nodes[0], cluster.Query{Text: step.write})
 		command := exec.CommandContext(ctx, "python3", "-c", strings.ReplaceAll(string(program), "127.0.0.1:15474", c.Nodes[0].HTTP))
-		command.Dir, command.Env = dir, append(os.Environ(), "no_proxy=127.0.0.1", "OPERATOR_KEY="+c.Operator, "NEXUS_API_KEY="+shop.Key())
+		command.Dir, command.Env = dir, append(os.Environ(), "no_proxy=127.0.0.1", "OPERATOR_KEY="+c.Operator, `TENANT_KEYS={"`+shop.ID+`": "`+shop.Key()+`"}`)
 		out, err := command.CombinedOutput()
 		files, _ := filepath.Glob(filepath.Join(dir, "orders/*/*/*.json"))
 		orders := ""
