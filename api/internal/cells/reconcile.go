@@ -63,6 +63,9 @@ func (m *member) compareAll(ctx context.Context, findLost bool) (err error) {
 			return err
 		}
 	}
+	if err := m.compareFormerStatuses(ctx, &found); err != nil {
+		return err
+	}
 	if err := m.settleDifferences(ctx, &found); err != nil {
 		return err
 	}

@@ -82,6 +82,39 @@ func (m *member) compareStatus(id tenancy.ID, home *command.TenantStatus, found 
 	return nil
 }
 
+// compareFormerStatuses has a tenant that has left published again if the home lacks what an operator has set here. A home that was
+// restored below the feature level of statuses has dropped them when this cell joined.
+func (m *member) compareFormerStatuses(ctx context.Context, found *differences) error {
+	if m.homeLevel.Load() < command.LevelLastingRevocations || m.cells().Unconfirmed || m.cells().Self == tenancy.HomeCell {
+		return nil
+	}
+	var former []ownCopy
+	statuses := map[tenancy.ID]command.TenantStatus{}
+	for id, residence := range m.Machine.Registry().Residences() {
+		if !residence.Phase.Left() {
+			continue
+		}
+		own, err := m.Machine.Directory().Status(id)
+		if err != nil {
+			return err
+		} else if own.Chosen {
+			former, statuses[id] = append(former, ownCopy{Tenant: id}), own
+		}
+	}
+	for some := range slices.Chunk(former, command.MaxPlacements) {
+		records, err := m.examine(ctx, some)
+		if err != nil {
+			return err
+		}
+		for i := range records {
+			if own := statuses[some[i].Tenant]; own.After(&records[i].Status) {
+				found.outdated = append(found.outdated, some[i].Tenant)
+			}
+		}
+	}
+	return nil
+}
+
 // precedesBackup reports whether the state from which this cell was restored had the tenant, and is newer than a change of its status.
 func (m *member) precedesBackup(status *command.TenantStatus) bool {
 	residence, _ := m.Machine.Registry().Residence(status.Tenant)

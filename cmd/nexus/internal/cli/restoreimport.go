@@ -127,7 +127,12 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 			if t.aboveLimits || exceedsLimits(err) {
 				resume += " --ignore-limits"
 			}
-			return &partlyDone{fmt.Sprintf("tenant %s is incomplete: %v\n  resume with the same command and %s, or delete it", to.ID, err, resume)}
+			if t.origin >= originMissing && t.successor {
+				resume += ". Deleting it would end the keys that it has taken over"
+			} else {
+				resume += ", or delete it"
+			}
+			return &partlyDone{fmt.Sprintf("tenant %s is incomplete: %v\n  resume with the same command and %s", to.ID, err, resume)}
 		} else if err != nil && ctx.Err() != nil {
 			return &partlyDone{fmt.Sprintf("tenant %s may be incomplete: %v\n  resume with the same command", to.ID, err)}
 		}
