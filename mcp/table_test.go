@@ -146,6 +146,12 @@ func (w *world) walkCopy(tool string, needed []string) (cells int) {
 		}
 	}
 	w.cypher(w.keyA, "CREATE (:"+tool+")")
+	if tool == "replace_database" {
+		if w.call(w.keyA, tool, arguments); len(w.cypher(w.keyA, "SHOW DATABASE by_"+tool)["rows"].([]any)) > 0 {
+			w.t.Error("a mistyped target is created")
+		}
+		w.cypher(w.keyA, "CREATE DATABASE by_"+tool)
+	}
 	w.works(w.key(w.ownerA(), needed...), tool, arguments)
 	if got := fmt.Sprint(firstCell(w.cypher(w.keyA, "USE by_"+tool+" MATCH (n:"+tool+") RETURN count(n)"))); got != "1" {
 		w.t.Errorf("%s: the copy has %s nodes, want 1", tool, got)
