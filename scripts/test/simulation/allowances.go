@@ -85,7 +85,7 @@ var (
 	settledAhead     = granted("specs/time.md", "Nodes check the expiry of keys by the agreed time, or by settled time if that is over 2 s later.")
 	withdrawnJump    = granted("specs/time.md", "If the jump was right and the clocks that withdrew it are wrong, such a key ends early once they are corrected.")
 	noRoomForRecords = granted("CLUSTER.md", "A node keeps inherited records up to the size of its allowance, beside its own; beyond that the oldest go.")
-	clocksAhead      = granted("EXPIRY.md", "So it is never deleted early, unless most clocks are ahead for over an hour, and then by at most a day.")
+	clocksAhead      = granted("EXPIRY.md", "So it is never deleted early, unless most clocks are ahead for over an hour, and then by at most a day for each jump of theirs.")
 	pausedExpiry     = granted("HEALTH.md", "is paused in a database or in the cluster, or data has been due for two hours")
 	clocksJumped     = granted("HEALTH.md", "no majority of clocks agrees; they have jumped while the node ran")
 )

@@ -54,7 +54,9 @@ func capture(s step) {
 
 func setCapture(w *world, t *tenant, database, mode string) {
 	text := fmt.Sprintf("ALTER DATABASE `%s` SET OPTION txLogEnrichment '%s'", database, mode)
-	if apply(w, t, database, model.Statement{Query: text, Apply: func(model.Database) {}}, true); mode == "OFF" {
+	r := query(database, text) // it counts as no write
+	r.headers = []string{"Idempotency-Key", w.unique("write")}
+	if conclude(w, t, w.send(t, r), t.Content); mode == "OFF" {
 		delete(t.followers, database)
 	}
 }
