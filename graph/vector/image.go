@@ -3,6 +3,7 @@ package vector
 import (
 	"math"
 	"slices"
+	"sort"
 	"unsafe"
 
 	"github.com/hivellm/nexus/graph/internal/imageio"
@@ -103,20 +104,54 @@ func (c *recoder) median(ids []uint64) []float32 {
 func (c *recoder) recode(old *partition) (*partition, member) {
 	size := c.config.size()
 	c.rows = slices.Grow(c.rows[:0], old.n*size)
-	members, mean := make([]member, old.n), make([]float32, size)
+	members := make([]member, old.n)
 	for i := range members {
 		m, lost := &members[i], c.prepare(old.id(i))
 		m.row = c.rows[i*size : (i+1)*size]
 		m.code = encode(m.row, c.s.vector)
 		m.error = shortAbove(m.error.float() + float32(lost))
-		accumulate(mean, m.row, m.scale.float()/float32(old.n))
 	}
 	fresh, centre := &partition{}, member{row: make([]int8, size)}
-	centre.code = encode(centre.row, mean)
+	centre.code = encode(centre.row, trimmedMean(members, size))
 	for i, m := range members {
 		fresh.add(old.id(i), m, centre)
 	}
 	return fresh, centre
+}
+
+// A member is an outlier if it is over three times as far from the median of centreSamples members as a typical one.
+const centreSamples, outlierSquares = 15, 3 * 3
+
+// trimmedMean returns the mean of the members without their outliers. A partition keeps its members, so one far vector would otherwise
+// draw the centre away from all others, and searches for those would not visit it.
+func trimmedMean(members []member, size int) []float32 {
+	middle, column := make([]float32, size), make([]float32, min(len(members), centreSamples))
+	for i := range middle {
+		for sample := range column {
+			m := &members[sample*len(members)/len(column)]
+			column[sample] = float32(m.row[i]) * m.scale.float()
+		}
+		slices.Sort(column)
+		middle[i] = column[len(column)/2]
+	}
+	squares := make([]float64, len(members))
+	for j, m := range members {
+		scale := m.scale.float()
+		for i, code := range m.row {
+			d := float64(float32(code)*scale) - float64(middle[i])
+			squares[j] += float64(d * d)
+		}
+	}
+	sorted := slices.Sorted(slices.Values(squares))
+	limit := outlierSquares * sorted[len(sorted)/2]
+	kept := sort.Search(len(sorted), func(i int) bool { return sorted[i] > limit })
+	mean := make([]float32, size)
+	for j, m := range members {
+		if !(squares[j] > limit) {
+			accumulate(mean, m.row, m.scale.float()/float32(kept))
+		}
+	}
+	return mean
 }
 
 func (p *partition) write(w imageio.Writer, centre member) {

@@ -55,3 +55,18 @@ func TestImage_TakesNothingFromOriginCentresOrRows(t *testing.T) {
 		t.Error("the image has changed")
 	}
 }
+
+func TestImage_ACentreIgnoresOutliers(t *testing.T) {
+	members := make([]member, 100)
+	for i := range members {
+		v := []float32{1, float32(i % 2), 0, 0, 0, 0, 0, 0}
+		if i%10 == 0 {
+			v[2] = 9999
+		}
+		members[i].row = make([]int8, len(v))
+		members[i].code = encode(members[i].row, v)
+	}
+	if mean := trimmedMean(members, 8); mean[0] < 0.9 || mean[0] > 1.1 || mean[1] < 0.5 || mean[1] > 0.6 || mean[2] != 0 {
+		t.Errorf("the centre is %v", mean)
+	}
+}
