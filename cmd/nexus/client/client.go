@@ -76,7 +76,7 @@ func (c *Client) connect(addresses []string) (_ *Client, err error) {
 	copied := *c
 	copied.api, err = apiclient.New(apiclient.Config{
 		Endpoints: addresses, APIKey: c.key.Reveal(), HTTPClient: c.http,
-		MaxRetryTime: max(c.patience, time.Nanosecond), Backoff: backoff, TrustProxy503: true, MaxResponseBytes: maxAnswerBytes,
+		MaxRetryTime: max(c.patience, time.Nanosecond), Backoff: backoff, MaxResponseBytes: maxAnswerBytes,
 	})
 	if err != nil {
 		return nil, err

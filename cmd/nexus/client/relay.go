@@ -53,5 +53,5 @@ func (r *Relay) connect() {
 		Transport:     r.Client.http.Transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
-	r.keyless, r.err = apiclient.New(apiclient.Config{Endpoints: r.Client.Addresses(), HTTPClient: direct, MaxRetryTime: -1, TrustProxy503: true})
+	r.keyless, r.err = apiclient.New(apiclient.Config{Endpoints: r.Client.Addresses(), HTTPClient: direct, MaxRetryTime: -1})
 }
