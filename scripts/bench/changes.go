@@ -25,7 +25,7 @@ const (
 	captureClients = 16
 
 	captureColumns = "nodes in a write: | processor time of three nodes: | with capture: | ratio:"
-	waitingColumns = "waiting readers: | their node's share of a processor: | databases loaded: | from sending a write to its event at a follower, median: | p99:"
+	waitingColumns = "waiting readers: | their node's share of a processor: | without them: | databases loaded: | from sending a write to its event at a follower, median: | p99:"
 )
 
 // measureChanges measures what capture adds to a write, and what readers cost while they wait.
@@ -126,6 +126,8 @@ func (n *nexus) measureWaiting(ctx context.Context, o options, r *report.Report)
 		return err
 	}
 	node := n.cluster.Nodes[slices.IndexFunc(n.cluster.Nodes, func(node *cluster.Node) bool { return !n.cluster.Leads(ctx, node) })]
+	awaitQuiet(n)
+	idle := percentUsed(node, waitingSpans*o.span)
 	readers, waiting := errgroup.WithContext(ctx)
 	for t, cursor := range cursors {
 		for range readersEach {
@@ -136,9 +138,7 @@ func (n *nexus) measureWaiting(ctx context.Context, o options, r *report.Report)
 		}
 		awaitQuiet(n)
 	}
-	span, before := waitingSpans*o.span, usageOf([]int{node.PID()})
-	time.Sleep(span)
-	percent := 100 * float64(usageOf([]int{node.PID()}).since(before)) / float64(span)
+	percent := percentUsed(node, waitingSpans*o.span)
 	loaded, err := n.metric(ctx, node, "nexus_cache_loads_total")
 	for t := range cursors {
 		if err == nil {
@@ -156,11 +156,18 @@ func (n *nexus) measureWaiting(ctx context.Context, o options, r *report.Report)
 		return err
 	}
 	median := delays.Quantile(0.5)
-	r.Results.Row(waitingColumns, report.Count(waitingTenants*readersEach), report.Number(percent)+" %", fmt.Sprint(loaded),
+	r.Results.Row(waitingColumns, report.Count(waitingTenants*readersEach), report.Number(percent)+" %", report.Number(idle)+" %", fmt.Sprint(loaded),
 		report.Time(float64(median)), report.Time(float64(delays.Quantile(0.99))))
-	r.Target("waiting readers", report.Number(percent)+" %", "< 1 %", percent < 1 && loaded == 0)
+	r.Target("what waiting readers add", fmt.Sprintf("%.2f %%", percent-idle), "< 1 %", percent-idle < 1 && loaded == 0)
 	r.Target("an event at a follower", report.Time(float64(median)), "≤ 20 ms", median <= 20*time.Millisecond)
 	return nil
+}
+
+// percentUsed returns a node's share of a processor in the next span.
+func percentUsed(node *cluster.Node, span time.Duration) float64 {
+	before := usageOf([]int{node.PID()})
+	time.Sleep(span)
+	return 100 * float64(usageOf([]int{node.PID()}).since(before)) / float64(span)
 }
 
 // timeEvents sends single writes to a quiet cluster, each while a reader waits at node.
