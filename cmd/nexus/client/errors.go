@@ -22,7 +22,7 @@ type Unreachable struct{ Tried []error }
 // Error implements error.
 func (u *Unreachable) Error() string { return (&apiclient.UnreachableError{Errors: u.Tried}).Error() }
 
-// Interrupted is the error when the connection broke after the request was sent: its outcome is unknown.
+// Interrupted is the error when the connection broke, or a proxy failed, after the request was sent: its outcome is unknown.
 type Interrupted struct{ Cause error }
 
 // Error implements error.
@@ -63,7 +63,9 @@ func (p *Problem) Exit() int { return p.Code.Traits().Exit }
 func Adapt(err error) error {
 	var original, adapted error
 	unknown, inDoubt := errors.AsType[*apiclient.UnknownOutcomeError](err)
-	if response, ok := errors.AsType[*apiclient.Error](err); ok {
+	response, responded := errors.AsType[*apiclient.Error](err)
+	// A response without a code is a proxy's, which may have passed the request on.
+	if responded && (response.Code != "" || !inDoubt) {
 		original, adapted = response, problemOf(response)
 	} else if unreachable, ok := errors.AsType[*apiclient.UnreachableError](err); ok {
 		original, adapted = unreachable, unreachableOf(unreachable)

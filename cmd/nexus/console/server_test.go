@@ -131,7 +131,7 @@ func TestProxy_TriesAnotherNodeOnlyWhereSafe(t *testing.T) {
 		_, _ = w.Write([]byte(`{"status":503,"code":"NOT_READY"}`))
 	}
 	balancer := func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) } // it may have passed the write on
-	open(t, start(t, balancer, echo)).want(503, "POST /api/cypher", "body")
+	open(t, start(t, balancer, echo)).want(409, "POST /api/cypher", "body")
 	dying := func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
 	if got := open(t, start(t, busy, echo)).want(200, "POST /api/cypher", "body"); got != "/cypher||body" {
 		t.Errorf("the second node got %s", got)
