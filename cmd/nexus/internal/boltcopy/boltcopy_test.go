@@ -290,6 +290,23 @@ func TestFetch_CopiesVectorIndexesWithFiltersAndTuning(t *testing.T) {
 	wantEach(t, "notes", lines(d.Notes), "has it already as `own`")
 }
 
+func TestFetch_KnowsAnExpiryRuleUnderAnotherName(t *testing.T) {
+	f := withoutSchema()
+	var existing []string
+	for label, seconds := range map[string]int64{"Same": 60, "Longer": 120} {
+		f.listings["SHOW INDEXES YIELD *"] = append(f.listings["SHOW INDEXES YIELD *"], row{
+			"name": "theirs" + label, "type": "RANGE", "entityType": "NODE", "labelsOrTypes": list(label), "properties": list("seen"),
+			"options": map[string]any{"indexConfig": map[string]any{"expiry.after": dbtype.Duration{Seconds: seconds}}},
+		})
+		existing = append(existing, "CREATE CONSTRAINT FOR (n:"+label+") REQUIRE n.seen IS :: ZONED DATETIME",
+			"CREATE INDEX own"+label+" FOR (n:"+label+") ON n.seen OPTIONS {indexConfig: {`expiry.after`: duration('PT1M')}}")
+	}
+	d := newDownload(t)
+	fetch(t, d, f, existing...)
+	wantEach(t, "omitted", lines(d.Omitted), "theirsLonger")
+	wantEach(t, "notes", lines(d.Notes), "has it already as `ownSame`")
+}
+
 func TestFetch_ListsASchemaThatItMayNotRead(t *testing.T) {
 	d, f := newDownload(t), withoutSchema(1)
 	delete(f.listings, "SHOW INDEXES YIELD *")

@@ -150,6 +150,12 @@ func (t *trialGraph) create(ctx context.Context, statement string) error {
 // hasEquivalent reports whether a rule was refused only because the graph has it under another name. clash may be nil.
 func (t *trialGraph) hasEquivalent(ctx context.Context, r rule, clash *ast.Condition) bool {
 	alone := &trialGraph{graph: graph.Empty()}
+	if _, expires := r.settings[graph.ExpirySetting]; expires {
+		guard := rule{requirement: ":: ZONED DATETIME", relationship: r.relationship, labels: r.labels, properties: r.properties}
+		if alone.create(ctx, guard.statement("")) != nil {
+			return false
+		}
+	}
 	if clash == nil || alone.create(ctx, r.statement("")) != nil {
 		return false
 	}
