@@ -288,3 +288,41 @@ func TestCheckpoint_EveryKeyOfTheTargetSeesAReplacement(t *testing.T) {
 		}
 	})
 }
+
+func TestCheckpoint_ARetryIsNotToldThatItsRunningCopyHasFailed(t *testing.T) {
+	var delay atomic.Int64
+	withShopper(t, 3, func(s shopper) {
+		s.run("UNWIND range(1, 30000) AS i CREATE ()")
+		delay.Store(int64(20 * time.Millisecond))
+		var first sync.WaitGroup
+		first.Go(func() { expect(s.T, "the copy", s.query(0, s.key, setCheckpoint, "Idempotency-Key", "k"), "") })
+		time.Sleep(500 * time.Millisecond)
+		expect(s.T, "its retry", s.query(1, s.key, setCheckpoint, "Idempotency-Key", "k"), refusal.UnknownOutcome)
+		expect(s.T, "another copy", s.query(1, s.key, setCheckpoint, "Idempotency-Key", "other"), refusal.Conflict)
+		first.Wait()
+		s.wantSaid(setCheckpoint, `"replayed":true`, "Idempotency-Key", "k")
+	}, func(o *apitest.Options) {
+		o.Network.Delay = func() time.Duration { return time.Duration(delay.Load()) }
+	})
+}
+
+func TestCheckpoint_ATransactionWritesNothingThatItHasReadBeforeAReplacement(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		s.run("CREATE (:A {v: 0})", setCheckpoint)
+		for _, isolation := range []string{"serializable", "read-committed"} {
+			expect(s.T, isolation, s.send(0, s.OperatorKey, http.MethodPatch, "/admin/tenants/"+s.id, map[string]any{"isolation": isolation}), "")
+			for node := range s.Nodes {
+				s.run("MATCH (a:A) SET a.v = 7")
+				var begun struct{ Transaction struct{ ID string } }
+				const route = "/db/neo4j/query/v2/tx"
+				s.send(node, s.key, http.MethodPost, route, map[string]any{"statement": "MATCH (a:A) RETURN a.v"}).into(s.T, &begun)
+				s.run(goBack)
+				r := s.send(node, s.key, http.MethodPost, route+"/"+begun.Transaction.ID+"/commit", map[string]any{"statement": "MATCH (a:A) SET a.v = 7 + 1"})
+				if !strings.Contains(string(r.body), "Neo.TransientError") {
+					s.Errorf("%s on node %d: %s", isolation, node, r)
+				}
+				s.wantCount("MATCH (a:A) RETURN a.v", 0)
+			}
+		}
+	})
+}

@@ -154,6 +154,7 @@ func (c *client) runFirst(ctx context.Context, node string, term uint64, first f
 		step.More.Bases = append(step.More.Bases, read.Basis)
 	}
 	step.More.Stoppable, step.More.Claim = first.stoppable, uint64(first.from.claim)
+	step.More.ReadFrom = first.readFrom
 	draining := &drainingSink{Sink: sink, stoppable: first.stoppable}
 	guarded := &relay.GuardedSink{Sink: draining}
 	response, err := c.sendInTerm(ctx, node, term, step, first.request.Principal, guarded)

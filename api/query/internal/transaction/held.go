@@ -29,6 +29,8 @@ type HeldTx struct {
 	used        bool // Cypher has been called
 	// readCommitted is the isolation that its tenant had when it began.
 	readCommitted bool
+	// readFrom is the database of its first read at read committed, or nil. No replay would notice that it was replaced since.
+	readFrom *tenancy.DatabaseID
 
 	reading  *readPhase // set while it lives on this node
 	leaderID tx.ID      // set while it lives on the leader

@@ -16,21 +16,24 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // firstStep begins a held transaction on the leader: it replays the reads made on another node, and then runs a statement.
 type firstStep struct {
-	start   txStart
-	from    origin
-	reads   []Read
-	request statement.Input
+	start txStart
+	from  origin
+	reads []Read
+	// readFrom is HeldTx.readFrom.
+	readFrom *tenancy.DatabaseID
+	request  statement.Input
 	// stoppable means that the statement only reads, and that its client may want only the first rows (announce.go).
 	stoppable bool
 }
 
 // move begins the transaction on the leader and runs a statement there. If that fails, the transaction is unchanged.
 func (t *HeldTx) move(ctx context.Context, query *cypher.Query, request statement.Input, sink statement.Sink) (statement.Summary, error) {
-	first := firstStep{start: txStart{TxSpec: t.spec, at: t.began, held: true, readCommitted: t.readCommitted}, request: request}
+	first := firstStep{start: txStart{TxSpec: t.spec, at: t.began, held: true, readCommitted: t.readCommitted}, request: request, readFrom: t.readFrom}
 	if t.reading != nil {
 		first.reads = t.reading.reads
 	}
@@ -133,8 +136,11 @@ func (h *host) pinIfCold(ctx context.Context, request statement.Input) (fsm.Pinn
 }
 
 // replayReads runs the reads that another node has served, so that they enter the transaction's read set. If a read now returns
-// different rows than its client saw, the error is lane.ErrConflict.
+// different rows than its client saw, or was served at read committed by a database that has been replaced, the error is lane.ErrConflict.
 func (h *host) replayReads(ctx context.Context, transaction *tx.Transaction, first firstStep) error {
+	if first.readFrom != nil && *first.readFrom != transaction.Place().Database {
+		return lane.ErrReplaced
+	}
 	for _, read := range first.reads {
 		parameters, err := relay.DecodeParameters(read.Parameters, first.request.Load)
 		if err != nil {

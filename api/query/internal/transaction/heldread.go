@@ -117,6 +117,9 @@ func (t *HeldTx) read(ctx context.Context, request statement.Input, sink stateme
 	if result != nil {
 		t.reading.record(r, result)
 	}
+	if t.readCommitted && !t.spec.ReadOnly && t.readFrom == nil {
+		t.readFrom = new(transaction.Place().Database)
+	}
 	if metadata, replaced := r.Metadata(); replaced {
 		t.metadata = value.MapOf(metadata)
 	}

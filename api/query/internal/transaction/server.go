@@ -137,7 +137,7 @@ func (s *server) runFirst(ctx context.Context, p tenancy.Principal, from origin,
 		step.More.Reads[i].Basis = step.More.Bases[i]
 	}
 	start := txStart{TxSpec: step.Spec, at: time.Unix(0, step.More.BeganNs), held: true, readCommitted: step.More.ReadCommitted}
-	first := firstStep{start: start, from: from, reads: step.More.Reads, request: request, stoppable: step.More.Stoppable}
+	first := firstStep{start: start, from: from, reads: step.More.Reads, readFrom: step.More.ReadFrom, request: request, stoppable: step.More.Stoppable}
 	return s.host.runFirst(ctx, step.Term, first, sink)
 }
 

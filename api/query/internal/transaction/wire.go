@@ -6,6 +6,7 @@ import (
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // MethodTx is the peer method that carries a step to the node where its transaction lives.
@@ -58,8 +59,9 @@ type TxHopMore struct {
 	Files loadcsv.Origin
 	// Current is Spec.Current, and the others are those of StepFirst.
 	Current, ReadCommitted, Stoppable bool `msgpack:",omitempty"`
-	// Claim is set for StepFirst.
-	Claim uint64 `msgpack:",omitempty"`
+	// Claim is set for StepFirst, and so is ReadFrom if the transaction has read at read committed.
+	Claim    uint64              `msgpack:",omitempty"`
+	ReadFrom *tenancy.DatabaseID `msgpack:",omitempty"`
 	// RequestID and TraceID are those of the statement's request.
 	RequestID, TraceID string
 }
