@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hivellm/nexus/fsm/internal/notify"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
@@ -18,6 +19,7 @@ import (
 type Feed struct {
 	machine *Machine
 	any     notify.Cond
+	readers atomic.Int64
 
 	mu      sync.Mutex // acquired after apply; guards the next fields
 	changed map[Place]uint64
@@ -97,8 +99,9 @@ func (f *Feed) wake(id tenancy.ID) {
 // Watch registers a reader of a tenant until stop is called. next returns a channel that is closed when a stream of the tenant changes,
 // is replaced or deleted, or when the tenant moves. The reader must call it before it looks. The zero id watches all tenants.
 func (f *Feed) Watch(id tenancy.ID) (next func() <-chan struct{}, stop func()) {
+	f.readers.Add(1)
 	if id.IsZero() {
-		return f.any.Next, func() {}
+		return f.any.Next, func() { f.readers.Add(-1) }
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -109,6 +112,7 @@ func (f *Feed) Watch(id tenancy.ID) (next func() <-chan struct{}, stop func()) {
 	}
 	waiters.count++
 	return waiters.changed.Next, func() {
+		f.readers.Add(-1)
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		if waiters.count--; waiters.count == 0 {
@@ -116,6 +120,9 @@ func (f *Feed) Watch(id tenancy.ID) (next func() <-chan struct{}, stop func()) {
 		}
 	}
 }
+
+// Watched reports whether any reader is registered.
+func (f *Feed) Watched() bool { return f.readers.Load() > 0 }
 
 // ChangedDatabase is a live database with its position.
 type ChangedDatabase struct {

@@ -112,6 +112,9 @@ type Config struct {
 	DiscardAlone bool
 	// Damaged reports whether this node's copy of the data is damaged, so that it does not count for another's majority. May be nil.
 	Damaged func() bool
+	// Watched reports whether requests wait on this node for whatever is applied next. A follower then asks the leader what is
+	// committed, instead of waiting for CommitTimeout. It is called for each append, and may be nil.
+	Watched func() bool
 	// StallLimit is how long a write to the log may take before Fatal is called; 0 = five minutes.
 	StallLimit time.Duration
 	// Archives returns, by name, the last entry that each archive has; 0 if that is unknown. The log after it is kept (R26). May be nil.

@@ -104,7 +104,9 @@ func (n *Node) start() error {
 	var connect func(hclog.Logger) *transport.Transport
 	if !standalone {
 		connect = func(logger hclog.Logger) *transport.Transport {
-			return n.peers.NewTransport(transport.Config{Engine: n.engine, Holds: n.holds, Claim: n.config.claimDisk, Progress: n.progress, Logger: logger})
+			return n.peers.NewTransport(transport.Config{
+				Engine: n.engine, Holds: n.holds, Claim: n.config.claimDisk, Progress: n.progress, Received: n.reads.NoteReceived, Logger: logger,
+			})
 		}
 	}
 	if err := n.engine.Start(connect); err != nil {
@@ -118,6 +120,7 @@ func (n *Node) start() error {
 	if standalone {
 		return n.discovery.BootstrapStandalone()
 	}
+	n.life.Go(n.reads.FollowCommits)
 	n.registerMethods()
 	if err := n.peers.StartGossip(); err != nil {
 		return err

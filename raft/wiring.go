@@ -56,7 +56,7 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 		NodeID: c.NodeID, Factor: factor, Disk: c.Disk, Unfit: c.Unfit, Logger: c.Logger,
 	}, n.life, machine, n.engine, n.peers, n.monitor)
 	n.reads = readindex.New(readindex.Config{
-		NodeID: c.NodeID, NoReadLease: c.NoReadLease,
+		NodeID: c.NodeID, NoReadLease: c.NoReadLease, Watched: c.Watched,
 	}, n.life, machine, n.engine, n.peers, n.leadership, n.promises)
 
 	members := membership.Config{NodeID: c.NodeID, Logger: c.Logger}

@@ -27,6 +27,7 @@ const (
 type Config struct {
 	NodeID      string
 	NoReadLease bool
+	Watched     func() bool
 }
 
 // Machine is the part of the replicated state that reads depend on.
@@ -64,13 +65,16 @@ type Reader struct {
 	// lastRemote is the last read index that a leader has sent, and refresh asks for another one.
 	lastRemote atomic.Uint64
 	refresh    chan struct{}
+	// received has the last index of an append that FollowCommits has yet to ask about.
+	received chan uint64
 }
 
-// New returns a reader. The caller must run MeasureFreshness, register ServeTerm and ServeReadIndex, and call Close.
+// New returns a reader. The caller must run MeasureFreshness and FollowCommits, register ServeTerm and ServeReadIndex, and call Close.
 func New(config Config, life *lifetime.Group, machine Machine, engine *engine.Engine, peers *network.Network, leadership Leadership,
 	promises *round.Promises) *Reader {
 	r := &Reader{config: config, life: life, machine: machine, engine: engine, peers: peers, leadership: leadership, promises: promises}
 	r.refresh = make(chan struct{}, 1)
+	r.received = make(chan uint64, 1)
 	r.round = round.New(round.Config{
 		Self: config.NodeID, Voters: engine.LeaderVoters, Own: func() uint64 { return engine.Raft().CurrentTerm() },
 		Ask: r.AskTerm, AnswerTimeout: roundTimeout,
@@ -166,13 +170,17 @@ func (r *Reader) remoteIndex(ctx context.Context) (uint64, error) {
 // Await notes that somebody is about to wait for an index. A follower that may not know yet that it is committed asks the leader,
 // in the background.
 func (r *Reader) Await(index uint64) {
-	if index <= r.machine.Applied() || index <= r.lastRemote.Load() || index <= r.engine.Raft().CommitIndex() {
+	if r.knowsCommitted(index) {
 		return
 	}
 	select {
 	case r.refresh <- struct{}{}:
 	default: // already asked for
 	}
+}
+
+func (r *Reader) knowsCommitted(index uint64) bool {
+	return index <= r.machine.Applied() || index <= r.lastRemote.Load() || index <= r.engine.Raft().CommitIndex()
 }
 
 // ServeReadIndex handles protocol.MethodReadIndex. The follower's reads arrived before it sent the call, and therefore before the

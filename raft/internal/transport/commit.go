@@ -19,7 +19,8 @@ import (
 
 // commitRelay holds the commit index that this follower has learned from read indexes.
 type commitRelay struct {
-	learned chan struct{} // signalled when index has risen
+	learned  chan struct{} // signalled when index has risen
+	received func(index uint64)
 
 	mu          sync.Mutex
 	term, index uint64 // guarded by mu
@@ -53,6 +54,7 @@ func (c *commitRelay) note(request hraft.RPC) {
 	c.next = *last
 	if n := len(last.Entries); n > 0 {
 		c.next.Entries, c.next.PrevLogEntry, c.next.PrevLogTerm = nil, last.Entries[n-1].Index, last.Entries[n-1].Term
+		c.received(c.next.PrevLogEntry)
 	}
 }
 

@@ -25,6 +25,8 @@ type Config struct {
 	Holds    *retention.Holds
 	Claim    ClaimRoom
 	Progress *replication.Tracker
+	// Received is told the last index of each append with entries. It must not block.
+	Received func(index uint64)
 	Logger   hclog.Logger
 }
 
@@ -53,7 +55,8 @@ type Transport struct {
 // New returns a transport that accepts connections at once. The caller must close it or shut it down.
 func New(c Config) *Transport {
 	t := &Transport{engine: c.Engine, streams: newStreamLayer(c), requests: make(chan hraft.RPC), stopped: make(chan struct{})}
-	t.claim, t.logger, t.commits.learned = c.Claim, c.Logger, make(chan struct{}, 1)
+	t.claim, t.logger = c.Claim, c.Logger
+	t.commits = commitRelay{learned: make(chan struct{}, 1), received: c.Received}
 	t.Tracker, t.Holds, t.AskRoom = c.Progress, c.Holds, t.askRoom
 	t.NetworkTransport = hraft.NewNetworkTransportWithConfig(&hraft.NetworkTransportConfig{
 		ServerAddressProvider: serverAddresses(c.Resolve),

@@ -229,7 +229,7 @@ func TestChanges_AWaitEndsWithAnEventAndCostsOnlyThen(t *testing.T) {
 		began := time.Now()
 		for node, answered := range waiting {
 			var page types.ChangePage
-			if (<-answered).into(s.T, &page); len(page.Events) != 1 || time.Since(began) > time.Second {
+			if (<-answered).into(s.T, &page); len(page.Events) != 1 || time.Since(began) > 20*time.Millisecond {
 				s.Errorf("node %d answers %+v after %v", node, page, time.Since(began))
 			}
 		}
