@@ -89,6 +89,7 @@ func TestHeld(t *testing.T) {
 		"is behind":                  heldBehind,
 		"reads, then writes":         heldWrites,
 		"what it read has changed":   heldChanged,
+		"its database is replaced":   heldReplaced,
 		"reads more than is kept":    heldReadsMuch,
 		"refuses":                    heldRefusals,
 		"needs only its statements'": heldFunctions,
@@ -219,6 +220,19 @@ func heldChanged(c connection, cluster *apitest.Cluster) {
 	wantCode(c.T, "a commit after another one's", err, refusal.Conflict)
 	if got := must(c.T, c.at, c.key, "MATCH (n:Note) RETURN count(n) AS n").text(); got != "[0]" {
 		c.Errorf("got %s notes, want none", got)
+	}
+}
+
+func heldReplaced(c connection, cluster *apitest.Cluster) {
+	for _, isolation := range []tenancy.Isolation{tenancy.Serializable, tenancy.ReadCommitted} {
+		_, c.key = cluster.TenantWith(c.T, api.TenantSpec{Name: c.Name() + isolation.String(), Settings: tenancy.Settings{Isolation: &isolation}})
+		must(c.T, c.at, c.key, "CREATE DATABASE before AS COPY OF neo4j")
+		must(c.T, c.at, c.key, "CREATE (:Page {n: 1})")
+		h := c.hold(query.TxSpec{})
+		h.mustRun(pages, "[1,1]")
+		must(c.T, c.at, c.key, "CREATE OR REPLACE DATABASE neo4j AS COPY OF before")
+		_, err := h.run("CREATE (:Page {n: 2})")
+		wantCode(c.T, isolation.String(), err, refusal.Conflict)
 	}
 }
 

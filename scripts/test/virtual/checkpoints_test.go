@@ -305,24 +305,3 @@ func TestCheckpoint_ARetryIsNotToldThatItsRunningCopyHasFailed(t *testing.T) {
 		o.Network.Delay = func() time.Duration { return time.Duration(delay.Load()) }
 	})
 }
-
-func TestCheckpoint_ATransactionWritesNothingThatItHasReadBeforeAReplacement(t *testing.T) {
-	withShopper(t, 3, func(s shopper) {
-		s.run("CREATE (:A {v: 0})", setCheckpoint)
-		for _, isolation := range []string{"serializable", "read-committed"} {
-			expect(s.T, isolation, s.send(0, s.OperatorKey, http.MethodPatch, "/admin/tenants/"+s.id, map[string]any{"isolation": isolation}), "")
-			for node := range s.Nodes {
-				s.run("MATCH (a:A) SET a.v = 7")
-				var begun struct{ Transaction struct{ ID string } }
-				const route = "/db/neo4j/query/v2/tx"
-				s.send(node, s.key, http.MethodPost, route, map[string]any{"statement": "MATCH (a:A) RETURN a.v"}).into(s.T, &begun)
-				s.run(goBack)
-				r := s.send(node, s.key, http.MethodPost, route+"/"+begun.Transaction.ID+"/commit", map[string]any{"statement": "MATCH (a:A) SET a.v = 7 + 1"})
-				if !strings.Contains(string(r.body), "Neo.TransientError") {
-					s.Errorf("%s on node %d: %s", isolation, node, r)
-				}
-				s.wantCount("MATCH (a:A) RETURN a.v", 0)
-			}
-		}
-	})
-}
