@@ -72,7 +72,12 @@ func (n *nexus) measureCapture(ctx context.Context, o options, r *report.Report,
 	ratio := median[1] / median[0]
 	r.Results.Row(captureColumns, report.Count(nodes), report.Time(median[0]), report.Time(median[1]), report.Number(ratio))
 	r.Target(fmt.Sprintf("capture in a write of %d", nodes), report.Number(ratio)+" ×", "≤ 1.5 ×", ratio <= 1.5)
-	return nil
+	return n.profile(ctx, o, fmt.Sprint("capture ", nodes), o.span, func(span time.Duration) (err error) {
+		for began := time.Now(); time.Since(began) < span && err == nil; {
+			err = n.repeat(ctx, capturing, create, captureClients)
+		}
+		return err
+	})
 }
 
 func (n *nexus) repeat(ctx context.Context, t *cluster.Tenant, text string, times int) error {

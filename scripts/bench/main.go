@@ -49,7 +49,7 @@ var suites = []suite{
 	{name: "cold", measure: measureCold, runs: 3, flags: "runs binary documents dimensions"},
 	{name: "copies", measure: measureCopies, flags: "binary scale"},
 	{name: "expiry", measure: measureExpiry, flags: "for binary tenants scale"},
-	{name: "changes", measure: measureChanges, runs: 5, flags: "for runs binary"},
+	{name: "changes", measure: measureChanges, runs: 5, flags: "for runs binary profile"},
 	{name: "batches", measure: measureBatches, runs: 3, flags: "runs only binary alone falkordb"},
 	{name: "loading", measure: measureLoading, runs: 3, flags: "runs binary scale kuzu"},
 	{name: "growth", measure: measureGrowth, runs: 3, flags: contestFlags + "people"},
