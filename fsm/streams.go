@@ -193,12 +193,12 @@ func (b *streamBatch) schedule(d *database, trimMs int64) {
 
 // head reads the head of a record. A record that is damaged on this node counts as missing: its readers get an error in any case.
 func (b *streamBatch) head(d *database, number uint64) (head graph.EventHead, found bool) {
-	stored, found, err := graph.ReadEvent(b.space(d), number)
+	head, found, err := graph.ReadEventHead(b.space(d), number)
 	if damageOf(err) != nil || err == nil && !found {
-		return head, false
+		return graph.EventHead{}, false
 	}
 	b.must(err)
-	return stored.Head(), true
+	return head, true
 }
 
 func (b *streamBatch) space(d *database) store.BatchSpace {

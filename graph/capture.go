@@ -1,13 +1,10 @@
 package graph
 
 import (
-	"encoding/binary"
 	"math/rand/v2"
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
-
-	"github.com/hivellm/nexus/graph/store"
 )
 
 // A database that captures its changes has a stream of event records. They are numbered without gaps, and are only in the store: a
@@ -173,51 +170,4 @@ func EventCopy(has Capture, events []StoredEvent) (Changes, Capture) {
 func EmptyEventCopy(source Capture) (Changes, Capture) {
 	source.First = source.End.Number
 	return Changes{Ops: appendOp(nil, &op{code: opSetCapture, capture: source}), Count: 1}, source
-}
-
-// StoredEvent is a record of a stream: an event, or a piece of a large one.
-type StoredEvent struct {
-	At     Cursor
-	Record []byte
-}
-
-const storedEventPrefix = 1 + 8
-
-func (o *Output) writeEvents(w Writer) {
-	var stored []byte
-	for _, e := range o.log.events {
-		stored = binary.BigEndian.AppendUint64(append(stored[:0], recordFormat), e.At.Hash)
-		stored = append(stored, e.Record...)
-		w.Set(store.Event, store.AppendID(nil, e.At.Number), stored)
-	}
-}
-
-// ScanEvents visits the records of a database from a number on. A Record is valid only during the call. The caller must stop at the
-// End of an applied version: a write in parts stores its records before it takes effect.
-func ScanEvents(r Reader, from uint64, visit func(StoredEvent) error) error {
-	return r.Scan(store.Event, store.AppendID(nil, from), func(suffix, stored []byte) error {
-		e, err := decodeStoredEvent(suffix, stored)
-		if err != nil {
-			return err
-		}
-		return visit(e)
-	})
-}
-
-// ReadEvent returns one record of a database, and whether it exists.
-func ReadEvent(r Reader, number uint64) (e StoredEvent, found bool, err error) {
-	suffix := store.AppendID(nil, number)
-	stored, found, err := r.Read(store.Event, suffix)
-	if err == nil && found {
-		e, err = decodeStoredEvent(suffix, stored)
-	}
-	return e, found, err
-}
-
-func decodeStoredEvent(suffix, stored []byte) (StoredEvent, error) {
-	number, err := store.DecodeID(suffix)
-	if err != nil || len(stored) <= storedEventPrefix || stored[0] != recordFormat {
-		return StoredEvent{}, malformed("event record %x", suffix)
-	}
-	return StoredEvent{Cursor{number, binary.BigEndian.Uint64(stored[1:])}, stored[storedEventPrefix:]}, nil
 }

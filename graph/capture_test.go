@@ -92,3 +92,37 @@ func TestCapture_ADifferenceHasNoUnchangedEmbedding(t *testing.T) {
 		t.Error("want the embedding in the creation alone")
 	}
 }
+
+func TestScanEvents_BeginsAtAnyRecordOfABundle(t *testing.T) {
+	c := newCapturing(t, graph.CaptureFull)
+	for _, nodes := range []int{1, 700, 2, 300} {
+		c.write(func(d *graph.Draft) error {
+			for i := range nodes {
+				mustNode(t, d, []string{"Order"}, "number", i)
+			}
+			return nil
+		})
+	}
+	end, bundles := c.g.Meta().Capture.End, 0
+	if err := c.stored.space().Scan(store.Event, nil, func(_, _ []byte) error { bundles++; return nil }); err != nil || bundles <= 4 {
+		t.Fatalf("%d bundles, want several for the largest write: %v", bundles, err)
+	}
+	for from := uint64(5); from < end.Number; from++ {
+		at := graph.Cursor{Number: from}
+		err := graph.ScanEvents(c.stored.space(), from, func(e graph.StoredEvent) error {
+			if e.At.Number != at.Number || at.Number > from && e.At != at {
+				return fmt.Errorf("got a record at %v, want %v", e.At, at)
+			}
+			at = e.At.After(e.Record)
+			return nil
+		})
+		if err != nil || at != end {
+			t.Fatalf("the scan from %d ends at %v, want %v: %v", from, at, end, err)
+		}
+	}
+	for number, want := range map[uint64]bool{4: false, 5: true, 400: true, end.Number - 1: true, end.Number: false} {
+		if _, found, err := graph.ReadEventHead(c.stored.space(), number); found != want || err != nil {
+			t.Errorf("record %d: found is %t: %v", number, found, err)
+		}
+	}
+}

@@ -24,7 +24,7 @@ const (
 	Schema       Kind = 's'
 	Meta         Kind = 'm'
 	State        Kind = 't'
-	// Event is a record of a change stream. Its suffix is its number, as AppendID writes it.
+	// Event holds records of a change stream. Its suffix is the last one's number, as AppendID writes it.
 	Event Kind = 'e'
 	// NodeValue and RelationshipValue are large values that are stored apart. Their suffixes begin with the entity's id.
 	NodeValue         Kind = 'v'

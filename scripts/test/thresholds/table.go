@@ -25,6 +25,7 @@ var Table = []Threshold{
 	{"api/internal/lock/table.go", "largeMap", 2, "an emptied map is replaced"},
 
 	// Parts and batches.
+	{"graph/eventstore.go", "maxBundleBytes", 100, "the events of a write go on in another bundle"},
 	{"api/lane/lanes.go", "maxBatchJobs", 2, "a lane begins another batch"},
 	{"api/lane/lanes.go", "maxBatchBytes", 4 << 10, "a lane begins another batch"},
 	{"raft/proposer/proposer.go", "maxEntryCommands", 2, "another log entry begins"},
