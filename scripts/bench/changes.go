@@ -29,52 +29,56 @@ const (
 )
 
 // measureChanges measures what capture adds to a write, and what readers cost while they wait.
-func measureChanges(ctx context.Context, o options, r *report.Report) (err error) {
+func measureChanges(ctx context.Context, o options, r *report.Report) error {
+	err := withCluster(ctx, o, func(n *nexus) error { return n.measureWaiting(ctx, o, r) })
+	for _, shape := range []captureShape{{1, 4000}, {1000, 64}} {
+		if err == nil {
+			err = withCluster(ctx, o, func(plain *nexus) error {
+				return withCluster(ctx, o, func(capturing *nexus) error { return measureCapture(ctx, o, r, shape, plain, capturing) })
+			})
+		}
+	}
+	return err
+}
+
+func withCluster(ctx context.Context, o options, use func(*nexus) error) error {
 	n, err := startNexus(ctx, o, cluster.Options{})
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, n.Close()) }()
-	if err := n.measureWaiting(ctx, o, r); err != nil {
-		return err
-	}
-	for _, shape := range []struct{ nodes, writes int }{{1, 4000}, {1000, 64}} {
-		if err := n.measureCapture(ctx, o, r, shape.nodes, shape.writes); err != nil {
-			return err
-		}
-	}
-	return nil
+	return errors.Join(use(n), n.Close())
 }
 
-// measureCapture lets a tenant without capture and one with it take turns, and reports the round with the median ratio.
-func (n *nexus) measureCapture(ctx context.Context, o options, r *report.Report, nodes, writes int) error {
-	plain, err := n.cluster.Tenant(ctx, fmt.Sprint("plain", nodes), nil)
-	if err != nil {
+// captureShape says how many nodes a write creates, and how many writes a round has.
+type captureShape struct{ nodes, writes int }
+
+// measureCapture lets a cluster without capture and one with it take turns. A compaction pays for the writes of earlier rounds, and of
+// all tenants. So the sides share no store, and all rounds are added up.
+func measureCapture(ctx context.Context, o options, r *report.Report, shape captureShape, plain, capturing *nexus) (err error) {
+	var tenants [2]*cluster.Tenant
+	if tenants[0], err = plain.cluster.Tenant(ctx, "plain", nil); err != nil {
 		return err
 	}
-	capturing, _, err := n.addCapturing(ctx, fmt.Sprint("capturing", nodes))
-	if err != nil {
+	if tenants[1], _, err = capturing.addCapturing(ctx, "capturing"); err != nil {
 		return err
 	}
-	create := fmt.Sprintf("UNWIND range(1, %d) AS id CREATE (:Order {id: id, customer: 'customer ' + id, total: 12.5})", nodes)
-	rounds := make([][2]float64, o.runs)
-	for i := range rounds {
-		for side, t := range []*cluster.Tenant{plain, capturing} {
-			spent, err := n.spend(true, func() error { return n.repeat(ctx, t, create, writes) })
+	create := fmt.Sprintf("UNWIND range(1, %d) AS id CREATE (:Order {id: id, customer: 'customer ' + id, total: 12.5})", shape.nodes)
+	var each [2]float64
+	for range o.runs {
+		for side, n := range []*nexus{plain, capturing} {
+			spent, err := n.spend(true, func() error { return n.repeat(ctx, tenants[side], create, shape.writes) })
 			if err != nil {
 				return err
 			}
-			rounds[i][side] = float64(spent.processor) / float64(writes)
+			each[side] += float64(spent.processor) / float64(shape.writes*o.runs)
 		}
 	}
-	slices.SortFunc(rounds, func(a, b [2]float64) int { return int(a[1]*b[0] - b[1]*a[0]) })
-	median := rounds[len(rounds)/2]
-	ratio := median[1] / median[0]
-	r.Results.Row(captureColumns, report.Count(nodes), report.Time(median[0]), report.Time(median[1]), report.Number(ratio))
-	r.Target(fmt.Sprintf("capture in a write of %d", nodes), report.Number(ratio)+" ×", "≤ 1.5 ×", ratio <= 1.5)
-	return n.profile(ctx, o, fmt.Sprint("capture ", nodes), o.span, func(span time.Duration) (err error) {
+	ratio := each[1] / each[0]
+	r.Results.Row(captureColumns, report.Count(shape.nodes), report.Time(each[0]), report.Time(each[1]), report.Number(ratio))
+	r.Target(fmt.Sprintf("capture in a write of %d", shape.nodes), report.Number(ratio)+" ×", "≤ 1.5 ×", ratio <= 1.5)
+	return capturing.profile(ctx, o, fmt.Sprint("capture ", shape.nodes), o.span, func(span time.Duration) (err error) {
 		for began := time.Now(); time.Since(began) < span && err == nil; {
-			err = n.repeat(ctx, capturing, create, captureClients)
+			err = capturing.repeat(ctx, tenants[1], create, captureClients)
 		}
 		return err
 	})
