@@ -308,7 +308,7 @@ func (c *Client) Key(ctx context.Context, keyID string) (Key, error) {
 		defer c.finish()
 		value, err, _ := c.flights.Do(keyID, func() (any, error) {
 			key, err := c.getKey(c.lifetime, keyID)
-			if errors.Is(err, ErrNotFound) { // which is remembered, and may be a proxy's
+			if failed, ok := errors.AsType[*CallError](err); ok && mayBeFromProxy(failed.Status) {
 				err = cmp.Or(c.CheckReached(c.lifetime), err)
 			}
 			return key, err

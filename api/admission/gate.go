@@ -54,9 +54,11 @@ func New(c Config) *Gate {
 func (g *Gate) Authenticate(credential tenancy.Credential) (tenancy.Principal, error) {
 	registry := g.config.Machine.Registry()
 	principal, err := g.rules.Authenticate(registry, credential, g.config.Node.NowMs())
-	if err != nil && g.learn(registry, credential, err) {
-		registry = g.config.Machine.Registry()
-		principal, err = g.rules.Authenticate(registry, credential, g.config.Node.NowMs())
+	if err != nil {
+		if err = g.learn(registry, credential, err); err == nil {
+			registry = g.config.Machine.Registry()
+			principal, err = g.rules.Authenticate(registry, credential, g.config.Node.NowMs())
+		}
 	}
 	stale := g.rules.CheckFreshness(g.staleness(), g.config.MaxStaleness.Milliseconds())
 	if err != nil && (stale == nil || !maybeUnseen(err, credential)) {
@@ -99,16 +101,24 @@ func maybeUnseen(refused error, credential tenancy.Credential) bool {
 }
 
 // learn looks for a key that this node does not know, first in the log and then, for at most hivehub.LearnWait, at the hub. It
-// reports whether the key may be known now. It never asks about a known key, whatever is wrong with it.
-func (g *Gate) learn(registry *fsm.Registry, credential tenancy.Credential, refused error) bool {
+// returns nil if the key may be known now, control.ErrNotAsked if the hub does not answer, and otherwise refused. It never asks about a
+// known key, whatever is wrong with it.
+func (g *Gate) learn(registry *fsm.Registry, credential tenancy.Credential, refused error) error {
 	key, _ := credential.Key()
 	if _, known := registry.Key(key.ID); known || !maybeUnseen(refused, credential) || key.Kind == tenancy.KeyOperator {
-		return false
+		return refused
 	}
 	if _, known := g.catchUp().Key(key.ID); known {
-		return true
+		return nil
 	}
-	return g.config.Control != nil && g.config.Control.Learn(key.ID)
+	if g.config.Control == nil {
+		return refused
+	}
+	err := g.config.Control.LookUpKey(key.ID)
+	if errors.Is(err, tenancy.ErrInvalidToken) {
+		return refused
+	}
+	return err
 }
 
 // catchUp returns the registry with what has been acknowledged so far, or the present one if that takes too long. A key is often

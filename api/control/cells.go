@@ -21,27 +21,21 @@ func (p *Plane) Identity() string {
 	return fmt.Sprintf("%s with the contract %s (gateway: %t, keys: %t)", p.config.Client.URL(), hivehub.ContractPublished, p.config.Published.Gateway, p.ValidatesKeys())
 }
 
-// UserOfKey asks the hub whose key a credential is. It returns "" if the hub knows no such key, and in the extended contract also
-// if the hub cannot be asked, as an unknown key is then refused in a single cluster too. The error is ErrNotAsked.
+// UserOfKey asks the hub whose key a credential is. It returns "" for a key that a single cluster would refuse. The error is
+// ErrNotAsked.
 func (p *Plane) UserOfKey(ctx context.Context, credential string) (string, error) {
 	own, isOwn := tenancy.ParseCredential(credential).Key()
 	key, _ := hivehub.ParseAccessKey(credential)
 	if isOwn == p.Polls() || p.refused.Has(cmp.Or(own.ID, key.ID)) {
 		return "", nil
 	}
-	if allowed := p.questions.Allow(time.Now()); !allowed && isOwn {
-		return "", nil
-	} else if !allowed {
-		return "", ErrNotAsked
-	}
 	ctx, cancel := context.WithTimeout(ctx, AdmitWait)
 	defer cancel()
 	if isOwn {
-		found, err := p.config.Client.Key(ctx, own.ID)
-		if errors.Is(err, hivehub.ErrNotFound) {
-			p.refused.Add(own.ID)
-		}
-		return found.UserID, nil
+		return p.userOfOwnKey(ctx, own.ID)
+	}
+	if !p.questions.Allow(time.Now()) {
+		return "", ErrNotAsked
 	}
 	accepted, err := p.config.Client.ValidateKey(ctx, key)
 	if errors.Is(err, hivehub.ErrKeyRejected) {
@@ -50,6 +44,23 @@ func (p *Plane) UserOfKey(ctx context.Context, credential string) (string, error
 		return "", fmt.Errorf("%w: %v", ErrNotAsked, err)
 	}
 	return accepted.UserID, nil
+}
+
+// userOfOwnKey is UserOfKey in the extended contract.
+func (p *Plane) userOfOwnKey(ctx context.Context, keyID string) (string, error) {
+	var found hivehub.Key
+	err := hivehub.ErrTooManyQuestions
+	if p.questions.Allow(time.Now()) {
+		found, err = p.config.Client.Key(ctx, keyID)
+	}
+	if errors.Is(err, hivehub.ErrNotFound) {
+		p.refused.Add(keyID)
+		p.lookupsFail.Store(false)
+	}
+	if err = p.verdict(err); errors.Is(err, ErrNotAsked) {
+		return "", err
+	}
+	return found.UserID, nil
 }
 
 // PlanOf asks the hub for a user's plan. Errors are ErrNotAsked and tenancy.ErrInvalidToken.

@@ -1,13 +1,13 @@
 // Package control keeps a node in step with the control plane. It connects hivehub's client, reconciler and verifier with
 // the machine and the group.
 //
-//	Plane.Lead    runs on the leader for its term: the reconciler, and the removal of deleted users' tenants when it is due
-//	Plane.Event   handles a signed event: the leader pulls, and this node applies the result before it answers
-//	Plane.Learn   asks the hub, through the leader, about a well-formed key that no node knows; bounded and cached
-//	Plane.Rule    what a tenant may still do, by the age of the last complete pull: local, without I/O, called by the gate
-//	Plane.Status  the state for operators, partly from the leader
+//	Plane.Lead       runs on the leader for its term: the reconciler, and the removal of deleted users' tenants when it is due
+//	Plane.Event      handles a signed event: the leader pulls, and this node applies the result before it answers
+//	Plane.LookUpKey  asks the hub, through the leader, about a well-formed key that no node knows; bounded and cached
+//	Plane.Rule       what a tenant may still do, by the age of the last complete pull: local, without I/O, called by the gate
+//	Plane.Status     the state for operators, partly from the leader
 //
-// In the published contract api/internal/hubpoll runs in place of the reconciler, and there are no events and no Learn:
+// In the published contract api/internal/hubpoll runs in place of the reconciler, and there are no events and no LookUpKey:
 //
 //	Plane.GatewayUser, Plane.AccessKey   identify a caller; one that is new waits for the hub, through the leader
 //	Plane.Principal                      authorizes such a caller again: local, without I/O

@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // Calls to the leader.
@@ -24,6 +25,8 @@ const (
 const (
 	// refusedNotLeading is the code of a node that does not run the reconciler.
 	refusedNotLeading = "not_leading"
+	// failedAtHub is the code of a leader whose call of the hub has failed.
+	failedAtHub = "hub_unavailable"
 	// statusTimeout bounds the call for the leader's part of the status.
 	statusTimeout = time.Second
 )
@@ -37,18 +40,39 @@ type learned struct {
 	Unknown bool
 }
 
-// Learn asks about a key that this node does not know, for at most hivehub.LearnWait. It reports whether the key may be
-// known now.
-func (p *Plane) Learn(keyID string) bool {
+// Learn reports whether LookUpKey succeeds.
+//
+// Deprecated: Use [Plane.LookUpKey], which tells an outage from an invalid key.
+func (p *Plane) Learn(keyID string) bool { return p.LookUpKey(keyID) == nil }
+
+// LookUpKey asks about a key that this node does not know, for at most hivehub.LearnWait. After nil the key may be known. The errors
+// are tenancy.ErrInvalidToken and ErrNotAsked.
+func (p *Plane) LookUpKey(keyID string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), hivehub.LearnWait)
 	defer cancel()
-	return p.learner.Learn(ctx, keyID) == nil
+	return p.verdict(p.learner.Learn(ctx, keyID))
+}
+
+// verdict turns the result of a key's lookup into that of the client. Beyond the limit of lookups, which guessed keys use up, a key
+// counts as invalid unless the last lookup has failed.
+func (p *Plane) verdict(lookup error) error {
+	switch {
+	case lookup == nil:
+		p.lookupsFail.Store(false)
+		return nil
+	case errors.Is(lookup, context.DeadlineExceeded), hivehub.Unavailable(lookup), peer.CodeOf(lookup) == failedAtHub:
+		p.lookupsFail.Store(true)
+		return fmt.Errorf("%w: %v", ErrNotAsked, lookup) // the cause must not decide the client's error
+	case errors.Is(lookup, hivehub.ErrTooManyQuestions) && p.lookupsFail.Load():
+		return ErrNotAsked
+	}
+	return tenancy.ErrInvalidToken
 }
 
 // askLeader looks a key up for this node's learner.
 func (p *Plane) askLeader(ctx context.Context, keyID string) error {
 	p.counts.learnQuestions.Add(1)
-	return onLeader(ctx, func() error { return p.reconciler.Learn(ctx, keyID) }, func() error {
+	err := onLeader(ctx, func() error { return p.reconciler.Learn(ctx, keyID) }, func() error {
 		var answer learned
 		if err := p.ask(ctx, methodLearn, []byte(keyID), &answer); err != nil {
 			return err
@@ -58,11 +82,18 @@ func (p *Plane) askLeader(ctx context.Context, keyID string) error {
 		}
 		return p.config.Node.WaitApplied(ctx, answer.Index)
 	})
+	if errors.Is(err, hivehub.ErrNotFound) { // not in verdict, which also sees the answers that the learner remembers
+		p.lookupsFail.Store(false)
+	}
+	return err
 }
 
 func (p *Plane) serveLearn(ctx context.Context, _ string, request []byte) ([]byte, error) {
 	err := p.reconciler.Learn(ctx, string(request))
 	answer := learned{Index: p.config.Machine.Applied(), Unknown: errors.Is(err, hivehub.ErrNotFound)}
+	if hivehub.Unavailable(err) {
+		return nil, peer.Fail(failedAtHub, "%v", err)
+	}
 	if err != nil && !answer.Unknown {
 		return nil, refusal(err)
 	}

@@ -78,9 +78,11 @@ type Plane struct {
 	// questions bounds the lookups of UserOfKey.
 	questions *hivehub.Questions
 	refused   hubpoll.Refusals
-	counts    counts
-	state     atomic.Pointer[hivehub.State] // the one that was logged last
-	leading   sync.Mutex                    // held while Lead runs, so that terms do not overlap
+	// lookupsFail is set while the last lookup of an unknown key has got no answer from the hub.
+	lookupsFail atomic.Bool
+	counts      counts
+	state       atomic.Pointer[hivehub.State] // the one that was logged last
+	leading     sync.Mutex                    // held while Lead runs, so that terms do not overlap
 
 	// In the published contract the poller runs in place of the reconciler; otherwise these are nil.
 	poller                       *hubpoll.Poller

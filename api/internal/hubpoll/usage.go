@@ -62,12 +62,17 @@ func (t *term) report(ctx context.Context, report hivehub.UsageReport) error {
 	if t.hub.Elsewhere(report.UserID) { // the hub has one total for a user, which the owner reports
 		return nil
 	}
-	err := t.Client.ReportTotals(t.pacer.paced(ctx, usageReport), report, t.UsageFields)
+	send := func() error { return t.Client.ReportTotals(t.pacer.paced(ctx, usageReport), report, t.UsageFields) }
+	err := send()
 	user, known := t.hub.User(report.UserID)
+	ended := known && user.Status != tenancy.StatusActive
+	if ended && errors.Is(err, hivehub.ErrNotFound) {
+		err = t.confirmAbsence(ctx, usageReport, send)
+	}
 	switch {
 	case err == nil:
 		t.count(func(c *hivehub.Counts) { c.Reports++ })
-	case errors.Is(err, hivehub.ErrNotFound) && known && user.Status != tenancy.StatusActive:
+	case errors.Is(err, hivehub.ErrNotFound) && ended:
 		t.Logger.Warn("the hub no longer knows a suspended user: the last usage report is dropped", "user", report.UserID, "period", report.Period)
 		return nil
 	case !notSent(ctx, err):

@@ -73,7 +73,7 @@ func (p *Poller) Confirm(ctx context.Context, userID string) (row hivehub.UserRo
 	asking, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 	asked := time.Now()
-	quota, err := t.readLimits(asking, newUser, userID)
+	quota, err := t.readConfirmedLimits(asking, userID)
 	if errors.Is(err, hivehub.ErrNotFound) {
 		err = ErrUnknownUser
 	}
@@ -90,7 +90,7 @@ func (p *Poller) PlanAtHub(ctx context.Context, userID string) (string, error) {
 	if t == nil {
 		return "", hivehub.ErrNotRunning
 	}
-	quota, err := t.readLimits(ctx, newUser, userID)
+	quota, err := t.readConfirmedLimits(ctx, userID)
 	if errors.Is(err, hivehub.ErrNotFound) { // so it answers for a suspended user
 		return "", nil
 	}
@@ -229,6 +229,26 @@ func (t *term) readLimits(ctx context.Context, c class, userID string) (hivehub.
 		t.notFound.set(userID, 0)
 	}
 	return quota, err
+}
+
+// readConfirmedLimits is readLimits for an operator's command. Its hivehub.ErrNotFound comes from the hub itself.
+func (t *term) readConfirmedLimits(ctx context.Context, userID string) (quota hivehub.Quota, err error) {
+	read := func() (err error) {
+		quota, err = t.readLimits(ctx, newUser, userID)
+		return err
+	}
+	if err = read(); errors.Is(err, hivehub.ErrNotFound) {
+		err = t.confirmAbsence(ctx, newUser, read)
+	}
+	return quota, err
+}
+
+// confirmAbsence follows a 404, which a proxy may have answered in the hub's place. If the hub is reached now, it repeats the call.
+func (t *term) confirmAbsence(ctx context.Context, c class, call func() error) error {
+	if err := t.Client.CheckReached(t.pacer.paced(ctx, c)); err != nil {
+		return err
+	}
+	return call()
 }
 
 // routeAnswers reports whether the route of limits answers for some active user now. A hub that has lost or moved the route

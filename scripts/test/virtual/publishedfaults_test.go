@@ -211,6 +211,32 @@ func TestPublished_TenantsOfUsersNeedTheHubsWord(t *testing.T) {
 	})
 }
 
+func TestPublished_AProxys404IsNoVerdictOnAUser(t *testing.T) {
+	onMock(t, nil, func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+		who, newcomer := c.enter(hub, 1)[0], hub.newUsers(t, 1)[0]
+		c.line.failWith(func(r *http.Request) int {
+			if r.Method == http.MethodPost {
+				return http.StatusConflict
+			}
+			return 0
+		})
+		c.want(n, who, createNode, "")
+		hub.change(who.hubUser, func(u *mockUser) { u.status = "suspended" })
+		c.refreshed(n, who)
+		c.want(n, who, "RETURN 1", refusal.TenantSuspended)
+
+		c.line.failWith(func(*http.Request) int { return http.StatusNotFound })
+		_, err := n.Service.CreateTenant(t.Context(), c.Operator(t, n), api.TenantSpec{Name: "new", UserID: newcomer.id})
+		if refusal.CodeOf(err) != refusal.NotReady {
+			t.Errorf("a new user's tenant: got %v, want %s", err, refusal.NotReady)
+		}
+		time.Sleep(30 * time.Minute)
+		if n.Machine.Hub().Waiting() == 0 {
+			t.Error("the suspended user's last report was dropped")
+		}
+	})
+}
+
 func TestPublished_BelowItsLevelSaysWhatToDo(t *testing.T) {
 	onMock(t, func(_ *control.Settings, o *apitest.Options) { o.Born = command.LevelPublishedHub - 1 },
 		func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {

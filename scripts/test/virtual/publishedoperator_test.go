@@ -1,6 +1,7 @@
 package virtual
 
 import (
+	"crypto/rand"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -12,8 +13,11 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/hivehub/devhub"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/size"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 func TestPublished_TheOperatorSetsWhatTheHubLeavesOpen(t *testing.T) {
@@ -111,6 +115,36 @@ func TestExtended_SaysThatTheHubLacksItsFeeds(t *testing.T) {
 		const advice = `set hivehub.contract = \"published\"`
 		if wantProblem(t, c, advice); !log.has(advice) {
 			t.Error("the log does not name the setting")
+		}
+	})
+}
+
+// Only the hub can say that an unknown key is invalid. More keys are tried than may be looked up.
+func TestExtended_AnUnknownKeyGets503InAnOutage(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		hub, err := devhub.Open(devhub.Options{Dir: t.TempDir(), ServiceKey: tenancy.NewSecret(serviceKey)})
+		check(t, err)
+		defer hub.Close()
+		line := &hubLine{hub: &developmentHub{Hub: hub}, calls: map[string]int{}}
+		c := apitest.StartWith(t, 3, apitest.Options{
+			Network: &apitest.Network{}, Control: &apitest.HubSettings{URL: "https://hub.test", ServiceKey: serviceKey, Transport: line},
+		})
+		for _, status := range []int{0, 404, 0, 400, 503, -1, 0} {
+			line.failWith(func(*http.Request) int { return status })
+			want := refusal.NotReady
+			if status == 0 {
+				want = refusal.InvalidToken
+			}
+			time.Sleep(2 * time.Minute)
+			for _, n := range c.Nodes {
+				for range 2 * hivehub.NodeQuestions {
+					key, _, err := tenancy.GenerateKey(tenancy.KeyLive, rand.Reader)
+					check(t, err)
+					if _, err := n.Service.Authenticate(key.Reveal()); refusal.CodeOf(err) != want {
+						t.Fatalf("%s, while the hub answers %d: got %v, want %s", n.Name, status, err, want)
+					}
+				}
+			}
 		}
 	})
 }
