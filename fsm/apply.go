@@ -208,6 +208,8 @@ func (b *batch) applyCommand(c Command) Result {
 		return Result{}
 	case *command.CopyDirectory:
 		return b.cells.copyDirectory(c)
+	case *command.NoteKeyOrigins:
+		return b.directory.noteKeyOrigins(c)
 	case *command.NoteStatuses:
 		return b.cells.noteStatuses(c, &b.directory)
 	case *MoveTenant:

@@ -11,6 +11,9 @@ import (
 // A deleted tenant's routes go, but its keys stay in backups. From command.LevelKeyOrigins on, the directory remembers which of
 // them the service has issued, so that no copy gets them (docs/specs/cells.md#keys-of-copies). A key that was imported may be
 // imported again.
+//
+// The home decides by these records. Each other cell keeps those of the tenants that were deleted in it, for a restored home whose
+// backup does not have them.
 
 // originPrefix is that of the records of kind store.Directory which say, by a key's route, whether the service has issued it.
 const originPrefix = "i"
@@ -49,9 +52,37 @@ func (d Directory) KeyOrigin(key tenancy.Route) (origin KeyOrigin, known bool, e
 	return origin, known, err
 }
 
-// noteKeyOrigin stores a key's origin at the home or in a single cluster. The first note decides who has issued the key.
+// KeyOrigins returns up to limit origins, in the order of their routes, beginning with from.
+func (d Directory) KeyOrigins(from tenancy.Route, limit int) (list []command.KeyOrigin, err error) {
+	err = d.scanPrefix(store.Directory, originPrefix, from[:], func(key, raw []byte) error {
+		if len(list) == limit {
+			return sysrecord.ErrStop
+		}
+		var origin KeyOrigin
+		if err := sysrecord.Decode(raw, keyOriginFields, origin.fields); err != nil {
+			return err
+		}
+		listed := command.KeyOrigin{IssuedHere: origin.IssuedHere, RetiredBelow: origin.RetiredBelow}
+		copy(listed.Key[:], key)
+		list = append(list, listed)
+		return nil
+	})
+	return list, err
+}
+
+func (b *directoryBatch) noteKeyOrigins(c *command.NoteKeyOrigins) Result {
+	if b.state.cells.Self != tenancy.HomeCell {
+		return Result{Err: errNotHome}
+	}
+	for _, origin := range c.Origins {
+		b.noteKeyOrigin(origin.Key, KeyOrigin{IssuedHere: origin.IssuedHere, RetiredBelow: origin.RetiredBelow})
+	}
+	return Result{}
+}
+
+// noteKeyOrigin stores a key's origin. The first note decides who has issued the key.
 func (b *batchContext) noteKeyOrigin(key tenancy.Route, origin KeyOrigin) {
-	if b.state.cells.Self > tenancy.HomeCell || !b.atLevel(command.LevelKeyOrigins) {
+	if !b.atLevel(command.LevelKeyOrigins) {
 		return
 	}
 	sys := b.records.System()
@@ -74,24 +105,31 @@ func (b *batchContext) retireKey(key tenancy.Route, holder tenancy.ID, issuedHer
 }
 
 // retirePredecessor frees the routes of a given-up tenant whose successor is deleted. A restored home does not know that the
-// successor had taken them, and would give the keys to the next import.
+// successor had taken them, and would give the keys to the next import. It may not even know yet that the predecessor's cell was removed.
 func (b *directoryBatch) retirePredecessor(predecessor, successor tenancy.ID) {
-	p := b.placement(predecessor)
-	if !b.state.cells.Unconfirmed || b.cellExists(p.Cell) {
+	if !b.state.cells.Unconfirmed {
 		return
 	}
-	for _, route := range p.Routes {
+	for _, route := range b.placement(predecessor).Routes {
 		b.deleteRoute(route, predecessor)
 		b.retireKey(route, successor, true)
 	}
 }
 
-// retire notes the keys of a tenant that is being deleted. A single cluster and the home's first tenants have no routes that would
-// tell them, and no claims that would tell an import, so there a key counts as imported if it is older than its tenant.
+// retire notes the keys of a tenant that is being deleted. The home has noted the imported keys of tenants with routes at their claims.
+// Elsewhere a key counts as imported if it is older than its tenant, and that tenant has not taken the place of another.
 func (b *keyBatch) retire(t *tenant) {
-	for _, id := range valuesOf(b.state.tenantKeys, t.account.ID.Number()) {
-		if key, _ := b.state.keys.Get(id); key.Narrowing.Parent == "" {
-			b.retireKey(tenancy.RouteOfKey(id), t.account.ID, t.published(b.state.cells.Self) || key.CreatedAtMs >= t.account.CreatedAtMs)
+	self, id := b.state.cells.Self, t.account.ID
+	issuedAll := t.published(self)
+	if self > tenancy.HomeCell {
+		if !t.phase().Owns() { // the owner may still have the keys
+			return
+		}
+		issuedAll = !b.cells.status(id).Predecessor.IsZero()
+	}
+	for _, keyID := range valuesOf(b.state.tenantKeys, id.Number()) {
+		if key, _ := b.state.keys.Get(keyID); key.Narrowing.Parent == "" {
+			b.retireKey(tenancy.RouteOfKey(keyID), id, issuedAll || key.CreatedAtMs >= t.account.CreatedAtMs)
 		}
 	}
 }

@@ -209,6 +209,29 @@ func (c *CopyDirectory) fields(f *fields.Codec) {
 	fields.List(f, &c.Revocations, MaxRoutes, revocation)
 }
 
+// KeyOrigin is what a cell remembers of a key of a tenant that was deleted in it. The fields are those of fsm.KeyOrigin.
+type KeyOrigin struct {
+	Key          tenancy.Route
+	IssuedHere   bool
+	RetiredBelow uint64
+}
+
+// NoteKeyOrigins stores in a restored home the keys of tenants that were deleted since its backup.
+type NoteKeyOrigins struct {
+	Header
+	Origins []KeyOrigin
+}
+
+func (*NoteKeyOrigins) kind() kind { return kindNoteKeyOrigins }
+
+func (c *NoteKeyOrigins) fields(f *fields.Codec) {
+	fields.List(f, &c.Origins, MaxRoutes, func(f *fields.Codec, o *KeyOrigin) {
+		f.Fixed(o.Key[:])
+		f.Bool(&o.IssuedHere)
+		f.Uint(&o.RetiredBelow)
+	})
+}
+
 // Alias is a route to a tenant.
 type Alias struct {
 	Route  tenancy.Route

@@ -108,6 +108,7 @@ func samples() []struct {
 			Location: tenancy.Location{Tenant: tenancy.IDFromNumber(7), Cell: 2, Epoch: 3}, RevisionMs: 5, Routes: []tenancy.Route{tenancy.RouteOfName("shop")},
 		}}}}},
 		{"create-with-write", &CreateWithWrite{Header: h, Tenant: account.ID, Name: "orders", Lenient: true, Changes: changes}},
+		{"note-key-origins", &NoteKeyOrigins{Header: h, Origins: []KeyOrigin{{Key: tenancy.RouteOfKey("k1"), IssuedHere: true, RetiredBelow: 8}}}},
 		{"note-statuses", &NoteStatuses{Header: h, Statuses: []TenantStatus{
 			{Tenant: tenancy.IDFromNumber(7), Status: tenancy.StatusSuspended, HubStatus: tenancy.StatusActive, Epoch: 3, RevisionMs: 1_700_000_000_000, Chosen: true, Successor: tenancy.IDFromNumber(9), Predecessor: tenancy.IDFromNumber(5)},
 		}}},

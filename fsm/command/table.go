@@ -64,6 +64,7 @@ const (
 	kindExtendedSeal          kind = 56
 	kindCopyDirectory         kind = 57
 	kindCreateWithWrite       kind = 58
+	kindNoteKeyOrigins        kind = 59
 )
 
 // row holds the properties of one kind of command.
@@ -128,6 +129,7 @@ var table = [...]row{
 	kindReassignKey:           {make: func() Command { return &ReassignKey{} }, level: LevelKeyOrigins},
 	kindAddTombstone:          {make: func() Command { return &AddTombstone{} }, level: LevelLastingRevocations},
 	kindNoteStatuses:          {make: func() Command { return &NoteStatuses{} }, level: LevelLastingRevocations},
+	kindNoteKeyOrigins:        {make: func() Command { return &NoteKeyOrigins{} }, level: LevelKeyOrigins},
 	kindCopyDirectory:         {make: func() Command { return &CopyDirectory{} }, level: LevelLastingRevocations},
 	kindPrepareCopy:           {make: func() Command { return &PrepareCopy{} }, level: LevelCopies},
 	kindSwapCopy:              {make: func() Command { return &SwapCopy{} }, level: LevelCopies, administrative: true},

@@ -73,6 +73,7 @@ func (d *directory) serve(l *links) {
 	examine.serve(l, d.examine)
 	holdings.serve(l, d.holdings)
 	reclaim.serve(l, d.reclaim)
+	noteOrigins.serve(l, d.noteOrigins)
 	copyRecords.serve(l, d.records)
 	copyRevocations.serve(l, d.revocations)
 }

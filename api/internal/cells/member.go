@@ -181,6 +181,9 @@ func (m *member) catchUpWith(ctx context.Context, n news, sent *sentRevocations)
 		if err := m.publishAll(ctx); err != nil {
 			return err
 		}
+		if err := m.shareKeyOrigins(ctx, n, sent); err != nil {
+			return err
+		}
 		if err := m.sendRecords(ctx); err != nil {
 			return err
 		}
@@ -192,7 +195,7 @@ func (m *member) catchUpWith(ctx context.Context, n news, sent *sentRevocations)
 		membership.Unconfirmed = false
 		m.Logger.Info("the restored cell has compared its tenants with the directory, and serves them")
 	default:
-		return nil
+		return m.shareKeyOrigins(ctx, n, sent)
 	}
 	_, err := m.propose(ctx, &fsm.SetCells{Membership: &membership})
 	signal(m.wakeup)

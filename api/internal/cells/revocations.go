@@ -137,6 +137,7 @@ type sentRevocations struct {
 	generation string
 	operators  [sha256.Size]byte
 	tombstones fsm.TombstoneCursor
+	origins    bool
 }
 
 // shareRevocations tells the home of the revocations that belong to none of this cell's tenants: those of operators' keys, and of

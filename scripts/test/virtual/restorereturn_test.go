@@ -83,6 +83,35 @@ func TestRestore_AHomeLearnsWhatBecameOfASuccessor(t *testing.T) {
 	}
 }
 
+// The home's backup is so old that it lacks the deleted tenant's key, or the removal of its predecessor's cell.
+func TestRestore_AnOldHomeLearnsTheKeysOfDeletedTenants(t *testing.T) {
+	for _, givenUp := range []bool{false, true} {
+		for _, before := range []string{"tenant", "deletion"} {
+			withCells(t, func(t *testing.T, s *service, home, west *cell) {
+				cli, east := commandLine{s: s, via: home}, s.addCell("second")
+				earlier := home.copyOf(t)
+				shop, key := s.tenantIn(home, "shop", east.name)
+				time.Sleep(3 * time.Second)
+				if before == "deletion" {
+					earlier = home.copyOf(t)
+				}
+				backup, deleted := cli.save("backup", "create", "--cell", east.name), shop.ID
+				if givenUp {
+					s.giveUp(east)
+					deleted = *cli.importKey(backup, "--tenant", "shop", "--cell", west.name).TenantID
+				}
+				s.deleteTenant(deleted)
+				time.Sleep(time.Minute)
+				home.recoverFrom(t, earlier)
+				time.Sleep(untilSilent)
+				cli.importKey(backup, "--tenant", "id:"+shop.ID, "--name", "again")
+				time.Sleep(time.Minute)
+				expect(t, fmt.Sprintf("the key (given up: %t, backup before the %s)", givenUp, before), home.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+			})
+		}
+	}
+}
+
 func TestRestore_LeavesAKeyThatRelease22HasSharedWithItsOriginal(t *testing.T) {
 	for original := range 2 {
 		withCells(t, func(t *testing.T, s *service, _, _ *cell) {
