@@ -7,7 +7,7 @@ import (
 )
 
 func TestLearnCommit_CoversOnlyWhatTheSameLeaderHasSent(t *testing.T) {
-	var transport Transport
+	transport := Transport{commits: commitRelay{received: func(uint64) {}}}
 	receive := func(term, previous, entries, commit uint64) {
 		request := &hraft.AppendEntriesRequest{Term: term, PrevLogEntry: previous, PrevLogTerm: term, LeaderCommitIndex: commit}
 		for i := range entries {
