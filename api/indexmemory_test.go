@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -8,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
 )
 
 // The words of a full-text index take several times the estimate by which its creation was accepted.
@@ -68,6 +70,17 @@ func TestMemory_ADatabaseLoadsBesideTheSearchIndexOfItsSibling(t *testing.T) {
 	budget := (first + n.Machine.Residency().ResidentBytes()) / 2
 	again(t, n, budget)
 	must(t, n, key, "CALL db.index.fulltext.queryNodes('words', '000a')")
+	account, _ := n.Machine.Registry().AccountNamed("words")
+	inUse, err := n.Machine.Pin(t.Context(), account.ID, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	two, _ := n.Machine.Registry().Database(account.ID, "two")
+	_, err = n.Machine.Pin(t.Context(), account.ID, two.Number)
+	if resident := n.Machine.Residency().ResidentBytes(); !errors.As(err, new(*fsm.TooBigError)) || resident > budget {
+		t.Fatalf("while the tenant is in use: got %v with %d of %d bytes, want a refusal", err, resident, budget)
+	}
+	inUse.Release()
 	for range 2 {
 		if got := must(t, n, key, "USE two MATCH (b:B) RETURN count(b)").text() + must(t, n, key, "MATCH (a:A) RETURN count(a)").text(); got != "[7500][150]" {
 			t.Errorf("got %s", got)

@@ -54,8 +54,18 @@ func (l *loading) overflow() { l.full, l.queue = true, nil }
 // restart empties the write queue for a new load attempt.
 func (l *loading) restart() { l.queue, l.sizeBytes, l.full = nil, 0, false }
 
-// load reads a cold database into memory and pins it. Concurrent callers share one load.
+// load reads a cold database into memory and pins it. One that turns out too large gets a second try, which knows its size, and ends
+// at once unless leaving out search indexes makes room.
 func (r *Residency) load(at place) (Pinned, error) {
+	pinned, err := r.loadOnce(at)
+	if _, large := errors.AsType[*TooBigError](err); large {
+		return r.loadOnce(at)
+	}
+	return pinned, err
+}
+
+// loadOnce is one try of load. Concurrent callers share it.
+func (r *Residency) loadOnce(at place) (Pinned, error) {
 	r.env.handles.RLock()
 	defer r.env.handles.RUnlock()
 	r.env.apply.Lock()
@@ -187,7 +197,8 @@ func (r *Residency) checkLoaded(d *database, g *graph.Graph, err error) (*versio
 		return nil, fmt.Errorf("load database %s of tenant %s: loaded version %v, but the applied version is %v",
 			d.Name, d.place.tenant, g.Stamp(), shown.meta.Stamp)
 	}
-	if found := graph.RequiredMemory(g); found > r.loadLimit(d).Bytes {
+	room := r.left(r.siblingSizes(d).resident)
+	if found := graph.RequiredMemory(g); found > room || d.unverified.Load() && g.MemoryBytes() > room { // a sibling may have come since the image was read
 		return nil, r.refuseLoad(d, found)
 	}
 	return &version{meta: shown.meta, graph: g, index: shown.index}, nil

@@ -228,11 +228,10 @@ func (v *version) coldBytes(meta graph.Meta) uint64 {
 // reserve reserves memory for loading a database, and evicts others if needed. It returns a *TooBigError if the tenant
 // can never fit, or errNoRoom while the others are in use. The caller holds apply, between batches.
 func (r *Residency) reserve(d *database) error {
-	v, others := d.published.Load(), r.siblingSizes(d)
-	if d.refusedBytes > r.left(others.required) && v.meta.Bytes >= d.refusedAt.Bytes {
-		return r.tooBig(d, d.refusedBytes)
+	if err := r.checkRefused(d); err != nil {
+		return err
 	}
-	need := min(v.memoryBytes, r.left(others.resident))
+	need := min(d.published.Load().memoryBytes, r.left(r.siblingSizes(d).resident))
 	if !r.makeRoom(need) {
 		return errNoRoom
 	}

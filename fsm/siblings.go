@@ -13,11 +13,12 @@ import (
 // be several times too high or too low. And a vector or full-text index can be larger than its data, although reads do without it.
 //
 // Invariants:
-//   - A load is refused only for what was measured: its own data and range indexes, and those of the siblings in memory.
+//   - A load never takes a tenant above the budget: it would keep all others out of memory for as long as it is pinned.
+//   - A load is refused only for what was measured: its own data and range indexes, and the siblings in memory.
 //   - Search indexes and writes get the room that all siblings leave. Before one is refused, the cold siblings are loaded and measured.
 //   - A write leaves the estimates of the search indexes that are being built again. Before it is refused, it waits until they are built.
-//   - If a load finds its room taken by a sibling's search index, the tenant exceeds the budget until it is unpinned and evicted. Both
-//     sizes are known then, so the next load leaves that index out.
+//   - If a load finds its room taken by a sibling's search index, it evicts its own tenant and runs again. Both sizes are known then,
+//     so the sibling's next load leaves that index out. While the tenant is pinned, the load is refused.
 //
 // An example: the budget is 16 MiB. One database has 6 MiB of embeddings and an index of 1 MiB, but is estimated at 15 MiB after a
 // start. A write to its sibling of 2 MiB seems not to fit. So the first is loaded, turns out to take 7 MiB, and the write goes ahead.
@@ -122,6 +123,22 @@ func (x *Indexer) AwaitRoom(ctx context.Context, at Place, base, built *graph.Gr
 	return r.checkGrowth(d, own)
 }
 
+// checkRefused returns a *TooBigError for a database that was too large at its last load, and still is. If only the search indexes of
+// siblings are in its way, it tries to evict them first. The caller holds apply, between batches.
+func (r *Residency) checkRefused(d *database) error {
+	others := r.siblingSizes(d)
+	if d.published.Load().meta.Bytes < d.refusedAt.Bytes || d.refusedBytes <= r.left(others.resident) {
+		return nil
+	}
+	if d.refusedBytes <= r.left(others.required) {
+		r.evict(d.place.tenant.Number(), d.memory)
+	}
+	if d.refusedBytes <= r.left(r.siblingSizes(d).resident) {
+		return nil
+	}
+	return r.tooBig(d, d.refusedBytes)
+}
+
 // refuseLoad remembers the size of a database that is too large, so that it is not loaded again before it has shrunk.
 // The caller holds apply.
 func (r *Residency) refuseLoad(d *database, found uint64) error {
@@ -133,5 +150,5 @@ func (r *Residency) refuseLoad(d *database, found uint64) error {
 }
 
 func (r *Residency) tooBig(d *database, found uint64) error {
-	return &TooBigError{SizeBytes: found + r.siblingSizes(d).required, BudgetBytes: r.budgetBytes}
+	return &TooBigError{SizeBytes: found + r.siblingSizes(d).resident, BudgetBytes: r.budgetBytes}
 }
