@@ -90,6 +90,8 @@ func TestHeld(t *testing.T) {
 		"reads, then writes":         heldWrites,
 		"what it read has changed":   heldChanged,
 		"its database is replaced":   heldReplaced,
+		"only reads what changes":    heldOnlyReads,
+		"follows its change stream":  heldFollows,
 		"reads more than is kept":    heldReadsMuch,
 		"refuses":                    heldRefusals,
 		"needs only its statements'": heldFunctions,
@@ -234,6 +236,37 @@ func heldReplaced(c connection, cluster *apitest.Cluster) {
 		_, err := h.run("CREATE (:Page {n: 2})")
 		wantCode(c.T, isolation.String(), err, refusal.Conflict)
 	}
+}
+
+// Each of these reads would move the transaction to the leader.
+func heldOnlyReads(c connection, _ *apitest.Cluster) {
+	reader, writer := c.hold(query.TxSpec{}), c.hold(query.TxSpec{})
+	for _, h := range []*heldTx{reader, writer} {
+		h.mustRun(pages, "[2,3]")
+	}
+	must(c.T, c.at, c.key, "CREATE (:Page {n: 4})")
+	for range 40 {
+		reader.mustRun(pages, "[2,3]")
+	}
+	reader.mustCommit()
+	writer.mustRun("MATCH (p:Page) WHERE rand() < 2 RETURN count(p) AS n", "[2]")
+	must(c.T, c.at, c.key, "MATCH (p:Page {n: 4}) DELETE p")
+	_, err := writer.run("CREATE (:Note)")
+	wantCode(c.T, "a write after reads that the leader has not repeated", err, refusal.Conflict)
+}
+
+// The write of the counter moves the transaction to the version with the order.
+func heldFollows(c connection, _ *apitest.Cluster) {
+	must(c.T, c.at, c.key, "CREATE (:Counter {n: 0})")
+	must(c.T, c.at, c.key, "ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'")
+	const current = "CALL db.cdc.current()"
+	before := must(c.T, c.at, c.key, current).text()
+	h := c.hold(query.TxSpec{Locks: true})
+	h.mustRun("CALL db.cdc.query("+strings.Trim(before, "[]")+") YIELD id RETURN count(id)", "[0]")
+	must(c.T, c.at, c.key, "MATCH (c:Counter) SET c.n = 1 CREATE (:Order)")
+	h.mustRun("MATCH (c:Counter) SET c.n = c.n + 1 RETURN c.n", "[2]")
+	h.mustRun(current, before)
+	h.mustCommit()
 }
 
 func heldReadsMuch(c connection, cluster *apitest.Cluster) {

@@ -99,6 +99,24 @@ func (c *Capture) apply(o *op, log *touchedLog) {
 	c.Bytes += uint64(len(o.event))
 }
 
+// StreamOf returns the position up to which a reader of a version sees its change stream.
+//
+// A serializable transaction may move to a later version, if its reads hold there. Those of the stream almost never would, and to record
+// them would make it conflict with every write. So it keeps the position of its first read. Otherwise it could find no event, move, and
+// then get a current cursor that is past one.
+func StreamOf(g *Graph) Capture {
+	r := g.reads
+	switch {
+	case r == nil:
+		return g.meta.Capture
+	case r.sealed != nil && r.sealed.stream != nil:
+		return *r.sealed.stream
+	case r.stream == nil:
+		r.stream = new(g.meta.Capture)
+	}
+	return *r.stream
+}
+
 // SetCaptureMode sets the mode of a draft's database. CaptureChanges then begins or ends its stream.
 func SetCaptureMode(d *Draft, mode CaptureMode) error {
 	if mode == CaptureOff {

@@ -47,6 +47,9 @@ type ReadSet struct {
 	// indexes has the definitions to which spans refer. It is looked up only, and shared with the sealed part.
 	indexes map[indexName]*IndexDefinition
 
+	// stream is the position of the change stream at its first read; nil before (StreamOf).
+	stream *Capture
+
 	// everything means that too much was read to record it. Then only the same version counts as unchanged.
 	everything bool
 	bytes      int

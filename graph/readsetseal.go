@@ -1,5 +1,7 @@
 package graph
 
+import "cmp"
+
 // A read set has two parts, so that a transaction can take back the reads of a statement that runs again: what was read before
 // Seal, and what was read since.
 
@@ -43,6 +45,7 @@ func (r *ReadSet) add(more *ReadSet) {
 	r.addSearches(&r.searchReads, &more.searchReads)
 	r.addMerges(more.merges)
 	r.addNames(&r.schema.named, &more.schema.named)
+	r.stream = cmp.Or(r.stream, more.stream)
 	r.schema.all = r.schema.all || more.schema.all
 	r.schema.pause = r.schema.pause || more.schema.pause
 	r.allNodes = r.allNodes || more.allNodes

@@ -42,7 +42,10 @@ func (s *serverInfo) openStream(c *fn.Context) (changes.Stream, error) {
 	if err := s.preparer.gate.Allow(s.principal, tenancy.FunctionDataExport); err != nil {
 		return changes.Stream{}, err
 	}
-	return changes.Open(s.preparer.machine, s.place(), c.Graph.Untracked().Meta().Capture)
+	if s.system {
+		return changes.Stream{}, errSystemChanges
+	}
+	return changes.Open(s.preparer.machine, s.place(), graph.StreamOf(c.Graph))
 }
 
 // ChangeCursor serves db.cdc.current and db.cdc.earliest.

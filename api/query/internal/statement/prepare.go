@@ -118,7 +118,10 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	if err != nil {
 		return nil, nil, err
 	}
-	r.server = serverInfo{ctx: ctx, preparer: pr, principal: request.Principal, database: r.Database, function: request.Function, metadata: request.Metadata, running: r.Running, notifications: &r.Notifications}
+	r.server = serverInfo{
+		ctx: ctx, preparer: pr, principal: request.Principal, database: r.Database, system: r.System,
+		function: request.Function, metadata: request.Metadata, running: r.Running, notifications: &r.Notifications,
+	}
 	r.Options.Server = &r.server
 	if !r.System && (query.UsesProjections() || query.Writes()) { // both run on the leader; a write may call gds in an inner query
 		r.projections = projection.Session{Catalog: pr.catalog, Place: r.Place(), Limit: int64(r.Options.Limits.MaxMemoryBytes)}

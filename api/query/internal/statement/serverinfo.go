@@ -25,6 +25,7 @@ type serverInfo struct {
 	preparer  *Preparer
 	principal tenancy.Principal
 	database  fsm.Database
+	system    bool // the query runs on the system database, and database is zero
 	// function is the permission that the frontend has required, if any.
 	function tenancy.Function
 	// metadata is the client's, unless replaced says that tx.setMetaData has set it. running lists it.

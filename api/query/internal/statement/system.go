@@ -13,6 +13,8 @@ const systemDatabase = admission.SystemDatabase
 // ErrSystemWrite rejects a write to the system database.
 var ErrSystemWrite = refusal.New(refusal.BadRequest, "The database %q holds no data and cannot be written: choose another database", systemDatabase)
 
+var errSystemChanges = refusal.New(refusal.BadRequest, "The database %q holds no data and has no changes: choose another database", systemDatabase)
+
 // IsSystem reports whether name refers to the system database. err is the result of looking name up among the tenant's own.
 func IsSystem(name string, err error) bool {
 	return name == systemDatabase && admission.IsNotFound(err)

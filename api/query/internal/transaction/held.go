@@ -31,6 +31,8 @@ type HeldTx struct {
 	readCommitted bool
 	// readFrom is the database of its first read at read committed, or nil. No replay would notice that it was replaced since.
 	readFrom *tenancy.DatabaseID
+	// outdated is the conflict that a replay of its reads has found, if it has gone on reading since. No later read is recorded.
+	outdated error
 
 	reading  *readPhase // set while it lives on this node
 	leaderID tx.ID      // set while it lives on the leader
@@ -181,10 +183,24 @@ func (t *HeldTx) run(ctx context.Context, query *cypher.Query, request statement
 		summary, err = t.read(ctx, request, sink)
 	}
 	if err == errMoveToLeader {
-		summary, err = t.move(ctx, query, request, sink)
+		summary, err = t.moveOrRead(ctx, query, request, sink)
 	}
 	summary.Bookmark = t.bookmark
 	return summary, err
+}
+
+// moveOrRead moves the transaction to the leader. If its reads no longer hold there, it can never write, but may go on reading its
+// version here: a transaction that changes nothing must not conflict.
+func (t *HeldTx) moveOrRead(ctx context.Context, query *cypher.Query, request statement.Input, sink statement.Sink) (statement.Summary, error) {
+	if t.outdated != nil {
+		return statement.Summary{}, t.outdated
+	}
+	summary, err := t.move(ctx, query, request, sink)
+	if err == nil || t.reading == nil || query.Writes() || query.UsesProjections() || t.coordinator.explainer.Explain(err).Code != refusal.Conflict {
+		return summary, err
+	}
+	t.outdated = err
+	return t.read(ctx, request, sink)
 }
 
 func (t *HeldTx) onLeader() bool { return t.leaderID.Text != "" }
@@ -192,6 +208,9 @@ func (t *HeldTx) onLeader() bool { return t.leaderID.Text != "" }
 // readsLocally reports whether a statement can run on this node. If the transaction may still write, the statement must be one
 // that the leader can replay.
 func (t *HeldTx) readsLocally(query *cypher.Query, request statement.Input) bool {
+	if t.outdated != nil {
+		return !query.Writes() && !query.UsesProjections()
+	}
 	return !query.Writes() && (t.spec.ReadOnly || !query.Volatile() && t.reading.hasRoom(request))
 }
 

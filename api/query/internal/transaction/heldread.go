@@ -82,7 +82,7 @@ func (t *HeldTx) read(ctx context.Context, request statement.Input, sink stateme
 	if t.readCommitted {
 		defer t.endReading()
 	}
-	recorded := !t.spec.ReadOnly && !t.readCommitted
+	recorded := !t.spec.ReadOnly && !t.readCommitted && t.outdated == nil
 	switch {
 	case !recorded:
 	case h.machine.FeatureLevel() < command.LevelAnalyzers:
