@@ -131,11 +131,23 @@ func (b *streamBatch) follow(d *database, before, now graph.Capture) {
 		b.keepFrom(d, s.first, now)
 	}
 	t, _ := b.state.tenants.Get(d.place.tenant.Number())
+	if before.Mode != graph.CaptureOff && now.Mode == graph.CaptureOff {
+		b.emptyReplaced(t, d.Name)
+	}
 	if limit := EventLimit(t.account.Limits); now.Bytes-s.offset > limit {
 		b.trim(d, now, func(h graph.EventHead) bool {
 			newest := h.Offset >= before.Bytes
 			return now.Bytes-h.Offset > limit || now.Bytes-h.Offset > limit/8*7 && !newest
 		})
+	}
+}
+
+// emptyReplaced deletes the events of the replaced states of a database. Whoever switches capture off means those too.
+func (b *streamBatch) emptyReplaced(t *tenant, name string) {
+	for _, d := range t.databases {
+		if d.Name == name && d.stream != nil && t.isRetained(d.Number) {
+			b.trim(d, d.current().meta.Capture, func(graph.EventHead) bool { return true })
+		}
 	}
 }
 

@@ -269,9 +269,12 @@ func (l *lane) stage(m *member, base *graph.Graph, draft *graph.Draft) (*member,
 	return l.dryRun(m, write, base, built)
 }
 
-// checkCapacity rejects a write that grows the database while a voter's disk (R28) or this node's memory (R21) is full.
+// checkCapacity rejects a write that grows the database while a voter's disk (R28) or this node's memory (R21) is full. Its events
+// count too, unless it deletes data.
 func (l *lane) checkCapacity(base, built *graph.Graph) error {
-	if err := l.set.config.Node.CheckDisks(); err != nil && built.Meta().Bytes > base.Meta().Bytes {
+	before, after := base.Meta(), built.Meta()
+	grows := after.Bytes > before.Bytes || after.Bytes == before.Bytes && after.Capture.Bytes > before.Capture.Bytes
+	if err := l.set.config.Node.CheckDisks(); err != nil && grows {
 		return err
 	}
 	return l.set.config.Machine.Indexer().AwaitRoom(l.alive, l.place, base, built)

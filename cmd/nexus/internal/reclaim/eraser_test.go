@@ -304,6 +304,7 @@ func TestEraser_ErasesEventsThatHaveGone(t *testing.T) {
 		s.Leader(t).Do("PATCH", "/admin/tenants/"+s.tenant, s.OperatorKey, `{"limits":{"max_storage_bytes":100000}}`)
 		for _, end := range [][]string{
 			{"ALTER DATABASE neo4j REMOVE OPTION txLogEnrichment"},
+			{"CREATE DATABASE b AS COPY OF neo4j", "CREATE OR REPLACE DATABASE neo4j AS COPY OF b", "ALTER DATABASE neo4j REMOVE OPTION txLogEnrichment"},
 			slices.Repeat([]string{"MERGE (f:Filler) SET f.text = apoc.text.repeat(randomUUID(), 500)"}, 5), // trims by size
 		} {
 			s.run("ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'")

@@ -204,6 +204,20 @@ func TestSpace_OverwritesStopBeforeTheyCostTheQuorum(t *testing.T) {
 	})
 }
 
+func TestSpace_EventsDoNotFillAShortDisk(t *testing.T) {
+	inVirtualTime(t, 3, apitest.Options{}, func(t *testing.T, s service) {
+		s.run("CREATE (:Person {text: 'aaaa'})")
+		s.run("ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'")
+		s.Follower(t).SetDisk(t, reserve.Low)
+		apitest.WaitFor(t, "the leader to notice", func() bool { return s.Leader(t).Raft.CheckDisks() != nil })
+		if answer := s.Leader(t).Do("POST", "/cypher", s.key, `{"query":"MATCH (p:Person) SET p.text = 'bbbb'"}`); answer.Code != http.StatusServiceUnavailable {
+			t.Errorf("an overwrite gets %d %s", answer.Code, answer.Body)
+		}
+		s.run(deletePersons)
+		s.run("ALTER DATABASE neo4j REMOVE OPTION txLogEnrichment")
+	})
+}
+
 func TestSpace_AShortDiskKeepsTheLogThatAMemberLacks(t *testing.T) {
 	inVirtualTime(t, 3, apitest.Options{}, func(t *testing.T, s service) {
 		leader, slow := s.Leader(t), s.Follower(t)
