@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/changes"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
@@ -18,11 +19,12 @@ const maxWaitMs, maxChanges = 300_000, 10_000
 // changeHandlers serves the change streams of databases.
 type changeHandlers struct {
 	reader    *changes.Reader
+	router    *cells.Router
 	beginWait func(*call) error
 }
 
 func (changeHandlers) From(s *Server) changeHandlers {
-	return changeHandlers{s.service.Components().Changes, s.beginWait}
+	return changeHandlers{s.service.Components().Changes, s.cells, s.beginWait}
 }
 
 // read is POST /changes.
@@ -68,6 +70,7 @@ func (h changeHandlers) list(c *call) error {
 	if c.allowDelivery(); err != nil {
 		return err
 	}
+	changed.OtherCells = h.router.Others()
 	return c.answer(http.StatusOK, changed)
 }
 

@@ -38,8 +38,9 @@ type Change struct {
 
 // ChangedDatabases is the answer of GET /admin/changes.
 type ChangedDatabases struct {
-	Databases []ChangedDatabase `json:"databases" doc:"Those of this cell that have changed after the position, at most 1000."`
-	Next      string            `json:"next" doc:"The position for the next request."`
+	Databases  []ChangedDatabase `json:"databases" doc:"Those of this cell that have changed after the position, at most 1000."`
+	Next       string            `json:"next" doc:"The position for the next request."`
+	OtherCells []string          `json:"other_cells,omitempty" doc:"The cells whose databases the list lacks. The header X-Nexus-Cell asks one."`
 }
 
 // ChangedDatabase is a database whose change stream has moved on, ended or been replaced.

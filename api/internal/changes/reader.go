@@ -25,6 +25,8 @@ const (
 	maxAnswerBytes, maxScannedBytes = 4 << 20, 8 << 20
 	// maxScanTime ends an answer too, since many selectors multiply the work for each byte.
 	maxScanTime = 100 * time.Millisecond
+	// maxRestarts bounds the scans of one read from the earliest event.
+	maxRestarts = 8
 	// catchUpTimeout bounds the strong read with which a request begins.
 	catchUpTimeout = 30 * time.Second
 )
@@ -101,6 +103,16 @@ type page struct {
 
 // fill adds the events that the database has now, and reports whether the answer is complete.
 func (p *page) fill(registry *fsm.Registry) (complete bool, err error) {
+	for range maxRestarts {
+		if complete, err = p.scan(registry); !errors.Is(err, errGap) || p.Next != types.AfterEarliest {
+			break
+		}
+		p.Events, p.bytes = p.Events[:0], 0 // trimming has overtaken the scan, and the reader has no cursor to lose
+	}
+	return complete, err
+}
+
+func (p *page) scan(registry *fsm.Registry) (complete bool, err error) {
 	database, err := admission.FindDatabaseFor(registry, p.Principal, p.Database)
 	if err != nil {
 		return false, err

@@ -47,6 +47,7 @@ func TestManual_CopyOfOrders(t *testing.T) {
 		t.Fatal(err, readErr)
 	}
 	program := regexp.MustCompile("```python\n([^`]*)```").FindSubmatch(page)[1]
+	const behind = "ALTER DATABASE neo4j REMOVE OPTION txLogEnrichment" // after it, the example must fail
 	for _, step := range []struct{ write, orders string }{
 		{"CREATE (:Order {n: 1}), (:Order {n: 2}), (:Other)", ""},
 		{"ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'", `{"n": 1}{"n": 2}`},
@@ -55,6 +56,7 @@ func TestManual_CopyOfOrders(t *testing.T) {
 		{"ALTER DATABASE neo4j SET OPTION txLogEnrichment 'DIFF'", `{"n": 4}`},
 		{"MATCH (a {n: 4}) SET a.m = 5", `{"m": 5, "n": 4}`},
 		{"CREATE OR REPLACE DATABASE neo4j AS COPY OF empty", ""},
+		{behind, ""},
 	} {
 		cluster.Ask(t, ctx, shop.Client, c.Nodes[0], cluster.Query{Text: "CREATE DATABASE empty IF NOT EXISTS OPTIONS {txLogEnrichment: 'FULL'}"})
 		cluster.Ask(t, ctx, shop.Client, c.Nodes[0], cluster.Query{Text: step.write})
@@ -67,7 +69,7 @@ func TestManual_CopyOfOrders(t *testing.T) {
 			content, _ := os.ReadFile(file)
 			orders += string(content)
 		}
-		if err != nil || orders != step.orders {
+		if (err != nil) != (step.write == behind) || orders != step.orders {
 			t.Fatalf("after %s, the copy has %s, want %s (%v)\n%s", step.write, orders, step.orders, err, out)
 		}
 	}
