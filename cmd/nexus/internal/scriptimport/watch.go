@@ -9,6 +9,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
@@ -21,7 +22,8 @@ import (
 
 // Watch notices that somebody else has replaced a database which a script has written to. The statements are ordinary queries, and
 // would go on in the new one. So the journal has a description of each such database, from before the first write or after the script's
-// own replacement of it. They are compared when a run begins, before each command on databases, which may copy or drop one, and at the end.
+// own replacement of it. They are compared when a run begins, once a second, before each command on databases, which may copy or drop one,
+// and at the end.
 //
 // An example: a script fills "staging", which another client replaces meanwhile. The import stops before the statement that would
 // replace "neo4j" with a copy of it.
@@ -29,7 +31,11 @@ type Watch struct {
 	cluster *client.Client
 	journal *Journal
 	notes   io.Writer
+	checked time.Time
 }
+
+// checkEvery bounds how long statements go on in a database that was replaced. Each check is a request.
+const checkEvery = time.Second
 
 // ReplacedError names a database that has only what the later statements of an import wrote.
 type ReplacedError struct{ Database string }
@@ -45,7 +51,7 @@ func NewWatch(own *importer.Target, journal *Journal, notes io.Writer) *Watch {
 		journal.Watched = map[string]types.ImportTarget{}
 	}
 	journal.Watched[own.Database] = own.ImportTarget // Journal.Follow has compared it
-	return &Watch{own.Client, journal, notes}
+	return &Watch{own.Client, journal, notes, time.Now()}
 }
 
 // Around calls run, which sends a statement.
@@ -55,6 +61,11 @@ func (w *Watch) Around(ctx context.Context, q shell.Query, run func() error) err
 		return run()
 	}
 	if query.Kind() != cypher.KindDatabase {
+		if time.Since(w.checked) >= checkEvery {
+			if err := w.Check(ctx); err != nil {
+				return err
+			}
+		}
 		name, err := query.Database(q.Database, texts(q.Parameters))
 		if _, watched := w.journal.Watched[name]; err == nil && !watched && query.Writes() {
 			w.note(ctx, name)
@@ -102,6 +113,7 @@ func (w *Watch) note(ctx context.Context, name string) {
 
 // Check returns a *ReplacedError if somebody else has replaced or restored a database, or has dropped it and created it again.
 func (w *Watch) Check(ctx context.Context) error {
+	defer func() { w.checked = time.Now() }()
 	for _, name := range slices.Sorted(maps.Keys(w.journal.Watched)) {
 		was := w.journal.Watched[name]
 		if now, found := w.describe(ctx, name); found && !hasAllOf(now, was) {
