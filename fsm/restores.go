@@ -224,9 +224,18 @@ func (b *restoreBatch) exchange(incoming, outgoing []*database) (members []SetMe
 		}
 	}
 	for _, d := range incoming {
-		b.makeLive(d, before[d.Name], pausedByCopy(d.current().meta.Expiry))
+		b.makeLive(d, before[d.Name], pauseAfterSwap(d.current().meta.Expiry, before[d.Name].Expiry))
 	}
 	return members
+}
+
+// pauseAfterSwap is pausedByCopy, except that a pause by hand outlasts a swap with a database without rules: it covers later rules too.
+func pauseAfterSwap(incoming, replaced graph.Expiry) graph.ExpiryPause {
+	pause := pausedByCopy(incoming)
+	if !pause.Lasts() && replaced.Pause == graph.PausedByHand {
+		return graph.PausedByHand
+	}
+	return pause
 }
 
 // pausedByCopy returns the pause of a database that a swap brings in. Its data may be older than its rules' periods.

@@ -26,7 +26,7 @@ var copyTools = []tool{
 		access{"replace_database", tenancy.FunctionDatabaseWrite, []tenancy.Function{tenancy.FunctionDataExport, tenancy.FunctionCypherWrite, tenancy.FunctionSchemaWrite}},
 		"Replace a database",
 		"Replace all data of a database with a copy of another, to go back to a checkpoint or to renew one. Everything in the database `name` is discarded. " +
-			"If the outcome is unknown, look at its data before you call this again.",
+			"If the outcome is unknown, wait while SHOW TRANSACTIONS lists it, and look at the data before you write or call this again.",
 		changing, copyFields, answerCopy, replaceDatabase,
 	},
 }

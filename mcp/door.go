@@ -128,6 +128,7 @@ type caller struct {
 	profile *profile        // nil for none
 	scope   string          // of the credential or the URL; "" for none
 	answer  *errorWriter
+	body    []byte
 }
 
 type callerKey struct{}
@@ -163,12 +164,15 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 	if err := c.grow(sdkCopies * int64(len(body))); err != nil {
 		return err
 	}
+	if err := d.cancel(r.Context(), c.Principal, body); err != nil {
+		return err
+	}
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	acceptsJSON, acceptsEvents := accepted(r.Header)
 	streamed := acceptsEvents && d.wantsStream(body)
 	answer := &errorWriter{ResponseWriter: w}
-	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx, chosen, scope, answer}))
+	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx, chosen, scope, answer, body}))
 	inside.Body = io.NopCloser(bytes.NewReader(body))
 	if acceptsJSON {
 		inside.Header = maps.Clone(r.Header)
@@ -194,6 +198,7 @@ type work struct {
 	*Door
 	Caller
 	context  context.Context
+	body     []byte // of its request
 	function tenancy.Function
 	scope    string   // of the memory; "" for the default one
 	reads    bool     // only reading is allowed
@@ -243,7 +248,7 @@ func (d *Door) run(ctx context.Context, c caller, t *tool, a arguments, invalid 
 	}
 	ctx, end := c.withTimeout(ctx)
 	defer end()
-	w := &work{scope: scope, Door: d, Caller: c.Caller, context: ctx, function: t.function, reads: t.hints.reads}
+	w := &work{scope: scope, Door: d, Caller: c.Caller, context: ctx, body: c.body, function: t.function, reads: t.hints.reads}
 	done, err := t.run(w, a)
 	if err != nil {
 		return c.errorResult(err)

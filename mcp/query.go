@@ -48,6 +48,7 @@ func (w *work) execute(a arguments, text string, parameters *value.Map, limit in
 	w.Told.Rows = 0 // none yet
 	request := w.request(a)
 	request.Query, request.Parameters = text, parameters
+	request.CancelID = w.cancelID(text)
 	summary, err := w.service.Cypher(w.context, request, &out.rowSink)
 	if err != nil {
 		return nil, err

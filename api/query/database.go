@@ -27,6 +27,11 @@ func (e *Engine) HasDatabase(ctx context.Context, p tenancy.Principal, name stri
 	return nil
 }
 
+var errResentReplacement = &refusal.Error{
+	Code: refusal.BadRequest, Detail: "CREATE OR REPLACE DATABASE is refused from the npm SDK's HTTP mode: it repeats requests, and a repetition would erase newer writes",
+	Hint: `use its binary mode, or POST /databases with the target's id in "replace". Another program on axios can send its key as "Authorization: Bearer"`,
+}
+
 // changeDatabase runs CREATE DATABASE or DROP DATABASE.
 func (e *Engine) changeDatabase(ctx context.Context, r *statement.Run, sink Sink) (Summary, error) {
 	command, err := r.Query.DatabaseCommand(r.Input.Parameters)
@@ -36,13 +41,17 @@ func (e *Engine) changeDatabase(ctx context.Context, r *statement.Run, sink Sink
 	if command.CopyOf != "" { // for the audit log
 		statement.NoteDatabase(&r.Input.Request, command.Name)
 	}
+	if command.Replace && r.Input.Resent {
+		return Summary{}, errResentReplacement
+	}
 	var outcome databases.Outcome
 	if key := e.idempotencyKey(r); key == nil && command.CopyOf == "" && command.Capture == graph.CaptureOff {
 		outcome.Changed, err = e.changePlainly(ctx, r, command)
 	} else {
 		outcome, err = e.commands.Run(ctx, r.Input.Principal, databases.Command{
 			Name: command.Name, Drop: command.Drop, Lenient: command.Lenient, Idempotency: key, Capture: command.Capture,
-			CopyOf: command.CopyOf, Replace: command.Replace, ReplacedID: r.Input.ReplacedID, Text: r.Input.Query, Running: r.Running,
+			CopyOf: command.CopyOf, Replace: command.Replace, ReplacedID: r.Input.ReplacedID, CancelID: r.Input.CancelID,
+			Text: r.Input.Query, Running: r.Running,
 		}, r.Input.Charge)
 	}
 	if err != nil {
@@ -92,18 +101,19 @@ func (e *Engine) changePlainly(ctx context.Context, r *statement.Run, command cy
 	return err == nil, err
 }
 
-func notificationsOfCopy(name string, outcome databases.Outcome) []cypher.Notification {
-	switch {
-	case !outcome.Changed:
-		return []cypher.Notification{{
-			Code: "DATABASE_KEPT", Severity: "WARNING", Title: "Nothing was copied",
-			Description: fmt.Sprintf("The database %q exists already, and keeps its older data", name),
-		}}
-	case outcome.ExpiryPaused:
-		return []cypher.Notification{{
-			Code: types.WarningExpiryPaused, Severity: "WARNING", Title: "Expiry is paused in the copy",
-			Description: fmt.Sprintf("Nothing expires in the database %q until CALL db.expiry.resume() runs there", name),
-		}}
+func notificationsOfCopy(name string, outcome databases.Outcome) (list []cypher.Notification) {
+	warn := func(code, title, description string) {
+		list = append(list, cypher.Notification{Code: code, Severity: "WARNING", Title: title, Description: fmt.Sprintf(description, name)})
 	}
-	return nil
+	if !outcome.Changed {
+		warn("DATABASE_KEPT", "Nothing was copied", "The database %q exists already, and keeps its older data")
+		return list
+	}
+	if outcome.ExpiryPaused {
+		warn(types.WarningExpiryPaused, "Expiry is paused in the copy", "Nothing expires in the database %q until CALL db.expiry.resume() runs there")
+	}
+	if outcome.CaptureEnded {
+		warn("CAPTURE_ENDED", "Change capture is off", "The database %q has taken its source's mode, and captures no changes until you set its option txLogEnrichment")
+	}
+	return list
 }

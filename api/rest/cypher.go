@@ -1,6 +1,8 @@
 package rest
 
 import (
+	"net/http"
+	"strings"
 	"time"
 
 	"github.com/hivellm/nexus/api/internal/messagesize"
@@ -35,6 +37,7 @@ func (s *Server) cypher(c *call) error {
 		Uploads:      uploads,
 		Load:         c.load,
 		Charge:       &c.charge,
+		Resent:       mayBeSDK(c.request.Header),
 	}
 	if request.IdempotencyKey, err = c.idempotencyKey(); err != nil {
 		return err
@@ -47,6 +50,12 @@ func (s *Server) cypher(c *call) error {
 		return s.answerNDJSON(c, run)
 	}
 	return s.answerJSON(c, run)
+}
+
+// mayBeSDK reports whether a request has the headers of the npm SDK's HTTP mode. Its retries look like new requests.
+func mayBeSDK(header http.Header) bool {
+	scheme, _, _ := strings.Cut(header.Get("Authorization"), " ")
+	return strings.HasPrefix(header.Get("User-Agent"), "axios/") && !strings.EqualFold(scheme, "Bearer")
 }
 
 // idempotencyKey returns the client's key, "" if there is none.

@@ -62,6 +62,8 @@ type Command struct {
 	CopyOf     string
 	Replace    bool
 	ReplacedID string
+	// CancelID is the id by which an MCP client may cancel a replacement; "" for none.
+	CancelID string
 	// Capture is the mode of a new database that is no copy.
 	Capture graph.CaptureMode
 	// Idempotency is the client's key. It may be nil for a copy, and with a Capture.
@@ -76,6 +78,8 @@ type Outcome struct {
 	Changed, Replayed bool
 	// ExpiryPaused says that the copy has expiry rules.
 	ExpiryPaused bool
+	// CaptureEnded says that the replaced database captured its changes, and its source does not. Only the client's node sets it.
+	CaptureEnded bool `msgpack:"-"`
 	// MoreWrites is what the leader has billed for the size of a copy.
 	MoreWrites uint64
 }

@@ -205,6 +205,9 @@ func (c *copying) fill(ctx context.Context) (graph.Stamp, error) {
 			return graph.Stamp{}, err
 		}
 	}
+	if err := c.copyPause(ctx); err != nil {
+		return graph.Stamp{}, err
+	}
 	made, err := c.Machine.Writable(ctx, c.target.Tenant, c.target.Database, graph.NeedAll)
 	if err != nil {
 		return graph.Stamp{}, err
@@ -214,6 +217,18 @@ func (c *copying) fill(ctx context.Context) (graph.Stamp, error) {
 		return graph.Stamp{}, fmt.Errorf("the copy has the digest %s instead of %s", has, want)
 	}
 	return made.Graph.Stamp(), nil
+}
+
+// copyPause gives the target a pause by hand that the source has for its later rules. With a rule, the pieces have paused it.
+func (c *copying) copyPause(ctx context.Context) error {
+	if expiry := c.source.Meta().Expiry; expiry.Rules > 0 || expiry.Pause != graph.PausedByHand {
+		return nil
+	}
+	job := &lane.Job{Request: leader.NewRequestID(), Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
+		return cypher.Summary{}, graph.SetExpiryPause(draft, graph.PausedByHand)
+	}}
+	_, err := c.Lanes.Run(ctx, c.term, c.target, job)
+	return err
 }
 
 // writePiece writes the next piece, and reports whether there was one. Only this copy writes to the target, so the version on which

@@ -8,6 +8,8 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -22,12 +24,20 @@ type copyOrder struct {
 	// Call tells this copy from others, Origin is the id of the client's node, and Text the statement.
 	Call         fsm.RequestID
 	Origin, Text string
+	CancelID     string
 }
 
-// announce lets other keys see a replacement.
+// CancelKey names Command.CancelID in the metadata of a running replacement.
+const CancelKey = "mcpRequestId"
+
+// announce lets other keys see a replacement, and its own client find it on any node.
 func (o *copyOrder) announce(q *running.Query) {
-	if o.Replaces != nil {
-		q.SetReplaced(o.Name)
+	if o.Replaces == nil {
+		return
+	}
+	q.SetReplaced(o.Name)
+	if o.CancelID != "" {
+		q.SetMetadata(value.NewMap([]string{CancelKey}, []value.Value{value.String(o.CancelID)}))
 	}
 }
 
@@ -50,7 +60,9 @@ func (a *Admin) runCopy(ctx context.Context, p tenancy.Principal, c *Command, ch
 	if a.config.Leader.Term() == 0 {
 		c.Running.Set(running.Elsewhere)
 	}
+	endsCapture := order.Replaces != nil && a.captures(p.Tenant(), *order.Replaces) && !a.captures(p.Tenant(), order.Source)
 	outcome, err := a.await(ctx, p, order)
+	outcome.CaptureEnded = endsCapture
 	if charged != nil {
 		charged.AddWrites(outcome.MoreWrites)
 	}
@@ -60,13 +72,18 @@ func (a *Admin) runCopy(ctx context.Context, p tenancy.Principal, c *Command, ch
 	return outcome, err
 }
 
+func (a *Admin) captures(tenant tenancy.ID, database tenancy.DatabaseID) bool {
+	meta, _ := a.config.Machine.Meta(tenant, database) // if it is gone, the copy fails
+	return meta.Capture.Mode != graph.CaptureOff
+}
+
 func (a *Admin) resolve(tenant tenancy.ID, c *Command) (copyOrder, error) {
 	registry := a.config.Machine.Registry()
 	source, err := admission.FindDatabase(registry, tenant, c.CopyOf)
 	if err != nil {
 		return copyOrder{}, err
 	}
-	order := copyOrder{Name: c.Name, Source: source.Number, Replace: c.Replace, Idempotency: c.Idempotency}
+	order := copyOrder{Name: c.Name, Source: source.Number, Replace: c.Replace, Idempotency: c.Idempotency, CancelID: c.CancelID}
 	order.Call, order.Origin, order.Text = leader.NewRequestID(), a.config.Node.Self().ID, c.Text
 	target, exists := registry.Database(tenant, c.Name)
 	if c.ReplacedID != "" && (!exists || c.ReplacedID != ID(registry, fsm.Place{Tenant: tenant, Database: target.Number})) {

@@ -1,6 +1,7 @@
 package virtual
 
 import (
+	"encoding/base64"
 	"maps"
 	"net/http"
 	"slices"
@@ -65,6 +66,7 @@ func TestCheckpoint_AReplacementIsNeverRepeated(t *testing.T) {
 	withShopper(t, 3, func(s shopper) {
 		s.run(setCheckpoint)
 		s.wantSaid(goBack, "cannot have an Idempotency-Key", "Idempotency-Key", "k")
+		s.wantSaid(goBack, "repeats requests", "User-Agent", "axios/1.13.2", "Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte("app:"+s.key)))
 		var tx types.Transaction
 		s.call(http.MethodPost, "/tx", nil).into(s.T, &tx)
 		if r := s.call(http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": goBack}); r.ok() {
@@ -304,4 +306,47 @@ func TestCheckpoint_ARetryIsNotToldThatItsRunningCopyHasFailed(t *testing.T) {
 	}, func(o *apitest.Options) {
 		o.Network.Delay = func() time.Duration { return time.Duration(delay.Load()) }
 	})
+}
+
+// The client keeps its connection, and its cancellation reaches any node, perhaps before the call.
+func TestCheckpoint_AnAgentCancelsItsReplacement(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		s.run(setCheckpoint, "CREATE ()")
+		post := func(node int, message map[string]any) response {
+			message["jsonrpc"] = "2.0"
+			return s.send(node, s.key, http.MethodPost, "/mcp", message, "Accept", "application/json, text/event-stream")
+		}
+		race := func(via, node int, lead time.Duration, cancelled int, tool string, arguments map[string]any) {
+			var client sync.WaitGroup
+			client.Go(func() {
+				time.Sleep(lead)
+				post(via, map[string]any{"id": 7, "method": "tools/call", "params": map[string]any{"name": tool, "arguments": arguments}})
+			})
+			time.Sleep(50 * time.Millisecond)
+			post(node, map[string]any{"method": "notifications/cancelled", "params": map[string]any{"requestId": cancelled}})
+			client.Wait()
+		}
+		names := map[string]any{"name": "default", "copy_of": "before"}
+		for via := range s.Nodes {
+			for node := range s.Nodes {
+				race(via, node, 0, 7, "replace_database", names)
+				race(via, node, 80*time.Millisecond, 7, "write_cypher", map[string]any{"query": goBack})
+				s.wantCount(countNodes, 1)
+			}
+		}
+		race(0, 1, 0, 8, "replace_database", names)
+		s.wantCount(countNodes, 0)
+	})
+}
+
+func TestCheckpoint_EndsNoPauseAndNoCaptureSilently(t *testing.T) {
+	const pause, rule = "CALL db.expiry.pause()", "CREATE INDEX FOR (s:S) ON s.seen OPTIONS {indexConfig: {`expiry.after`: duration('PT1H')}}"
+	for _, steps := range [][]string{{setCheckpoint, pause}, {pause, setCheckpoint, "CALL db.expiry.resume()"}} {
+		withShopper(t, 1, func(s shopper) {
+			s.run("CREATE CONSTRAINT FOR (s:S) REQUIRE s.seen IS :: ZONED DATETIME")
+			s.run(append(steps, capture("DIFF"))...)
+			s.wantSaid(goBack, "CAPTURE_ENDED")
+			s.wantSaid(rule, types.WarningExpiryPaused)
+		})
+	}
 }

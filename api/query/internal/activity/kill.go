@@ -6,12 +6,16 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/internal/databases"
+	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
@@ -99,6 +103,28 @@ func (m *Monitor) Terminate(ctx context.Context, p tenancy.Principal, ids []stri
 		ended = append(ended, more...)
 	}
 	return append(ended, m.terminateLocal(p.KeyID(), ids)...), err // last, since the calling query may be among them
+}
+
+// cancelLead is how far a cancellation may overtake its request, which has come over another connection. A replacement begins later.
+const cancelLead = 100 * time.Millisecond
+
+// CancelReplacement terminates the replacements of p's API key whose requests have a CancelID, on whichever node they were sent.
+func (m *Monitor) CancelReplacement(ctx context.Context, p tenancy.Principal, cancelID string) error {
+	ids := m.cancellable(ctx, p, cancelID)
+	if len(ids) == 0 && sleep.For(ctx, cancelLead) {
+		ids = m.cancellable(ctx, p, cancelID)
+	}
+	_, err := m.Terminate(ctx, p, ids)
+	return err
+}
+
+func (m *Monitor) cancellable(ctx context.Context, p tenancy.Principal, cancelID string) (ids []string) {
+	for _, q := range m.OfKey(ctx, p) {
+		if id, found := q.Metadata.Lookup(databases.CancelKey); found && id.Kind() == value.KindString && id.Str() == cancelID {
+			ids = append(ids, q.ID)
+		}
+	}
+	return ids
 }
 
 // terminateRemote cancels those queries of p's API key on other nodes that have one of the ids.

@@ -48,6 +48,10 @@ type Request struct {
 	IdempotencyKey string
 	// ReplacedID, unless it is "", is the id that the target of CREATE OR REPLACE DATABASE must have.
 	ReplacedID string
+	// CancelID is the id by which an MCP client may cancel a replacement; "" for none.
+	CancelID string
+	// Resent says that the client sends the request again by itself if the response is lost, and has no IdempotencyKey.
+	Resent bool
 	// Metadata is the client's annotation of the request. Queries of the same API key can read it.
 	Metadata *value.Map
 	// Format is the encoding of the rows that the sink receives; zero = JSON.
