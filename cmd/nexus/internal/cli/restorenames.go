@@ -81,7 +81,13 @@ func (t *tenantImport) checkReusedID(ctx context.Context, o tenantOptions) error
 // checkName refuses a name that means one tenant in the image and another one now.
 func (t *tenantImport) checkName(ctx context.Context, flag, name string) error {
 	then, had := t.image.Registry().AccountNamed(name)
-	if _, byID := explicitTenantID(name); byID || !had {
+	if _, byID := explicitTenantID(name); byID {
+		return nil
+	}
+	if !had && name == t.account.ID.String() { // it has chosen by id, and may be a name now
+		then, had = &t.account, true
+	}
+	if !had {
 		return nil
 	}
 	now, err := t.holderOf(ctx, name)
