@@ -129,6 +129,24 @@ func (b *hubBatch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) e
 	}
 	u.tenant, u.droppedPeriod = made.ID, ""
 	out.Tenants = append(out.Tenants, made.ID)
+	return b.inheritSuspension(made.ID, u.row.Status)
+}
+
+// inheritSuspension suspends a user's new tenant if an operator had suspended the one that was given up with its cell.
+func (b *hubBatch) inheritSuspension(id tenancy.ID, hubStatus tenancy.AccountStatus) error {
+	if !b.state.cells.Member() || !b.atLevel(command.LevelLastingRevocations) {
+		return nil
+	}
+	if first := b.cells.status(id); first.Status != tenancy.StatusSuspended || first.Epoch != 0 {
+		return nil
+	}
+	t, _ := b.state.tenants.Get(id.Number())
+	account := *t.account
+	account.Status = tenancy.StatusSuspended
+	if err := b.tenants.set(t.with(func(t *tenant) { t.account = &account })); err != nil {
+		return err
+	}
+	b.cells.stampStatus(id, hubStatus)
 	return nil
 }
 

@@ -57,7 +57,7 @@ func (c copyState) correction(p placement) correction {
 		return relocate
 
 	// From here on, the cell takes itself for the owner.
-	case p.Superseded: // its HiveHub user has another tenant
+	case p.Superseded: // its HiveHub user, or a key that it has imported, has another tenant
 		return diverge
 	case c.revived && p.deleted() && p.At.Epoch >= c.Epoch && (p.At.Cell == c.self || c.ownerRemoved): // deleted after the backup
 		return fenceDeleted

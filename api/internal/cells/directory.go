@@ -35,7 +35,7 @@ type moveRequest struct {
 type placement struct {
 	At, Attempt tenancy.Location
 	RevisionMs  int64
-	// Named says that it has routes, and Superseded that its user's route leads to another tenant.
+	// Named says that it has routes, and Superseded that the route of its user or of an imported key leads to another tenant.
 	Named, Superseded bool
 	// Naming is nil unless the call has named the tenant, and the home's release compares names.
 	Naming *naming
@@ -208,7 +208,11 @@ func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []New
 	var successions []command.TenantStatus
 	for k, i := range positions {
 		if found[i] = placed[k]; predecessors[i].Cell != 0 && placed[k].Cell != 0 && placed[k].Tenant != predecessors[i].Tenant {
-			successions = append(successions, command.TenantStatus{Tenant: placed[k].Tenant, Predecessor: predecessors[i].Tenant})
+			succession, err := d.succession(predecessors[i].Tenant, placed[k].Tenant)
+			if err != nil {
+				return nil, err
+			}
+			successions = append(successions, succession)
 		}
 	}
 	if err := d.noteSuccessors(ctx, successions); err != nil {

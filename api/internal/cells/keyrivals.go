@@ -1,6 +1,7 @@
 package cells
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -10,9 +11,10 @@ import (
 )
 
 // A key that was imported may be imported again once its tenant is deleted. A restore can bring that tenant back, or the route to
-// it, and a restored home can import a key that a cell which it does not know yet has. The side that was restored then gives the key
-// up (docs/specs/cells.md#keys-of-copies). Tenants that have shared a key since release 0.22.0 are left to nexus doctor, as the
-// one that was restored may be the original.
+// it. The side that was restored then gives the key up (docs/specs/cells.md#keys-of-copies). A restored home can also grant a key that
+// a tenant which it does not know has. The importing tenant diverges when that one is published.
+//
+// Tenants that have shared a key since release 0.22.0 are left to nexus doctor, as the one that was restored may be the original.
 
 // cedeKeys offers keys to the tenants of other cells that have them too. The home routes those keys there, and returns them.
 var cedeKeys = method[[]heldKey, []heldKey]{name: "cedeKeys", remembers: true}
@@ -78,6 +80,36 @@ func (d *directory) withoutEarlierRivals(keys []heldKey) (later []heldKey, err e
 		}
 	}
 	return later, nil
+}
+
+// originalIsBack reports whether a tenant has imported a key since the home's restore, which an older tenant turns out to have. Both may
+// have taken writes, so the younger one must diverge, as of two tenants of one user. To take only its key would hide its data.
+func (d *directory) originalIsBack(id tenancy.ID, routes []tenancy.Route) (bool, error) {
+	history, directory := d.machine.History(), d.machine.Directory()
+	if history.FirstTenant == 0 || id.Number() < history.FirstTenant {
+		return false, nil
+	}
+	if len(routes) == 0 { // one of the home's first tenants
+		routes = d.machine.Registry().Publication(id, 0).Routes
+	}
+	for _, route := range routes[min(1, len(routes)):] { // the first is that of its name
+		holder, err := directory.Tenant(route)
+		if err != nil {
+			return false, err
+		}
+		if holder.IsZero() || !history.Precedes(holder, id) {
+			continue
+		}
+		_, claimed, badOrigin := directory.KeyOrigin(route) // a key that release 0.22.0 has shared has none
+		original, badPlacement := directory.Placement(holder)
+		if err := cmp.Or(badOrigin, badPlacement); err != nil {
+			return false, err
+		}
+		if claimed && hasData(&original) && !isRemoved(d.machine.Registry().Cells(), original.Cell) {
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
 // cedeReimportedKeys gives up the keys of a restored home's tenants that another tenant of its backup has got since. That shows only

@@ -220,8 +220,12 @@ func (p *Placer) placeAll(ctx context.Context, users []hivehub.UserRow, position
 			note.Reservations = append(note.Reservations, fsm.Reservation{Route: names[k].route(), Location: found[k]})
 		}
 	}
-	if len(note.Reservations) > 0 {
-		_, err = p.propose(ctx, note)
+	if len(note.Reservations) == 0 {
+		return nil
 	}
+	if err := p.fetchInherited(ctx, note.Reservations); err != nil {
+		return err
+	}
+	_, err = p.propose(ctx, note)
 	return err
 }

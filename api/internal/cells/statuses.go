@@ -51,7 +51,40 @@ func (d *directory) succeed(ctx context.Context, from tenancy.CellID, link comma
 	return none, d.noteSuccessors(ctx, []command.TenantStatus{{Tenant: link.Tenant, Predecessor: link.Predecessor}})
 }
 
-// noteSuccessors stores which tenants have taken the places of others. Each status has only a tenant and its predecessor.
+// succession returns the first record of a HiveHub user's new tenant. It inherits an operator's suspension, at epoch 0, so that any
+// change of its own is later.
+func (d *directory) succession(givenUp, successor tenancy.ID) (command.TenantStatus, error) {
+	first := command.TenantStatus{Tenant: successor, Predecessor: givenUp}
+	last, err := d.machine.Directory().Status(givenUp)
+	if last.Status == tenancy.StatusSuspended && !last.ByHub() {
+		first.Status, first.HubStatus, first.RevisionMs = last.Status, last.HubStatus, max(1, last.RevisionMs)
+	}
+	return first, err
+}
+
+// fetchInherited stores the suspensions that some tenants have inherited, before this cell creates them.
+func (p *Placer) fetchInherited(ctx context.Context, reserved []fsm.Reservation) error {
+	if p.cells().Self == tenancy.HomeCell || p.Machine.FeatureLevel() < command.LevelLastingRevocations {
+		return nil
+	}
+	ids := make([]tenancy.ID, len(reserved))
+	for i := range reserved {
+		ids[i] = reserved[i].Tenant
+	}
+	records, err := placements.call(ctx, p.links, tenancy.HomeCell, ids)
+	var inherited []command.TenantStatus
+	for i := range records {
+		if status := records[i].Status; status.Status == tenancy.StatusSuspended && status.Epoch == 0 {
+			inherited = append(inherited, status)
+		}
+	}
+	if len(inherited) > 0 {
+		_, err = p.propose(ctx, &command.NoteStatuses{Statuses: inherited})
+	}
+	return err
+}
+
+// noteSuccessors stores which tenants have taken the places of others.
 func (d *directory) noteSuccessors(ctx context.Context, links []command.TenantStatus) (err error) {
 	if len(links) > 0 && d.machine.FeatureLevel() >= command.LevelLastingRevocations {
 		_, err = d.propose(ctx, &command.NoteStatuses{Statuses: links})

@@ -81,7 +81,8 @@ func TestRestore_AUsersNewTenantTakesTheLastStatusOfTheLostOne(t *testing.T) {
 		cli.run(0, "tenant", "suspend", replaced.tenant)
 		s.giveUp(east)
 		for u, want := range map[*customer]refusal.Code{suspended: refusal.TenantSuspended, replaced: refusal.TenantSuspended, resumed: ""} {
-			home.must(t, u.key, "RETURN 1")
+			time.Sleep(time.Minute)
+			expect(t, "the new tenant of "+u.tenant, home.query(0, u.key, "RETURN 1"), want)
 			arguments := []string{"tenant", "import", backup, "--tenant", "id:" + u.tenant, "--into", home.Nodes[0].Machine.Registry().TenantOfUser(u.id).String()}
 			if u == replaced {
 				arguments = append(arguments, "--replace")

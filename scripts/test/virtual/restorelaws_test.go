@@ -327,6 +327,8 @@ func TestRestore_StopsAtANameThatHasPassedToAnotherTenant(t *testing.T) {
 				t.Errorf("%v: got %q, want both ids", arguments, notes)
 			}
 		}
+		cli.run(0, "tenant", "set", "id:"+second.ID, "--name", first.ID)
+		cli.run(refusal.ExitUsage, "tenant", "import", backup, "--tenant", first.ID, "--replace")
 		s.wantNodes(firstKey.Key, 2)
 		cli.run(0, "tenant", "import", backup, "--tenant", "id:"+first.ID, "--replace")
 		s.wantNodes(firstKey.Key, 1)

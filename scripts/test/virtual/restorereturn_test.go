@@ -112,6 +112,39 @@ func TestRestore_AnOldHomeLearnsTheKeysOfDeletedTenants(t *testing.T) {
 	}
 }
 
+// The home forgets its only cell, whose tenant is then imported and written. That cell joins again.
+func TestRestore_AnImportDivergesWhenItsOriginalIsBack(t *testing.T) {
+	for _, target := range []string{"single", "home", "east"} {
+		bubble.Test(t, func(t *testing.T) {
+			s := newService(t, 1)
+			home := s.cells[0]
+			cli, earlier, west := commandLine{s: s, via: home}, home.copyOf(t), s.addCell("west")
+			_, key := s.tenantIn(home, "shop", west.name)
+			west.must(t, key.Key, "CREATE ()")
+			export := cli.save("tenant", "export", "shop")
+			home.recoverFrom(t, earlier)
+			var made types.Key
+			if target == "single" {
+				made, target = cli.importKey(export), "home"
+			} else {
+				s.addCell("east")
+				made = cli.importKey(export, "--cell", target)
+			}
+			home.must(t, key.Key, "CREATE ()")
+
+			s.rejoin(west)
+			home.query(0, key.Key, "RETURN 1") // renews its route
+			time.Sleep(time.Second)
+			s.wantNodes(key.Key, 1)
+			s.says(home, "GET /cluster/doctor", "", target+` keeps diverged copies[^"]* 1 tenant: `+*made.TenantID)
+			s.says(home, "GET /admin/tenants/"+*made.TenantID+"/export", "", `^200`, types.HeaderCell, target)
+			s.says(home, "POST /admin/tenants/"+*made.TenantID+"/resolve", `{"action":"discard"}`, `^204`, types.HeaderCell, target)
+			time.Sleep(time.Minute)
+			s.wantNodes(key.Key, 1)
+		})
+	}
+}
+
 func TestRestore_LeavesAKeyThatRelease22HasSharedWithItsOriginal(t *testing.T) {
 	for original := range 2 {
 		withCells(t, func(t *testing.T, s *service, _, _ *cell) {

@@ -98,7 +98,7 @@ func (t *tenantImport) placing(ctx context.Context) (*client.Client, error) {
 	return t.cluster.InCell(list.Cells[at].Name), nil
 }
 
-const givenUpUsers = "the HiveHub user of a tenant that is given up gets a new one, with the status that the hub has: " +
+const discardedUsers = "the HiveHub user of a discarded tenant gets a new one, with the status that the hub has: " +
 	"if you had suspended that tenant, suspend its user at the hub"
 
 func (p *program) cellDiscardCommand() *cobra.Command {
@@ -122,7 +122,7 @@ func (p *program) cellDiscardCommand() *cobra.Command {
 				}
 				p.printer().Note("cell %s has discarded %s", arguments[0], id)
 			}
-			p.printer().Note(givenUpUsers)
+			p.printer().Note(discardedUsers)
 			return nil
 		},
 	}

@@ -269,9 +269,6 @@ func (p *program) cellRemoveCommand() *cobra.Command {
 				return err
 			}
 			p.printer().Note("removed cell %s: its nodes can be stopped", arguments[0])
-			if force {
-				p.printer().Note(givenUpUsers)
-			}
 			return nil
 		},
 	}
