@@ -49,7 +49,10 @@ type Request struct {
 // has no room for it, or the query replaces a database.
 func (r *Request) mayDropKey(err error) bool {
 	response, ok := errors.AsType[*Error](err)
-	return ok && r.optionalKey && (ErrorCode(err) == types.CodeOverloaded || ErrorCode(err) == types.CodeBadRequest) && strings.HasPrefix(response.Detail, "idempotency:")
+	if !ok || !r.optionalKey || ErrorCode(err) != types.CodeOverloaded && ErrorCode(err) != types.CodeBadRequest {
+		return false
+	}
+	return strings.HasPrefix(response.Detail, "idempotency:") || strings.HasPrefix(response.Detail, "A replacement cannot have an Idempotency-Key")
 }
 
 func (r *Request) safe() bool {

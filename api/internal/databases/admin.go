@@ -87,9 +87,12 @@ type Outcome struct {
 // ID returns what identifies a database to its tenant. It stays through moves, and a replacement has another one.
 func ID(registry *fsm.Registry, at fsm.Place) string { return fmt.Sprint(registry.Origin(at)) }
 
-// errKeyedReplacement begins like the refusal of a key for which there is no room, on which the Go client drops the key that it has made up.
-var errKeyedReplacement = refusal.New(refusal.BadRequest,
-	"idempotency: a replacement cannot have an Idempotency-Key, since a retry after the key has expired would erase newer writes. Send it without one")
+// errKeyedReplacement has a beginning on which the Go client drops the key that it has made up. Clients of release 0.22.0 and earlier
+// must not do so: they repeat a request without a key after a proxy's 503.
+var errKeyedReplacement = &refusal.Error{
+	Code: refusal.BadRequest, Detail: "A replacement cannot have an Idempotency-Key, since a retry after the key has expired would erase newer writes",
+	Hint: "send it without one. The nexus command and the Go client always send one before release 0.23.0: upgrade them",
+}
 
 // Run runs a command, and stores its cost in charged, which may be nil.
 func (a *Admin) Run(ctx context.Context, p tenancy.Principal, c Command, charged *admission.Charge) (Outcome, error) {
