@@ -37,7 +37,8 @@ func (s *serverInfo) place() fsm.Place {
 	return fsm.Place{Tenant: s.principal.Tenant(), Database: s.database.Number}
 }
 
-// openStream returns the stream of the version that the query reads.
+// openStream returns the stream of the version that the query reads. A query that commits in batches reads many versions, and keeps
+// the stream of its first call: a later db.cdc.current would be past events that it has not seen.
 func (s *serverInfo) openStream(c *fn.Context) (changes.Stream, error) {
 	if err := s.preparer.gate.Allow(s.principal, tenancy.FunctionDataExport); err != nil {
 		return changes.Stream{}, err
@@ -45,7 +46,14 @@ func (s *serverInfo) openStream(c *fn.Context) (changes.Stream, error) {
 	if s.system {
 		return changes.Stream{}, errSystemChanges
 	}
-	return changes.Open(s.preparer.machine, s.place(), graph.StreamOf(c.Graph))
+	if s.stream != nil {
+		return *s.stream, nil
+	}
+	stream, err := changes.Open(s.preparer.machine, s.place(), graph.StreamOf(c.Graph))
+	if err == nil && s.inBatches {
+		s.stream = &stream
+	}
+	return stream, err
 }
 
 // ChangeCursor serves db.cdc.current and db.cdc.earliest.

@@ -119,7 +119,7 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 		return nil, nil, err
 	}
 	r.server = serverInfo{
-		ctx: ctx, preparer: pr, principal: request.Principal, database: r.Database, system: r.System,
+		ctx: ctx, preparer: pr, principal: request.Principal, database: r.Database, system: r.System, inBatches: query.InTransactions(),
 		function: request.Function, metadata: request.Metadata, running: r.Running, notifications: &r.Notifications,
 	}
 	r.Options.Server = &r.server

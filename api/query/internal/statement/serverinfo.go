@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/internal/changes"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/internal/routing"
@@ -26,6 +27,9 @@ type serverInfo struct {
 	principal tenancy.Principal
 	database  fsm.Database
 	system    bool // the query runs on the system database, and database is zero
+	// stream is what the first call of db.cdc has opened, if the query commits in batches.
+	stream    *changes.Stream
+	inBatches bool
 	// function is the permission that the frontend has required, if any.
 	function tenancy.Function
 	// metadata is the client's, unless replaced says that tx.setMetaData has set it. running lists it.
