@@ -166,7 +166,7 @@ func (b *restoreBatch) dropDatabase(c *DropDatabase) Result {
 	result := b.databases.drop(c)
 	if dropped, ok := result.Value.(*Database); ok {
 		t, _ := b.state.tenants.Get(c.Tenant.Number())
-		b.discardReplaced(t, dropped.Name)
+		b.databases.streams.emptyReplaced(b.discardReplaced(t, dropped.Name), dropped.Name)
 	}
 	return result
 }

@@ -124,6 +124,14 @@ func (f *Feed) Watch(id tenancy.ID) (next func() <-chan struct{}, stop func()) {
 // Watched reports whether any reader is registered.
 func (f *Feed) Watched() bool { return f.readers.Load() > 0 }
 
+// Lists reports whether a database has a mark: it captures its changes, has done so, or has replaced such a one.
+func (f *Feed) Lists(at Place) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	_, marked := f.changed[at]
+	return marked
+}
+
 // ChangedDatabase is a live database with its position.
 type ChangedDatabase struct {
 	Tenant  *tenancy.Account

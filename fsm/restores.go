@@ -192,7 +192,9 @@ func (b *restoreBatch) swap(c *SwapRestore) Result {
 // complete makes a set live, after all checks. It fills in retained, and keeps it unless a copy has replaced nothing.
 func (b *restoreBatch) complete(t *tenant, set, retained *DatabaseSet, usage tenancy.Usage) {
 	incoming := t.membersOf(set)
-	retained.Members = b.exchange(incoming, t.replacedBy(set))
+	outgoing := t.replacedBy(set)
+	retained.Members = b.exchange(incoming, outgoing)
+	b.databases.streams.exchange(t, incoming, outgoing)
 	sets := t.setsWithout(set.ID)
 	if !retained.Copy || len(retained.Members) > 0 {
 		t, retained.ID = b.takeSetID(t)
@@ -219,9 +221,6 @@ func (b *restoreBatch) exchange(incoming, outgoing []*database) (members []SetMe
 		b.residency.unloadLater(d)
 		before[d.Name] = d.current().meta
 		members = append(members, SetMember{Number: d.Number})
-		if d.stream != nil {
-			b.databases.streams.announce(d)
-		}
 	}
 	for _, d := range incoming {
 		b.makeLive(d, before[d.Name], pauseAfterSwap(d.current().meta.Expiry, before[d.Name].Expiry))
@@ -266,9 +265,6 @@ func (b *restoreBatch) makeLive(d *database, replaced graph.Meta, pause graph.Ex
 	}
 	graph.WriteMeta(b.databases.space(d), next.meta)
 	b.databases.setPending(d, next)
-	if d.stream != nil || replaced.Capture.Mode != graph.CaptureOff {
-		b.databases.streams.announce(d)
-	}
 	if d.loading != nil {
 		d.loading.overflow()
 	}

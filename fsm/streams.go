@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 	"encoding/binary"
+	"slices"
 	"sort"
 
 	"github.com/hivellm/nexus/fsm/fields"
@@ -18,6 +19,7 @@ import (
 //
 // Invariants:
 //   - The events that are kept are the newest ones, without a gap, and begin with the first of a write.
+//   - A replaced state has events only while the live database of its name captures, so that no event outlasts switching capture off.
 //   - Trimming loads no database, and works in steps, so that a busy stream leaves few range deletions.
 //
 // An example: a stream has 256 MiB, and a write adds 1 KiB. The oldest writes go until 224 MiB are left, and the next 32 MiB delete nothing.
@@ -131,7 +133,7 @@ func (b *streamBatch) follow(d *database, before, now graph.Capture) {
 		b.keepFrom(d, s.first, now)
 	}
 	t, _ := b.state.tenants.Get(d.place.tenant.Number())
-	if before.Mode != graph.CaptureOff && now.Mode == graph.CaptureOff {
+	if before.Mode != graph.CaptureOff && now.Mode == graph.CaptureOff && t.isLive(d) {
 		b.emptyReplaced(t, d.Name)
 	}
 	if limit := EventLimit(t.account.Limits); now.Bytes-s.offset > limit {
@@ -142,13 +144,41 @@ func (b *streamBatch) follow(d *database, before, now graph.Capture) {
 	}
 }
 
-// emptyReplaced deletes the events of the replaced states of a database. Whoever switches capture off means those too.
+// exchange is called at a swap, before t shows it. A database takes over the listing of the one that it replaces, also if that has
+// stopped capturing: a reader of the list may not have learned so yet.
+func (b *streamBatch) exchange(t *tenant, incoming, outgoing []*database) {
+	for _, d := range incoming {
+		if d.stream != nil {
+			b.announce(d)
+		}
+	}
+	for _, old := range outgoing {
+		if old.stream == nil {
+			continue
+		}
+		b.announce(old)
+		at := slices.IndexFunc(incoming, func(d *database) bool { return d.Name == old.Name })
+		if at >= 0 {
+			b.announce(incoming[at])
+		}
+		if at < 0 || incoming[at].current().meta.Capture.Mode == graph.CaptureOff {
+			b.empty(old)
+			b.emptyReplaced(t, old.Name)
+		}
+	}
+}
+
+// emptyReplaced deletes the events of the replaced states of a database.
 func (b *streamBatch) emptyReplaced(t *tenant, name string) {
 	for _, d := range t.databases {
 		if d.Name == name && d.stream != nil && t.isRetained(d.Number) {
-			b.trim(d, d.current().meta.Capture, func(graph.EventHead) bool { return true })
+			b.empty(d)
 		}
 	}
+}
+
+func (b *streamBatch) empty(d *database) {
+	b.trim(d, d.current().meta.Capture, func(graph.EventHead) bool { return true })
 }
 
 // trimOld deletes the old events of a few streams.

@@ -1,6 +1,7 @@
 package cells
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -170,6 +171,10 @@ func (a *attempt) copyDatabase(ctx context.Context, i int) error {
 // target drops those before them.
 func (a *attempt) copyEvents(ctx context.Context, i int) error {
 	source, at := a.sent[i].Capture, fsm.Place{Tenant: a.to.Tenant, Database: a.databases[i].Number}
+	if source.Mode == graph.CaptureOff && a.Machine.Feed().Lists(at) { // the target must list it too, for readers who do not know that it has stopped
+		changes, ended := graph.EmptyEventCopy(cmp.Or(source, graph.Capture{First: 1, End: graph.Cursor{Number: 1}}))
+		return send(ctx, a, write, piece{a.to, i, a.sent[i].Digest, a.sent[i].Digest, []graph.Changes{changes}, &ended.End})
+	}
 	for has := (graph.Capture{Mode: source.Mode}); source.Mode != graph.CaptureOff && has.End != source.End; {
 		began := time.Now()
 		events, err := a.Machine.Feed().Events(at, max(has.End.Number, source.First), source.End.Number, eventPieceBytes)

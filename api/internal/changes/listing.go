@@ -27,15 +27,20 @@ func (r *Reader) List(ctx context.Context, p tenancy.Principal, after string, wa
 	err := r.follow(ctx, p, tenancy.FunctionTenantRead, wait, func(*fsm.Registry) (bool, error) {
 		history := sha256.Sum256(fmt.Append(nil, machine.ClusterID(), " ", machine.Epoch(), " ", machine.History().FirstEpoch))
 		mark, known := parsePosition(answer.Next, history[:8])
-		for more := true; more && len(answer.Databases) == 0; {
-			changed, last := machine.Feed().Changed(mark, maxListed)
+		places := map[[2]string]int{}
+		for more := true; more && len(answer.Databases) < maxListed; {
+			changed, last := machine.Feed().Changed(mark, maxListed-len(answer.Databases))
 			more, mark = last != mark, last
 			for _, d := range changed {
 				listed := types.ChangedDatabase{TenantID: d.Tenant.ID.String(), Tenant: d.Tenant.Name, Database: d.Name}
 				if d.Capture.Mode != graph.CaptureOff {
 					listed.Cursor = new(FormatCursor(d.Capture.End))
 				}
-				if known || listed.Cursor != nil {
+				name := [2]string{listed.TenantID, listed.Database}
+				if at, again := places[name]; again { // it has changed since the last page
+					answer.Databases[at] = listed
+				} else if known || listed.Cursor != nil {
+					places[name] = len(answer.Databases)
 					answer.Databases = append(answer.Databases, listed)
 				}
 			}

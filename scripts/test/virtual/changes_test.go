@@ -316,6 +316,8 @@ func TestChanges_AreListedForAllTenants(t *testing.T) {
 			{func() {}, nil},
 			{func() { s.run("CREATE ()", "CREATE ()") }, []string{"shop true"}},
 			{func() { other.run(goBack) }, []string{"other false"}},
+			{func() { other.run(capture("FULL"), goBack, goBack) }, []string{"other false"}},
+			{func() { other.run(capture("FULL"), capture("OFF"), goBack) }, []string{"other false"}},
 		} {
 			if step.write(); !slices.Equal(list(i%3, ""), step.want) {
 				s.Errorf("step %d does not list %v", i, step.want)
@@ -371,4 +373,30 @@ func TestChanges_AWriteSeesTheEventsOfAllThatItReads(t *testing.T) {
 		}
 		clients.Wait()
 	})
+}
+
+func TestChanges_AStatementInBatchesSeesOneStream(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run(capture("DIFF"))
+		s.wantCount("CALL db.cdc.current() YIELD id AS first CALL () { CREATE () } IN TRANSACTIONS "+
+			"WITH collect(first)[0] AS first CALL db.cdc.current() YIELD id WHERE id = first RETURN count(*)", 1)
+	})
+}
+
+func TestChanges_TheEndOfACaptureIsListedAfterAMove(t *testing.T) {
+	for _, end := range []string{capture("OFF"), goBack} {
+		withCells(t, func(t *testing.T, s *service, home, east *cell) {
+			shop, key := s.tenantIn(home, "shop", "home")
+			var list types.ChangedDatabases
+			east.send(0, home.OperatorKey, http.MethodGet, "/admin/changes", nil).into(t, &list)
+			for _, statement := range []string{setCheckpoint, capture("FULL"), "CREATE ()", end} {
+				expect(t, statement, home.query(0, key.Key, statement), "")
+			}
+			s.move(shop.ID, east)
+			east.send(0, home.OperatorKey, http.MethodGet, "/admin/changes?after="+list.Next, nil).into(t, &list)
+			if len(list.Databases) != 1 || list.Databases[0].Cursor != nil || !slices.Equal(list.OtherCells, []string{"home"}) {
+				t.Errorf("after %s: got %+v, want the database without a cursor", end, list)
+			}
+		})
+	}
 }

@@ -305,6 +305,7 @@ func TestEraser_ErasesEventsThatHaveGone(t *testing.T) {
 		for _, end := range [][]string{
 			{"ALTER DATABASE neo4j REMOVE OPTION txLogEnrichment"},
 			{"CREATE DATABASE b AS COPY OF neo4j", "CREATE OR REPLACE DATABASE neo4j AS COPY OF b", "ALTER DATABASE neo4j REMOVE OPTION txLogEnrichment"},
+			{"CREATE DATABASE plain", "CREATE OR REPLACE DATABASE neo4j AS COPY OF plain"},
 			slices.Repeat([]string{"MERGE (f:Filler) SET f.text = apoc.text.repeat(randomUUID(), 500)"}, 5), // trims by size
 		} {
 			s.run("ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'")
