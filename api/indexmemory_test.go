@@ -99,6 +99,8 @@ func TestMemory_AnEstimateRefusesNoLoadWriteOrIndex(t *testing.T) {
 	must(t, n, key, "UNWIND range(1, 300) AS i CREATE (:A:B {e: [x IN range(1, 768) | rand()]})")
 	must(t, n, key, "CREATE DATABASE two")
 	must(t, n, key, "USE two CREATE (:C {text: 'word'})")
+	neighbour, neighboursKey := c.Tenant(t, "neighbour")
+	must(t, n, neighboursKey, "UNWIND range(1, 200) AS i CREATE ({i: i})")
 	budget := n.Machine.Residency().ResidentBytes() * 5 / 4
 	const search = "CALL db.index.vector.queryNodes('b', 1, [x IN range(1, 768) | 1.0])"
 	for _, statements := range [][]string{
@@ -108,10 +110,33 @@ func TestMemory_AnEstimateRefusesNoLoadWriteOrIndex(t *testing.T) {
 		{"USE two CALL db.awaitIndex('words')", search},
 	} {
 		again(t, n, budget)
+		inUse, err := n.Machine.Pin(t.Context(), neighbour.ID, 0) // so no load can reserve the whole budget
+		if err != nil {
+			t.Fatal(err)
+		}
+		if statements[0] == search { // a query's own load waits for its reservation
+			inUse.Release()
+			inUse = fsm.Pinned{}
+		}
 		for _, text := range statements {
 			must(t, n, key, text)
 		}
+		inUse.Release()
 	}
+}
+
+// The estimate of a cold database with a full-text index is far too low.
+func TestMemory_WritesLeaveTheIndexOfAColdSiblingItsRoom(t *testing.T) {
+	c := apitest.Start(t, 1)
+	n := c.Nodes[0]
+	account, key := c.Tenant(t, "words")
+	must(t, n, key, "CREATE FULLTEXT INDEX words FOR (a:A) ON EACH [a.text]")
+	must(t, n, key, `UNWIND range(0, 149) AS i CREATE (:A {i: i, text: apoc.text.join([w IN range(1, 1000) | apoc.text.hexValue(i * 1000 + w)], ' ')})`)
+	must(t, n, key, "CREATE DATABASE two")
+	again(t, n, n.Machine.Residency().ResidentBytes()*3/2)
+	must(t, n, key, "USE two CREATE ()")
+	apitest.WaitFor(t, "the sibling's load", func() bool { return n.Machine.Residency().Resident(account.ID, 0) })
+	must(t, n, key, "CALL db.index.fulltext.queryNodes('words', '000a')")
 }
 
 func TestMemory_WritesLeaveRoomForAnIndexThatIsBuiltAgain(t *testing.T) {

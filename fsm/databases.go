@@ -67,6 +67,8 @@ type database struct {
 	// database's metadata at that time.
 	refusedAt    graph.Meta
 	refusedBytes uint64
+	// measuredEstimate is the graph.EstimateMemory of the last version that was in memory, or whose load was begun to measure it.
+	measuredEstimate atomic.Uint64
 	// layers lists the store layers that multi-part writes have added on top of the base records, or is nil.
 	layers *layers
 	// stream is nil unless the database has had to do with capture.

@@ -129,7 +129,8 @@ func (x *Indexer) buildIndexes(d *database, pause Pause) error {
 // roomForIndexes reports whether a database may take this much memory with the indexes that are being built. It evicts other
 // tenants for what exceeds the estimate that is accounted for.
 func (x *Indexer) roomForIndexes(d *database, bytes uint64) bool {
-	if budget := x.residency.budgetBytes; x.residency.tenantBytes(d, bytes, budget) > budget {
+	budget := x.residency.budgetBytes
+	if others := x.residency.measure(d, bytes, budget); bytes+others.resident > budget {
 		x.env.logger.Error("an index does not fit in memory.budget", "tenant", d.place.tenant.String(), "database", d.Name, "bytes", bytes)
 		return false
 	}

@@ -25,6 +25,8 @@ type loading struct {
 	queue     []graph.Changes
 	sizeBytes int
 	full      bool
+	// room, unless it is 0, is the memory that was free for a load without a full reservation.
+	room uint64
 
 	done    chan struct{}
 	version *version
@@ -57,15 +59,23 @@ func (l *loading) restart() { l.queue, l.sizeBytes, l.full = nil, 0, false }
 // load reads a cold database into memory and pins it. One that turns out too large gets a second try, which knows its size, and ends
 // at once unless leaving out search indexes makes room.
 func (r *Residency) load(at place) (Pinned, error) {
-	pinned, err := r.loadOnce(at)
+	pinned, err := r.loadOnce(at, withReservation)
 	if _, large := errors.AsType[*TooBigError](err); large {
-		return r.loadOnce(at)
+		return r.loadOnce(at, withReservation)
 	}
 	return pinned, err
 }
 
+// loadMode says what a load does if pinned tenants leave no room for its estimate.
+type loadMode uint8
+
+const (
+	withReservation  loadMode = iota // it returns errNoRoom
+	withinFreeMemory                 // it tries with the memory that is free, as the estimate may be far too high
+)
+
 // loadOnce is one try of load. Concurrent callers share it.
-func (r *Residency) loadOnce(at place) (Pinned, error) {
+func (r *Residency) loadOnce(at place, mode loadMode) (Pinned, error) {
 	r.env.handles.RLock()
 	defer r.env.handles.RUnlock()
 	r.env.apply.Lock()
@@ -84,11 +94,16 @@ func (r *Residency) loadOnce(at place) (Pinned, error) {
 	}
 	l, first := d.loading, false
 	if l == nil {
-		if err := r.reserve(d); err != nil {
+		l, first = &loading{done: make(chan struct{})}, true
+		err := r.reserve(d)
+		if free := r.left(r.bytes.Load()); errors.Is(err, errNoRoom) && mode == withinFreeMemory && free > d.refusedBytes {
+			r.account(d, free)
+			l.room, err = free, nil
+		}
+		if err != nil {
 			r.env.apply.Unlock()
 			return Pinned{}, err
 		}
-		l, first = &loading{done: make(chan struct{})}, true
 		d.loading = l
 	}
 	r.pin(t.memory) // under the apply lock, so that it cannot be evicted first
@@ -166,6 +181,9 @@ func (r *Residency) finishLoad(d *database, l *loading, g *graph.Graph, err erro
 		}
 	}
 	v, err := r.checkLoaded(d, g, err)
+	if _, large := errors.AsType[*TooBigError](err); large && l.room > 0 {
+		err = errNoRoom
+	}
 	if err != nil {
 		r.account(d, 0)
 		return nil, err

@@ -105,9 +105,11 @@ func (r *Residency) CheckRoomForCopy(id tenancy.ID, source tenancy.DatabaseID) e
 
 func (r *Residency) checkGrowth(d *database, own uint64) error {
 	most := r.MaxTenantBytes()
-	if size := r.tenantBytes(d, own, most); size > most {
+	size := own + r.measure(d, own, most).all
+	if size > most {
 		return &TooBigError{SizeBytes: size, BudgetBytes: r.budgetBytes, Growth: true}
 	}
+	r.measureSoon(d, most-size)
 	return nil
 }
 

@@ -200,6 +200,7 @@ func (r *Residency) setVersion(d *database, v *version) {
 	switch {
 	case v.graph != nil:
 		v.memoryBytes = v.graph.MemoryBytes()
+		d.noteMeasured(v.meta)
 		r.account(d, v.memoryBytes)
 		defer r.cache.track(d, v.meta) // once it is published
 	default:

@@ -3,6 +3,7 @@ package fsm
 import (
 	"context"
 	"iter"
+	"math"
 	"slices"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 //   - A load never takes a tenant above the budget: it would keep all others out of memory for as long as it is pinned.
 //   - A load is refused only for what was measured: its own data and range indexes, and the siblings in memory.
 //   - Search indexes and writes get the room that all siblings leave. Before one is refused, the cold siblings are loaded and measured.
+//     An index never fails for an estimate, since it stays failed. Writes also have the siblings measured before they get near the limit.
 //   - A write leaves the estimates of the search indexes that are being built again. Before it is refused, it waits until they are built.
 //   - If a load finds its room taken by a sibling's search index, it evicts its own tenant and runs again. Both sizes are known then,
 //     so the sibling's next load leaves that index out. While the tenant is pinned, the load is refused.
@@ -29,6 +31,8 @@ type siblingSizes struct {
 	all, resident, required uint64
 	// unmeasured estimates the search indexes that the resident ones are building again.
 	unmeasured uint64
+	// cold counts those that are not in memory.
+	cold int
 }
 
 // siblings returns the other databases that must fit into memory together with d.
@@ -54,6 +58,8 @@ func (r *Residency) siblingSizes(d *database) (sum siblingSizes) {
 			sum.resident += v.memoryBytes
 			sum.required += graph.RequiredMemory(v.graph)
 			sum.unmeasured += graph.UnmeasuredMemory(v.graph)
+		} else {
+			sum.cold++
 		}
 	}
 	return sum
@@ -64,30 +70,68 @@ func (r *Residency) left(beside uint64) uint64 { return r.budgetBytes - min(r.bu
 
 func (r *Residency) loadLimit(d *database) graph.ImageLimit {
 	others := r.siblingSizes(d)
-	return graph.ImageLimit{Bytes: r.left(others.required), WithSearches: r.left(others.all)}
+	limit := graph.ImageLimit{Bytes: r.left(others.required), WithSearches: r.left(others.all)}
+	if room := d.loading.room; room > 0 {
+		limit.Bytes = min(limit.Bytes, room)
+	}
+	return limit
 }
 
-// tenantBytes returns the memory of a pinned tenant if d takes own bytes. While that is above most, it replaces estimates by loading
-// cold siblings. The caller does not hold apply.
-func (r *Residency) tenantBytes(d *database, own, most uint64) uint64 {
-	size := own
-	for one := range r.siblings(d) {
-		size += one.published.Load().memoryBytes
-	}
-	if size <= most || own > most {
-		return size
-	}
-	for one := range r.siblings(d) {
-		if one.published.Load().graph != nil {
-			continue
+// measure returns the sizes of the siblings of a pinned database that is to take own bytes. While the sum is above most, it replaces
+// estimates by loading cold siblings. One may find its room reserved by the load of another, so it gets a new try after that. The
+// caller does not hold apply.
+func (r *Residency) measure(d *database, own, most uint64) siblingSizes {
+	others := r.siblingSizes(d)
+	for coldBefore := math.MaxInt; own <= most && own+others.all > most && others.cold > 0 && others.cold < coldBefore; {
+		coldBefore = others.cold
+		for one := range r.siblings(d) {
+			if one.published.Load().graph != nil {
+				continue
+			}
+			pinned, _ := r.loadOnce(one.place, withinFreeMemory) // one that cannot be loaded keeps its estimate
+			pinned.Release()
+			if own+r.siblingSizes(d).all <= most {
+				break
+			}
 		}
-		pinned, _ := r.load(one.place) // one that cannot be loaded keeps its estimate
-		pinned.Release()
-		if size = own + r.siblingSizes(d).all; size <= most {
-			break
+		others = r.siblingSizes(d)
+	}
+	return others
+}
+
+// estimateError is the factor by which a database with a full-text index, or with many small properties, may exceed its estimate.
+const estimateError = 8
+
+// measureSoon starts to load the cold siblings of a growing database if their estimates may be wrong by more than the room that is
+// left. The write does not wait: what is written meanwhile comes out of the share that growthShare holds back.
+func (r *Residency) measureSoon(d *database, left uint64) {
+	doubt := uint64(0)
+	for one := range r.siblings(d) {
+		doubt += (estimateError - 1) * one.unmeasuredBytes()
+	}
+	if doubt <= left {
+		return
+	}
+	for one := range r.siblings(d) {
+		if one.unmeasuredBytes() > 0 {
+			one.noteMeasured(one.published.Load().meta) // one try, since a load without room evicts others in vain
+			r.leaveLoad(r.joinLoad(one.place))
 		}
 	}
-	return size
+}
+
+// unmeasuredBytes estimates what a cold database has gained since it was last in memory.
+func (d *database) unmeasuredBytes() uint64 {
+	v := d.published.Load()
+	if v.graph != nil {
+		return 0
+	}
+	estimate := graph.EstimateMemory(v.meta)
+	return estimate - min(estimate, d.measuredEstimate.Load())
+}
+
+func (d *database) noteMeasured(meta graph.Meta) {
+	d.measuredEstimate.Store(graph.EstimateMemory(meta))
 }
 
 // maxBuildWait bounds how long a write, and so its lane, waits to learn the size of search indexes.
