@@ -203,11 +203,22 @@ func all(list []string, holds func(string) bool) bool {
 func contains(m, part *value.Map) bool {
 	for i := range part.Len() {
 		key, wanted := part.At(i)
-		if v, found := m.Lookup(key); !found || !value.Equivalent(v, wanted) {
+		if v, found := m.Lookup(key); !found || !matches(v, wanted) {
 			return false
 		}
 	}
 	return true
+}
+
+// matches also takes the text of a date, time or duration for that value, which is all that JSON can say.
+func matches(v, wanted value.Value) bool {
+	switch v.Kind() {
+	case value.KindDate, value.KindLocalTime, value.KindTime, value.KindLocalDateTime, value.KindDateTime, value.KindDuration:
+		if wanted.Kind() == value.KindString {
+			return value.FormatTemporal(v) == wanted.Str()
+		}
+	}
+	return value.Equivalent(v, wanted)
 }
 
 // changes reports whether the event has set, changed or removed a property.
