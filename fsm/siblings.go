@@ -3,7 +3,6 @@ package fsm
 import (
 	"context"
 	"iter"
-	"math"
 	"slices"
 	"time"
 
@@ -77,13 +76,15 @@ func (r *Residency) loadLimit(d *database) graph.ImageLimit {
 	return limit
 }
 
+// spareRounds is how often measure tries the cold siblings without success: the load that is in the way may have only just begun.
+const spareRounds = 3
+
 // measure returns the sizes of the siblings of a pinned database that is to take own bytes. While the sum is above most, it replaces
 // estimates by loading cold siblings. One may find its room reserved by the load of another, so it gets a new try after that. The
 // caller does not hold apply.
 func (r *Residency) measure(d *database, own, most uint64) siblingSizes {
 	others := r.siblingSizes(d)
-	for coldBefore := math.MaxInt; own <= most && own+others.all > most && others.cold > 0 && others.cold < coldBefore; {
-		coldBefore = others.cold
+	for failed := 0; failed < spareRounds && others.cold > 0 && own <= most && own+others.all > most; {
 		for one := range r.siblings(d) {
 			if one.published.Load().graph != nil {
 				continue
@@ -94,7 +95,10 @@ func (r *Residency) measure(d *database, own, most uint64) siblingSizes {
 				break
 			}
 		}
-		others = r.siblingSizes(d)
+		before := others.cold
+		if others = r.siblingSizes(d); others.cold >= before {
+			failed++
+		}
 	}
 	return others
 }
