@@ -41,8 +41,9 @@ func (w *work) cancelID(statement string) string {
 	return idText(readMessage(w.body).ID)
 }
 
-// cancel terminates the replacement that a message cancels, if it is such a message. It goes on if its own client leaves.
-func (d *Door) cancel(ctx context.Context, p tenancy.Principal, body []byte) error {
+// Cancel terminates the replacement that a message cancels, if it is such a message. It goes on if its own client leaves. Serve calls it;
+// a server calls it for a message that it refuses.
+func (d *Door) Cancel(ctx context.Context, p tenancy.Principal, body []byte) error {
 	if !bytes.Contains(body, []byte("cancelled")) {
 		return nil
 	}

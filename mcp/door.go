@@ -164,7 +164,7 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 	if err := c.grow(sdkCopies * int64(len(body))); err != nil {
 		return err
 	}
-	if err := d.cancel(r.Context(), c.Principal, body); err != nil {
+	if err := d.Cancel(r.Context(), c.Principal, body); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(r.Context())

@@ -218,6 +218,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 			defer request.grace.Release()
 		}
 		if err := s.checkRate(request, record, r); err != nil {
+			s.cancelBeyondRate(request, r)
 			return err
 		}
 		if !connections.Of(request.context).Keep() {

@@ -2,6 +2,7 @@ package rest
 
 import (
 	"errors"
+	"io"
 	"net/http"
 
 	"github.com/hivellm/nexus/api"
@@ -23,11 +24,33 @@ type Agent struct {
 	Told      *api.ToolReport
 	// Grow reserves memory beyond that of the body. Its errors are [*api.Error].
 	Grow func(bytes int64) error
+	// Refused says that the request is beyond its tenant's rate. The handler must send nothing, and only act on a cancellation.
+	Refused bool
 }
 
 // Agents handles requests to the MCP endpoint. An error means that nothing was sent yet: it is that of Grow, a token
 // lacks a scope, or the request was invalid.
 type Agents func(w http.ResponseWriter, r *http.Request, a Agent) error
+
+// maxCancelBytes bounds what is read of a request that is beyond the rate.
+const maxCancelBytes = 8 << 10
+
+// cancelBeyondRate passes a refused request to the MCP handler if it may be a cancellation. Clients do not repeat those, and the
+// replacement that goes on would erase their next writes. The places of waiting requests bound how many a tenant has in progress.
+func (s *Server) cancelBeyondRate(c *call, r route) {
+	if r.path != pathAgents || r.method != http.MethodPost || s.config.Agents == nil || c.request.ContentLength > maxCancelBytes {
+		return
+	}
+	release, err := s.waiting.take(c.principal.Tenant())
+	if err != nil {
+		return
+	}
+	defer release()
+	body, err := io.ReadAll(io.LimitReader(c.request.Body, maxCancelBytes))
+	if err == nil {
+		_ = s.config.Agents(c.response, c.request, Agent{Principal: c.principal, Body: body, Refused: true}) // the client gets its refusal
+	}
+}
 
 // agents passes a request to the MCP handler.
 func (s *Server) agents(c *call) error {

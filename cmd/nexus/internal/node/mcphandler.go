@@ -15,6 +15,9 @@ func (n *Node) mcpHandler(embedders []embedding.Service) rest.Agents {
 		override(server)
 	}
 	return func(w http.ResponseWriter, r *http.Request, a rest.Agent) error {
+		if a.Refused {
+			return server.Cancel(r.Context(), a.Principal, a.Body)
+		}
 		return server.Serve(w, r, a.Body, mcp.Caller{
 			Principal: a.Principal, RequestID: a.RequestID, TraceID: a.TraceID, ArrivedMs: a.ArrivedMs, Told: a.Told, Grow: a.Grow,
 		})
