@@ -228,11 +228,11 @@ func (b *restoreBatch) exchange(incoming, outgoing []*database) (members []SetMe
 	return members
 }
 
-// pauseAfterSwap is pausedByCopy, except that a pause by hand outlasts a swap with a database without rules: it covers later rules too.
+// pauseAfterSwap is pausedByCopy, except that a pause outlasts a swap with a database without rules: it covers later rules too.
 func pauseAfterSwap(incoming, replaced graph.Expiry) graph.ExpiryPause {
 	pause := pausedByCopy(incoming)
-	if !pause.Lasts() && replaced.Pause == graph.PausedByHand {
-		return graph.PausedByHand
+	if !pause.Lasts() && replaced.Pause.Lasts() {
+		return replaced.Pause
 	}
 	return pause
 }

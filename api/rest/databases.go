@@ -3,6 +3,7 @@ package rest
 import (
 	"context"
 	"net/http"
+	"strings"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/query"
@@ -91,9 +92,11 @@ func (h databaseHandlers) createByStatement(c *call, request types.DatabaseReque
 		return err
 	}
 	made := types.NewDatabase{Name: request.Name, CreatedAt: timestamp(h.service.DatabaseAdmin().CreatedAtMs(c.principal, request.Name))}
-	if len(summary.Notifications) > 0 { // there is at most one
-		made.Warning = summary.Notifications[0].Description
+	var warnings []string
+	for _, n := range summary.Notifications {
+		warnings = append(warnings, n.Description)
 	}
+	made.Warning = strings.Join(warnings, ". ")
 	return c.answer(http.StatusCreated, made)
 }
 

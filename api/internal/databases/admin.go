@@ -2,6 +2,7 @@ package databases
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -144,7 +145,11 @@ func (a *Admin) checkLevel(c *Command) error {
 	if c.Capture != graph.CaptureOff {
 		return a.config.Machine.Features().CheckCapture()
 	}
-	return a.config.Machine.Features().CheckCopies()
+	err := a.config.Machine.Features().CheckCopies()
+	if low, ok := errors.AsType[*fsm.LevelError](err); ok && c.CopyOf == "" {
+		low.What = "commands on databases with an Idempotency-Key"
+	}
+	return err
 }
 
 // recordNothing ends a lenient command that has nothing to do. Its key is recorded, or a late retry could find something to do.

@@ -219,13 +219,14 @@ func (c *copying) fill(ctx context.Context) (graph.Stamp, error) {
 	return made.Graph.Stamp(), nil
 }
 
-// copyPause gives the target a pause by hand that the source has for its later rules. With a rule, the pieces have paused it.
+// copyPause gives the target a pause that the source has for its later rules. With a rule, the pieces have paused it.
 func (c *copying) copyPause(ctx context.Context) error {
-	if expiry := c.source.Meta().Expiry; expiry.Rules > 0 || expiry.Pause != graph.PausedByHand {
+	expiry := c.source.Meta().Expiry
+	if expiry.Rules > 0 || !expiry.Pause.Lasts() {
 		return nil
 	}
 	job := &lane.Job{Request: leader.NewRequestID(), Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
-		return cypher.Summary{}, graph.SetExpiryPause(draft, graph.PausedByHand)
+		return cypher.Summary{}, graph.SetExpiryPause(draft, expiry.Pause)
 	}}
 	_, err := c.Lanes.Run(ctx, c.term, c.target, job)
 	return err

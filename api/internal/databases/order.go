@@ -60,9 +60,10 @@ func (a *Admin) runCopy(ctx context.Context, p tenancy.Principal, c *Command, ch
 	if a.config.Leader.Term() == 0 {
 		c.Running.Set(running.Elsewhere)
 	}
-	endsCapture := order.Replaces != nil && a.captures(p.Tenant(), *order.Replaces) && !a.captures(p.Tenant(), order.Source)
 	outcome, err := a.await(ctx, p, order)
-	outcome.CaptureEnded = endsCapture
+	if made, exists := a.config.Machine.Registry().Database(p.Tenant(), c.Name); exists && order.Replaces != nil {
+		outcome.CaptureEnded = a.captures(p.Tenant(), *order.Replaces) && !a.captures(p.Tenant(), made.Number)
+	}
 	if charged != nil {
 		charged.AddWrites(outcome.MoreWrites)
 	}
@@ -73,7 +74,7 @@ func (a *Admin) runCopy(ctx context.Context, p tenancy.Principal, c *Command, ch
 }
 
 func (a *Admin) captures(tenant tenancy.ID, database tenancy.DatabaseID) bool {
-	meta, _ := a.config.Machine.Meta(tenant, database) // if it is gone, the copy fails
+	meta, _ := a.config.Machine.Meta(tenant, database) // one that is gone captures nothing
 	return meta.Capture.Mode != graph.CaptureOff
 }
 

@@ -334,14 +334,29 @@ func TestCheckpoint_AnAgentCancelsItsReplacement(t *testing.T) {
 				s.wantCount(countNodes, 1)
 			}
 		}
+		expect(s.T, "the rate", s.send(0, s.OperatorKey, http.MethodPatch, "/admin/tenants/"+s.id, map[string]any{"limits": map[string]any{"requests_per_second": 1}}), "")
+		time.Sleep(time.Minute)
+		var burst sync.WaitGroup
+		burst.Go(func() {
+			time.Sleep(10 * time.Millisecond)
+			for post(0, map[string]any{"id": 1, "method": "ping"}).ok() {
+			}
+		})
+		race(0, 0, 0, 7, "replace_database", names)
+		burst.Wait()
+		time.Sleep(time.Minute)
+		s.wantCount(countNodes, 1)
+		time.Sleep(time.Minute)
 		race(0, 1, 0, 8, "replace_database", names)
+		time.Sleep(time.Minute)
 		s.wantCount(countNodes, 0)
 	})
 }
 
 func TestCheckpoint_EndsNoPauseAndNoCaptureSilently(t *testing.T) {
 	const pause, rule = "CALL db.expiry.pause()", "CREATE INDEX FOR (s:S) ON s.seen OPTIONS {indexConfig: {`expiry.after`: duration('PT1H')}}"
-	for _, steps := range [][]string{{setCheckpoint, pause}, {pause, setCheckpoint, "CALL db.expiry.resume()"}} {
+	for _, steps := range [][]string{{setCheckpoint, pause}, {pause, setCheckpoint, "CALL db.expiry.resume()"},
+		{setCheckpoint, rule, "CREATE DATABASE ruled AS COPY OF neo4j", pause, "CREATE OR REPLACE DATABASE neo4j AS COPY OF ruled"}} {
 		withShopper(t, 1, func(s shopper) {
 			s.run("CREATE CONSTRAINT FOR (s:S) REQUIRE s.seen IS :: ZONED DATETIME")
 			s.run(append(steps, capture("DIFF"))...)
