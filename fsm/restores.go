@@ -265,6 +265,9 @@ func (b *restoreBatch) makeLive(d *database, replaced graph.Meta, pause graph.Ex
 	}
 	graph.WriteMeta(b.databases.space(d), next.meta)
 	b.databases.setPending(d, next)
+	if d.stream != nil { // the list has passed over its earlier mark
+		b.databases.streams.announce(d)
+	}
 	if d.loading != nil {
 		d.loading.overflow()
 	}

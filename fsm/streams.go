@@ -147,11 +147,6 @@ func (b *streamBatch) follow(d *database, before, now graph.Capture) {
 // exchange is called at a swap, before t shows it. A database takes over the listing of the one that it replaces, also if that has
 // stopped capturing: a reader of the list may not have learned so yet.
 func (b *streamBatch) exchange(t *tenant, incoming, outgoing []*database) {
-	for _, d := range incoming {
-		if d.stream != nil {
-			b.announce(d)
-		}
-	}
 	for _, old := range outgoing {
 		if old.stream == nil {
 			continue

@@ -383,8 +383,9 @@ func TestChanges_AStatementInBatchesSeesOneStream(t *testing.T) {
 	})
 }
 
-func TestChanges_TheEndOfACaptureIsListedAfterAMove(t *testing.T) {
-	for _, end := range []string{capture("OFF"), goBack} {
+// The reader waits during the move, so it has passed the marks of the arriving copy.
+func TestChanges_AMovedDatabaseIsListedAlsoAfterItsCaptureHasEnded(t *testing.T) {
+	for _, end := range []string{"CREATE ()", capture("OFF"), goBack} {
 		withCells(t, func(t *testing.T, s *service, home, east *cell) {
 			shop, key := s.tenantIn(home, "shop", "home")
 			var list types.ChangedDatabases
@@ -392,10 +393,14 @@ func TestChanges_TheEndOfACaptureIsListedAfterAMove(t *testing.T) {
 			for _, statement := range []string{setCheckpoint, capture("FULL"), "CREATE ()", end} {
 				expect(t, statement, home.query(0, key.Key, statement), "")
 			}
+			var reader sync.WaitGroup
+			reader.Go(func() {
+				east.send(0, home.OperatorKey, http.MethodGet, "/admin/changes?wait_ms=25000&after="+list.Next, nil).into(t, &list)
+			})
 			s.move(shop.ID, east)
-			east.send(0, home.OperatorKey, http.MethodGet, "/admin/changes?after="+list.Next, nil).into(t, &list)
-			if len(list.Databases) != 1 || list.Databases[0].Cursor != nil || !slices.Equal(list.OtherCells, []string{"home"}) {
-				t.Errorf("after %s: got %+v, want the database without a cursor", end, list)
+			reader.Wait()
+			if len(list.Databases) != 1 || (list.Databases[0].Cursor != nil) != (end == "CREATE ()") || !slices.Equal(list.OtherCells, []string{"home"}) {
+				t.Errorf("after %s: got %+v, want the database", end, list)
 			}
 		})
 	}
