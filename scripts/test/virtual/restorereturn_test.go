@@ -145,6 +145,28 @@ func TestRestore_AnImportDivergesWhenItsOriginalIsBack(t *testing.T) {
 	}
 }
 
+func TestRestore_ARepeatedImportLeavesTheKeysToTheInterruptedOne(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		shop, key := s.tenantIn(home, "shop", "east")
+		home.must(t, key.Key, "CREATE ()")
+		export, interrupted := cli.save("tenant", "export", "shop"), cli
+		s.giveUp(east)
+		interrupted.before = func(r *http.Request) {
+			if strings.HasSuffix(r.URL.Path, "/restore/keys") {
+				r.Header.Del("Authorization")
+			}
+		}
+		interrupted.run(refusal.ExitPartlyDone, "tenant", "import", export)
+		half, _ := home.Nodes[0].Machine.Registry().AccountNamed("shop")
+		if _, notes := cli.run(refusal.ExitUsage, "tenant", "import", export); !strings.Contains(notes, "--into id:"+half.ID.String()) {
+			t.Errorf("got %q, want the way to finish", notes)
+		}
+		cli.run(0, "tenant", "import", export, "--into", "id:"+half.ID.String(), "--tenant", "id:"+shop.ID)
+		s.wantNodes(key.Key, 1)
+	})
+}
+
 func TestRestore_LeavesAKeyThatRelease22HasSharedWithItsOriginal(t *testing.T) {
 	for original := range 2 {
 		withCells(t, func(t *testing.T, s *service, _, _ *cell) {

@@ -128,7 +128,7 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 				resume += " --ignore-limits"
 			}
 			if t.origin >= originMissing && t.successor {
-				resume += ". Deleting it would end the keys that it has taken over"
+				resume += ", or delete it unless it has keys by now: those would end"
 			} else {
 				resume += ", or delete it"
 			}
@@ -198,6 +198,9 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		return to, t.checkUnused(ctx, to)
 	}
 	if err := t.checkNotBilled(ctx, o); err != nil {
+		return to, err
+	}
+	if err := t.checkNotInterrupted(ctx, o); err != nil {
 		return to, err
 	}
 	account := t.account

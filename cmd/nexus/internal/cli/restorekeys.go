@@ -112,6 +112,24 @@ func (t *tenantImport) hasReturned(ctx context.Context, to types.Tenant) (bool, 
 	return false, nil
 }
 
+// checkNotInterrupted refuses to repeat the import of a given-up tenant whose successor has not got its keys yet. The repetition would
+// be a copy with new keys, and the customer's would reach nothing.
+func (t *tenantImport) checkNotInterrupted(ctx context.Context, o tenantOptions) error {
+	last := t.last()
+	if o.name != "" || last.ID == "" || last.GivenUp || last.Deleted || t.account.UserID != "" || len(t.image.Registry().KeysOf(t.account.ID)) == 0 {
+		return nil
+	}
+	successor, err := found(t.service.API().Admin().Tenant(ctx, last.ID))
+	if successor == nil {
+		return err
+	}
+	keys, err := t.cluster.InCell(successor.Cell).API().Admin().Keys(ctx)
+	if err != nil || slices.ContainsFunc(keys, func(key types.Key) bool { return key.TenantID != nil && *key.TenantID == last.ID }) {
+		return err
+	}
+	return usage("nothing was copied: tenant %s has taken the place of %s, and has no keys yet. Finish its import with --into id:%[1]s --tenant id:%[2]s, or make a copy with --name", last.ID, t.account.ID)
+}
+
 // copyKey adds a key, or a new one in its place. The cluster also gives a new one for the key of another tenant.
 func (t *tenantImport) copyKey(ctx context.Context, record tenancy.KeyRecord, to types.Tenant, renew bool) (key importedKey, err error) {
 	terms := url.Values{}
