@@ -405,3 +405,14 @@ func TestChanges_AMovedDatabaseIsListedAlsoAfterItsCaptureHasEnded(t *testing.T)
 		})
 	}
 }
+
+func TestChanges_AMigrationChecksThePermissionToSwitchFirst(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		var issued struct{ Key string }
+		body := map[string]any{"tenant_id": s.id, "name": "deploy", "allowed_functions": []string{"cypher.read", "cypher.write", "schema.read", "schema.write"}}
+		s.send(0, s.OperatorKey, http.MethodPost, "/admin/keys", body).into(s.T, &issued)
+		request := types.MigrationRequest{Scripts: []types.MigrationScript{{Name: "1", Text: "CREATE (); CALL db.cdc.setMode('FULL')"}}}
+		expect(s.T, "the migration", s.send(0, issued.Key, http.MethodPost, "/migrations", request), refusal.FunctionNotAllowed)
+		s.wantCount(countNodes, 0)
+	})
+}

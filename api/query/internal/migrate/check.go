@@ -6,8 +6,10 @@ import (
 	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/graph/cypher/parse"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // read splits the scripts of the list.
@@ -68,5 +70,23 @@ func (c *call) checkStatement(text string) (writes bool, err error) {
 			return false, refusal.New(refusal.ParameterMissing, "The parameter $%s has no value", name)
 		}
 	}
-	return query.Writes(), c.config.Gate.Check(c.Principal, statement.Permission(query.Kind()))
+	err = c.config.Gate.Check(c.Principal, statement.Permission(query.Kind()))
+	ast.Walk(tree, func(node ast.Node) bool {
+		if called, isCall := node.(*ast.Call); isCall && err == nil {
+			if function, needed := procedurePermissions[called.FullName()]; needed {
+				err = c.config.Gate.Check(c.Principal, function)
+			}
+		}
+		return err == nil
+	})
+	return query.Writes(), err
+}
+
+// procedurePermissions has the procedures that ask for a further permission when they run.
+var procedurePermissions = map[string]tenancy.Function{
+	cypher.SetCaptureProcedure: tenancy.FunctionDatabaseWrite,
+	"db.cdc.current":           tenancy.FunctionDataExport,
+	"db.cdc.earliest":          tenancy.FunctionDataExport,
+	"db.cdc.query":             tenancy.FunctionDataExport,
+	"db.expiry.resume":         tenancy.FunctionCypherWrite,
 }
