@@ -27,6 +27,9 @@ func (r *Reader) List(ctx context.Context, p tenancy.Principal, after string, wa
 	err := r.follow(ctx, p, tenancy.FunctionTenantRead, wait, func(*fsm.Registry) (bool, error) {
 		history := sha256.Sum256(fmt.Append(nil, machine.ClusterID(), " ", machine.Epoch(), " ", machine.History().FirstEpoch))
 		mark, known := parsePosition(answer.Next, history[:8])
+		if mark.Index > machine.Applied() { // all data directories were put back from a copy, which begins no new history
+			mark, known = fsm.FeedMark{}, false
+		}
 		places := map[[2]string]int{}
 		for more := true; more && len(answer.Databases) < maxListed; {
 			changed, last := machine.Feed().Changed(mark, maxListed-len(answer.Databases))
