@@ -106,14 +106,14 @@ func notificationsOfCopy(name string, outcome databases.Outcome) (list []cypher.
 		list = append(list, cypher.Notification{Code: code, Severity: "WARNING", Title: title, Description: fmt.Sprintf(description, name)})
 	}
 	if !outcome.Changed {
-		warn("DATABASE_KEPT", "Nothing was copied", "The database %q exists already, and keeps its older data")
+		warn(types.WarningDatabaseKept, "Nothing was copied", "The database %q exists already, and keeps its older data")
 		return list
 	}
 	if outcome.ExpiryPaused {
 		warn(types.WarningExpiryPaused, "Expiry is paused in the copy", "Nothing expires in the database %q until CALL db.expiry.resume() runs there")
 	}
 	if outcome.CaptureEnded {
-		warn("CAPTURE_ENDED", "Change capture is off", "The database %q has taken its source's mode, and captures no changes until you set its option txLogEnrichment")
+		warn(types.WarningCaptureEnded, "Change capture is off", "The database %q has taken its source's mode, and captures no changes until you set its option txLogEnrichment")
 	}
 	return list
 }

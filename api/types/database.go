@@ -111,3 +111,9 @@ type ImportTarget struct {
 
 // WarningExpiryPaused is the code of the notification that a new expiry rule, or that of a copy, deletes nothing yet.
 const WarningExpiryPaused = "EXPIRY_PAUSED"
+
+// The codes of the notifications that a copy has kept an older database, and that a replacement has switched change capture off.
+const (
+	WarningDatabaseKept = "DATABASE_KEPT"
+	WarningCaptureEnded = "CAPTURE_ENDED"
+)

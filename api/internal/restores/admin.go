@@ -157,7 +157,8 @@ func (a *Admin) Discard(ctx context.Context, p tenancy.Principal, id ID) error {
 	return err
 }
 
-// List lists a tenant's prepared and retained sets, oldest first, as a strong read sees them.
+// List lists a tenant's prepared and retained sets, oldest first, as a strong read sees them. Those of its own copies come before all
+// others, because the command of release 0.22.0 undoes the last one in the list.
 func (a *Admin) List(ctx context.Context, p tenancy.Principal, tenant string) ([]Info, error) {
 	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
 	if err != nil {
@@ -168,8 +169,12 @@ func (a *Admin) List(ctx context.Context, p tenancy.Principal, tenant string) ([
 		return nil, a.config.Gate.Explain(err)
 	}
 	var list []Info
-	for _, set := range sets {
-		list = append(list, a.describeSet(id, set))
+	for _, copies := range []bool{true, false} {
+		for _, set := range sets {
+			if set.Copy == copies {
+				list = append(list, a.describeSet(id, set))
+			}
+		}
 	}
 	return list, nil
 }

@@ -4,6 +4,8 @@ import (
 	"encoding/base64"
 	"maps"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -364,4 +366,24 @@ func TestCheckpoint_EndsNoPauseAndNoCaptureSilently(t *testing.T) {
 			s.wantSaid(rule, types.WarningExpiryPaused)
 		})
 	}
+}
+
+func TestCheckpoint_AnOperatorSeesItsWarningsAndUndoesOnlyRestores(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+		cli := commandLine{s: s, via: home}
+		shop, key := s.tenantIn(home, "shop", "home")
+		home.must(t, key.Key, setCheckpoint)
+		cli.run(0, "tenant", "import", cli.save("tenant", "export", "shop"), "--replace")
+		home.must(t, key.Key, goBack)
+		var list types.RestoreList
+		s.operate(home, http.MethodGet, "/admin/tenants/"+shop.ID+"/restores", nil).into(t, &list)
+		if len(list.Restores) != 2 || list.Restores[1].Copy {
+			t.Errorf("got %+v, want the restore last, where release 0.22.0 looks for it", list.Restores)
+		}
+		script := filepath.Join(t.TempDir(), "checkpoint.cypher")
+		check(t, os.WriteFile(script, []byte("CREATE DATABASE before IF NOT EXISTS AS COPY OF neo4j;"), 0o600))
+		if out, notes := cli.run(0, "tenant", "each", script, "--tenant", "shop"); !strings.Contains(string(out)+notes, "keeps its older data") {
+			t.Errorf("got %s%s, want the warning", out, notes)
+		}
+	})
 }

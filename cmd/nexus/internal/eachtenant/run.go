@@ -280,7 +280,8 @@ func (r *Report) add(line int, result *apiclient.Result) {
 	}
 	r.Results = append(r.Results, Result{line, result.Columns, rows, result.Summary.Stats})
 	for _, n := range result.Summary.Notifications {
-		if n.Code == types.WarningExpiryPaused {
+		switch n.Code {
+		case types.WarningExpiryPaused, types.WarningDatabaseKept, types.WarningCaptureEnded: // the others concern the text, not this tenant
 			r.warn(n.Description)
 		}
 	}
