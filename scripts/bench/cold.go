@@ -16,11 +16,24 @@ const (
 	// The bounds of a first search against a first plain read, and of that against the previous release's.
 	coldSearchTarget, coldReadTarget = 2, 1.2
 
-	coldColumns = "first query after a restart | processor time: | of the plain read: | previous release: | of that:"
+	// The words of a text. The full-text index of long ones is as large as they are, and a plain read loads it too.
+	shortText, longText = 40, 250
+
+	coldColumns = "words in a text: | first query after a restart | processor time: | of the plain read: | previous release: | of that:"
 )
 
 // measureCold compares the first queries of a database of documents that is not in memory, in this release and in the previous one.
-func measureCold(ctx context.Context, o options, r *report.Report) (err error) {
+func measureCold(ctx context.Context, o options, r *report.Report) error {
+	for _, words := range []int{shortText, longText} {
+		if err := measureColdTexts(ctx, o, r, words); err != nil {
+			return err
+		}
+	}
+	r.Results.Note("%s documents, each with %d numbers.", report.Count(cmp.Or(o.size.Documents, 30_000)), cmp.Or(o.size.Dimensions, 768))
+	return nil
+}
+
+func measureColdTexts(ctx context.Context, o options, r *report.Report, words int) (err error) {
 	documents, dimensions, previous := cmp.Or(o.size.Documents, 30_000), cmp.Or(o.size.Dimensions, 768), o
 	if previous.binary, err = cluster.BuildNeighbour(ctx); err != nil {
 		return err
@@ -32,7 +45,7 @@ func measureCold(ctx context.Context, o options, r *report.Report) (err error) {
 			return failed
 		}
 		defer func() { err = errors.Join(err, n.Close()) }()
-		if err := n.addDocuments(ctx, documents, dimensions); err != nil {
+		if err := n.addDocuments(ctx, documents, dimensions, words); err != nil {
 			return err
 		}
 		sides = append(sides, n)
@@ -51,20 +64,19 @@ func measureCold(ctx context.Context, o options, r *report.Report) (err error) {
 		if plain == nil {
 			plain = own
 			ratio := own.Over(earlier).Spread().Median
-			r.Target("plain read against the previous release", report.Number(ratio)+" ×", fmt.Sprintf("≤ %g ×", coldReadTarget), ratio <= coldReadTarget)
+			r.Target(fmt.Sprintf("plain read against the previous release, %d words", words), report.Number(ratio)+" ×", fmt.Sprintf("≤ %g ×", coldReadTarget), ratio <= coldReadTarget)
 		} else {
 			ratio := own.Over(plain).Spread().Median
-			r.Target(q.name+" against the plain read", report.Number(ratio)+" ×", fmt.Sprintf("≤ %d ×", coldSearchTarget), ratio <= coldSearchTarget)
+			r.Target(fmt.Sprintf("%s against the plain read, %d words", q.name, words), report.Number(ratio)+" ×", fmt.Sprintf("≤ %d ×", coldSearchTarget), ratio <= coldSearchTarget)
 		}
-		r.Results.Row(coldColumns, q.name, report.Time(own.Spread().Median), report.Range(own.Over(plain).Spread()), report.Time(earlier.Spread().Median),
+		r.Results.Row(coldColumns, report.Count(words), q.name, report.Time(own.Spread().Median), report.Range(own.Over(plain).Spread()), report.Time(earlier.Spread().Median),
 			report.Range(own.Over(earlier).Spread()))
 	}
-	r.Results.Note("%s documents, each with %d numbers and 40 words.", report.Count(documents), dimensions)
 	return nil
 }
 
 // addDocuments fills a new tenant, and waits until its database has an image.
-func (n *nexus) addDocuments(ctx context.Context, documents, dimensions int) (err error) {
+func (n *nexus) addDocuments(ctx context.Context, documents, dimensions, words int) (err error) {
 	if n.tenant, err = n.cluster.Tenant(ctx, "library", nil); err != nil {
 		return err
 	}
@@ -73,7 +85,7 @@ func (n *nexus) addDocuments(ctx context.Context, documents, dimensions int) (er
 		return err
 	}
 	create := fmt.Sprintf("UNWIND range(%%d, %%d) AS id CREATE (:Document {id: id, embedding: [i IN range(1, %d) | sin(i * (1 + id %%%% 100)) + rand() - 0.5], "+
-		"text: reduce(text = '', i IN range(1, 40) | text + ' w' + toInteger(20000 * rand() ^ 3))})", dimensions)
+		"text: reduce(text = '', i IN range(1, %d) | text + ' w' + toInteger(20000 * rand() ^ 3))})", dimensions, words)
 	if err := n.askInBatches(ctx, create, documents, 500); err != nil {
 		return err
 	}
