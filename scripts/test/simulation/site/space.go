@@ -78,6 +78,13 @@ func (s *space) used(dir string) int64 {
 // limitSpace is an interceptor.
 func (h *Host) limitSpace(call files.Call, run func() error) error {
 	s := &h.space
+	if call.Op == files.Update { // it waits for bbolt's lock, whose holder may be writing
+		err := run()
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.counted = false
+		return err
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if call.Op == files.Measure {
@@ -99,7 +106,7 @@ func (h *Host) limitSpace(call files.Call, run func() error) error {
 			return &fs.PathError{Op: string(call.Op), Path: call.Path, Err: syscall.ENOSPC}
 		}
 		s.usedBytes += growth
-	case files.Create, files.Truncate, files.Update, files.Rename, files.Remove, files.RemoveAll:
+	case files.Create, files.Truncate, files.Rename, files.Remove, files.RemoveAll:
 		s.counted = false
 	}
 	return run()
