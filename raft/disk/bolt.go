@@ -38,9 +38,9 @@ type sealed struct {
 }
 
 // open opens the file that load has checked, or creates it.
-func (s *sealed) open(system fileSystem, path string) (err error) {
+func (s *sealed) open(on boltFiles, path string) (err error) {
 	info, missing := os.Stat(path)
-	if s.db, err = system.openBolt(path); err != nil {
+	if s.db, err = on.open(path); err != nil {
 		if isNew := errors.Is(missing, os.ErrNotExist) || missing == nil && info.Size() == 0; isNew && !errors.Is(err, berrors.ErrTimeout) {
 			err = errors.Join(err, os.RemoveAll(path)) // a part of its first pages would count as damage
 		}

@@ -38,36 +38,36 @@ func (l *Log) ConvertStable() error {
 	if broken := l.broken.Load(); broken != nil {
 		return *broken
 	}
-	converted, err := replaceByStable(f.options.system, f.path, f.bolt.values())
+	converted, err := replaceByStable(f.options.boltFiles, f.path, f.bolt.values())
 	if err != nil {
 		return fmt.Errorf("convert %s: %w", f.path, err)
 	}
 	f.stable = converted
 	// No vote may go into the new file while a crash can bring the old one back.
-	err = l.once("ConvertStable", func() error { return final(f.options.system.syncDirectory(filepath.Dir(f.path))) })
+	err = l.once("ConvertStable", func() error { return final(f.options.system.SyncDirectory(filepath.Dir(f.path))) })
 	return errors.Join(err, f.bolt.Close())
 }
 
 // replaceByStable puts a stable store with the values in the place of a file. After an error the file is unchanged.
-func replaceByStable(system fileSystem, path string, values map[string][]byte) (*stableStore, error) {
+func replaceByStable(on boltFiles, path string, values map[string][]byte) (*stableStore, error) {
 	beside := path + convertingSuffix
-	if err := errors.Join(system.layer().RemoveAll(beside), createStable(system, beside, values)); err != nil {
-		return nil, errors.Join(err, system.layer().RemoveAll(beside))
+	if err := errors.Join(on.system.RemoveAll(beside), createStable(on, beside, values)); err != nil {
+		return nil, errors.Join(err, on.system.RemoveAll(beside))
 	}
-	created, err := openStable(system, beside)
+	created, err := openStable(on, beside)
 	if err != nil {
-		return nil, errors.Join(err, system.layer().RemoveAll(beside))
+		return nil, errors.Join(err, on.system.RemoveAll(beside))
 	}
-	if err := system.rename(beside, path); err != nil {
-		return nil, errors.Join(err, created.Close(), system.layer().RemoveAll(beside))
+	if err := on.system.Rename(beside, path); err != nil {
+		return nil, errors.Join(err, created.Close(), on.system.RemoveAll(beside))
 	}
 	return created, nil
 }
 
 // createStable writes the file of a stable store, with one sync. An earlier release finds a term and the signpost in it, and
 // so refuses to start without calling the file damaged.
-func createStable(system fileSystem, path string, values map[string][]byte) (err error) {
-	library, err := system.openBoltStore(path, true)
+func createStable(on boltFiles, path string, values map[string][]byte) (err error) {
+	library, err := on.openStore(path, true)
 	if err != nil {
 		return err
 	}

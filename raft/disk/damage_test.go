@@ -30,7 +30,7 @@ func entries(from, to, term uint64, sizeBytes int) (made []*hraft.Log) {
 
 // openSealed opens a raft.db of the old format, without a watchdog.
 func openSealed(path string) (*folder, error) {
-	return openFolder(filepath.Dir(path), segmentOptions{system: osFiles{}})
+	return openFolder(filepath.Dir(path), segmentOptions{})
 }
 
 // must fails the test on an error.

@@ -3,6 +3,8 @@ package disk
 import (
 	"encoding/binary"
 	"errors"
+
+	"github.com/hivellm/nexus/raft/files"
 	"hash/crc32"
 	"os"
 	"path/filepath"
@@ -16,19 +18,19 @@ const endMarkName = "END"
 //
 // The mark follows each append without a sync of its own. So it is exact unless the machine itself went down or the
 // disk was full, and never ahead. A crash cannot tear it, since it lies within one sector.
-type endMark struct{ file writableFile }
+type endMark struct{ file *files.File }
 
 // createEndMark creates the mark of an empty log.
-func createEndMark(system fileSystem, directory string) error {
-	handle, err := system.open(filepath.Join(directory, endMarkName), os.O_CREATE|os.O_EXCL|os.O_RDWR)
+func createEndMark(system files.System, directory string) error {
+	handle, err := system.Open(filepath.Join(directory, endMarkName), os.O_CREATE|os.O_EXCL|os.O_RDWR)
 	if err != nil {
 		return err
 	}
 	return errors.Join(endMark{handle}.fix(position{}), handle.Close())
 }
 
-func openEndMark(system fileSystem, directory string) (endMark, error) {
-	handle, err := system.open(filepath.Join(directory, endMarkName), os.O_RDWR)
+func openEndMark(system files.System, directory string) (endMark, error) {
+	handle, err := system.Open(filepath.Join(directory, endMarkName), os.O_RDWR)
 	if errors.Is(err, os.ErrNotExist) {
 		err = damaged("the file %s is missing", endMarkName)
 	}
@@ -58,5 +60,5 @@ func (m endMark) fix(at position) error {
 	if err := m.advance(at); err != nil {
 		return err
 	}
-	return m.file.Sync()
+	return m.file.SyncData()
 }

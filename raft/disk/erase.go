@@ -7,6 +7,8 @@ import (
 
 	"github.com/hashicorp/raft-wal/segment"
 	"github.com/hashicorp/raft-wal/types"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // Deleting entries only stops listing them: their bytes stay in the first segment, or in the free pages of raft.db.
@@ -71,7 +73,7 @@ func (s *segments) rewriteFirst() error {
 	}
 	copied, err := s.copyListed(old, list.NextSegmentID-1)
 	if err != nil {
-		return errors.Join(err, s.system.layer().RemoveAll(segmentPath(s.directory, copied)))
+		return errors.Join(err, s.system.RemoveAll(segmentPath(s.directory, copied)))
 	}
 	list.Segments = slices.Concat([]types.SegmentInfo{copied}, list.Segments[1:])
 	if err := s.list.CommitState(list); err != nil {
@@ -138,7 +140,7 @@ func (f *folder) clearFrom(from int) (more bool, err error) {
 	defer func() { err = errors.Join(err, tx.Rollback()) }()
 	pageBytes := f.bolt.db.Info().PageSize
 	pages := int(tx.Size()) / pageBytes
-	return from+clearPages < pages, changeFile(f.options.system, f.path, func(file writableFile) error {
+	return from+clearPages < pages, changeFile(f.options.system, f.path, func(file *files.File) error {
 		for id := from; id < min(pages, from+clearPages); id++ {
 			page, err := tx.Page(id)
 			if err == nil && page.Type == "free" {

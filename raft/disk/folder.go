@@ -65,14 +65,14 @@ func (f *folder) openFile() (err error) {
 		return err
 	}
 	if hasCheckedValues(f.bolt.stable) {
-		f.stable, err = openStable(f.options.system, f.path)
+		f.stable, err = openStable(f.options.boltFiles, f.path)
 		return err
 	}
 	if _, listed := f.bolt.stable[segmentsKey]; !listed && f.bolt.last.index == signpostIndex {
 		return damaged("the list of segments is missing")
 	}
 	f.stable, f.damages = f.bolt, f.bolt.damages
-	return f.bolt.open(f.options.system, f.path)
+	return f.bolt.open(f.options.boltFiles, f.path)
 }
 
 // openSegments opens the segments that raft.db lists.
@@ -163,7 +163,7 @@ func (f *folder) Set(key, value []byte) error {
 
 // update runs a transaction of raft.db.
 func (f *folder) update(sizeBytes int, run func() error) error {
-	return f.options.system.layer().Do(files.Call{Op: files.Update, Path: f.path, SizeBytes: int64(sizeBytes)}, run)
+	return f.options.system.Do(files.Call{Op: files.Update, Path: f.path, SizeBytes: int64(sizeBytes)}, run)
 }
 
 // Get implements hraft.StableStore.

@@ -80,7 +80,8 @@ type fullDiskRun struct {
 
 func (r *fullDiskRun) open() (err error) {
 	r.fatal = ""
-	r.log, err = openWith(r.directory, segmentOptions{system: r.disk, files: segmentFiles{r.disk}, sizeBytes: 700}, func(reason string) { r.fatal = reason })
+	on := r.disk.files()
+	r.log, err = openWith(r.directory, segmentOptions{boltFiles: on, files: segmentFiles{on.system}, sizeBytes: 700}, func(reason string) { r.fatal = reason })
 	return err
 }
 

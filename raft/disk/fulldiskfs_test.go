@@ -10,14 +10,14 @@ import (
 	"syscall"
 	"unsafe"
 
-	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // fullDisk is a file system that counts the calls that need room, and fails from one of them on. It skips syncs, since no
 // test loses the page cache.
 type fullDisk struct {
-	osFiles
 	mu      sync.Mutex
 	calls   int
 	fullAt  int      // the first call that fails, counted from 1; 0 for none
@@ -54,31 +54,46 @@ func (d *fullDisk) makeRoom() (failed []string) {
 	return failed
 }
 
-func (d *fullDisk) open(path string, flag int) (writableFile, error) {
-	if flag&os.O_CREATE != 0 {
-		if err := d.take("create", path); err != nil {
-			return nil, err
-		}
-	}
-	opened, err := osFiles{}.open(path, flag)
-	return fullFile{opened, d, path}, err
+func (d *fullDisk) files() boltFiles {
+	return boltFiles{system: files.System{}.With(d.call), opened: d.intercept}
 }
 
-func (d *fullDisk) mkdir(path string) error {
-	if err := d.take("mkdir", path); err != nil {
+func (d *fullDisk) call(call files.Call, run func() error) error {
+	var err error
+	switch call.Op {
+	case files.Sync:
+		return d.take("sync", call.Path)
+	case files.Write:
+		return d.write(call, run)
+	case files.Create, files.Mkdir, files.Rename:
+		err = d.take(string(call.Op), call.Path)
+	case files.Update:
+		err = d.createBolt(call.Path)
+	}
+	if err != nil {
 		return err
 	}
-	return osFiles{}.mkdir(path)
+	return run()
 }
 
-func (d *fullDisk) rename(from, to string) error {
-	if err := d.take("rename", from); err != nil {
+// write keeps the first half of a write that fails, unless that lies within one sector.
+func (d *fullDisk) write(call files.Call, run func() error) error {
+	const sectorBytes = 64 // as small as the segments of tests
+	full := d.take("write", call.Path)
+	if full == nil {
+		return run()
+	}
+	before, err := os.ReadFile(call.Path)
+	if err := errors.Join(err, run()); err != nil {
 		return err
 	}
-	return os.Rename(from, to)
+	after, err := os.ReadFile(call.Path)
+	if kept := call.SizeBytes / 2 / sectorBytes * sectorBytes; err == nil && kept > 0 {
+		end := call.Offset + kept
+		before = append(after[:end], before[min(end, int64(len(before))):]...)
+	}
+	return errors.Join(full, err, os.WriteFile(call.Path, before, 0o600))
 }
-
-func (d *fullDisk) syncDirectory(path string) error { return final(d.take("sync", path)) }
 
 // createBolt leaves a part of the first pages if the disk fills up while bbolt creates a file.
 func (d *fullDisk) createBolt(path string) error {
@@ -91,30 +106,12 @@ func (d *fullDisk) createBolt(path string) error {
 	return nil
 }
 
-func (d *fullDisk) openBolt(path string) (*bbolt.DB, error) {
-	if err := d.createBolt(path); err != nil {
-		return nil, err
-	}
-	db, err := bbolt.Open(path, 0o600, boltOptions())
-	if err == nil {
-		d.intercept(db, path)
-	}
-	return db, err
-}
-
-func (d *fullDisk) openBoltStore(path string, _ bool) (*raftboltdb.BoltStore, error) {
-	if err := d.createBolt(path); err != nil {
-		return nil, err
-	}
-	store, err := osFiles{}.openBoltStore(path, true)
-	if err == nil {
-		d.intercept(*privateField[*bbolt.DB](store, "conn"), path)
-	}
-	return store, err
-}
-
 // intercept counts the writes of bbolt, which has no exported hook for them. A failed sync is one that follows a write.
-func (d *fullDisk) intercept(db *bbolt.DB, path string) {
+func (d *fullDisk) intercept(library any, path string) {
+	db, ok := library.(*bbolt.DB)
+	if !ok {
+		db = *privateField[*bbolt.DB](library, "conn")
+	}
 	db.NoSync, db.NoGrowSync = true, true
 	hook := privateField[func([]byte, int64) (int, error)](db, "ops", "writeAt")
 	write := *hook
@@ -137,22 +134,3 @@ func privateField[T any](pointer any, names ...string) *T {
 	}
 	return reflect.NewAt(field.Type(), unsafe.Pointer(field.UnsafeAddr())).Interface().(*T)
 }
-
-type fullFile struct {
-	writableFile
-	disk *fullDisk
-	path string
-}
-
-// WriteAt stores the first half of a write that fails, unless that lies within one sector.
-func (f fullFile) WriteAt(data []byte, offset int64) (int, error) {
-	const sectorBytes = 64 // as small as the segments of tests
-	full := f.disk.take("write", f.path)
-	if full != nil {
-		data = data[:len(data)/2/sectorBytes*sectorBytes]
-	}
-	written, err := f.writableFile.WriteAt(data, offset)
-	return written, errors.Join(full, err)
-}
-
-func (f fullFile) Sync() error { return f.disk.take("sync", f.path) }

@@ -60,8 +60,7 @@ func Open(directory string, fatal func(reason string)) (*Log, error) {
 
 // OpenThrough is Open with the files and the watchdog of a node.
 func OpenThrough(on files.System, directory string, watchdog *files.Watchdog, tests knobs.Knobs) (*Log, error) {
-	system := osFiles{on}
-	log, err := openWith(directory, segmentOptions{system: system, files: segmentFiles{system}, sizeBytes: segmentBytes}, watchdog.Fatal)
+	log, err := openWith(directory, segmentOptions{boltFiles: boltFiles{system: on}, files: segmentFiles{on}, sizeBytes: segmentBytes}, watchdog.Fatal)
 	if err == nil {
 		log.watchdog, log.delay = watchdog, tests.DelayWrite
 	}

@@ -44,7 +44,7 @@ func (l *Log) MoveToSegments() error {
 	}
 	err = errors.Join(err, target.Close())
 	if l.broken.Load() == nil { // else the transaction may be on the disk
-		err = errors.Join(err, f.options.system.layer().RemoveAll(f.options.directory))
+		err = errors.Join(err, f.options.system.RemoveAll(f.options.directory))
 	}
 	return fmt.Errorf("move the raft log into %s: %w", f.options.directory, err)
 }
@@ -75,13 +75,13 @@ func (l *Log) moveInto(target *segments) error {
 
 // createSegments creates an empty log in the place of whatever an earlier move left.
 func createSegments(options segmentOptions) (*segments, error) {
-	if err := options.system.layer().RemoveAll(options.directory); err != nil {
+	if err := options.system.RemoveAll(options.directory); err != nil {
 		return nil, err
 	}
-	if err := options.system.mkdir(options.directory); err != nil {
+	if err := options.system.MkdirAll(options.directory); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(createEndMark(options.system, options.directory), options.system.syncDirectory(filepath.Dir(options.directory))); err != nil {
+	if err := errors.Join(createEndMark(options.system, options.directory), final(options.system.SyncDirectory(filepath.Dir(options.directory)))); err != nil {
 		return nil, err
 	}
 	created, _, err := openSegments(options, &segmentList{})

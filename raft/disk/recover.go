@@ -9,6 +9,8 @@ import (
 
 	"github.com/hashicorp/raft-wal/segment"
 	"github.com/hashicorp/raft-wal/types"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 // raft-wal trusts the disk. It takes a damaged frame or a missing file for the end of the log, leaves the remains of a torn
@@ -17,7 +19,7 @@ import (
 
 // recovery is one pass over the segments.
 type recovery struct {
-	system    fileSystem
+	system    files.System
 	directory string
 	durable   position // by the end mark
 	entryCheck
@@ -108,7 +110,7 @@ func (r *recovery) recoverTail(tail types.SegmentInfo) (types.SegmentInfo, error
 	if last.entries == 0 {
 		return tail, os.RemoveAll(path) // the library creates it
 	}
-	return tail, changeFile(r.system, path, func(handle writableFile) error {
+	return tail, changeFile(r.system, path, func(handle *files.File) error {
 		// The seals have judged the entries. The library would drop them all for the checksum of their batch.
 		_, err := handle.WriteAt(little.AppendUint32(nil, found.checksum(last)), int64(last.commit+frameLengthAt))
 		if err != nil {
@@ -119,7 +121,7 @@ func (r *recovery) recoverTail(tail types.SegmentInfo) (types.SegmentInfo, error
 }
 
 // overwrite puts a stored value in the place of a damaged one, which had the same length.
-func overwrite(system fileSystem, directory string, info types.SegmentInfo, index uint64, value []byte) error {
+func overwrite(system files.System, directory string, info types.SegmentInfo, index uint64, value []byte) error {
 	found, err := readSegment(directory, info)
 	if err != nil {
 		return err
@@ -128,7 +130,7 @@ func overwrite(system fileSystem, directory string, info types.SegmentInfo, inde
 	if entry >= len(found.entries) || padded(len(found.value(entry))) != padded(len(value)) {
 		return damaged("the place of entry %d is not found in %s", index, segment.FileName(info))
 	}
-	return changeFile(system, segmentPath(directory, info), func(handle writableFile) error {
+	return changeFile(system, segmentPath(directory, info), func(handle *files.File) error {
 		_, err := handle.WriteAt(append(little.AppendUint32(nil, uint32(len(value))), value...), int64(found.entries[entry]+frameLengthAt))
 		return err
 	})

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 
 	"github.com/hashicorp/raft-wal/types"
+
+	"github.com/hivellm/nexus/raft/files"
 )
 
 const (
@@ -19,11 +21,11 @@ const (
 var zeros [aheadBytes]byte
 
 // segmentFiles is the file system beneath raft-wal. Its files grow as needed.
-type segmentFiles struct{ system fileSystem }
+type segmentFiles struct{ system files.System }
 
 // ListDir implements types.VFS.
 func (f segmentFiles) ListDir(directory string) (names []string, err error) {
-	found, err := f.system.layer().List(directory)
+	found, err := f.system.List(directory)
 	for _, entry := range found {
 		names = append(names, entry.Name())
 	}
@@ -32,44 +34,51 @@ func (f segmentFiles) ListDir(directory string) (names []string, err error) {
 
 // Create implements types.VFS.
 func (f segmentFiles) Create(directory, name string, _ uint64) (types.WritableFile, error) {
-	handle, err := f.system.open(filepath.Join(directory, name), os.O_CREATE|os.O_EXCL|os.O_RDWR)
+	handle, err := f.system.Open(filepath.Join(directory, name), os.O_CREATE|os.O_EXCL|os.O_RDWR)
 	if err != nil {
 		return nil, err
 	}
-	if err := f.system.syncDirectory(directory); err != nil {
+	if err := f.system.SyncDirectory(directory); err != nil {
 		return nil, final(errors.Join(err, handle.Close()))
 	}
-	return &segmentFile{writableFile: handle}, nil
+	return &segmentFile{File: handle}, nil
 }
 
 // Delete implements types.VFS. A file that a crash brings back is not listed, and is deleted again.
 func (f segmentFiles) Delete(directory, name string) error {
-	return f.system.layer().Remove(filepath.Join(directory, name))
+	return f.system.Remove(filepath.Join(directory, name))
 }
 
 // OpenReader implements types.VFS.
 func (f segmentFiles) OpenReader(directory, name string) (types.ReadableFile, error) {
-	return f.system.open(filepath.Join(directory, name), os.O_RDONLY)
+	handle, err := f.system.Open(filepath.Join(directory, name), os.O_RDONLY)
+	if err != nil {
+		return nil, err
+	}
+	return handle, nil
 }
 
 // OpenWriter implements types.VFS.
 func (f segmentFiles) OpenWriter(directory, name string) (types.WritableFile, error) {
-	handle, err := f.system.open(filepath.Join(directory, name), os.O_RDWR)
+	handle, err := f.system.Open(filepath.Join(directory, name), os.O_RDWR)
 	if err != nil {
 		return nil, err
 	}
-	return &segmentFile{writableFile: handle}, nil
+	return &segmentFile{File: handle}, nil
 }
 
 // segmentFile is the segment that is appended to. Nothing but zeros follows its last append.
 type segmentFile struct {
-	writableFile
+	*files.File
 	zerosEnd int64
 }
 
+// Sync makes the content and the length durable.
+func (f *segmentFile) Sync() error { return f.SyncData() }
+
 // WriteAt appends. If it fails, nothing of the data stays.
 func (f *segmentFile) WriteAt(data []byte, offset int64) (int, error) {
-	if _, err := f.writableFile.WriteAt(data, offset); err != nil {
+	if _, err := f.File.WriteAt(data, offset); err != nil {
 		f.zerosEnd = 0
 		if cut := f.Truncate(offset); cut != nil {
 			return 0, final(errors.Join(err, cut))
@@ -77,7 +86,7 @@ func (f *segmentFile) WriteAt(data []byte, offset int64) (int, error) {
 		return 0, err
 	}
 	if end := offset + int64(len(data)); end > f.zerosEnd && len(data) < smallAppendBytes {
-		written, _ := f.writableFile.WriteAt(zeros[:], end) // without room for them, appends are only slower
+		written, _ := f.File.WriteAt(zeros[:], end) // without room for them, appends are only slower
 		f.zerosEnd = end + int64(written)
 	}
 	return len(data), nil

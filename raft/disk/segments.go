@@ -23,7 +23,7 @@ const segmentBytes = 16 << 20
 // segmentOptions say where segments are and how they are written.
 type segmentOptions struct {
 	directory string
-	system    fileSystem
+	boltFiles
 	files     types.VFS // on system
 	sizeBytes int
 }
@@ -257,7 +257,7 @@ func (s *segments) Close() error {
 	defer s.writing.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return errors.Join(s.library.Close(), s.mark.file.Sync(), s.mark.file.Close())
+	return errors.Join(s.library.Close(), s.mark.file.SyncData(), s.mark.file.Close())
 }
 
 // writeAheadLog is a *wal.WAL. The interface keeps its generic types from being compiled again in every package above this one.

@@ -19,7 +19,7 @@ import (
 	"github.com/hivellm/nexus/scripts/test/size"
 )
 
-var plainFiles = segmentFiles{osFiles{}}
+var plainFiles = segmentFiles{}
 
 // watchedFiles calls a function around each change of a segment. Its error prevents a write.
 type watchedFiles struct{ step func() error }
@@ -60,7 +60,7 @@ func (w watchedFile) WriteAt(data []byte, offset int64) (int, error) {
 
 // openSmall opens a log whose segments are full after a few entries.
 func openSmall(t *testing.T, directory string, files types.VFS) (*Log, error) {
-	return openWith(directory, segmentOptions{system: osFiles{}, files: files, sizeBytes: 700}, func(reason string) { t.Error(reason) })
+	return openWith(directory, segmentOptions{files: files, sizeBytes: 700}, func(reason string) { t.Error(reason) })
 }
 
 // newSmall returns an empty log in small segments, in term 1.

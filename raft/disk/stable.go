@@ -47,8 +47,8 @@ func hasCheckedValues(pairs map[string][]byte) bool {
 }
 
 // openStable opens a file whose pages have been checked.
-func openStable(system fileSystem, path string) (*stableStore, error) {
-	library, err := system.openBoltStore(path, false)
+func openStable(on boltFiles, path string) (*stableStore, error) {
+	library, err := on.openStore(path, false)
 	if err != nil {
 		return nil, err
 	}

@@ -58,7 +58,7 @@ func TestStable_AnEarlierReleaseFindsTheSignpostAndHarmsNothing(t *testing.T) {
 	want := entries(1, 5, 1, 10)
 	directory, _ := newConverted(t, want)
 	path, earlier := filepath.Join(directory, FileName), &sealed{stable: map[string][]byte{}}
-	must(t, inspect(path, earlier.load), earlier.open(osFiles{}, path))
+	must(t, inspect(path, earlier.load), earlier.open(boltFiles{}, path))
 	_, noTerm := earlier.Get([]byte(TermKey))
 	first, err := earlier.FirstIndex()
 	must(t, noTerm, err, earlier.Set([]byte("nexus/owner"), []byte("node-1")), earlier.Close())
@@ -89,7 +89,7 @@ func TestStable_AFlippedByteIsDetectedOrHarmless(t *testing.T) {
 		_, errAll := file.WriteAt(intact, 0)
 		_, errOne := file.WriteAt([]byte{intact[at] ^ []byte{0x01, 0xff, 0x04, 0x80, 0x02}[at%5]}, int64(at))
 		must(t, errAll, errOne)
-		f := &folder{path: path, options: segmentOptions{system: &fullDisk{}}}
+		f := &folder{path: path, options: segmentOptions{boltFiles: new(fullDisk).files()}}
 		err := f.openFile()
 		if errors.Is(err, errDamaged) {
 			outcomes["refused"]++
