@@ -52,10 +52,14 @@ func (o Options) WithFS(fs vfs.FS) Options {
 	return o
 }
 
-// OnDiskFull returns options with which a write that finds the disk full calls await, and is then tried once more. Other
-// writes wait meanwhile, but files can be deleted.
+// OnDiskFull returns options with which a write that finds the disk full calls await, and is then tried again.
+//
+// Deprecated: use [Options.AwaitRoom].
 func (o Options) OnDiskFull(await func()) Options {
-	return o.WithFS(waitingFS{vfs.OnDiskFull(o.fileSystem(), await), o.fileSystem()})
+	return o.AwaitRoom(func() bool {
+		await()
+		return true
+	})
 }
 
 func (o Options) fileSystem() vfs.FS {

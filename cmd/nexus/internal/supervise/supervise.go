@@ -92,7 +92,10 @@ func (s *Supervisor) StoreOptions(dir string) fsm.StoreOptions {
 	if s == nil {
 		return fsm.StoreOptions{}
 	}
-	options := s.Store.OnDiskFull(func() { s.DiskFull(dir) })
+	options := s.Store.AwaitRoom(func() bool {
+		s.DiskFull(dir)
+		return false
+	})
 	options.Failed = s.Fail
 	return options
 }
