@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft/files"
 )
 
 const (
@@ -92,10 +93,13 @@ func (s *Supervisor) StoreOptions(dir string) fsm.StoreOptions {
 	if s == nil {
 		return fsm.StoreOptions{}
 	}
-	options := s.Store.AwaitRoom(func() bool {
-		s.DiskFull(dir)
-		return false
-	})
+	options := s.Store.Through(files.System{}.With(func(call files.Call, run func() error) error {
+		err := run()
+		if errors.Is(err, syscall.ENOSPC) && call.Op != files.Allocate { // Pebble goes on without an allocation, and panics after some other calls
+			s.DiskFull(dir)
+		}
+		return err
+	}))
 	options.Failed = s.Fail
 	return options
 }
