@@ -68,8 +68,8 @@ func (b *auditBatch) setHeads(c *AuditHeads) Result {
 	return Result{}
 }
 
-// noteLoss is the part of a fork that lets pages name the records which it loses: those of a head that no member holds. Nodes may
-// have written records until the fork, whatever the heads say. A restore loses all chains, also those of nodes that its backup does
+// noteLoss is the part of a fork that lets pages name the records which it loses: each chain that no member holds. Nodes may
+// have written records until the fork, whatever the heads say. A restore loses all chains, also of nodes that its backup does
 // not know, so one head under the old cluster's name stands for them.
 func (b *auditBatch) noteLoss(f Fork) {
 	nowMs, heads := max(f.NowMs, b.state.clock.logTimeMs), slices.Clone(b.state.audit.heads)

@@ -8,7 +8,18 @@ import (
 	"github.com/hivellm/nexus/graph"
 )
 
-// When the cache writes and removes images (docs/specs/compact-graph.md#the-cache).
+// A load replays a database's journal on its image. A long journal makes loads slow, but an image for each write would cost the size of
+// the database every time. So Step estimates what the replay costs, and writes an image when that reaches half the cost of loading
+// the present one (docs/specs/compact-graph.md#the-cache).
+//
+// Invariants:
+//
+//   - Apply only queues. Files are written and removed here, outside its lock.
+//   - The version of an image is taken between two batches of Apply, so each write is either in the image or queued for its journal.
+//   - Any file may be removed at any time: the database then loads from its records.
+//
+// An example: an image has 4 MiB. After some 1 000 small operations, each priced at 2 KiB, the journal costs half of that. The database
+// gets a new image when it has been quiet for two seconds, or after ten if it stays busy, and the journal begins again.
 
 const (
 	// A database that needs a new image gets it when it has been unchanged for cacheQuiet, or else after cacheBusy.

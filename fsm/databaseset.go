@@ -106,7 +106,7 @@ func (t *tenant) preparedSet() *DatabaseSet {
 	return t.findSet(func(s *DatabaseSet) bool { return !s.Retained() })
 }
 
-// restoreSets counts the sets that are not those of copies.
+// restoreSets counts the sets that restores have made, as opposed to copies.
 func (t *tenant) restoreSets() (count int) {
 	for _, s := range t.sets() {
 		if !s.Copy {
@@ -227,7 +227,7 @@ func (r *restores) fields(f *fields.Codec) {
 	})
 }
 
-// markedFields are those of a record in which a set is a copy's: fields, and then the mark of each set.
+// markedFields encodes a record in which some set belongs to a copy: fields, and then the mark of each set.
 func (r *restores) markedFields(f *fields.Codec) {
 	r.fields(f)
 	marks := make([]bool, len(r.sets))

@@ -21,7 +21,7 @@ func (m *Machine) DatabaseState(at Place) (meta graph.Meta, state graph.State, e
 func (env environment) readRecords(at place, read func(graph.Reader) error) error {
 	env.handles.RLock()
 	defer env.handles.RUnlock()
-	env.apply.Lock() // so that the layers are those of the snapshot
+	env.apply.Lock() // so that the layers match the snapshot
 	d := env.registry().find(at)
 	if d == nil || env.store() == nil {
 		env.apply.Unlock()

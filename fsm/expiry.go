@@ -158,7 +158,7 @@ func (x *Expiries) Count() int {
 }
 
 // Due returns the databases with something due at a Unix time, the oldest first. It leaves out those that are paused or not live,
-// and those of tenants that are suspended or not served here.
+// and the databases of tenants that are suspended or not served here.
 func (x *Expiries) Due(nowMs int64) (list []DueDatabase) {
 	registry := x.machine.Registry()
 	x.mu.Lock()

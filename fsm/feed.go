@@ -165,7 +165,7 @@ func (f *Feed) Changed(after FeedMark, limit int) (list []ChangedDatabase, last 
 }
 
 // Events returns the first records of a database whose numbers are at least from and below end: a little more than maxBytes, or all.
-// end must not be above that of an applied version.
+// end must not be above the end of the stream in an applied version.
 func (f *Feed) Events(at Place, from, end uint64, maxBytes int) (list []graph.StoredEvent, err error) {
 	m := f.machine
 	m.handles.RLock()

@@ -79,7 +79,7 @@ func (r *Registry) WrittenAfter(id tenancy.ID, term uint64) bool {
 func (b *clusterBatch) fork(f Fork) {
 	b.parts.abortAll()
 	b.ledger.dropLeases()
-	if cells, h := &b.state.cells, &b.state.cluster.history; cells.Member() && !cells.Unconfirmed { // otherwise its tenants are still those of the restore before
+	if cells, h := &b.state.cells, &b.state.cluster.history; cells.Member() && !cells.Unconfirmed { // otherwise its tenants still come from the restore before
 		h.RevisionMs = max(b.state.clock.time.RevisionMs, b.state.clock.logTimeMs)
 		b.records.System().Set(store.Cluster, forkRevisionSuffix, sysrecord.Encode(1, h.revisionField))
 	}

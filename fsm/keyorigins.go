@@ -12,10 +12,10 @@ import (
 // them the service has issued, so that no copy gets them (docs/specs/cells.md#keys-of-copies). A key that was imported may be
 // imported again.
 //
-// The home decides by these records. Each other cell keeps those of the tenants that were deleted in it, for a restored home whose
+// The home decides by these records. Each other cell keeps the records of the tenants that were deleted in it, for a restored home whose
 // backup does not have them.
 
-// originPrefix is that of the records of kind store.Directory which say, by a key's route, whether the service has issued it.
+// originPrefix begins the keys of the records of kind store.Directory which say, by a key's route, whether the service has issued it.
 const originPrefix = "i"
 
 func keyOriginSuffix(key tenancy.Route) []byte { return append([]byte(originPrefix), key[:]...) }

@@ -34,7 +34,7 @@ const maxTombstones = 1 << 16
 // TombstoneCursor is a position in the tombstones of a cluster. The zero value is before the first.
 type TombstoneCursor struct{ next [tombstoneQueues]uint64 }
 
-// queueEnds has the position of a queue's oldest tombstone, and that of the next one.
+// queueEnds has the position of a queue's oldest tombstone, and the position that the next one will get.
 type queueEnds struct{ first, next uint64 }
 
 func (e *queueEnds) fields(f *fields.Codec) {

@@ -17,7 +17,7 @@ import (
 // maxFormerClusters bounds those ids. The oldest make room.
 const maxFormerClusters = 256
 
-// The suffixes of two such lists: the ids that restores have replaced, and those of the cells of a home that has left its service.
+// The suffixes of two such lists: the ids that restores have replaced, and the ids of the cells of a home that has left its service.
 var formerClustersSuffix, removedClustersSuffix = []byte("former-clusters"), []byte("removed-clusters")
 
 type formerClusters []string

@@ -43,7 +43,7 @@ func (b *cellBatch) setStatus(s *command.TenantStatus) {
 	b.records.System().Set(store.Directory, tenantKeyed(statusPrefix, s.Tenant), sysrecord.Encode(command.TenantStatusFields, s.Fields))
 }
 
-// stampStatus records the present status of a tenant. That of a lost tenant comes from a backup, and is not a change. A single
+// stampStatus records the present status of a tenant. The status of a lost tenant comes from a backup, and is not a change. A single
 // cluster only keeps up the records that stampOperatorStatus has begun.
 func (b *cellBatch) stampStatus(id tenancy.ID, hubStatus tenancy.AccountStatus) {
 	if b.state.cells.LostAt(id) == 0 && (b.state.cells.Member() || b.status(id).Status != "") {
@@ -92,7 +92,7 @@ func (b *cellBatch) stamp(id tenancy.ID, hubStatus tenancy.AccountStatus, leastE
 }
 
 // stampOperatorStatus records an operator's suspension or resumption, unless it only repeats the latest one after a restore. A restored
-// home may serve before it knows all cells, so its record has an epoch above those of the lost history.
+// home may serve before it knows all cells, so its record has an epoch above every epoch of the lost history.
 func (b *cellBatch) stampOperatorStatus(account *tenancy.Account) {
 	var restored uint64
 	if history := &b.state.cluster.history; b.term > history.Term && b.state.cells.Self <= tenancy.HomeCell { // a fork only repeats changes from the archive

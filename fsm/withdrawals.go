@@ -18,7 +18,7 @@ type Withdrawals struct {
 
 	names []Rename // in the order of the log. A new tenant has no id, and a deleted one no name
 	// statuses has the operator's suspensions and resumptions, and userEnded HiveHub's last suspension or deletion of each user.
-	// userActive has its first report after that of the user as active. All count positions in noted commands.
+	// userActive has the first time after that at which HiveHub reported the user as active. All count positions in noted commands.
 	statuses              []statusChange
 	userEnded, userActive map[string]int
 	noted                 int

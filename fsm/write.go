@@ -205,7 +205,7 @@ func (b *writeBatch) install(d *database, c *GraphWrite, made outcome) {
 	}
 }
 
-// store writes the records of a result, in the format of the cluster's level. stored has those of the version before.
+// store writes the records of a result, in the format of the cluster's level. stored reads the records of the version before.
 func (b *writeBatch) store(out *graph.Output, to graph.Writer, stored graph.Reader) {
 	if b.atLevel(command.LevelLargeValues) {
 		b.must(out.WriteSplitTo(to, stored))

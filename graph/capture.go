@@ -101,7 +101,7 @@ func (c *Capture) apply(o *op, log *touchedLog) {
 
 // StreamOf returns the position up to which a reader of a version sees its change stream.
 //
-// A serializable transaction may move to a later version, if its reads hold there. Those of the stream almost never would, and to record
+// A serializable transaction may move to a later version, if its reads hold there. Reads of the stream almost never would, and to record
 // them would make it conflict with every write. So it keeps the position of its first read. Otherwise it could find no event, move, and
 // then get a current cursor that is past one.
 func StreamOf(g *Graph) Capture {
@@ -127,7 +127,7 @@ func SetCaptureMode(d *Draft, mode CaptureMode) error {
 
 // CaptureChanges appends the events of all that a draft has changed, and follows a change of its mode. It must come after the last
 // change of a write, and before its names are freed. If the events have more than maxBytes, the stream begins anew without them.
-// A draft that has replayed a copy gets no events: it fills a new database, or has replayed those of its source.
+// A draft that has replayed a copy gets no events: it fills a new database, or has replayed the events of its source.
 func CaptureChanges(d *Draft, describe func() (origin EventOrigin, maxBytes uint64)) error {
 	now := d.m.g.meta.Capture
 	if now.Mode == CaptureOff && d.m.g.state == d.origin.state || d.Empty() {

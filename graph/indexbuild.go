@@ -29,7 +29,7 @@ type IndexNeed uint8
 
 // The needs; each includes those before it.
 const (
-	NeedConstraints IndexNeed = iota // those of constraints and expiry rules: without them no draft can decide
+	NeedConstraints IndexNeed = iota // the indexes of constraints and expiry rules: without them no draft can decide
 	NeedRanges                       // all range indexes
 	NeedAll                          // vector and full-text indexes too
 )

@@ -28,7 +28,7 @@ func (e *OverwriteError) Error() string {
 }
 
 // Rebase returns a draft with the same changes, limits, unused ids and read set on a later version of its base. Nothing that the draft
-// has read may differ in that version. What was read since Seal is dropped. The errors are those of Replay, *OverwriteError and *ExpiryError; the
+// has read may differ in that version. What was read since Seal is dropped. It returns Replay's errors, *OverwriteError and *ExpiryError; the
 // old draft stays valid then, and must not be used otherwise.
 //
 // It either replays its own operations on the later version, or copies what others have changed into its own. It copies until that

@@ -87,7 +87,7 @@ func (k IndexKind) takes(over, properties int) bool {
 	return k <= FulltextIndex && over > 0 && properties > 0
 }
 
-// holds reports whether stored settings are those of an index of this kind. A range index is stored with settings only as an expiry rule.
+// holds reports whether stored settings fit an index of this kind. A range index is stored with settings only as an expiry rule.
 func (k IndexKind) holds(settings *value.Map) bool {
 	_, allowed := expiryPeriod(settingOf(settings, ExpirySetting))
 	return k != RangeIndex || allowed == ""

@@ -20,7 +20,7 @@ type State struct{ records *stateRecords }
 
 type stateRecords struct {
 	tree   btree.Tree[string, string]
-	token  uint64 // above those of all nodes in the tree, so that each change copies its path
+	token  uint64 // above the tokens of all nodes in the tree, so that each change copies its path
 	bytes  uint64
 	digest Digest
 }

@@ -104,7 +104,7 @@ func (d *Door) createHandlers(server *mcp.Server) {
 type Caller struct {
 	Principal tenancy.Principal
 	RequestID string
-	// TraceID is that of the header traceparent; "" for none.
+	// TraceID is the trace id in the header traceparent; "" for none.
 	TraceID string
 	// ArrivedMs is when the request arrived, in Unix milliseconds.
 	ArrivedMs int64

@@ -17,7 +17,7 @@ type Chain struct {
 	First, Last uint64
 	// Oldest is the time of the first record.
 	Oldest time.Time
-	// LastHash is that of the last record of an inherited chain, unless that was changed.
+	// LastHash is the hash of an inherited chain's last record, unless that record was changed.
 	LastHash string
 
 	files []segment

@@ -41,7 +41,7 @@ type Record struct {
 	RequestID string
 	// Database is the one that a query, tool or transfer asked for. Between nodes it travels in an extension.
 	Database string `msgpack:"-"`
-	// TraceID is that of the request's W3C traceparent; "" for none. It travels in an extension too.
+	// TraceID is the trace id in the request's W3C traceparent; "" for none. It travels in an extension too.
 	TraceID string `msgpack:"-"`
 }
 
@@ -81,7 +81,7 @@ func genesis(nodeID string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// appendFields appends the fields of a record's line, but not those of the chain.
+// appendFields appends the fields of a record's line, without the fields that link it into the chain.
 func appendFields(dst []byte, r *Record, node string) []byte {
 	dst = append(dst, `"time":"`...)
 	dst = appendTime(dst, r.Time.UTC())

@@ -40,7 +40,7 @@ type greetingAnswer struct {
 	Code, Message string
 	// Reusable grants that of the greeting. A cell of 0.21.0 or earlier does not.
 	Reusable bool
-	// Heartbeats accepts those of the greeting, and tagPing. A cell of 0.22.0 or earlier does not.
+	// Heartbeats reports that the owner accepts the heartbeats that the greeting offers, and answers tagPing. A cell of 0.22.0 or earlier does not.
 	Heartbeats bool
 }
 

@@ -25,7 +25,7 @@ const (
 	pingTimeout = 5 * time.Second
 )
 
-// tagPing is that of a relay's request which the owner answers with SUCCESS. It needs a greeting with Heartbeats.
+// tagPing marks a relay's request that the owner answers with SUCCESS. It needs a greeting with Heartbeats.
 const tagPing = 0x7B
 
 // ticker calls a function every heartbeatInterval while it is on. It has no goroutine between the calls.

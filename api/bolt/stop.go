@@ -14,6 +14,10 @@ import (
 
 // While its server stops, a session refuses RUN, BEGIN and ROUTE, and answers all else. Whenever it waits for its client, it rolls
 // its transaction back, whose locks running statements may need. It ends once the client has read its results and has fallen silent.
+//
+// The reason is that a driver cannot tell what a lost connection has done to its write, while a refusal says that nothing has run.
+// An example: a client has sent COMMIT when the node gets SIGTERM. The commit is applied and answered. The client's next BEGIN is
+// refused with an error that drivers retry, at another node, and the connection is closed once it has been silent for stopLinger.
 
 // stopLinger is how long a session outlasts its client's last request. An active client then gets a failure that it retries, instead
 // of a lost connection, after which it cannot know whether its COMMIT or its statement has run.
@@ -119,7 +123,7 @@ func (p *stopper) finishLate(tag byte) (last []byte, err error) {
 	if tag == tagBegin || tag == tagRoute {
 		return nil, errStopping
 	}
-	interrupt := tag == tagRun // an interrupted PULL may be that of an applied write
+	interrupt := tag == tagRun // an interrupted PULL may belong to a write that was applied
 	if interrupt && (u.out.add(packstream.AppendStruct(nil, tagReset, 0)) != nil || u.out.flush() != nil) {
 		return nil, errUpstreamLost
 	}

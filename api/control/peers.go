@@ -53,7 +53,7 @@ func (p *Plane) LookUpKey(keyID string) error {
 	return p.verdict(p.learner.Learn(ctx, keyID))
 }
 
-// verdict turns the result of a key's lookup into that of the client. Beyond the limit of lookups, which guessed keys use up, a key
+// verdict turns the result of a key's lookup into the error that the client gets. Beyond the limit of lookups, which guessed keys use up, a key
 // counts as invalid unless the last lookup has failed.
 func (p *Plane) verdict(lookup error) error {
 	switch {

@@ -87,7 +87,7 @@ type Job struct {
 	Encode func(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error)
 	// Waiter, if not nil, makes the job wait for transactions that have locked data that it writes.
 	Waiter lock.Waiter
-	// Locks, if not nil, are those of the transaction that the job commits. The lane takes what the commit needs in addition, and
+	// Locks, if not nil, holds the locks of the transaction that the job commits. The lane takes what the commit needs in addition, and
 	// releases them all once it is applied. AwaitLocks then takes the place of Waiter: it calls Locks.Wait.
 	Locks      *lock.Owner
 	AwaitLocks func(context.Context) error

@@ -5,6 +5,18 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
+// A request may not wait for a lock or for the log, yet its limits change with every plan, grant and month. So requests read only
+// atomic values of their Tenant, and this file derives those values from the state machine.
+//
+// Invariants:
+//
+//   - Only the holder of Meter.mu replaces a tenant's limiter, terms or month.
+//   - A limiter is never changed in place. Its bucket is closed with one swap, and the successor begins from the value that the swap
+//     returns. So each token is taken from the old bucket or carried over, and never both.
+//
+// An example: a node's part of a rate limit is halved while three tokens are left. syncLimiter closes the bucket, and stores a new
+// limiter with the slower rate and those tokens, as far as they fit. A request that meets the closed bucket tries again at the new one.
+
 // control is the per-tenant state of the meter's background goroutine (the control path). Meter.mu guards it.
 type control struct {
 	tracker *ledger.Tracker

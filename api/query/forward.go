@@ -51,7 +51,7 @@ type HopMore struct {
 	Format   answer.Format
 	Metadata []byte // canonical
 	Files    FileOrigin
-	// RequestID and TraceID are those of the Request.
+	// RequestID and TraceID are copied from the Request.
 	RequestID, TraceID string
 	// Migration is only sent at a feature level at which all nodes know it.
 	Migration *migration.Step `msgpack:",omitempty"`

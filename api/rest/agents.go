@@ -17,7 +17,7 @@ const pathAgents = "/mcp"
 type Agent struct {
 	Principal tenancy.Principal
 	RequestID string
-	// TraceID is that of the header traceparent; "" for none.
+	// TraceID is the trace id in the header traceparent; "" for none.
 	TraceID   string
 	ArrivedMs int64
 	Body      []byte

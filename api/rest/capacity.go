@@ -15,7 +15,7 @@ const (
 	maxConnections = 16_384
 	// maxInFlight bounds the tenants' requests that are served at once, and so the memory of small bodies. Operators have their own.
 	maxInFlight, maxOperatorsInFlight = 2048, 256
-	// maxWaiting bounds the requests that wait for changes, and maxWaitingOfTenant those of one tenant, or of all operators.
+	// maxWaiting bounds the requests that wait for changes, and maxWaitingOfTenant the share of one tenant, or of all operators.
 	maxWaiting, maxWaitingOfTenant = 4096, 64
 	// maxSpareConnections bounds the connections that neither kind of request may occupy, which are for operators and newcomers.
 	maxSpareConnections = 2 * maxOperatorsInFlight

@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/api/transfer/step"
 )
 
-// Write writes the import. With an error the report says what has been written. Its notes begin with those of the plan.
+// Write writes the import. With an error the report says what has been written. Its notes begin with the plan's notes.
 func (im *Import) Write(ctx context.Context) (Report, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()

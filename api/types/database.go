@@ -109,7 +109,7 @@ type ImportTarget struct {
 	Migrations       bool   `json:"migrations,omitempty" doc:"The database has a record of migrations."`
 }
 
-// WarningExpiryPaused is the code of the notification that a new expiry rule, or that of a copy, deletes nothing yet.
+// WarningExpiryPaused is the code of the notification that a new expiry rule, or the rule of a copy, deletes nothing yet.
 const WarningExpiryPaused = "EXPIRY_PAUSED"
 
 // The codes of the notifications that a copy has kept an older database, and that a replacement has switched change capture off.

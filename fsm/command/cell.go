@@ -209,7 +209,7 @@ func (c *CopyDirectory) fields(f *fields.Codec) {
 	fields.List(f, &c.Revocations, MaxRoutes, revocation)
 }
 
-// KeyOrigin is what a cell remembers of a key of a tenant that was deleted in it. The fields are those of fsm.KeyOrigin.
+// KeyOrigin is what a cell remembers of a key of a tenant that was deleted in it. fsm.KeyOrigin describes the fields.
 type KeyOrigin struct {
 	Key          tenancy.Route
 	IssuedHere   bool

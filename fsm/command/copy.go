@@ -7,11 +7,11 @@ import (
 )
 
 // PrepareCopy is PrepareRestore for a tenant's own copy of one of its databases. It deletes the prepared set of an earlier copy, but
-// not that of a restore. The result is a *fsm.DatabaseSet.
+// not the prepared set of a restore. The result is a *fsm.DatabaseSet.
 type PrepareCopy struct {
 	Header
 	Tenant tenancy.ID
-	// Name is that of the target, and Size that of the source.
+	// Name is the target's name, and Size the source's size.
 	Name string
 	Size Size
 }

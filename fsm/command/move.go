@@ -118,7 +118,7 @@ type SealExtension struct{ Databases []SealedState }
 // SealedState is what a database has outside of its digest.
 type SealedState struct {
 	Pause graph.ExpiryPause
-	// ReplacedAtMs and ExpiresAtMs are those of the retained set of a copy; 0 for a live database.
+	// ReplacedAtMs and ExpiresAtMs say when a copy has replaced this retained set, and when it expires; 0 for a live database.
 	ReplacedAtMs, ExpiresAtMs int64
 }
 

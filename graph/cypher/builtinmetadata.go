@@ -56,7 +56,7 @@ func setMetadata(c *fn.Context, args []value.Value, _ func([]value.Value) error)
 	return c.Worked(data)
 }
 
-// characters counts those of a map's keys and values. A value that is not a string counts as JSON.
+// characters counts the characters of a map's keys and values. A value that is not a string counts as JSON.
 func characters(m *value.Map) (count int) {
 	for i := range m.Len() {
 		key, v := m.At(i)

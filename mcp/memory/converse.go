@@ -26,7 +26,7 @@ const maxNamedSkips = 10
 // utterance is a message of a lesson on its way into a conversation. Its subject is nil while its speaker is unknown.
 type utterance struct {
 	*fact
-	// at is its time, or that of the message before it; zero if the lesson has none.
+	// at is its time, or the time of the message before it; zero if the lesson has none.
 	at      time.Time
 	instant position
 	// stored is the turn that it repeats, or that turn's tombstone; nil for none.

@@ -15,7 +15,7 @@ import (
 // its id, and nothing from which its text or speaker could be guessed. In Go a tombstone is a fact without a subject.
 //
 // The positions of a conversation without an episode begin with a hash of its texts. With its first tombstone it therefore moves to
-// a random prefix, which begins with that of movedConversations.
+// a random prefix, which begins with the result of movedConversations.
 
 const (
 	// labelTombstone is the same in all scopes. Positions differ between them.

@@ -11,7 +11,7 @@ import (
 // differences is what a comparison with the directory finds about the tenants that stay in this cell. They are settled together,
 // after the copies that must go have freed their names.
 type differences struct {
-	// renames are those of a restored cell. Any other cell is right about its names, and only reports namesakes.
+	// renames is set only for a restored cell. Any other cell is right about its names, and only reports namesakes.
 	renames   []fsm.Rename
 	statuses  []command.TenantStatus
 	namesakes [][2]tenancy.ID

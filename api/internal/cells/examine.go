@@ -36,7 +36,7 @@ type ownCopy struct {
 	Keys uint64 `msgpack:",omitempty"`
 }
 
-// sumOfKeys is a checksum of a publication's routes without the first, which is that of the name.
+// sumOfKeys is a checksum of a publication's routes without the first, which is the route of the tenant's name.
 func sumOfKeys(routes []tenancy.Route) (sum uint64) {
 	for _, route := range routes[min(1, len(routes)):] {
 		sum += binary.BigEndian.Uint64(route[:])

@@ -10,7 +10,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// A key that is created is random. One that is imported may be that of another tenant, so it is taken at the directory, like a name
+// A key that is created is random. One that is imported may belong to another tenant, so it is taken at the directory, like a name
 // (docs/specs/cells.md#keys-of-copies).
 
 // claimKey gives a key's route to a tenant, and reports whether the tenant may have the key.
@@ -29,7 +29,7 @@ type KeyClaim struct {
 	From, Name string
 }
 
-// retired reports whether the key is that of a deleted tenant, and must stay so.
+// retired reports whether the key belonged to a deleted tenant, and must not work again.
 func (c KeyClaim) retired(machine *fsm.Machine) (bool, error) {
 	origin, known, err := machine.Directory().KeyOrigin(tenancy.RouteOfKey(c.Key))
 	from, _ := tenancy.ParseID(c.From) // zero for none

@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// The publication of a deleted tenant has no keys, and a restored home may never have seen them. It would then take them for those of
+// The publication of a deleted tenant has no keys, and a restored home may never have seen them. It would then take them for keys of
 // another service, and an import of an old backup would make them work again. So a cell sends the keys of its deleted tenants too.
 
 // noteOrigins tells the home about the keys of deleted tenants.

@@ -10,11 +10,20 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// A key that was imported may be imported again once its tenant is deleted. A restore can bring that tenant back, or the route to
-// it. The side that was restored then gives the key up (docs/specs/cells.md#keys-of-copies). A restored home can also grant a key that
-// a tenant which it does not know has. The importing tenant diverges when that one is published.
+// A key alone decides whose graph a client sees, so no two tenants may have the same one. The home's directory ensures that for imports
+// (keyclaim.go). But a key may be imported again once its tenant is deleted, and a restore can bring that tenant back, or make the home
+// forget who has the key. This file settles such rivals (docs/specs/cells.md#keys-of-copies).
 //
-// Tenants that have shared a key since release 0.22.0 are left to nexus doctor, as the one that was restored may be the original.
+// Invariants:
+//
+//   - The side that was restored gives the key up, because its knowledge is the older one. It does so before it serves.
+//   - If a restored home has granted a key whose original it did not know, both tenants may have taken writes. The importing tenant
+//     then diverges: it stops serving, and keeps its data for the operator.
+//   - Tenants that have shared a key since release 0.22.0 are left to nexus doctor, as the restored one may be the original.
+//
+// An example: cell 2 imports a key with the tenant t7, and is backed up. Then t7 is deleted, and cell 3 imports the key with t9. Cell 2
+// is restored, and has t7 and the key again. It offers the key to the home (yieldKeys), which finds it routed to t9 (cedeKeys). Cell 2
+// deletes the key, and the client still reaches t9.
 
 // cedeKeys offers keys to the tenants of other cells that have them too. The home routes those keys there, and returns them.
 var cedeKeys = method[[]heldKey, []heldKey]{name: "cedeKeys", remembers: true}
@@ -92,7 +101,7 @@ func (d *directory) originalIsBack(id tenancy.ID, routes []tenancy.Route) (bool,
 	if len(routes) == 0 { // one of the home's first tenants
 		routes = d.machine.Registry().Publication(id, 0).Routes
 	}
-	for _, route := range routes[min(1, len(routes)):] { // the first is that of its name
+	for _, route := range routes[min(1, len(routes)):] { // the first is the route of its name
 		holder, err := directory.Tenant(route)
 		if err != nil {
 			return false, err
@@ -149,9 +158,8 @@ func (d *directory) cedeReimportedKeys(ctx context.Context, c *fsm.PublishTenant
 	return nil
 }
 
-// yieldKeys gives up the keys that another cell's tenant has too: imported ones before a restored cell serves, all before a restored home does,
-// and afterwards those of
-// the tenants that a restored home has created.
+// yieldKeys gives up the keys that another cell's tenant has too. Before it serves, a restored cell offers its imported keys, and a
+// restored home all. Afterwards the home offers the imported keys of the tenants that it has created since its restore.
 func (m *member) yieldKeys(ctx context.Context) error {
 	registry, history := m.Machine.Registry(), m.Machine.History()
 	cells := registry.Cells()

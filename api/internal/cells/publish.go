@@ -11,6 +11,19 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
+// The home's directory says which cell has each name and key, but a cell changes its tenants without asking the home, which may be
+// down. So Apply marks each changed tenant in the cell's own log, and the leader publishes the marked tenants afterwards.
+//
+// Invariants:
+//
+//   - A publication has a tenant's whole present state, with its epoch and a revision. So calls may be lost, repeated or reordered.
+//   - A mark is removed only after the home has answered, and only if the tenant has not changed again meanwhile.
+//   - A restored cell dates what it sends before its backup, so that it never replaces what it had published before the restore.
+//
+// An example: t7 gets a new key while the home is down. The key works in its own cell at once, and t7 stays marked. The cell's leader
+// dies, and the next one finds the mark in the log. When the home is back, that leader publishes t7 with all its keys and removes the
+// mark. From then on the other cells route the key too.
+
 const (
 	// publishEvery is how often the leader looks for changes that nobody has told it of, such as keys from HiveHub.
 	publishEvery = 250 * time.Millisecond
@@ -116,7 +129,7 @@ func (m *member) publishEach(ctx context.Context, ids []tenancy.ID, complete boo
 	return b.send(ctx, m.links, complete)
 }
 
-// publish publishes without facts.
+// publish sends the tenants to a home of 0.21.0, and so leaves out their names and revoked keys.
 func (l *links) publish(ctx context.Context, c *fsm.PublishTenants) error {
 	request, err := pack(c)
 	if err == nil {

@@ -78,7 +78,7 @@ func (m *member) compareAll(ctx context.Context, findLost bool) (err error) {
 	return m.relearn(ctx, deleted)
 }
 
-// findMissing marks the tenants that this cell has lost, and returns those of whose deletion in it the cell knows nothing.
+// findMissing marks the tenants that this cell has lost, and returns the tenants whose deletion it has forgotten.
 func (m *member) findMissing(ctx context.Context) (deleted []tenancy.ID, err error) {
 	for page := (holdingsPage{More: true}); page.More; {
 		if page, err = holdings.call(ctx, m.links, tenancy.HomeCell, page.Last); isUnknownCall(err) {

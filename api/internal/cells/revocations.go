@@ -140,7 +140,7 @@ type sentRevocations struct {
 	origins    bool
 }
 
-// shareRevocations tells the home of the revocations that belong to none of this cell's tenants: those of operators' keys, and of
+// shareRevocations tells the home of the revocations that belong to none of this cell's tenants: operators' keys, and
 // keys that the cell has deleted or passed on. The home reads its own from its store.
 func (m *member) shareRevocations(ctx context.Context, n news, sent *sentRevocations) error {
 	registry := m.Machine.Registry() // before the tombstones, which replace its keys

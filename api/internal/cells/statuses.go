@@ -10,8 +10,18 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Of a suspension and a resumption, the later one holds after a restore (docs/specs/cells.md#suspensions). Publications take each
-// change to the home, and a comparison brings the latest one back.
+// A backup has each tenant's status of its time, so a restore would undo a later suspension or resumption. Each cell therefore stamps
+// the changes (fsm/statuses.go) and publishes them, and the home keeps the latest (docs/specs/cells.md#suspensions).
+//
+// Invariants:
+//
+//   - Of two statuses, the one with the higher epoch is later, and then the one with the higher revision (TenantStatus.After).
+//   - A restored cell takes the home's status before it serves. Any other cell publishes again what the home lacks.
+//   - A status that HiveHub has caused is not set here: the cell reads the hub's changes again, and those decide.
+//
+// An example: cell 2 is backed up at 10:00, and an operator suspends its tenant t7 at 11:00. At 12:00 the cell is restored, with t7
+// active. compareStatus finds the home's record of 11:00, and takeStatuses suspends t7 before its first request. If the home had been
+// restored instead, the cell's record would be the later one, and the cell would publish t7 again.
 
 // noteStatuses stores the statuses that another cell has sent, if the feature level has a place for them.
 func (d *directory) noteStatuses(ctx context.Context, statuses []command.TenantStatus) error {
@@ -195,7 +205,7 @@ func (m *member) mustTake(latest *command.TenantStatus) bool {
 	return latest.Status == tenancy.StatusSuspended || !followed || user.Status == tenancy.StatusActive
 }
 
-// takeLatestStatus gives a lost tenant that was imported the status that it had last: that of its backup if no cell knows a later one.
+// takeLatestStatus gives a lost tenant that was imported the status that it had last. If no cell knows a later one, it keeps the status in its backup.
 func (m *member) takeLatestStatus(ctx context.Context, backup command.TenantStatus) error {
 	record, err := m.examine(ctx, []ownCopy{{Tenant: backup.Tenant}})
 	if err != nil {

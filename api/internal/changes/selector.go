@@ -26,7 +26,7 @@ func (list Selectors) Match(c *Change) bool {
 	})
 }
 
-// The fields that each kind of selector may have, besides select, and those of the nodes of a relationship.
+// The fields that each kind of selector may have, besides select, and the fields of a relationship's start and end.
 var (
 	commonFields   = []string{"operation", "changesTo", "authenticatedUser", "executingUser", "txMetadata"}
 	endFields      = []string{"elementId", "labels", "key"}

@@ -18,6 +18,10 @@ import (
 //   - A node that has just hung begins no replacement: the request may have waited in its socket meanwhile.
 //   - A replacement waits closeTime before it begins.
 //   - A replacement that has begun is not begun again under another leader.
+//
+// An example: a client asks a follower to replace the database shop, and the follower is frozen. After five seconds without its
+// confirmation, the leader discards the hidden copy. After ten, the relaying cell reports a failure, and the client writes to shop.
+// When the follower wakes up, its own lease has ended too, so nothing replaces that write.
 
 const (
 	// leaseTime is well below the ten seconds after which a relaying cell gives a node up.

@@ -18,7 +18,7 @@ import (
 type Imported struct {
 	// Record is the result of tenancy.EncodeKeyRecord, with the tenant that is to get the key.
 	Record []byte
-	// Returning says that the key comes back from another service, and so may have been that of a deleted tenant of this one.
+	// Returning says that the key comes back from another service, and so may have belonged to a deleted tenant of this one.
 	Returning bool
 	// Own says that it comes from a backup of this service.
 	Own bool

@@ -17,7 +17,7 @@ import (
 type Request struct {
 	ID      string
 	Started time.Time
-	// TraceID is that of the client's W3C traceparent; "" for none.
+	// TraceID is the trace id in the client's W3C traceparent; "" for none.
 	TraceID string
 	// Principal is zero without a valid key.
 	Principal tenancy.Principal

@@ -28,7 +28,7 @@ import (
 // such losses, it runs alone: Wait returns when no write is in the lane, and until its Try nobody else takes a lock or commits. Such
 // an attempt fails only at a lock that an open transaction holds. The first time, it waits for that with the table closed to owners
 // without locks, who would create and lock more of what it wants; later it waits without holding anybody back. If others wait when
-// the table opens, the next lone attempt pauses for them: their tickets may be later than those of a whole queue of such attempts.
+// the table opens, the next lone attempt pauses for them: their tickets may be later than the tickets of a whole queue of such attempts.
 
 const (
 	// aloneAfter is how often a statement may be overtaken before its attempts run alone.

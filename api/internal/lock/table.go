@@ -130,7 +130,7 @@ func (t *Table) available(o *Owner, ticket uint64, holding bool, key Key) bool {
 	return t.ahead(o, ticket, holding, key) == nil
 }
 
-// hasShape reports whether a key is that of a shape of MERGE at a node where the owner's earlier statements have merged already. It
+// hasShape reports whether a key stands for a shape of MERGE at a node where the owner's earlier statements have merged already. It
 // then needs no wait: two transactions that merge an email and then a phone at one node share the first shape, and would deadlock.
 func (t *Table) hasShape(o *Owner, key Key) bool {
 	return o.kept > 0 && key-key.Subject() > 1 && slices.ContainsFunc(t.paired[key.Subject()], func(c claim) bool {

@@ -45,7 +45,7 @@ const recheckInterval = 250 * time.Millisecond
 
 // Wait waits for the locks that Try could not take. It returns nil once it has them, and also when the bound has passed: then the
 // transactions that were in its way all the time lose their locks, so that the next statement need not wait for them again. A strict
-// owner has no such bound, and loses nothing. Errors are ErrDeadlock, ErrStarved, ErrReleased, a *StoppedError, and those of
+// owner has no such bound, and loses nothing. Errors are ErrDeadlock, ErrStarved, ErrReleased, a *StoppedError, and the errors from
 // Table.Close, Table.Obsolete and the waiter.
 func (o *Owner) Wait(ctx context.Context, waiter Waiter) error {
 	settings := o.table.settings

@@ -157,7 +157,7 @@ func (a *Admin) Discard(ctx context.Context, p tenancy.Principal, id ID) error {
 	return err
 }
 
-// List lists a tenant's prepared and retained sets, oldest first, as a strong read sees them. Those of its own copies come before all
+// List lists a tenant's prepared and retained sets, oldest first, as a strong read sees them. The sets of its own copies come before all
 // others, because the command of release 0.22.0 undoes the last one in the list.
 func (a *Admin) List(ctx context.Context, p tenancy.Principal, tenant string) ([]Info, error) {
 	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)

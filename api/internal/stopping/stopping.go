@@ -119,7 +119,7 @@ func (s *Stages) Hold() (leave func(), held bool) {
 	return s.forwarded.Done, true
 }
 
-// Wait waits for the requests of Enter, which must end with the grace period, and until GiveUp for those of Hold. Call it after Begin.
+// Wait waits for the requests of Enter, which must end with the grace period, and until GiveUp for the requests of Hold. Call it after Begin.
 func (s *Stages) Wait() {
 	s.requests.Wait()
 	done := make(chan struct{})

@@ -15,7 +15,7 @@ const (
 	// header is in the canonical form of net/http.
 	header      = "Traceparent"
 	metadataKey = "traceparent"
-	// layout is that of version 00: the version, the trace id, the parent's id and the flags. Later versions begin with it.
+	// layout shows a header of version 00: the version, the trace id, the parent's id and the flags. Later versions begin with it.
 	layout = "vv-tttttttttttttttttttttttttttttttt-pppppppppppppppp-ff"
 )
 

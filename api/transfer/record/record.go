@@ -82,7 +82,7 @@ const PauseExpiry = "CALL db.expiry.pause()"
 
 // OldLinks selects, among the relationships of a link's start and type, those that its row no longer has.
 type OldLinks struct {
-	// Label is that of their ends. "" stands for the labels of the import's nodes in the link's space, if it has any.
+	// Label is the label of the nodes at their ends. "" stands for the labels of the import's nodes in the link's space, if it has any.
 	Label string
 	// Kept are the ends of the row's links of that type.
 	Kept []Key

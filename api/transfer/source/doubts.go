@@ -26,7 +26,7 @@ var (
 	anyTable = regexp.MustCompile(`(?i)^((batch|chunk|file|(un)?load|page|part|run|shard|sheet)[_-]*\d|all|current|data|delta|dump|export|extract|full|latest|out(put)?|query|results?|rows|snapshot|table|\PL)+$`)
 	// capitalWord matches what is rather a table than an extension or a variant.
 	capitalWord = regexp.MustCompile(`^\p{Lu}\p{Ll}`)
-	// defaultSchemas are those of SQL Server, PostgreSQL, SQLite and DuckDB, and Hive.
+	// defaultSchemas names the default schemas of SQL Server, PostgreSQL, SQLite and DuckDB, and Hive.
 	defaultSchemas = []string{"dbo", "public", "main", "default"}
 )
 

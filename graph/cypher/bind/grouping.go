@@ -137,7 +137,7 @@ func (g *grouping) bind(e ast.Expr, s *scope, collect *[]Aggregate) (Type, error
 // such names are tried with their old meaning.
 func (g *grouping) sortKey(e ast.Expr, s *scope) (Type, error) {
 	g.key, g.locals = e, g.query.Width
-	collect := &[]Aggregate{} // share finds each among those of the items, or adds it
+	collect := &[]Aggregate{} // share finds each among the items' aggregates, or adds it
 	t, err := g.bind(e, s, collect)
 	if failed := (*ast.Error)(nil); errors.As(err, &failed) && failed.Detail == "InvalidArgumentType" || err == nil && g.readsPropertyOfProperty(e) {
 		if old := g.oldNames(e, s); old != nil {

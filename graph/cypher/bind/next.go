@@ -61,7 +61,7 @@ func (s *scope) isIncoming(name string) bool {
 	return false
 }
 
-// passedColumns are those of the incoming columns of a conditional query that the last projection without * has. RETURN * has them.
+// passedColumns are a conditional query's incoming columns that its last projection without * keeps. RETURN * returns them.
 type passedColumns struct{ incoming, names []string }
 
 func (c *passedColumns) has(name string) bool { return c != nil && slices.Contains(c.names, name) }

@@ -97,7 +97,7 @@ func (m *matcher) acyclic(path *ast.PathPattern, use *PathUse, first *Node) erro
 	return m.predicate(condition, &scope{symbols: []*Symbol{use.Symbol}})
 }
 
-// pathName is that of a path which only its mode reads. It is in no scope.
+// pathName names a path that only its mode reads. It is in no scope.
 const pathName = " path"
 
 // bodyOf returns a pattern for a single step along a relationship pattern, between any two nodes.

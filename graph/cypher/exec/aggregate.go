@@ -40,7 +40,7 @@ type aggregate struct {
 	states []fn.Accumulator // len(calls) for each group
 	args   [5]value.Value
 	held   int64
-	// lastGroup is that of the last row, if the owner of its keys was the node lastOwner.
+	// lastGroup is the group of the last row, if the owner of its keys was the node lastOwner.
 	lastOwner value.Value
 	lastGroup int32
 }

@@ -44,7 +44,7 @@ type branch struct {
 	children            []*branch
 	// hop is set if nothing but labels and the counted property is asked of the far node, so that the graph may count by itself.
 	hop *hop
-	// place and nodePlace are those of the caches by the near node and by the far node, or -1. tablesPlace has the branchTables.
+	// place and nodePlace locate the caches by the near node and by the far node, or -1. tablesPlace has the branchTables.
 	place, nodePlace, tablesPlace int
 	// number is its index among all branches of the operator.
 	number int
@@ -69,7 +69,7 @@ type branchState struct {
 	any       bool
 	reach     *graph.Reach
 	flatBytes int64 // of reach.Flattened
-	// linkTypes are those of pairing.unlinked; empty but not nil if the graph has none of them.
+	// linkTypes are the relationship types of pairing.unlinked; empty but not nil if the graph has none of them.
 	linkTypes []graph.Type
 }
 
@@ -167,7 +167,7 @@ func (o *countBranches) push(r *run) error {
 	return o.pipe.passWeighted(r, o.next, total)
 }
 
-// multiply returns the product of some matches and those of branches whose near nodes are in the row.
+// multiply returns the product of total and the matches of the branches whose near nodes are in the row.
 func (o *countBranches) multiply(r *run, branches []*branch, total matches) (_ matches, err error) {
 	for _, b := range branches {
 		m := oneMatch

@@ -101,7 +101,7 @@ func relationshipOf(e *graph.Expansion, from graph.NodeID) graph.Relationship {
 	return graph.Relationship{Type: e.Type(), Start: e.Other(), End: from}
 }
 
-// eachBetween visits the relationships from one node to another. It looks at those of the node with fewer.
+// eachBetween visits the relationships from one node to another. It reads the list of the node that has fewer.
 func (r *run) eachBetween(from, to graph.NodeID, d graph.Direction, types []graph.Type, visit func(graph.RelationshipID, graph.Relationship) error) error {
 	g := r.graph().Between(from, to, d, types)
 	if from == to && !hasLoop(g, from, types) {

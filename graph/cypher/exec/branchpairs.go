@@ -17,7 +17,7 @@ type pairing struct {
 	second      bool
 	nodesDiffer bool
 	unlinked    *hop
-	// place is that of the cache of the pair's matches by node, or -1.
+	// place locates the cache of the pair's matches by node; -1 for none.
 	place int
 }
 

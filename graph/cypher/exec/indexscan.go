@@ -146,7 +146,7 @@ type part struct {
 	from, to *graph.Bound
 	text     string // the prefix, if texts is set
 	texts    bool
-	lists    [][]value.Value // for the properties after those of equal
+	lists    [][]value.Value // for the properties that follow the ones in equal
 	empty    bool            // nothing can meet the conditions
 	all      bool            // the index cannot answer the conditions
 }

@@ -12,6 +12,9 @@ import (
 // A scan gathers its matches in a table of groups, and passes the first match of each on. Splitting a group changes no result, so the
 // scan may give the table up at any point, and pass on every later match by itself. It does so if the groups are too many or too
 // large. The first matches of all groups keep their order either way, so the result does not depend on the memory that a run has.
+//
+// An example: MATCH ()-[r]->() RETURN type(r), count(*) meets KNOWS, KNOWS, LIKES and KNOWS. The scan passes on the first KNOWS with a
+// weight of 3, and LIKES with 1. Had it given up after two matches, it would pass on weights of 2, 1 and 1, with the same sums.
 
 const (
 	// maxScanGroups bounds the table. A full one is emptied, and given up unless its groups had minGroupMatches on average.

@@ -26,7 +26,7 @@ func CountNodes(state Accumulator, nodes []value.NodeID) {
 	g.state.(*countRows).n += g.seen.addNodes(nodes)
 }
 
-// AddAgain adds the argument of a state's last row up to n more times, and returns how often it did. The result is that of Add, to the
+// AddAgain adds the argument of a state's last row up to n more times, and returns how often it did. The result equals Add's, to the
 // last bit of a float, so it adds floats one by one, and at most maxFloats. It serves sum and avg without distinct.
 func AddAgain(state Accumulator, v value.Value, n, maxFloats uint64) uint64 {
 	s, sums := unguarded(state).(*sum)

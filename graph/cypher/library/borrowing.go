@@ -10,7 +10,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// borrowing holds those of Cypher's own functions whose code is in package apoc.
+// borrowing holds the functions of Cypher itself whose code is in package apoc.
 var borrowing = []*fn.Function{
 	fn.New(fn.Function{
 		Name: "format", MinArgs: 1, MaxArgs: 2, Result: fn.Text,

@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// MarkerLabel is that of the nodes in which "nexus tenant each --once" keeps its progress, in a database without a record.
+// MarkerLabel marks the nodes in which "nexus tenant each --once" keeps its progress, in a database without a record.
 const MarkerLabel = "__NexusMigration"
 
 // DeleteMarkers is the statement of a step that runs none of a script.

@@ -13,7 +13,7 @@ type Kind uint8
 const (
 	// Invalid is a request that no record would accept.
 	Invalid Kind = iota
-	// Changed means that an applied statement, or a complete script, differs from that of the list.
+	// Changed means that an applied statement, or a complete script, differs from its text in the list.
 	Changed
 	// OutOfOrder means that the missing scripts do not follow the applied ones, or that those have run in another order.
 	OutOfOrder
@@ -203,7 +203,7 @@ func (p *Plan) findMissing(entries []Entry, list []Script, o Options) error {
 	return nil
 }
 
-// checkUnlisted accepts any entries if nothing is missing: the list may be that of an older program.
+// checkUnlisted accepts any entries if nothing is missing: the list may come from an older program.
 func (p *Plan) checkUnlisted(entries []Entry, scripts map[string]*Script, o Options) error {
 	added := 0
 	for _, m := range p.Missing {

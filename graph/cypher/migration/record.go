@@ -23,7 +23,7 @@ type Entry struct {
 	// Position counts the entries from 1, in the order in which they were begun.
 	Position            int
 	Applied, Statements int
-	// Checksum is that of the applied statements.
+	// Checksum covers the applied statements.
 	Checksum string
 	// TimeMs is the Unix time of the last statement. It is only shown.
 	TimeMs int64
@@ -91,7 +91,7 @@ func RecordIn(state graph.State) (*Record, error) {
 	return r, nil
 }
 
-// NewRecord returns the record with some entries, for a plan that is not carried out. Without any it is that of an empty database.
+// NewRecord returns the record with some entries, for a plan that is not carried out. Without any it describes an empty database.
 func NewRecord(entries []Entry, importing bool) *Record {
 	r := &Record{Entries: entries, Importing: importing}
 	for _, e := range entries {
@@ -114,7 +114,7 @@ func RecordOf(g *graph.Graph) (*Record, error) {
 // Version identifies all that a plan depends on.
 type Version [16]byte
 
-// Version returns that of the record.
+// Version returns the record's version.
 func (r *Record) Version() Version {
 	if r.Exists() {
 		return Version(r.state.Digest())

@@ -9,7 +9,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// An export begins with a call of ExpectProcedure, and ends with one of SetProcedure. So its data is never mixed with that of other
+// An export begins with a call of ExpectProcedure, and ends with one of SetProcedure. So its data is never mixed with the data of other
 // migrations, and no migration runs on a part of it.
 const (
 	ExpectProcedure = "db.migrations.expect"

@@ -6,7 +6,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 )
 
-// An interpolated string, s'{n.name} is {n.age + 1}', has expressions in braces. Its tokens are the texts, the braces, and those of the
+// An interpolated string, s'{n.name} is {n.age + 1}', has expressions in braces. Its tokens are the texts, the braces, and the tokens of the
 // expressions. The tree has a concatenation with toString() in its place.
 
 // interpolation is such a string that has not ended.

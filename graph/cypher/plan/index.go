@@ -34,7 +34,7 @@ type IndexScan struct {
 	In    ast.Expr
 	// InFrom and InTo are bounds on the property of In, or nil. Values outside of them are not sought.
 	InFrom, InTo *Bound
-	// Then has a list for each of some properties after that of In, if that has the two forms of element ids. A prefix
+	// Then has a list for each of some properties after the property of In, if In has the two forms of element ids. A prefix
 	// or bounds may then follow.
 	Then       []ast.Expr
 	StartsWith ast.Expr

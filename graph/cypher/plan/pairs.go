@@ -171,7 +171,7 @@ func (p *limbPair) dependsOnOneNode(list []limb) bool {
 	return a.ends[a.from] == b.ends[b.from] && len(a.unique)+len(a.avoids)+len(b.unique)+len(b.avoids) == 0
 }
 
-// searchCost is that of finding a limb's relationships to a given node.
+// searchCost estimates the work of finding a limb's relationships to a given node.
 func (l *limb) searchCost() float64 {
 	return expandCost + min(l.degree[0], l.degree[1], maxIntoDegree)*compareCost
 }

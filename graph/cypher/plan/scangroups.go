@@ -53,7 +53,7 @@ func (o *ScanGroups) Symbols() []*bind.Symbol {
 	return []*bind.Symbol{o.From.Symbol, o.Relationship.Symbol, o.To.Symbol}
 }
 
-// scanGroups returns the operators that replace those of a query graph which begin with a whole scan; nil if none can.
+// scanGroups returns the operators that replace a query graph's plan if it begins with a whole scan; nil if none can.
 func (q *queryGraph) scanGroups(p *planner, planned Pipeline, later []bind.Clause) Pipeline {
 	if !p.refinements.has(RuleScanGroups) || !p.mayOmitWork(RulePushAggregates) || p.query.Writes || q.preceded || q.wanted != nil || len(q.parts) > 1 || !isBareHop(q.pattern) {
 		return nil

@@ -5,5 +5,5 @@
 //	apply.go   runs them, each as an ordinary write that carries a migration.Step
 //
 // Package graph/cypher/migration has the rules, and says why each statement takes effect once. After any failure the record is read
-// again: if it has changed, the failure was that of a duplicate or of a lost answer, and the call goes on from there.
+// again: if it has changed, the failure came from a duplicate or a lost answer, and the call goes on from there.
 package migrate

@@ -78,7 +78,7 @@ type Request struct {
 	Charge *admission.Charge
 	// Paid marks a further step of a call that has already been charged.
 	Paid bool
-	// RequestID and TraceID are those of the audit record, for the slow-query log; each may be empty.
+	// RequestID and TraceID link the slow-query log to the audit record; each may be empty.
 	RequestID, TraceID string
 }
 

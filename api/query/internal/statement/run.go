@@ -118,7 +118,7 @@ func (r *Run) Spec() running.Spec {
 // ReplaceMetadata gives the run the metadata that an earlier statement of its transaction has set.
 func (r *Run) ReplaceMetadata(metadata *value.Map) { r.server.SetMetadata(metadata) }
 
-// Metadata returns that of the run, and whether it has replaced the client's.
+// Metadata returns the transaction's metadata, and whether the statement has replaced the client's.
 func (r *Run) Metadata() (metadata *value.Map, replaced bool) {
 	return r.server.metadata, r.server.replaced
 }

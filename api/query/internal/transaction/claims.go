@@ -52,7 +52,7 @@ func (c *claims) disown() {
 	c.live = nil
 }
 
-// released returns those of some claims that are not live.
+// released returns the claims among asked that are not live.
 func (c *claims) released(asked []claim) (gone []claim) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -62,7 +62,7 @@ type TxHopMore struct {
 	// Claim is set for StepFirst, and so is ReadFrom if the transaction has read at read committed.
 	Claim    uint64              `msgpack:",omitempty"`
 	ReadFrom *tenancy.DatabaseID `msgpack:",omitempty"`
-	// RequestID and TraceID are those of the statement's request.
+	// RequestID and TraceID identify the request that sent the statement.
 	RequestID, TraceID string
 }
 

@@ -93,7 +93,7 @@ func (p *program) verifyAudit(ctx context.Context, data, headsFile string, offli
 	return p.printValue(map[string]any{"chains": chains}, "chains", []string{"node_id", "files", "records", "first", "last", "held_against", "hash"})
 }
 
-// verifyInherited checks the chains that a node has inherited, and that it still has those of which the cluster names it the heir.
+// verifyInherited checks the chains that a node has inherited, and that it still has each chain that the cluster has assigned to it.
 func (p *program) verifyInherited(dir, self string, known []types.AuditHead) (chains []any, err error) {
 	ids, err := audit.InheritedFrom(dir)
 	if err != nil {

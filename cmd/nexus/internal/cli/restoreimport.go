@@ -183,7 +183,7 @@ func found[T any](value T, err error) (*T, error) {
 	return &value, nil
 }
 
-// unusableID makes a cluster give an imported tenant a new id. A copy leaves that of a missing tenant free, for its return.
+// unusableID makes a cluster give an imported tenant a new id. A copy leaves the id of a missing tenant free, for its return.
 var unusableID = tenancy.IDFromNumber(1 << 50)
 
 // restoredSuffix follows the name of a new tenant if another one has that.

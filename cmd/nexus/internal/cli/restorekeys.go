@@ -39,7 +39,7 @@ func (t *tenantImport) isCopy(to types.Tenant, o tenantOptions) bool {
 	return t.origin == originOwn
 }
 
-// copyKeys gives the tenant those of its keys that still count. A copy from the service's own backup, a tenant that the archive shows as
+// copyKeys gives the tenant the keys from its backup that still count. A copy from the service's own backup, a tenant that the archive shows as
 // deleted, and one without the hub that could revoke them, get new ones with the same rights. Derived keys are left out: their parents derive new ones.
 func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOptions) ([]importedKey, error) {
 	renew := t.isCopy(to, o) || (!t.lost || to.ID != t.account.ID.String()) && t.account.UserID != "" || t.origin.isOwn() && slices.Contains(t.image.Withdrawn.Tenants, t.account.ID)

@@ -15,6 +15,19 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
+// An imported tenant may be a customer who returns, whose programs must go on with their keys, or a trial copy, which must never get a
+// live key. The file cannot say which, and ids do not either: two clusters give out the same ones. So the command compares the file's
+// cluster with the clusters that this service has been, and the file's tenant with the tenant that has its id now.
+//
+// Invariants:
+//
+//   - A tenant is the same one only if its id and its time of creation agree.
+//   - If the file is of this service and the tenant cannot be looked up, it counts as one that still exists, and the copy gets new keys.
+//
+// An example: a file of cell 2 has the tenant acme. While acme exists, the origin is originOwn, and the import is a copy with new keys.
+// After cell 2 was removed by force, the directory has acme as given up. The same file then has originGivenUp, and the new tenant takes
+// acme's place and keeps its keys.
+
 // origin says how the tenant of an image is related to the service that imports it (docs/specs/cells.md#keys-of-copies).
 type origin int
 
@@ -155,7 +168,7 @@ func (t *tenantImport) noteSuccessor(ctx context.Context, to types.Tenant) error
 }
 
 // isSuccessor reports whether the tenant that is filled takes the place of the image's: it has its name, and was created by this run or
-// by one that was interrupted. Such a tenant has no keys but those of the image.
+// by one that was interrupted. Such a tenant has only keys from the image.
 func (t *tenantImport) isSuccessor(ctx context.Context, to types.Tenant, o tenantOptions) (bool, error) {
 	displaced := t.origin >= originMissing && o.name == "" && to.Name == t.account.Name+restoredSuffix
 	wasItsName := slices.ContainsFunc(t.line, func(one types.KnownTenant) bool { return one.Name == to.Name })
@@ -186,7 +199,7 @@ func (t *tenantImport) isOfSister(cells types.CellList) bool {
 	return restore.Format(t.image.Time) > *cells.RestoredAt
 }
 
-// isSameTenant reports whether an account is that of a tenant: an import keeps the id where it can, but never the time of creation.
+// isSameTenant reports whether an account in a backup belongs to a present tenant: an import keeps the id where it can, but never the time of creation.
 func isSameTenant(now types.Tenant, then *tenancy.Account) bool {
 	return now.ID == then.ID.String() && now.CreatedAt != nil && *now.CreatedAt == restore.Format(time.UnixMilli(then.CreatedAtMs))
 }

@@ -48,7 +48,7 @@ func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenant
 	return serve, err
 }
 
-// statusInFile returns the last status that the source shows. A copy has that of its moment, whatever follows in the archive.
+// statusInFile returns the last status that the source shows. A copy has the status at its own moment, whatever follows in the archive.
 func (t *tenantImport) statusInFile(to types.Tenant, o tenantOptions) (command.TenantStatus, error) {
 	status, err := t.image.StatusOf(&t.account)
 	if later, timeMs := t.image.Withdrawn.LastStatus(t.image.Registry(), t.account.ID); later != "" && (!t.isCopy(to, o) || t.isOfSameUser(to)) {
@@ -97,13 +97,13 @@ func (t *tenantImport) inheritedStatus(ctx context.Context, to types.Tenant, o t
 	return "", nil
 }
 
-// latestOf returns the record of the first tenant of a line, or that of the last one whose status an operator has set. Each successor
+// latestOf returns the record of the first tenant of a line, or of the last tenant whose status an operator has set. Each successor
 // has begun with the status of those before it.
 func latestOf(line []types.KnownTenant) (last command.TenantStatus) {
 	for i, one := range line {
 		if one.Status != "" && (i == 0 || one.Chosen) {
 			if last = (command.TenantStatus{Status: tenancy.AccountStatus(one.Status), RevisionMs: one.RevisionMs}); one.ID == line[0].ID {
-				last.Epoch = one.Epoch // that of a successor says nothing about the file's
+				last.Epoch = one.Epoch // a successor's epoch says nothing about the file's
 			}
 		}
 	}

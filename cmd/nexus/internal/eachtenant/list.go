@@ -18,7 +18,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// scriptExtensions are those of the files in a directory of migrations.
+// scriptExtensions select the scripts in a directory of migrations.
 var scriptExtensions = []string{".cypher", ".cql", ".cyp"}
 
 // ReadDirectory returns the scripts of a directory, in the order of the numbers with which their names begin. Other files are left

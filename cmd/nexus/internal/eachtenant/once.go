@@ -25,7 +25,7 @@ const (
 // idleTimeout is how long the locks of a killed command outlast it. It exceeds a wait for the tenant's rate.
 const idleTimeout = 10 * time.Second
 
-// codeDamaged is that of a migration's node which is not as this command has left it.
+// codeDamaged is the error code for a migration's node that is not as this command has left it.
 const codeDamaged types.Code = "MIGRATION_DAMAGED"
 
 // progress is the content of a migration's node.

@@ -116,7 +116,7 @@ func (f *fields) date() (date time.Time, found bool, err error) {
 	return date, true, nil
 }
 
-// firstDate returns the date by the first set of fields that is complete, and those of them that need not agree with it: the 31st of
+// firstDate returns the date by the first set of fields that is complete, and the fields in that set that need not agree with it: the 31st of
 // a shorter month is its last day, and the week of a month may reach beyond it. used is nil if no set is complete.
 func (f *fields) firstDate() (date time.Time, used []field) {
 	get := func(which field) int { return int(f.values[which]) }

@@ -15,10 +15,10 @@ const maxOffset = 18 * 3600
 
 // namedZone is a time zone that a text gives with V or z. It is zero if there is none.
 type namedZone struct {
-	// name is that of a region, or else "" and fixed is set.
+	// name is a region's name, or else "" and fixed is set.
 	name  string
 	fixed bool
-	// offset is that of a fixed zone, or the one that an abbreviation prefers when clocks are set back.
+	// offset is a fixed zone's offset, or the one that an abbreviation prefers when clocks are set back.
 	offset      int64
 	abbreviated bool
 }

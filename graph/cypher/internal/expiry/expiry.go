@@ -20,7 +20,7 @@ type Host interface {
 	ExpiryHold() (reason string, paused bool)
 }
 
-// CheckDeletion is that of the server, if it is a Host.
+// CheckDeletion calls the server's CheckDeletion, if the server is a Host.
 func CheckDeletion(server fn.Server) error {
 	if host, ok := server.(Host); ok {
 		return host.CheckDeletion()
