@@ -101,27 +101,13 @@ func (t *Tenant) publishUsage(h ledger.Holding, book *ledger.Book, node ledger.N
 	if limited == 0 || book == nil {
 		return changed
 	}
-	used := usedElsewhere(book, h.Period, node, t.meter.header.incarnation)
+	month, _ := book.Month(h.Period)
+	used := ledger.Units{Requests: month.Totals.Requests + month.Lost.Requests, Writes: month.Totals.Writes + month.Lost.Writes}
+	if own, found := month.Lease(node); found && own.Incarnation == t.meter.header.incarnation {
+		used = ledger.Units{Requests: minus(used.Requests, own.Spent.Requests), Writes: minus(used.Writes, own.Spent.Writes)}
+	}
 	t.elsewhereWrites.Store(used.Writes)
 	return t.elsewhereRequests.Swap(used.Requests) != used.Requests || changed
-}
-
-// usedElsewhere returns the settled and lost units of a period, without those of one process. It runs on every node for each report, so
-// it copies neither months nor leases.
-func usedElsewhere(book *ledger.Book, period ledger.Period, node ledger.NodeNumber, incarnation uint64) (used ledger.Units) {
-	for i := range book.Months {
-		m := &book.Months[i]
-		if m.Period != period {
-			continue
-		}
-		used = ledger.Units{Requests: m.Totals.Requests + m.Lost.Requests, Writes: m.Totals.Writes + m.Lost.Writes}
-		for j := range m.Leases {
-			if l := &m.Leases[j]; l.Node == node && l.Incarnation == incarnation {
-				return ledger.Units{Requests: minus(used.Requests, l.Spent.Requests), Writes: minus(used.Writes, l.Spent.Writes)}
-			}
-		}
-	}
-	return used
 }
 
 func minus(a, b uint64) uint64 {
