@@ -100,7 +100,8 @@ func (c *Cache) dropDeleted() (done bool, err error) {
 		return true, nil
 	}
 	done = c.stepping.TryLock()
-	if c.erasing.Store(!done); !done {
+	c.erasing.Store(!done)
+	if !done {
 		return false, nil
 	}
 	defer c.stepping.Unlock()

@@ -234,7 +234,8 @@ func (r *restores) markedFields(f *fields.Codec) {
 	for i := range marks {
 		marks[i] = r.sets[i].Copy
 	}
-	if fields.List(f, &marks, len(r.sets), (*fields.Codec).Bool); f.Reading() {
+	fields.List(f, &marks, len(r.sets), (*fields.Codec).Bool)
+	if f.Reading() {
 		for i, mark := range marks {
 			r.sets[i].Copy = mark
 		}

@@ -114,7 +114,9 @@ func (m *Machine) Expiries() *Expiries { return &m.expiries }
 func (x *Expiries) reset() {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.running, x.paused, x.byDue = map[place]int64{}, map[place]bool{}, ordered.NewSet(dueEarlier)
+	x.running = map[place]int64{}
+	x.paused = map[place]bool{}
+	x.byDue = ordered.NewSet(dueEarlier)
 	x.machine.state.tenants.Scan(func(_ uint64, t *tenant) bool {
 		for _, d := range t.databases {
 			x.add(d.place, d.published.Load().meta.Expiry)

@@ -84,7 +84,8 @@ func (f *Feed) publish(b *streamBatch) {
 func (f *Feed) mark(d *database) {
 	at := Place{d.place.tenant, d.place.database}
 	f.byIndex.Delete(FeedMark{f.changed[at], at})
-	if delete(f.changed, at); !d.dropped {
+	delete(f.changed, at)
+	if !d.dropped {
 		f.changed[at] = d.stream.changed
 		f.byIndex.Set(FeedMark{d.stream.changed, at})
 	}

@@ -220,7 +220,8 @@ func (b *hubBatch) applyKey(row *hivehub.KeyRow, out *HubOutcome) {
 		record = *found
 	} else if next.RevokedAtMs == 0 && b.atLevel(command.LevelLastingRevocations) { // the hub does not know of an operator's revocation
 		revoked, _, err := readAnyRevocation(b.records.System().System, tenancy.RouteOfKey(row.KeyID))
-		if b.must(err); revoked {
+		b.must(err)
+		if revoked {
 			next.RevokedAtMs = max(1, b.state.clock.logTimeMs)
 		}
 	}

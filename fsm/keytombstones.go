@@ -105,7 +105,8 @@ func (b *keyBatch) queueTombstone(queue byte, r command.Revocation) {
 	}
 	sys, t := b.records.System(), tombstone{Revocation: r}
 	known, found, err := readTombstone(sys.System, tombstoneSuffix(t.Key))
-	if b.must(err); found && (known.Final || !t.Final) {
+	b.must(err)
+	if found && (known.Final || !t.Final) {
 		return
 	}
 	ends, err := readQueueEnds(sys.System, queue)
@@ -127,12 +128,14 @@ func (b *keyBatch) trimTombstones(queue byte, ends *queueEnds) {
 	sys := b.records.System()
 	for last := min(ends.next, ends.first+maxForgotten); ends.first < last; ends.first++ {
 		oldest, _, err := readTombstone(sys.System, slotSuffix(queue, ends.first))
-		if b.must(err); ends.next-ends.first < maxTombstones && !b.expired(oldest.ExpiresAtMs) {
+		b.must(err)
+		if ends.next-ends.first < maxTombstones && !b.expired(oldest.ExpiresAtMs) {
 			return
 		}
 		sys.Delete(store.Directory, slotSuffix(queue, ends.first))
 		newest, _, err := readTombstone(sys.System, tombstoneSuffix(oldest.Key))
-		if b.must(err); newest == oldest { // otherwise a revocation has followed the key's rotation
+		b.must(err)
+		if newest == oldest { // otherwise a revocation has followed the key's rotation
 			sys.Delete(store.Directory, tombstoneSuffix(oldest.Key))
 		}
 	}

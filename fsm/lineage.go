@@ -32,7 +32,8 @@ func (b *batchContext) noteFormerCluster(id string) { b.noteCluster(formerCluste
 func (b *batchContext) noteCluster(suffix []byte, id string) {
 	var ids formerClusters
 	sys := b.records.System()
-	if b.must(sysrecord.Load(sys.System, suffix, 1, ids.fields)); id != "" && !slices.Contains(ids, id) {
+	b.must(sysrecord.Load(sys.System, suffix, 1, ids.fields))
+	if id != "" && !slices.Contains(ids, id) {
 		ids = append(ids[max(0, len(ids)+1-maxFormerClusters):], id)
 		sys.Set(store.Cluster, suffix, sysrecord.Encode(1, ids.fields))
 	}

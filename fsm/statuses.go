@@ -132,7 +132,9 @@ func (b *cellBatch) noteStatuses(c *command.NoteStatuses, directory *directoryBa
 			}
 		}
 		if before := b.status(news.Tenant); news.Status.Known() && news.After(&before) && (news.Chosen || !p.Deleted()) {
-			news.Chosen, news.Successor, news.Predecessor = news.Chosen || before.Chosen, before.Successor, before.Predecessor // a move carries none of them
+			news.Chosen = news.Chosen || before.Chosen
+			news.Successor = before.Successor
+			news.Predecessor = before.Predecessor // a move carries none of them
 			b.setStatus(&news)
 			if b.state.cells.Unconfirmed && news.ByHub() {
 				b.suspendUser(news.Tenant)
@@ -166,7 +168,9 @@ func (b *cellBatch) suspendUser(id tenancy.ID) {
 		return
 	}
 	user, account := *known, *t.account
-	user.row.Status, user.row.LimitVersion, account.Status = tenancy.StatusSuspended, 0, tenancy.StatusSuspended
+	user.row.Status = tenancy.StatusSuspended
+	user.row.LimitVersion = 0
+	account.Status = tenancy.StatusSuspended
 	b.must(b.tenants.set(t.with(func(t *tenant) { t.account = &account })))
 	b.hub.setUser(&user)
 	b.state.hub.cursors.Users = ""

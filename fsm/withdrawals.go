@@ -61,13 +61,16 @@ type Rename struct {
 // Note adds the keys that a command revokes or rotates, and the tenant that it creates, renames, suspends, resumes or deletes.
 func (w *Withdrawals) Note(c Command) {
 	if w.noted++; w.userEnded == nil {
-		w.userEnded, w.userActive, w.laterKeys = map[string]int{}, map[string]int{}, map[string]laterKey{}
+		w.userEnded = map[string]int{}
+		w.userActive = map[string]int{}
+		w.laterKeys = map[string]laterKey{}
 	}
 	switch c := c.(type) {
 	case *RevokeKey:
 		w.Keys = append(w.Keys, c.KeyID)
 	case *CreateKey:
-		if w.noteKey(&c.Record); c.Rotation != nil {
+		w.noteKey(&c.Record)
+		if c.Rotation != nil {
 			w.Keys = append(w.Keys, c.Rotation.KeyID)
 		}
 	case *AddArrivingRecords:

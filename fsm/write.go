@@ -108,7 +108,8 @@ func (b *writeBatch) checkStatedSize(t *tenant, d *database, c *GraphWrite) erro
 // returns the result.
 func (b *writeBatch) finish(t *tenant, c *GraphWrite, made graph.Meta, next tenancy.Usage) Result {
 	shrinks := next.Bytes < t.usage.working.Bytes
-	if b.tenants.setUsage(t, next); shrinks && made.Expiry.Rules > 0 { // expiry is no usage, so no tick of the ledger may follow
+	b.tenants.setUsage(t, next)
+	if shrinks && made.Expiry.Rules > 0 { // expiry is no usage, so no tick of the ledger may follow
 		b.ledger.resample(t)
 	}
 	if c.Idempotency != nil {

@@ -26,7 +26,10 @@ func (s *ColdSchema) MemoryBytes() uint64 { return (*Graph)(s).MemoryBytes() }
 func loadCold(r Reader, meta Meta, known *ColdSchema) (*Graph, *coldRecords, error) {
 	g := Empty()
 	if g.meta = meta; known != nil && known.meta == meta {
-		g.names, g.schema, g.state, g.token = known.names, known.schema, known.state, known.token
+		g.names = known.names
+		g.schema = known.schema
+		g.state = known.state
+		g.token = known.token
 	} else {
 		if err := g.loadNames(r); err != nil {
 			return nil, nil, err

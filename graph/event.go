@@ -127,7 +127,9 @@ func DecodeEvent(head EventHead, encoded []byte) (e Event, origin *EventOrigin, 
 	r := &frameReader{rest: encoded}
 	if head.Sequence == 0 {
 		origin = &EventOrigin{StartMs: int64(r.uint()), CommitMs: head.CommitMs, Mode: CaptureMode(min(r.uint(), uint64(CaptureFull)))}
-		origin.User, origin.Server, origin.Connection = r.text(), r.text(), r.text()
+		origin.User = r.text()
+		origin.Server = r.text()
+		origin.Connection = r.text()
 		if metadata := r.value(); metadata.Kind() == value.KindMap {
 			origin.Metadata = metadata.Map()
 		}

@@ -121,7 +121,9 @@ func (w *eventWriter) eachRecord(visit func(record []byte) (bool, error)) error 
 }
 
 func (w *eventWriter) encode(group eventGroup, id uint64) {
-	subject, ends, other := &w.before, &w.after, &w.before
+	subject := &w.before
+	ends := &w.after
+	other := &w.before
 	switch group.operation {
 	case EventCreate:
 		subject = &w.after

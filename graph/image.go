@@ -108,7 +108,8 @@ func (w *imageWriter) relationships(p *relationshipPage) {
 	w.Number(uint64(p.live))
 	w.Number(uint64(p.idBytes))
 	w.Bytes(p.links)
-	if w.Number(oneIf(p.properties != nil)); p.properties != nil {
+	w.Number(oneIf(p.properties != nil))
+	if p.properties != nil {
 		w.packed(p.properties, p.live)
 	}
 }
@@ -149,7 +150,8 @@ func (w *imageWriter) sets(sets *table[idSet], of *names) {
 func (w *imageWriter) index(g *Graph, x *Index) {
 	complete := x.whole()
 	w.Number(x.bytes)
-	if w.Number(oneIf(complete)); !complete {
+	w.Number(oneIf(complete))
+	if !complete {
 		return
 	}
 	if x.searched != nil {

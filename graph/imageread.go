@@ -245,7 +245,8 @@ func (in *imageReader) sets(sets *table[idSet], of *names) {
 func (in *imageReader) index(x *Index) {
 	x.bytes = in.Number()
 	complete := in.Number() != 0
-	if in.checkMemory(); in.err != nil {
+	in.checkMemory()
+	if in.err != nil {
 		return
 	}
 	if x.searched != nil {

@@ -137,7 +137,9 @@ func replayed(record *fsm.IdempotencyRecord) (Result, error) {
 		return Result{Replayed: true, Index: record.Index}, record.Err
 	}
 	result, err := decodeAnswer(record.Index, record.Stats, record.Rows)
-	result.Replayed, result.RecordedAt, result.RecordedMs = true, record.Index, record.ArrivedMs
+	result.Replayed = true
+	result.RecordedAt = record.Index
+	result.RecordedMs = record.ArrivedMs
 	return result, err
 }
 

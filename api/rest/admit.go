@@ -207,7 +207,9 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		}
 		request := &call{context: c.Request().Context(), principal: principal, request: c.Request(), response: c.Response(), echo: c}
 		defer s.releaseSlotOf(request)
-		request.requestID, request.traceID, request.arrivedMs = record.ID, record.TraceID, record.Started.UnixMilli()
+		request.requestID = record.ID
+		request.traceID = record.TraceID
+		request.arrivedMs = record.Started.UnixMilli()
 		request.load = s.service.Load(request.context, principal)
 		defer request.release()
 		if !principal.Tenant().IsZero() {

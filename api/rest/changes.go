@@ -45,7 +45,8 @@ func (h changeHandlers) read(c *call) error {
 	lifecycleOf(c.echo).SetDatabase(request.Database)
 	request.Wait = h.wait(c, waitMs)
 	page, err := h.reader.Read(c.context, request)
-	if c.allowDelivery(); err != nil {
+	c.allowDelivery()
+	if err != nil {
 		return err
 	}
 	lifecycleOf(c.echo).Rows = int64(len(page.Events))
@@ -67,7 +68,8 @@ func (h changeHandlers) list(c *call) error {
 		return err
 	}
 	changed, err := h.reader.List(c.context, c.principal, after, h.wait(c, waitMs))
-	if c.allowDelivery(); err != nil {
+	c.allowDelivery()
+	if err != nil {
 		return err
 	}
 	changed.OtherCells = h.router.Others()

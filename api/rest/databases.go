@@ -40,7 +40,8 @@ func (h databaseHandlers) create(c *call) error {
 	var request types.DatabaseRequest
 	err := c.fields(func(o *body.Object) {
 		asksForCopy := o.Present("copy_of")
-		if o.Decode(&request); asksForCopy && request.CopyOf == "" {
+		o.Decode(&request)
+		if asksForCopy && request.CopyOf == "" {
 			o.Refuse("copy_of", "must name a database: leave it out for an empty one")
 		}
 	})
@@ -102,7 +103,10 @@ func (h databaseHandlers) createByStatement(c *call, request types.DatabaseReque
 
 // run runs a database command for a request.
 func (h databaseHandlers) run(c *call, r query.Request) (query.Summary, error) {
-	r.Principal, r.Charge, r.RequestID, r.TraceID = c.principal, &c.charge, c.requestID, c.traceID
+	r.Principal = c.principal
+	r.Charge = &c.charge
+	r.RequestID = c.requestID
+	r.TraceID = c.traceID
 	r.Route, r.ArrivedMs = c.request.Method+" /databases", c.arrivedMs
 	return h.service.Cypher(c.context, r, noRows{})
 }

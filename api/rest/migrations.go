@@ -32,7 +32,10 @@ func (h migrationHandlers) apply(c *call) error {
 		o.Each("scripts", func(script *body.Object) {
 			list.Scripts = append(list.Scripts, types.MigrationScript{Name: script.RequiredText("name"), Text: script.RequiredText("text")})
 		})
-		list.Database, list.Parameters, list.DryRun, list.Unordered = o.Text("database"), o.Map("parameters"), o.Bool("dry_run"), o.Bool("unordered")
+		list.Database = o.Text("database")
+		list.Parameters = o.Map("parameters")
+		list.DryRun = o.Bool("dry_run")
+		list.Unordered = o.Bool("unordered")
 		if o.Has("baseline") { // an empty one, as from a variable that is not set, must not run the scripts
 			if list.Baseline = o.Text("baseline"); list.Baseline == "" {
 				o.Refuse("baseline", "is empty")
@@ -43,7 +46,8 @@ func (h migrationHandlers) apply(c *call) error {
 		return err
 	}
 	report, err := h.migrations.Apply(c.context, list)
-	if c.allowDelivery(); err != nil {
+	c.allowDelivery()
+	if err != nil {
 		return err
 	}
 	return c.answer(http.StatusOK, report)

@@ -11,7 +11,8 @@ import (
 // beginResponse precedes the status of a tenant's response. A stop could then only cut it off, so it goes on until the connections are
 // closed; only Neo4j's interfaces can end one with an error.
 func (c *call) beginResponse() {
-	if c.setCost(); !isNeo4j(c.echo) {
+	c.setCost()
+	if !isNeo4j(c.echo) {
 		c.grace.Exempt()
 	}
 }

@@ -48,7 +48,8 @@ func (s *session) stop() {
 	a := &s.activity
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if s.stopping.Store(true); a.calls == 0 {
+	s.stopping.Store(true)
+	if a.calls == 0 {
 		s.closeWhenIdle()
 	}
 }

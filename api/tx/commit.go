@@ -35,7 +35,11 @@ func (t *Table) Commit(transaction *Transaction, arrivedMs int64) (*lane.Job, er
 // finish releases the locks of an ended transaction, and gives its unused ids back. It drops the data, since a stopped timer may
 // keep the transaction reachable until it would have fired.
 func (t *Transaction) finish() {
-	defer func() { t.base, t.draft, t.mode = nil, nil, snapshot{} }()
+	defer func() {
+		t.base = nil
+		t.draft = nil
+		t.mode = snapshot{}
+	}()
 	t.locks.Release()
 	if t.draft == nil {
 		return

@@ -90,6 +90,8 @@ func (t *Transaction) moveTo(later *graph.Graph, index uint64) (err error) {
 	}
 	t.table.mu.Lock()
 	defer t.table.mu.Unlock()
-	t.draft, t.base, t.index = moved, later, max(t.index, index)
+	t.draft = moved
+	t.base = later
+	t.index = max(t.index, index)
 	return nil
 }

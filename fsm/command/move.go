@@ -163,7 +163,8 @@ func (c *SealArrival) fields(f *fields.Codec) {
 	}
 	if c.More != nil {
 		fields.List(f, &c.More.Databases, MaxRestoreDatabases, func(f *fields.Codec, d *SealedState) {
-			if Small(f, &d.Pause); d.Pause > graph.PausedByMove {
+			Small(f, &d.Pause)
+			if d.Pause > graph.PausedByMove {
 				f.Fail(fields.Malformed("the pause %d", d.Pause))
 			}
 			f.Int(&d.ReplacedAtMs)

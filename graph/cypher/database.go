@@ -29,7 +29,9 @@ func (q *Query) DatabaseCommand(parameters *value.Map) (DatabaseCommand, error) 
 	var name, source, capture *ast.SchemaName
 	switch s := q.bound.Schema.(type) {
 	case *ast.CreateDatabase:
-		name, source, capture = &s.Name, s.CopyOf, s.Capture
+		name = &s.Name
+		source = s.CopyOf
+		capture = s.Capture
 		command.Lenient, command.Replace = s.IfNotExists, s.Replace
 	case *ast.AlterDatabase:
 		name, capture = &s.Name, s.Capture

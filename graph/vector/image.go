@@ -177,7 +177,9 @@ func readBlock(r imageio.Reader, members, size int, token uint64) *block {
 	for slot := range members {
 		b.setID(slot, r.Number())
 		c := readCode(r)
-		b.scale[slot], b.error[slot], b.norm[slot] = c.scale, c.error, c.norm
+		b.scale[slot] = c.scale
+		b.error[slot] = c.error
+		b.norm[slot] = c.norm
 		b.factor[slot] = short(r.Number())
 		b.add[slot] = readFloat(r)
 		r.Fill(bytesOf(b.ownRow(slot, size)))

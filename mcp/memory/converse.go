@@ -97,7 +97,9 @@ func byInstant(said []*utterance) (groups [][]*utterance) {
 
 // utterances returns the messages of a lesson, with the turns or tombstones that have their ids.
 func (l *learner) utterances(lesson Lesson) (said []*utterance) {
-	prefix, forgotten, at := episodeKey(l.scope, lesson.Episode), map[string]*fact{}, lesson.SaidAt
+	prefix := episodeKey(l.scope, lesson.Episode)
+	forgotten := map[string]*fact{}
+	at := lesson.SaidAt
 	for _, t := range l.forgotten {
 		forgotten[t.message] = t
 	}

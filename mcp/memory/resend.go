@@ -193,7 +193,8 @@ func (l *learner) endOf(prefix position, most int) (end []*fact, whole bool) {
 	}
 	whole = true
 	for f := range l.placesBackward(prefix) {
-		if gap(f.turn); len(end) == most {
+		gap(f.turn)
+		if len(end) == most {
 			whole = false
 			break
 		}

@@ -67,7 +67,9 @@ func (d *directory) succession(givenUp, successor tenancy.ID) (command.TenantSta
 	first := command.TenantStatus{Tenant: successor, Predecessor: givenUp}
 	last, err := d.machine.Directory().Status(givenUp)
 	if last.Status == tenancy.StatusSuspended && !last.ByHub() {
-		first.Status, first.HubStatus, first.RevisionMs = last.Status, last.HubStatus, max(1, last.RevisionMs)
+		first.Status = last.Status
+		first.HubStatus = last.HubStatus
+		first.RevisionMs = max(1, last.RevisionMs)
 	}
 	return first, err
 }

@@ -43,7 +43,8 @@ func ParseSelectors(list []value.Value) (Selectors, error) {
 	selectors := make(Selectors, len(list))
 	for i, item := range list {
 		var p selectorParser
-		if p.parse(item); p.fault != "" {
+		p.parse(item)
+		if p.fault != "" {
 			return nil, refusal.New(refusal.BadRequest, "Selector %d is invalid: %s", i+1, p.fault)
 		}
 		selectors[i] = p.conditions

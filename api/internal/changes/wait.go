@@ -26,7 +26,8 @@ func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenan
 	defer timer.Stop()
 	catchingUp, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	registry, err := gate.Registry(catchingUp, p, function)
-	if cancel(); err != nil {
+	cancel()
+	if err != nil {
 		return err
 	}
 	if done, err := look(registry); done || err != nil || wait.For == 0 {

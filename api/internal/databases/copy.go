@@ -154,7 +154,9 @@ func (c *copying) withoutEffect(ctx context.Context, err error) error {
 		if c.order.Replaces != nil {
 			refused.Hint = "the database that it replaces counts too: delete its data first, or raise memory.budget on the nodes"
 		}
-		refused.Quota, refused.Limit, refused.Used = string(tenancy.QuotaResidentBytes), big.BudgetBytes, big.SizeBytes
+		refused.Quota = string(tenancy.QuotaResidentBytes)
+		refused.Limit = big.BudgetBytes
+		refused.Used = big.SizeBytes
 		return refused
 	}
 	return err
@@ -242,7 +244,8 @@ func (c *copying) writePiece(ctx context.Context, pieces *graph.Copy) (bool, err
 	began := time.Now()
 	changes, err := pieces.NextOn(target.Graph, pieceBytes)
 	c.ran += time.Since(began)
-	if target.Release(); err != nil || changes.Count == 0 {
+	target.Release()
+	if err != nil || changes.Count == 0 {
 		return false, err
 	}
 	job := &lane.Job{Request: leader.NewRequestID(), Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {

@@ -70,7 +70,8 @@ func (a *Admin) await(ctx context.Context, p tenancy.Principal, order copyOrder)
 		for own := newLease(order.Call); sleep.For(ctx, renewEvery); {
 			asking, done := context.WithTimeout(ctx, leaseTime/2)
 			runs, _ := a.awaited.Do(asking, p, order.Call) // a failure renews nothing
-			if done(); own.check(runs) != nil {
+			done()
+			if own.check(runs) != nil {
 				cancel(errLost)
 			}
 		}

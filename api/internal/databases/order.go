@@ -85,7 +85,9 @@ func (a *Admin) resolve(tenant tenancy.ID, c *Command) (copyOrder, error) {
 		return copyOrder{}, err
 	}
 	order := copyOrder{Name: c.Name, Source: source.Number, Replace: c.Replace, Idempotency: c.Idempotency, CancelID: c.CancelID}
-	order.Call, order.Origin, order.Text = leader.NewRequestID(), a.config.Node.Self().ID, c.Text
+	order.Call = leader.NewRequestID()
+	order.Origin = a.config.Node.Self().ID
+	order.Text = c.Text
 	target, exists := registry.Database(tenant, c.Name)
 	if c.ReplacedID != "" && (!exists || c.ReplacedID != ID(registry, fsm.Place{Tenant: tenant, Database: target.Number})) {
 		return order, refusal.New(refusal.Conflict, "No database %q has the id %.32q, so nothing was replaced: an earlier request may have done that already", c.Name, c.ReplacedID)

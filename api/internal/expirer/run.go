@@ -48,7 +48,9 @@ func (s *selection) advance(deleted graph.Expired, err error) bool {
 	case s.waits, err != nil && !locked, !locked && s.skipped == 0:
 		return false
 	case !locked, s.skipped == maxSkipped:
-		s.limit, s.skipped, s.waits = 1, 0, true
+		s.limit = 1
+		s.skipped = 0
+		s.waits = true
 	case s.limit == 1:
 		s.skipped++
 	default:

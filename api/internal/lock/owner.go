@@ -82,7 +82,12 @@ func (o *Owner) Strict() *Owner {
 func (o *Owner) IsStrict() bool { return o.strict }
 
 // Begin begins an attempt of a statement.
-func (o *Owner) Begin() { o.wanted, o.compacted, o.replaces, o.hurried = o.wanted[:0], 0, true, false }
+func (o *Owner) Begin() {
+	o.wanted = o.wanted[:0]
+	o.compacted = 0
+	o.replaces = true
+	o.hurried = false
+}
 
 // BeginOn is Begin, and makes a draft report its keys to the owner.
 func (o *Owner) BeginOn(draft *graph.Draft) {
@@ -209,7 +214,9 @@ func (o *Owner) endStatement(keep bool) {
 		o.keepProbes()
 	}
 	t.wake(waiting)
-	o.kept, o.ticket, o.sharing = len(o.held), 0, !o.transaction
+	o.kept = len(o.held)
+	o.ticket = 0
+	o.sharing = !o.transaction
 }
 
 // Release releases all locks for good, and ends a wait with ErrReleased. A nil Owner has none.

@@ -103,7 +103,9 @@ func (t *Table) Close(err error) {
 		r.owner.waiting = nil
 		r.done <- err
 	}
-	t.queues, t.requests, t.loneRequests = nil, nil, 0
+	t.queues = nil
+	t.requests = nil
+	t.loneRequests = 0
 }
 
 // The methods below need mu.

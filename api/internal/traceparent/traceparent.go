@@ -45,7 +45,10 @@ func traceID(text string) string {
 			return ""
 		}
 	}
-	version, trace, parent, rest := text[:2], text[3:35], text[36:52], text[len(layout):]
+	version := text[:2]
+	trace := text[3:35]
+	parent := text[36:52]
+	rest := text[len(layout):]
 	if version == "ff" || isZero(trace) || isZero(parent) || rest != "" && (version == "00" || rest[0] != '-') {
 		return ""
 	}

@@ -35,7 +35,9 @@ func (t *table) guessNodes() {
 		t.labels, t.labelled = []string{cmp.Or(named, defaultLabel)}, true
 	}
 	if t.labels == nil && named != "" {
-		t.labels, t.namedByFile, t.plan.Guessed = []string{named}, "label", true
+		t.labels = []string{named}
+		t.namedByFile = "label"
+		t.plan.Guessed = true
 	}
 	if t.given.one("id") == "" && t.labels != nil && from == nil {
 		t.key = t.likelyKey()

@@ -179,7 +179,9 @@ func (t *table) numberRepeats() {
 			c.name = fmt.Sprintf("%s_%d", name, counts[name])
 		}
 		counts[name]--
-		c.property, c.repeats, taken[c.name] = c.name, t.column(name), true
+		c.property = c.name
+		c.repeats = t.column(name)
+		taken[c.name] = true
 		t.note("column %d is called %.40q like an earlier one, so its property is %s; --column %[3]s:auto:NAME names it", c.at+1, name, c.name)
 	}
 }

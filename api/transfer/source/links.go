@@ -16,7 +16,9 @@ import (
 func (t *table) readLinks(text io.Reader, sink Sink) error {
 	var r, end record.Record
 	var keys []record.Key
-	name, row, seeksOld := t.linkSpace(), 0, t.plan.Merge && t.given.one("old-links") != "keep" && rivalOfLinks(t) == ""
+	name := t.linkSpace()
+	row := 0
+	seeksOld := t.plan.Merge && t.given.one("old-links") != "keep" && rivalOfLinks(t) == ""
 	return t.each(text, func(line int, cells []sheet.Cell) error {
 		if row++; t.checkCells(line) != nil {
 			return nil

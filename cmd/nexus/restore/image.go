@@ -161,7 +161,10 @@ func (i *Image) read(ctx context.Context, source Source) (err error) {
 	i.Offline, err = fsm.Rebuild(i.config, func(put fsm.VisitRecord) error {
 		c := chain{ctx: ctx, source: source, records: backup.Restore{Put: put}}
 		err := c.read()
-		i.Time, i.Tenant, i.header, i.ending = c.newest.Time, c.newest.Tenant, c.newest, c.ending
+		i.Time = c.newest.Time
+		i.Tenant = c.newest.Tenant
+		i.header = c.newest
+		i.ending = c.ending
 		return err
 	})
 	return err

@@ -147,7 +147,8 @@ func (f *openFiles) changes(yield func(graph.Changes) bool) {
 		return
 	}
 	for e := range readEntries(f.journal, f.name) {
-		if f.pause(); !yield(e.changes()) {
+		f.pause()
+		if !yield(e.changes()) {
 			return
 		}
 	}

@@ -21,7 +21,8 @@ func (q *Query) noteElementIDs(operator ast.Operator, operand ast.Expr, t Type, 
 	if operator == ast.OpEqual && t.Kinds != fn.List || operator == ast.OpIn && !t.ElementID {
 		q.FormsOf[other] = q.bothForms(operand, operator == ast.OpEqual)
 	}
-	if q.convert(other); !t.ElementID && !t.element().ElementID { // its other values may be stored ids too
+	q.convert(other)
+	if !t.ElementID && !t.element().ElementID { // its other values may be stored ids too
 		q.convert(operand)
 	}
 }

@@ -84,7 +84,8 @@ func (g *grouping) slotOf(e ast.Expr) (int, bool) {
 // share makes a bound expression read what the projection has computed, and fails if it still reads an ungrouped symbol.
 func (g *grouping) share(e ast.Expr) error {
 	s := sharing{grouping: g, aggregating: aggregates(e) && !g.filtering}
-	if s.visit(e, false, false); s.err == nil && s.added != nil {
+	s.visit(e, false, false)
+	if s.err == nil && s.added != nil {
 		g.project.Aggregates, g.project.Aggregating = append(g.project.Aggregates, s.added...), true
 	}
 	return s.err

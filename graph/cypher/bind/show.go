@@ -14,7 +14,9 @@ func (b *binder) show(c *ast.Show, s *scope) (Clause, *scope, error) {
 	if !ok {
 		return nil, nil, b.unsupported(c, "SHOW "+c.Listing, "")
 	}
-	b.query.ReadsSchema, b.showsGraph, b.query.Volatile = b.query.ReadsSchema || listing.Schema, b.showsGraph || listing.Graph, true
+	b.query.ReadsSchema = b.query.ReadsSchema || listing.Schema
+	b.showsGraph = b.showsGraph || listing.Graph
+	b.query.Volatile = true
 	b.showsServer = b.showsServer || !listing.Schema
 	if b.shows = true; strings.HasSuffix(c.Listing, "TRANSACTIONS") {
 		b.listsTransactions = c

@@ -108,7 +108,8 @@ func (r *run) eachBetween(from, to graph.NodeID, d graph.Direction, types []grap
 		return nil
 	}
 	if g.Degree(to, d.Opposite(), types) < g.Degree(from, d, types) {
-		from, to, d = to, from, d.Opposite()
+		from, to = to, from
+		d = d.Opposite()
 	}
 	skipped := 0
 	e := g.Expand(from, d, types)

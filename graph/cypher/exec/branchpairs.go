@@ -118,7 +118,9 @@ func (o *countBranches) countShared(r *run, b *branch) (sum matches, err error) 
 // countWithDifferentEnds adds up, for each relationship of the first branch, the matches of the second that do not end at its far
 // node, or at a node that is linked to that.
 func (o *countBranches) countWithDifferentEnds(r *run, b *branch) (sum matches, err error) {
-	g, from, other := r.graph(), r.row[b.from].NodeID(), b.pair.with
+	g := r.graph()
+	from := r.row[b.from].NodeID()
+	other := b.pair.with
 	types, otherTypes := o.state(r, b).types, o.state(r, other).types
 	degree := g.Degree(from, other.direction, otherTypes)
 	if degree == 0 || g.Degree(from, b.direction, types) == 0 {
@@ -163,7 +165,9 @@ func (o *countBranches) countWithDifferentEnds(r *run, b *branch) (sum matches, 
 
 // atOrLinkedTo returns the matches in a table that end at a node, or at one to which it has a link that the pair rules out.
 func (o *countBranches) atOrLinkedTo(r *run, b *branch, ends *endTable, node graph.NodeID) (sum matches, err error) {
-	g, direction, types := r.graph(), b.pair.unlinked.direction, o.state(r, b).linkTypes
+	g := r.graph()
+	direction := b.pair.unlinked.direction
+	types := o.state(r, b).linkTypes
 	degree := g.Degree(node, direction, types)
 	if degree > uint64(max(len(ends.places), graph.MaxRun))*edgesPerSearch || g.Tracked() { // the ends have fewer links to look at
 		for i := 0; i < len(ends.places) && err == nil; i++ {

@@ -107,7 +107,9 @@ func (o *procedureCall) push(r *run) error {
 		return err
 	}
 	defer func(outer *prefilter) { r.prefilter = outer }(r.prefilter)
-	r.fn.Yielded, r.prefilter, r.inSearch = o.clause.Fields, o.prefilter, o.clause.IsSearch()
+	r.fn.Yielded = o.clause.Fields
+	r.prefilter = o.prefilter
+	r.inSearch = o.clause.IsSearch()
 	if len(procedure.Columns) == 0 {
 		if err := r.procedure(procedure, args, func([]value.Value) error { return nil }); err != nil {
 			return convertError(o.At, err)

@@ -175,7 +175,8 @@ func (s *groupScan) readTypeCounts(types []graph.Type) error {
 	for _, t := range types {
 		cursor := s.graph.RelationshipsOfType(t)
 		id, exists := cursor.Next()
-		if s.run.hit(); !exists {
+		s.run.hit()
+		if !exists {
 			continue
 		}
 		found, _ := s.graph.Relationship(id)
@@ -239,7 +240,9 @@ func (s *groupScan) addGroup(key groupKey, m scannedMatch) error {
 		}
 	}
 	if s.ungrouped {
-		s.groups, s.places, s.labelSets = nil, nil, labelSets{}
+		s.groups = nil
+		s.places = nil
+		s.labelSets = labelSets{}
 		s.run.empty(s.cache)
 		return s.pass(m, 1)
 	}

@@ -43,7 +43,10 @@ type Statement struct {
 // Read splits a script in UTF-8 into its statements.
 func Read(name string, in io.Reader) (s Script, err error) {
 	s.Name = name
-	reader, tokens, texts, size := script.NewReader(in), sha256.New(), sha256.New(), 0
+	reader := script.NewReader(in)
+	tokens := sha256.New()
+	texts := sha256.New()
+	size := 0
 	for {
 		next, err := reader.Next()
 		switch size += len(next.Text); {

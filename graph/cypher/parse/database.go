@@ -36,7 +36,8 @@ func (p schemaParser) createDatabase(start int, replace bool) ast.Statement {
 
 // databaseOptions reads the map after OPTIONS, and returns the value of its one option, or nil.
 func (p schemaParser) databaseOptions() (capture *ast.SchemaName) {
-	if p.expect('{'); p.accept('}') {
+	p.expect('{')
+	if p.accept('}') {
 		return nil
 	}
 	for more := true; more && p.err == nil; more = p.accept(',') {
@@ -57,7 +58,8 @@ func (p schemaParser) alterDatabase(start int) ast.Statement {
 		return s
 	}
 	p.at += 2
-	if p.optionName(); verb == keywordSet {
+	p.optionName()
+	if verb == keywordSet {
 		s.Capture = p.captureMode()
 	}
 	p.wait()

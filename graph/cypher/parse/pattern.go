@@ -30,7 +30,9 @@ func (p *parser) anonymousPath() *ast.PathPattern {
 	start := p.start()
 	selector, mode := p.selector()
 	path := p.element()
-	path.Selector, path.Mode, path.Span = selector, mode, p.span(start)
+	path.Selector = selector
+	path.Mode = mode
+	path.Span = p.span(start)
 	return path
 }
 

@@ -38,7 +38,9 @@ const maxShownWords = 4
 
 // showClause reads SHOW or TERMINATE with YIELD and WHERE. Unless it begins the query, names can be variables.
 func (p *parser) showClause() *ast.Show {
-	start, terminates, first := p.start(), p.isText("TERMINATE"), p.at == p.statementAt
+	start := p.start()
+	terminates := p.isText("TERMINATE")
+	first := p.at == p.statementAt
 	p.refuseGraphType()
 	p.step()
 	c := &ast.Show{}

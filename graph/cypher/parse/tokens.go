@@ -8,7 +8,8 @@ func Tokens(text string) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		l, end := lexer{text: text}, 0
 		for l.err == nil && l.skipSpace() {
-			if l.next(); l.err != nil {
+			l.next()
+			if l.err != nil {
 				break
 			}
 			for _, t := range l.tokens {

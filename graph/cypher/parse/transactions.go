@@ -57,7 +57,8 @@ func (p *parser) disjointBy(t *ast.InTransactions) {
 	if t.Disjoint = true; !t.Concurrent {
 		p.fail(detailComposition, "DISJOINT BY needs IN CONCURRENT TRANSACTIONS", "")
 	}
-	if p.expectKeyword(keywordBy); !p.acceptAny("AUTO", "NONE") {
+	p.expectKeyword(keywordBy)
+	if !p.acceptAny("AUTO", "NONE") {
 		start := p.start()
 		p.expect('(')
 		keys := p.arguments(')')

@@ -220,7 +220,8 @@ func (o *ordering) sought(node *bind.Node, label string) (best *IndexScan) {
 				op.Equal = []ast.Expr{value}
 				return op
 			}
-			if o.narrow(op, of.key); best == nil && (op.In == nil || o.seeksOneID(op)) && len(op.used()) > 0 {
+			o.narrow(op, of.key)
+			if best == nil && (op.In == nil || o.seeksOneID(op)) && len(op.used()) > 0 {
 				best = op
 			}
 		}

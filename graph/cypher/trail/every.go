@@ -16,7 +16,9 @@ func (r *Route) Every(from graph.NodeID, visit func(path []Move) error) error {
 	defer memory.close()
 	var stack []pending
 	var path []Move
-	at, length, used := state{node: from}, 0, r.newTaken(from)
+	at := state{node: from}
+	length := 0
+	used := r.newTaken(from)
 	push := func(m Move) error {
 		if used.blocks(m) || length+len(m.Over) > r.longest {
 			return nil

@@ -182,7 +182,9 @@ func (f *frontier) walks(from *mark, used taken, visit func([]Move) error) error
 // connect searches from both ends for the shortest walks of a branch, and visits their moves after its prefix. With a set in
 // used, it leaves out those that repeat a relationship. It returns their whole length, endless if there are none.
 func (r *Route) connect(b *branch, from, to graph.NodeID, used taken, visit func([]Move) error) (int, error) {
-	start, avoid, begun := state{node: from}, r.newTaken(from), lengthOf(b.prefix)
+	start := state{node: from}
+	avoid := r.newTaken(from)
+	begun := lengthOf(b.prefix)
 	for _, m := range b.prefix {
 		avoid.add(m)
 		start = m.to

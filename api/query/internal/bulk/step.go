@@ -99,7 +99,9 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id fsm.Request
 		if w.restoredMeanwhile(r) {
 			return cypher.Summary{}, errImportRestored
 		}
-		in.Draft, ids, oldLinks = draft, footprinter{}, 0 // the lane may run a job again
+		in.Draft = draft
+		ids = footprinter{}
+		oldLinks = 0 // the lane may run a job again
 		receipt, err := step.Apply(s, in)
 		if err != nil {
 			return cypher.Summary{}, err

@@ -141,7 +141,9 @@ func (c *call) attempt(ctx context.Context, record *migration.Record) (expected 
 	if err != nil {
 		return nil, err
 	}
-	c.planned, c.report.Pending, c.report.Remaining = true, []string{}, 0
+	c.planned = true
+	c.report.Pending = []string{}
+	c.report.Remaining = 0
 	for _, missing := range plan.Missing {
 		c.report.Pending, c.report.Remaining = append(c.report.Pending, missing.Name), c.report.Remaining+len(missing.Statements)-missing.Applied
 	}
@@ -201,7 +203,9 @@ func (c *call) write(ctx context.Context, work *migration.Work) error {
 		}
 	}
 	if !writes {
-		in.Query, in.Function, in.Migration = migration.DeleteMarkers, tenancy.FunctionSchemaWrite, &work.Step
+		in.Query = migration.DeleteMarkers
+		in.Function = tenancy.FunctionSchemaWrite
+		in.Migration = &work.Step
 		if _, err := c.config.Query(ctx, in, &rows{call: c}); err != nil {
 			return err
 		}

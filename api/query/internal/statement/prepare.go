@@ -207,7 +207,9 @@ func (pr *Preparer) parseRequest(request Request) (query *cypher.Query, err erro
 // begin waits for an execution slot, and registers the run among the running queries of this node.
 func (pr *Preparer) begin(ctx context.Context, r *Run, limit running.TimeLimit) (context.Context, error) {
 	spec := r.Spec()
-	spec.Text, spec.Limit, spec.Shape = r.Input.Query, limit, r
+	spec.Text = r.Input.Query
+	spec.Limit = limit
+	spec.Shape = r
 	spec.RequestID, spec.TraceID = r.Input.RequestID, r.Input.TraceID
 	spec.Fingerprint = func() string { return pr.activity.Fingerprint(r.Input.Principal.Tenant(), r.Input.Query) }
 	ctx, query, err := pr.running.Begin(ctx, spec)

@@ -29,7 +29,9 @@ func (w *forwardedWait) Block(o *lock.Owner, bytes int64) error {
 	if err := w.Waiter.Block(o, bytes); err != nil {
 		return err
 	}
-	over, number, queries := new(atomic.Bool), w.Number(), w.coordinator.running
+	over := new(atomic.Bool)
+	number := w.Number()
+	queries := w.coordinator.running
 	w.over = over
 	w.coordinator.host.orphans.add(remoteWork{origin{node: w.from}, func() bool { return !over.Load() }, func(err error) {
 		if !over.Load() {

@@ -118,7 +118,9 @@ func (t *tenantImport) findLine(ctx context.Context, original types.KnownTenant)
 			if err != nil || ifGivenUp && !next.GivenUp {
 				return err
 			}
-			line, id, ifGivenUp = append(line, next), next.Successor, false
+			line = append(line, next)
+			id = next.Successor
+			ifGivenUp = false
 		}
 		return nil
 	}

@@ -36,7 +36,9 @@ func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenant
 			if status == tenancy.StatusSuspended && to.ID != t.account.ID.String() && !t.last().Chosen && err == nil { // whatever was noted at its moves
 				_, err = t.cluster.API().Admin().SuspendTenant(ctx, to.ID)
 			}
-			serve.Suspended, serve.StatusEpoch, serve.StatusMs = status == tenancy.StatusSuspended, int64(inFile.Epoch), inFile.RevisionMs
+			serve.Suspended = status == tenancy.StatusSuspended
+			serve.StatusEpoch = int64(inFile.Epoch)
+			serve.StatusMs = inFile.RevisionMs
 			return serve, err
 		}
 	}

@@ -137,7 +137,9 @@ func (p tenantJobs) runInTenants(ctx context.Context, f *eachFlags, newJob func(
 	}
 	bar, lines := p.progress("tenants"), json.NewEncoder(p.out)
 	lines.SetEscapeHTML(false)
-	counts, reported, marked := map[string]int{}, 0, 0
+	counts = map[string]int{}
+	reported := 0
+	marked := 0
 	err = job.Run(ctx, cluster, func(r *eachtenant.Report) error {
 		counts[r.Status]++
 		if reported++; r.UsesMarkers {
@@ -158,7 +160,8 @@ func (p tenantJobs) runInTenants(ctx context.Context, f *eachFlags, newJob func(
 			summary += fmt.Sprintf(", %d %s", counts[status], status)
 		}
 	}
-	if p.printer().Note("%s", summary); err == nil && unlisted != nil {
+	p.printer().Note("%s", summary)
+	if err == nil && unlisted != nil {
 		err = &partlyDone{unlisted.Error()}
 	}
 	return counts, err

@@ -160,7 +160,9 @@ func (l *list) compare(record types.MigrationRecord, r *Report) error {
 	}
 	r.Status = Unchanged
 	for _, missing := range plan.Missing {
-		r.Status, r.Pending, r.Remaining = Pending, append(r.Pending, missing.Name), r.Remaining+len(missing.Statements)-missing.Applied
+		r.Status = Pending
+		r.Pending = append(r.Pending, missing.Name)
+		r.Remaining = r.Remaining + len(missing.Statements) - missing.Applied
 	}
 	return nil
 }
@@ -186,7 +188,9 @@ func (r *Report) take(report types.MigrationReport, err error) {
 	} else if err != nil {
 		return
 	}
-	r.Applied, r.Pending, r.Remaining = report.Applied, report.Pending, report.Remaining
+	r.Applied = report.Applied
+	r.Pending = report.Pending
+	r.Remaining = report.Remaining
 	for _, text := range report.Warnings {
 		r.warn(text)
 	}

@@ -48,7 +48,8 @@ func (j *Job) runOnce(ctx context.Context, operator *client.Client, tenant types
 		report, err := db.Migrate(ctx, types.MigrationRequest{
 			Scripts: []types.MigrationScript{{Name: j.options.Once, Text: j.script.text}}, Parameters: j.options.Parameters, DryRun: j.options.DryRun, Unordered: true,
 		})
-		if r.take(report, err); err == nil && len(r.Applied)+len(r.Pending) == 0 {
+		r.take(report, err)
+		if err == nil && len(r.Applied)+len(r.Pending) == 0 {
 			r.Status = Unchanged
 		}
 		r.Applied, r.Pending = nil, nil

@@ -106,7 +106,10 @@ func failureOf(err error, line int) *Failure {
 	}
 	f := &Failure{Code: apiclient.ErrorCode(err), Detail: err.Error(), Line: line}
 	if response, ok := errors.AsType[*apiclient.Error](err); ok && response.Code == f.Code && response.Detail != "" {
-		if f.Detail, f.Hint, f.Script = response.Detail, response.Hint, response.Script; f.Script != "" && response.Position != nil {
+		f.Detail = response.Detail
+		f.Hint = response.Hint
+		f.Script = response.Script
+		if f.Script != "" && response.Position != nil {
 			f.Line = response.Position.Line
 		}
 	}

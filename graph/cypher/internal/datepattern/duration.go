@@ -24,7 +24,9 @@ func parseDuration(text, pattern string) (value.Value, error) {
 	if err != nil {
 		return value.Null, err
 	}
-	s, sum, seen := scanner{rest: text}, value.DurationOf(value.Duration{}), map[string]bool{}
+	s := scanner{rest: text}
+	sum := value.DurationOf(value.Duration{})
+	seen := map[string]bool{}
 	for _, t := range tokens {
 		unit, isUnit := unitOfLetter[t.letter]
 		switch {
