@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/graph/internal/recordkey"
 )
 
 // Input is the input of Apply.
@@ -167,7 +167,7 @@ func (o *Output) write(w *recordWriter) error {
 	o.writeState(w)
 	o.writeEvents(w)
 	for _, id := range unique(o.log.schema) {
-		w.put(store.Schema, id, o.made.g.schemaRecord(id))
+		w.put(recordkey.Schema, id, o.made.g.schemaRecord(id))
 	}
 	for _, id := range unique(o.log.nodes) {
 		record, err := o.made.node(NodeID(id))
@@ -188,7 +188,7 @@ func (o *Output) write(w *recordWriter) error {
 		}
 		w.putEntity(RelationshipEntity, id, scratch, properties)
 	}
-	w.Set(store.Meta, nil, appendMeta(scratch[:0], o.Meta))
+	w.Set(recordkey.Meta, nil, appendMeta(scratch[:0], o.Meta))
 	return nil
 }
 
@@ -212,9 +212,9 @@ func (o *Output) findNames(before *[nameKinds]names, strings []string) {
 func (o *Output) writeNames(w Writer) {
 	for _, name := range o.names {
 		if n := &o.made.g.names[name.kind]; n.has(name.id) {
-			w.Set(store.Name, nameSuffix(name.kind, name.id), appendNameRecord(nil, n.name(name.id)))
+			w.Set(recordkey.Name, nameSuffix(name.kind, name.id), appendNameRecord(nil, n.name(name.id)))
 		} else {
-			w.Delete(store.Name, nameSuffix(name.kind, name.id))
+			w.Delete(recordkey.Name, nameSuffix(name.kind, name.id))
 		}
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"math/bits"
 
-	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/graph/internal/recordkey"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -22,7 +22,7 @@ func newDigester() digester { return digester{hash: newHash()} }
 
 // node hashes a node's record. If large is not nil, it has that record, is private, and keeps a part of the work (digestresume.go).
 func (d *digester) node(g *Graph, id NodeID, record []byte, large *largeRecord) Digest {
-	b := d.begin(store.Node, uint64(id))
+	b := d.begin(recordkey.Node, uint64(id))
 	labels := scanLabels(record)
 	b = appendArray(append(b, 0x92), labels.left)
 	for l, ok := labels.next(); ok; l, ok = labels.next() {
@@ -33,7 +33,7 @@ func (d *digester) node(g *Graph, id NodeID, record []byte, large *largeRecord) 
 
 // relationship is node for a relationship.
 func (d *digester) relationship(g *Graph, id RelationshipID, r Relationship, properties []byte, large *largeRecord) Digest {
-	b := append(d.begin(store.Relationship, uint64(id)), 0x94)
+	b := append(d.begin(recordkey.Relationship, uint64(id)), 0x94)
 	b = value.AppendEncodedString(b, g.TypeName(r.Type))
 	b = appendUint(appendUint(b, uint64(r.Start)), uint64(r.End))
 	return d.finish(d.properties(g, b, properties, large))
@@ -41,17 +41,17 @@ func (d *digester) relationship(g *Graph, id RelationshipID, r Relationship, pro
 
 // schema hashes the record of an index or constraint, which already contains names as text.
 func (d *digester) schema(id uint64, record []byte) Digest {
-	b := d.begin(store.Schema, id)
+	b := d.begin(recordkey.Schema, id)
 	return d.finish(append(b[:len(b)-1], record...))
 }
 
 // state hashes a state record. The length of its name stands in place of an id.
 func (d *digester) state(name, text string) Digest {
-	return d.finish(append(append(d.begin(store.State, uint64(len(name))), name...), text...))
+	return d.finish(append(append(d.begin(recordkey.State, uint64(len(name))), name...), text...))
 }
 
 // begin begins the input of a hash: kind, id, format. It returns what has not been hashed yet.
-func (d *digester) begin(kind store.Kind, id uint64) []byte {
+func (d *digester) begin(kind recordkey.Kind, id uint64) []byte {
 	mustHash(d.hash.UnmarshalBinary(keyedStates[kind]))
 	b := binary.BigEndian.AppendUint64(d.buffer[:0], id)
 	return append(b, recordFormat)

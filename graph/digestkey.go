@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/crypto/blake2b"
 
-	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/graph/internal/recordkey"
 )
 
 // digestKey is public and never changes: the digest detects divergence, not forgery (docs/specs/digest.md).
@@ -22,8 +22,8 @@ type resumableHash interface {
 // keyedStates has for each kind of record the state of the hash after the key and that kind. The key fills a block of its own,
 // which would be half of the work for a small record.
 var keyedStates = [...][]byte{
-	store.Node: keyedState(store.Node), store.Relationship: keyedState(store.Relationship), store.Schema: keyedState(store.Schema),
-	store.State: keyedState(store.State),
+	recordkey.Node: keyedState(recordkey.Node), recordkey.Relationship: keyedState(recordkey.Relationship), recordkey.Schema: keyedState(recordkey.Schema),
+	recordkey.State: keyedState(recordkey.State),
 }
 
 func newHash() resumableHash {
@@ -34,7 +34,7 @@ func newHash() resumableHash {
 
 // keyedState keys a hash as RFC 7693, section 3.3, says: the key's length goes into the first word of the state, and the padded
 // key is the first block. The library does not save the state of a hash that it has keyed itself, as most keys are secret.
-func keyedState(kind store.Kind) []byte {
+func keyedState(kind recordkey.Kind) []byte {
 	const keyLengthAt = len("b2b") + 6 // the second lowest byte of the first word, in a saved state
 	h := newHash()
 	state, err := h.MarshalBinary()

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 
-	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/graph/internal/recordkey"
 )
 
 // The store pays for each key in every compaction, and a bulk write has thousands of small events. So consecutive records share one
@@ -39,7 +39,7 @@ func (o *Output) writeEvents(w Writer) {
 		bundle = append(binary.AppendUvarint(bundle, uint64(len(e.Record))), e.Record...)
 		rest := o.log.events[i+1:]
 		if len(rest) == 0 || len(bundle) >= maxBundleBytes || rest[0].At.Number != e.At.Number+1 || rest[0].Head().Back == 0 {
-			w.Set(store.Event, store.AppendID(nil, e.At.Number), bundle)
+			w.Set(recordkey.Event, recordkey.AppendID(nil, e.At.Number), bundle)
 			bundle = bundle[:0]
 		}
 	}
@@ -48,8 +48,8 @@ func (o *Output) writeEvents(w Writer) {
 // ScanEvents visits the records of a database from a number on. A Record is valid only during the call. The caller must stop at the
 // End of an applied version: a write in parts stores its records before it takes effect.
 func ScanEvents(r Reader, from uint64, visit func(StoredEvent) error) error {
-	return r.Scan(store.Event, store.AppendID(nil, from), func(suffix, bundle []byte) error {
-		last, err := store.DecodeID(suffix)
+	return r.Scan(recordkey.Event, recordkey.AppendID(nil, from), func(suffix, bundle []byte) error {
+		last, err := recordkey.DecodeID(suffix)
 		if err != nil || len(bundle) <= bundlePrefix || bundle[0] != recordFormat {
 			return malformed("the events up to %x", suffix)
 		}

@@ -7,7 +7,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/graph/internal/recordkey"
 )
 
 // An image begins with its version's meta, names, schema and state, as the store had them then. Later writes change those in the
@@ -15,7 +15,7 @@ import (
 
 // catalogRecord is a record that is neither a node nor a relationship.
 type catalogRecord struct {
-	kind          store.Kind
+	kind          recordkey.Kind
 	suffix, value []byte
 }
 
@@ -24,10 +24,10 @@ type imageCatalog []catalogRecord
 
 // catalogOf returns the records of a version, the meta record first.
 func catalogOf(g *Graph) imageCatalog {
-	c := imageCatalog{{store.Meta, nil, appendMeta(nil, g.meta)}}
+	c := imageCatalog{{recordkey.Meta, nil, appendMeta(nil, g.meta)}}
 	for kind := range nameKinds {
 		for id := range g.names[kind].ids {
-			c = append(c, catalogRecord{store.Name, nameSuffix(kind, uint32(id)), appendNameRecord(nil, g.names[kind].name(uint32(id)))})
+			c = append(c, catalogRecord{recordkey.Name, nameSuffix(kind, uint32(id)), appendNameRecord(nil, g.names[kind].name(uint32(id)))})
 		}
 	}
 	var ids []uint64
@@ -38,16 +38,16 @@ func catalogOf(g *Graph) imageCatalog {
 		ids = append(ids, constraint.ID)
 	}
 	for _, id := range unique(ids) {
-		c = append(c, catalogRecord{store.Schema, store.AppendID(nil, id), g.schemaRecord(id)})
+		c = append(c, catalogRecord{recordkey.Schema, recordkey.AppendID(nil, id), g.schemaRecord(id)})
 	}
 	for name, text := range g.state.All() {
-		c = append(c, catalogRecord{store.State, []byte(name), append([]byte{recordFormat}, text...)})
+		c = append(c, catalogRecord{recordkey.State, []byte(name), append([]byte{recordFormat}, text...)})
 	}
 	return c
 }
 
 // Read implements Reader.
-func (c imageCatalog) Read(kind store.Kind, suffix []byte) ([]byte, bool, error) {
+func (c imageCatalog) Read(kind recordkey.Kind, suffix []byte) ([]byte, bool, error) {
 	for _, r := range c {
 		if r.kind == kind && bytes.Equal(r.suffix, suffix) {
 			return bytes.Clone(r.value), true, nil
@@ -57,7 +57,7 @@ func (c imageCatalog) Read(kind store.Kind, suffix []byte) ([]byte, bool, error)
 }
 
 // Scan implements Reader.
-func (c imageCatalog) Scan(kind store.Kind, from []byte, fn func(suffix, value []byte) error) error {
+func (c imageCatalog) Scan(kind recordkey.Kind, from []byte, fn func(suffix, value []byte) error) error {
 	for _, r := range c {
 		if r.kind != kind || bytes.Compare(r.suffix, from) < 0 {
 			continue
@@ -91,7 +91,7 @@ func (in *imageReader) catalog(limit int) (c imageCatalog) {
 		in.fail(errors.New("it is of another format"))
 	}
 	for left := min(in.Size(), limit); left > 0 && in.err == nil; left-- {
-		c = append(c, catalogRecord{store.Kind(in.Number()), in.Fill(make([]byte, in.Size())), in.Fill(make([]byte, in.Size()))})
+		c = append(c, catalogRecord{recordkey.Kind(in.Number()), in.Fill(make([]byte, in.Size())), in.Fill(make([]byte, in.Size()))})
 	}
 	return c
 }

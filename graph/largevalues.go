@@ -6,7 +6,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/graph/internal/recordkey"
 )
 
 // The store rewrites a whole record for any change to it, so a counter beside an embedding would cost as much as the embedding.
@@ -79,18 +79,18 @@ func appendSplitRecord(dst, whole []byte, values []largeValue) []byte {
 func isSplit(record []byte) bool { return len(record) > 0 && record[0] == splitFormat }
 
 // storeKinds returns the kind of an entity's record, and the kind of its large values.
-func storeKinds(entity EntityKind) (record, values store.Kind) {
+func storeKinds(entity EntityKind) (record, values recordkey.Kind) {
 	if entity == NodeEntity {
-		return store.Node, store.NodeValue
+		return recordkey.Node, recordkey.NodeValue
 	}
-	return store.Relationship, store.RelationshipValue
+	return recordkey.Relationship, recordkey.RelationshipValue
 }
 
 // valueSuffixBytes is the length of a large value's key suffix: the entity's id, then the property key.
 const valueSuffixBytes = 8 + 4
 
 func appendValueSuffix(dst []byte, id uint64, key PropertyKey) []byte {
-	return binary.BigEndian.AppendUint32(store.AppendID(dst, id), uint32(key))
+	return binary.BigEndian.AppendUint32(recordkey.AppendID(dst, id), uint32(key))
 }
 
 // WriteSplitTo is WriteTo, but stores large values apart and writes only those that have changed. stored must have the records
@@ -111,8 +111,8 @@ type recordWriter struct {
 }
 
 // put writes a record, or deletes it if it is empty.
-func (w *recordWriter) put(kind store.Kind, id uint64, record []byte) {
-	if suffix := store.AppendID(w.suffix[:0], id); len(record) == 0 {
+func (w *recordWriter) put(kind recordkey.Kind, id uint64, record []byte) {
+	if suffix := recordkey.AppendID(w.suffix[:0], id); len(record) == 0 {
 		w.Delete(kind, suffix)
 	} else {
 		w.Set(kind, suffix, record)
@@ -142,7 +142,7 @@ func (w *recordWriter) putValues(entity EntityKind, id uint64) {
 	apart, same := false, false
 	if len(w.had) > 0 && len(w.has) > 0 {
 		// If the old record is unreadable, writing all values gives the same result.
-		old, _, err := w.stored.Read(recordKind, store.AppendID(w.suffix[:0], id))
+		old, _, err := w.stored.Read(recordKind, recordkey.AppendID(w.suffix[:0], id))
 		apart = err == nil && isSplit(old)
 		if base := (entities{g: w.out.base}); base.g != nil {
 			same = slices.EqualFunc(w.had, w.has, func(a, b largeValue) bool { return a.key == b.key }) &&

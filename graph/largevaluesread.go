@@ -7,7 +7,7 @@ import (
 	"errors"
 	"iter"
 
-	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/graph/internal/recordkey"
 )
 
 // joinRecord appends the whole record of an untrusted split one, and returns the number of its large values. valueOf returns nil for
@@ -40,7 +40,7 @@ func joinRecord(dst, split []byte, valueOf func(PropertyKey) ([]byte, error)) (w
 // readEntity returns the whole record of a node or relationship.
 func readEntity(r Reader, entity EntityKind, id uint64) (record []byte, found bool, err error) {
 	recordKind, valueKind := storeKinds(entity)
-	record, found, err = r.Read(recordKind, store.AppendID(nil, id))
+	record, found, err = r.Read(recordKind, recordkey.AppendID(nil, id))
 	if err != nil || !found || !isSplit(record) {
 		return record, found, err
 	}
@@ -55,11 +55,11 @@ func readEntity(r Reader, entity EntityKind, id uint64) (record []byte, found bo
 type wholeRecords struct{ Reader }
 
 // Scan implements Reader. From the first split record on, it scans the values beside the records: both are sorted by id.
-func (r wholeRecords) Scan(kind store.Kind, from []byte, fn func(suffix, value []byte) error) error {
-	values := valueScan{reader: r.Reader, kind: store.NodeValue, stop: func() {}}
-	if kind == store.Relationship {
-		values.kind = store.RelationshipValue
-	} else if kind != store.Node {
+func (r wholeRecords) Scan(kind recordkey.Kind, from []byte, fn func(suffix, value []byte) error) error {
+	values := valueScan{reader: r.Reader, kind: recordkey.NodeValue, stop: func() {}}
+	if kind == recordkey.Relationship {
+		values.kind = recordkey.RelationshipValue
+	} else if kind != recordkey.Node {
 		return r.Reader.Scan(kind, from, fn)
 	}
 	defer func() { values.stop() }()
@@ -76,7 +76,7 @@ func (r wholeRecords) Scan(kind store.Kind, from []byte, fn func(suffix, value [
 // valueScan reads the large values of entities with rising ids.
 type valueScan struct {
 	reader Reader
-	kind   store.Kind
+	kind   recordkey.Kind
 	next   func() (suffix, large []byte, ok bool)
 	stop   func()
 	err    error

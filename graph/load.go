@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/graph/internal/recordkey"
 )
 
 // maxLoadWorkers bounds the processors that one load takes from other work.
@@ -73,7 +73,7 @@ func beginLoad(r Reader) (*Graph, Meta, error) {
 }
 
 func (m *mutation) loadNodes(r Reader) error {
-	return r.Scan(store.Node, nil, func(suffix, record []byte) error {
+	return r.Scan(recordkey.Node, nil, func(suffix, record []byte) error {
 		id, err := decodeEntityID(suffix, record)
 		if err == nil {
 			err = checkNodeRecord(record, m.g)
@@ -93,7 +93,7 @@ func (m *mutation) loadNodes(r Reader) error {
 }
 
 func (m *mutation) loadRelationships(r Reader) error {
-	return r.Scan(store.Relationship, nil, func(suffix, record []byte) error {
+	return r.Scan(recordkey.Relationship, nil, func(suffix, record []byte) error {
 		id, err := decodeEntityID(suffix, record)
 		if err != nil {
 			return err
@@ -117,7 +117,7 @@ func (m *mutation) loadRelationships(r Reader) error {
 
 // decodeEntityID returns the id of a stored node or relationship, and checks its size.
 func decodeEntityID(suffix, record []byte) (uint64, error) {
-	id, err := store.DecodeID(suffix)
+	id, err := recordkey.DecodeID(suffix)
 	switch {
 	case err != nil:
 		return 0, err
@@ -189,7 +189,7 @@ func (g *Graph) loadNames(r Reader) error {
 	for kind := range g.names {
 		g.names[kind].ownFreed() // any may have been freed since a version that is still in memory
 	}
-	return r.Scan(store.Name, nil, func(suffix, record []byte) error {
+	return r.Scan(recordkey.Name, nil, func(suffix, record []byte) error {
 		if len(suffix) != nameSuffixBytes || suffix[0] >= byte(nameKinds) {
 			return malformed("key of a name")
 		}
@@ -210,8 +210,8 @@ func (g *Graph) loadNames(r Reader) error {
 // loadSchema reads the constraints and the definitions of the indexes, whose entries are still missing.
 func (g *Graph) loadSchema(r Reader) error {
 	g.schema.token = g.token
-	err := r.Scan(store.Schema, nil, func(suffix, record []byte) error {
-		id, err := store.DecodeID(suffix)
+	err := r.Scan(recordkey.Schema, nil, func(suffix, record []byte) error {
+		id, err := recordkey.DecodeID(suffix)
 		if err != nil {
 			return err
 		}

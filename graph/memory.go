@@ -5,7 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/graph/internal/btree"
 	"github.com/hivellm/nexus/graph/internal/heapsize"
-	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/graph/internal/recordkey"
 )
 
 // The memory that a version takes. Every spine keeps the total of its own parts, its pages and their content, which
@@ -120,7 +120,7 @@ type boundedReader struct {
 }
 
 // Scan implements Reader.
-func (b *boundedReader) Scan(kind store.Kind, from []byte, fn func(suffix, value []byte) error) error {
+func (b *boundedReader) Scan(kind recordkey.Kind, from []byte, fn func(suffix, value []byte) error) error {
 	return b.Reader.Scan(kind, from, func(suffix, value []byte) error {
 		if b.records, b.bytes = b.records+1, b.bytes+len(value); b.records >= memoryCheckInterval || b.bytes >= memoryCheckBytes {
 			b.records, b.bytes = 0, 0

@@ -1,27 +1,27 @@
 package graph
 
 import (
-	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/graph/internal/recordkey"
 )
 
 // Reader reads the records of one database. Spaces of stores, snapshots and batches in package store implement it.
 type Reader interface {
 	// Read returns a copy of a record, and whether it exists.
-	Read(kind store.Kind, suffix []byte) ([]byte, bool, error)
+	Read(kind recordkey.Kind, suffix []byte) ([]byte, bool, error)
 	// Scan calls fn for the records of a kind, in order, starting at a suffix. The slices are only valid during the
 	// call.
-	Scan(kind store.Kind, from []byte, fn func(suffix, value []byte) error) error
+	Scan(kind recordkey.Kind, from []byte, fn func(suffix, value []byte) error) error
 }
 
 // Writer writes the records of one database, and copies what it keeps. store.BatchSpace implements it.
 type Writer interface {
-	Set(kind store.Kind, suffix, value []byte)
-	Delete(kind store.Kind, suffix []byte)
+	Set(kind recordkey.Kind, suffix, value []byte)
+	Delete(kind recordkey.Kind, suffix []byte)
 }
 
 // LoadMeta reads the meta record of a database, or returns the zero Meta if there is none.
 func LoadMeta(r Reader) (Meta, error) {
-	record, found, err := r.Read(store.Meta, nil)
+	record, found, err := r.Read(recordkey.Meta, nil)
 	if err != nil || !found {
 		return Meta{}, err
 	}
@@ -29,7 +29,7 @@ func LoadMeta(r Reader) (Meta, error) {
 }
 
 // WriteMeta writes only the meta record of a database, without the rest of a version.
-func WriteMeta(w Writer, m Meta) { w.Set(store.Meta, nil, appendMeta(nil, m)) }
+func WriteMeta(w Writer, m Meta) { w.Set(recordkey.Meta, nil, appendMeta(nil, m)) }
 
 // appendMeta appends the meta record (docs/specs/records.md).
 func appendMeta(dst []byte, m Meta) []byte {

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"math"
 
-	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/graph/internal/recordkey"
 )
 
 // Recount computes what the meta record of a stored database should contain. It reads some records at a time and keeps
@@ -13,7 +13,7 @@ type Recount struct {
 	reader Reader
 	stored Meta
 	m      *mutation
-	kinds  []store.Kind // the kinds left to read, the first one starting at from
+	kinds  []recordkey.Kind // the kinds left to read, the first one starting at from
 	from   []byte
 	fixed  bool // names and schema were counted
 }
@@ -31,7 +31,7 @@ func NewRecount(r Reader) (*Recount, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Recount{reader: wholeRecords{r}, stored: stored, m: newMutation(g), kinds: []store.Kind{store.Node, store.Relationship}}, nil
+	return &Recount{reader: wholeRecords{r}, stored: stored, m: newMutation(g), kinds: []recordkey.Kind{recordkey.Node, recordkey.Relationship}}, nil
 }
 
 // Step reads roughly sizeBytes of records, at least one, and reports whether the recount is complete. An error is
@@ -62,7 +62,7 @@ func (c *Recount) Step(sizeBytes int) (done bool, err error) {
 }
 
 func (c *Recount) count(suffix, record []byte) error {
-	id, err := store.DecodeID(suffix)
+	id, err := recordkey.DecodeID(suffix)
 	switch {
 	case err != nil:
 		return err
@@ -70,7 +70,7 @@ func (c *Recount) count(suffix, record []byte) error {
 		return malformed("entity %d", id)
 	}
 	meta := &c.m.g.meta
-	if c.kinds[0] == store.Node {
+	if c.kinds[0] == recordkey.Node {
 		if err := checkNodeRecord(record, c.m.g); err != nil {
 			return err
 		}

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/hivellm/nexus/graph/internal/btree"
-	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/graph/internal/recordkey"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -88,7 +88,7 @@ func (s State) memoryBytes() uint64 {
 
 // LoadState reads the state records of a database, without the rest of it.
 func LoadState(r Reader) (s State, err error) {
-	err = r.Scan(store.State, nil, func(name, record []byte) error {
+	err = r.Scan(recordkey.State, nil, func(name, record []byte) error {
 		if len(record) < 2 || record[0] != recordFormat {
 			return malformed("state record %.64q", name)
 		}
@@ -101,9 +101,9 @@ func LoadState(r Reader) (s State, err error) {
 func (o *Output) writeState(w Writer) {
 	for _, name := range o.log.state {
 		if text := o.made.g.state.Get(name); text != "" {
-			w.Set(store.State, []byte(name), append([]byte{recordFormat}, text...))
+			w.Set(recordkey.State, []byte(name), append([]byte{recordFormat}, text...))
 		} else {
-			w.Delete(store.State, []byte(name))
+			w.Delete(recordkey.State, []byte(name))
 		}
 	}
 }

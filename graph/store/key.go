@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/hivellm/nexus/graph/internal/recordkey"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -14,21 +15,19 @@ const (
 )
 
 // Kind is the kind of a record of a tenant's database.
-type Kind byte
+type Kind = recordkey.Kind
 
 // The kinds of records (docs/specs/storage-format.md).
 const (
-	Node         Kind = 'n'
-	Relationship Kind = 'r'
-	Name         Kind = 'i'
-	Schema       Kind = 's'
-	Meta         Kind = 'm'
-	State        Kind = 't'
-	// Event holds records of a change stream. Its suffix is the last one's number, as AppendID writes it.
-	Event Kind = 'e'
-	// NodeValue and RelationshipValue are large values that are stored apart. Their suffixes begin with the entity's id.
-	NodeValue         Kind = 'v'
-	RelationshipValue Kind = 'w'
+	Node              = recordkey.Node
+	Relationship      = recordkey.Relationship
+	Name              = recordkey.Name
+	Schema            = recordkey.Schema
+	Meta              = recordkey.Meta
+	State             = recordkey.State
+	Event             = recordkey.Event
+	NodeValue         = recordkey.NodeValue
+	RelationshipValue = recordkey.RelationshipValue
 )
 
 // entityKinds are the kinds whose suffixes begin with the id of a node or relationship.
@@ -87,15 +86,10 @@ func spacePrefix(t tenancy.ID, db tenancy.DatabaseID) [spacePrefixSize]byte {
 }
 
 // AppendID appends the key suffix of a node or relationship: its id in big endian, so that keys sort by id.
-func AppendID(dst []byte, id uint64) []byte { return binary.BigEndian.AppendUint64(dst, id) }
+func AppendID(dst []byte, id uint64) []byte { return recordkey.AppendID(dst, id) }
 
 // DecodeID decodes the result of AppendID.
-func DecodeID(suffix []byte) (uint64, error) {
-	if len(suffix) != 8 {
-		return 0, fmt.Errorf("an id has %d bytes instead of 8", len(suffix))
-	}
-	return binary.BigEndian.Uint64(suffix), nil
-}
+func DecodeID(suffix []byte) (uint64, error) { return recordkey.DecodeID(suffix) }
 
 // DecodedKey is a complete key split into its parts, for tests and tools that read a store from outside.
 type DecodedKey struct {
