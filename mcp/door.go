@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
@@ -50,19 +51,22 @@ func New(c Config) *Door {
 	if d.logger == nil {
 		d.logger = slog.New(slog.DiscardHandler)
 	}
-	server := mcp.NewServer(d.implementation(), options())
-	d.register(server)
-	d.createHandlers(server)
+	d.createHandlers(sync.OnceValue(func() *mcp.Server { // the SDK parses every schema, which many nodes never need
+		server := mcp.NewServer(d.implementation(), options())
+		d.register(server)
+		return server
+	}))
 	return d
 }
 
-// register adds all tools, resources and prompts to the SDK's server.
+// register adds all tools, resources and prompts to the SDK's server, and the gate before them.
 func (d *Door) register(server *mcp.Server) {
 	for i := range table {
 		server.AddTool(table[i].described(), d.toolHandler(&table[i]))
 	}
 	d.addResources(server)
 	d.addPrompts(server)
+	server.AddReceivingMiddleware(d.gate)
 }
 
 // implementation identifies the server to clients.
@@ -84,11 +88,10 @@ func options() *mcp.ServerOptions {
 }
 
 // createHandlers creates the handlers for one server that all callers share. The gate filters what each of them sees.
-func (d *Door) createHandlers(server *mcp.Server) {
-	server.AddReceivingMiddleware(d.gate)
+func (d *Door) createHandlers(server func() *mcp.Server) {
 	handler := func(jsonResponse bool) http.Handler {
 		return http.NewCrossOriginProtection().Handler(mcp.NewStreamableHTTPHandler(
-			func(*http.Request) *mcp.Server { return server },
+			func(*http.Request) *mcp.Server { return server() },
 			&mcp.StreamableHTTPOptions{
 				Stateless: true, JSONResponse: jsonResponse, MaxRequestBodyBytes: -1, PropagateRequestCancellation: true,
 				// A proxy on this machine passes on a public Host. api/rest checks the Host of requests without a credential,

@@ -192,5 +192,5 @@ func AddSuite(d *Door) {
 	server := sdk.NewServer(d.implementation(), o)
 	d.register(server)
 	addSuiteItems(server)
-	d.createHandlers(server)
+	d.createHandlers(func() *sdk.Server { return server })
 }
