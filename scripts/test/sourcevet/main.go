@@ -1,3 +1,5 @@
+//go:build system
+
 // Command sourcevet runs the checks of go vet without compiling the packages, which for another platform takes minutes.
 package main
 

@@ -46,14 +46,14 @@ var table = []row{
 	// A read joins a shared call that is sent already. Trigger: a read arrives while a call is under way.
 	{"join-sent-round", "R4", "./raft/round", "TestGroup_ServesOnlyThoseWhoArrivedBeforeItWasSent"},
 	// All databases share one lane. Trigger: one tenant's write runs long; another tenant, and another database, write.
-	{"one-global-lane", "R7", "./api/lane/internal/scenario", "TestScenario_LanesDoNotWaitForEachOther"},
+	{"one-global-lane", "R7", "./api", "TestScenario_LanesDoNotWaitForEachOther"},
 	// Apply does not look at a command's base. Trigger: two databases of a tenant at its quota; a batch whose first write the other
 	// database's use makes Apply refuse.
 	{"base-check-skipped", "R8", "./fsm", "TestScenario_WhatStoodBehindARefusedWriteDoesNotLand"},
 	// A built version is installed by its stamp, without its database. Trigger: two lanes with different writes and the same sequence.
 	{"install-by-stamp", "R8", "./fsm", "TestRehearse_OfferIsInstalledOnlyInItsPlace"},
 	// A constraint is made beside the lane and takes no stamp. Trigger: it is applied between a batch's run and the batch's apply.
-	{"ddl-beside-lane", "R8", "./api/lane/internal/scenario", "TestScenario_ConstraintTakesItsPlaceInTheLane"},
+	{"ddl-beside-lane", "R8", "./api", "TestScenario_ConstraintTakesItsPlaceInTheLane"},
 	// A version that a lane built takes the place of one with an index that the node has finished meanwhile. Trigger: the build ends
 	// between a batch's run and its apply.
 	{"built-index-lost", "R8", "./fsm", "TestScenario_ABuiltIndexIsCarriedOver"},
@@ -62,17 +62,17 @@ var table = []row{
 	{"term-check-skipped", "R8", "./fsm", "TestScenario_CommandOfAnEarlierTermIsRefused"},
 	// A MERGE that found is answered before its batch is applied. Trigger: what it found was made by a write of the same batch, which
 	// Apply refuses.
-	{"answered-early", "R9", "./api/lane/internal/scenario", "TestScenario_WhatFoundARefusedWriteIsNotAnswered"},
+	{"answered-early", "R9", "./api", "TestScenario_WhatFoundARefusedWriteIsNotAnswered"},
 	// Apply looks the kept id up after the base check. Trigger: request and retry computed on one version.
 	{"kept-after-base", "R10", "./fsm", "TestScenario_IdempotencyKeyIsLookedUpBeforeBase"},
 	// The leader does not look a key up before it runs. Trigger: a write that cannot run a second time, retried.
-	{"kept-lookup-off", "R10", "./api/lane/internal/scenario", "TestScenario_RetriedKeyIsAnsweredByItsRecord"},
+	{"kept-lookup-off", "R10", "./api", "TestScenario_RetriedKeyIsAnsweredByItsRecord"},
 	// No table of keys in flight. Trigger: a retry waits for the same batch as its first attempt.
-	{"in-flight-off", "R10", "./api/lane/internal/scenario", "TestScenario_KeyInFlightWaitsForTheFirst"},
-	{"kept-after-base,kept-lookup-off,in-flight-off", "R10", "./api/lane/internal/scenario", "TestScenario_KeyInFlightWaitsForTheFirst"},
+	{"in-flight-off", "R10", "./api", "TestScenario_KeyInFlightWaitsForTheFirst"},
+	{"kept-after-base,kept-lookup-off,in-flight-off", "R10", "./api", "TestScenario_KeyInFlightWaitsForTheFirst"},
 	// A keyed write that changed nothing leaves no record. Trigger: first attempt slow, retry answered, another client writes, first
 	// attempt arrives.
-	{"op-less-forgotten", "R10", "./api/lane/internal/scenario", "TestScenario_WriteThatChangedNothingIsRemembered"},
+	{"op-less-forgotten", "R10", "./api", "TestScenario_WriteThatChangedNothingIsRemembered"},
 	// A write runs again at once when its outcome is unknown. Trigger: entry on a majority, its leader fell without learning so; no
 	// client key.
 	{"rerun-on-unknown", "R10", "./api", "TestScenario_EntryOnAMajorityWhoseLeaderFell"},
@@ -270,7 +270,7 @@ var table = []row{
 	// Nonces are not remembered. Trigger: a signed event comes a second time.
 	{"hub-event-replayed", "R33", "./hivehub", "TestVerifier_TakesWhatTheHubSignedOnce"},
 	// An event's signature is not looked at. Trigger: events that nobody signed, or with another body.
-	{"hub-event-unsigned", "R33", "./api/control", "TestPlane_ForgedEventsAskNobody"},
+	{"hub-event-unsigned", "R33", "./api", "TestPlane_ForgedEventsAskNobody"},
 	// A cursor moves wherever it stands. Trigger: an older page is applied behind a newer one.
 	{"hub-older-page", "HiveHub", "./fsm", "TestHub_RowsMoveForwardOnly"},
 	// Apply takes a user's limits and not its status. Trigger: a user is suspended while a write of its is on the way.

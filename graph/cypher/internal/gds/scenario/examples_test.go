@@ -1,4 +1,4 @@
-package gds_test
+package scenario
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package scenario
+package api_test
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package scenario
+package api_test
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 )
 
 // drafting returns a job that writes to the draft directly, as the commit of a transaction does.
-func (r *rig) drafting(change func(*graph.Draft) error) *write {
+func (r *rig) drafting(change func(*graph.Draft) error) *laneWrite {
 	w := r.job("RETURN 1", "")
 	w.Query = nil
 	w.Draft = func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
@@ -27,7 +27,7 @@ func (r *rig) drafting(change func(*graph.Draft) error) *write {
 }
 
 // encoding returns a write job with a custom row encoder.
-func (r *rig) encoding(encode func() ([]byte, error)) *write {
+func (r *rig) encoding(encode func() ([]byte, error)) *laneWrite {
 	w := r.job("CREATE (n:Wrong) RETURN 1 AS x", "")
 	w.Encode = func([]byte, *graph.Graph, []value.Value) ([]byte, error) { return encode() }
 	return w
@@ -44,7 +44,7 @@ func TestLanes_WhatFailsIsNobodyElses(t *testing.T) {
 	narrow.Options.Limits.MaxMemoryBytes = 1000
 	for _, c := range []struct {
 		name string
-		*write
+		*laneWrite
 		want any // errors.As
 		text string
 	}{
@@ -61,7 +61,7 @@ func TestLanes_WhatFailsIsNobodyElses(t *testing.T) {
 			return err
 		}), new(*graph.LimitError), ""},
 	} {
-		<-r.start(p, c.write).done
+		<-r.start(p, c.laneWrite).done
 		if c.err == nil || c.want != nil && !errors.As(c.err, c.want) || !strings.Contains(c.err.Error(), c.text) {
 			t.Errorf("%s: %v", c.name, c.err)
 		}

@@ -1,4 +1,4 @@
-package reclaim_test
+package cli_test
 
 import (
 	"crypto/rand"

@@ -1,4 +1,4 @@
-package control_test
+package api_test
 
 import (
 	"bytes"
@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"go.uber.org/goleak"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
@@ -20,8 +18,6 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
-
 // once is how much virtual time a change at the hub may take to reach every node after its event was answered.
 const once = time.Second
 
@@ -32,8 +28,8 @@ func (nowhere) Columns([]string) error { return nil }
 
 func (nowhere) Row([]byte) error { return nil }
 
-// code returns the code with which a node refuses a key's query, "" for none.
-func code(t *testing.T, n *apitest.Node, key, text string) refusal.Code {
+// codeOfQuery returns the code with which a node refuses a key's query, "" for none.
+func codeOfQuery(t *testing.T, n *apitest.Node, key, text string) refusal.Code {
 	t.Helper()
 	principal, err := n.Service.Authenticate(key)
 	if err == nil {
@@ -62,7 +58,7 @@ func event(t *testing.T, n *apitest.Node, hub *apitest.Hub) time.Time {
 func soon(t *testing.T, c *apitest.Cluster, since time.Time, key string, want refusal.Code) {
 	t.Helper()
 	for _, n := range c.Nodes {
-		apitest.WaitFor(t, "code "+string(want), func() bool { return code(t, n, key, "MATCH (n) RETURN count(n)") == want })
+		apitest.WaitFor(t, "code "+string(want), func() bool { return codeOfQuery(t, n, key, "MATCH (n) RETURN count(n)") == want })
 	}
 	took := time.Since(since)
 	t.Logf("every node answers %q after %s", want, took)
@@ -88,7 +84,7 @@ func TestPlane_TheLifeOfAUser(t *testing.T) {
 			t.Fatalf("a new user's key was refused: %v", err)
 		}
 		soon(t, c, time.Now(), key, "")
-		if got := code(t, follower, key, "CREATE (n)"); got != refusal.FunctionNotAllowed {
+		if got := codeOfQuery(t, follower, key, "CREATE (n)"); got != refusal.FunctionNotAllowed {
 			t.Errorf("a write with a read-only key: got %q, want FUNCTION_NOT_ALLOWED", got)
 		}
 		account := c.Operator(t, follower)
@@ -123,7 +119,7 @@ func TestPlane_UnknownKeysAreAskedForOnce(t *testing.T) {
 	n := c.Nodes[0]
 	_, token := hub.User("ann@example.org", "pro")
 	_, known := hub.Key(token, "")
-	if got := code(t, n, known, "RETURN 1"); got != "" {
+	if got := codeOfQuery(t, n, known, "RETURN 1"); got != "" {
 		t.Fatalf("a new key was refused: %q", got)
 	}
 	wrong := strings.Replace(known, "nx_live_", "nx_test_", 1)
@@ -133,11 +129,11 @@ func TestPlane_UnknownKeysAreAskedForOnce(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := code(t, n, key.Reveal(), "RETURN 1"); got != refusal.InvalidToken {
+			if got := codeOfQuery(t, n, key.Reveal(), "RETURN 1"); got != refusal.InvalidToken {
 				t.Fatalf("an unknown key: got %q, want INVALID_TOKEN", got)
 			}
 		}
-		if got := code(t, n, wrong, "RETURN 1"); got != refusal.InvalidToken {
+		if got := codeOfQuery(t, n, wrong, "RETURN 1"); got != refusal.InvalidToken {
 			t.Fatalf("a malformed key: got %q, want INVALID_TOKEN", got)
 		}
 	}
@@ -192,7 +188,7 @@ func TestPlane_StaleThenExpired(t *testing.T) {
 			t.Error("a tenant was created while the hub was out of contact")
 		}
 		for _, key := range keys {
-			if got := code(t, n, key, "CREATE (n)"); got != "" {
+			if got := codeOfQuery(t, n, key, "CREATE (n)"); got != "" {
 				t.Errorf("a write was refused while the state was stale: %q", got)
 			}
 		}
@@ -204,15 +200,15 @@ func TestPlane_StaleThenExpired(t *testing.T) {
 			{"pro", "MATCH (n) RETURN count(n)", ""}, {"pro", "CREATE (n)", refusal.ControlPlaneExpired}, {"pro", "CREATE INDEX FOR (n:A) ON (n.x)", refusal.ControlPlaneExpired},
 			{"free", "MATCH (n) RETURN count(n)", refusal.ControlPlaneExpired}, {"enterprise", "CREATE (n)", ""},
 		} {
-			if got := code(t, n, keys[one.plan], one.query); got != one.want {
+			if got := codeOfQuery(t, n, keys[one.plan], one.query); got != one.want {
 				t.Errorf("expired, plan %s, %s: got %q, want %q", one.plan, one.query, got, one.want)
 			}
 		}
-		if got := code(t, n, localKey, "CREATE (n)"); got != "" {
+		if got := codeOfQuery(t, n, localKey, "CREATE (n)"); got != "" {
 			t.Errorf("tenant %s does not belong to the hub, but was refused with %q", local.ID, got)
 		}
 		hub.Faults(`{}`)
-		apitest.WaitFor(t, "writes go on", func() bool { return code(t, n, keys["pro"], "CREATE (n)") == "" })
+		apitest.WaitFor(t, "writes go on", func() bool { return codeOfQuery(t, n, keys["pro"], "CREATE (n)") == "" })
 	})
 }
 
@@ -255,7 +251,7 @@ func TestPlane_TheHubsTenantsAreNotAdmins(t *testing.T) {
 		t.Errorf("renaming the tenant failed: %v", err)
 	}
 	made, err := n.Service.CreateKey(t.Context(), operator, api.KeySpec{Tenant: id, Name: "k", Functions: tenancy.EveryFunction()})
-	if err != nil || code(t, n, made.Text, "RETURN 1") != "" {
+	if err != nil || codeOfQuery(t, n, made.Text, "RETURN 1") != "" {
 		t.Errorf("a key created by the operator does not work: %v", err)
 	}
 	if err := setStatus(tenancy.StatusSuspended); err != nil {
@@ -263,7 +259,7 @@ func TestPlane_TheHubsTenantsAreNotAdmins(t *testing.T) {
 	}
 	hub.Change(user, `{"quota":{"max_nodes":77}}`)
 	event(t, n, hub)
-	if got := code(t, n, key, "RETURN 1"); got != refusal.TenantSuspended {
+	if got := codeOfQuery(t, n, key, "RETURN 1"); got != refusal.TenantSuspended {
 		t.Errorf("after a change of limits at the hub: got %q, want the tenant still suspended by the operator", got)
 	}
 	if err := setStatus(tenancy.StatusActive); err != nil {
@@ -282,7 +278,7 @@ func TestPlane_TheHubsTenantsAreNotAdmins(t *testing.T) {
 	if err := n.Service.HubEvent(t.Context(), hub.Event()); err != nil {
 		t.Fatal(err)
 	}
-	if got := code(t, n, key, "RETURN 1"); got != refusal.InvalidToken {
+	if got := codeOfQuery(t, n, key, "RETURN 1"); got != refusal.InvalidToken {
 		t.Errorf("after a pull: got %q for a revoked key, want INVALID_TOKEN", got)
 	}
 }

@@ -1,4 +1,4 @@
-package gds_test
+package scenario
 
 import (
 	"cmp"
@@ -220,7 +220,7 @@ func TestAlgorithms_GiveTheSameOnAnyNumberOfProcessors(t *testing.T) {
 
 // Every algorithm runs in every mode on a graph without relationships, and the manual has it with each of its options.
 func TestManual_HasEveryProcedureAndOption(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/ALGORITHMS.md")
+	page, err := os.ReadFile("../../../../../docs/ALGORITHMS.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package scenario
+package api_test
 
 import (
 	"bytes"
@@ -7,10 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/answer"
+	encoding "github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/fsm"
@@ -19,8 +17,6 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
-
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // Each scenario is an interleaving that loses or duplicates data if one rule of replication is broken. scripts/test/planted/run
 // lists the rule for each.
@@ -89,8 +85,8 @@ func (r *rig) database(p fsm.Place, name string) tenancy.DatabaseID {
 	return made.Value.(*fsm.Database).Number
 }
 
-// write is a job together with its result.
-type write struct {
+// laneWrite is a job together with its result.
+type laneWrite struct {
 	*lane.Job
 	// computed receives a value each time the job encodes a row.
 	computed chan struct{}
@@ -100,17 +96,17 @@ type write struct {
 }
 
 // job prepares a query, with an idempotency key if one is given.
-func (r *rig) job(query, key string) *write {
+func (r *rig) job(query, key string) *laneWrite {
 	r.t.Helper()
 	prepared, err := cypher.Prepare(query)
 	if err != nil {
 		r.t.Fatalf("%s: %v", query, err)
 	}
-	w := &write{Job: &lane.Job{Query: prepared}, computed: make(chan struct{}, 100), done: make(chan struct{})}
+	w := &laneWrite{Job: &lane.Job{Query: prepared}, computed: make(chan struct{}, 100), done: make(chan struct{})}
 	rand.Read(w.Request[:])
 	w.Encode = func(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
 		w.computed <- struct{}{}
-		return answer.AppendRow(dst, g, row)
+		return encoding.AppendRow(dst, g, row)
 	}
 	if key != "" {
 		w.Idempotency = &fsm.IdempotencyKey{Key: key, Hash: [32]byte{byte(len(query))}, ArrivedMs: nowMs(), Last: true}
@@ -119,7 +115,7 @@ func (r *rig) job(query, key string) *write {
 }
 
 // start runs a job in the background. The test waits for it before it ends.
-func (r *rig) start(p fsm.Place, w *write) *write {
+func (r *rig) start(p fsm.Place, w *laneWrite) *laneWrite {
 	r.t.Cleanup(func() { <-w.done })
 	go func() {
 		defer close(w.done)
@@ -132,7 +128,7 @@ func (r *rig) start(p fsm.Place, w *write) *write {
 }
 
 // must runs a query and fails the test on an error.
-func (r *rig) must(p fsm.Place, query string) *write {
+func (r *rig) must(p fsm.Place, query string) *laneWrite {
 	r.t.Helper()
 	w := r.start(p, r.job(query, ""))
 	<-w.done
@@ -144,7 +140,7 @@ func (r *rig) must(p fsm.Place, query string) *write {
 
 // hold blocks the state machine and starts one write, so that a batch is in flight and later writes to the database
 // queue up. The caller must call release.
-func (r *rig) hold(p fsm.Place, query string) (first *write, release func()) {
+func (r *rig) hold(p fsm.Place, query string) (first *laneWrite, release func()) {
 	r.t.Helper()
 	release = r.node.Gate.Hold()
 	first = r.start(p, r.job(query, ""))
@@ -160,7 +156,7 @@ func (r *rig) queued(p fsm.Place, count int) {
 }
 
 // rows returns the result's rows as a client would receive them.
-func (w *write) rows() string { return string(bytes.Join(w.result.Rows, nil)) }
+func (w *laneWrite) rows() string { return string(bytes.Join(w.result.Rows, nil)) }
 
 // How many writes may wait in a lane, and how many one batch may have.
 const maxQueue, maxBatch = 4096, 1024

@@ -1,4 +1,4 @@
-package scenario
+package api_test
 
 import (
 	"context"
@@ -19,7 +19,7 @@ func TestLanes_WhatWaitsIsBounded(t *testing.T) {
 	p := r.place("ann")
 	_, release := r.hold(p, "CREATE (:Hub)")
 	defer release()
-	waiting := make([]*write, maxQueue)
+	waiting := make([]*laneWrite, maxQueue)
 	for i := range waiting {
 		waiting[i] = r.start(p, r.job("MERGE (:One)", ""))
 	}
@@ -89,7 +89,7 @@ func TestLanes_AFullTenantCostsAsMuchAsItAsks(t *testing.T) {
 	r.limitNodes(p, 1)
 	_, release := r.hold(p, "CREATE (:Hub)")
 	defer release()
-	waiting := make([]*write, count)
+	waiting := make([]*laneWrite, count)
 	for i := range waiting {
 		waiting[i] = r.start(p, r.job("CREATE (n) RETURN 1", ""))
 	}

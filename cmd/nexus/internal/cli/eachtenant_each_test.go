@@ -1,4 +1,4 @@
-package eachtenant_test
+package cli_test
 
 import (
 	"bytes"

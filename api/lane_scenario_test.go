@@ -1,4 +1,4 @@
-package scenario
+package api_test
 
 import (
 	"errors"
@@ -127,7 +127,7 @@ func TestScenario_KeyInFlightWaitsForTheFirst(t *testing.T) {
 		retry := r.start(p, r.job(onlyOnce, key))
 		r.queued(p, 2)
 		release()
-		for name, w := range map[string]*write{"the first": first, "its retry": retry} {
+		for name, w := range map[string]*laneWrite{"the first": first, "its retry": retry} {
 			<-w.done
 			if w.err != nil || w.rows() != "[2]" {
 				t.Fatalf("round %d: %s: rows %s, error %v", round, name, w.rows(), w.err)

@@ -1,4 +1,4 @@
-package control_test
+package api_test
 
 import (
 	"testing"
@@ -29,7 +29,7 @@ func TestPlane_ABadHubCostsKnownTenantsNothing(t *testing.T) {
 		hub.Faults(faults)
 		for range 10 {
 			for _, n := range c.Nodes {
-				if got := code(t, n, key, "CREATE (n)"); got == "" {
+				if got := codeOfQuery(t, n, key, "CREATE (n)"); got == "" {
 					admitted++
 				} else if got != refusal.RateLimitExceeded {
 					t.Errorf("with faults %s: got %q, want only RATE_LIMIT_EXCEEDED", faults, got)

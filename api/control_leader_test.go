@@ -1,4 +1,4 @@
-package control_test
+package api_test
 
 import (
 	"errors"
@@ -28,7 +28,7 @@ func TestPlane_ThroughTheLeader(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := code(t, follower, unknown.Reveal(), "RETURN 1"); got != refusal.InvalidToken {
+	if got := codeOfQuery(t, follower, unknown.Reveal(), "RETURN 1"); got != refusal.InvalidToken {
 		t.Errorf("a key that the hub does not know: got %q, want INVALID_TOKEN", got)
 	}
 	fresh := false
@@ -42,7 +42,7 @@ func TestPlane_ThroughTheLeader(t *testing.T) {
 	user, token := hub.User("ann@example.org", "pro")
 	_, key := hub.Key(token, "")
 	event(t, follower, hub)
-	if got := code(t, leader, key, "CREATE (n)"); got != "" {
+	if got := codeOfQuery(t, leader, key, "CREATE (n)"); got != "" {
 		t.Fatalf("a write was refused: %q", got)
 	}
 	hub.Change(user, `{"status":"deleted"}`)
