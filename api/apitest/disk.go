@@ -28,6 +28,22 @@ func (n *Node) measureDisk(call files.Call, run func() error) error {
 	return nil
 }
 
+// files returns the node's file layer.
+func (n *Node) files() files.System {
+	var system files.System
+	if !n.cluster.options.Syncs {
+		system = system.With(skipSync)
+	}
+	return system.With(n.measureDisk)
+}
+
+func skipSync(call files.Call, run func() error) error {
+	if call.Op == files.Sync || call.Op == files.WriteBack {
+		return nil
+	}
+	return run()
+}
+
 // SetDisk changes the free space that the node measures, and waits until it has noticed. Its writes still succeed.
 func (n *Node) SetDisk(t testing.TB, state reserve.State) {
 	t.Helper()

@@ -16,7 +16,6 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fsmtest"
 	"github.com/hivellm/nexus/raft"
-	"github.com/hivellm/nexus/raft/files"
 )
 
 // defaultBudgetBytes stands in for half of the machine's memory, so that tests do not depend on the machine.
@@ -60,7 +59,7 @@ func (n *Node) environment(faults *Logged) nodetest.Environment {
 	env := nodetest.Environment{
 		Listen: o.Network.listen(), Dial: links.dial(n.Name),
 		Now:   func() time.Time { return time.Now().Add(time.Duration(n.Ahead.Load())) },
-		Files: files.System{}.With(n.measureDisk), Store: n.Store,
+		Files: n.files(), Store: n.Store,
 		Processors: func() int { return runtime.GOMAXPROCS(0) }, LimitMemory: func(uint64, *slog.Logger) {},
 		MaxFiles: func() uint64 { return o.MaxFiles },
 		Hangups:  n.hangups, Reloading: nodetest.Reloading{Load: n.loadSettings, Level: new(slog.LevelVar)},

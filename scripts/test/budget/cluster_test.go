@@ -53,7 +53,7 @@ func startOn(t *testing.T, plan string, tenants int) *cluster {
 		}
 		return nil
 	}))
-	c.Cluster = apitest.StartWith(t, 3, apitest.Options{Network: c.network, Store: fsm.StoreOptions{}.WithFS(disk)})
+	c.Cluster = apitest.StartWith(t, 3, apitest.Options{Network: c.network, Syncs: true, Store: fsm.StoreOptions{}.WithFS(disk)})
 	c.leader, c.follower = c.Leader(t), c.Follower(t)
 	for i := range tenants {
 		account, key := c.TenantWith(t, api.TenantSpec{Name: fmt.Sprint("tenant-", i), Plan: plan})
