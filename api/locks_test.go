@@ -441,7 +441,7 @@ func TestLocks_EndWithTheirTerm(t *testing.T) {
 func TestLocks_NobodyFails(t *testing.T) {
 	withLocks(t, apitest.Options{}, map[string]func(locking){"ann": func(l locking) {
 		const clients = 12
-		each := size.Of(10, 30)
+		each := size.Long(10, 30)
 		l.single("UNWIND range(10, 15) AS id CREATE (:Counter:Account {id: id, n: 0})", "")
 		transact := func(texts ...string) error {
 			h := l.hold(query.TxSpec{})

@@ -255,7 +255,7 @@ func TestDigest_AfterManyOperations(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	p := &program{choose: random.IntN, model: newModel(), schema: true}
 	version, stored := graph.Empty(), d.database()
-	for i := range size.Of(20, 100) {
+	for i := range size.Long(20, 100) {
 		draft := graph.NewDraft(version, graph.Stamp{Term: 1, Sequence: uint64(i) + 1}, graph.DraftLimits{})
 		for draft.Operations() < 100 {
 			if err := p.step(draft); err != nil {

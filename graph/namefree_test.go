@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // freeNames checks that only the schema keeps a name that no entity uses.
@@ -89,7 +90,7 @@ func renamed(t *testing.T, r *replicas, random *rand.Rand) *graph.Graph {
 
 func TestReadSet_SeesThroughReusedIDsOfNames(t *testing.T) {
 	disk, rebased := openDisk(t), 0
-	for seed := range uint64(150) {
+	for seed := range size.Long[uint64](50, 150) {
 		random, r := rand.New(rand.NewPCG(seed, 0)), newReplicas(disk)
 		versions, l := []*graph.Graph{renamed(t, r, random), renamed(t, r, random), renamed(t, r, random), renamed(t, r, random)}, looks{random}
 		for range 100 {
@@ -112,7 +113,7 @@ func TestReadSet_SeesThroughReusedIDsOfNames(t *testing.T) {
 			}
 		}
 	}
-	if rebased < 10_000 {
+	if rebased < size.Long(3_300, 10_000) {
 		t.Errorf("only %d comparisons found no difference", rebased)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // between finds the relationships between two nodes, as a pattern with both ends bound does.
@@ -32,7 +33,7 @@ func (l looks) between(from, to graph.NodeID) look {
 // TestDraft_RebaseKeepsTheSerialRun moves a transaction to a later version before some of its statements, after an attempt that is
 // taken back. Whenever its read set holds at the end, running all statements on the last version must give the same.
 func TestDraft_RebaseKeepsTheSerialRun(t *testing.T) {
-	const rounds = 1500
+	rounds := size.Long(500, 1500)
 	var moved, committed int
 next:
 	for seed := range uint64(rounds) {

@@ -146,7 +146,7 @@ func listNodes(c graph.NodeCursor, halfway func()) (ids []graph.NodeID) {
 // TestSparseIDs_MatchTheirModel makes pages split, merge and move between levels, which small programs do not.
 func TestSparseIDs_MatchTheirModel(t *testing.T) {
 	disk := openDisk(t)
-	for seed := range uint64(size.Of(2, size.Long(10, 100))) {
+	for seed := range uint64(size.Long(2, 100)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p, r := &sparseProgram{rand.New(rand.NewPCG(seed, 0)), newModel(), [2]map[uint64]bool{{}, {}}}, newReplicas(disk)
 			for range 16 {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/mcp"
 	"github.com/hivellm/nexus/mcp/memory"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // TestRecall_VagueQuestions asks model-labelled questions. The right entity must be among the first five that are named.
@@ -20,7 +21,7 @@ func TestRecall_VagueQuestions(t *testing.T) {
 	w := newWorld(t)
 	files, _ := filepath.Glob("testdata/questions/*.txt")
 	asked, found := 0, map[string]int{"recall": 0, "search_nodes": 0}
-	for _, file := range files {
+	for _, file := range size.Some(files, 0, 4, 8) {
 		_, key := w.cluster.Tenant(t, strings.TrimSuffix(filepath.Base(file), ".txt"))
 		var entities, relations []any
 		var questions [][]string

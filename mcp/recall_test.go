@@ -80,7 +80,7 @@ func TestRemember_AtOnce(t *testing.T) {
 		apitest.WaitFor(t, "the key", func() bool { status, _ := there.message(w.keyA, "ping", map[string]any{}); return status == 200 })
 		doors = append(doors, there)
 	}
-	rounds := size.Of(3, 8)
+	rounds := size.Long(3, 8)
 	for i := range rounds {
 		for _, lesson := range []string{
 			`{"entities":[{"name":"%[1]s"}]}`,

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // A cluster below the level of the indexes reads the whole memory, and is the reference for one that has them.
@@ -37,7 +38,7 @@ func TestRecall_IndexesAgreeWithAScan(t *testing.T) {
 	both("remember", object{
 		"said_at": "2010-07", "speaker": "Zoë", "relations": json.RawMessage("[" + repeated(0, 1000, `{"from":"hub","relationType":"likes","to":"p%d"}`) + "]"),
 	})
-	for i := range 150 {
+	for i := range size.Long(50, 150) {
 		scope, said := pick(nil, "ann", "ben"), fmt.Sprintf("%s-%02dT00:00:00.%03dZ", month(), pick(1, 5, 28), i)
 		lesson := object{"scope": scope, "said_at": said, "episode": episode(), "speaker": pick("Zoë", "Al", nil)}
 		switch from, to := pick(month(), nil), pick("2024", nil, nil); i % 3 {

@@ -46,7 +46,7 @@ func randomLesson(random *rand.Rand, number int) (lesson map[string]any) {
 func TestStatements_OrderDoesNotMatterAndForgettingUndoes(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	for seed := range uint64(size.Of(6, 25)) {
+	for seed := range uint64(size.Long(6, 25)) {
 		random := rand.New(rand.NewPCG(seed, 48))
 		var lessons []map[string]any
 		for i := range 2 + random.IntN(11) {

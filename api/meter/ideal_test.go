@@ -78,7 +78,7 @@ func TestRate_TheWholeBurstIsUsableAnywhere(t *testing.T) {
 				pause := func() time.Duration { return time.Duration(random.Int64N(2) * random.Int64N(int64(12*time.Second))) }
 				refill := time.Duration(p.burst)*time.Second/time.Duration(p.rate) + 10*time.Millisecond
 				time.Sleep(2 * refill) // wait for the new leader's empty pool to fill
-				for range size.Of(8, 40) {
+				for range size.Long(8, 40) {
 					for range random.Uint64N(p.burst + 1) {
 						c.send(r.nodes[random.IntN(3)])
 					}

@@ -117,7 +117,7 @@ func TestRate_SurvivesNodeCrashes(t *testing.T) {
 				defer r.close()
 				time.Sleep(5 * time.Second)
 				var faults sync.WaitGroup
-				length := size.Of(3*time.Minute, 10*time.Minute)
+				length := size.Long(3*time.Minute, 10*time.Minute)
 				faults.Go(func() {
 					for fault := range int(length/time.Minute) - 1 {
 						time.Sleep(time.Minute - 5*time.Second)
@@ -167,7 +167,7 @@ func (r *rig) crashAndRestart(leads bool) {
 // and must keep the tokens in its pool. A burst of 1 is not tested, because a request that had to wait would leave no
 // token for the next.
 func TestRate_SurvivesAGapInConsent(t *testing.T) {
-	for _, plan := range size.Of([]plan{{10, 20}}, []plan{{2, 5}, {10, 20}, {100, 200}}) {
+	for _, plan := range size.Long([]plan{{10, 20}}, []plan{{2, 5}, {10, 20}, {100, 200}}) {
 		t.Run(plan.String(), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				r := newLendingRig(t, 3, planned(1, plan))

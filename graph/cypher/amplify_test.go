@@ -177,7 +177,7 @@ func TestAmplifyingArguments_AreCharged(t *testing.T) {
 	g := amplifyingGraph(t)
 	heavy, plain := amplifyingArguments(t, g)
 	project(t, g, "CALL gds.graph.project('a', {a: {properties: {a: 'vector'}}}, {a: {properties: {a: {defaultValue: 1}}}})")
-	limit := 40
+	limit := size.Long(3, 40)
 	if os.Getenv("NEXUS_FULL") != "" {
 		limit = len(heavy) * len(heavy)
 	}

@@ -202,7 +202,7 @@ func TestSet_CopiesLittle(t *testing.T) {
 // TestIndex_ShrinksWithWhatItHolds removes nearly all vectors, in an order that leaves some of each partition for long.
 func TestIndex_ShrinksWithWhatItHolds(t *testing.T) {
 	const left = 1000
-	n := size.Of(15_000, 60_000)
+	n := size.Long(15_000, 60_000)
 	x, all := filled(Config{Dimensions: 32}, n, newClusters(11, 32, 300).next)
 	for i := range uint64(n - left) {
 		id := i * 7919 % uint64(n)

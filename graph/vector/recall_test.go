@@ -18,7 +18,7 @@ const minRecall = 0.97
 // TestRecall compares approximate with exact answers, before and after three of ten vectors were removed and as many
 // replaced: with NEXUS_FULL=1 among 100 000 vectors of 128 and of 768 numbers.
 func TestRecall(t *testing.T) {
-	n, sizes := size.Of(3_000, 12_000), []int{96}
+	n, sizes := size.Long(3_000, 12_000), []int{96}
 	if os.Getenv("NEXUS_FULL") == "1" {
 		n, sizes = 100_000, []int{128, 768}
 	}

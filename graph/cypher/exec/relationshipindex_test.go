@@ -53,7 +53,7 @@ func TestQuery_RelationshipIndexes(t *testing.T) {
 			}
 		}
 	})
-	if least := size.Of(40, 200); used < least { // rapid makes fewer runs with -short
+	if least := size.Long(40, 200); used < least { // seed.Check makes fewer runs in the small size
 		t.Errorf("only %d plans use an index on relationships, want at least %d", used, least)
 	}
 }

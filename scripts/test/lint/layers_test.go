@@ -32,8 +32,9 @@ var layers = map[string]int{
 	"graph/value":  0,
 	"tenancy":      0,
 
-	"graph/editdistance": 0,
-	"raft/files":         0,
+	"graph/internal/recordkey": 0,
+	"graph/editdistance":       0,
+	"raft/files":               0,
 }
 
 // free lists folders outside the layers: tools that use the product. The product never imports them.

@@ -10,5 +10,5 @@
 //   - A neighbour and the operator get no error.
 //   - Memory and connections stay within their bounds.
 //
-// `go test` draws one mixture and `.ci/long models` six, beside the written ones.
+// Beside the written mixtures, `go test` draws one. `.ci/long models` draws six, and runs all at higher loads too.
 package overload

@@ -38,10 +38,10 @@ type world struct {
 
 func TestOverload_Written(t *testing.T) {
 	for name, s := range map[string]scenario{
-		"sessions far from the leader": {[]client{{bolt, 1, 0, 300}}, []int{1, 30, size.Long(100, 200)}, 80 * time.Millisecond, nil},
-		"long transactions":            {[]client{{bolt, 40, 1, 0}}, []int{1, 2, 100}, time.Millisecond, nil},
+		"sessions far from the leader": {[]client{{bolt, 1, 0, 300}}, size.Long([]int{1, 100}, []int{1, 30, 200}), 80 * time.Millisecond, nil},
+		"long transactions":            {[]client{{bolt, 40, 1, 0}}, size.Long([]int{1, 30}, []int{1, 2, 100}), time.Millisecond, nil},
 		"long transactions far apart":  {[]client{{bolt, 20, 0, 100}}, []int{1, 35}, 80 * time.Millisecond, nil},
-		"every frontend and nuisance":  {[]client{{bolt, 1, 2, 10}, {rest, 1, 2, 10}, {mcp, 1, 2, 10}, {rpc, 1, 2, 10}}, []int{1, size.Of(10, 100)}, time.Millisecond, nuisances},
+		"every frontend and nuisance":  {[]client{{bolt, 1, 2, 10}, {rest, 1, 2, 10}, {mcp, 1, 2, 10}, {rpc, 1, 2, 10}}, []int{1, size.Long(10, 100)}, time.Millisecond, nuisances},
 	} {
 		t.Run(name, s.run)
 	}
@@ -50,7 +50,9 @@ func TestOverload_Written(t *testing.T) {
 func TestOverload_Drawn(t *testing.T) {
 	random := seed.Rand(t)
 	for i := range size.Long(1, 6) {
-		t.Run(fmt.Sprint(i), draw(random).run)
+		s := draw(random)
+		s.loads = size.Some(s.loads, 0, 1)
+		t.Run(fmt.Sprint(i), s.run)
 	}
 }
 

@@ -3,7 +3,7 @@
 // Usage, in the repository's root:
 //
 //	pick affected < FILES   the packages whose code or tests depend on one of the files
-//	pick long               the tests that have a long size (size.Long)
+//	pick long               the tests that have a long size (size.Long, size.Some, seed.Check)
 //	pick seeded             the tests whose cases follow NEXUS_SEED
 //	pick system             the tests in files with the build tag "system"
 //
@@ -35,7 +35,7 @@ func (p listed) dir() string { return "." + strings.TrimPrefix(p.ImportPath, mod
 
 // selections has the tests that each argument selects.
 var selections = map[string]func(sources) []string{
-	"long":   func(s sources) []string { return s.testsUsing("size.Long") },
+	"long":   func(s sources) []string { return s.testsUsing("size.Long", "size.Some", "seed.Check") },
 	"seeded": func(s sources) []string { return s.testsUsing("seed.Check", "seed.Rand", "seed.Value") },
 	"system": func(s sources) []string { return s.systemTests },
 }

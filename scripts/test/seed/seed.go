@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // Env is the environment variable with the seed: a number below 2^63, by default 0.
@@ -54,12 +56,18 @@ func (s *lockedSource) Uint64() uint64 {
 var seedRapid sync.Once
 
 // Check is rapid.Check with the seed. The flag -rapid.seed, which rapid prints with a failure, takes precedence.
+// With the default seed it draws a fifth of rapid's 100 cases, unless the test runs in its long size or -rapid.checks is given.
 func Check(t testing.TB, property func(*rapid.T)) {
 	t.Helper()
 	value := Value(t)
 	seedRapid.Do(func() {
-		if setting := flag.Lookup("rapid.seed").Value; setting.String() == "0" {
-			if err := setting.Set(strconv.FormatUint(value+1, 10)); err != nil { // rapid takes 0 for a random seed
+		defaults := map[string]uint64{"rapid.seed": value + 1} // rapid takes 0 for a random seed
+		if value == 0 && !testing.Short() {                    // with -short, rapid takes a fifth by itself
+			defaults["rapid.checks"] = size.Long[uint64](20, 100)
+		}
+		flag.Visit(func(given *flag.Flag) { delete(defaults, given.Name) })
+		for name, number := range defaults {
+			if err := flag.Set(name, strconv.FormatUint(number, 10)); err != nil {
 				t.Fatal(err)
 			}
 		}

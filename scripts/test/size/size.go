@@ -27,3 +27,12 @@ func Long[T any](small, normal T) T {
 	}
 	return Of(small, normal)
 }
+
+// Some returns the cases at the given positions, and all of them in the long size. It is for a table whose cases each start a cluster.
+func Some[T any](cases []T, positions ...int) []T {
+	few := make([]T, len(positions))
+	for i, at := range positions {
+		few[i] = cases[at]
+	}
+	return Long(few, cases)
+}

@@ -51,7 +51,7 @@ func moveFaults() (list []moveFault) {
 func TestCells_MovesUnderFaults(t *testing.T) {
 	random, faults := seed.Rand(t), moveFaults()
 	random.Shuffle(len(faults), func(i, k int) { faults[i], faults[k] = faults[k], faults[i] })
-	runMoveFaults(t, random, 0, faults[:cluster.Size(size.Long(3, 8), len(faults))])
+	runMoveFaults(t, random, 0, faults[:cluster.Size(size.Long(2, 8), len(faults))])
 }
 
 // TestCells_Fencing has the faults in which a mistake in the fencing would show.

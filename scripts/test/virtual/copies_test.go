@@ -66,7 +66,7 @@ func versionAt(t *testing.T, n *apitest.Node, tenant, name string) *graph.Graph 
 func TestCopies_HaveTheDigestAndTheNextIDsOfTheirSource(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		ctx, n := t.Context(), home.Nodes[0]
-		for seed := range uint64(size.Long(12, 100)) {
+		for seed := range uint64(size.Long(6, 100)) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			shop, key := s.tenantIn(home, fmt.Sprint("shop", seed), "home")
 			for range r.IntN(60) {

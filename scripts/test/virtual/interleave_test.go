@@ -15,7 +15,7 @@ import (
 // TestInterleavings_KeepTheLaws reports the shortest history for each rule that is broken in a theme.
 func TestInterleavings_KeepTheLaws(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		random, cases := seed.Rand(t), size.Long(250, 5000)
+		random, cases := seed.Rand(t), size.Long(100, 5000)
 		server, failed := nexus.Start(t, random), map[string][]string{}
 		for range cases {
 			h := interleave.Play(server, interleave.Draw(random))

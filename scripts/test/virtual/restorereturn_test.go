@@ -13,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -53,7 +54,7 @@ func TestRestore_AReturnedTenantThatIsLostKeepsItsKeys(t *testing.T) {
 
 // The home goes back to a moment before a given-up tenant was imported. The successor's cells must tell it what has happened since.
 func TestRestore_AHomeLearnsWhatBecameOfASuccessor(t *testing.T) {
-	for _, then := range []string{"home", "delete", "third delete"} {
+	for _, then := range size.Some([]string{"home", "delete", "third delete"}, 0, 2) {
 		withCells(t, func(t *testing.T, s *service, home, west *cell) {
 			cli, third, east := commandLine{s: s, via: home}, s.addCell("third"), s.addCell("second")
 			shop, key := s.tenantIn(home, "shop", east.name)
@@ -85,8 +86,8 @@ func TestRestore_AHomeLearnsWhatBecameOfASuccessor(t *testing.T) {
 
 // The home's backup is so old that it lacks the deleted tenant's key, or the removal of its predecessor's cell.
 func TestRestore_AnOldHomeLearnsTheKeysOfDeletedTenants(t *testing.T) {
-	for _, givenUp := range []bool{false, true} {
-		for _, before := range []string{"tenant", "deletion"} {
+	for i, givenUp := range []bool{false, true} {
+		for _, before := range size.Some([]string{"tenant", "deletion"}, i) {
 			withCells(t, func(t *testing.T, s *service, home, west *cell) {
 				cli, east := commandLine{s: s, via: home}, s.addCell("second")
 				earlier := home.copyOf(t)
@@ -192,7 +193,7 @@ func TestRestore_KeepsTheGracePeriodOfAKey(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		abroad, cli, empty := newService(t, 1), commandLine{s: s, via: home}, east.copyOf(t)
 		_, key := s.tenantIn(home, "shop", "east")
-		cli.run(0, "key", "rotate", key.KeyID, "--grace-seconds", "600")
+		cli.run(0, "key", "rotate", key.KeyID, "--grace-seconds", "180")
 		export := cli.save("tenant", "export", "shop")
 		cli.importKey(export, "--name", "copy")
 		time.Sleep(3 * time.Second)
@@ -200,10 +201,10 @@ func TestRestore_KeepsTheGracePeriodOfAKey(t *testing.T) {
 		cli.run(refusal.ExitUsage, "tenant", "import", export, "--cell", "home")
 		cli.run(0, "tenant", "import", export)
 		commandLine{s: abroad, via: abroad.cells[0]}.run(0, "tenant", "import", export)
-		for _, want := range []refusal.Code{"", refusal.InvalidToken} {
+		for i, want := range []refusal.Code{"", refusal.InvalidToken} {
+			time.Sleep(time.Duration(i) * 3 * time.Minute)
 			expect(t, "lost", east.query(0, key.Key, "RETURN 1"), want)
 			expect(t, "abroad", abroad.cells[0].query(0, key.Key, "RETURN 1"), want)
-			time.Sleep(11 * time.Minute)
 		}
 	})
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -53,8 +54,8 @@ func TestRestore_TheLastStatusThatTheHomeOrTheFileKnowsHolds(t *testing.T) {
 		key    types.Key
 		source []string
 	}
-	for heard := range changes + 1 {
-		for _, givenUp := range []bool{false, true} {
+	for _, heard := range size.Some([]int{0, 1, 2, changes}, 1, 2) {
+		for _, givenUp := range size.Some([]bool{false, true}, heard%2) {
 			t.Run(fmt.Sprintf("heard=%d,givenUp=%t", heard, givenUp), func(t *testing.T) {
 				withArchive(t, func(t *testing.T, s *service, home, east *cell, archive string) {
 					cli, atEast, empty := commandLine{s: s, via: home}, commandLine{s: s, via: east}, east.copyOf(t)
@@ -142,7 +143,7 @@ func TestRestore_FollowsATenantThroughItsSuccessors(t *testing.T) {
 		withCells(t, func(t *testing.T, s *service, home, west *cell) {
 			cli, east, empty := commandLine{s: s, via: home}, s.addCell("second"), west.copyOf(t)
 			var subjects []*subject
-			for _, then := range []string{"", "toggle", "toggle move", "rename toggle", "toggle rename move toggle"} {
+			for _, then := range size.Some([]string{"", "toggle", "toggle move", "rename toggle", "toggle rename move toggle"}, 0, 1, 4) {
 				for variant := range 4 {
 					one := &subject{then: strings.Fields(then), suspended: variant&1 != 0}
 					if name := fmt.Sprint("s", len(subjects)); variant&2 != 0 {

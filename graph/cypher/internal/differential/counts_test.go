@@ -79,7 +79,7 @@ func (g *generator) groupingQuery() query {
 // TestCounts_ChangeNoAnswer is TestRewrites_ChangeNoAnswer for pairs of branches, counts in OPTIONAL MATCH and COUNT { }, and grouped scans.
 func TestCounts_ChangeNoAnswer(t *testing.T) {
 	r, first := newReport(t), firstSeed(t)
-	for seed := first; seed < first+setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Of(6, size.Long(15, 100)), 1000)); seed++ {
+	for seed := first; seed < first+setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Long(6, 100), 1000)); seed++ {
 		g := newGenerator(uint64(seed))
 		d := load(t, g.graph(g.fewNodes()))
 		for i := range 50 {

@@ -71,7 +71,7 @@ func (g *generator) pathQuery() query {
 // TestPathSearches_ChangeNoAnswer is TestRewrites_ChangeNoAnswer for conditions inside searches, pruning, and searches from both ends.
 func TestPathSearches_ChangeNoAnswer(t *testing.T) {
 	r, first := newReport(t), firstSeed(t)
-	for seed := first; seed < first+setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Of(3, size.Long(10, 20)), 400)); seed++ {
+	for seed := first; seed < first+setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Long(3, 20), 400)); seed++ {
 		g := newGenerator(uint64(seed))
 		d := load(t, g.graph(g.fewNodes()))
 		for range 40 {

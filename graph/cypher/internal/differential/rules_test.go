@@ -71,7 +71,7 @@ func invent(random *rand.Rand, basis plan.Basis) plan.Basis {
 // own, from NEXUS_SEED on.
 func TestRewrites_ChangeNoAnswer(t *testing.T) {
 	const normal = 200
-	r, first, graphs := newReport(t), firstSeed(t), setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Of(10, size.Long(25, normal)), 2700))
+	r, first, graphs := newReport(t), firstSeed(t), setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Long(10, normal), 2700))
 	for seed := first; seed < first+graphs; seed++ {
 		g := newGenerator(uint64(seed))
 		d := load(t, g.graph(g.fewNodes()))
@@ -125,7 +125,7 @@ func TestJoinOrders_AreNotFarWorseThanTheWrittenOne(t *testing.T) {
 	for seed := first; seed < first+setting(t, "NEXUS_LARGE_GRAPHS", cluster.Size(size.Long(1, 2), 10)); seed++ {
 		g := newGenerator(uint64(seed))
 		d := load(t, g.graph(g.manyNodes()))
-		for range size.Of(40, size.Long(100, 600)) {
+		for range size.Long(40, 600) {
 			q := g.next()
 			want := d.run(q.total, writtenOrder, largeBudget)
 			if want.tooLarge {
