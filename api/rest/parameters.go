@@ -44,6 +44,7 @@ func parameterDescriptions() map[string]string {
 		"on_error":    "What a bad line does: `stop` (the default) ends the import, and `skip` leaves the line out.",
 
 		"listTenants name":          "Finds the one tenant with this name. It cannot be combined with `limit` or `after`.",
+		"listTenants elsewhere":     "`true` adds the tenants that have left this cell, or are on their way to it.",
 		"listTenants limit":         "The number of tenants on a page; without it, all are listed.",
 		"rankTenants sort":          "The figure to sort by, such as `processor`, `requests`, `storage` or `share`. `id` lists each tenant exactly once.",
 		"rankTenants limit":         "The number of tenants on a page: 100 by default, and at most 10 000.",

@@ -193,7 +193,7 @@ var routes = []route{
 		doc: openapi.Describe("removeMember", "Permanently remove a dead member").Returns(200, types.Drain{})},
 
 	{method: http.MethodGet, path: "/admin/tenants", function: tenancy.FunctionTenantRead, handle: on(tenantHandlers.list), about: aboutQueried,
-		doc: openapi.Describe("listTenants", "List the tenants").Query("name", "limit", "after").Returns(200, types.TenantList{})},
+		doc: openapi.Describe("listTenants", "List the tenants").Query("name", "limit", "after", "elsewhere").Returns(200, types.TenantList{})},
 	{method: http.MethodPost, path: "/admin/tenants", function: tenancy.FunctionTenantWrite, handle: on(tenantHandlers.create), about: aboutNewTenant, places: true,
 		doc: openapi.Describe("createTenant", "Create a tenant").Takes(types.TenantRequest{}).Returns(201, types.Tenant{})},
 	{method: http.MethodGet, path: "/admin/tenants/:id", function: tenancy.FunctionTenantRead, handle: on(tenantHandlers.show),

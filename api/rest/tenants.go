@@ -67,6 +67,13 @@ func (h tenantHandlers) list(c *call) error {
 	if more {
 		list.Next = rows[len(rows)-1].ID
 	}
+	if wanted, err := c.boolQuery("elsewhere"); err != nil {
+		return err
+	} else if wanted {
+		for id, residence := range h.tenants.Elsewhere() {
+			list.Elsewhere = append(list.Elsewhere, types.TenantElsewhere{ID: id.String(), Epoch: residence.Epoch, Moving: !residence.Phase.Left()})
+		}
+	}
 	return c.answer(http.StatusOK, list)
 }
 

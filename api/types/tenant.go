@@ -40,9 +40,17 @@ type Tenant struct {
 
 // TenantList is the response to GET /admin/tenants.
 type TenantList struct {
-	Tenants    []Tenant `json:"tenants" doc:"The tenants, in the order of their ids."`
-	OtherCells []string `json:"other_cells,omitempty" doc:"The cells whose tenants the list lacks. The header X-Nexus-Cell asks one."`
-	Next       string   `json:"next,omitempty" doc:"The value of after for the next page. Absent on the last one."`
+	Tenants    []Tenant          `json:"tenants" doc:"The tenants, in the order of their ids."`
+	OtherCells []string          `json:"other_cells,omitempty" doc:"The cells whose tenants the list lacks. The header X-Nexus-Cell asks one."`
+	Next       string            `json:"next,omitempty" doc:"The value of after for the next page. Absent on the last one."`
+	Elsewhere  []TenantElsewhere `json:"elsewhere,omitempty" doc:"With elsewhere=true, the tenants that the cell knows but does not own, of all pages."`
+}
+
+// TenantElsewhere is a tenant that has left a cell, or is on its way to it.
+type TenantElsewhere struct {
+	ID     string `json:"id" doc:"The tenant's id."`
+	Epoch  uint64 `json:"epoch" doc:"A number that grows each time that the tenant leaves the cell."`
+	Moving bool   `json:"moving,omitempty" doc:"Its move has not ended, so no cell may list it."`
 }
 
 // KnownTenant is what a service knows of a tenant without asking its cell. The tenant may be lost, or gone with its cell or in a restore.

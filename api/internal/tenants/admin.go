@@ -2,6 +2,7 @@ package tenants
 
 import (
 	"context"
+	"iter"
 	"log/slog"
 	"sync"
 
@@ -85,6 +86,17 @@ func (a *Admin) ListNamed(ctx context.Context, p tenancy.Principal, name string)
 		return []tenancy.Account{*account}, nil
 	}
 	return nil, nil
+}
+
+// Elsewhere yields the tenants that this cell knows but does not own. Call it after one of the lists, which checks the permission.
+func (a *Admin) Elsewhere() iter.Seq2[tenancy.ID, tenancy.Residence] {
+	return func(yield func(tenancy.ID, tenancy.Residence) bool) {
+		for id, residence := range a.config.Machine.Registry().Residences() {
+			if !residence.Phase.Owns() && !yield(id, residence) {
+				return
+			}
+		}
+	}
 }
 
 // Get returns one account, as a strong read sees it.

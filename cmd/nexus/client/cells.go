@@ -31,7 +31,15 @@ func (c *Client) InCell(name string) *Client {
 
 // ListAll returns a named list in the response to a GET, joined with those of the other cells unless the client asks for one.
 // Of the items with the same id, the first counts. If cells did not answer, the others' items come with the error.
+// The list of tenants has each one that exists throughout, also one that moves.
 func ListAll[T any](ctx context.Context, c *Client, path, name string, id func(T) string) (items []T, err error) {
+	if path == tenantsPath {
+		return listTenants(ctx, c, id)
+	}
+	return listCells(ctx, c, path, name, id)
+}
+
+func listCells[T any](ctx context.Context, c *Client, path, name string, id func(T) string) (items []T, err error) {
 	items, seen := []T{}, map[string]bool{}
 	read := func(from *Client) (others []string, err error) {
 		var answer map[string]json.RawMessage
@@ -61,11 +69,6 @@ func ListAll[T any](ctx context.Context, c *Client, path, name string, id func(T
 		}
 	}
 	return items, err
-}
-
-// Tenants lists the tenants of all cells, as ListAll does.
-func (c *Client) Tenants(ctx context.Context) ([]types.Tenant, error) {
-	return ListAll(ctx, c, "/admin/tenants", "tenants", func(t types.Tenant) string { return t.ID })
 }
 
 // Keys lists the keys of all cells, as ListAll does.

@@ -55,3 +55,35 @@ func TestTenants_AreListedInPages(t *testing.T) {
 		}
 	})
 }
+
+// The command asks the cells one after another. Before any one of its requests, a tenant moves to the other cell.
+func TestTenants_AListHasATenantThatMovesMeanwhile(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		shop, _ := s.tenantIn(home, "shop", "east")
+		gone, _ := s.tenantIn(home, "gone", "east")
+		s.move(gone.ID, home)
+		commandLine{s: s, via: home}.run(0, "tenant", "delete", "gone", "--yes")
+		list := func(when string, before func(*http.Request)) {
+			var listed types.TenantList
+			out, _ := commandLine{s: s, via: home, before: before}.run(0, "tenant", "ls")
+			if check(t, json.Unmarshal(out, &listed)); len(listed.Tenants) != 1 || listed.Tenants[0].ID != shop.ID {
+				t.Errorf("%s: got %s", when, out)
+			}
+		}
+		for at := range 6 {
+			requests := 0
+			list(fmt.Sprint("a move before request ", at), func(*http.Request) {
+				if requests++; requests == at+1 {
+					s.move(shop.ID, home)
+				}
+			})
+			s.move(shop.ID, east)
+		}
+		resume := s.pauseAt("departed", func() { s.beginMove(shop.ID, home) })
+		list("between two cells", func(r *http.Request) {
+			if r.URL.Path != "/admin/tenants" {
+				resume()
+			}
+		})
+	})
+}

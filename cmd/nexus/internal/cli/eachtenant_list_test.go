@@ -99,8 +99,8 @@ func TestMigrations_ApplyOnceBesideOthersAndSurviveACleanUp(t *testing.T) {
 		node.ServeHTTP(response, r)
 	}))
 	w.expectOutcome(w.migrations(t.Context(), "apply", scripts), 0, "6 unchanged")
-	if got := requests.Load(); got != 1+6 {
-		t.Errorf("got %d requests, want the listing and one for each tenant", got)
+	if got := requests.Load(); got != 2+6 {
+		t.Errorf("got %d requests, want two for the listing and one for each tenant", got)
 	}
 }
 
