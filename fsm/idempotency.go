@@ -83,6 +83,12 @@ const ImportLifeMs = idempotency.ImportLifeMs
 
 // put stores the outcome of a write under its idempotency key.
 func (b *idempotencyBatch) put(t *tenant, c *GraphWrite, record IdempotencyRecord) {
+	// After a move, only these times order a write and a replacement, and they are of different clocks.
+	for _, set := range t.sets() {
+		if set.Copy && set.Retained() {
+			record.ArrivedMs = max(record.ArrivedMs, set.AsOfMs)
+		}
+	}
 	b.state.expiry.Put(b.records.System(), c.Tenant, t.idempotency, c.Idempotency, record, b.expiry(c))
 	b.tap(c, &record)
 }

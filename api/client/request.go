@@ -188,6 +188,7 @@ func (x *call) newHTTPRequest(ctx context.Context, endpoint string) (*http.Reque
 		return nil, fmt.Errorf("create the request: %w", err)
 	}
 	request.Header.Set("Accept", "application/json")
+	request.Header.Set("User-Agent", "nexus-go-client") // with Go's default, a server takes it for a release that repeats a replacement
 	if body != nil {
 		request.Header.Set("Content-Type", "application/json")
 	}

@@ -28,8 +28,8 @@ func (e *Engine) HasDatabase(ctx context.Context, p tenancy.Principal, name stri
 }
 
 var errResentReplacement = &refusal.Error{
-	Code: refusal.BadRequest, Detail: "CREATE OR REPLACE DATABASE is refused from the npm SDK's HTTP mode: it repeats requests, and a repetition would erase newer writes",
-	Hint: `use its binary mode, or POST /databases with the target's id in "replace". Another program on axios can send its key as "Authorization: Bearer"`,
+	Code: refusal.BadRequest, Detail: "CREATE OR REPLACE DATABASE is refused from the npm SDK's HTTP mode, and from the command and the Go client up to 0.22.0: such a client repeats requests, and a repetition would erase newer writes",
+	Hint: `use the SDK's binary mode or a newer command, or POST /databases with the target's id in "replace". Another program on axios or net/http can send a User-Agent of its own`,
 }
 
 // changeDatabase runs CREATE DATABASE or DROP DATABASE.

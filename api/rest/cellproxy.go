@@ -194,6 +194,7 @@ func (p *proxied) request(to tenancy.Location) (*http.Request, error) {
 	target.Scheme, target.Host = "http", celllink.Host(to.Cell)
 	out := (&http.Request{Method: in.Method, URL: &target, Host: in.Host, Header: p.header.Clone()}).WithContext(in.Context())
 	out.Header.Set(headerSentTo, formatLocation(to))
+	out.Header.Set("User-Agent", in.UserAgent()) // an empty one keeps Go from sending its own
 	switch {
 	case p.streamed:
 		_ = p.control.EnableFullDuplex() // HTTP/2 always is

@@ -37,7 +37,7 @@ func (s *Server) cypher(c *call) error {
 		Uploads:      uploads,
 		Load:         c.load,
 		Charge:       &c.charge,
-		Resent:       mayBeSDK(c.request.Header),
+		Resent:       mayResend(c.request.Header),
 	}
 	if request.IdempotencyKey, err = c.idempotencyKey(); err != nil {
 		return err
@@ -52,10 +52,14 @@ func (s *Server) cypher(c *call) error {
 	return s.answerJSON(c, run)
 }
 
-// mayBeSDK reports whether a request has the headers of the npm SDK's HTTP mode. Its retries look like new requests.
-func mayBeSDK(header http.Header) bool {
+// mayResend reports whether a request has the headers of a released client whose retries look like new requests: the npm SDK's HTTP
+// mode, or the command or the Go client up to 0.22.0, which had no User-Agent of their own.
+func mayResend(header http.Header) bool {
+	agent := header.Get("User-Agent")
 	scheme, _, _ := strings.Cut(header.Get("Authorization"), " ")
-	return strings.HasPrefix(header.Get("User-Agent"), "axios/") && !strings.EqualFold(scheme, "Bearer")
+	sdk := strings.HasPrefix(agent, "axios/") && !strings.EqualFold(scheme, "Bearer")
+	earlierGoClient := strings.HasPrefix(agent, "Go-http-client/") && header.Get("Accept") != ""
+	return sdk || earlierGoClient
 }
 
 // idempotencyKey returns the client's key, "" if there is none.

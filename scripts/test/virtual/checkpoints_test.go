@@ -69,6 +69,9 @@ func TestCheckpoint_AReplacementIsNeverRepeated(t *testing.T) {
 		s.run(setCheckpoint)
 		s.wantSaid(goBack, "cannot have an Idempotency-Key", "Idempotency-Key", "k")
 		s.wantSaid(goBack, "repeats requests", "User-Agent", "axios/1.13.2", "Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte("app:"+s.key)))
+		for _, accept := range []string{"application/json", "application/x-ndjson"} { // the command of 0.22.0
+			s.wantSaid(goBack, "repeats requests", "User-Agent", "Go-http-client/1.1", "Accept", accept)
+		}
 		var tx types.Transaction
 		s.call(http.MethodPost, "/tx", nil).into(s.T, &tx)
 		if r := s.call(http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": goBack}); r.ok() {
@@ -259,6 +262,27 @@ func TestCheckpoint_AMoveKeepsTheLineageAndTheWarningOfAReplay(t *testing.T) {
 		shop.wantSaid("CREATE ()", "REPLAYED_BEFORE_REPLACEMENT", "Idempotency-Key", "job")
 		if after := createdAt(); after != before {
 			t.Errorf("the database was created at %s, and now at %s", before, after)
+		}
+	})
+}
+
+// A step of the clock lets the log's time run ahead of the elapsed time, by which requests arrive.
+func TestCheckpoint_AfterAMoveALaterWriteIsReplayedWithoutAWarning(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		account, key := s.tenantIn(home, "shop", "home")
+		shop := shopper{t, home, account.ID, key.Key}
+		home.Nodes[0].Ahead.Store(int64(time.Minute))
+		time.Sleep(5 * time.Second)
+		shop.run(setCheckpoint, goBack)
+		for _, to := range []*cell{east, home} {
+			shop.must(t, key.Key, "CREATE ()", "Idempotency-Key", "before-"+to.name)
+			s.move(account.ID, to)
+			shop.must(t, key.Key, "CREATE ()", "Idempotency-Key", "in-"+to.name)
+			for _, job := range []string{"before-east", "in-east", "before-" + to.name, "in-" + to.name} {
+				if r := shop.query(0, key.Key, "CREATE ()", "Idempotency-Key", job); !r.ok() || strings.Contains(r.String(), "REPLAYED_BEFORE") {
+					t.Errorf("%s in %s: got %s", job, to.name, r)
+				}
+			}
 		}
 	})
 }
