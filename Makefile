@@ -175,13 +175,11 @@ bench: ## Nexus beside its peers on this machine; docs/BENCHMARKS.md tells more
 	$(GO) run ./scripts/bench peers,searches,growth $(FLAGS)
 
 .PHONY: figures
-figures: ## measures every row of the README's table, and rewrites it and docs/BENCHMARKS.md; ONLY=peers,… FLAGS='-falkordb DIR -kuzu DIR'
+figures: ## runs every suite of benchmarks, and rewrites the tables of the README and docs/BENCHMARKS.md; ONLY=peers,… FLAGS='-falkordb DIR -kuzu DIR'
 	$(GO) run ./scripts/bench figures -only '$(ONLY)' $(FLAGS)
 
-# On one processor, as waking another one can take a virtual machine longer than a request.
 cost: ## what safety costs: admission, cluster mode, quotas, audit and tenants, with and without, side by side
-	$(GO) build -o bin/bench ./scripts/bench
-	taskset -c 0 bin/bench cost -plans free,pro $(FLAGS)
+	$(GO) run ./scripts/bench cost $(FLAGS)
 
 FUZZTIME ?= 30s
 fuzz: ## every fuzz target for FUZZTIME, or longer if its corpus takes all of that

@@ -5,7 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -51,7 +54,7 @@ var costParts = []costPart{
 
 var requestNames = map[string]string{"point": "point read", "hop2": "two-hop read (5 × 5)", "create": "single create"}
 
-func measureCost(ctx context.Context, o options, r *report.Report) error {
+func measureCost(ctx context.Context, o options, r *report.Report) (err error) {
 	chosen, err := choose(costParts, o.only)
 	if err := cmp.Or(err, checkUsageIsKnown()); err != nil {
 		return err
@@ -61,6 +64,11 @@ func measureCost(ctx context.Context, o options, r *report.Report) error {
 			return fmt.Errorf("-plans: %w", err)
 		}
 	}
+	release, err := keepToOneProcessor(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, release()) }()
 	s := newStage(o, r)
 	s.size = workload.DefaultSize()
 	s.size.People = cmp.Or(o.size.People, costPeople)
@@ -70,6 +78,24 @@ func measureCost(ctx context.Context, o options, r *report.Report) error {
 		}
 	}
 	return nil
+}
+
+// keepToOneProcessor confines this process, and those that it starts, until release. Waking another processor can take a virtual
+// machine longer than a request.
+func keepToOneProcessor(ctx context.Context) (release func() error, err error) {
+	pid := strconv.Itoa(os.Getpid())
+	shown, err := output(ctx, ".", nil, "taskset", "--cpu-list", "--pid", pid)
+	if err != nil {
+		return nil, err
+	}
+	allowed := shown[strings.LastIndexByte(shown, ' ')+1:] // such as 0-3,6
+	confine := func(list string) error {
+		_, err := output(context.WithoutCancel(ctx), ".", nil, "taskset", "--all-tasks", "--cpu-list", "--pid", list, pid)
+		runtime.SetDefaultGOMAXPROCS()
+		return err
+	}
+	first := strings.FieldsFunc(allowed, func(r rune) bool { return r == '-' || r == ',' })[0]
+	return func() error { return confine(allowed) }, confine(first)
 }
 
 // overhead is two samples that were measured together.

@@ -27,12 +27,10 @@ func headlineSuites() []suite {
 }
 
 // writeFigures measures suites, and rewrites the pages after each one, so that a later failure loses nothing.
-func writeFigures(ctx context.Context, o options) (err error) {
-	chosen := headlineSuites()
-	if o.only != "" {
-		if chosen, err = choose(suites, o.only); err != nil {
-			return err
-		}
+func writeFigures(ctx context.Context, o options) error {
+	chosen, err := choose(suites, o.only)
+	if err != nil {
+		return err
 	}
 	o.only, o.published = "", true
 	delete(o.given, "only")
@@ -78,6 +76,9 @@ func checkInputs(o options, chosen []suite) error {
 	}
 	if slices.ContainsFunc(chosen, func(s suite) bool { return s.name == "neo4j" }) && (directoryOf("java") == "" || directoryOf("mvn") == "") {
 		errs = append(errs, errors.New("java or mvn is missing: install Java 21 and Maven, which fetches Neo4j"))
+	}
+	if slices.ContainsFunc(chosen, func(s suite) bool { return s.name == "cost" }) && (directoryOf("valgrind") == "" || directoryOf("taskset") == "") {
+		errs = append(errs, errors.New("valgrind or taskset is missing: install Valgrind and util-linux"))
 	}
 	if path, found := cluster.Shared("tck", "features"); !found && slices.ContainsFunc(chosen, func(s suite) bool { return s.name == "tck" }) {
 		errs = append(errs, fmt.Errorf("the openCypher TCK is missing in %s: \"make inputs\" fetches it", path))
