@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/hivellm/nexus/graph/fulltext"
+	"github.com/hivellm/nexus/mcp/memory/internal/dates"
 	"github.com/hivellm/nexus/mcp/memory/lexicon"
 )
 
@@ -141,7 +142,7 @@ func (m *mentions) add(name string, means certainty) {
 		return
 	}
 	if key := caseless(strings.TrimSpace(name)); len(s.words) == 1 {
-		s.common, s.calendar = stopWords[key] || lexicon.Common(fulltext.Stem(key)), slices.Contains(months, key) || slices.Contains(weekdays, key)
+		s.common, s.calendar = stopWords[key] || lexicon.Common(fulltext.Stem(key)), slices.Contains(dates.Months, key) || slices.Contains(dates.Weekdays, key)
 	}
 	list := m.names[s.words[0].key]
 	at, _ := slices.BinarySearchFunc(list, s, func(a, b spelling) int { return len(b.words) - len(a.words) })
@@ -229,8 +230,8 @@ func elided(t token) bool {
 // followsNames reports whether a text begins with a word that often follows a full name, and is no part of it despite its capital.
 func followsNames(text []token) bool {
 	key := text[0].key
-	isDate := slices.Contains(months, key) && len(text) > 1 && unicode.IsDigit(text[1].initial())
-	return isDate || afterNames[key] || slices.Contains(weekdays, key)
+	isDate := slices.Contains(dates.Months, key) && len(text) > 1 && unicode.IsDigit(text[1].initial())
+	return isDate || afterNames[key] || slices.Contains(dates.Weekdays, key)
 }
 
 // extended reports whether the name, spelled at a place of a text, may be a part of a longer one there: New York, Anna von Berg.

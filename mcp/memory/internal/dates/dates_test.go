@@ -1,4 +1,4 @@
-package memory
+package dates
 
 import (
 	"strings"
@@ -28,8 +28,8 @@ func TestFindDate(t *testing.T) {
 		"on 31 June":                       "",
 	} {
 		got := ""
-		if d, rest := findDate(question, wednesday); d != nil {
-			got = strings.Join(strings.Fields(timeText(d.From)+" "+timeText(d.To)+" "+rest), " ")
+		if d, rest := Find(question, wednesday, 10); d != nil {
+			got = strings.Join(strings.Fields(d.From.Format(time.DateOnly)+" "+d.To.Format(time.DateOnly)+" "+rest), " ")
 		}
 		if got != want {
 			t.Errorf("%s: got %q, want %q", question, got, want)
