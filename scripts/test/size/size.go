@@ -20,9 +20,12 @@ func Of[T any](small, normal T) T {
 // EnvLong set to "1" gives the tests that call Long their normal size. So does NEXUS_FULL=1.
 const EnvLong = "NEXUS_LONG"
 
+// IsLong reports whether the long sizes were asked for.
+func IsLong() bool { return os.Getenv(EnvLong) == "1" || os.Getenv("NEXUS_FULL") == "1" }
+
 // Long is Of for a test that takes many seconds: "go test ./..." runs it small too, and ".ci/long models" in its normal size.
 func Long[T any](small, normal T) T {
-	if os.Getenv(EnvLong) != "1" && os.Getenv("NEXUS_FULL") != "1" {
+	if !IsLong() {
 		return small
 	}
 	return Of(small, normal)

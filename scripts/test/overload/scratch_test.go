@@ -1,0 +1,5 @@
+package overload
+
+import "github.com/hivellm/nexus/scripts/test/scratch"
+
+func init() { scratch.PrepareForVirtualTime() }

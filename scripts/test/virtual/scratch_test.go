@@ -1,0 +1,5 @@
+package virtual
+
+import "github.com/hivellm/nexus/scripts/test/scratch"
+
+func init() { scratch.PrepareForVirtualTime() }
