@@ -32,6 +32,7 @@ func BenchmarkAdmission(b *testing.B) {
 		}
 		b.Run(name, func(b *testing.B) {
 			request := node.Service.Pipeline().Begin(lifecycle.HTTP, "")
+			charge := charger(node.Service)
 			admit := func() error {
 				p, err := node.Service.Authenticate(made.Text)
 				if err == nil {
@@ -42,7 +43,7 @@ func BenchmarkAdmission(b *testing.B) {
 					_, err = request.Rate(b.Context())
 				}
 				if err == nil {
-					err = node.Service.Charge(b.Context(), p, false)
+					err = charge(b.Context(), p, false)
 				}
 				return err
 			}

@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"encoding/base64"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -71,9 +73,13 @@ func TestAudit_OwnRecordsOfAllNodes(t *testing.T) {
 	if page := read(api.AuditQuery{Limit: 1000}); len(page.Missing) != 1 || page.Missing[0] != gone.Name && page.Missing[0] != gone.Raft.Self().ID || len(page.Entries) != 20 {
 		t.Errorf("with %s stopped: got missing %v and %d records, want it missing and 20 records", gone.Name, page.Missing, len(page.Entries))
 	}
-	for _, since := range []string{"x", "!!", "AAAA"} {
+	tooLong, err := wire.Marshal(map[string]uint64{strings.Repeat("n", 16<<10): 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, since := range []string{"x", "!!", "AAAA", base64.RawURLEncoding.EncodeToString(tooLong)} {
 		if _, err := asked.Service.Audit(t.Context(), principal, api.AuditQuery{Since: since}); !isCode(err, refusal.BadRequest) {
-			t.Errorf("since %q: got %v, want BAD_REQUEST", since, err)
+			t.Errorf("since %.20q: got %v, want BAD_REQUEST", since, err)
 		}
 	}
 }

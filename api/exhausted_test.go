@@ -78,8 +78,9 @@ func TestService_ANodeThatIsGrantedNoMore(t *testing.T) {
 				apitest.WaitFor(t, "the limit heeded", func() bool { standing, _ := request.Rate(t.Context()); return standing.Terms != nil })
 				release := s.leader.Gate.Hold()
 				defer release()
+				charge := charger(s.follower.Service)
 				for spent := 0; err == nil && spent < 100_000; spent++ {
-					err = s.follower.Service.Charge(t.Context(), p, true)
+					err = charge(t.Context(), p, true)
 				}
 				var refused *refusal.Error
 				if !errors.As(err, &refused) || refused.Code != refusal.RateLimitExceeded || refused.Quota != quota || refused.Limit != 100_000 ||
@@ -87,7 +88,7 @@ func TestService_ANodeThatIsGrantedNoMore(t *testing.T) {
 					t.Fatalf("got %+v, want a retryable refusal with the quota's numbers", err)
 				}
 				release()
-				apitest.WaitFor(t, "more granted", func() bool { return s.follower.Service.Charge(t.Context(), p, true) == nil })
+				apitest.WaitFor(t, "more granted", func() bool { return charge(t.Context(), p, true) == nil })
 			})
 		})
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -205,7 +206,7 @@ func TestLimits_AreNamedAtEveryDoor(t *testing.T) {
 	small := limited("bob", func(l *tenancy.Limits) {
 		l.MaxResultRows, l.MaxQueryMemoryBytes = tenancy.LimitOf(50), tenancy.LimitOf(1<<20)
 	})
-	for _, n := range nodes {
+	for _, n := range size.Some(nodes, 1) {
 		for _, one := range []struct {
 			key, what, query string
 			timeout          time.Duration
@@ -257,7 +258,7 @@ func TestLimits_AreNamedWhenTheLeaderServesARead(t *testing.T) {
 	if served := must(t, follower, key, countAll); served.summary.Node == follower.Name {
 		t.Fatal("the follower serves the read itself")
 	}
-	for range 40 {
+	for range size.Long(10, 40) {
 		var refused *refusal.Error
 		apitest.WaitFor(t, "a read that reaches the leader in time", func() bool {
 			_, err := ask(follower, key, query.Request{Query: endless + counted, Timeout: 25 * time.Millisecond})

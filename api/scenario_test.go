@@ -365,7 +365,7 @@ func TestScenario_ALeaderThatStoodStill(t *testing.T) {
 		if _, err := s.follower.Service.CreateDatabase(t.Context(), apitest.Authenticate(t, s.follower, s.key), "newer", nil); err != nil {
 			t.Fatal(err)
 		}
-		s.leader.Service.LeadStill(term)
+		leadStill(s.leader.Service, term)
 		for what, ask := range map[string]func(context.Context) error{
 			"a write that finds all": func(ctx context.Context) error {
 				_, err := s.leader.Service.Cypher(ctx, query.Request{Principal: p, Query: "MERGE (c:Counter) RETURN c.n"}, &answer{})

@@ -23,6 +23,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/internal/plans"
 	"github.com/hivellm/nexus/api/internal/recent"
+	"github.com/hivellm/nexus/api/internal/residents"
 	"github.com/hivellm/nexus/api/internal/tenants"
 	"github.com/hivellm/nexus/api/internal/top"
 	"github.com/hivellm/nexus/api/internal/txnumber"
@@ -128,7 +129,7 @@ type Service struct {
 	top             *top.View
 	txNumbers       *txnumber.Directory
 	operations      operations
-	residents       residents
+	residents       residents.List
 	auditHeadsEvery time.Duration
 	authFailures    authFailures
 

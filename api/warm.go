@@ -2,8 +2,6 @@ package api
 
 import (
 	"context"
-	"slices"
-	"sync"
 	"time"
 
 	"github.com/hivellm/nexus/fsm"
@@ -11,36 +9,9 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// fullListEvery is how often a full list of residents is renewed. With more tenants at work than it holds, the most recent
-// ones change with every request, and any of these lists serves a new leader equally well.
-const fullListEvery = 10 * time.Second
-
-// residents is the last list of tenants in memory that this leader has sent to the other nodes.
-type residents struct {
-	mu     sync.Mutex
-	last   []tenancy.ID // guarded by mu
-	listed time.Time    // guarded by mu: when last was found to be current
-}
-
-// changed returns what list returns if that differs from the last one, otherwise nil.
-func (r *residents) changed(list func() []tenancy.ID) []tenancy.ID {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if len(r.last) == fsm.MaxResident && time.Since(r.listed) < fullListEvery {
-		return nil
-	}
-	now := list()
-	r.listed = time.Now()
-	if slices.Equal(r.last, now) {
-		return nil
-	}
-	r.last = now
-	return now
-}
-
 // changedResidents returns the tenants in this leader's memory, nil if they need not be sent again.
 func (s *Service) changedResidents() []tenancy.ID {
-	return s.residents.changed(s.machine.Residency().ResidentTenants)
+	return s.residents.Changed(s.machine.Residency().ResidentTenants, fsm.MaxResident)
 }
 
 // warm loads the tenants that the leader has in memory, as far as they fit, until the context ends (R22). It does nothing on

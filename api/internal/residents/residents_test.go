@@ -1,19 +1,18 @@
-package api
+package residents
 
 import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 func TestResidents_AFullListIsRarelyRenewed(t *testing.T) {
-	const ticks, pause = 300, 100 * time.Millisecond
-	for size, want := range map[int]int{fsm.MaxResident: int(ticks * pause / fullListEvery), fsm.MaxResident - 1: ticks} {
+	const most, ticks, pause = 8, 300, 100 * time.Millisecond
+	for size, want := range map[int]int{most: int(ticks * pause / fullListEvery), most - 1: ticks} {
 		bubble.Test(t, func(t *testing.T) {
-			var r residents
+			var r List
 			listed, sent := 0, 0
 			changing := func() []tenancy.ID {
 				listed++
@@ -22,7 +21,7 @@ func TestResidents_AFullListIsRarelyRenewed(t *testing.T) {
 				return list
 			}
 			for range ticks {
-				if r.changed(changing) != nil {
+				if r.Changed(changing, most) != nil {
 					sent++
 				}
 				time.Sleep(pause)
