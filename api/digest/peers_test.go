@@ -1,3 +1,5 @@
+//go:build system
+
 package digest_test
 
 import (
@@ -15,6 +17,8 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft/peer"
 )
+
+// These tests have the tag because Go compiles the whole node a second time for them. Package api tests repairs without it.
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
