@@ -200,6 +200,9 @@ func TestAmplifyingArguments_AreCharged(t *testing.T) {
 			if !found {
 				refusing = append(refusing, c.name)
 			}
+			if !size.IsLong() {
+				a.lighten(base, c.params, plain)
+			}
 			a.pairs(base, choices, limit)
 		})
 	}
@@ -252,6 +255,19 @@ func TestAmplifyingQueries_EndAtTheMemoryLimit(t *testing.T) {
 		fault, err := overrun(graph.Empty(), mustPrepare(t, text), nil)
 		if limit := (*cypher.LimitError)(nil); fault != "" || !errors.As(err, &limit) {
 			t.Errorf("%.100s %s, and ends with %v", text, fault, err)
+		}
+	}
+}
+
+// lighten replaces each argument by a plain one that is accepted in its place, so that only the varied ones are heavy.
+func (a *amplifier) lighten(args []argument, params []fn.Types, plain []argument) {
+	for i, types := range params {
+		tried := slices.Clone(args)
+		for _, tried[i] = range ofTypes(plain, types) {
+			if a.call(tried) {
+				args[i] = tried[i]
+				break
+			}
 		}
 	}
 }

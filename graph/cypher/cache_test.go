@@ -59,7 +59,7 @@ func denseQueries(n int) []string {
 // A query is planned once, and then as for eight databases that each need another plan.
 func TestCache_CountsWhatItKeeps(t *testing.T) {
 	const noiseBytes = 8 << 10
-	g, texts := smallGraph(t), slices.Concat(denseQueries(3), denseQueries(size.Long(60, 150))[1:])
+	g, texts := smallGraph(t), slices.Concat(denseQueries(3), denseQueries(size.Long(40, 150))[1:])
 	for sample := range slices.Chunk(callables(), 4*stride()) {
 		if _, err := cypher.Prepare(sample[0].text); err == nil { // else its arguments are syntax
 			texts = append(texts, sample[0].text)

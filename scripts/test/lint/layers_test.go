@@ -199,7 +199,18 @@ func withinImport(path, prefix string) bool {
 	return path == prefix || strings.HasPrefix(path, prefix+"/")
 }
 
+// listed is the result of the first listPackages.
+var listed []listedPackage
+
 func listPackages(t *testing.T) []listedPackage {
+	t.Helper()
+	if listed == nil {
+		listed = runGoList(t)
+	}
+	return listed
+}
+
+func runGoList(t *testing.T) []listedPackage {
 	t.Helper()
 	cmd := exec.Command("go", "list", "-tags=system", "-json=ImportPath,Dir,GoFiles,IgnoredGoFiles,Imports,TestImports,XTestImports", "./...")
 	cmd.Dir = root(t)

@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -38,8 +39,9 @@ func (s *service) createUser(in *cell, name, user string) response {
 }
 
 func TestCells_TheCopyOfAMoveKeepsNoNameAndNoUser(t *testing.T) {
-	for _, phase := range []string{"arriving", "sealed", "departed"} {
-		for holderAt, holderName := range []string{"home", "east"} {
+	for i, phase := range []string{"arriving", "sealed", "departed"} {
+		for _, holderAt := range size.Some([]int{0, 1}, i%2) {
+			holderName := []string{"home", "east"}[holderAt]
 			t.Run(phase+" in "+holderName, func(t *testing.T) {
 				bubble.Test(t, func(t *testing.T) {
 					s := newService(t, 1, func(o *apitest.Options) { o.Control = nil })

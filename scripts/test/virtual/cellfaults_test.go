@@ -56,7 +56,7 @@ func TestCells_MovesUnderFaults(t *testing.T) {
 
 // TestCells_Fencing has the faults in which a mistake in the fencing would show.
 func TestCells_Fencing(t *testing.T) {
-	runMoveFaults(t, seed.Rand(t), cellStaleness, []moveFault{{"copied", "source", "follower", false}, {"sealed", "source", "leader", true}, {"departed", "source", "all", true}})
+	runMoveFaults(t, seed.Rand(t), cellStaleness, size.Some([]moveFault{{"copied", "source", "follower", false}, {"sealed", "source", "leader", true}, {"departed", "source", "all", true}}, 1))
 }
 
 func runMoveFaults(t *testing.T, random *rand.Rand, shortest time.Duration, faults []moveFault) {

@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/cluster"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // withCells runs a test on a home and a cell "east", each of one node.
@@ -191,7 +192,7 @@ func TestCells_WithoutTheHome(t *testing.T) {
 		_, homes := s.tenantIn(home, "other", "home")
 		west.must(t, key.Key, "RETURN 1")
 		home.kill(t, 0)
-		time.Sleep(10 * time.Minute)
+		time.Sleep(size.Long(3*time.Minute, 10*time.Minute))
 		for _, via := range []*cell{east, west} {
 			began := time.Now()
 			if via.must(t, key.Key, "CREATE (:Row)"); time.Since(began) > 100*time.Millisecond {

@@ -129,7 +129,7 @@ func TestExtended_AnUnknownKeyGets503InAnOutage(t *testing.T) {
 		c := apitest.StartWith(t, 3, apitest.Options{
 			Network: &apitest.Network{}, Control: &apitest.HubSettings{URL: "https://hub.test", ServiceKey: serviceKey, Transport: line},
 		})
-		for _, status := range []int{0, 404, 0, 400, 503, -1, 0} {
+		for _, status := range size.Some([]int{0, 404, 0, 400, 503, -1, 0}, 1, 4, 6) {
 			line.failWith(func(*http.Request) int { return status })
 			want := refusal.NotReady
 			if status == 0 {

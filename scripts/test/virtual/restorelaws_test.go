@@ -29,6 +29,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft/tcp"
 	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -106,8 +107,8 @@ func (s *service) deleteTenant(id string) {
 }
 
 func TestRestore_ACopyGetsNewKeys(t *testing.T) {
-	for _, fate := range []string{"lives", "deleted", "lost"} {
-		for _, place := range []string{"first", "east"} {
+	for i, fate := range []string{"lives", "deleted", "lost"} {
+		for _, place := range size.Some([]string{"first", "east"}, min(i, 1)) {
 			if fate == "lost" && place == "first" { // no other cell knows of it
 				continue
 			}
