@@ -76,15 +76,15 @@ func (t *tenantImport) isOfService(cells types.CellList) bool {
 	return t.image.Offline.Service() == cells.Service || isCell(cells, t.image.ClusterID()) || slices.Contains(cells.FormerClusters, t.image.ClusterID())
 }
 
-// placing returns the client that creates a copy. Unless --cell says otherwise, that of a tenant in a cell with labels, or in a
+// placing returns the cell or label for a copy, or "" for any. Unless --cell says otherwise, a copy of a tenant in a cell with labels, or in a
 // dedicated one, goes there; without the tenant, the cell of the backup counts.
-func (t *tenantImport) placing(ctx context.Context) (*client.Client, error) {
+func (t *tenantImport) placing(ctx context.Context) (label string, _ error) {
 	if t.askedCell == "" || t.cell != "" {
-		return t.cluster, nil
+		return t.cell, nil
 	}
 	var list types.CellList
 	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &list); err != nil {
-		return nil, err
+		return "", err
 	}
 	at := slices.IndexFunc(list.Cells, func(c types.Cell) bool { return c.ClusterID == t.image.ClusterID() })
 	original, err := t.cluster.API().Admin().Tenant(ctx, t.account.ID.String())
@@ -92,10 +92,10 @@ func (t *tenantImport) placing(ctx context.Context) (*client.Client, error) {
 		at = slices.IndexFunc(list.Cells, func(c types.Cell) bool { return c.Name == original.Cell })
 	}
 	if at < 0 || !list.Cells[at].Dedicated && len(list.Cells[at].Labels) == 0 {
-		return t.cluster, nil
+		return t.cell, nil
 	}
 	t.printer().Note("the copy goes to cell %s, like its original; --cell chooses another", list.Cells[at].Name)
-	return t.cluster.InCell(list.Cells[at].Name), nil
+	return list.Cells[at].Name, nil
 }
 
 const discardedUsers = "the HiveHub user of a discarded tenant gets a new one, with the status that the hub has: " +

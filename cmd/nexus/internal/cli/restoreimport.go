@@ -88,8 +88,8 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 	if err := t.readCluster(ctx); err != nil { // before the long part, so that a wrong address or key fails early
 		return err
 	}
-	if err := t.features.CheckRestoreInPlace(); o.replace && err != nil {
-		return &client.Problem{Code: refusal.Conflict, Status: http.StatusConflict, Detail: err.Error()}
+	if err := checkInPlace(t.features, o); t.askedCell == "" && err != nil {
+		return err
 	}
 	return p.withImage(ctx, from, func(image *restore.Image) error {
 		t.image = image
@@ -100,7 +100,7 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		if err := t.choose(argument); err != nil {
 			return err
 		}
-		if err := sourceOf(image.Machine, t.account.ID).checkLevel(t.features); err != nil {
+		if err := sourceOf(image.Machine, t.account.ID).checkLevel(t.features); t.askedCell == "" && err != nil {
 			return err
 		}
 		if t.origin, err = t.findOrigin(ctx, o); err != nil {
@@ -146,10 +146,10 @@ type tenantImport struct {
 	cluster     *client.Client
 	service     *client.Client // finds tenants and keys in any cell, whatever --cell says
 	clusterID   string
-	askedCell   string // "" in a single cluster
-	lost        bool   // the tenant is restored under its id and keys
-	aboveLimits bool   // its data exceeds them
-	features    fsm.Features
+	askedCell   string       // "" in a single cluster
+	lost        bool         // the tenant is restored under its id and keys
+	aboveLimits bool         // its data exceeds them
+	features    fsm.Features // of the cell that is asked, and after enterCell of the one that is filled
 	origin      origin
 	foreign     bool                // a stranger cannot be a former tenant from a cluster whose id release 0.22.0 has erased
 	line        []types.KnownTenant // see findLine; nil unless the tenant was given up
@@ -195,6 +195,9 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		if to, err = findTarget(ctx, t.cluster, o.into); err != nil {
 			return to, err
 		}
+		if err := t.enterCell(ctx, to.Cell, o); err != nil {
+			return to, err
+		}
 		return to, t.checkUnused(ctx, to)
 	}
 	if err := t.checkNotBilled(ctx, o); err != nil {
@@ -215,13 +218,16 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 	} else if holder != "" && !yields { // tokens may name one that was given up
 		account.Name += restoredSuffix
 	}
-	placing, err := t.placing(ctx)
+	label, err := t.placing(ctx)
 	if err != nil {
+		return to, err
+	}
+	if err := t.checkCandidates(ctx, label); err != nil {
 		return to, err
 	}
 	encoded, err := tenancy.EncodeAccount(&account)
 	if err == nil {
-		err = placing.Into(ctx, http.MethodPost, "/admin/restore/tenants", client.Raw(encoded), &to)
+		err = t.cluster.InCell(label).Into(ctx, http.MethodPost, "/admin/restore/tenants", client.Raw(encoded), &to)
 	}
 	if err != nil {
 		return to, fmt.Errorf("create tenant %q (--name chooses another name): %w", account.Name, err)
@@ -256,7 +262,10 @@ func (t *tenantImport) checkNotBilled(ctx context.Context, o tenantOptions) erro
 // fill copies the databases, and then the keys: nobody can write before all is there.
 func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOptions) error {
 	var serve types.Resolution
-	var err error
+	err := t.enterCell(ctx, to.Cell, o)
+	if err != nil {
+		return err
+	}
 	if t.successor, err = t.isSuccessor(ctx, to, o); err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	apiclient "github.com/hivellm/nexus/api/client"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/internal/eachtenant"
@@ -128,8 +129,14 @@ func (p tenantJobs) runInTenants(ctx context.Context, f *eachFlags, newJob func(
 	if tenants == nil {
 		return nil, unlisted
 	}
-	if tenants, err = f.apply(ctx, cluster, tenants); err != nil {
+	tenants, err = f.apply(ctx, cluster, tenants)
+	if unlisted != nil && hasCode(err, refusal.NotFound) { // the tenant may be in the part that the list lacks
+		return nil, unlisted
+	} else if err != nil {
 		return nil, errors.Join(err, unlisted)
+	}
+	if len(f.tenants) > 0 { // all were found
+		unlisted = nil
 	}
 	job, err := newJob(tenants)
 	if err != nil {
@@ -140,7 +147,8 @@ func (p tenantJobs) runInTenants(ctx context.Context, f *eachFlags, newJob func(
 	counts = map[string]int{}
 	reported := 0
 	marked := 0
-	err = job.Run(ctx, cluster, func(r *eachtenant.Report) error {
+	// --cell only selects the tenants: one may move before its turn.
+	err = job.Run(ctx, cluster.InCell(""), func(r *eachtenant.Report) error {
 		counts[r.Status]++
 		if reported++; r.UsesMarkers {
 			marked++

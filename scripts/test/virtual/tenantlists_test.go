@@ -4,11 +4,18 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
+	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
@@ -85,5 +92,63 @@ func TestTenants_AListHasATenantThatMovesMeanwhile(t *testing.T) {
 				resume()
 			}
 		})
+	})
+}
+
+func migrationsWith(t *testing.T, statement string) string {
+	dir := t.TempDir()
+	check(t, os.WriteFile(filepath.Join(dir, "1-first.cypher"), []byte(statement), 0o600))
+	return dir
+}
+
+func TestTenants_AJobOfOneCellFollowsATenantThatMoves(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		shop, key := s.tenantIn(home, "shop", "east")
+		var moving sync.Once
+		cli := commandLine{s: s, via: home, before: func(r *http.Request) {
+			if strings.HasPrefix(r.URL.Path, "/admin/tenants/") {
+				moving.Do(func() { s.move(shop.ID, home) })
+			}
+		}}
+		cli.run(0, "tenant", "migrations", "apply", migrationsWith(t, "CREATE ()"), "--cell", "east")
+		s.wantNodes(key.Key, 1)
+	})
+}
+
+func TestTenants_AJobOfNamedTenantsNeedsOnlyTheirCells(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		s.tenantIn(home, "up", "home")
+		s.tenantIn(home, "down", "east")
+		east.Links.Isolate(east.Nodes[0].Name)
+		for name, exit := range map[string]int{"up": 0, "down": refusal.ExitUnavailable} {
+			commandLine{s: s, via: home}.run(exit, "tenant", "migrations", "apply", migrationsWith(t, "CREATE ()"), "--tenant", name)
+		}
+	})
+}
+
+func TestRestore_NeedsTheFeatureLevelOfTheCellThatItFills(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1, bornAt(command.LevelExpiry-1))
+		home, east := s.cells[0], s.addCell("east")
+		cli := commandLine{s: s, via: home}
+		cli.run(0, "upgrade", "finalize", "--cell", "east")
+		s.tenantIn(home, "shop", "east")
+		s.tenantIn(home, "low", "home")
+		cli.run(0, "tenant", "migrations", "apply", migrationsWith(t, "CREATE ()"), "--tenant", "shop")
+		export := cli.save("tenant", "export", "shop")
+		time.Sleep(5 * time.Second)
+		for _, via := range []*cell{home, east} {
+			cli := commandLine{s: s, via: via}
+			cli.run(0, "tenant", "import", export, "--replace")
+			cli.run(0, "tenant", "import", export, "--name", "copy-"+via.name, "--cell", "east")
+			for _, flags := range [][]string{{"--into", "low"}, {"--into", "low", "--replace"}, {"--name", "new", "--cell", "home"}} {
+				if _, notes := cli.run(refusal.Conflict.Traits().Exit, append([]string{"tenant", "import", export}, flags...)...); !strings.Contains(notes, "cell home") {
+					t.Errorf("%v through %s: %s", flags, via.name, notes)
+				}
+			}
+		}
+		if out, _ := cli.run(0, "tenant", "ls"); strings.Contains(string(out), `"new"`) {
+			t.Errorf("a refused import has left a tenant: %s", out)
+		}
 	})
 }
