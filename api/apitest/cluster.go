@@ -40,7 +40,7 @@ type Options struct {
 	MCP  func(*mcp.Door)
 	// Store is the first value of each node's Store.
 	Store fsm.StoreOptions
-	// Syncs lets the nodes' syncs reach their file systems. Without it they are skipped, as no test here loses the page cache.
+	// Syncs lets the nodes' syncs and allocations reach their file systems. Most tests need neither: they do not lose the page cache.
 	Syncs bool
 	// MaxBodyBytes is http.max_body_bytes; 0 = the default.
 	MaxBodyBytes int64

@@ -1,8 +1,11 @@
 package apitest
 
 import (
+	"path/filepath"
+	"syscall"
 	"testing"
 
+	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/raft/reserve"
 )
@@ -32,9 +35,18 @@ func (n *Node) measureDisk(call files.Call, run func() error) error {
 func (n *Node) files() files.System {
 	var system files.System
 	if !n.cluster.options.Syncs {
-		system = system.With(skipSync)
+		system = system.With(sparseAudit).With(skipSync)
 	}
 	return system.With(n.measureDisk)
+}
+
+// sparseAudit is an interceptor that lengthens a file of the audit log without giving it space. Each start of a node allocates
+// 18 MiB for one, which a file system in memory fills with zeros.
+func sparseAudit(call files.Call, run func() error) error {
+	if call.Op != files.Allocate || filepath.Base(filepath.Dir(call.Path)) != provision.FolderAudit {
+		return run()
+	}
+	return syscall.Ftruncate(int(call.Descriptor), call.Offset+call.SizeBytes) // the log allocates only at the end
 }
 
 func skipSync(call files.Call, run func() error) error {
