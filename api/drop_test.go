@@ -2,7 +2,10 @@ package api_test
 
 import (
 	"context"
+	"fmt"
+	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
@@ -103,5 +106,21 @@ func TestDrop_RefusesWhatIsOnItsWay(t *testing.T) {
 		wantCode(t, "a write", err, refusal.InvalidToken)
 		_, err = s.follower.Service.Transactions().Begin(t.Context(), admitted, query.TxSpec{})
 		wantCode(t, "a transaction", err, refusal.InvalidToken)
+	})
+}
+
+func TestDrop_ANodeThatIsBehindNamesTheDatabase(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newScene(t)
+		must(t, s.follower, s.key, "CREATE DATABASE gone")
+		release := s.follower.Gate.Hold()
+		defer release()
+		must(t, s.leader, s.key, "DROP DATABASE gone")
+		read := run(s.follower, s.key, "a read", query.Request{Query: "USE gone MATCH (n) RETURN n"})
+		synctest.Wait()
+		release()
+		if err := <-read.err; !strings.Contains(fmt.Sprint(err), `The database "gone" does not exist`) {
+			t.Errorf("got %v", err)
+		}
 	})
 }

@@ -135,6 +135,14 @@ func (r *Run) Pace(memoryBytes int64) error {
 // EndCause returns the error to report for a failed run. If err only says that the context ended, it is replaced by the cause,
 // such as the time limit or a kill. An error that reports an unknown outcome or committed batches is never replaced.
 func (r *Run) EndCause(ctx context.Context, err error) error {
+	err = r.endCause(ctx, err)
+	if errors.Is(err, fsm.ErrDatabaseUnknown) && !errors.As(err, new(*refusal.Error)) { // the same answer as if this node had known of the drop when the request began
+		return refusal.NoDatabase(r.Database.Name)
+	}
+	return err
+}
+
+func (r *Run) endCause(ctx context.Context, err error) error {
 	var refused *refusal.Error
 	if errors.As(err, &refused) && refused.More.Batches > 0 {
 		return err
