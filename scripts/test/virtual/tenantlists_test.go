@@ -132,10 +132,12 @@ func TestRestore_NeedsTheFeatureLevelOfTheCellThatItFills(t *testing.T) {
 		home, east := s.cells[0], s.addCell("east")
 		cli := commandLine{s: s, via: home}
 		cli.run(0, "upgrade", "finalize", "--cell", "east")
-		s.tenantIn(home, "shop", "east")
+		_, key := s.tenantIn(home, "shop", "east")
 		s.tenantIn(home, "low", "home")
 		cli.run(0, "tenant", "migrations", "apply", migrationsWith(t, "CREATE ()"), "--tenant", "shop")
+		east.must(t, key.Key, "CREATE DATABASE plain")
 		export := cli.save("tenant", "export", "shop")
+		cli.run(0, "tenant", "import", export, "--into", "low", "--replace", "--database", "plain")
 		time.Sleep(5 * time.Second)
 		for _, via := range []*cell{home, east} {
 			cli := commandLine{s: s, via: via}

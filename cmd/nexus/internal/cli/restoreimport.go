@@ -100,7 +100,7 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		if err := t.choose(argument); err != nil {
 			return err
 		}
-		if err := sourceOf(image.Machine, t.account.ID).checkLevel(t.features); t.askedCell == "" && err != nil {
+		if err := t.checkContent(o); t.askedCell == "" && err != nil {
 			return err
 		}
 		if t.origin, err = t.findOrigin(ctx, o); err != nil {

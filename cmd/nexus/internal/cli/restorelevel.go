@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // Cells are upgraded one at a time, so the feature level that counts for an import is the level of the cell that it fills.
@@ -20,6 +21,15 @@ func checkInPlace(features fsm.Features, o tenantOptions) error {
 		return &client.Problem{Code: refusal.Conflict, Status: http.StatusConflict, Detail: err.Error()}
 	}
 	return nil
+}
+
+// checkContent refuses features that cannot store the databases which are to be copied.
+func (t *tenantImport) checkContent(o tenantOptions) error {
+	from := sourceOf(t.image.Machine, t.account.ID)
+	if o.database != "" {
+		from.databases = slices.DeleteFunc(from.databases, func(d fsm.Database) bool { return d.Name != tenancy.CanonicalDatabase(o.database) })
+	}
+	return from.checkLevel(t.features)
 }
 
 func (t *tenantImport) featuresOf(ctx context.Context, cell string) (fsm.Features, error) {
@@ -37,7 +47,7 @@ func (t *tenantImport) enterCell(ctx context.Context, cell string, o tenantOptio
 		return err
 	}
 	if err = checkInPlace(t.features, o); err == nil {
-		err = sourceOf(t.image.Machine, t.account.ID).checkLevel(t.features)
+		err = t.checkContent(o)
 	}
 	if err != nil {
 		return fmt.Errorf("cell %s: %w", cell, err)
@@ -65,7 +75,9 @@ func (t *tenantImport) checkCandidates(ctx context.Context, label string) error 
 		if err == nil {
 			err = source.checkLevel(features)
 		}
-		if err != nil {
+		if err != nil && cell.Name == label {
+			return fmt.Errorf("cell %s: %w", cell.Name, err)
+		} else if err != nil {
 			return fmt.Errorf("the tenant may be placed in cell %s (--cell chooses another): %w", cell.Name, err)
 		}
 	}
