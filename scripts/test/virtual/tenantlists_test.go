@@ -154,3 +154,19 @@ func TestRestore_NeedsTheFeatureLevelOfTheCellThatItFills(t *testing.T) {
 		}
 	})
 }
+
+func TestRestore_AnImportIntoOneCellFollowsItsTenant(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		_, key := s.tenantIn(home, "shop", "home")
+		home.must(t, key.Key, "CREATE ()")
+		export := commandLine{s: s, via: home}.save("tenant", "export", "shop")
+		var moving sync.Once
+		cli := commandLine{s: s, via: home, before: func(r *http.Request) {
+			if id, found := strings.CutSuffix(strings.TrimPrefix(r.URL.Path, "/admin/tenants/"), "/import"); found {
+				moving.Do(func() { s.move(id, home) })
+			}
+		}}
+		s.wantNodes(cli.importKey(export, "--name", "copy", "--cell", "east").Key, 1)
+		moving.Do(func() { t.Error("the tenant has not moved") })
+	})
+}

@@ -115,6 +115,7 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		if o.replace {
 			return t.replace(ctx, o)
 		}
+		t.cluster = t.service // from here on --cell only places the tenant, which may move while it is filled
 		to, err := t.target(ctx, o)
 		if err != nil {
 			return err

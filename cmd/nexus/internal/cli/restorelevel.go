@@ -68,7 +68,7 @@ func (t *tenantImport) checkCandidates(ctx context.Context, label string) error 
 	}
 	for _, cell := range list.Cells {
 		candidate := label == "" && !cell.Dedicated || cell.Name == label || slices.Contains(cell.Labels, label)
-		if !candidate || cell.FeatureLevel == 0 || source.checkLevel(fsm.Features(cell.FeatureLevel)) == nil {
+		if !candidate || cell.State == string(tenancy.CellDraining) || cell.FeatureLevel == 0 || source.checkLevel(fsm.Features(cell.FeatureLevel)) == nil {
 			continue
 		}
 		features, err := t.featuresOf(ctx, cell.Name) // the list may be a few seconds old
