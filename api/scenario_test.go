@@ -209,6 +209,7 @@ func TestScenario_AReplayWhoseLeaderFell(t *testing.T) {
 		if _, err := ask(s.leader, s.key, request); err != nil {
 			t.Fatal(err)
 		}
+		s.count(t, s.third, "Once") // or the follower, as the next leader, would send it the large entry and lose that answer too
 		letter := s.Links.LoseAnswers(s.follower.Name, large)
 		again := s.start(t, s.follower, request)
 		select {
