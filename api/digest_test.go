@@ -177,8 +177,12 @@ func TestDigests_NoMajorityIsReadOnly(t *testing.T) {
 		if got := must(t, n, c.key, look).text(); got != `["`+soundText+`"]` {
 			t.Fatalf("a strong read of the read-only database: got %s, want the undamaged text", got)
 		}
+		apitest.WaitFor(t, "the verdict at "+n.Name, func() bool { // the leader has refused the write, and may not have told the follower yet
+			_, list := n.Machine.Digests()
+			return list[0].ReadOnly
+		})
 		_, list := n.Machine.Digests()
-		if !list[0].ReadOnly || list[1].ReadOnly || list[0].Damaged != (n == sick) {
+		if list[1].ReadOnly || list[0].Damaged != (n == sick) {
 			t.Fatalf("node %s: got %+v, want only the first database read-only, and damaged only on the damaged node", n.Name, list)
 		}
 	}
