@@ -170,3 +170,25 @@ func TestRestore_AnImportIntoOneCellFollowsItsTenant(t *testing.T) {
 		moving.Do(func() { t.Error("the tenant has not moved") })
 	})
 }
+
+func TestRestore_AnImportThatMigrationsOvertookAdvisesWhatWorks(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+		_, key := s.tenantIn(home, "shop", "home")
+		home.must(t, key.Key, "CREATE (), ()")
+		other, scripts := commandLine{s: s, via: home}, t.TempDir()
+		export := other.save("tenant", "export", "shop")
+		check(t, os.WriteFile(filepath.Join(scripts, "1-seed.cypher"), []byte("CREATE (:Seed)"), 0o600))
+		var migrating sync.Once
+		cli := commandLine{s: s, via: home, before: func(r *http.Request) {
+			if strings.HasSuffix(r.URL.Path, "/import") {
+				migrating.Do(func() { other.run(0, "tenant", "migrations", "apply", scripts, "--tenant", "copy") })
+			}
+		}}
+		_, notes := cli.run(refusal.ExitPartlyDone, "tenant", "import", export, "--name", "copy")
+		if strings.Contains(notes, "--into") || !strings.Contains(notes, "Before you repeat the command, delete it") {
+			t.Fatalf("got %s, want the advice to delete the tenant", notes)
+		}
+		other.run(0, "tenant", "delete", "copy", "--yes")
+		s.wantNodes(other.importKey(export, "--name", "copy").Key, 2)
+	})
+}

@@ -121,24 +121,32 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 			return err
 		}
 		if err = t.fill(ctx, to, o); err != nil && o.into == "" {
-			resume := "--into " + to.ID
-			if _, byID := explicitTenantID(argument); !byID && (to.Name == t.account.Name || t.origin >= originMissing) { // the name now means the new tenant
-				resume += " --tenant id:" + t.account.ID.String()
-			}
-			if t.aboveLimits || exceedsLimits(err) {
-				resume += " --ignore-limits"
-			}
-			if t.origin >= originMissing && t.successor {
-				resume += ", or delete it unless it has keys by now: those would end"
-			} else {
-				resume += ", or delete it"
-			}
-			return &partlyDone{fmt.Sprintf("tenant %s is incomplete: %v\n  resume with the same command and %s", to.ID, err, resume)}
+			return &partlyDone{fmt.Sprintf("tenant %s is incomplete: %v\n  %s", to.ID, err, t.adviceAfter(ctx, err, to, argument))}
 		} else if err != nil && ctx.Err() != nil {
 			return &partlyDone{fmt.Sprintf("tenant %s may be incomplete: %v\n  resume with the same command", to.ID, err)}
 		}
 		return err
 	})
+}
+
+// adviceAfter says how to go on after a new tenant could not be filled. It makes the check with which --into would begin, so that
+// it does not advise a command that is refused.
+func (t *tenantImport) adviceAfter(ctx context.Context, failure error, to types.Tenant, argument string) string {
+	deletion := "delete it"
+	if t.origin >= originMissing && t.successor {
+		deletion += " unless it has keys by now: those would end"
+	}
+	if hasCode(t.checkUnused(ctx, to), refusal.AlreadyExists) {
+		return "something else has written to it, such as \"nexus tenant migrations apply\", so the import cannot be resumed. Before you repeat the command, " + deletion
+	}
+	resume := "--into " + to.ID
+	if _, byID := explicitTenantID(argument); !byID && (to.Name == t.account.Name || t.origin >= originMissing) { // the name now means the new tenant
+		resume += " --tenant id:" + t.account.ID.String()
+	}
+	if t.aboveLimits || exceedsLimits(failure) {
+		resume += " --ignore-limits"
+	}
+	return fmt.Sprintf("resume with the same command and %s, or %s", resume, deletion)
 }
 
 // tenantImport copies one tenant of an image into a running cluster.
