@@ -7,6 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -38,7 +39,9 @@ func numberedKey(n int) string { return fmt.Sprintf("%0*d", len(operatorKey().ID
 func TestTombstones_TheOldestMakeRoom(t *testing.T) {
 	r := newRig(t)
 	const together = 1024
-	for n := 0; n <= maxTombstones; n += together {
+	revoked := size.Long(2*together, maxTombstones+together) // only the long size passes the bound
+	gone := max(0, revoked-maxTombstones)
+	for n := 0; n < revoked; n += together {
 		id := r.tenant("shop")
 		var commands []Command
 		for i := range together {
@@ -47,8 +50,8 @@ func TestTombstones_TheOldestMakeRoom(t *testing.T) {
 		r.apply(append(commands, &DeleteTenant{Header: r.header(), Tenant: id})...)
 	}
 	list, after, err := r.m.Directory().Tombstones(TombstoneCursor{}, 2*maxTombstones)
-	if err != nil || len(list) != maxTombstones || r.hasTombstone(numberedKey(together-1)) || !r.hasTombstone(numberedKey(together)) {
-		t.Errorf("got %d tombstones (%v), want the newest %d", len(list), err, maxTombstones)
+	if err != nil || len(list) != revoked-gone || gone > 0 && r.hasTombstone(numberedKey(gone-1)) || !r.hasTombstone(numberedKey(gone)) {
+		t.Errorf("got %d tombstones (%v), want the newest %d", len(list), err, revoked-gone)
 	}
 	if list, _, err = r.m.Directory().Tombstones(after, 1); err != nil || len(list) != 0 {
 		t.Errorf("after the last one: %v, %v", list, err)

@@ -8,15 +8,17 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // sizes are every limit that a field may have, and the sizes one below and one above it.
 func sizes() (list []int) {
-	for _, bound := range []int{
+	bounds := []int{
 		0, 1, 16, 32, tenancy.MaxDatabaseName, tenancy.MaxPlanName, MaxNodeID, tenancy.MaxUserID, MaxIdempotencyKey, MaxResident, hivehub.MaxCursor,
 		maxHubRows, MaxMarkDigests, 16 << 10, MaxTextBytes, 1 << 20,
-	} {
+	}
+	for _, bound := range size.Long(bounds[:len(bounds)-1], bounds) {
 		list = append(list, max(0, bound-1), bound, bound+1)
 	}
 	return list

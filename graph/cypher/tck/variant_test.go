@@ -96,7 +96,7 @@ func TestVariants_GiveTheSameResults(t *testing.T) {
 			t.Parallel()
 			named := loadGraphs(t, folder, v)
 			for i, s := range scenarios {
-				if !wins[s.name] || i%size.Of(5, 1) != 0 {
+				if !wins[s.name] || i%size.Long(5, 1) != 0 {
 					continue
 				}
 				if end := judge(v, named, s); end.verdict != passed {

@@ -102,7 +102,7 @@ func TestCounts_AreRightBesideHubs(t *testing.T) {
 	r, seed := newReport(t), firstSeed(t)
 	g := newGenerator(uint64(seed))
 	d := load(t, g.graph(g.manyNodes()))
-	for i := range cluster.Size(size.Long(30, 200), 2000) {
+	for i := range cluster.Size(size.Long(15, 200), 2000) {
 		q := []func() query{g.countingQuery, g.countingQuery, g.groupingQuery}[i%3]()
 		if want := d.run(q.total, writtenOrder, 10*largeBudget); !want.tooLarge {
 			got := d.run(q.total, allRules, slack*largeBudget)

@@ -14,7 +14,7 @@ import (
 // A cache runs a text with its literals as parameters. That must give the same columns, rows in their order, errors with their
 // positions, notifications and graph, from the same statistics.
 func TestLiterals_AsParametersChangeNothing(t *testing.T) {
-	graphs := cluster.Size(size.Long(6, 100), 100)
+	graphs := cluster.Size(size.Long(3, 100), 100)
 	for round := range cluster.Size(1, 10) {
 		compareTemplates(t, firstSeed(t)+round*graphs, graphs)
 	}

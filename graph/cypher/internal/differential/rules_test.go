@@ -71,7 +71,7 @@ func invent(random *rand.Rand, basis plan.Basis) plan.Basis {
 // own, from NEXUS_SEED on.
 func TestRewrites_ChangeNoAnswer(t *testing.T) {
 	const normal = 200
-	r, first, graphs := newReport(t), firstSeed(t), setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Long(10, normal), 2700))
+	r, first, graphs := newReport(t), firstSeed(t), setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Long(5, normal), 2700))
 	for seed := first; seed < first+graphs; seed++ {
 		g := newGenerator(uint64(seed))
 		d := load(t, g.graph(g.fewNodes()))

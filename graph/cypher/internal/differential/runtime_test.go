@@ -57,7 +57,7 @@ func (g *generator) batch() string {
 // TestChoicesOfTheRun_ChangeNoAnswer is TestRewrites_ChangeNoAnswer for prefilters, rival seeks and the hash table of a MERGE.
 func TestChoicesOfTheRun_ChangeNoAnswer(t *testing.T) {
 	r, first := newReport(t), firstSeed(t)
-	for seed := first; seed < first+setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Long(10, 20), 500)); seed++ {
+	for seed := first; seed < first+setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Long(5, 20), 500)); seed++ {
 		g := newGenerator(uint64(seed))
 		nodes := g.fewNodes()
 		if seed%5 == 4 {

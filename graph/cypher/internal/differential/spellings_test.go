@@ -177,7 +177,7 @@ func (g *generator) computedPage() string {
 // TestPages_ChangeNoAnswer is TestRewrites_ChangeNoAnswer for the normal form and for what a LIMIT saves, in graphs with enough rows to drop.
 func TestPages_ChangeNoAnswer(t *testing.T) {
 	r, first := newReport(t), firstSeed(t)
-	for seed := first; seed < first+setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Long(10, 50), 1000)); seed++ {
+	for seed := first; seed < first+setting(t, "NEXUS_SMALL_GRAPHS", cluster.Size(size.Long(5, 50), 1000)); seed++ {
 		g := newGenerator(uint64(seed))
 		statements := g.graph(3 * g.fewNodes())
 		if seed%3 == 0 { // the indexes on both properties are then complete

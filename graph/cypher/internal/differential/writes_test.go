@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/plan"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 // writer draws statements whose clauses write the entities a, b and r, and read what earlier items, rows and clauses have written.
@@ -103,7 +104,7 @@ func TestWrites_EqualThoseInSingleSteps(t *testing.T) {
 		"CREATE CONSTRAINT FOR (n:A) REQUIRE n.u IS UNIQUE", "CREATE CONSTRAINT FOR (n:K) REQUIRE (n.x, n.y) IS UNIQUE", "CREATE INDEX FOR ()-[r:R]-() ON (r.p)",
 		"UNWIND range(1, 3) AS i CREATE (:A:K {id: i, u: i, x: i, y: 1})-[:R {p: i}]->(:A {id: -i, u: -i, x: 1, y: i, q: 1})",
 	})
-	const statements = 4000
+	statements := size.Long(1000, 4000)
 	succeeded, shorter := 0, 0
 	for seed := range uint64(statements) {
 		w := &writer{Rand: rand.New(rand.NewPCG(seed, 73))}
