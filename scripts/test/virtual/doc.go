@@ -13,6 +13,7 @@
 //	TestAudit_*               the audit log after drains and losses of nodes and cells
 //	TestStall_*               the disk of a leader, of a single node or of all nodes stalls
 //	TestCatchUp_*             a follower behind a slow link, and archives after an outage, catch up while clients write
+//	TestOverload_*            overload slows a tenant down, and does nothing else
 //	TestInterleavings_*       drawn transactions at read committed keep the laws of locks (scripts/test/interleave)
 //	TestPublished_*           HiveHub's published contract, against the dev hub and an independent mock: a user's life, the
 //	                          rate of calls, an outage, and wrong answers

@@ -95,7 +95,7 @@ func (x *Transfers) sendStep(ctx context.Context, t Transfer, s step.Step) (rece
 		return receipt, errImportNotReady
 	}
 	ctx, r, err := x.preparer.Prepare(ctx, statement.Input{Request: statement.Request{
-		Principal: t.Principal, Function: tenancy.FunctionDataImport, Parameters: stepParameters(s, t), Database: t.Database,
+		Principal: t.Principal, Function: tenancy.FunctionDataImport, Parameters: StepParameters(s, t), Database: t.Database,
 		IdempotencyKey: t.IdempotencyKey, ArrivedMs: leader.NowMs(),
 	}})
 	if err != nil {

@@ -21,15 +21,15 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// stepParameters encodes a step as the parameters of a request. since is the log index at which the import began, or 0 if
+// StepParameters encodes a step as the parameters of a request. since is the log index at which the import began, or 0 if
 // only the idempotency record of its first step tells.
-func stepParameters(s step.Step, t Transfer) *value.Map {
+func StepParameters(s step.Step, t Transfer) *value.Map {
 	return value.NewMap([]string{"data", "import", "last", "more", "number", "since", "skip"}, []value.Value{
 		value.Bytes(s.Data), value.Int(int64(t.number)), value.Bool(s.Last), value.Bool(s.More), value.Int(int64(s.Number)), value.Int(int64(t.since)), value.Bool(s.Skip),
 	})
 }
 
-// stepOf reverses stepParameters. Malformed parameters yield a step without data, which step.Apply rejects.
+// stepOf reverses StepParameters. Malformed parameters yield a step without data, which step.Apply rejects.
 func stepOf(r *statement.Run) step.Step {
 	all := value.MapOf(r.Input.Parameters)
 	data, last, number, skip := record.Field(all, "data"), record.Field(all, "last"), record.Field(all, "number"), record.Field(all, "skip")

@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	// maxIdle is how long a projection is kept without a use.
-	maxIdle = time.Hour
-	// sweepEvery is how often the catalog looks for projections that have ended, while it has any.
-	sweepEvery = 10 * time.Second
-	// maxPerTenant bounds the projections of a tenant.
-	maxPerTenant = 100
-	// minBytes is the least that a projection counts, which bounds their number.
-	minBytes = 16 << 10
+	// MaxIdle is how long a projection is kept without a use.
+	MaxIdle = time.Hour
+	// SweepEvery is how often the catalog looks for projections that have ended, while it has any.
+	SweepEvery = 10 * time.Second
+	// MaxPerTenant bounds the projections of a tenant.
+	MaxPerTenant = 100
+	// MinBytes is the least that a projection counts, which bounds their number.
+	MinBytes = 16 << 10
 )
 
 // Config holds what a catalog depends on.
@@ -89,9 +89,9 @@ func (c *Catalog) sweep() {
 	c.lock()
 	defer c.mu.Unlock()
 	now := time.Now()
-	c.removeIf(func(place fsm.Place, e *entry) bool { return now.Sub(e.used) > maxIdle || !c.config.Exists(place) })
+	c.removeIf(func(place fsm.Place, e *entry) bool { return now.Sub(e.used) > MaxIdle || !c.config.Exists(place) })
 	if c.sweeping = len(c.tenants) > 0; c.sweeping {
-		time.AfterFunc(sweepEvery, c.sweep)
+		time.AfterFunc(SweepEvery, c.sweep)
 	}
 }
 
@@ -138,10 +138,10 @@ func (c *Catalog) put(tenant tenancy.ID, k key, p fn.Projection, limit int64) er
 		e = &entry{}
 		e.memory = c.config.Running.Retain(tenant, func() { c.evict(tenant, k, e) })
 	}
-	more := max(0, max(p.Bytes(), minBytes)-e.bytes)
+	more := max(0, max(p.Bytes(), MinBytes)-e.bytes)
 	switch {
-	case e.projection == nil && len(h.entries) == maxPerTenant:
-		return refusal.New(refusal.QueryLimitExceeded, "A tenant can have %d projections: remove one with gds.graph.drop", maxPerTenant)
+	case e.projection == nil && len(h.entries) == MaxPerTenant:
+		return refusal.New(refusal.QueryLimitExceeded, "A tenant can have %d projections: remove one with gds.graph.drop", MaxPerTenant)
 	case limit > 0 && h.bytes+more > limit:
 		return refusal.New(refusal.QueryLimitExceeded, "The tenant's projections would take %d bytes, and max_query_memory_bytes allows %d: remove one with gds.graph.drop", h.bytes+more, limit)
 	case !c.makeRoom(h.bytes+more, more):
@@ -154,7 +154,7 @@ func (c *Catalog) put(tenant tenancy.ID, k key, p fn.Projection, limit int64) er
 	h.entries[k], h.bytes, c.tenants[tenant], c.bytes = e, h.bytes+more, h, c.bytes+more
 	if !c.sweeping {
 		c.sweeping = true
-		time.AfterFunc(sweepEvery, c.sweep)
+		time.AfterFunc(SweepEvery, c.sweep)
 	}
 	return nil
 }

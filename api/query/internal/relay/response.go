@@ -73,8 +73,8 @@ type GuardedSink struct {
 	abandoned bool
 }
 
-// errAbandoned stops a response that arrives after it was abandoned.
-var errAbandoned = errors.New("the response was abandoned")
+// ErrAbandoned stops a response that arrives after it was abandoned.
+var ErrAbandoned = errors.New("the response was abandoned")
 
 // Columns implements forward.Sink.
 func (s *GuardedSink) Columns(names []string) error {
@@ -82,7 +82,7 @@ func (s *GuardedSink) Columns(names []string) error {
 	s.started = !s.abandoned
 	s.mu.Unlock()
 	if !s.Started() {
-		return errAbandoned
+		return ErrAbandoned
 	}
 	return s.Sink.Columns(names)
 }

@@ -282,11 +282,11 @@ var table = []row{
 	// The hub keeps the report that came last. Trigger: reports out of order.
 	{"hub-older-usage", "HiveHub", "./hivehub/devhub", "TestContract_UsageOfTheHighestSeqStays"},
 	// Any secret proves the gateway. Trigger: a client sends the gateway's headers with a wrong secret.
-	{"hub-gateway-unproven", "R33", "./api/internal/lifecycle", "TestGateway_WithoutProofReachesNoTenant"},
+	{"hub-gateway-unproven", "R33", "./api", "TestGateway_WithoutProofReachesNoTenant"},
 	// The gateway's secret counts without TLS. Trigger: the right secret in plain text.
-	{"hub-gateway-without-tls", "R33", "./api/internal/lifecycle", "TestGateway_WithoutProofReachesNoTenant"},
+	{"hub-gateway-without-tls", "R33", "./api", "TestGateway_WithoutProofReachesNoTenant"},
 	// A valid key in a request of the gateway takes precedence. Trigger: the operator's key is sent through the gateway.
-	{"hub-gateway-operator", "R33", "./api/internal/lifecycle", "TestGateway_HasOnlyThePermissionsThatTheOperatorSet"},
+	{"hub-gateway-operator", "R33", "./api", "TestGateway_HasOnlyThePermissionsThatTheOperatorSet"},
 	// A validated key has no lifetime. Trigger: a key is revoked and not used for a while.
 	{"hub-key-never-ends", "R33", "./scripts/test/virtual", "TestPublished_ARevokedKeyEndsWithItsLifetime"},
 	// Calls to the hub are not paced. Trigger: 1 000 users are active.

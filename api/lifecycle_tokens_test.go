@@ -1,4 +1,4 @@
-package lifecycle_test
+package api_test
 
 import (
 	"encoding/base64"
@@ -22,9 +22,9 @@ func TestFrontends_TreatTokensAsKeys(t *testing.T) {
 	provider := oidctest.Start(t, nil)
 	unnamed := records{"authenticate", "authenticate", "authenticate", "authenticate"}
 	invalid := []row{
-		{"expired", expired, write, audit.Denied, "INVALID_TOKEN", free, unnamed},
-		{"unsigned", unsigned, write, audit.Denied, "INVALID_TOKEN", free, unnamed},
-		{"foreign audience", foreign, write, audit.Denied, "INVALID_TOKEN", free, unnamed},
+		{"expired", expired, writing, audit.Denied, "INVALID_TOKEN", free, unnamed},
+		{"unsigned", unsigned, writing, audit.Denied, "INVALID_TOKEN", free, unnamed},
+		{"foreign audience", foreign, writing, audit.Denied, "INVALID_TOKEN", free, unnamed},
 	}
 	ofSuspended := rowsOf(suspended)
 	ofSuspended[0].records[3] = "authenticate" // only a key's text has an id
@@ -50,7 +50,7 @@ func TestFrontends_TreatTokensAsKeys(t *testing.T) {
 func withToken(provider *oidctest.Provider) func(*testing.T, *node, caller, tenancy.Function) *account {
 	return func(t *testing.T, n *node, c caller, permission tenancy.Function) *account {
 		a := newAccount(t, n, c, permission)
-		a.key, a.keyID = tokenLike(provider, must(n.Service.Authenticate(a.key)), c), "oauth:"+a.tenant+":"+oidctest.Subject
+		a.key, a.keyID = tokenLike(provider, succeeded(n.Service.Authenticate(a.key)), c), "oauth:"+a.tenant+":"+oidctest.Subject
 		return a
 	}
 }

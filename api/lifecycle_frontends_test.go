@@ -1,4 +1,4 @@
-package lifecycle_test
+package api_test
 
 import (
 	"context"
@@ -29,14 +29,14 @@ type statement struct {
 	byPlan, tool tenancy.Function
 }
 
-// client sends a statement as one request, and returns the error that it was answered with.
-type client func(statement) error
+// sender sends a statement as one request, and returns the error that it was answered with.
+type sender func(statement) error
 
 // frontend is a way to send statements.
 type frontend struct {
 	name string
 	// connect returns an error if the frontend has a login, and that fails.
-	connect func(t *testing.T, n *node, key string) (client, error)
+	connect func(t *testing.T, n *node, key string) (sender, error)
 	// permission is what a statement needs here.
 	permission func(statement) tenancy.Function
 	// histogram times its requests.
@@ -66,7 +66,7 @@ type node struct {
 	cell  string
 }
 
-func must[T any](v T, err error) T {
+func succeeded[T any](v T, err error) T {
 	if err != nil {
 		panic(err)
 	}
@@ -89,7 +89,7 @@ func (n *node) do(method, path, key, body string) *httptest.ResponseRecorder {
 	return response
 }
 
-func connectREST(_ *testing.T, n *node, key string) (client, error) {
+func connectREST(_ *testing.T, n *node, key string) (sender, error) {
 	return func(s statement) error {
 		if r := n.do("POST", "/cypher", key, fmt.Sprintf(`{"query":%q}`, s.query)); r.Code != http.StatusOK {
 			return errors.New(r.Body.String())
@@ -98,8 +98,8 @@ func connectREST(_ *testing.T, n *node, key string) (client, error) {
 	}, nil
 }
 
-func connectNeo4j(path, body string) func(*testing.T, *node, string) (client, error) {
-	return func(_ *testing.T, n *node, key string) (client, error) {
+func connectNeo4j(path, body string) func(*testing.T, *node, string) (sender, error) {
+	return func(_ *testing.T, n *node, key string) (sender, error) {
 		return func(s statement) error {
 			if r := n.do("POST", path, key, fmt.Sprintf(body, s.query)); r.Code >= 300 || strings.Contains(r.Body.String(), `"errors":[{`) {
 				return errors.New(r.Body.String())
@@ -109,7 +109,7 @@ func connectNeo4j(path, body string) func(*testing.T, *node, string) (client, er
 	}
 }
 
-func connectMCP(_ *testing.T, n *node, key string) (client, error) {
+func connectMCP(_ *testing.T, n *node, key string) (sender, error) {
 	const call = `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":%q,"arguments":{"query":%q}}}`
 	return func(s statement) error {
 		r := n.do("POST", "/mcp", key, fmt.Sprintf(call, strings.TrimPrefix(s.tool.Name(), "mcp."), s.query))
@@ -120,14 +120,14 @@ func connectMCP(_ *testing.T, n *node, key string) (client, error) {
 	}, nil
 }
 
-func connectBolt(t *testing.T, n *node, key string) (client, error) {
+func connectBolt(t *testing.T, n *node, key string) (sender, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), apitest.Patience)
 	t.Cleanup(cancel)
 	credential := neo4j.BasicAuth("anyone", key, "")
 	if oauth.IsToken(key) {
 		credential = neo4j.BearerAuth(key)
 	}
-	driver := must(neo4j.NewDriverWithContext("bolt://"+n.BoltAddress, credential))
+	driver := succeeded(neo4j.NewDriverWithContext("bolt://"+n.BoltAddress, credential))
 	t.Cleanup(func() { _ = driver.Close(ctx) })
 	return func(s statement) error {
 		session := driver.NewSession(ctx, neo4j.SessionConfig{})
@@ -140,8 +140,8 @@ func connectBolt(t *testing.T, n *node, key string) (client, error) {
 	}, driver.VerifyConnectivity(ctx)
 }
 
-func connectRPC(t *testing.T, n *node, key string) (client, error) {
-	conn := must(net.Dial("tcp", n.RPCAddress))
+func connectRPC(t *testing.T, n *node, key string) (sender, error) {
+	conn := succeeded(net.Dial("tcp", n.RPCAddress))
 	t.Cleanup(func() { _ = conn.Close() })
 	if err := conn.SetDeadline(time.Now().Add(apitest.Patience)); err != nil {
 		t.Fatal(err)
@@ -149,13 +149,13 @@ func connectRPC(t *testing.T, n *node, key string) (client, error) {
 	call := func(verb, argument string) error {
 		var encoded tagged.Writer
 		encoded.Value(value.String(argument))
-		body := must(msgpack.Marshal([]any{1, verb, []msgpack.RawMessage{encoded.Bytes}}))
-		must(conn.Write(append(binary.LittleEndian.AppendUint32(nil, uint32(len(body))), body...)))
-		size := binary.LittleEndian.Uint32(must(io.ReadAll(io.LimitReader(conn, 4))))
+		body := succeeded(msgpack.Marshal([]any{1, verb, []msgpack.RawMessage{encoded.Bytes}}))
+		succeeded(conn.Write(append(binary.LittleEndian.AppendUint32(nil, uint32(len(body))), body...)))
+		size := binary.LittleEndian.Uint32(succeeded(io.ReadAll(io.LimitReader(conn, 4))))
 		var response struct {
 			Result struct{ Err string } `msgpack:"result"`
 		}
-		if err := msgpack.Unmarshal(must(io.ReadAll(io.LimitReader(conn, int64(size)))), &response); err != nil {
+		if err := msgpack.Unmarshal(succeeded(io.ReadAll(io.LimitReader(conn, int64(size)))), &response); err != nil {
 			t.Fatal(err)
 		}
 		if response.Result.Err != "" {

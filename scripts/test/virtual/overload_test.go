@@ -1,4 +1,4 @@
-package overload
+package virtual
 
 import (
 	"fmt"
@@ -15,17 +15,31 @@ import (
 	"github.com/hivellm/nexus/scripts/test/size"
 )
 
+// These tests check that overload slows a tenant down, and does nothing else. Three shipped nodes run in virtual time, near
+// each other or 80 ms apart. Tenants on the plan free send a drawn mixture over Bolt, HTTP, MCP and RPC at 1 to 100 times their
+// rate, while others leak connections and upload slowly, and strangers leave requests unfinished.
+//
+// The laws:
+//   - Useful work reaches the rate, never exceeds it, and does not fall as the load rises. No node's sessions starve.
+//   - A request fails only for the rate. What is billed is what has run, without the waits.
+//   - The database has exactly the acknowledged writes.
+//   - The audit log accounts for every refusal, in few lines.
+//   - A neighbour and the operator get no error.
+//   - Memory and connections stay within their bounds.
+//
+// Beside the written mixtures, `go test` draws one. `.ci/long models` draws six, and runs all at higher loads too.
+
 // sending is how long clients begin new work.
 const sending = 30 * time.Second
 
-type scenario struct {
-	mixture   []client
+type overload struct {
+	mixture   []program
 	loads     []int // rising; each is another tenant's
 	roundTrip time.Duration
 	nuisances []nuisance
 }
 
-type world struct {
+type overloaded struct {
 	t           *testing.T
 	network     *apitest.Network
 	cluster     *apitest.Cluster
@@ -37,11 +51,11 @@ type world struct {
 }
 
 func TestOverload_Written(t *testing.T) {
-	for name, s := range map[string]scenario{
-		"sessions far from the leader": {[]client{{bolt, 1, 0, 300}}, size.Long([]int{1, 100}, []int{1, 30, 200}), 80 * time.Millisecond, nil},
-		"long transactions":            {[]client{{bolt, 40, 1, 0}}, size.Long([]int{1, 30}, []int{1, 2, 100}), time.Millisecond, nil},
-		"long transactions far apart":  {[]client{{bolt, 20, 0, 100}}, []int{1, 35}, 80 * time.Millisecond, nil},
-		"every frontend and nuisance":  {[]client{{bolt, 1, 2, 10}, {rest, 1, 2, 10}, {mcp, 1, 2, 10}, {rpc, 1, 2, 10}}, []int{1, size.Long(10, 100)}, time.Millisecond, nuisances},
+	for name, s := range map[string]overload{
+		"sessions far from the leader": {[]program{{overBolt, 1, 0, 300}}, size.Long([]int{1, 100}, []int{1, 30, 200}), 80 * time.Millisecond, nil},
+		"long transactions":            {[]program{{overBolt, 40, 1, 0}}, size.Long([]int{1, 30}, []int{1, 2, 100}), time.Millisecond, nil},
+		"long transactions far apart":  {[]program{{overBolt, 20, 0, 100}}, []int{1, 35}, 80 * time.Millisecond, nil},
+		"every frontend and nuisance":  {[]program{{overBolt, 1, 2, 10}, {overHTTP, 1, 2, 10}, {overMCP, 1, 2, 10}, {overRPC, 1, 2, 10}}, []int{1, size.Long(10, 100)}, time.Millisecond, nuisances},
 	} {
 		t.Run(name, s.run)
 	}
@@ -50,17 +64,17 @@ func TestOverload_Written(t *testing.T) {
 func TestOverload_Drawn(t *testing.T) {
 	random := seed.Rand(t)
 	for i := range size.Long(1, 6) {
-		s := draw(random)
+		s := drawOverload(random)
 		s.loads = size.Some(s.loads, 0, 1)
 		t.Run(fmt.Sprint(i), s.run)
 	}
 }
 
-func draw(random *rand.Rand) scenario {
-	s := scenario{loads: []int{1, 2 + random.IntN(18), 20 + random.IntN(81)}, roundTrip: []time.Duration{1, 80}[random.IntN(2)] * time.Millisecond}
+func drawOverload(random *rand.Rand) overload {
+	s := overload{loads: []int{1, 2 + random.IntN(18), 20 + random.IntN(81)}, roundTrip: []time.Duration{1, 80}[random.IntN(2)] * time.Millisecond}
 	for range 1 + random.IntN(4) {
-		c := client{over: append(frontends, bolt, bolt)[random.IntN(6)], statements: 1, writeEvery: random.IntN(4), sleepMs: random.IntN(300)}
-		if c.over == bolt {
+		c := program{over: append(frontends, overBolt, overBolt)[random.IntN(6)], statements: 1, writeEvery: random.IntN(4), sleepMs: random.IntN(300)}
+		if c.over == overBolt {
 			c.statements = []int{1, 1, 2, 5, 20}[random.IntN(5)]
 		}
 		s.mixture = append(s.mixture, c)
@@ -73,12 +87,12 @@ func draw(random *rand.Rand) scenario {
 	return s
 }
 
-func (s scenario) run(t *testing.T) {
+func (s overload) run(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		t.Logf("%+v at a round trip of %v", s.mixture, s.roundTrip)
-		w := &world{t: t, network: &apitest.Network{Delay: func() time.Duration { return s.roundTrip / 2 }}}
+		w := &overloaded{t: t, network: &apitest.Network{Delay: func() time.Duration { return s.roundTrip / 2 }}}
 		w.cluster = apitest.StartWith(t, 3, apitest.Options{Network: w.network, MaxFiles: maxFiles, QueryMemoryBytes: queryMemory})
-		var tenants []*tenant
+		var tenants []*busyTenant
 		for _, load := range s.loads {
 			tenants = append(tenants, w.newTenant(s.mixture, load))
 		}
@@ -112,8 +126,8 @@ func (s scenario) run(t *testing.T) {
 		best := 0.0
 		for _, one := range tenants {
 			one.check()
-			got := min(one.usefulPerSecond(), rate)
-			if got < 0.9*best || one.load >= 10 && got < 0.9*rate {
+			got := min(one.usefulPerSecond(), freeRate)
+			if got < 0.9*best || one.load >= 10 && got < 0.9*freeRate {
 				t.Errorf("load %d: %.1f useful statements a second, and a lower load had %.1f", one.load, got, best)
 			}
 			best = max(best, got)

@@ -1,4 +1,4 @@
-package importer
+package cli_test
 
 import (
 	"os"
@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// workbook returns a directory that has a workbook of testdata as b.xlsx. Excelize 2.11 wrote them.
+// workbook returns a directory that has a workbook of testdata/workbooks as b.xlsx. Excelize 2.11 wrote them.
 func workbook(t *testing.T, name string) map[string][]byte {
-	content, err := os.ReadFile(filepath.Join("testdata", name+".xlsx"))
+	content, err := os.ReadFile(filepath.Join("testdata", "workbooks", name+".xlsx"))
 	check(t, err)
 	return map[string][]byte{"b.xlsx": content}
 }

@@ -1,4 +1,4 @@
-package overload
+package virtual
 
 import (
 	"bufio"
@@ -34,7 +34,7 @@ func exchange(t *testing.T, conn net.Conn, text string) (int, time.Duration) {
 
 func TestRefusal_DoesNotWaitForTheBody(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		w := &world{t: t, network: &apitest.Network{}}
+		w := &overloaded{t: t, network: &apitest.Network{}}
 		w.cluster = apitest.StartWith(t, 1, apitest.Options{Network: w.network})
 		_, stopped := w.cluster.TenantWith(t, api.TenantSpec{Name: "stopped", Limits: tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(0), Burst: tenancy.LimitOf(1)}})
 		_, key := w.cluster.Tenant(t, "other")

@@ -1,4 +1,4 @@
-package lifecycle_test
+package api_test
 
 import (
 	"context"
@@ -56,9 +56,9 @@ func TestTimeLimit_BoundsTheWaitForAdmission(t *testing.T) {
 				cluster := apitest.StartWith(t, 3, apitest.Options{Network: network})
 				leader, follower := cluster.Leader(t), cluster.Follower(t)
 				operator := cluster.Operator(t, leader)
-				tenant := must(leader.Service.CreateTenant(t.Context(), operator, api.TenantSpec{Name: "ann", Limits: c.limits}))
-				key := must(leader.Service.CreateKey(t.Context(), operator, api.KeySpec{Tenant: tenant.ID.String(), Name: "k", Functions: tenancy.EveryFunction()})).Text
-				begun := must(follower.Service.Transactions().Begin(t.Context(), apitest.Authenticate(t, follower, key), query.TxSpec{}))
+				tenant := succeeded(leader.Service.CreateTenant(t.Context(), operator, api.TenantSpec{Name: "ann", Limits: c.limits}))
+				key := succeeded(leader.Service.CreateKey(t.Context(), operator, api.KeySpec{Tenant: tenant.ID.String(), Name: "k", Functions: tenancy.EveryFunction()})).Text
+				begun := succeeded(follower.Service.Transactions().Begin(t.Context(), apitest.Authenticate(t, follower, key), query.TxSpec{}))
 				to := target{&node{Node: follower, http: follower.HTTP.Handler()}, network, key, begun.ID}
 				cluster.Links.Isolate(follower.Name)
 
@@ -73,10 +73,10 @@ func TestTimeLimit_BoundsTheWaitForAdmission(t *testing.T) {
 
 // runOverBolt logs in with Bolt 5.0, and returns the answer to a RUN with a timeout below 128 ms.
 func runOverBolt(network *apitest.Network, address, key string, timeout time.Duration) string {
-	conn := must(network.Dial(context.Background(), "tcp", address))
+	conn := succeeded(network.Dial(context.Background(), "tcp", address))
 	defer conn.Close()
-	must(conn.Write([]byte("\x60\x60\xb0\x17\x00\x00\x00\x05" + strings.Repeat("\x00", 12))))
-	must(io.ReadFull(conn, make([]byte, 4)))
+	succeeded(conn.Write([]byte("\x60\x60\xb0\x17\x00\x00\x00\x05" + strings.Repeat("\x00", 12))))
+	succeeded(io.ReadFull(conn, make([]byte, 4)))
 	text := func(s string) string { return string([]byte{0xd0, byte(len(s))}) + s }
 	exchangeBolt(conn, "\xb1\x01\xa4"+text("user_agent")+text("test")+text("scheme")+text("basic")+text("principal")+text("ann")+text("credentials")+text(key))
 	return exchangeBolt(conn, "\xb3\x10"+text("RETURN 1")+"\xa0\xa1"+text("tx_timeout")+string([]byte{byte(timeout.Milliseconds())}))
@@ -84,10 +84,10 @@ func runOverBolt(network *apitest.Network, address, key string, timeout time.Dur
 
 // exchangeBolt sends a message and returns its answer, each of one chunk.
 func exchangeBolt(conn net.Conn, message string) string {
-	must(conn.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(message))), message+"\x00\x00"...)))
+	succeeded(conn.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(message))), message+"\x00\x00"...)))
 	var size [2]byte
-	must(io.ReadFull(conn, size[:]))
+	succeeded(io.ReadFull(conn, size[:]))
 	answer := make([]byte, int(binary.BigEndian.Uint16(size[:]))+2)
-	must(io.ReadFull(conn, answer))
+	succeeded(io.ReadFull(conn, answer))
 	return string(answer)
 }

@@ -1,4 +1,4 @@
-package overload
+package virtual
 
 import (
 	"errors"
@@ -24,24 +24,24 @@ const (
 type nuisance struct {
 	name string
 	// prepare creates its tenants, and returns what it does.
-	prepare func(*world) func()
+	prepare func(*overloaded) func()
 }
 
 var nuisances = []nuisance{
-	{"leaks connections", func(w *world) func() {
+	{"leaks connections", func(w *overloaded) func() {
 		_, key := w.cluster.TenantWith(w.t, api.TenantSpec{Name: "leaky", Plan: "free"})
 		return func() {
 			w.leaveOpen(httpConnections+200, "GET /databases HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer "+key+"\r\n\r\n")
 		}
 	}},
-	{"sends no bodies", func(w *world) func() {
+	{"sends no bodies", func(w *overloaded) func() {
 		_, key := w.cluster.TenantWith(w.t, api.TenantSpec{Name: "stalling", Plan: "unlimited"})
 		return func() { w.leaveOpen(httpConnections+200, post("/cypher", key, 40)+"{") }
 	}},
-	{"has no key, and leaves events unfinished", func(w *world) func() {
+	{"has no key, and leaves events unfinished", func(w *overloaded) func() {
 		return func() { w.leaveOpen(2100, post("/hivehub/events", "", 40)+"{") }
 	}},
-	{"uploads slowly", func(w *world) func() {
+	{"uploads slowly", func(w *overloaded) func() {
 		var keys []string
 		for i := range 6 {
 			_, key := w.cluster.TenantWith(w.t, api.TenantSpec{Name: fmt.Sprint("slow", i), Plan: "free"})
@@ -52,7 +52,7 @@ var nuisances = []nuisance{
 			for i, key := range keys {
 				for range queryMemory/size/(i+1) - 1 { // within an equal share at its time
 					w.leaveOpen(1, post("/cypher", key, size)+strings.Repeat(" ", size-1))
-					time.Sleep(time.Second / rate)
+					time.Sleep(time.Second / freeRate)
 				}
 			}
 		}
@@ -64,7 +64,7 @@ func post(path, key string, length int) string {
 }
 
 // leaveOpen sends a text on each of many connections, and forgets them.
-func (w *world) leaveOpen(count int, text string) {
+func (w *overloaded) leaveOpen(count int, text string) {
 	for range count {
 		conn, err := w.dial(w.cluster.Nodes[0].HTTPAddress)
 		if err != nil {
@@ -80,7 +80,7 @@ func (w *world) leaveOpen(count int, text string) {
 }
 
 // stillOpen counts the forgotten connections that the node has not closed.
-func (w *world) stillOpen() (count int) {
+func (w *overloaded) stillOpen() (count int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, conn := range w.left {
@@ -98,7 +98,7 @@ func isOpen(conn net.Conn) bool {
 }
 
 // neighbour sends a request every second, in turn on a connection that it keeps and on a new one.
-func (w *world) neighbour(over frontend, key string) {
+func (w *overloaded) neighbour(over frontend, key string) {
 	kept, err := w.connect(over, w.cluster.Nodes[0], key)
 	for i := 0; err == nil && time.Now().Before(w.ends); i++ {
 		s := kept
@@ -121,7 +121,7 @@ func (w *world) neighbour(over frontend, key string) {
 }
 
 // operator watches the first node.
-func (w *world) operator() {
+func (w *overloaded) operator() {
 	n, over := w.cluster.Nodes[0], 0
 	for ; time.Now().Before(w.ends); time.Sleep(time.Second) {
 		transport := &http.Transport{DialContext: w.network.DialNearby, DisableKeepAlives: true}

@@ -1,4 +1,4 @@
-package lifecycle_test
+package api_test
 
 import (
 	"context"
@@ -48,26 +48,26 @@ func TestHubUser_HasOneGraphAtEveryCell(t *testing.T) {
 	tenant, written := home.Machine.Hub().Tenant(hubUser), uint64(0)
 	for _, owner := range []*node{home, east} {
 		if owner == east {
-			must(home.Service.MoveTenant(t.Context(), home.cluster.Operator(t, home.Node), tenant.String(), "east"))
+			succeeded(home.Service.MoveTenant(t.Context(), home.cluster.Operator(t, home.Node), tenant.String(), "east"))
 			apitest.WaitFor(t, "the end of the move", func() bool { return home.Machine.Registry().TenantCount() == 0 })
 		}
 		for _, n := range []*node{home, east} {
 			proven := n.withHeaders(true, hivehub.HeaderUserID, hubUser, hivehub.HeaderGatewaySecret, gatewaySecret)
 			claimed := n.withHeaders(true, hivehub.HeaderUserID, hubUser, "X-Nexus-Cell-Gateway", "1")
-			if err := try(t, frontends[3], n.atLoopback(), hubKey, read); err != nil {
+			if err := try(t, frontends[3], n.atLoopback(), hubKey, reading); err != nil {
 				t.Errorf("MCP at %s with a key and a public name at its loopback address, as behind a proxy: got %v", n.Name, err)
 			}
 			for i, f := range frontends {
-				if written++; try(t, f, n, hubKey, write) != nil {
-					t.Errorf("%s at %s refuses the key: %v", f.name, n.Name, try(t, f, n, hubKey, read))
+				if written++; try(t, f, n, hubKey, writing) != nil {
+					t.Errorf("%s at %s refuses the key: %v", f.name, n.Name, try(t, f, n, hubKey, reading))
 				}
 				if i >= 2 {
 					continue
 				}
-				if written++; try(t, f, proven, "any token", write) != nil {
-					t.Errorf("%s at %s refuses the gateway: %v", f.name, n.Name, try(t, f, proven, "any token", read))
+				if written++; try(t, f, proven, "any token", writing) != nil {
+					t.Errorf("%s at %s refuses the gateway: %v", f.name, n.Name, try(t, f, proven, "any token", reading))
 				}
-				if try(t, f, claimed, "any token", write) == nil {
+				if try(t, f, claimed, "any token", writing) == nil {
 					t.Errorf("%s at %s takes a client for the gateway", f.name, n.Name)
 				}
 			}

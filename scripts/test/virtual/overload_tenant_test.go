@@ -1,4 +1,4 @@
-package overload
+package virtual
 
 import (
 	"bytes"
@@ -17,11 +17,11 @@ import (
 )
 
 // The plan free.
-const rate, burst = 10, 20
+const freeRate, freeBurst = 10, 20
 
-// client is a kind of program. Over Bolt it has five sessions for each multiple of the rate, which never pause. Otherwise it sends that
+// program is a kind of client. Over Bolt it has five sessions for each multiple of the rate, which never pause. Otherwise it sends that
 // multiple, and takes no notice of refusals.
-type client struct {
+type program struct {
 	over frontend
 	// statements is the length of its transactions, or 1.
 	statements int
@@ -29,12 +29,12 @@ type client struct {
 	writeEvery, sleepMs int
 }
 
-// tenant sends a mixture at a multiple of its rate, and notes what comes of it.
-type tenant struct {
-	*world
+// busyTenant sends a mixture at a multiple of its rate, and notes what comes of it.
+type busyTenant struct {
+	*overloaded
 	id      tenancy.ID
 	key     string
-	mixture []client
+	mixture []program
 	load    int
 
 	mu                         sync.Mutex // guards all below
@@ -47,20 +47,20 @@ type tenant struct {
 	lastSuccess      time.Time
 }
 
-func (w *world) newTenant(mixture []client, load int) *tenant {
+func (w *overloaded) newTenant(mixture []program, load int) *busyTenant {
 	account, key := w.cluster.TenantWith(w.t, api.TenantSpec{Name: fmt.Sprint("load", load), Plan: "free"})
-	return &tenant{world: w, id: account.ID, key: key, mixture: mixture, load: load}
+	return &busyTenant{overloaded: w, id: account.ID, key: key, mixture: mixture, load: load}
 }
 
-func (t *tenant) start() {
+func (t *busyTenant) start() {
 	for _, c := range t.mixture {
 		count, pause := max(1, 5*t.load/len(t.mixture)), time.Duration(0)
-		if c.over != bolt {
+		if c.over != overBolt {
 			count = 9
-			pause = time.Second * time.Duration(count*len(t.mixture)) / time.Duration(rate*t.load)
+			pause = time.Second * time.Duration(count*len(t.mixture)) / time.Duration(freeRate*t.load)
 		}
 		for i := range count {
-			if c.over == bolt {
+			if c.over == overBolt {
 				t.sessions[i%3]++
 			}
 			t.clients.Go(func() {
@@ -72,7 +72,7 @@ func (t *tenant) start() {
 }
 
 // send begins work until the world's end.
-func (t *tenant) send(c client, node int, pause time.Duration) {
+func (t *busyTenant) send(c program, node int, pause time.Duration) {
 	s, err := t.connect(c.over, t.cluster.Nodes[node], t.key)
 	if err != nil {
 		t.t.Errorf("load %d: a login over %s: %v", t.load, c.over, err)
@@ -89,7 +89,7 @@ func (t *tenant) send(c client, node int, pause time.Duration) {
 	}
 }
 
-func (t *tenant) draw(c client) (statements []string, ids []int) {
+func (t *busyTenant) draw(c program) (statements []string, ids []int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for range c.statements {
@@ -102,7 +102,7 @@ func (t *tenant) draw(c client) (statements []string, ids []int) {
 	return statements, ids
 }
 
-func (t *tenant) note(c client, node int, ran []string, ids []int, err error) {
+func (t *busyTenant) note(c program, node int, ran []string, ids []int, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, statement := range ran {
@@ -119,19 +119,19 @@ func (t *tenant) note(c client, node int, ran []string, ids []int, err error) {
 		return
 	}
 	t.acknowledged, t.useful, t.lastSuccess = append(t.acknowledged, ids...), t.useful+len(ran), time.Now()
-	if c.over == bolt {
+	if c.over == overBolt {
 		t.byNode[node] += len(ran)
 	}
 }
 
 // usefulPerSecond counts the statements of acknowledged work.
-func (t *tenant) usefulPerSecond() float64 {
+func (t *busyTenant) usefulPerSecond() float64 {
 	return float64(t.useful) / t.lastSuccess.Sub(t.began).Seconds()
 }
 
-func (t *tenant) check() {
+func (t *busyTenant) check() {
 	t.t.Logf("load %d: %.1f useful statements a second for %v, %d refusals, by node %v", t.load, t.usefulPerSecond(), t.lastSuccess.Sub(t.began), t.failed, t.byNode)
-	if most := burst + rate*t.lastSuccess.Sub(t.began).Seconds(); float64(t.ran) > most {
+	if most := freeBurst + freeRate*t.lastSuccess.Sub(t.began).Seconds(); float64(t.ran) > most {
 		t.t.Errorf("load %d: %d statements ran, and the limit allows %.0f", t.load, t.ran, most)
 	}
 	t.checkShares()
@@ -140,9 +140,9 @@ func (t *tenant) check() {
 	t.checkWrites()
 }
 
-func (t *tenant) checkShares() {
+func (t *busyTenant) checkShares() {
 	all, sessions := t.byNode[0]+t.byNode[1]+t.byNode[2], t.sessions[0]+t.sessions[1]+t.sessions[2]
-	longest := slices.MaxFunc(t.mixture, func(a, b client) int { return a.statements - b.statements }).statements
+	longest := slices.MaxFunc(t.mixture, func(a, b program) int { return a.statements - b.statements }).statements
 	for node, got := range t.byNode {
 		if share := all * t.sessions[node] / max(1, sessions); got+longest < share/2 {
 			t.t.Errorf("load %d: the sessions at node %d got %d statements, and their share is %d", t.load, node, got, share)
@@ -150,7 +150,7 @@ func (t *tenant) checkShares() {
 	}
 }
 
-func (t *tenant) checkBill() {
+func (t *busyTenant) checkBill() {
 	var usage types.Usage
 	r := t.cluster.Leader(t.t).Do("GET", "/admin/tenants/"+t.id.String()+"/usage", t.cluster.OperatorKey, "")
 	if err := json.Unmarshal(r.Body.Bytes(), &usage); err != nil {
@@ -161,7 +161,7 @@ func (t *tenant) checkBill() {
 	}
 }
 
-func (t *tenant) checkAudit() {
+func (t *busyTenant) checkAudit() {
 	lines, refusals := 0, 0
 	for _, n := range t.cluster.Nodes {
 		names, _ := filepath.Glob(filepath.Join(n.AuditDir(), "*.jsonl")) // the pattern is valid
@@ -192,7 +192,7 @@ func (t *tenant) checkAudit() {
 	}
 }
 
-func (t *tenant) checkWrites() {
+func (t *busyTenant) checkWrites() {
 	var result struct{ Rows [][]int }
 	r := t.cluster.Leader(t.t).Do("POST", "/cypher", t.key, `{"query":"MATCH (i:Item) RETURN i.id ORDER BY i.id"}`, "Content-Type", "application/json")
 	if err := json.Unmarshal(r.Body.Bytes(), &result); err != nil || r.Code != 200 {

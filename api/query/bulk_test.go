@@ -1,8 +1,9 @@
-package bulk
+package query_test
 
 import (
 	"testing"
 
+	"github.com/hivellm/nexus/api/query/internal/bulk"
 	"github.com/hivellm/nexus/api/query/internal/statement"
 	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/fsm"
@@ -10,8 +11,8 @@ import (
 
 func TestIdempotencyKey_IgnoresOnlySkip(t *testing.T) {
 	keyOf := func(s step.Step) fsm.IdempotencyKey {
-		request := statement.Request{IdempotencyKey: "k", Parameters: stepParameters(s, Transfer{})}
-		return *IdempotencyKey(&statement.Run{Input: statement.Input{Request: request}}, 0)
+		request := statement.Request{IdempotencyKey: "k", Parameters: bulk.StepParameters(s, bulk.Transfer{})}
+		return *bulk.IdempotencyKey(&statement.Run{Input: statement.Input{Request: request}}, 0)
 	}
 	want := keyOf(step.Step{Data: []byte("a"), Number: 1}).Hash
 	if keyOf(step.Step{Data: []byte("a"), Number: 1, Skip: true}).Hash != want {
@@ -20,7 +21,7 @@ func TestIdempotencyKey_IgnoresOnlySkip(t *testing.T) {
 	if keyOf(step.Step{Data: []byte("b"), Number: 1}).Hash == want || keyOf(step.Step{Data: []byte("a"), Number: 2}).Hash == want {
 		t.Error("different steps have the same hash")
 	}
-	if key := IdempotencyKey(&statement.Run{}, 0); key != nil {
+	if key := bulk.IdempotencyKey(&statement.Run{}, 0); key != nil {
 		t.Errorf("a request without a key: got %+v, want nil", key)
 	}
 }

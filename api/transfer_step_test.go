@@ -1,21 +1,22 @@
-package step
+package api_test
 
 import (
 	"fmt"
 	"testing"
 
 	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )
 
 func example() []byte {
-	var b Builder
+	var b step.Builder
 	b.Add(&record.Record{ID: record.IDOf(5), Names: []string{"A"}, Keys: []string{"k"}, Values: []value.Value{value.Int(7)}})
 	b.Add(&record.Record{Kind: record.Relationship, Names: []string{"T"}})
 	b.Add(&record.Record{Kind: record.Relationship, Names: []string{"T"}})
-	return b.Data([]End{Local(0), Stored(5), Local(0), Stored(6)})
+	return b.Data([]step.End{step.Local(0), step.Stored(5), step.Local(0), step.Stored(6)})
 }
 
 func TestBuilder_GoldenBytes(t *testing.T) {
@@ -28,7 +29,7 @@ func FuzzApply(f *testing.F) {
 	f.Add(example())
 	f.Fuzz(func(t *testing.T, data []byte) {
 		draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
-		receipt, err := Apply(Step{Data: data, Skip: true}, Lane{
+		receipt, err := step.Apply(step.Step{Data: data, Skip: true}, step.Lane{
 			Draft: draft, Pace: func() error { return nil }, PartsSent: func() int { return 0 },
 			Run: func(string, *value.Map) (cypher.Stats, error) { return cypher.Stats{}, nil },
 		})

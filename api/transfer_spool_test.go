@@ -1,4 +1,4 @@
-package transfer_test
+package api_test
 
 import (
 	"context"

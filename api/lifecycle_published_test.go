@@ -1,4 +1,4 @@
-package lifecycle_test
+package api_test
 
 import (
 	"crypto/tls"
@@ -89,12 +89,12 @@ func TestGateway_WithoutProofReachesNoTenant(t *testing.T) {
 	tenant := n.Machine.Hub().Tenant(hubUser)
 	proven := n.withHeaders(true, user, hubUser, secret, gatewaySecret)
 	for _, f := range frontends[:2] {
-		if err := try(t, f, proven, "any token", write); err != nil {
+		if err := try(t, f, proven, "any token", writing); err != nil {
 			t.Fatalf("%s with the proof: %v", f.name, err)
 		}
 	}
 	refused := 0
-	for name, client := range map[string]*node{
+	for name, sender := range map[string]*node{
 		"no proof":         n.withHeaders(true, user, hubUser, hivehub.HeaderAccessKeyID, "k1"),
 		"without TLS":      n.withHeaders(false, user, hubUser, secret, gatewaySecret, "X-Forwarded-Proto", "https"),
 		"a wrong secret":   n.withHeaders(true, user, hubUser, secret, gatewaySecret+"x"),
@@ -103,10 +103,10 @@ func TestGateway_WithoutProofReachesNoTenant(t *testing.T) {
 		"a service's name": n.withHeaders(true, user, hubUser, "X-Hivehub-Service", "nexus", hivehub.HeaderSignature, "00"),
 	} {
 		for _, f := range frontends[:2] {
-			if refused++; try(t, f, client, "any token", write) == nil {
+			if refused++; try(t, f, sender, "any token", writing) == nil {
 				t.Errorf("%s, %s: the request was served", f.name, name)
 			}
-			if err := try(t, f, client, otherKey, write); err != nil {
+			if err := try(t, f, sender, otherKey, writing); err != nil {
 				t.Errorf("%s, %s: the headers kept a key from working: %v", f.name, name, err)
 			}
 		}
@@ -114,7 +114,7 @@ func TestGateway_WithoutProofReachesNoTenant(t *testing.T) {
 	validated, _ := hivehub.ParseAccessKey(hubKey)
 	for _, f := range frontends { // Bolt and RPC have no headers, only a credential
 		for _, credential := range []string{hubUser, gatewaySecret, control.GatewayKeyID(tenant, "k1"), validated.ID} {
-			if refused++; try(t, f, n, credential, write) == nil {
+			if refused++; try(t, f, n, credential, writing) == nil {
 				t.Errorf("%s accepts %q as a key", f.name, credential)
 			}
 		}
@@ -127,20 +127,20 @@ func TestGateway_WithoutProofReachesNoTenant(t *testing.T) {
 }
 
 func TestGateway_HasOnlyThePermissionsThatTheOperatorSet(t *testing.T) {
-	n := startPublished(t, &oneUserHub{}, control.Published{Allowed: must(control.ParseAllowed([]string{"cypher.read", "writer=all"}))})
+	n := startPublished(t, &oneUserHub{}, control.Published{Allowed: succeeded(control.ParseAllowed([]string{"cypher.read", "writer=all"}))})
 	gateway := func(headers ...string) *node {
 		return n.withHeaders(true, append(headers, hivehub.HeaderGatewaySecret, gatewaySecret)...)
 	}
 	reader, writer := gateway(hivehub.HeaderUserID, hubUser), gateway(hivehub.HeaderUserID, hubUser, hivehub.HeaderAccessKeyID, "writer")
 	log := &auditReader{log: n.Audit}
-	if err := try(t, frontends[0], writer, "", write); err != nil {
+	if err := try(t, frontends[0], writer, "", writing); err != nil {
 		t.Fatal(err)
 	}
 	if record := log.next(t); record.KeyID != "gateway:t1:writer" || record.TenantID != "t1" {
 		t.Errorf("audited as %+v, want the access key id and the tenant", record)
 	}
-	for key, client := range map[string]*node{"": reader, hubKey: n} {
-		if reads, writes := try(t, frontends[0], client, key, read), try(t, frontends[0], client, key, write); reads != nil || writes == nil {
+	for key, sender := range map[string]*node{"": reader, hubKey: n} {
+		if reads, writes := try(t, frontends[0], sender, key, reading), try(t, frontends[0], sender, key, writing); reads != nil || writes == nil {
 			t.Errorf("got %v for a read and %v for a write, want only the write refused", reads, writes)
 		}
 	}
@@ -157,15 +157,15 @@ func TestGateway_HasOnlyThePermissionsThatTheOperatorSet(t *testing.T) {
 func TestHubKey_EndsOnOpenConnections(t *testing.T) {
 	hub := &oneUserHub{}
 	n := startPublished(t, hub, control.Published{KeyLifetime: time.Second})
-	var clients []client
+	var clients []sender
 	for _, f := range frontends {
-		clients = append(clients, must(f.connect(t, n, hubKey)))
+		clients = append(clients, succeeded(f.connect(t, n, hubKey)))
 	}
 	await := func(what string, served bool) {
 		t.Helper()
 		for i, send := range clients {
 			apitest.WaitFor(t, frontends[i].name+" "+what, func() bool {
-				err := send(read)
+				err := send(reading)
 				return served == (err == nil) && (served || !strings.Contains(strings.ToLower(err.Error()), "rate"))
 			})
 		}

@@ -1,9 +1,10 @@
-package scriptimport
+package cli_test
 
 import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/internal/scriptimport"
 )
 
 func TestJournal_FollowsOnlyADatabaseThatHasAllItsData(t *testing.T) {
@@ -17,7 +18,7 @@ func TestJournal_FollowsOnlyADatabaseThatHasAllItsData(t *testing.T) {
 		"a recovery":                    {types.ImportTarget{Identity: "b", Origin: 1, Epoch: 1}, false},
 		"a restore in place and a move": {types.ImportTarget{Identity: "b", Origin: 3, Epoch: 2}, false},
 	} {
-		if err := (&Journal{Database: was}).Follow(test.now); (err == nil) != test.follows {
+		if err := (&scriptimport.Journal{Database: was}).Follow(test.now); (err == nil) != test.follows {
 			t.Errorf("after %s: got %v", event, err)
 		}
 	}

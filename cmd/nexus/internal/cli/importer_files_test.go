@@ -1,4 +1,4 @@
-package importer
+package cli_test
 
 import (
 	"archive/zip"
@@ -15,6 +15,7 @@ import (
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/source"
+	"github.com/hivellm/nexus/cmd/nexus/importer"
 )
 
 // listing is a source.Sink that writes a line for all it gets.
@@ -38,7 +39,7 @@ func wantListed(t *testing.T, contents map[string][]byte, path string, wanted ..
 		check(t, os.MkdirAll(filepath.Dir(filepath.Join(folder, name)), 0o700))
 		check(t, os.WriteFile(filepath.Join(folder, name), content, 0o600))
 	}
-	var files Files
+	var files importer.Files
 	defer files.Close()
 	var l listing
 	plan, err := new(source.Plan), files.Open([]string{filepath.Join(folder, path)}, nil)

@@ -1,4 +1,4 @@
-package migrate
+package cli_test
 
 import (
 	"context"
@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/cmd/nexus/migrate"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
-// target applies pieces like a leader. fault can make it fail.
-type target struct {
+// migrationTarget applies pieces like a leader. fault can make it fail.
+type migrationTarget struct {
 	t     *testing.T
 	graph *graph.Graph
 	calls int
@@ -20,11 +21,11 @@ type target struct {
 	fault func(call int, applied bool) error
 }
 
-func (x *target) Send(_ context.Context, body []byte) (State, error) {
+func (x *migrationTarget) Send(_ context.Context, body []byte) (migrate.State, error) {
 	if body != nil {
 		x.calls++
 		if err := x.fail(false); err != nil {
-			return State{}, err
+			return migrate.State{}, err
 		}
 		piece, err := api.DecodeImportPiece(body)
 		if err != nil {
@@ -40,22 +41,22 @@ func (x *target) Send(_ context.Context, body []byte) (State, error) {
 			x.t.Fatalf("got a piece for digest %v, but the target has %v", piece.Before, has)
 		}
 		if err := x.fail(true); err != nil {
-			return State{}, err
+			return migrate.State{}, err
 		}
 	}
 	m := x.graph.Meta()
-	return State{m.Digest.String(), m.Nodes, m.Relationships, m.Bytes}, nil
+	return migrate.State{Digest: m.Digest.String(), Nodes: m.Nodes, Relationships: m.Relationships, Bytes: m.Bytes}, nil
 }
 
-func (x *target) fail(applied bool) error {
+func (x *migrationTarget) fail(applied bool) error {
 	if x.fault == nil {
 		return nil
 	}
 	return x.fault(x.calls, applied)
 }
 
-// source returns a graph that needs more than two pieces.
-func source(t *testing.T) *graph.Graph {
+// migrationSource returns a graph that needs more than two pieces.
+func migrationSource(t *testing.T) *graph.Graph {
 	t.Helper()
 	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{MaxOperations: 1 << 20, MaxBytes: 1 << 28})
 	var properties value.MapBuilder
@@ -73,29 +74,29 @@ func source(t *testing.T) *graph.Graph {
 
 var errInterrupted = errors.New("interrupted")
 
-// TestDatabase_ResumesAfterAnInterruption interrupts a migration after a piece and resumes it over a connection that
+// TestMigrateDatabase_ResumesAfterAnInterruption interrupts a migration after a piece and resumes it over a connection that
 // loses responses.
-func TestDatabase_ResumesAfterAnInterruption(t *testing.T) {
+func TestMigrateDatabase_ResumesAfterAnInterruption(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		from := source(t)
-		to := &target{t: t, graph: graph.Empty(), fault: func(call int, _ bool) error {
+		from := migrationSource(t)
+		to := &migrationTarget{t: t, graph: graph.Empty(), fault: func(call int, _ bool) error {
 			if call == 2 {
 				return errInterrupted
 			}
 			return nil
 		}}
-		if _, err := Database(t.Context(), from, to, func(uint64, uint64) {}); !errors.Is(err, errInterrupted) {
+		if _, err := migrate.Database(t.Context(), from, to, func(uint64, uint64) {}); !errors.Is(err, errInterrupted) {
 			t.Fatalf("got %v, want %v", err, errInterrupted)
 		}
 		sends := 0
 		to.fault = func(_ int, applied bool) error {
 			if sends++; sends%3 == 1 || sends%3 == 2 && applied {
-				return &Unknown{errInterrupted}
+				return &migrate.Unknown{Cause: errInterrupted}
 			}
 			return nil
 		}
 		last := uint64(0)
-		report, err := Database(t.Context(), from, to, func(done, _ uint64) {
+		report, err := migrate.Database(t.Context(), from, to, func(done, _ uint64) {
 			if done <= last {
 				t.Errorf("progress went from %d to %d, want it to increase", last, done)
 			}
@@ -107,26 +108,27 @@ func TestDatabase_ResumesAfterAnInterruption(t *testing.T) {
 		if to.graph.Meta().Digest != from.Meta().Digest {
 			t.Fatalf("the target has digest %v, want %v", to.graph.Meta().Digest, from.Meta().Digest)
 		}
-		if report, err = Database(t.Context(), from, to, nil); err != nil || report.Pieces != 0 {
+		if report, err = migrate.Database(t.Context(), from, to, nil); err != nil || report.Pieces != 0 {
 			t.Fatalf("repeated migration: got %+v, %v; want no pieces sent", report, err)
 		}
 	})
 }
 
-// TestDatabase_Fails for a target with other data, which it does not change, and for one that never confirms a piece.
-func TestDatabase_Fails(t *testing.T) {
+// TestMigrateDatabase_Fails for a target with other data, which it does not change, and for one that never confirms a piece.
+func TestMigrateDatabase_Fails(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		other := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
 		if _, err := other.CreateNode([]string{"Other"}, nil); err != nil {
 			t.Fatal(err)
 		}
-		to := &target{t: t, graph: other.Graph()}
-		if _, err := Database(t.Context(), source(t), to, nil); !errors.Is(err, ErrDiffers) || to.calls != 0 {
-			t.Fatalf("got %v after %d pieces, want %v after none", err, to.calls, ErrDiffers)
+		to := &migrationTarget{t: t, graph: other.Graph()}
+		if _, err := migrate.Database(t.Context(), migrationSource(t), to, nil); !errors.Is(err, migrate.ErrDiffers) || to.calls != 0 {
+			t.Fatalf("got %v after %d pieces, want %v after none", err, to.calls, migrate.ErrDiffers)
 		}
-		silent := &target{t: t, graph: graph.Empty(), fault: func(int, bool) error { return &Unknown{errInterrupted} }}
-		if _, err := Database(t.Context(), source(t), silent, nil); !errors.Is(err, errInterrupted) || silent.calls != sendAttempts {
-			t.Fatalf("got %v after %d attempts, want %v after %d", err, silent.calls, errInterrupted, sendAttempts)
+		const attempts = 10
+		silent := &migrationTarget{t: t, graph: graph.Empty(), fault: func(int, bool) error { return &migrate.Unknown{Cause: errInterrupted} }}
+		if _, err := migrate.Database(t.Context(), migrationSource(t), silent, nil); !errors.Is(err, errInterrupted) || silent.calls != attempts {
+			t.Fatalf("got %v after %d attempts, want %v after %d", err, silent.calls, errInterrupted, attempts)
 		}
 	})
 }

@@ -1,4 +1,4 @@
-package overload
+package virtual
 
 import (
 	"context"
@@ -27,29 +27,29 @@ type session struct {
 type frontend string
 
 const (
-	bolt frontend = "Bolt"
-	rest frontend = "HTTP"
-	mcp  frontend = "MCP"
-	rpc  frontend = "RPC"
+	overBolt frontend = "Bolt"
+	overHTTP frontend = "HTTP"
+	overMCP  frontend = "MCP"
+	overRPC  frontend = "RPC"
 )
 
-var frontends = []frontend{bolt, rest, mcp, rpc}
+var frontends = []frontend{overBolt, overHTTP, overMCP, overRPC}
 
-func (w *world) dial(address string) (net.Conn, error) {
+func (w *overloaded) dial(address string) (net.Conn, error) {
 	return w.network.DialNearby(context.Background(), "tcp", address)
 }
 
-func (w *world) connect(over frontend, n *apitest.Node, key string) (session, error) {
+func (w *overloaded) connect(over frontend, n *apitest.Node, key string) (session, error) {
 	switch over {
-	case bolt:
+	case overBolt:
 		return w.connectBolt(n, key)
-	case rpc:
+	case overRPC:
 		return w.connectRPC(n, key)
 	}
 	transport := &http.Transport{DialContext: w.network.DialNearby}
 	return session{single(func(query string) error {
 		path, body, want := "/cypher", fmt.Sprintf(`{"query":%q}`, query), `"rows"`
-		if over == mcp {
+		if over == overMCP {
 			tool := map[bool]string{true: "write_cypher", false: "read_cypher"}[writes(query)]
 			path, want = "/mcp", `"structuredContent"`
 			body = fmt.Sprintf(`{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":%q,"arguments":%s}}`, tool, body)
@@ -89,7 +89,7 @@ func call(transport *http.Transport, method, url, key, body, want string) error 
 	return err
 }
 
-func (w *world) connectBolt(n *apitest.Node, key string) (session, error) {
+func (w *overloaded) connectBolt(n *apitest.Node, key string) (session, error) {
 	conn, err := w.dial(n.BoltAddress)
 	if err != nil {
 		return session{}, err
@@ -117,7 +117,7 @@ func (w *world) connectBolt(n *apitest.Node, key string) (session, error) {
 	}, b.Close}, nil
 }
 
-func (w *world) connectRPC(n *apitest.Node, key string) (session, error) {
+func (w *overloaded) connectRPC(n *apitest.Node, key string) (session, error) {
 	conn, err := w.dial(n.RPCAddress)
 	if err != nil {
 		return session{}, err

@@ -1,4 +1,4 @@
-package lifecycle_test
+package api_test
 
 import (
 	"cmp"
@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"go.uber.org/goleak"
-
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
@@ -19,11 +17,9 @@ import (
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
-
 var (
-	read        = statement{"RETURN 1", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
-	write       = statement{"CREATE (:A)", tenancy.FunctionCypherWrite, tenancy.FunctionMCPWriteCypher}
+	reading     = statement{"RETURN 1", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
+	writing     = statement{"CREATE (:A)", tenancy.FunctionCypherWrite, tenancy.FunctionMCPWriteCypher}
 	inDefault   = statement{"USE neo4j CREATE (:A)", tenancy.FunctionCypherWrite, tenancy.FunctionMCPWriteCypher}
 	readSchema  = statement{"SHOW INDEXES", tenancy.FunctionSchemaRead, tenancy.FunctionMCPExecuteCypher}
 	writeSchema = statement{"DROP INDEX none IF EXISTS", tenancy.FunctionSchemaWrite, tenancy.FunctionMCPExecuteCypher}
@@ -41,7 +37,7 @@ const (
 	otherwise                    // has all others
 	powerless                    // has none
 	operator                     // has no tenant
-	unknown                      // was never created
+	unknownKey                   // was never created
 	revoked                      // after its login
 	suspended                    // its tenant is, after its login
 	withoutRate                  // its tenant's rate is zero
@@ -78,33 +74,33 @@ type row struct {
 // matrix is what every frontend must do with a request. Where their records differ, the order is REST, MCP, Bolt, RPC. Neo4j's
 // HTTP interfaces have those of REST.
 var matrix = []row{
-	{"read", permitted, read, audit.OK, "", oneRead, records{}},
-	{"write", permitted, write, audit.OK, "", oneWrite, records{}},
+	{"read", permitted, reading, audit.OK, "", oneRead, records{}},
+	{"write", permitted, writing, audit.OK, "", oneWrite, records{}},
 	{"read the schema", permitted, readSchema, audit.OK, "", oneRead, records{}},
 	{"write the schema", permitted, writeSchema, audit.OK, "", oneWrite, records{}},
 	{"fail while running", permitted, failing, audit.Failed, "QUERY_SEMANTIC", oneRead, records{}},
 	{"fail to parse", permitted, malformed, audit.Failed, "QUERY_SYNTAX", free, records{unplanned, "", unplanned, unplanned}},
 
-	{"read with other permissions", otherwise, read, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
-	{"write with other permissions", otherwise, write, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
+	{"read with other permissions", otherwise, reading, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
+	{"write with other permissions", otherwise, writing, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
 	{"read the schema with other permissions", otherwise, readSchema, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
 	{"write the schema with other permissions", otherwise, writeSchema, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
-	{"no permission", powerless, read, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
-	{"operator", operator, read, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{"(by plan), key", "mcp.read_cypher, key", "(by plan), key", "(by plan), key"}},
+	{"no permission", powerless, reading, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
+	{"operator", operator, reading, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{"(by plan), key", "mcp.read_cypher, key", "(by plan), key", "(by plan), key"}},
 
 	{"bound to the database", inDatabase, inDefault, audit.OK, "", oneWrite, records{}},
 	{"bound to another database", elsewhere, inDefault, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
-	{"bound to a scope", inScope, read, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
-	{"derived key", derived, write, audit.OK, "", oneWrite, records{}},
+	{"bound to a scope", inScope, reading, audit.Denied, "FUNCTION_NOT_ALLOWED", free, records{}},
+	{"derived key", derived, writing, audit.OK, "", oneWrite, records{}},
 
 	// A node records 20 failed authentications a second one by one. These are 18.
-	{"unknown key", unknown, write, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, stranger, stranger}},
-	{"revoked key", revoked, write, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, unplanned, stranger}},
-	{"revoked parent", orphaned, write, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, unplanned, stranger}},
-	{"suspended tenant", suspended, write, audit.Denied, "TENANT_SUSPENDED", free, records{"unknown path", "unknown path", "(by plan)", stranger}},
+	{"unknown key", unknownKey, writing, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, stranger, stranger}},
+	{"revoked key", revoked, writing, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, unplanned, stranger}},
+	{"revoked parent", orphaned, writing, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, unplanned, stranger}},
+	{"suspended tenant", suspended, writing, audit.Denied, "TENANT_SUSPENDED", free, records{"unknown path", "unknown path", "(by plan)", stranger}},
 
-	{"no rate", withoutRate, write, audit.Denied, "RATE_LIMIT_EXCEEDED", free, records{unplanned, "(any key), key, tenant", unplanned, unplanned}},
-	{"no quota", withoutMonthly, write, audit.Denied, "QUOTA_EXCEEDED", free, records{}},
+	{"no rate", withoutRate, writing, audit.Denied, "RATE_LIMIT_EXCEEDED", free, records{unplanned, "(any key), key, tenant", unplanned, unplanned}},
+	{"no quota", withoutMonthly, writing, audit.Denied, "QUOTA_EXCEEDED", free, records{}},
 }
 
 // TestFrontends_AdmitChargeAndAuditOnce sends each row of the matrix through each frontend, as a tenant of its own on the plan
@@ -180,22 +176,22 @@ func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *a
 			t.Fatal(err)
 		}
 	}
-	a.tenant = must(a.service.CreateTenant(t.Context(), a.operator, tenant)).ID.String()
+	a.tenant = succeeded(a.service.CreateTenant(t.Context(), a.operator, tenant)).ID.String()
 	permissions, binding := []string{permission.Name()}, tenancy.Binding{}
 	switch c {
 	case operator:
 		a.key = n.cluster.OperatorKey
 		return a
-	case unknown:
+	case unknownKey:
 		secret, _, err := tenancy.NewKeySecret("live", make([]byte, tenancy.KeyIDBytes), make([]byte, tenancy.KeySecretBytes))
-		a.key = must(secret, err).Reveal()
+		a.key = succeeded(secret, err).Reveal()
 		return a
 	case inDatabase:
-		binding = must(tenancy.NewBinding([]string{"default"}, ""))
+		binding = succeeded(tenancy.NewBinding([]string{"default"}, ""))
 	case elsewhere:
-		binding = must(tenancy.NewBinding([]string{"other"}, ""))
+		binding = succeeded(tenancy.NewBinding([]string{"other"}, ""))
 	case inScope:
-		binding = must(tenancy.NewBinding(nil, "ann"))
+		binding = succeeded(tenancy.NewBinding(nil, "ann"))
 	case derived, orphaned:
 		permissions = append(permissions, tenancy.FunctionKeyDerive.Name())
 	case powerless:
@@ -208,11 +204,11 @@ func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *a
 			}
 		}
 	}
-	spec := api.KeySpec{Tenant: a.tenant, Name: "k", Functions: must(tenancy.OnlyFunctions(permissions...)), Binding: binding}
-	a.key = must(a.service.CreateKey(t.Context(), a.operator, spec)).Text
+	spec := api.KeySpec{Tenant: a.tenant, Name: "k", Functions: succeeded(tenancy.OnlyFunctions(permissions...)), Binding: binding}
+	a.key = succeeded(a.service.CreateKey(t.Context(), a.operator, spec)).Text
 	if c == derived || c == orphaned {
-		parent := must(a.service.Authenticate(a.key))
-		a.key = must(a.service.DeriveKey(t.Context(), parent, api.DerivedKeySpec{Name: "k", Functions: tenancy.EveryFunction()}, nil)).Text
+		parent := succeeded(a.service.Authenticate(a.key))
+		a.key = succeeded(a.service.DeriveKey(t.Context(), parent, api.DerivedKeySpec{Name: "k", Functions: tenancy.EveryFunction()}, nil)).Text
 		a.parent, a.before = parent.KeyID(), a.charged()
 	}
 	return a
@@ -223,16 +219,16 @@ func (a *account) id() string { return cmp.Or(a.keyID, lifecycle.KeyIDOf(a.key))
 func (a *account) afterLogin(c caller) {
 	switch c {
 	case revoked:
-		must(a.service.RevokeKey(a.t.Context(), a.operator, a.id()))
+		succeeded(a.service.RevokeKey(a.t.Context(), a.operator, a.id()))
 	case orphaned:
-		must(a.service.RevokeKey(a.t.Context(), a.operator, a.parent))
+		succeeded(a.service.RevokeKey(a.t.Context(), a.operator, a.parent))
 	case suspended:
-		must(a.service.UpdateTenant(a.t.Context(), a.operator, api.TenantChange{ID: a.tenant, Status: new(tenancy.StatusSuspended)}))
+		succeeded(a.service.UpdateTenant(a.t.Context(), a.operator, api.TenantChange{ID: a.tenant, Status: new(tenancy.StatusSuspended)}))
 	}
 }
 
 func (a *account) charged() ledger.Units {
-	used := must(a.service.TenantUsage(a.t.Context(), a.operator, a.tenant)).Running().Used()
+	used := succeeded(a.service.TenantUsage(a.t.Context(), a.operator, a.tenant)).Running().Used()
 	used.Requests, used.Writes = used.Requests-a.before.Requests, used.Writes-a.before.Writes
 	return used
 }
@@ -254,7 +250,7 @@ type auditReader struct {
 func (r *auditReader) next(t *testing.T) audit.Record {
 	t.Helper()
 	apitest.WaitFor(t, "an audit record", func() bool {
-		page := must(r.log.Read(r.from, audit.Filter{}, audit.MaxPage))
+		page := succeeded(r.log.Read(r.from, audit.Filter{}, audit.MaxPage))
 		r.from = page.Next
 		r.unread = append(r.unread, slices.DeleteFunc(page.Entries, func(e audit.Entry) bool { return e.RequestID == "" })...)
 		return len(r.unread) > 0
@@ -269,7 +265,7 @@ func (n *node) timed(histogram string) (count int) {
 	text := n.do("GET", "/metrics", n.cluster.OperatorKey, "").Body.String()
 	for _, found := range regexp.MustCompile(`\n`+histogram+`_count\{function="(.*)"\} (\d+)`).FindAllStringSubmatch(text, -1) {
 		if found[1] != tenancy.FunctionMetricsRead.Name() {
-			count += must(strconv.Atoi(found[2]))
+			count += succeeded(strconv.Atoi(found[2]))
 		}
 	}
 	return count

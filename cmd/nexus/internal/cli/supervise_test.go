@@ -1,4 +1,4 @@
-package supervise
+package cli_test
 
 import (
 	"context"
@@ -7,12 +7,14 @@ import (
 	"os"
 	"syscall"
 	"testing"
+
+	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 )
 
 func TestRun_FailureRemovesTemporaryFilesAndPreventsCommit(t *testing.T) {
 	dir, abandoned, committed := t.TempDir(), make(chan struct{}), make(chan error)
-	err := Run(t.Context(), func(ctx context.Context) error {
-		s := From(ctx)
+	err := supervise.Run(t.Context(), func(ctx context.Context) error {
+		s := supervise.From(ctx)
 		s.Temporary(dir)
 		go s.DiskFull(dir)
 		<-abandoned
@@ -31,7 +33,7 @@ func TestRun_FailureRemovesTemporaryFilesAndPreventsCommit(t *testing.T) {
 func TestCommit_RefusesAfterAnInterruption(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	err := Run(ctx, func(ctx context.Context) error { return From(ctx).Commit(func() error { return nil }) })
+	err := supervise.Run(ctx, func(ctx context.Context) error { return supervise.From(ctx).Commit(func() error { return nil }) })
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v, want the interruption", err)
 	}

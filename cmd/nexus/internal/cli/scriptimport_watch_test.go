@@ -1,4 +1,4 @@
-package scriptimport
+package cli_test
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/importer"
+	"github.com/hivellm/nexus/cmd/nexus/internal/scriptimport"
 	"github.com/hivellm/nexus/cmd/nexus/shell"
 )
 
@@ -39,8 +40,12 @@ func TestWatch_TellsAScriptsOwnReplacementsFromOthers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		journal := &Journal{Database: own.ImportTarget, path: t.TempDir() + "/journal"}
-		watch := NewWatch(own, journal, io.Discard)
+		journal, err := scriptimport.OpenJournal(t.TempDir(), "main", nil, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		journal.Database = own.ImportTarget
+		watch := scriptimport.NewWatch(own, journal, io.Discard)
 		q := shell.Query{Text: c.statement, Database: "main", Parameters: map[string]json.RawMessage{"name": []byte(`"second"`)}}
 		err = watch.Around(t.Context(), q, func() error {
 			origins[c.own]++
@@ -49,7 +54,7 @@ func TestWatch_TellsAScriptsOwnReplacementsFromOthers(t *testing.T) {
 		})
 		next := watch.Around(t.Context(), shell.Query{Text: "DROP DATABASE second"}, func() error { return nil })
 		got := ""
-		if replaced, ok := errors.AsType[*ReplacedError](cmp.Or(err, next)); ok {
+		if replaced, ok := errors.AsType[*scriptimport.ReplacedError](cmp.Or(err, next)); ok {
 			got = replaced.Database
 		}
 		if got != c.want || journal.Database.Origin == 1 != (c.own == "main") {

@@ -1,5 +1,0 @@
-package overload
-
-import "github.com/hivellm/nexus/scripts/test/scratch"
-
-func init() { scratch.PrepareForVirtualTime() }
