@@ -279,7 +279,7 @@ func (w *world) endless() (id string) {
 	ctx, leave := context.WithCancel(context.Background())
 	var client sync.WaitGroup
 	client.Go(func() {
-		body := `{"query":"UNWIND range(1, 100000) AS a UNWIND range(1, 100000) AS b WITH a, b WHERE a + b < 0 RETURN count(*) AS n"}`
+		body := `{"query":"UNWIND [600000] AS ms CALL apoc.util.sleep(ms) RETURN ms"}`
 		request := httptest.NewRequestWithContext(ctx, "POST", "/cypher", strings.NewReader(body))
 		request.Header.Set("X-API-Key", w.keyA)
 		w.server.Handler().ServeHTTP(httptest.NewRecorder(), request)

@@ -34,7 +34,7 @@ type reference struct {
 		Schemas   map[string]*jsonschema.Schema
 		Responses map[string]describedBody
 	}
-	resolved sync.Map // by schema
+	resolved sync.Map // by the JSON of the schema
 }
 
 type describedBody struct {
@@ -66,14 +66,18 @@ func theReference(t testing.TB) *reference {
 }
 
 func (r *reference) validate(schema *jsonschema.Schema, instance any) (err error) {
-	resolved, found := r.resolved.Load(schema)
+	key, err := json.Marshal(schema) // most operations have the same schemas of errors, and resolving one visits all
+	if err != nil {
+		return err
+	}
+	resolved, found := r.resolved.Load(string(key))
 	if !found {
 		root := *schema
 		root.Defs = r.Components.Schemas
 		if resolved, err = root.Resolve(nil); err != nil {
 			return err
 		}
-		r.resolved.Store(schema, resolved)
+		r.resolved.Store(string(key), resolved)
 	}
 	return resolved.(*jsonschema.Resolved).Validate(instance)
 }

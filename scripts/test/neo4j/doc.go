@@ -11,7 +11,7 @@
 // and compares the rest. One for another graph quotes the words in which the manual lists that case.
 //
 // `.ci/long neo4j` starts each Neo4j (serve.sh) and runs all cases; oracle.go has the variables that choose some, and cache Neo4j's
-// answers. `go test` needs no Java: it replays the answers of 5.26 in testdata. To record those again, start serve.sh, and run
+// answers. `go test` needs no Java: api/bolt replays the answers of 5.26 in testdata. To record those again, start serve.sh, and run
 //
 //	NEXUS_NEO4J=bolt://127.0.0.1:PORT go test -tags system ./scripts/test/neo4j -rewrite
 //

@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/scripts/test/neo4j"
 	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/scripts/test/neo4j/nexus"
 )
 
 var rewrite = flag.Bool("rewrite", false, "record Neo4j's answers in testdata")
@@ -20,7 +21,7 @@ const sampleEvery = 67
 
 func TestNeo4j_GivesTheSameAnswers(t *testing.T) {
 	running := neo4j.Running(t)
-	nexus := neo4j.StartNexus(t, tenancy.CypherNeo4j).SpeakLike(running)
+	nexus := nexus.Start(t, tenancy.CypherNeo4j).SpeakLike(running)
 	var sample []neo4j.Case
 	combinations, patterns := 600, 8000
 	if running.SpeaksCypher25() { // it has no APOC, and so far fewer functions
@@ -62,7 +63,10 @@ func TestNeo4j_GivesTheRecordedAnswers(t *testing.T) {
 		t.Skip("the answers are those of 5.26")
 	}
 	for _, name := range []string{"everyone", "dialect"} {
-		cases := read(t, name)
+		cases, err := neo4j.ReadCases("testdata/" + name + ".jsonl")
+		if err != nil || len(cases) == 0 {
+			t.Fatalf("%s: %d cases, %v", name, len(cases), err)
+		}
 		for i := range cases {
 			got := running.Play(&cases[i])
 			if differences := neo4j.Compare(got, cases[i].Neo4j); differences == nil {

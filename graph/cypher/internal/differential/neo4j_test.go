@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/scripts/test/neo4j"
 	"github.com/hivellm/nexus/tenancy"
+	"github.com/hivellm/nexus/scripts/test/neo4j/nexus"
 )
 
 var idCall = regexp.MustCompile(`\b(id|elementId)\((\w+)\)`)
@@ -26,7 +27,7 @@ func withoutIDs(text string) string {
 
 // TestNeo4j_GivesTheSameAnswers runs queries that cannot fail: whether an error is met depends on the plan.
 func TestNeo4j_GivesTheSameAnswers(t *testing.T) {
-	running, nexus := neo4j.Running(t), neo4j.StartNexus(t, tenancy.CypherNeo4j)
+	running, nexus := neo4j.Running(t), nexus.Start(t, tenancy.CypherNeo4j)
 	given, first := neo4j.ValueOf(parameters), firstSeed(t)
 	var cases []neo4j.Case
 	for seed := first; seed < first+setting(t, "NEXUS_SMALL_GRAPHS", 25); seed++ {
