@@ -1,6 +1,7 @@
 package bolt
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"time"
@@ -30,6 +31,9 @@ type failure struct{ code, message string }
 
 // Error implements error.
 func (f *failure) Error() string { return f.code + ": " + f.message }
+
+// Is makes a RESET a cancellation, for a statement that ends with the cause of its context.
+func (f *failure) Is(target error) bool { return f == errInterrupted && target == context.Canceled }
 
 // failureOf returns the failure for an error of the service or of a message.
 func failureOf(err error) *failure {

@@ -1,7 +1,7 @@
 package bolt
 
 import (
-	"errors"
+	"context"
 	"fmt"
 	"time"
 
@@ -59,7 +59,7 @@ type result struct {
 }
 
 // errDeserted ends a query whose client has ended its result.
-var errDeserted = errors.New("the client has ended the result")
+var errDeserted = fmt.Errorf("the client has ended the result: %w", context.Canceled)
 
 // Columns implements query.Sink: it answers RUN.
 func (r *result) Columns(names []string) error {

@@ -2,6 +2,7 @@ package bolt_test
 
 import (
 	"fmt"
+	"log/slog"
 	"net/http"
 	"slices"
 	"strings"
@@ -46,7 +47,8 @@ func onRoutes(t *testing.T, routes []route, test func(w *routed, r route)) {
 		t.Run(string(r), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				network := &apitest.Network{Delay: func() time.Duration { return 100 * time.Microsecond }}
-				options := apitest.Options{Network: network, Configure: func(_ string, c *api.Config) { c.LockWait = time.Hour }}
+				logged := &apitest.Logged{}
+				options := apitest.Options{Network: network, Logger: slog.New(slog.NewTextHandler(logged, nil)), Configure: func(_ string, c *api.Config) { c.LockWait = time.Hour }}
 				w := &routed{world: newWorldWith(t, 3, options)}
 				w.network, w.owner, w.entry = network, w.cluster, w.cluster.Follower(t)
 				if r == atLeader {
@@ -60,6 +62,9 @@ func onRoutes(t *testing.T, routes []route, test func(w *routed, r route)) {
 				}
 				w.login().runWhole("CREATE (:Counter {n: 0}) RETURN 1")
 				test(w, r)
+				if logged.Count("internal error") > 0 {
+					t.Errorf("a node has logged an internal error:\n%s", logged)
+				}
 			})
 		})
 	}
@@ -299,6 +304,22 @@ func TestReset_DoesNotDenyTheBatchesOfAStatement(t *testing.T) {
 		c.send(tagReset)
 		if got := c.receive(); !strings.Contains(got, "were committed") && !strings.Contains(got, "TransactionCommitFailed") {
 			w.t.Errorf("got %s", got)
+		}
+	})
+}
+
+func TestReplacement_EndsQuietlyWhenItsClientLeaves(t *testing.T) {
+	onRoutes(t, []route{atLeader, atFollower}, func(w *routed, _ route) {
+		c := w.login()
+		c.run("CREATE DATABASE before AS COPY OF neo4j")
+		c.send(tagPull, options("n", -1))
+		c.expect("SUCCESS", "SUCCESS")
+		for _, leave := range []func(*rawClient){func(c *rawClient) { _ = c.conn.Close() }, func(c *rawClient) { c.send(tagReset) }} {
+			c := w.login()
+			c.run("CREATE OR REPLACE DATABASE neo4j AS COPY OF before")
+			time.Sleep(100 * time.Millisecond)
+			leave(c)
+			time.Sleep(time.Minute)
 		}
 	})
 }

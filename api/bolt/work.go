@@ -2,7 +2,7 @@ package bolt
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"math"
 	"sync"
 	"time"
@@ -11,7 +11,7 @@ import (
 // Why a running query ends.
 var (
 	errInterrupted = &failure{"Neo.ClientError.Transaction.Terminated", "The client ended the query with a RESET"}
-	errLost        = errors.New("the connection was lost")
+	errLost        = fmt.Errorf("the connection was lost: %w", context.Canceled)
 )
 
 // work is what runs for a session, and can be interrupted by another goroutine.
