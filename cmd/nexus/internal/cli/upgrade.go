@@ -59,6 +59,9 @@ func (p *program) finalizeCommand() *cobra.Command {
 				return err
 			}
 			p.printer().Note("the cluster is now at feature level %d", done.FeatureLevel)
+			if done.FeatureLevel < fsm.FeatureLevel {
+				p.printer().Note(`this release has level %d, so a node still runs an earlier one: "nexus cluster status" names it. Finalize again after its upgrade`, fsm.FeatureLevel)
+			}
 			return p.printValue(map[string]any{"cluster": []any{done}}, "cluster", []string{"feature_level"})
 		},
 	}
