@@ -75,6 +75,7 @@ type Draft struct {
 	// mixed means that the version was not made by the operations alone, and absorbed is the cost of that, in operations (Rebase).
 	mixed    bool
 	absorbed int
+	written  *writtenIDs // nil unless the draft rebases without a read set
 	guards   ruleGuards
 	copied   bool // it has replayed a copy
 
@@ -303,6 +304,9 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 			d.table.truncate(strings)
 		}
 		return 0, err
+	}
+	if d.rebases && d.m.g.reads == nil {
+		d.noteWritten(o)
 	}
 	d.count++
 	return changed, nil

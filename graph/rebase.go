@@ -71,19 +71,42 @@ func checkUnchanged(changes Changes, earlier, later *Graph) error {
 		if o, err = r.next(); o == nil {
 			break
 		}
-		kind := NodeEntity
-		switch o.code {
-		case opSetNodeProperty, opSetNodeProperties, opAddLabels, opRemoveLabels, opDeleteNode:
-		case opSetRelationshipProperty, opSetRelationshipProperties, opDeleteRelationship:
-			kind = RelationshipEntity
-		default:
-			continue
-		}
-		if !sameEntity(earlier, later, kind, o.id) {
+		kind, changes := o.changedEntity()
+		if changes && !sameEntity(earlier, later, kind, o.id) {
 			return &OverwriteError{kind, o.id}
 		}
 	}
 	return err
+}
+
+// changedEntity returns the kind of the entity o.id, if the operation changes or deletes one.
+func (o *op) changedEntity() (EntityKind, bool) {
+	switch o.code {
+	case opSetNodeProperty, opSetNodeProperties, opAddLabels, opRemoveLabels, opDeleteNode:
+		return NodeEntity, true
+	case opSetRelationshipProperty, opSetRelationshipProperties, opDeleteRelationship:
+		return RelationshipEntity, true
+	}
+	return 0, false
+}
+
+// writtenIDs has the entities that the operations of a draft change, by their kind, and may have those of undone ones. Comparing
+// versions does not find them all: after SET n.k = 1 and REMOVE n.k the node looks unchanged, but the commit would remove another
+// writer's n.k. A draft with a read set needs none, since it has read what it writes.
+type writtenIDs [2]idSet
+
+func (w *writtenIDs) has(kind EntityKind, id uint64) bool { return w != nil && w[kind].has(id) }
+
+func (d *Draft) noteWritten(o *op) {
+	kind, changes := o.changedEntity()
+	if !changes || d.written.has(kind, o.id) {
+		return
+	}
+	if d.written == nil {
+		d.written = &writtenIDs{}
+	}
+	const onlyOwner = 1 // no version shares the pages
+	d.written[kind].add(o.id, onlyOwner)
 }
 
 // sameEntity reports whether an entity has the same labels and properties in a version and a later one, or is missing in both.
@@ -124,7 +147,7 @@ func (d *Draft) absorb(later *Graph) bool {
 				return left >= 0
 			}
 			changed[kind], left = append(changed[kind], id), left-visitsPerChange
-			return left >= 0 && sameEntity(base, own, kind, id)
+			return left >= 0 && !d.written.has(kind, id) && sameEntity(base, own, kind, id)
 		}) {
 			return false
 		}

@@ -101,3 +101,32 @@ func TestRebase_ReplaysInLinearTime(t *testing.T) {
 		t.Errorf("the draft has %d nodes, and replayed %d operations for %d statements", nodes, replayed, statements)
 	}
 }
+
+// The draft's version equals its base, but its changes would still undo the other write.
+func TestRebase_RefusesAnEntityWhoseWritesCancelOut(t *testing.T) {
+	must := func(_ any, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	first := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	must(first.CreateNode(nil, nil))
+	must(first.CreateRelationship("R", 0, 0, nil))
+	for name, set := range map[string]func(*graph.Draft, value.Value) (bool, error){
+		"node":         func(d *graph.Draft, v value.Value) (bool, error) { return d.SetNodeProperty(0, "k", v) },
+		"relationship": func(d *graph.Draft, v value.Value) (bool, error) { return d.SetRelationshipProperty(0, "k", v) },
+	} {
+		transaction, other := onto(first.Graph(), 99), onto(first.Graph(), 2)
+		transaction.AllowRebase()
+		for range 50 { // so that copying is cheaper than a replay
+			must(transaction.CreateNode(nil, nil))
+		}
+		must(set(transaction, value.Int(1)))
+		must(set(transaction, value.Null))
+		must(set(other, value.Int(2)))
+		if _, err := transaction.Rebase(other.Graph()); !errors.As(err, new(*graph.OverwriteError)) {
+			t.Errorf("%s: got %v, want an OverwriteError", name, err)
+		}
+	}
+}
