@@ -15,7 +15,7 @@ import (
 func TestRebase_EitherWayIsTheReplay(t *testing.T) {
 	r := seed.Rand(t)
 	var copied, replayed, overwritten int
-	for range 300 {
+	for range 400 {
 		newest, p := rebaseBase(t, r)
 		transaction := onto(newest, 99)
 		transaction.AllowRebase()

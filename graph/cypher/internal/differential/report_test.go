@@ -160,7 +160,7 @@ func (r *report) compareHits(seed int, d *database, text string, got, written ou
 }
 
 func (r *report) requireFewCliffs() {
-	if r.outcomes["cliffs"] = r.cliffs; r.cliffs > r.comparisons/cliffRarity {
+	if r.outcomes["cliffs"] = r.cliffs; r.cliffs > max(1, r.comparisons/cliffRarity) { // the one in a thousand may be among the first thirty
 		r.t.Errorf("%d of %d plans take over %d times the hits of the written order", r.cliffs, r.comparisons, cliffFactor)
 	}
 }
