@@ -15,10 +15,10 @@ func (r *Roster) UpdateAddresses() {
 	if _, leading := r.leadership.Leadership(); !leading {
 		return
 	}
-	if !r.removing.TryLock() {
+	if !r.removing.TryAcquire(1) {
 		return
 	}
-	defer r.removing.Unlock()
+	defer r.removing.Release(1)
 	servers := r.engine.Servers()
 	for _, server := range servers {
 		address := hraft.ServerAddress(r.advertised(string(server.ID)))

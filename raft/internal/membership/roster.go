@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"sync"
 
 	hraft "github.com/hashicorp/raft"
 	"github.com/vmihailenco/msgpack/v5"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/hivellm/nexus/raft/internal/engine"
 	"github.com/hivellm/nexus/raft/internal/lifetime"
@@ -35,14 +35,15 @@ type Roster struct {
 	peers      *network.Network
 	leadership Leadership
 	holders    *DataHolders
-	// removing is held while a member is removed, so that UpdateAddresses cannot add it again.
-	removing sync.Mutex
+	// removing is held while a member is removed, so that UpdateAddresses cannot add it again. A second removal waits only as
+	// long as its context lasts.
+	removing *semaphore.Weighted
 }
 
 // NewRoster returns a roster. The caller must register ServeJoin.
 func NewRoster(config Config, life *lifetime.Group, engine *engine.Engine, peers *network.Network, leadership Leadership,
 	holders *DataHolders) *Roster {
-	return &Roster{config: config, life: life, engine: engine, peers: peers, leadership: leadership, holders: holders}
+	return &Roster{config: config, life: life, engine: engine, peers: peers, leadership: leadership, holders: holders, removing: semaphore.NewWeighted(1)}
 }
 
 // Voters lists the node ids of the voters of the latest configuration.
@@ -76,8 +77,10 @@ func (r *Roster) Expel(ctx context.Context, nodeID string) error {
 	if _, leading := r.leadership.Leadership(); !leading {
 		return protocol.ErrNotLeader
 	}
-	r.removing.Lock()
-	defer r.removing.Unlock()
+	if err := r.removing.Acquire(ctx, 1); err != nil {
+		return fmt.Errorf("remove %s from the configuration: %w", nodeID, err)
+	}
+	defer r.removing.Release(1)
 	if err := r.life.AwaitContext(ctx, r.engine.Raft().RemoveServer(hraft.ServerID(nodeID), 0, protocol.EnqueueTimeout)); err != nil {
 		return fmt.Errorf("remove %s from the configuration: %w", nodeID, err)
 	}
