@@ -140,8 +140,13 @@ type ChangedDatabase struct {
 	Capture graph.Capture
 }
 
+// inFeed reports whether the list of changed databases has a tenant's: it belongs to this cell, or has arrived whole, and is not deleted.
+func (t *tenant) inFeed() bool {
+	return t.readable() && (t.phase().Owns() || t.phase() == tenancy.PhaseSealed)
+}
+
 // Changed looks at up to limit marks after one, and returns the last of them. It returns those databases that are live, and whose
-// tenant belongs to this cell or has arrived whole. Any other gets a new mark if that becomes so.
+// tenant is in the feed. Any other gets a new mark if that becomes so.
 func (f *Feed) Changed(after FeedMark, limit int) (list []ChangedDatabase, last FeedMark) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -153,7 +158,7 @@ func (f *Feed) Changed(after FeedMark, limit int) (list []ChangedDatabase, last 
 		if mark == after {
 			return true
 		}
-		if t, ok := registry.tenant(mark.Tenant); ok && (t.phase().Owns() || t.phase() == tenancy.PhaseSealed) {
+		if t, ok := registry.tenant(mark.Tenant); ok && t.inFeed() {
 			if d := t.byNumber(mark.Database); d != nil && t.isLive(d) {
 				list = append(list, ChangedDatabase{t.account, d.Name, d.published.Load().meta.Capture})
 			}

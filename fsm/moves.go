@@ -138,6 +138,7 @@ func (b *moveBatch) setResidence(t *tenant, r *tenancy.Residence) *tenant {
 	} else {
 		b.records.System().Set(store.Cells, suffix, sysrecord.Encode(residenceFields, residenceCodec(r)))
 	}
+	b.databases.streams.reveal(t)
 	b.state.putTenant(t)
 	b.registryChanged = true
 	b.tenants.markChanged(t.account.ID)

@@ -49,7 +49,7 @@ type stream struct {
 	first, offset uint64
 	// trimMs is the settled time at which that record goes; 0 if there is none.
 	trimMs int64
-	// changed is the log index of the last event, change of the mode, swap or arrival.
+	// changed is the log index of the last event, change of the mode, swap, arrival or return of its tenant.
 	changed uint64
 	// unsaved is set while the batch has yet to store the other fields.
 	unsaved bool
@@ -119,6 +119,20 @@ func (b *streamBatch) touch(d *database) *stream {
 
 // announce notes that readers of a database have something to learn.
 func (b *streamBatch) announce(d *database) { b.touch(d).changed = b.entry }
+
+// reveal is called before next replaces a tenant in the state. Readers of the list have passed over the marks of a tenant that was not
+// in the feed, such as a deleted user's. So its databases get new ones when it is back.
+func (b *streamBatch) reveal(next *tenant) {
+	old, existed := b.state.tenants.Get(next.account.ID.Number())
+	if !existed || old.inFeed() || !next.inFeed() {
+		return
+	}
+	for _, d := range next.databases {
+		if d.stream != nil && next.isLive(d) {
+			b.announce(d)
+		}
+	}
+}
 
 // follow is called when a write has taken a database's position from before to now.
 func (b *streamBatch) follow(d *database, before, now graph.Capture) {

@@ -42,6 +42,7 @@ func (b *tenantBatch) set(t *tenant) error {
 	}
 	b.ledger.changeLimits(t.account)
 	b.records.System().Set(store.Tenants, sysrecord.TenantSuffix(t.account.ID), encoded)
+	b.databases.streams.reveal(t)
 	b.state.putTenant(t)
 	b.markChanged(t.account.ID)
 	b.registryChanged = true
