@@ -62,6 +62,7 @@ func useTemporaryKey(s step) {
 	expires := time.Now().Add(15 * time.Minute).Truncate(time.Second)
 	key := issuedKey(s.world, s.name("k"), s.must("key", "create", "--name", tenancy.TemporaryKeyName, "--tenant", t.argument(), "--expires", expires.Format(time.RFC3339)))
 	key.Earliest, key.Latest = expires, expires
+	key.Temporary = true
 	if t.Keys = t.Keys.With(key); !s.flag("killed") {
 		began := time.Now()
 		s.must("key", "revoke", key.ID)
@@ -84,7 +85,11 @@ func deriveKey(s step) {
 	key := issuedKey(s.world, s.name("k"), s.at().as(parent.Text).must("key", "derive", "--name", s.name("k"), "--lifetime", lifetime.String()))
 	key.Parent, key.Earliest, key.Latest = parent.Name, parent.Earliest, parent.Latest
 	t.meter.Count(oneWrite, true)
-	t.Keys = t.Keys.With(key).Ending(key.Name, began.Add(lifetime), time.Now().Add(lifetime))
+	latest := time.Now().Add(lifetime)
+	if s.allow(settledInSteps, s.wrongClock) {
+		latest = latest.Add(10 * time.Second)
+	}
+	t.Keys = t.Keys.With(key).Ending(key.Name, began.Add(lifetime), latest)
 	time.Sleep(spreadTime)
 }
 
@@ -106,6 +111,8 @@ func endKey(s step) {
 	case s.flag("rotate"):
 		t.Keys = rotate(s, s.at(), t.Keys, key)
 		return
+	case key.Temporary: // the first attempt may have deleted it
+		s.at().doneIf(refusal.ExitNotFound).must("key", "revoke", key.ID)
 	default:
 		s.must("key", "revoke", key.ID)
 	}

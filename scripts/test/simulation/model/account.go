@@ -51,6 +51,8 @@ type Key struct {
 	// Parent is the name of the key from which it is derived.
 	Parent            string
 	ReadOnly, FromHub bool
+	// Temporary marks a key of "nexus tenant each", which is deleted when it is revoked.
+	Temporary bool
 	// It stops working between these times, which are zero for never.
 	Earliest, Latest time.Time
 }

@@ -1,12 +1,12 @@
 package model
 
 import (
-	"strings"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 )
 
 // Entity is a node or a relationship in a Mirror. Ends is empty for a node, and Names has the type of a relationship.
