@@ -88,6 +88,7 @@ func restoreBoth(s step) {
 }
 
 func restore(s step, r restoration) {
+	s.oldRestore = s.oldRestore || s.report.Stopped > 0
 	for _, b := range r.backups() {
 		s.need(b.advertised(s.world))
 		s.omit(onlyUser, !hubCanConfirm(s.world, r, b))

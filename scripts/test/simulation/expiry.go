@@ -42,7 +42,8 @@ func resumeExpiry(s step) {
 	s.repair()
 	t := s.working(func(t *tenant) bool { return hasRules(t.Content) })
 	database := choose(s, "database", filter(t.Content.Databases(), func(name string) bool { return t.Content[name].HasRule() })...)
-	if compare(s.world, "data", t, s.next(s.hosts())); s.wrongClock || s.timeLagged {
+	compare(s.world, "data", t, s.next(s.hosts()))
+	if s.wrongClock || s.timeLagged || s.allow(timeOfBackup, s.oldRestore) {
 		repairTime(s)
 	}
 	for _, c := range s.cells {

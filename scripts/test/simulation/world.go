@@ -60,6 +60,7 @@ type world struct {
 	// lockedUntil is when the transactions that faults may have left open have ended.
 	lockedUntil time.Time
 	timeLagged  bool // days passed at a level without cluster time, so that finalizing begins a provisional jump
+	oldRestore  bool // a cell was restored after days had passed, so its time may be that of its backup
 	wrongClock  bool // a clock was stepped at some time
 	// unmeasuredStep says that a clock was stepped while no monotonic clock in the log could show by how much. wrongUntil is when
 	// the last wrong clock was corrected.
