@@ -129,6 +129,7 @@ func rotate(s step, operator terminal, keys model.Keys, old model.Key) model.Key
 	grace, began := choose(s, "grace", 0, 20*time.Second), time.Now()
 	next := issuedKey(s.world, s.name("k"), operator.must("key", "rotate", old.ID, "--grace-seconds", fmt.Sprint(grace.Seconds())))
 	next.ReadOnly, next.Earliest, next.Latest = old.ReadOnly, old.Earliest, old.Latest
+	next.Temporary = old.Temporary
 	time.Sleep(spreadTime)
 	return keys.With(next).Ending(old.Name, began.Add(grace), time.Now().Add(grace))
 }
