@@ -1,13 +1,14 @@
 package client
 
 import (
+	"errors"
 	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"slices"
 
-	apiclient "github.com/hivellm/nexus/api/client"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -50,10 +51,12 @@ func listTenants[T any](ctx context.Context, c *Client, id func(T) string) ([]T,
 		}
 		listed[t.ID] = true
 		var moved T
-		switch err := c.Into(ctx, http.MethodGet, tenantsPath+"/"+t.ID, nil, &moved); {
+		err := c.Into(ctx, http.MethodGet, tenantsPath+"/"+t.ID, nil, &moved)
+		problem, refused := errors.AsType[*Problem](err)
+		switch {
 		case err == nil:
 			tenants = append(tenants, moved)
-		case apiclient.ErrorCode(err) != types.CodeNotFound: // otherwise it was deleted
+		case !refused || problem.Code != refusal.NotFound: // otherwise it was deleted
 			unlisted = cmp.Or(unlisted, fmt.Errorf("the list lacks tenant %s, which is moving: %w", t.ID, err))
 		}
 	}
