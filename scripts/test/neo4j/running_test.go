@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/scripts/test/neo4j"
+	"github.com/hivellm/nexus/scripts/test/neo4j/nexus"
 	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
-	"github.com/hivellm/nexus/scripts/test/neo4j/nexus"
 )
 
 var rewrite = flag.Bool("rewrite", false, "record Neo4j's answers in testdata")

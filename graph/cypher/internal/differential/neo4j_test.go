@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/scripts/test/neo4j"
-	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/scripts/test/neo4j/nexus"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 var idCall = regexp.MustCompile(`\b(id|elementId)\((\w+)\)`)

@@ -6,8 +6,8 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/scripts/test/neo4j"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // Start starts a node in this process, and connects to a new tenant whose setting cypher has the given value.
