@@ -306,7 +306,7 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 		return 0, err
 	}
 	if d.rebases && d.m.g.reads == nil {
-		d.noteWritten(o)
+		d.written = d.written.with(o)
 	}
 	d.count++
 	return changed, nil

@@ -97,16 +97,18 @@ type writtenIDs [2]idSet
 
 func (w *writtenIDs) has(kind EntityKind, id uint64) bool { return w != nil && w[kind].has(id) }
 
-func (d *Draft) noteWritten(o *op) {
+// with adds the entity that an operation changes, and returns the set, which it allocates if w is nil.
+func (w *writtenIDs) with(o *op) *writtenIDs {
 	kind, changes := o.changedEntity()
-	if !changes || d.written.has(kind, o.id) {
-		return
+	if !changes || w.has(kind, o.id) {
+		return w
 	}
-	if d.written == nil {
-		d.written = &writtenIDs{}
+	if w == nil {
+		w = &writtenIDs{}
 	}
 	const onlyOwner = 1 // no version shares the pages
-	d.written[kind].add(o.id, onlyOwner)
+	w[kind].add(o.id, onlyOwner)
+	return w
 }
 
 // sameEntity reports whether an entity has the same labels and properties in a version and a later one, or is missing in both.
