@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/clustertime"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/hivehub"
@@ -73,7 +74,7 @@ func (b *hubBatch) redate(back clustertime.Rewind) {
 		b.recordCheck(hivehub.UserCheck{UserID: id, AtMs: moved(user.checkedMs)})
 	}
 	for _, id := range datedAfter(hub.polls.keysByAge, back.ToMs) {
-		b.forgetKey(id)
+		b.outdateValidation(id)
 	}
 	if hub.polls.contactMs > back.ToMs {
 		b.setContact(moved(hub.polls.contactMs))
@@ -82,6 +83,19 @@ func (b *hubBatch) redate(back clustertime.Rewind) {
 		hub.pulledMs = moved(hub.pulledMs)
 		b.storeCursors()
 	}
+}
+
+// outdateValidation makes HiveHub validate a key again before its next use. A request that is running finds a record whose
+// lifetime is over, and is told to try again. Without the record it would be told that its key is invalid.
+func (b *hubBatch) outdateValidation(id string) {
+	if !b.atLevel(command.LevelOutdatedValidations) {
+		b.forgetKey(id)
+		return
+	}
+	key, _ := b.state.hub.polls.keys.Get(id)
+	outdated := *key
+	outdated.ValidatedAtMs = 1
+	b.storeValidatedKey(outdated)
 }
 
 // datedAfter returns the values of an index by time that lie after a time.

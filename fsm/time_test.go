@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -129,6 +131,23 @@ func TestTime_AnswersOfTheHubAreNeverDatedAhead(t *testing.T) {
 		hub, keys := r.m.Hub(), datedAfter(r.m.state.hub.polls.keysByAge, testTimeMs)
 		if hub.LastPull().UnixMilli() != testTimeMs || hub.CheckedAt("u").UnixMilli() != testTimeMs || len(keys) > 0 {
 			t.Errorf("%s: pulled at %v, checked at %v, keys %v", name, hub.LastPull(), hub.CheckedAt("u"), keys)
+		}
+	}
+}
+
+func TestTime_AWithdrawnJumpEndsAValidationButKeepsItsRecord(t *testing.T) {
+	for level, wantKept := range map[uint32]bool{command.LevelOutdatedValidations - 1: false, command.LevelOutdatedValidations: true} {
+		r := newRigAt(t, vfs.NewMem(), level)
+		r.pass(0, 0)
+		r.pass(0, dayMs)
+		r.poll(hivehub.Poll{
+			Users: []hivehub.UserRow{userRow("u", 0, tenancy.StatusActive)},
+			Keys:  []hivehub.ValidatedKey{{ID: "k", UserID: "u", ValidatedAtMs: r.timeMs}},
+		})
+		r.pass(0, -dayMs)
+		key, kept := r.m.Hub().ValidatedKey("k")
+		if kept != wantKept || kept && key.EndsAtMs(365*24*time.Hour) > r.timeMs {
+			t.Errorf("level %d: got the record %+v, want it kept: %t, and not working", level, key, wantKept)
 		}
 	}
 }
