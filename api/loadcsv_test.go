@@ -62,6 +62,10 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 	if _, err := askAs(leader, apitest.Authenticate(t, leader, key), query.Request{Query: create}); code(err) != refusal.QuerySemantic {
 		t.Errorf("on the leader, which has no such file: got %v", err)
 	}
+	missing := query.Request{Query: "UNWIND ['a', 'b'] AS name LOAD CSV FROM 'file:///' + name + '.csv' AS r CREATE (:A)"}
+	if _, err := askAs(follower, apitest.Authenticate(t, follower, key), missing); code(err) != refusal.QuerySemantic || !strings.Contains(err.Error(), "b.csv") {
+		t.Errorf("a file that the leader asks the follower for in vain: got %v", err)
+	}
 
 	held := connection{t, follower, key}.hold(query.TxSpec{})
 	held.mustRun("LOAD CSV FROM 'file:///a.csv' AS r RETURN count(*)", "[2]")

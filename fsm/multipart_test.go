@@ -118,6 +118,33 @@ func TestParts_AreOneWrite(t *testing.T) {
 	})
 }
 
+func TestParts_ARefusedPartEndsTheWrite(t *testing.T) {
+	for name, c := range map[string]struct {
+		applied   int // parts before the refused one
+		meanwhile func(*rig, tenancy.ID)
+		want      func(error) bool
+	}{
+		"another write came first": {0, func(r *rig, id tenancy.ID) { r.must(r.write(id, 0, create(1, 0))) }, isError(ErrConflict)},
+		"a lower quota":            {1, func(r *rig, _ tenancy.ID) { r.limitNodes(6) }, overQuota},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRig(t)
+			id := r.shop()
+			parts, _ := r.parts(id, 0, graph.PartLimits{MaxOperations: 2, MaxBytes: 1 << 10}, people(0, 8))
+			if c.applied > 0 {
+				r.must(parts[0])
+			}
+			c.meanwhile(r, id)
+			before := r.version(id).Meta()
+			r.refuseUnchanged(id, parts[c.applied], c.want)
+			r.refuseUnchanged(id, parts[c.applied+1], isError(ErrConflict))
+			if evictAll(r.m); r.version(id).Meta() != before {
+				t.Errorf("the records are of %+v, want %+v", r.version(id).Meta(), before)
+			}
+		})
+	}
+}
+
 // replayed applies a log to a second machine, with restarts, evictions and snapshots between the entries.
 func replayed(t *rapid.T, log []*hraft.Log) *Machine {
 	fs := vfs.NewMem()

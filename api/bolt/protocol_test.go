@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/binary"
+	"fmt"
 	"io"
 	"net"
 	"strings"
@@ -170,6 +171,61 @@ func TestHandshake_ChoosesAVersion(t *testing.T) {
 	c.write([]byte{0, 0, 6, 5, 0})
 	c.send(tagHello, options())
 	c.expect("SUCCESS Neo4j/")
+}
+
+func TestHandshake_AChoiceThatWasNotOfferedEndsTheConnection(t *testing.T) {
+	w := newWorld(t, 1)
+	for _, choice := range [][]byte{{0, 0, 5, 5, 0}, {0, 0, 6, 5, 1}} { // there is no 5.5, and no capability
+		c, _ := w.dial(0, 0, 1, 0xFF)
+		if _, err := io.ReadFull(c.reader, make([]byte, 1+4*bolt.SpokenVersions+1)); err != nil {
+			t.Fatal(err)
+		}
+		c.write(choice)
+		c.expect("EOF")
+	}
+}
+
+func TestSession_RefusesWrongOptions(t *testing.T) {
+	w := newWorld(t, 1)
+	c := w.login()
+	c.run("RETURN 1", "imp_user", "ann")
+	c.expect("FAILURE Impersonation is not supported")
+	c = w.login()
+	c.send(tagBegin, value.Int(1))
+	c.expect("FAILURE must be a map", "EOF")
+	c = w.login()
+	c.run("RETURN 1")
+	c.send(tagPull, options("n", 0))
+	c.expect("SUCCESS fields", "FAILURE at least one row")
+}
+
+func TestTransaction_HasAThousandOpenResultsAtMost(t *testing.T) {
+	c := newWorld(t, 1).login()
+	c.send(tagBegin, options())
+	c.expect("SUCCESS")
+	for range 1000 {
+		c.run("RETURN 1")
+		c.expect("SUCCESS qid")
+	}
+	c.run("RETURN 1")
+	c.expect("FAILURE 1000 results that were not read")
+}
+
+func TestTransaction_AStatementOvertakesALongResult(t *testing.T) {
+	const rows = 20_000
+	c := newWorld(t, 1).login()
+	c.send(tagBegin, options())
+	c.run(fmt.Sprintf("UNWIND range(1, %d) AS i RETURN i, '%s'", rows, strings.Repeat("x", 100)))
+	c.expect("SUCCESS", `SUCCESS "qid":0`)
+	c.run("RETURN 'second'")
+	c.send(tagPull, options("n", -1))
+	c.expect(`SUCCESS "qid":1`, "RECORD second", "SUCCESS")
+	c.send(tagPull, options("n", -1, "qid", 0))
+	for i := range rows {
+		c.expect(fmt.Sprintf("RECORD [%d,", i+1))
+	}
+	c.send(tagCommit)
+	c.expect("SUCCESS", "SUCCESS bookmark")
 }
 
 // Version 5.0 and older send their key with HELLO.

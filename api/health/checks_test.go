@@ -2,16 +2,19 @@ package health
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/reserve"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // world is a healthy cluster of three, and its leader n1 to be changed.
@@ -32,7 +35,9 @@ func complaints(t *testing.T, change func(*world)) (text string) {
 	w.m = &w.Members[0]
 	change(&w)
 	w.examined["n1"], w.Quorum, w.FailuresTolerated = w.e, w.Voters().Bearable(), w.Voters().FailuresTolerated()
-	for _, f := range w.diagnose().Findings {
+	diagnosis := w.diagnose()
+	w.addCells(&diagnosis)
+	for _, f := range diagnosis.Findings {
 		if (f.Result == OK) != (f.Remedy == "") {
 			t.Errorf("%+v: trouble, and only trouble, has a remedy", f)
 		}
@@ -55,6 +60,13 @@ func TestChecks_NameEachFault(t *testing.T) {
 	}
 	if got := complaints(t, func(w *world) { w.e.Backups = backups(func(b *Backups) { b.Archive, b.Restorable = false, b.Last }) }); got != "" {
 		t.Errorf("backups without an archive: %s", got)
+	}
+	east := func(report cells.Report) func(*world) {
+		return func(w *world) {
+			w.cells = cells.Overview{Self: tenancy.HomeCell, Cells: []cells.Status{
+				{Cell: tenancy.Cell{ID: tenancy.HomeCell, Name: "home"}, Report: &cells.Report{}}, {Cell: tenancy.Cell{ID: 2, Name: "east"}, Report: &report},
+			}}
+		}
 	}
 	for _, c := range []struct {
 		want   string
@@ -123,6 +135,22 @@ func TestChecks_NameEachFault(t *testing.T) {
 		{"warning time: a wrong time has begun the month 2037-01", func(w *world) {
 			w.time.Trusted, w.time.SettledMs, w.time.clocks, w.time.month = true, now.UnixMilli(), raft.Clocks{NowMs: now.UnixMilli(), Agreed: true}, 203701
 		}},
+		{"failure snapshots n1: no space", func(w *world) { w.e.SnapshotError = "no space" }},
+		{"warning recount n1: not recounted: its disk is full", func(w *world) { w.e.RecountError = "its disk is full" }},
+		{"failure hub: keys cannot be validated: status 404", func(w *world) { w.e.Hub.Validation = "status 404" }},
+		{"failure hub: the limits of 2 users were not confirmed within hivehub.stale\n", func(w *world) { w.hub.ExpiredUsers = 2 }},
+		{"warning plans: not defined, so that no change of a plan reaches their tenants: gold (2 tenants), silver (1 tenant)", func(w *world) {
+			w.plans.undefined = map[string]int{"silver": 1, "gold": 2}
+		}},
+		{"a, a and 3 more", func(w *world) { w.plans.unlimited = slices.Repeat([]string{"a"}, maxNamed+3) }},
+		{"warning expiry: the database d of t1 has had expired data for 3h0m0s", func(w *world) {
+			w.expiry.Databases, w.expiry.Overdue, w.expiry.oldest = 1, 3*time.Hour, "d of t1"
+		}},
+		{"failure cells: this cell was removed", func(w *world) { w.cells.Removed = true }},
+		{"warning cells: east was restored and serves no tenant", east(cells.Report{Unconfirmed: true})},
+		{"warning cells: east does not agree with the home: restore it", east(cells.Report{Disagreement: "restore it"})},
+		{"warning cells: east has lost 40 tenants: t7 …", east(cells.Report{Lost: []tenancy.ID{tenancy.IDFromNumber(7)}, LostCount: 40})},
+		{"warning limits n1: the operating system does not report", func(w *world) { w.e.MaxFiles = 0 }},
 		{"warning limits n1", func(w *world) { w.e.MaxFiles = 1024 }},
 		{"failure limits n1", func(w *world) { w.e.OpenFiles = 65000 }},
 		{"warning limits n1: memory.budget", func(w *world) { w.e.MemoryBytes, w.e.BoundBytes = 1<<30, 1<<30+1 }},

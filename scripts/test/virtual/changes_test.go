@@ -104,8 +104,14 @@ func TestChanges_Selectors(t *testing.T) {
 		for selector, want := range map[string]int64{"start: {labels: ['Draft']}": 2, "start: {labels: ['Live']}": 2, "start: {labels: ['Draft', 'Live']}": 0, "end: {labels: ['Done']}": 1} {
 			s.wantCount(fmt.Sprintf(count, "{select: 'r', "+selector+"}"), want)
 		}
-		for _, wrong := range []string{"null", "{}", "{select: 'x'}", "{select: 'n', type: 'R'}", "{select: 'n', labels: null}", "{select: 'n', labels: 'A'}", "{select: 'r', start: {operation: 'c'}}"} {
+		for _, wrong := range []string{"null", "{}", "{select: 'x'}", "{select: 'n', type: 'R'}", "{select: 'n', labels: null}", "{select: 'n', labels: 'A'}", "{select: 'r', start: {operation: 'c'}}",
+			"{select: 'r', start: {select: 'r'}}", "{select: 'r', type: 1}", "{select: 'n', elementId: 'first'}"} {
 			s.wantSaid(fmt.Sprintf(count, wrong), "Selector 1 is invalid")
+		}
+		s.wantSaid(fmt.Sprintf(count, strings.Repeat("{select: 'e'}, ", 4096)+"{select: 'e'}"), "4096 selectors, not 4097")
+		s.run("CREATE (:A {id: date('2027-01-31')})")
+		for id, want := range map[string]int64{"date('2027-01-31')": 1, "'2027-01-31'": 1, "'2027-01-30'": 0} { // JSON has only the text
+			s.wantCount(fmt.Sprintf(count, "{select: 'n', key: {id: "+id+"}}"), want)
 		}
 	})
 }

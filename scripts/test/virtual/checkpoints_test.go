@@ -135,6 +135,37 @@ func TestDatabaseCommands_HonourAnIdempotencyKey(t *testing.T) {
 	})
 }
 
+func TestDatabaseCommands_RefuseWrongNamesAlsoWithAKey(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run("CREATE DATABASE a")
+		for text, want := range map[string]string{
+			"CREATE DATABASE a": string(refusal.AlreadyExists), "CREATE DATABASE a AS COPY OF neo4j": string(refusal.AlreadyExists),
+			"DROP DATABASE b": "does not exist", "DROP DATABASE neo4j": "cannot be deleted", "CREATE DATABASE b AS COPY OF b": "a copy of itself",
+		} {
+			s.wantSaid(text, want)
+			s.wantSaid(text, want, "Idempotency-Key", "k") // a refusal is not recorded
+		}
+		expect(s.T, "a replacement by nothing", s.call(http.MethodPost, "/databases", map[string]any{"name": "a", "replace": "1"}), refusal.BadRequest)
+	})
+}
+
+func TestCheckpoint_MustFitIntoTheMemoryBudget(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run(setCheckpoint, "UNWIND range(1, 1500) AS i CREATE ({text: reduce(t = toString(i), j IN range(1, 8) | t + t)})")
+		node := s.Nodes[0]
+		node.MemoryBudgetBytes = versionAt(s.T, node, s.id, "default").MemoryBytes() * 3 / 2
+		s.kill(s.T, 0)
+		s.restart(s.T, 0)
+		apitest.WaitFor(s.T, "the node", func() bool { return s.query(0, s.key, countNodes).ok() })
+		s.wantSaid("CREATE DATABASE a AS COPY OF neo4j", "does not fit into the leader's memory.budget")
+		s.wantSaid("CREATE OR REPLACE DATABASE before AS COPY OF neo4j", "the database that it replaces counts too")
+		s.wantCount(countNodes, 1500)
+		if s.wantCount("USE before "+countNodes, 0); len(s.restores()) > 0 {
+			s.Errorf("the tenant keeps %+v", s.restores())
+		}
+	})
+}
+
 func TestCheckpoint_RefusesAnEmptySource(t *testing.T) {
 	withShopper(t, 1, func(s shopper) {
 		for _, r := range []response{
