@@ -353,6 +353,19 @@ func TestScenario_ApplyMeetsADamagedSystemSpace(t *testing.T) {
 	}
 	n.apply(n.keptWrite(n.other, "request-30", 1))
 	again := n.log[len(n.log)-1]
+	n.damageUntilMet(t, "Apply", again.Index-1, func(m *Machine) { m.Apply(again) })
+	n.damageUntilMet(t, "a look-up", again.Index-1, func(m *Machine) {
+		if _, found := m.IdempotencyRecord(n.other, "request-30"); !found {
+			t.Error("a record that cannot be read looks like an unused key")
+		}
+		if m.StoreUnreadable() != nil {
+			m.Apply(again)
+		}
+	})
+}
+
+// damageUntilMet flips one byte of the store after the other, until a machine at an index finds it unreadable in use.
+func (n *hurtNode) damageUntilMet(t *testing.T, what string, index uint64, use func(*Machine)) {
 	met := false
 	for _, at := range n.files("/node/store-1") {
 		size := len(readOn(t, n.disk, at))
@@ -361,8 +374,8 @@ func TestScenario_ApplyMeetsADamagedSystemSpace(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if m.Applied() == again.Index-1 && m.StoreUnreadable() == nil {
-				m.Apply(again)
+			if m.Applied() == index && m.StoreUnreadable() == nil {
+				use(m)
 				if met = m.StoreUnreadable() != nil; met {
 					n.look(t, m)
 				}
@@ -373,7 +386,7 @@ func TestScenario_ApplyMeetsADamagedSystemSpace(t *testing.T) {
 		}
 	}
 	if !met {
-		t.Error("no byte of the store kept the entry from being applied")
+		t.Errorf("%s has met no damaged byte", what)
 	}
 }
 

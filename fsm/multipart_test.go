@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -142,6 +143,21 @@ func TestParts_ARefusedPartEndsTheWrite(t *testing.T) {
 				t.Errorf("the records are of %+v, want %+v", r.version(id).Meta(), before)
 			}
 		})
+	}
+}
+
+// A move would otherwise send the end of a write without its beginning.
+func TestTap_OverflowsIfItHasMissedAPart(t *testing.T) {
+	r := newRig(t)
+	id := r.shop()
+	parts, _ := r.parts(id, 0, graph.PartLimits{MaxOperations: 2, MaxBytes: 1 << 10}, people(0, 8))
+	r.must(parts[0])
+	tap := r.m.Tap(id)
+	defer tap.Close()
+	r.apply(parts[1:]...)
+	r.must(r.write(id, 0, create(1, 0)))
+	if taken, err := tap.Take(); !errors.Is(err, ErrTapOverflow) || len(taken.Writes) > 0 {
+		t.Errorf("got %d writes and %v", len(taken.Writes), err)
 	}
 }
 
