@@ -106,9 +106,12 @@ func TestCounts_AreRightBesideHubs(t *testing.T) {
 		q := []func() query{g.countingQuery, g.countingQuery, g.groupingQuery}[i%3]()
 		if want := d.run(q.total, writtenOrder, 10*largeBudget); !want.tooLarge {
 			got := d.run(q.total, allRules, slack*largeBudget)
-			if r.count(d, q, got); d.check(q, got, want) != "" {
-				r.fail(seed, d, q, got, d.check(q, got, want))
+			if r.count(d, q, got); got.tooLarge {
+				r.compareHits(seed, d, q.total, got, want)
+			} else if problem := d.check(q, got, want); problem != "" {
+				r.fail(seed, d, q, got, problem)
 			}
 		}
 	}
+	r.requireFewCliffs()
 }

@@ -3,6 +3,7 @@ package differential
 import (
 	"fmt"
 	"reflect"
+	"regexp"
 	"slices"
 	"testing"
 
@@ -20,6 +21,10 @@ func TestLiterals_AsParametersChangeNothing(t *testing.T) {
 	}
 }
 
+// literalOnTheLeft finds a literal that stays in a template. The planner cannot tell there that `0 < n.x OR n.x = 0` has one bound,
+// so it may read other indexes, and return the rows in another order unless the query sorts them.
+var literalOnTheLeft = regexp.MustCompile(`[ (]\d+ [<>]=? v\d+\.`)
+
 // compareTemplates counts templates by the length of one cache, so the queries of all its graphs must fit into it.
 func compareTemplates(t *testing.T, first, graphs int) {
 	cache, queries := cypher.NewCache(1<<30), 0
@@ -31,7 +36,8 @@ func compareTemplates(t *testing.T, first, graphs int) {
 		}
 		d := load(t, g.graph(nodes))
 		for range 60 {
-			text := g.next().written
+			q := g.next()
+			text := q.written
 			want, columns := d.run(text, allRules, smallBudget), d.prepared.Columns()
 			shared, err := cache.Prepare(text)
 			if err != nil || shared.Text() != text || !slices.Equal(shared.Columns(), columns) || !slices.Equal(shared.Parameters(), d.prepared.Parameters()) {
@@ -42,8 +48,9 @@ func compareTemplates(t *testing.T, first, graphs int) {
 			if want.tooLarge {
 				continue
 			}
-			if !reflect.DeepEqual(got.err, want.err) || !reflect.DeepEqual(got.notifications, want.notifications) ||
-				fmt.Sprint(got.rows, got.checksum) != fmt.Sprint(want.rows, want.checksum) {
+			same := fmt.Sprint(got.rows, got.checksum) == fmt.Sprint(want.rows, want.checksum) ||
+				literalOnTheLeft.MatchString(text) && q.differences(got, want) == ""
+			if !same || !reflect.DeepEqual(got.err, want.err) || !reflect.DeepEqual(got.notifications, want.notifications) {
 				t.Errorf("seed %d: %s\ngives %.300v, %v, %v\nwant  %.300v, %v, %v", seed, text, got.rows, got.err, got.notifications, want.rows, want.err, want.notifications)
 			}
 		}

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/hivellm/nexus/graph/cypher/plan"
@@ -17,7 +19,11 @@ type release struct {
 	t      *testing.T
 	node   *cluster.Node
 	client *cluster.Client
+	// unindexed returns the same data without its schema.
+	unindexed func() release
 }
+
+var definesSchema = regexp.MustCompile(`^CREATE (\w+ )?(INDEX|CONSTRAINT) `)
 
 func loadRelease(t *testing.T, c *cluster.Cluster, name string, statements []string) release {
 	tenant, err := c.Tenant(t.Context(), name, nil)
@@ -27,7 +33,10 @@ func loadRelease(t *testing.T, c *cluster.Cluster, name string, statements []str
 	for _, text := range append(statements, "CALL db.awaitIndexes(60)") {
 		cluster.Ask(t, t.Context(), tenant.Client, c.Nodes[0], cluster.Query{Text: text})
 	}
-	return release{t, c.Nodes[0], tenant.Client}
+	unindexed := sync.OnceValue(func() release {
+		return loadRelease(t, c, name+"-unindexed", slices.DeleteFunc(slices.Clone(statements), definesSchema.MatchString))
+	})
+	return release{t, c.Nodes[0], tenant.Client, unindexed}
 }
 
 // run runs a query. It rolls a write back.
@@ -114,6 +123,8 @@ func (r release) compare(into *report, seed int, d *database, q query, large boo
 	switch {
 	case got.err != nil && want.err == nil && len(q.corrections) > 0 && r.run(q.plain, q.writes).err != nil:
 		into.outcomes["corrected: "+slices.Min(q.corrections)]++
+	case got.err != nil && want.err == nil && r.omitsThroughAnIndex(d, q):
+		into.outcomes["errors that an index hid from the earlier release"]++
 	case got.err != nil && want.err == nil:
 		into.fail(seed, d, q, got, fmt.Sprintf("the error %q, which the earlier release does not", got.err))
 	case got.err != nil:
@@ -124,11 +135,20 @@ func (r release) compare(into *report, seed int, d *database, q query, large boo
 	}
 }
 
+// omitsThroughAnIndex reports whether the written order has an error, which the earlier release has too unless an index keeps the
+// failing row from it. Each release may choose another index.
+func (r release) omitsThroughAnIndex(d *database, q query) bool {
+	scanned := r.unindexed().run(q.written, q.writes)
+	return scanned.err != nil && !scanned.tooLarge && d.run(q.plain, plan.Basis{}, largeBudget).err != nil
+}
+
 // explain accepts a difference if it is an omitted error or a known correction, and the earlier release has today's result for
 // the total spelling.
 func (r release) explain(into *report, seed int, d *database, q query, got, want outcome) {
 	total := r.run(q.total, q.writes)
 	switch problem := q.differences(got, total); {
+	case total.tooLarge:
+		into.outcomes["too large for the earlier release"]++
 	case total.err != nil:
 		into.fail(seed, d, q, got, fmt.Sprintf("rows, and in the earlier release the error %q", total.err))
 	case problem != "":
