@@ -105,18 +105,47 @@ func (c *call) apply(ctx context.Context) error {
 		return err
 	}
 	record, err := c.whole(ctx, at)
+	var doubt doubt
 	for attempts := 0; err == nil; attempts++ {
 		expected, failed := c.attempt(ctx, record)
-		if failed == nil || expected == nil || attempts > len(c.writes)+spareAttempts {
-			return failed
+		if failed == nil {
+			return nil
 		}
-		if record, err = c.readAgain(ctx, at); errors.Is(err, errReplaced) {
+		if expected == nil {
+			return doubt.report(record.Version(), failed)
+		}
+		reported := doubt.report(*expected, failed)
+		if attempts > len(c.writes)+spareAttempts {
+			return reported
+		}
+		record, err = c.readAgain(ctx, at)
+		if errors.Is(err, errReplaced) {
 			return err
-		} else if err != nil || record.Version() == *expected && !isLost(failed) {
-			return failed
+		}
+		if err != nil || record.Version() == *expected && !isLost(failed) {
+			return reported
 		}
 	}
 	return err
+}
+
+// doubt is the last write whose outcome is unknown. It may still be applied while the record has the version for which it was
+// planned, so the refusal of a later attempt at that version must not tell the client that nothing happened.
+type doubt struct {
+	version migration.Version
+	err     error
+}
+
+// report notes the failure of an attempt at a version, and returns the error that the client gets if no other attempt follows.
+func (d *doubt) report(version migration.Version, failed error) error {
+	if refusal.CodeOf(failed) == refusal.UnknownOutcome {
+		d.version = version
+		d.err = failed
+	}
+	if d.err != nil && d.version == version {
+		return d.err
+	}
+	return failed
 }
 
 // isLost reports whether a write may succeed if it is sent again at once. Its step makes that safe.
