@@ -15,6 +15,8 @@ const (
 	maxValidatedKeys = 250_000
 	// maxKeysForgotten bounds the keys that one command removes for their age.
 	maxKeysForgotten = 4_096
+	// minKeyMemoryMs is the age in log time below which no key is removed for its age.
+	minKeyMemoryMs = 7 * 24 * 60 * 60 * 1000
 )
 
 // Key suffixes of the records that polling HiveHub writes. Check records sort after user records, so users are loaded
@@ -161,6 +163,9 @@ func (b *hubBatch) forgetKey(id string) {
 
 func (b *hubBatch) forgetOldKeys(beforeMs int64) {
 	polls := &b.state.hub.polls
+	if b.atLevel(command.LevelOutdatedValidations) { // by a leader's clock that is far ahead, every key is old, even one of this command
+		beforeMs = min(beforeMs, b.clock.nowMs-minKeyMemoryMs)
+	}
 	for range maxKeysForgotten {
 		oldest, found := polls.keysByAge.Min()
 		if !found || oldest.key >= beforeMs && polls.keys.Len() <= maxValidatedKeys {

@@ -152,6 +152,21 @@ func TestTime_AWithdrawnJumpEndsAValidationButKeepsItsRecord(t *testing.T) {
 	}
 }
 
+func TestTime_ALeadersWrongClockRemovesNoValidatedKey(t *testing.T) {
+	r := newRig(t)
+	r.pass(0, 0)
+	const ahead = testTimeMs + 365*dayMs
+	r.poll(hivehub.Poll{
+		Users: []hivehub.UserRow{userRow("u", 0, tenancy.StatusActive)}, ForgetKeysBeforeMs: ahead - 7*dayMs,
+		Keys: []hivehub.ValidatedKey{{ID: "new", UserID: "u", ValidatedAtMs: ahead}, {ID: "old", UserID: "u", ValidatedAtMs: testTimeMs - 8*dayMs}},
+	})
+	for id, want := range map[string]bool{"new": true, "old": false} {
+		if _, kept := r.m.Hub().ValidatedKey(id); kept != want {
+			t.Errorf("the %s key is kept: %t, want %t", id, kept, want)
+		}
+	}
+}
+
 func TestTime_OnlyTheHubEndsAMonthDuringAJump(t *testing.T) {
 	r := newRig(t)
 	r.pass(0, 0)

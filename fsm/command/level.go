@@ -95,7 +95,8 @@ const (
 	LevelCopies = 23
 	// LevelExpiry adds expiry rules, their state in a database's meta record, the cluster's pause, and ResumeExpiry.
 	LevelExpiry = 23
-	// LevelOutdatedValidations keeps the record of a key that HiveHub validated at a wrong time, as one whose lifetime is over.
+	// LevelOutdatedValidations keeps the record of a key that HiveHub validated at a wrong time, as one whose lifetime is over. Neither
+	// does a leader's wrong clock remove a record.
 	LevelOutdatedValidations = 23
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
