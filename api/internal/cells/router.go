@@ -119,10 +119,7 @@ func (r *Router) Enter(ctx context.Context, request Request) (Pass, error) {
 	}
 	at := request.Sent
 	if at.Cell == 0 {
-		name := request.Name
-		if name == (Name{}) {
-			name = r.nameOfCredential(registry, request.Credential)
-		}
+		name := r.nameOfRequest(registry, &request)
 		if name == (Name{}) {
 			return Pass{}, nil
 		}
@@ -139,7 +136,37 @@ func (r *Router) Enter(ctx context.Context, request Request) (Pass, error) {
 	return r.enterAt(ctx, registry, at, &request)
 }
 
+// enterAt decides a request whose tenant was found at a location. That may come from a cache, and name a tenant that no cell serves
+// any more, for a key or a user that has passed to another: a user whose cell was lost gets a new tenant, and keeps HiveHub's keys.
+// Without such a successor the request runs here, and is refused.
 func (r *Router) enterAt(ctx context.Context, registry *fsm.Registry, at tenancy.Location, request *Request) (Pass, error) {
+	pass, err := r.enterTenant(ctx, registry, at, request)
+	if err != nil || pass != (Pass{}) || request.byOperator() {
+		return pass, err
+	}
+	registry = r.Machine.Registry()
+	name := r.nameOfRequest(registry, request)
+	successor := tenancy.Location{Tenant: name.Tenant}
+	if name.Tenant.IsZero() && name != (Name{}) {
+		successor, err = r.ask(ctx, name)
+		if err != nil {
+			return Pass{}, errNoHome(err)
+		}
+	}
+	if successor.Tenant.IsZero() || successor.Tenant == at.Tenant {
+		return Pass{}, nil
+	}
+	return r.enterTenant(ctx, registry, successor, request)
+}
+
+func (r *Router) nameOfRequest(registry *fsm.Registry, request *Request) Name {
+	if request.Name != (Name{}) {
+		return request.Name
+	}
+	return r.nameOfCredential(registry, request.Credential)
+}
+
+func (r *Router) enterTenant(ctx context.Context, registry *fsm.Registry, at tenancy.Location, request *Request) (Pass, error) {
 	if lost := registry.Cells().LostAt(at.Tenant); lost != 0 && lost >= at.Epoch {
 		if request.byOperator() {
 			return Pass{}, nil
