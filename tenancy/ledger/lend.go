@@ -166,6 +166,9 @@ func (p *Planner) poolOf(view View, id tenancy.ID, now int64) (*rateState, Rate)
 func (x *rateState) lend(l *advance, ask TokenRequest, bucket Rate, most uint64, now int64) (answer Loan) {
 	spent := minus(ask.Spent, l.spent)
 	l.spent, l.ahead, l.until = max(l.spent, ask.Spent), max(l.ahead, ask.Spent), now+int64(LeaseWait)
+	if l.ahead-l.spent > maxAdvance(bucket, 1) { // lent before the burst was lowered; this answer would renew their lease
+		l.ahead = l.spent + most
+	}
 	x.resize(now)
 	x.pool, answer.Now = x.pace.Take(x.pool, now, x.divide(l.node, ask, &answer, now))
 	x.lent = plus(x.lent, spent+answer.Now)
