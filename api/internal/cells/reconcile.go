@@ -23,7 +23,9 @@ type basis struct {
 	level, homeLevel uint32
 }
 
-// reconcile compares the tenants with the directory in each term, and whenever the basis changes, until ctx ends.
+// reconcile compares the tenants with the directory in each term, and whenever the basis changes, until ctx ends. A cell that
+// was ever restored also looks for lost tenants each time: a home that is restored later may have a tenant at a stay which this
+// cell has forgotten, and know nothing of the next one.
 func (m *member) reconcile(ctx context.Context) {
 	for compared := (basis{}); pause(ctx, publishEvery, nil); {
 		cells := m.cells()
@@ -36,7 +38,7 @@ func (m *member) reconcile(ctx context.Context) {
 		}
 		if now == compared {
 			m.recheckNamesakes(ctx)
-		} else if m.compareAll(ctx, cells.Self == tenancy.HomeCell && m.Machine.Epoch() > 0) == nil {
+		} else if m.compareAll(ctx, m.Machine.Epoch() > 0) == nil {
 			compared = now
 		} else {
 			pause(ctx, beatEvery, nil)

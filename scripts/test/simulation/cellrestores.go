@@ -102,6 +102,7 @@ func restore(s step, r restoration) {
 	for _, b := range r.backups() {
 		restored := createCluster(s, b.cell.name, nodes, b.restoreCommand()...)
 		restored.member, restored.dedicated = b.member, b.cell.dedicated
+		restored.restored = true
 		*b.cell = *restored
 		startCluster(s.world, b.cell)
 		if b.timeAhead { // as the doctor asks
@@ -135,6 +136,7 @@ func hubCanConfirm(w *world, r restoration, b *backup) bool {
 // reconcile takes the operator's decisions after a restore, and checks who reaches which data.
 func reconcile(w *world, r restoration) {
 	awaitCells(w)
+	discardForgottenStays(w, r)
 	for _, b := range r.backups() {
 		for _, t := range resolveLosses(w, r, b) {
 			rollBack(w, r, b, t)

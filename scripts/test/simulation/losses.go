@@ -49,6 +49,26 @@ func discardDeleted(w *world, c *cell) {
 	}
 }
 
+// discardForgottenStays gives up the tenants that other cells report as lost after a restore of the home. Such a cell must have been
+// restored after the tenant had left it, so that nobody remembers that move.
+func discardForgottenStays(w *world, r restoration) {
+	for _, c := range w.cells[1:] {
+		if r.home == nil || r.other != nil && c == r.other.cell {
+			continue
+		}
+		for _, id := range namedByDoctor(w, c, lostTenants) {
+			at := slices.IndexFunc(w.tenants, func(t *tenant) bool { return t.ID == id })
+			if !c.restored || at >= 0 && w.tenants[at].cell != r.home.cell && w.tenants[at].works() {
+				w.fail("lost", "%s has lost %s through a restore of the home", c, id)
+			}
+			if at >= 0 {
+				w.forget(lostTenant, w.tenants[at])
+			}
+			w.must("cell", "discard", c.name, "--yes", id)
+		}
+	}
+}
+
 // resolveLosses checks which tenants a restored cell has lost. It restores those that another backup has, gives up the others, and
 // returns the tenants that were not lost.
 func resolveLosses(w *world, r restoration, restored *backup) (others []*tenant) {

@@ -150,6 +150,7 @@ func checkRestoredName(w *world, r restoration, t *tenant, got string) {
 	contested := since != now && len(w.bearers[want.name]) > 1
 	switch {
 	case got == want.name && !displaced:
+	case got == t.serviceName && r.home != nil: // another cell remembers the name with which it left for the home
 	case since == 0 && slices.Contains(w.bearers[got], t): // the home had lost it, and it came from a backup of its former cell
 	case contested && strings.HasPrefix(got, "unnamed-"+t.ID):
 	case contested && got != want.name && slices.Contains(w.bearers[got], t) && r.hasMoment():

@@ -80,6 +80,7 @@ type cell struct {
 	// ownKey is the operator key with which it was created or restored.
 	ownKey            string
 	member, dedicated bool
+	restored          bool // from a backup, at any time
 	settings          map[string]string
 	changes           changeList
 }
