@@ -108,8 +108,12 @@ func (g *Gate) learn(registry *fsm.Registry, credential tenancy.Credential, refu
 	if _, known := registry.Key(key.ID); known || !maybeUnseen(refused, credential) || key.Kind == tenancy.KeyOperator {
 		return refused
 	}
-	if _, known := g.catchUp().Key(key.ID); known {
+	now := g.catchUp()
+	if _, known := now.Key(key.ID); known {
 		return nil
+	}
+	if now.Cells().Member() && !registry.Cells().Member() { // the request was not routed, and its key may be in another cell
+		return tenancy.ErrAuthStale
 	}
 	if g.config.Control == nil {
 		return refused

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
@@ -145,6 +146,38 @@ func TestCells_TheDoctorFindsTwoTenantsWithOneName(t *testing.T) {
 		var list types.TenantList
 		if s.operate(home, http.MethodGet, "/admin/tenants?name=shop", nil).into(t, &list); len(list.Tenants) != 1 || list.Tenants[0].ID != revived.ID {
 			t.Errorf("the name leads to %+v, want %s", list.Tenants, revived.ID)
+		}
+	})
+}
+
+// As a node does that has just joined, and is applying the log from before its cluster became a cell.
+func TestCells_ANodeThatLearnsOfThemDuringARequestDoesNotCallItsKeyInvalid(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 3)
+		home := s.cells[0]
+		at := home.leader(t)
+		lagging := (at + 1) % 3
+		release := home.Nodes[lagging].Gate.Hold()
+		defer release()
+		east, leader := home.StartBeside(t, 1), home.Nodes[at]
+		token := leader.Do(http.MethodPost, "/admin/cells", home.OperatorKey, `{"name":"east"}`).Body.String()
+		if joined := east.Nodes[0].Do(http.MethodPost, "/cluster/cell", east.OperatorKey, token); joined.Code > 299 {
+			t.Fatalf("the join: %s", joined.Body)
+		}
+		var tenant types.Tenant
+		var issued struct{ Key string }
+		apitest.WaitFor(t, "the cell", func() bool {
+			return strings.Count(home.send(at, home.OperatorKey, http.MethodGet, "/admin/cells", nil).String(), `"ready"`) == 2
+		})
+		home.send(at, home.OperatorKey, http.MethodPost, "/admin/tenants", map[string]any{"name": "shop", "plan": "pro", "cell": "east"}).into(t, &tenant)
+		home.send(at, home.OperatorKey, http.MethodPost, "/admin/keys", map[string]any{"tenant_id": tenant.ID, "name": "web"}).into(t, &issued)
+		key := issued.Key
+		time.AfterFunc(100*time.Millisecond, release)
+		if r := home.query(lagging, key, "RETURN 1"); r.status != http.StatusServiceUnavailable {
+			t.Errorf("got %s, want an error that clients retry", r)
+		}
+		if r := home.query(lagging, key, "RETURN 1"); !r.ok() {
+			t.Errorf("the retry: %s", r)
 		}
 	})
 }
