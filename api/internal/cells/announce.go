@@ -144,6 +144,7 @@ func (d *directory) record(ctx context.Context, a *announcement, c *fsm.PublishT
 			}
 		}
 	}
+	yieldLastNames(a.LastNames, c)
 	if d.machine.FeatureLevel() < command.LevelRestores {
 		c.Facts = nil
 	}

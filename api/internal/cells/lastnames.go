@@ -46,6 +46,26 @@ func (d *directory) takeLastName(news *fsm.Publication, facts *command.TenantFac
 	return err
 }
 
+// yieldLastNames withdraws each last name that another tenant of the same command has now. Apply would give the route to whichever
+// comes first. Between commands, freeName decides.
+func yieldLastNames(lastNames []string, c *fsm.PublishTenants) {
+	lastNames = lastNames[:min(len(lastNames), len(c.Publications))]
+	current := map[string]bool{}
+	for i, lastName := range lastNames {
+		name := c.Facts.Tenants[i].Name
+		if lastName == "" && slices.Contains(c.Publications[i].Routes, tenancy.RouteOfName(name)) {
+			current[name] = true
+		}
+	}
+	for i, name := range lastNames {
+		news := &c.Publications[i]
+		at := slices.Index(news.Routes, tenancy.RouteOfName(name))
+		if name != "" && current[name] && at >= 0 {
+			news.Routes[at] = tenancy.RouteOfName(fsm.Unnamed(news.Tenant, name))
+		}
+	}
+}
+
 // withdrawContested takes each last name of an announcement from all of the home's tenants, if several have it. The facts keep a
 // withdrawn name, so the result does not depend on the order in which cells publish.
 func (d *directory) withdrawContested(ctx context.Context, a *announcement, c *fsm.PublishTenants) error {
