@@ -6,11 +6,14 @@
 package raft
 
 import (
+	"net"
 	"slices"
+	"sync"
 	"testing"
 
 	hraft "github.com/hashicorp/raft"
 
+	"github.com/hivellm/nexus/raft/gossip/gossiptest"
 	"github.com/hivellm/nexus/raft/tcp/tcptest"
 )
 
@@ -72,4 +75,51 @@ func TestMember_IsFoundAtOtherPorts(t *testing.T) {
 		}
 		return false
 	})
+}
+
+// A node that crashes says no goodbye, so the others refuse its new gossip address until they have found the old one dead. It
+// hears them meanwhile, and must ask again all the same.
+func TestMember_IsFoundAtOtherPortsAfterACrash(t *testing.T) {
+	t.Parallel()
+	var packets gossiptest.Network
+	var crashed sync.Map // by gossip address
+	moveGossip := func(node *testNode) {
+		address := tcptest.Reserve(t)
+		listener, err := net.Listen("tcp", address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		node.config.GossipListen = address
+		node.config.GossipTransport = packets.Transport(listener, new(net.Dialer).DialContext, func(string) bool {
+			_, silent := crashed.Load(address)
+			return !silent
+		})
+	}
+	c := newCluster(t, 3)
+	for _, node := range c.nodes {
+		moveGossip(node)
+		c.start(node)
+	}
+	moved := c.follower()
+	id, old := moved.config.NodeID, moved.config.GossipListen
+	knows := func(node *testNode) bool { return node.peers.Gossip().Hears(id) }
+	wait(t, "all nodes to know it", func() bool { return knows(c.nodes[0]) && knows(c.nodes[1]) && knows(c.nodes[2]) })
+
+	crashed.Store(old, true)
+	if err := moved.Close(); err != nil {
+		t.Fatal(err)
+	}
+	moved.config.PeerListen = tcptest.Reserve(t)
+	moveGossip(moved)
+	c.start(moved)
+
+	leader := c.leader()
+	wait(t, "the old address to be given up", func() bool {
+		known, _ := leader.peers.Gossip().Node(id)
+		return !known.Alive || known.Gossip != old
+	})
+	written := c.write("after the move")
+	if err := moved.WaitApplied(testContext(t), written.Index); err != nil {
+		t.Fatalf("the cluster did not find the node at its new address: %v", err)
+	}
 }

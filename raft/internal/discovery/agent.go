@@ -164,18 +164,22 @@ func (a *Agent) unseenByGossip() []string {
 	return slices.DeleteFunc(slices.Compact(addresses), func(address string) bool { return address == a.peers.Advertise() })
 }
 
-// joinGossip contacts the gossip ports of the nodes that answered.
+// joinGossip contacts the gossip ports of the nodes that answered, unless gossip hears them.
+//
+// A member without a leader contacts them in any case, since they may not hear it: after a crash and a restart at other addresses,
+// they refuse its new address until they have found the old one dead, and gossip would offer it again only after 30 s.
 func (a *Agent) joinGossip(answers []probed) {
 	gossiping := a.peers.Gossip()
 	if gossiping == nil {
 		return
 	}
+	cutOff := len(a.engine.Servers()) > 0 && a.engine.LeaderID() == ""
 	var addresses []string
 	for _, found := range answers {
 		if found.err != nil || found.answer.Gossip == "" || found.answer.Node == a.config.NodeID {
 			continue
 		}
-		if !gossiping.Hears(found.answer.Node) {
+		if cutOff || !gossiping.Hears(found.answer.Node) {
 			addresses = append(addresses, found.answer.Gossip)
 		}
 	}
