@@ -72,6 +72,7 @@ var (
 	constraintWaits = granted("TRANSACTIONS.md", "| creates a constraint | has written under its label or type, and the other way round |")
 	idleLocks       = granted("TRANSACTIONS.md", "An idle transaction delays writers of the same data until its idle limit")
 	locksOfLostNode = granted("TRANSACTIONS.md", "When a node dies, the transactions of its connections end within 10 s")
+	firstAgreement  = granted("specs/time.md", "A new cluster has only log time too, for the second or two until its clocks have first agreed.")
 	timeNeedsRepair = granted("CLUSTER.md", "Once the clocks are right, `nexus cluster repair-time --yes` sets the cluster's time to theirs.")
 )
 

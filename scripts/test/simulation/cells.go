@@ -22,6 +22,7 @@ func addCell(s step) {
 	c := createCluster(s, s.name("c"), nodes, "cluster", "init")
 	c.dedicated, c.settings["cell.await_join"] = dedicated, "true"
 	startCluster(s.world, c)
+	s.lastFounding = time.Now()
 	joinCell(s.world, c)
 	s.cells = append(slices.Clip(s.cells), c)
 	awaitSound(s.world)

@@ -42,6 +42,7 @@ func start(s step) {
 	s.neo4j = s.level >= command.LevelCypher && s.flag("neo4j")
 	home := createCluster(s, "home", choose(s, "nodes", 1, 1, 3), "cluster", "init")
 	startCluster(s.world, home)
+	s.lastFounding = time.Now()
 	s.cells, s.operator, s.scale.Level = []*cell{home}, home.ownKey, 0
 	awaitSound(s.world)
 }
@@ -102,7 +103,7 @@ func (c *cell) destroy() {
 func finalize(s step) {
 	s.need(s.level < newest)
 	s.must("upgrade", "finalize")
-	s.level, s.wrongStart = newest, s.faults["clock"] && s.level < command.LevelClusterTime
+	s.level, s.wrongStart = newest, s.wrongStart || s.faults["clock"] && s.level < command.LevelClusterTime
 	time.Sleep(time.Second)
 }
 

@@ -86,6 +86,9 @@ func stepClock(s step) {
 			t.Keys = t.Keys.EndingFrom(time.Now())
 		}
 	}
+	if s.allow(firstAgreement, ahead > 0 && time.Since(s.lastFounding) < 2*time.Second) {
+		s.wrongStart = true
+	}
 	s.faults["clock"], s.wrongClock = true, true
 	whole := slices.ContainsFunc(s.cells, func(c *cell) bool { return len(c.hosts) == len(hosts) && c.hosts[0] == hosts[0] })
 	s.clocksLed = s.clocksLed || ahead > 0

@@ -66,11 +66,12 @@ type world struct {
 	// the last wrong clock was corrected.
 	unmeasuredStep bool
 	wrongUntil     time.Time
-	wrongStart     bool     // cluster time began while a clock was wrong
-	churned        bool     // much data was deleted at some time
-	erased         []string // the texts of that data
-	turn           int      // clients ask the nodes in turn
-	serial         int      // numbers files and requests
+	lastFounding   time.Time // when the newest cluster first had a leader
+	wrongStart     bool      // cluster time began while a clock was wrong
+	churned        bool      // much data was deleted at some time
+	erased         []string  // the texts of that data
+	turn           int       // clients ask the nodes in turn
+	serial         int       // numbers files and requests
 }
 
 // cell is a cluster, also if it is the only one.
