@@ -226,7 +226,7 @@ func measureBusyTenant(ctx context.Context, s *stage) error {
 		o.profile = "" // only the first run is profiled
 	}
 	for _, name := range names {
-		reportCost(s.report, requestNames[name]+", one busy tenant, quotas on and off", quotasTarget, requestTime, runs[name]...)
+		reportCost(s.report, requestNames[name]+", one busy tenant, quotas and their headers on and off", quotasTarget, requestTime, runs[name]...)
 	}
 	return nil
 }

@@ -75,18 +75,23 @@ func instructionsPerRequest(ctx context.Context, program, plan string, onlyReads
 	return append(each, (creates-idle)/(countedWriters*countedSeconds)), err
 }
 
-// instructionsOfLoad counts one run of TestSteadyLoad. One garbage collection more or less would outweigh the limits, so there is none.
+// instructionsOfLoad counts one run of TestSteadyLoad, from its call of beginCount. One garbage collection more or less would
+// outweigh the limits, so there is none.
 func instructionsOfLoad(ctx context.Context, program, plan string, readers, writers int) (int, error) {
 	counts := program + ".counts"
 	load := fmt.Sprintf("-test.run=^TestSteadyLoad$ -plan=%s -tenants=%d -readers=%d -writers=%d -seconds=%d", plan, countedReaders, readers, writers, countedSeconds)
-	arguments := append([]string{"-q", "--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=" + counts, program, "-test.cpu=1"}, strings.Fields(load)...)
-	if _, err := output(ctx, steadyLoadPackage, []string{"GOGC=off", "GODEBUG=asyncpreemptoff=1"}, "valgrind", arguments...); err != nil {
+	valgrind := []string{"-q", "--tool=callgrind", "--dump-before=*/budget.beginCount", "--callgrind-out-file=" + counts, program, "-test.cpu=1"}
+	if _, err := output(ctx, steadyLoadPackage, []string{"GOGC=off", "GODEBUG=asyncpreemptoff=1"}, "valgrind", append(valgrind, strings.Fields(load)...)...); err != nil {
 		return 0, err
+	}
+	if err := os.Remove(counts + ".1"); err != nil { // the dump of the setup
+		return 0, fmt.Errorf("the counts would include the setup, as Valgrind did not see beginCount: %w", err)
 	}
 	text, err := os.ReadFile(counts)
 	if err != nil {
 		return 0, err
 	}
-	_, total, _ := strings.Cut(string(text), "\nsummary:")
+	// The line "summary" also has the cost of open calls, which Valgrind cannot follow from one goroutine to another.
+	_, total, _ := strings.Cut(string(text), "\ntotals:")
 	return strconv.Atoi(strings.TrimSpace(total))
 }

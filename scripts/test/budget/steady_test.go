@@ -42,6 +42,7 @@ func TestSteadyLoad(t *testing.T) {
 		}
 		clients.Wait()
 		localRead := fmt.Sprintf(read, "local")
+		beginCount()
 		for second := 1; second <= *steadySeconds; second++ {
 			due := time.Duration(second)*time.Second - time.Since(began)
 			if time.Sleep(due); due < 0 {
@@ -60,3 +61,9 @@ func TestSteadyLoad(t *testing.T) {
 		time.Sleep(quiet) // usage is reported, and leases end
 	})
 }
+
+// beginCount is where the benchmark has Valgrind begin to count. The setup opens a varying number of connections, whose
+// handshakes would outweigh the limits.
+//
+//go:noinline
+func beginCount() {}
