@@ -86,6 +86,7 @@ var (
 	settledAhead     = granted("specs/time.md", "Nodes check the expiry of keys by the agreed time, or by settled time if that is over 2 s later.")
 	settledInSteps   = granted("specs/time.md", "while it is ahead, a derived key can work up to 10 s longer than its lifetime")
 	timeOfBackup     = granted("EXPIRY.md", "After the restore of a backup that is older than a day, run `nexus cluster repair-time` first")
+	ageOfBackup      = granted("EXPIRY.md", "deletion can be late by its length for an hour. After the restore of a cluster, the backup's age counts as an outage.")
 	withdrawnJump    = granted("specs/time.md", "If the jump was right and the clocks that withdrew it are wrong, such a key ends early once they are corrected.")
 	noRoomForRecords = granted("CLUSTER.md", "A node keeps inherited records up to the size of its allowance, beside its own; beyond that the oldest go.")
 	clocksAhead      = granted("EXPIRY.md", "So it is never deleted early, unless most clocks are ahead for over an hour, and then by at most a day for each jump of theirs.")

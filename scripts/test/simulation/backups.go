@@ -52,7 +52,7 @@ func takeBackup(s step) {
 
 func createBackup(s step, c *cell, kind string) *backup {
 	b := &backup{
-		name: s.name("b"), kind: kind, cell: c, source: []string{s.path(s.unique("backup") + ".nxb")}, accounts: map[*tenant]model.Account{},
+		name: s.name("b"), kind: kind, time: time.Now(), cell: c, source: []string{s.path(s.unique("backup") + ".nxb")}, accounts: map[*tenant]model.Account{},
 		level: s.level, ownNodes: s.ownNodes, member: c.member, cells: s.cells, operatorKeys: s.operatorKeys, complete: kind != "export", moves: map[*tenant]int{},
 	}
 	tenants := s.tenants

@@ -62,6 +62,8 @@ type world struct {
 	timeLagged  bool // days passed at a level without cluster time, so that finalizing begins a provisional jump
 	oldRestore  bool // a cell was restored after days had passed, so its time may be that of its backup
 	wrongClock  bool // a clock was stepped at some time
+	// restoredAges is the sum of the ages at which backups of cells were restored. Settled time may lag by that much.
+	restoredAges time.Duration
 	// unmeasuredStep says that a clock was stepped while no monotonic clock in the log could show by how much. wrongUntil is when
 	// the last wrong clock was corrected.
 	unmeasuredStep bool
