@@ -10,8 +10,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/mcp"
 	"github.com/hivellm/nexus/mcp/embedding"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 // TestCalls plays the files in testdata/calls, each as a new tenant. A line is a tool with its arguments, or about the
@@ -40,6 +42,23 @@ func TestCalls(t *testing.T) {
 			}
 		}
 	}
+}
+
+// In virtual time, a write takes no time at all.
+func TestRemember_OrdersCallsThatFollowWithinAMillisecond(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		cluster := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}})
+		_, key := cluster.Tenant(t, "ann")
+		call := func(tool, arguments string) string {
+			body := `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"` + tool + `","arguments":` + arguments + `}}`
+			return cluster.Nodes[0].Do("POST", "/mcp", key, body, agentHeaders...).Body.String()
+		}
+		call("remember", `{"entities":[{"name":"Mia","observations":[{"text":"Lives in Rome","topic":"home"}]}]}`)
+		call("remember", `{"entities":[{"name":"Mia","observations":[{"text":"Lives in Graz","topic":"home","valid_from":"1990"}]}]}`)
+		if got := call("open_nodes", `{"names":["Mia"]}`); !strings.Contains(got, `"observations":["Lives in Graz"]`) {
+			t.Errorf("got %s, want only the home that was said later", got)
+		}
+	})
 }
 
 func linesOf(t testing.TB, file string) []string {

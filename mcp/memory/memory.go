@@ -56,7 +56,9 @@ const (
 func (m Memory) write(ctx context.Context, f func(*plan) error) error {
 	for attempt := 1; attempt <= maxAttempts && ctx.Err() == nil; attempt++ {
 		var s update
+		var plannedAt time.Time
 		err := m.read(func(v *view) error {
+			plannedAt = v.now
 			p := newPlan(v)
 			if err := f(p); err != nil {
 				return err
@@ -68,11 +70,18 @@ func (m Memory) write(ctx context.Context, f func(*plan) error) error {
 			return err
 		}
 		if err := m.Database.Run(s.query(m.Scope != "")); !worthRepeating(err) {
+			awaitTickAfter(plannedAt)
 			return err
 		}
 		time.Sleep(rand.N(min(time.Duration(attempt)*time.Millisecond, maxPause)))
 	}
 	return refusal.New(refusal.Conflict, "Others kept changing the same facts, and nothing was changed: call again")
+}
+
+// awaitTickAfter waits until a view has a later time than the given one, unless the clock was set back. A write can take less
+// than a tick, and what the caller says next must count as said later: "lives in Graz since 2021" ends "lives in Rome" only then.
+func awaitTickAfter(now time.Time) {
+	time.Sleep(min(time.Until(now.Add(tick)), tick))
 }
 
 // worthRepeating reports whether a statement failed only because of the moment at which it ran.

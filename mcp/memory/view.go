@@ -40,11 +40,13 @@ const (
 	stepsPerPace = 64
 	// itemBytes estimates the memory of an entity or fact that is kept.
 	itemBytes = 256
+	// tick is the resolution of a view's time.
+	tick = time.Millisecond
 )
 
 func newView(g *graph.Graph, scope string, pace func(int64) error) *view {
 	return &view{
-		g: g, scope: scope, members: map[string][]graph.NodeID{}, pace: pace, now: time.Now().UTC().Truncate(time.Millisecond),
+		g: g, scope: scope, members: map[string][]graph.NodeID{}, pace: pace, now: time.Now().UTC().Truncate(tick),
 		entities: map[graph.NodeID]*entity{}, entries: map[*entity]map[string]graph.NodeID{},
 	}
 }
