@@ -36,6 +36,13 @@ func (c *Cells) Lost(limit int) ([]tenancy.ID, int) { return firstTenants(c.lost
 // Diverged is like Lost for the tenants of which the cell keeps a diverged copy.
 func (c *Cells) Diverged(limit int) ([]tenancy.ID, int) { return firstTenants(c.diverged, limit) }
 
+// Incomplete reports whether the cell has begun to import a lost tenant, and not finished. It then has any part of the tenant's data,
+// and of its keys, so neither an export nor a backup of the cell can bring the tenant back.
+func (r *Registry) Incomplete(id tenancy.ID) bool {
+	_, recreated := r.Account(id)
+	return recreated && r.cells.Member() && r.cells.LostAt(id) != 0 && r.CheckOwned(id) == nil
+}
+
 func firstTenants[V any](m ordered.Map[uint64, V], limit int) (ids []tenancy.ID, all int) {
 	m.Scan(func(number uint64, _ V) bool {
 		ids = append(ids, tenancy.IDFromNumber(number))

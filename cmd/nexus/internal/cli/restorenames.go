@@ -35,7 +35,17 @@ func (t *tenantImport) choose(name string) error {
 		return &client.Problem{Code: refusal.NotFound, Detail: fmt.Sprintf(`there was no tenant %q at %s; "nexus backup verify" lists them`, name, restore.Format(t.image.Time))}
 	}
 	t.account = accounts[at]
+	if t.image.Registry().Incomplete(t.account.ID) {
+		return &client.Problem{
+			Code: refusal.Conflict, Status: http.StatusConflict, Detail: "nothing was changed: " + describeIncomplete(t.image, t.account.ID),
+			Hint: "use a backup or export from before the tenant was lost, or from after its import",
+		}
+	}
 	return nil
+}
+
+func describeIncomplete(image *restore.Image, id tenancy.ID) string {
+	return fmt.Sprintf("at %s tenant %s was lost, and its import was unfinished, so the source may have only a part of it", restore.Format(image.Time), id)
 }
 
 // checkNames refuses a name that has passed to another tenant. The ids of an unrelated service say nothing about this one's tenants.

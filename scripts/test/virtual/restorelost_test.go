@@ -1,0 +1,52 @@
+package virtual
+
+import (
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/api/refusal"
+)
+
+func wantNote(t *testing.T, notes, want string) {
+	t.Helper()
+	if !strings.Contains(notes, want) {
+		t.Errorf("got %q, want %q in it", notes, want)
+	}
+}
+
+func TestRestore_TakesNoHalfImportedTenantForAWholeOne(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		shop, key := s.tenantIn(home, "shop", "east")
+		east.must(t, key.Key, "CREATE ()")
+		export := cli.save("tenant", "export", "shop")
+		east.recoverFrom(t, earlier)
+
+		interrupted, recreated := cli, false
+		interrupted.before = func(r *http.Request) {
+			if recreated {
+				r.Header.Del("Authorization")
+			}
+			recreated = recreated || strings.HasSuffix(r.URL.Path, "/resolve")
+		}
+		interrupted.run(refusal.ExitPartlyDone, "tenant", "import", export)
+
+		const unfinished = "import is unfinished"
+		_, notes := cli.run(refusal.ExitConflict, "tenant", "export", "id:"+shop.ID, filepath.Join(t.TempDir(), "part.nxb"))
+		wantNote(t, notes, unfinished)
+		backup := cli.save("backup", "create", "--cell", "east")
+		_, notes = cli.run(0, "backup", "verify", backup)
+		wantNote(t, notes, "import was unfinished")
+		other, _ := s.tenantIn(home, "other", "home")
+		for _, flags := range [][]string{nil, {"--name", "copy"}, {"--into", other.Name}, {"--into", other.Name, "--replace"}} {
+			_, notes = cli.run(refusal.ExitConflict, append([]string{"tenant", "import", backup, "--tenant", "id:" + shop.ID}, flags...)...)
+			wantNote(t, notes, "import was unfinished")
+		}
+
+		cli.run(0, "tenant", "import", export)
+		s.wantNodes(key.Key, 1)
+		cli.run(0, "tenant", "import", cli.save("tenant", "export", "shop"), "--name", "copy")
+	})
+}
