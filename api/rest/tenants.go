@@ -63,6 +63,7 @@ func (h tenantHandlers) list(c *call) error {
 	list := types.TenantList{Tenants: rows}
 	if name == "" {
 		list.OtherCells = h.router.Others()
+		list.Lost = h.tenants.LostCount()
 	}
 	if more {
 		list.Next = rows[len(rows)-1].ID

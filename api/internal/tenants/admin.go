@@ -99,6 +99,14 @@ func (a *Admin) Elsewhere() iter.Seq2[tenancy.ID, tenancy.Residence] {
 	}
 }
 
+// LostCount returns how many tenants this cell has lost. Call it after one of the lists, which checks the permission.
+func (a *Admin) LostCount() (count int) {
+	if cells := a.config.Machine.Registry().Cells(); cells.Member() {
+		_, count = cells.Lost(1)
+	}
+	return count
+}
+
 // Get returns one account, as a strong read sees it.
 func (a *Admin) Get(ctx context.Context, p tenancy.Principal, id string) (tenancy.Account, error) {
 	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)

@@ -34,12 +34,15 @@ func (c *Client) InCell(name string) *Client {
 // The list of tenants has each one that exists throughout, also one that moves.
 func ListAll[T any](ctx context.Context, c *Client, path, name string, id func(T) string) (items []T, err error) {
 	if path == tenantsPath {
-		return listTenants(ctx, c, id)
+		items, _, err = ListTenants(ctx, c, id)
+	} else {
+		items, _, err = listCells(ctx, c, path, name, id)
 	}
-	return listCells(ctx, c, path, name, id)
+	return items, err
 }
 
-func listCells[T any](ctx context.Context, c *Client, path, name string, id func(T) string) (items []T, err error) {
+// listCells also returns the sum of the responses' field "lost".
+func listCells[T any](ctx context.Context, c *Client, path, name string, id func(T) string) (items []T, lost int, err error) {
 	items, seen := []T{}, map[string]bool{}
 	read := func(from *Client) (others []string, err error) {
 		var answer map[string]json.RawMessage
@@ -50,6 +53,11 @@ func listCells[T any](ctx context.Context, c *Client, path, name string, id func
 		if more := answer["other_cells"]; more != nil && err == nil {
 			err = json.Unmarshal(more, &others)
 		}
+		if count := answer["lost"]; count != nil && err == nil {
+			var here int
+			err = json.Unmarshal(count, &here)
+			lost += here
+		}
 		for _, item := range some {
 			if !seen[id(item)] {
 				items, seen[id(item)] = append(items, item), true
@@ -59,16 +67,16 @@ func listCells[T any](ctx context.Context, c *Client, path, name string, id func
 	}
 	others, err := read(c)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	} else if c.cell != "" {
-		return items, nil
+		return items, lost, nil
 	}
 	for _, cell := range others {
 		if _, failed := read(c.InCell(cell)); failed != nil && err == nil {
 			err = fmt.Errorf("the list lacks the %s of cell %s: %w", name, cell, failed)
 		}
 	}
-	return items, err
+	return items, lost, err
 }
 
 // Keys lists the keys of all cells, as ListAll does.

@@ -24,15 +24,15 @@ func (c *Client) Tenants(ctx context.Context) ([]types.Tenant, error) {
 	return ListAll(ctx, c, tenantsPath, "tenants", func(t types.Tenant) string { return t.ID })
 }
 
-// listTenants is listCells for tenants.
-func listTenants[T any](ctx context.Context, c *Client, id func(T) string) ([]T, error) {
+// ListTenants is ListAll for tenants. It also returns how many the cells have lost in restores; a cell of 0.22.0 does not tell.
+func ListTenants[T any](ctx context.Context, c *Client, id func(T) string) (tenants []T, lost int, err error) {
 	before, others, badBefore := c.elsewhere(ctx)
 	if badBefore != nil && others == nil {
-		return nil, badBefore
+		return nil, 0, badBefore
 	}
-	tenants, unlisted := listCells(ctx, c, tenantsPath, "tenants", id)
+	tenants, lost, unlisted := listCells(ctx, c, tenantsPath, "tenants", id)
 	if tenants == nil || len(others) == 0 {
-		return tenants, unlisted
+		return tenants, lost, unlisted
 	}
 	after, _, badAfter := c.elsewhere(ctx)
 	listed, settled := map[string]bool{}, map[types.TenantElsewhere]int{}
@@ -60,7 +60,7 @@ func listTenants[T any](ctx context.Context, c *Client, id func(T) string) ([]T,
 			unlisted = cmp.Or(unlisted, fmt.Errorf("the list lacks tenant %s, which is moving: %w", t.ID, err))
 		}
 	}
-	return tenants, cmp.Or(unlisted, badBefore, badAfter)
+	return tenants, lost, cmp.Or(unlisted, badBefore, badAfter)
 }
 
 // elsewhere returns what all cells say of the tenants that they do not own, and the names of the other cells, unless the client asks

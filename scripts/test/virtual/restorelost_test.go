@@ -2,6 +2,7 @@ package virtual
 
 import (
 	"net/http"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -48,5 +49,34 @@ func TestRestore_TakesNoHalfImportedTenantForAWholeOne(t *testing.T) {
 		cli.run(0, "tenant", "import", export)
 		s.wantNodes(key.Key, 1)
 		cli.run(0, "tenant", "import", cli.save("tenant", "export", "shop"), "--name", "copy")
+	})
+}
+
+func TestEachTenant_SaysThatLostTenantsWereLeftOut(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		s.tenantIn(home, "stays", "home")
+		shop, _ := s.tenantIn(home, "shop", "east")
+		export := cli.save("tenant", "export", "shop")
+		east.recoverFrom(t, earlier)
+		list := t.TempDir()
+		script := filepath.Join(list, "1-first.cypher")
+		check(t, os.WriteFile(script, []byte("CREATE ()"), 0o600))
+
+		const lacks = "lacks 1 tenant that a cell has lost"
+		for _, command := range [][]string{
+			{"migrations", "apply", list}, {"migrations", "status", list}, {"each", script},
+			{"migrations", "apply", list, "--cell", "east"}, {"migrations", "apply", list, "--tenant", "id:" + shop.ID},
+		} {
+			_, notes := cli.run(refusal.ExitPartlyDone, append([]string{"tenant"}, command...)...)
+			wantNote(t, notes, lacks)
+		}
+		_, notes := cli.run(0, "tenant", "ls")
+		wantNote(t, notes, lacks)
+		cli.run(0, "tenant", "migrations", "status", list, "--tenant", "stays")
+		cli.run(0, "tenant", "migrations", "status", list, "--cell", "home")
+
+		cli.run(0, "tenant", "import", export)
+		cli.run(0, "tenant", "migrations", "apply", list)
 	})
 }

@@ -35,10 +35,32 @@ func (p *program) listAll(ctx context.Context, path, name string, columns []stri
 	if err != nil {
 		return err
 	}
-	items, missing := client.ListAll(ctx, cluster, path, name, func(item json.RawMessage) string {
+	items, missing := client.ListAll(ctx, cluster, path, name, valueOfColumn(columns[0]))
+	return p.printAll(items, missing, name, columns)
+}
+
+// listTenants is listAll for tenants, with a note on the lost ones.
+func (p *program) listTenants(ctx context.Context) error {
+	cluster, err := p.client()
+	if err != nil {
+		return err
+	}
+	items, lost, missing := client.ListTenants(ctx, cluster, valueOfColumn("id"))
+	if lost > 0 {
+		p.printer().Note("warning: %s", describeLost(lost))
+	}
+	return p.printAll(items, missing, "tenants", tenantColumns)
+}
+
+func valueOfColumn(column string) func(json.RawMessage) string {
+	return func(item json.RawMessage) string {
 		tree, _ := output.ParseTree(item) // it was decoded before
-		return tree.Member(columns[0]).Cell()
-	})
+		return tree.Member(column).Cell()
+	}
+}
+
+// printAll prints the items of all cells. missing says why the list is incomplete, or is nil.
+func (p *program) printAll(items []json.RawMessage, missing error, name string, columns []string) error {
 	if items == nil {
 		return missing
 	}

@@ -125,9 +125,12 @@ func (p tenantJobs) runInTenants(ctx context.Context, f *eachFlags, newJob func(
 	if err != nil {
 		return nil, err
 	}
-	tenants, unlisted := cluster.Tenants(ctx)
+	tenants, lost, unlisted := client.ListTenants(ctx, cluster, func(t types.Tenant) string { return t.ID })
 	if tenants == nil {
 		return nil, unlisted
+	}
+	if unlisted == nil && lost > 0 {
+		unlisted = &partlyDone{describeLost(lost)}
 	}
 	tenants, err = f.apply(ctx, cluster, tenants)
 	if unlisted != nil && hasCode(err, refusal.NotFound) { // the tenant may be in the part that the list lacks
@@ -173,6 +176,10 @@ func (p tenantJobs) runInTenants(ctx context.Context, f *eachFlags, newJob func(
 		err = &partlyDone{unlisted.Error()}
 	}
 	return counts, err
+}
+
+func describeLost(count int) string {
+	return fmt.Sprintf(`the service lacks %s that a cell has lost: "nexus doctor" says what to do`, countOfTenants(count))
 }
 
 func countOfTenants(n int) string {
