@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 )
 
 func wantNote(t *testing.T, notes, want string) {
@@ -78,5 +79,25 @@ func TestEachTenant_SaysThatLostTenantsWereLeftOut(t *testing.T) {
 
 		cli.run(0, "tenant", "import", export)
 		cli.run(0, "tenant", "migrations", "apply", list)
+	})
+}
+
+func TestRestore_NamesTheSettingsThatItsTargetKeeps(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+		cli := commandLine{s: s, via: home}
+		s.tenantIn(home, "shop", "home")
+		cli.run(0, "tenant", "set", "shop", "--cypher", "neo4j", "--isolation", "read-committed")
+		export := cli.save("tenant", "export", "shop")
+		var target types.Tenant
+		s.operate(home, "POST", "/admin/tenants", map[string]string{"name": "target"}).into(t, &target)
+
+		_, notes := cli.run(0, "tenant", "import", export, "--into", "target")
+		wantNote(t, notes, "nexus tenant set id:"+target.ID+" --cypher neo4j --isolation read-committed")
+		cli.run(0, "tenant", "set", "target", "--cypher", "neo4j")
+		_, notes = cli.run(0, "tenant", "import", export, "--into", "target", "--replace")
+		wantNote(t, notes, "nexus tenant set id:"+target.ID+" --isolation read-committed")
+		if _, notes = cli.run(0, "tenant", "import", export, "--name", "copy"); strings.Contains(notes, "tenant set") {
+			t.Errorf("a copy: got %q, want no warning", notes)
+		}
 	})
 }

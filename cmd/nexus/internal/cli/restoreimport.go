@@ -310,7 +310,23 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 		return err
 	}
 	sourceOf(t.image.Machine, t.account.ID).noteRules(t.program)
+	t.noteSettings(to)
 	t.printer().Note("tenant %s (%s) holds what %s held at %s; the digests of its databases are equal", to.ID, to.Name, t.account.ID, restore.Format(t.image.Time))
 	return t.printValue(map[string]any{"id": to.ID, "name": to.Name, "time": restore.Format(t.image.Time), "databases": databases, "keys": keys},
 		"keys", []string{"tenant_id", "key_id", "name", "key"})
+}
+
+// noteSettings warns if the filled tenant runs queries by other rules than the source's did. A tenant that existed keeps its own, as
+// it keeps its limits. A release without a setting does not name it.
+func (t *tenantImport) noteSettings(to types.Tenant) {
+	flags := ""
+	if had := t.account.Cypher.String(); to.Cypher != "" && to.Cypher != had {
+		flags += " --cypher " + had
+	}
+	if had := t.account.Isolation.String(); to.Isolation != "" && to.Isolation != had {
+		flags += " --isolation " + had
+	}
+	if flags != "" {
+		t.printer().Note(`warning: tenant %s keeps its own settings, so its queries can behave differently: "nexus tenant set id:%[1]s%s" gives it those of the source`, to.ID, flags)
+	}
 }

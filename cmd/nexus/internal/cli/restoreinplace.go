@@ -63,6 +63,7 @@ func (t *tenantImport) replace(ctx context.Context, o tenantOptions) error {
 		t.printer().Note("tenant %s is suspended, as %s was at last", to.ID, t.account.ID)
 	}
 	from.noteRules(t.program)
+	t.noteSettings(to)
 	what := fmt.Sprintf("tenant %s (%s)", to.ID, to.Name)
 	if o.database != "" {
 		what = fmt.Sprintf("database %s of %s", request.Database, what)
