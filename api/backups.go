@@ -30,7 +30,7 @@ func (s *Service) Backup(ctx context.Context, p tenancy.Principal, tenant string
 		only = account.ID
 	}
 	if registry.Incomplete(only) {
-		return refusal.New(refusal.Conflict, "Tenant %s is lost, and its import is unfinished: repeat that import first", only)
+		return refusal.New(refusal.Conflict, "Tenant %s was lost, and its import is unfinished, so this cluster may have only a part of it", only)
 	}
 	now := func() time.Time { return time.UnixMilli(s.node.Clocks().NowMs) } // as the log's entries are stamped
 	switch err := backup.Write(&backupStream{service: s, principal: p, out: out, throttle: exec.Background()}, s.machine, only, now); {

@@ -36,11 +36,13 @@ func (c *Cells) Lost(limit int) ([]tenancy.ID, int) { return firstTenants(c.lost
 // Diverged is like Lost for the tenants of which the cell keeps a diverged copy.
 func (c *Cells) Diverged(limit int) ([]tenancy.ID, int) { return firstTenants(c.diverged, limit) }
 
-// Incomplete reports whether the cell has begun to import a lost tenant, and not finished. It then has any part of the tenant's data,
-// and of its keys, so neither an export nor a backup of the cell can bring the tenant back.
+// Incomplete reports whether the cluster's copy of a tenant is from an import after its loss that has not ended. The copy has any
+// part of the tenant's data and keys, so neither an export nor a backup can bring the tenant back. That still holds when the copy
+// has diverged, or the cell has left its service. A copy from before the loss has an older epoch.
 func (r *Registry) Incomplete(id tenancy.ID) bool {
-	_, recreated := r.Account(id)
-	return recreated && r.cells.Member() && r.cells.LostAt(id) != 0 && r.CheckOwned(id) == nil
+	t, known := r.tenants.Get(id.Number())
+	lostAt := r.cells.LostAt(id)
+	return known && lostAt != 0 && !t.dropped() && t.residenceOrZero().Epoch >= lostAt
 }
 
 func firstTenants[V any](m ordered.Map[uint64, V], limit int) (ids []tenancy.ID, all int) {

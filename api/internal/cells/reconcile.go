@@ -140,6 +140,7 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 	cells := registry.Cells()
 	lost := cells.LostAt(id)
 	_, recreated := registry.Account(id)
+	incomplete := registry.Incomplete(id)
 	movedOn := lost < p.At.Epoch && p.At.Cell != cells.Self
 	deletedSince := cells.Unconfirmed && !recreated && lost <= p.At.Epoch && p.deleted()
 	if lost != 0 && (movedOn || deletedSince) {
@@ -194,6 +195,9 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 			m.Logger.Warn("another cell serves this tenant or its user, so this copy is fenced", "tenant", id)
 		}
 	}
+	if incomplete && err == nil {
+		return m.discardIncomplete(ctx, id, p.deleted())
+	}
 	if p.deleted() && !p.Superseded { // the operator may have restored the cell to get it back
 		return err
 	}
@@ -219,6 +223,19 @@ func (m *member) discardUnwritten(ctx context.Context, id tenancy.ID) error {
 		return m.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepDrop})
 	}
 	return nil
+}
+
+// discardIncomplete deletes what an unfinished import has left of a lost tenant, once that has diverged: nobody could write to it, and
+// it must not pass for a copy of the tenant. A tenant that was deleted is no longer lost.
+func (m *member) discardIncomplete(ctx context.Context, id tenancy.ID, deleted bool) error {
+	if residence, _ := m.Machine.Registry().Residence(id); residence.Phase != tenancy.PhaseDiverged {
+		return nil
+	}
+	err := m.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepDrop})
+	if lost := m.cells().LostAt(id); err == nil && deleted && lost != 0 {
+		err = m.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepFind, Epoch: lost})
+	}
+	return err
 }
 
 // markIfLost marks a tenant that the directory has in this cell, unless the cell has it, or has passed it on.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 func wantNote(t *testing.T, notes, want string) {
@@ -16,6 +17,85 @@ func wantNote(t *testing.T, notes, want string) {
 	if !strings.Contains(notes, want) {
 		t.Errorf("got %q, want %q in it", notes, want)
 	}
+}
+
+// interruptImport imports a lost tenant up to its keys.
+func (c commandLine) interruptImport(file string) {
+	c.s.t.Helper()
+	c.before = func(r *http.Request) {
+		if strings.HasSuffix(r.URL.Path, "/restore/keys") {
+			r.Header.Del("Authorization")
+		}
+	}
+	c.run(refusal.ExitPartlyDone, "tenant", "import", file)
+}
+
+func TestRestore_FinishesALostTenantFromAnotherFile(t *testing.T) {
+	for _, flags := range size.Some([][]string{nil, {"--into", "shop"}, {"--replace"}, {"--into", "shop", "--replace"}}, 1) {
+		withCells(t, func(t *testing.T, s *service, home, east *cell) {
+			earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+			_, key := s.tenantIn(home, "shop", "east")
+			east.must(t, key.Key, "CREATE (:Old)")
+			east.must(t, key.Key, "CREATE DATABASE people")
+			monday := cli.save("tenant", "export", "shop")
+			east.must(t, key.Key, "DROP DATABASE people")
+			east.must(t, key.Key, "MATCH (n) DELETE n CREATE (), ()")
+			cli.run(0, "tenant", "set", "shop", "--max-nodes", "777")
+			tuesday := cli.save("tenant", "export", "shop")
+			east.recoverFrom(t, earlier)
+
+			cli.interruptImport(monday)
+			_, notes := cli.run(0, append([]string{"tenant", "import", tuesday}, flags...)...)
+			wantNote(t, notes, "keeps the plan and limits")
+			s.wantNodes(key.Key, 2)
+			east.must(t, key.Key, "CREATE DATABASE people") // which fails if it exists
+			if out, _ := cli.run(0, "tenant", "restores", "ls", "shop"); strings.Contains(string(out), "people") {
+				t.Errorf("got %s, want nothing of the first attempt", out)
+			}
+		})
+	}
+}
+
+func TestRestore_ARepeatedImportLeavesATenantAloneThatIsBack(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		_, key := s.tenantIn(home, "shop", "east")
+		export := cli.save("tenant", "export", "shop")
+		east.recoverFrom(t, earlier)
+		cli.interruptImport(export)
+
+		overtaken := cli
+		overtaken.before = func(r *http.Request) {
+			if strings.HasSuffix(r.URL.Path, "/restores") {
+				cli.run(0, "tenant", "import", export)
+				east.must(t, key.Key, "CREATE ()")
+			}
+		}
+		_, notes := overtaken.run(refusal.ExitPartlyDone, "tenant", "import", export)
+		wantNote(t, notes, "do not repeat")
+		s.wantNodes(key.Key, 1)
+	})
+}
+
+func TestRestore_ACellDropsAHalfImportedTenantThatWasDeletedSince(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		shop, _ := s.tenantIn(home, "shop", "east")
+		export := cli.save("tenant", "export", "shop")
+		east.recoverFrom(t, earlier)
+		cli.interruptImport(export)
+		half := east.copyOf(t)
+		cli.run(0, "tenant", "import", export)
+		s.deleteTenant(shop.ID)
+
+		east.recoverFrom(t, half)
+		cells := east.Nodes[0].Machine.Registry().Cells()
+		lost, _ := cells.Lost(1)
+		diverged, _ := cells.Diverged(1)
+		if len(lost)+len(diverged) > 0 {
+			t.Errorf("lost: %v, diverged: %v; want neither", lost, diverged)
+		}
+	})
 }
 
 func TestRestore_TakesNoHalfImportedTenantForAWholeOne(t *testing.T) {
@@ -26,14 +106,7 @@ func TestRestore_TakesNoHalfImportedTenantForAWholeOne(t *testing.T) {
 		export := cli.save("tenant", "export", "shop")
 		east.recoverFrom(t, earlier)
 
-		interrupted, recreated := cli, false
-		interrupted.before = func(r *http.Request) {
-			if recreated {
-				r.Header.Del("Authorization")
-			}
-			recreated = recreated || strings.HasSuffix(r.URL.Path, "/resolve")
-		}
-		interrupted.run(refusal.ExitPartlyDone, "tenant", "import", export)
+		cli.interruptImport(export)
 
 		const unfinished = "import is unfinished"
 		_, notes := cli.run(refusal.ExitConflict, "tenant", "export", "id:"+shop.ID, filepath.Join(t.TempDir(), "part.nxb"))

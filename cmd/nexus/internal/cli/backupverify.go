@@ -30,11 +30,9 @@ func (p *program) backupVerifyCommand() *cobra.Command {
 }
 
 func (p *program) verifyImage(ctx context.Context, image *restore.Image) error {
+	p.noteIncomplete(image)
 	rows := []map[string]any{}
 	for _, tenant := range image.Registry().Tenants() {
-		if image.Registry().Incomplete(tenant.ID) {
-			p.printer().Note("warning: %s", describeIncomplete(image, tenant.ID))
-		}
 		for _, d := range image.Registry().Databases(tenant.ID) {
 			meta, err := verifyCopy(ctx, image, tenant.ID, d.Number)
 			if err != nil {

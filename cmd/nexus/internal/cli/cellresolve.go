@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -27,7 +29,7 @@ func resolve(ctx context.Context, cluster *client.Client, tenant string, r types
 // copy is asked for.
 func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost bool, err error) {
 	id, recreated := cmp.Or(t.last().ID, t.account.ID.String()), t.account
-	if t.askedCell == "" || o.name != "" || o.database != "" || !slices.Contains([]string{"", id, "id:" + id}, o.into) {
+	if t.askedCell == "" || o.name != "" || o.database != "" {
 		return false, nil
 	}
 	if recreated.ID, err = tenancy.ParseID(id); err != nil {
@@ -41,8 +43,14 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil || !slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.Lost > 0 }) {
 		return false, err
 	}
-	err = resolve(ctx, t.cluster, id, types.Resolution{Action: types.ResolveRecreate, Account: hex.EncodeToString(account), Force: o.into != "" || t.isOfService(cells)})
-	if hasCode(err, refusal.NotFound) {
+	begun, err := t.cluster.API().Admin().Tenant(ctx, id) // if it is lost, only an earlier attempt can have created it
+	t.repeated = !hasCode(err, refusal.NotFound)
+	if !slices.Contains([]string{"", id, "id:" + id, begun.Name}, o.into) {
+		return false, nil
+	}
+	recreate := types.Resolution{Action: types.ResolveRecreate, Account: hex.EncodeToString(account), Force: o.into != "" || t.isOfService(cells)}
+	t.checkLost = func() error { return resolve(ctx, t.cluster, id, recreate) }
+	if err = t.checkLost(); hasCode(err, refusal.NotFound) {
 		return false, t.checkNotLostElsewhere(ctx, id)
 	} else if err != nil {
 		return false, err
@@ -52,10 +60,40 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 	if err == nil {
 		err = t.fill(ctx, to, o)
 	}
-	if err != nil {
+	if err != nil && hasCode(t.checkLost(), refusal.NotFound) {
+		return true, &partlyDone{fmt.Sprintf("another command has restored or discarded tenant %s meanwhile, so do not repeat this one; it may have added a database there: %v", id, err)}
+	} else if err != nil {
 		return true, &partlyDone{fmt.Sprintf("tenant %s is still lost: %v\n  resume with the same command", id, err)}
 	}
 	return true, nil
+}
+
+// fillAgain fills a lost tenant that an earlier attempt has begun, perhaps from another file. It replaces all that the tenant has,
+// which no client could write to, so that no database of the other file stays.
+func (t *tenantImport) fillAgain(ctx context.Context, to types.Tenant) ([]migratedDatabase, error) {
+	request := types.RestoreRequest{AsOf: t.image.Time.UTC().Format(time.RFC3339Nano), IgnoreLimits: true}
+	id, databases, err := t.prepare(ctx, sourceOf(t.image.Machine, t.account.ID), to, request)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.checkLost(); hasCode(err, refusal.NotFound) {
+		return nil, errors.Join(err, t.cluster.API().Admin().DiscardRestore(ctx, to.ID, id))
+	} else if err != nil {
+		return nil, err
+	}
+	replaced, err := t.swapIn(ctx, t.cluster, to.ID, id, swapOptions{ignoreLimits: true})
+	if err != nil {
+		return nil, err
+	}
+	if err := t.checkLost(); err != nil { // clients may have written to what was replaced
+		return nil, fmt.Errorf("%w\n  %s", err, undoHint(to.ID, replaced))
+	}
+	if own, err := client.TenancyLimits(to.Overrides); err != nil {
+		return nil, err
+	} else if to.Plan != t.account.Plan || own != t.account.Explicit {
+		t.printer().Note(`warning: tenant %s keeps the plan and limits with which its import began, and the source has others: "nexus tenant set" changes them`, to.ID)
+	}
+	return databases, t.cluster.API().Admin().DiscardRestore(ctx, to.ID, replaced.ID)
 }
 
 // checkNotLostElsewhere refuses to make a copy by accident where --cell names another cell than the one that has lost the tenant.

@@ -157,6 +157,8 @@ type tenantImport struct {
 	clusterID   string
 	askedCell   string       // "" in a single cluster
 	lost        bool         // the tenant is restored under its id and keys
+	repeated    bool         // if it is lost: an earlier import has begun
+	checkLost   func() error // if it is lost: fails with NOT_FOUND once another command has ended that
 	aboveLimits bool         // its data exceeds them
 	features    fsm.Features // of the cell that is asked, and after enterCell of the one that is filled
 	origin      origin
@@ -286,7 +288,12 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 			return err
 		}
 	}
-	databases, err := sourceOf(t.image.Machine, t.account.ID).migrate(ctx, t.program, t.cluster, to, false)
+	var databases []migratedDatabase
+	if t.lost && t.repeated {
+		databases, err = t.fillAgain(ctx, to)
+	} else {
+		databases, err = sourceOf(t.image.Machine, t.account.ID).migrate(ctx, t.program, t.cluster, to, false)
+	}
 	if canSwap && hasCode(err, refusal.TenantSuspended) {
 		databases, err = t.fillBySwaps(ctx, to, false)
 	}

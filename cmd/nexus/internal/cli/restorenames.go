@@ -48,6 +48,15 @@ func describeIncomplete(image *restore.Image, id tenancy.ID) string {
 	return fmt.Sprintf("at %s tenant %s was lost, and its import was unfinished, so the source may have only a part of it", restore.Format(image.Time), id)
 }
 
+// noteIncomplete warns of each tenant that an image may have only in part.
+func (p *program) noteIncomplete(image *restore.Image) {
+	for _, tenant := range image.Registry().Tenants() {
+		if image.Registry().Incomplete(tenant.ID) {
+			p.printer().Note("warning: %s", describeIncomplete(image, tenant.ID))
+		}
+	}
+}
+
 // checkNames refuses a name that has passed to another tenant. The ids of an unrelated service say nothing about this one's tenants.
 func (t *tenantImport) checkNames(ctx context.Context, o tenantOptions) error {
 	if t.origin == originStranger {
