@@ -169,12 +169,14 @@ func (b *cellBatch) storeMembership() {
 }
 
 // leaveService makes the cluster independent. It keeps the tenants that it owns or that have diverged, and deletes the copies of all others.
+// It also deletes what it has of lost tenants, which would pass for whole once it has forgotten their loss.
 func (b *cellBatch) leaveService() {
 	for _, t := range b.state.tenants.Values() {
 		if t.residence == nil {
 			continue
 		}
-		if !t.phase().Owns() && t.phase() != tenancy.PhaseDiverged && !t.dropped() {
+		foreign := !t.phase().Owns() && t.phase() != tenancy.PhaseDiverged && !t.dropped()
+		if foreign || b.atLevel(command.LevelIncompleteImports) && b.state.cells.incomplete(t) {
 			t = b.moves.purge(t)
 		}
 		b.moves.setResidence(t, nil)

@@ -38,11 +38,15 @@ func (c *Cells) Diverged(limit int) ([]tenancy.ID, int) { return firstTenants(c.
 
 // Incomplete reports whether the cluster's copy of a tenant is from an import after its loss that has not ended. The copy has any
 // part of the tenant's data and keys, so neither an export nor a backup can bring the tenant back. That still holds when the copy
-// has diverged, or the cell has left its service. A copy from before the loss has an older epoch.
+// has diverged. A copy from before the loss has an older epoch.
 func (r *Registry) Incomplete(id tenancy.ID) bool {
 	t, known := r.tenants.Get(id.Number())
-	lostAt := r.cells.LostAt(id)
-	return known && lostAt != 0 && !t.dropped() && t.residenceOrZero().Epoch >= lostAt
+	return known && r.cells.incomplete(t)
+}
+
+func (c *Cells) incomplete(t *tenant) bool {
+	lostAt := c.LostAt(t.account.ID)
+	return lostAt != 0 && !t.dropped() && t.residenceOrZero().Epoch >= lostAt
 }
 
 func firstTenants[V any](m ordered.Map[uint64, V], limit int) (ids []tenancy.ID, all int) {

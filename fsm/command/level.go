@@ -98,6 +98,8 @@ const (
 	// LevelOutdatedValidations keeps the record of a key that HiveHub validated at a wrong time, as one whose lifetime is over. Neither
 	// does a leader's wrong clock remove a record.
 	LevelOutdatedValidations = 23
+	// LevelIncompleteImports lets a cell that leaves its service delete the lost tenants whose import has not ended.
+	LevelIncompleteImports = 23
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 23

@@ -126,6 +126,22 @@ func TestRestore_TakesNoHalfImportedTenantForAWholeOne(t *testing.T) {
 	})
 }
 
+func TestRestore_ACellThatLeavesDropsAHalfImportedTenant(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		s.tenantIn(home, "shop", "east")
+		export := cli.save("tenant", "export", "shop")
+		east.recoverFrom(t, earlier)
+		cli.interruptImport(export)
+		whole, _ := s.tenantIn(home, "whole", "east")
+
+		expect(t, "leaving", east.send(0, east.OperatorKey, http.MethodDelete, "/cluster/cell?force=true", nil), "")
+		if kept := east.Nodes[0].Machine.Registry().Tenants(); len(kept) != 1 || kept[0].ID.String() != whole.ID {
+			t.Errorf("got %+v, want only %s", kept, whole.ID)
+		}
+	})
+}
+
 func TestEachTenant_SaysThatLostTenantsWereLeftOut(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}

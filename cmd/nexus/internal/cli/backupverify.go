@@ -30,7 +30,7 @@ func (p *program) backupVerifyCommand() *cobra.Command {
 }
 
 func (p *program) verifyImage(ctx context.Context, image *restore.Image) error {
-	p.noteIncomplete(image)
+	noteIncomplete(p.printer(), image)
 	rows := []map[string]any{}
 	for _, tenant := range image.Registry().Tenants() {
 		for _, d := range image.Registry().Databases(tenant.ID) {

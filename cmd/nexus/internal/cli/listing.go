@@ -39,19 +39,6 @@ func (p *program) listAll(ctx context.Context, path, name string, columns []stri
 	return p.printAll(items, missing, name, columns)
 }
 
-// listTenants is listAll for tenants, with a note on the lost ones.
-func (p *program) listTenants(ctx context.Context) error {
-	cluster, err := p.client()
-	if err != nil {
-		return err
-	}
-	items, lost, missing := client.ListTenants(ctx, cluster, valueOfColumn("id"))
-	if lost > 0 {
-		p.printer().Note("warning: %s", describeLost(lost))
-	}
-	return p.printAll(items, missing, "tenants", tenantColumns)
-}
-
 func valueOfColumn(column string) func(json.RawMessage) string {
 	return func(item json.RawMessage) string {
 		tree, _ := output.ParseTree(item) // it was decoded before

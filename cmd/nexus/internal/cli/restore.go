@@ -141,7 +141,7 @@ func (p *program) restoreCluster(ctx context.Context, o *sourceOptions, dir stri
 	}
 	o.work = cmp.Or(o.work, dir)
 	return p.withImage(ctx, o, func(image *restore.Image) error {
-		p.noteIncomplete(image)
+		noteIncomplete(p.printer(), image)
 		state := fmt.Sprintf("restored index %d of cluster %s, %s", image.Applied(), image.ClusterID(), restore.Format(image.Time))
 		if member := image.Registry().Cells().Member(); member && len(nodes) == 0 {
 			state += "\nit was a cell; the standalone copy has that cell's tenants, and is no part of the service"

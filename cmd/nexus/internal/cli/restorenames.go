@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/output"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -49,10 +50,10 @@ func describeIncomplete(image *restore.Image, id tenancy.ID) string {
 }
 
 // noteIncomplete warns of each tenant that an image may have only in part.
-func (p *program) noteIncomplete(image *restore.Image) {
+func noteIncomplete(printer *output.Printer, image *restore.Image) {
 	for _, tenant := range image.Registry().Tenants() {
 		if image.Registry().Incomplete(tenant.ID) {
-			p.printer().Note("warning: %s", describeIncomplete(image, tenant.ID))
+			printer.Note("warning: %s", describeIncomplete(image, tenant.ID))
 		}
 	}
 }

@@ -178,6 +178,19 @@ func (p tenantJobs) runInTenants(ctx context.Context, f *eachFlags, newJob func(
 	return counts, err
 }
 
+// listTenants is listAll for tenants, with a note on the lost ones.
+func (p tenantJobs) listTenants(ctx context.Context) error {
+	cluster, err := p.client()
+	if err != nil {
+		return err
+	}
+	items, lost, missing := client.ListTenants(ctx, cluster, valueOfColumn("id"))
+	if lost > 0 {
+		p.printer().Note("warning: %s", describeLost(lost))
+	}
+	return p.printAll(items, missing, "tenants", tenantColumns)
+}
+
 func describeLost(count int) string {
 	return fmt.Sprintf(`the service lacks %s that a cell has lost: "nexus doctor" says what to do`, countOfTenants(count))
 }

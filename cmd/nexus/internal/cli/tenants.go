@@ -17,7 +17,7 @@ func (p *program) tenantCommand() *cobra.Command {
 		&cobra.Command{
 			Use: "ls", Short: "List all tenants", Args: cobra.NoArgs,
 			RunE: func(c *cobra.Command, _ []string) error {
-				return p.listTenants(c.Context())
+				return tenantJobs{p}.listTenants(c.Context())
 			},
 		},
 		p.tenantCreateCommand(),
