@@ -97,6 +97,9 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 // deleteLost deletes a lost tenant. It first creates one that has no record here: the cell must be able to tell a restored home of the deletion.
 func (a *Admin) deleteLost(ctx context.Context, id tenancy.ID, exists bool) error {
 	if !exists {
+		if err := a.dropRetained(ctx, id); err != nil {
+			return err
+		}
 		plan, limits, err := tenancy.ResolveLimits("free", tenancy.Limits{})
 		if err == nil {
 			account := tenancy.Account{ID: id, Name: fsm.DeletedName(id, "lost"), Status: tenancy.StatusActive, Plan: plan, Limits: limits}
@@ -108,6 +111,20 @@ func (a *Admin) deleteLost(ctx context.Context, id tenancy.ID, exists bool) erro
 	}
 	_, err := a.propose(ctx, &fsm.DeleteTenant{Tenant: id})
 	return err
+}
+
+// dropRetained deletes what an unfinished import has left of a tenant whose user was deleted meanwhile. No deletion finds such a
+// tenant, and the user would get that part back as the whole.
+func (a *Admin) dropRetained(ctx context.Context, id tenancy.ID) error {
+	registry := a.Machine.Registry()
+	if !registry.Incomplete(id) {
+		return nil
+	}
+	residence, _ := registry.Residence(id)
+	if err := a.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepDiverge, Epoch: residence.Epoch, Cell: registry.Cells().Self}); err != nil {
+		return err
+	}
+	return a.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepDrop})
 }
 
 // recreate creates a lost tenant from an account, unless that is of another tenant with the same id. It gets its newest name.

@@ -6,10 +6,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/scripts/test/size"
 )
 
 func wantNote(t *testing.T, notes, want string) {
@@ -30,30 +31,36 @@ func (c commandLine) interruptImport(file string) {
 	c.run(refusal.ExitPartlyDone, "tenant", "import", file)
 }
 
-func TestRestore_FinishesALostTenantFromAnotherFile(t *testing.T) {
-	for _, flags := range size.Some([][]string{nil, {"--into", "shop"}, {"--replace"}, {"--into", "shop", "--replace"}}, 1) {
-		withCells(t, func(t *testing.T, s *service, home, east *cell) {
-			earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
-			_, key := s.tenantIn(home, "shop", "east")
-			east.must(t, key.Key, "CREATE (:Old)")
-			east.must(t, key.Key, "CREATE DATABASE people")
-			monday := cli.save("tenant", "export", "shop")
-			east.must(t, key.Key, "DROP DATABASE people")
-			east.must(t, key.Key, "MATCH (n) DELETE n CREATE (), ()")
-			cli.run(0, "tenant", "set", "shop", "--max-nodes", "777")
-			tuesday := cli.save("tenant", "export", "shop")
-			east.recoverFrom(t, earlier)
+func TestRestore_FinishesALostTenantFromAnotherFileOnlyWithReplace(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		shop, key := s.tenantIn(home, "shop", "east")
+		east.must(t, key.Key, "CREATE ()")
+		east.must(t, key.Key, "CREATE DATABASE people")
+		monday := cli.save("tenant", "export", "shop")
+		east.must(t, key.Key, "DROP DATABASE people")
+		tuesday := cli.save("tenant", "export", "shop")
+		east.must(t, key.Key, "MATCH (n) DELETE n CREATE (:New), (:New)")
+		wednesday := cli.save("tenant", "export", "shop")
+		east.recoverFrom(t, earlier)
+		cli.interruptImport(monday)
 
-			cli.interruptImport(monday)
-			_, notes := cli.run(0, append([]string{"tenant", "import", tuesday}, flags...)...)
-			wantNote(t, notes, "keeps the plan and limits")
-			s.wantNodes(key.Key, 2)
-			east.must(t, key.Key, "CREATE DATABASE people") // which fails if it exists
-			if out, _ := cli.run(0, "tenant", "restores", "ls", "shop"); strings.Contains(string(out), "people") {
-				t.Errorf("got %s, want nothing of the first attempt", out)
-			}
-		})
-	}
+		for _, file := range []string{tuesday, wednesday} {
+			_, notes := cli.run(refusal.ExitPartlyDone, "tenant", "import", file, "--into", "shop")
+			wantNote(t, notes, "add --replace")
+		}
+		_, notes := cli.run(refusal.ExitConflict, "tenant", "import", wednesday, "--replace", "--database", "default")
+		wantNote(t, notes, "is lost")
+		var unknown types.Key
+		s.operate(home, "POST", "/admin/keys", map[string]string{"tenant_id": shop.ID, "name": "unknown"}).into(t, &unknown)
+		_, notes = cli.run(refusal.ExitPartlyDone, "tenant", "import", wednesday, "--replace")
+		wantNote(t, notes, "nexus key revoke "+unknown.KeyID)
+		cli.run(0, "key", "revoke", unknown.KeyID)
+
+		cli.run(0, "tenant", "import", wednesday, "--replace")
+		s.wantNodes(key.Key, 2)
+		east.must(t, key.Key, "CREATE DATABASE people") // which fails if it exists
+	})
 }
 
 func TestRestore_ARepeatedImportLeavesATenantAloneThatIsBack(t *testing.T) {
@@ -64,9 +71,10 @@ func TestRestore_ARepeatedImportLeavesATenantAloneThatIsBack(t *testing.T) {
 		east.recoverFrom(t, earlier)
 		cli.interruptImport(export)
 
-		overtaken := cli
+		overtaken, waited := cli, false
 		overtaken.before = func(r *http.Request) {
-			if strings.HasSuffix(r.URL.Path, "/restores") {
+			if strings.HasSuffix(r.URL.Path, "/import") && !waited {
+				waited = true
 				cli.run(0, "tenant", "import", export)
 				east.must(t, key.Key, "CREATE ()")
 			}
@@ -139,6 +147,26 @@ func TestRestore_ACellThatLeavesDropsAHalfImportedTenant(t *testing.T) {
 		if kept := east.Nodes[0].Machine.Registry().Tenants(); len(kept) != 1 || kept[0].ID.String() != whole.ID {
 			t.Errorf("got %+v, want only %s", kept, whole.ID)
 		}
+	})
+}
+
+func TestRestore_DiscardsAHalfImportedTenantWhoseUserWasDeleted(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		ann := s.registerIn(east, "ann")
+		east.must(t, ann.key, "CREATE ()")
+		export := cli.save("tenant", "export", "id:"+ann.tenant)
+		east.recoverFrom(t, earlier)
+		cli.interruptImport(export)
+		s.hub.Change(ann.id, `{"status":"deleted"}`)
+		apitest.WaitFor(t, "the deletion", func() bool { return east.Nodes[0].Machine.Hub().Retained() == 1 })
+
+		cli.run(0, "cell", "discard", "east", ann.tenant, "--yes")
+		s.hub.Change(ann.id, `{"status":"active"}`)
+		<-time.After(2 * time.Minute)
+		_, key := s.hub.Key(ann.token, "")
+		<-time.After(5 * time.Second)
+		s.wantNodes(key, 0)
 	})
 }
 

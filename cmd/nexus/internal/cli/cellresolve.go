@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -43,57 +42,96 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil || !slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.Lost > 0 }) {
 		return false, err
 	}
-	begun, err := t.cluster.API().Admin().Tenant(ctx, id) // if it is lost, only an earlier attempt can have created it
-	t.repeated = !hasCode(err, refusal.NotFound)
+	begun, _ := t.cluster.API().Admin().Tenant(ctx, id) // of a lost tenant, there is a record only after an earlier attempt
 	if !slices.Contains([]string{"", id, "id:" + id, begun.Name}, o.into) {
 		return false, nil
 	}
-	recreate := types.Resolution{Action: types.ResolveRecreate, Account: hex.EncodeToString(account), Force: o.into != "" || t.isOfService(cells)}
-	t.checkLost = func() error { return resolve(ctx, t.cluster, id, recreate) }
-	if err = t.checkLost(); hasCode(err, refusal.NotFound) {
+	err = resolve(ctx, t.cluster, id, types.Resolution{Action: types.ResolveRecreate, Account: hex.EncodeToString(account), Force: o.into != "" || t.isOfService(cells)})
+	if hasCode(err, refusal.NotFound) {
 		return false, t.checkNotLostElsewhere(ctx, id)
 	} else if err != nil {
 		return false, err
 	}
 	t.lost = true
 	to, err := t.cluster.API().Admin().Tenant(ctx, id)
+	if err == nil && o.replace && begun.ID != "" {
+		err = t.replaceAttempt(ctx, to, o)
+	}
 	if err == nil {
 		err = t.fill(ctx, to, o)
 	}
-	if err != nil && hasCode(t.checkLost(), refusal.NotFound) {
-		return true, &partlyDone{fmt.Sprintf("another command has restored or discarded tenant %s meanwhile, so do not repeat this one; it may have added a database there: %v", id, err)}
-	} else if err != nil {
-		return true, &partlyDone{fmt.Sprintf("tenant %s is still lost: %v\n  resume with the same command", id, err)}
+	if err != nil {
+		return true, &partlyDone{t.adviceForLost(ctx, id, err)}
 	}
 	return true, nil
 }
 
-// fillAgain fills a lost tenant that an earlier attempt has begun, perhaps from another file. It replaces all that the tenant has,
-// which no client could write to, so that no database of the other file stays.
-func (t *tenantImport) fillAgain(ctx context.Context, to types.Tenant) ([]migratedDatabase, error) {
+func (t *tenantImport) adviceForLost(ctx context.Context, id string, failure error) string {
+	switch {
+	case hasCode(probeLoss(ctx, t.cluster, id), refusal.NotFound):
+		return fmt.Sprintf("another command has restored or discarded tenant %s meanwhile, so do not repeat this one; it may have added a database there: %v", id, failure)
+	case hasCode(failure, refusal.AlreadyExists):
+		return fmt.Sprintf("tenant %s is still lost: %v\n  if its import began from another source, resume with that one, or add --replace", id, failure)
+	}
+	return fmt.Sprintf("tenant %s is still lost: %v\n  resume with the same command", id, failure)
+}
+
+// probeLoss changes nothing. It fails with BAD_REQUEST if the tenant is lost, and with NOT_FOUND if it is not.
+func probeLoss(ctx context.Context, cluster *client.Client, id string) error {
+	const noAccount = "00" // only the cell that has lost the tenant looks at the account
+	return resolve(ctx, cluster, id, types.Resolution{Action: types.ResolveRecreate, Account: noAccount})
+}
+
+// replaceAttempt replaces the data that an earlier import has left in a lost tenant. A swap keeps keys, so it refuses while the
+// tenant has one that the source does not know: the earlier source may have been a stranger's.
+func (t *tenantImport) replaceAttempt(ctx context.Context, to types.Tenant, o tenantOptions) error {
+	keys, err := t.cluster.InCell(to.Cell).API().Admin().Keys(ctx)
+	if err != nil {
+		return err
+	}
+	for _, key := range keys {
+		own, known := t.image.Registry().Key(key.KeyID)
+		if key.TenantID != nil && *key.TenantID == to.ID && key.RevokedAt == nil && (!known || own.Tenant != t.account.ID) {
+			return fmt.Errorf(`it has the key %s, which the source does not have, and which would reach the data: "nexus key revoke %[1]s" first`, key.KeyID)
+		}
+	}
 	request := types.RestoreRequest{AsOf: t.image.Time.UTC().Format(time.RFC3339Nano), IgnoreLimits: true}
-	id, databases, err := t.prepare(ctx, sourceOf(t.image.Machine, t.account.ID), to, request)
+	id, _, err := t.prepare(ctx, sourceOf(t.image.Machine, t.account.ID), to, request)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if err := t.checkLost(); hasCode(err, refusal.NotFound) {
-		return nil, errors.Join(err, t.cluster.API().Admin().DiscardRestore(ctx, to.ID, id))
-	} else if err != nil {
-		return nil, err
+	replaced, err := t.swapIn(ctx, t.cluster, to.ID, id, swapOptions{ignoreLimits: true, keep: o.swap.keep})
+	if err == nil {
+		t.printer().Note("tenant %s keeps the plan and limits that it had; %s", to.ID, undoHint(to.ID, replaced))
 	}
-	replaced, err := t.swapIn(ctx, t.cluster, to.ID, id, swapOptions{ignoreLimits: true})
-	if err != nil {
-		return nil, err
+	return err
+}
+
+// checkNoLeftovers refuses to serve a filled lost tenant that has more databases than the source. An earlier import has left them.
+func (t *tenantImport) checkNoLeftovers(ctx context.Context, to types.Tenant, copied int) error {
+	usage, err := t.cluster.API().Admin().TenantUsage(ctx, to.ID)
+	if err != nil || usage.Databases.Used <= uint64(copied) {
+		return err
 	}
-	if err := t.checkLost(); err != nil { // clients may have written to what was replaced
-		return nil, fmt.Errorf("%w\n  %s", err, undoHint(to.ID, replaced))
+	return &client.Problem{Code: refusal.AlreadyExists, Status: http.StatusConflict,
+		Detail: fmt.Sprintf("it has %d databases, and the source has %d", usage.Databases.Used, copied)}
+}
+
+// checkNotLost refuses an existing tenant as the target while it is lost: it would get the data, and still not be served.
+func (t *tenantImport) checkNotLost(ctx context.Context, to types.Tenant) error {
+	if t.askedCell == "" {
+		return nil
 	}
-	if own, err := client.TenancyLimits(to.Overrides); err != nil {
-		return nil, err
-	} else if to.Plan != t.account.Plan || own != t.account.Explicit {
-		t.printer().Note(`warning: tenant %s keeps the plan and limits with which its import began, and the source has others: "nexus tenant set" changes them`, to.ID)
+	var list types.TenantList
+	cell := t.cluster.InCell(to.Cell)
+	if err := cell.Into(ctx, http.MethodGet, "/admin/tenants?limit=1", nil, &list); err != nil || list.Lost == 0 {
+		return err
 	}
-	return databases, t.cluster.API().Admin().DiscardRestore(ctx, to.ID, replaced.ID)
+	if !hasCode(probeLoss(ctx, cell, to.ID), refusal.BadRequest) {
+		return nil
+	}
+	return &client.Problem{Code: refusal.Conflict, Status: http.StatusConflict, Detail: fmt.Sprintf("nothing was changed: tenant %s is lost", to.ID),
+		Hint: "import the whole tenant from one of its own backups first"}
 }
 
 // checkNotLostElsewhere refuses to make a copy by accident where --cell names another cell than the one that has lost the tenant.
@@ -101,8 +139,7 @@ func (t *tenantImport) checkNotLostElsewhere(ctx context.Context, id string) err
 	if t.cell == "" || !t.origin.isOwn() {
 		return nil
 	}
-	const noAccount = "00" // only the cell that has lost the tenant looks at the account
-	if !hasCode(resolve(ctx, t.service, id, types.Resolution{Action: types.ResolveRecreate, Account: noAccount}), refusal.BadRequest) {
+	if !hasCode(probeLoss(ctx, t.service, id), refusal.BadRequest) {
 		return nil
 	}
 	return usage("nothing was changed: another cell than %s has lost tenant %s; leave out --cell to restore it there, or make a copy with --name", t.cell, id)

@@ -157,8 +157,6 @@ type tenantImport struct {
 	clusterID   string
 	askedCell   string       // "" in a single cluster
 	lost        bool         // the tenant is restored under its id and keys
-	repeated    bool         // if it is lost: an earlier import has begun
-	checkLost   func() error // if it is lost: fails with NOT_FOUND once another command has ended that
 	aboveLimits bool         // its data exceeds them
 	features    fsm.Features // of the cell that is asked, and after enterCell of the one that is filled
 	origin      origin
@@ -207,6 +205,9 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 			return to, err
 		}
 		if err := t.enterCell(ctx, to.Cell, o); err != nil {
+			return to, err
+		}
+		if err := t.checkNotLost(ctx, to); err != nil {
 			return to, err
 		}
 		return to, t.checkUnused(ctx, to)
@@ -288,12 +289,7 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 			return err
 		}
 	}
-	var databases []migratedDatabase
-	if t.lost && t.repeated {
-		databases, err = t.fillAgain(ctx, to)
-	} else {
-		databases, err = sourceOf(t.image.Machine, t.account.ID).migrate(ctx, t.program, t.cluster, to, false)
-	}
+	databases, err := sourceOf(t.image.Machine, t.account.ID).migrate(ctx, t.program, t.cluster, to, false)
 	if canSwap && hasCode(err, refusal.TenantSuspended) {
 		databases, err = t.fillBySwaps(ctx, to, false)
 	}
@@ -302,6 +298,9 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 		if databases, err = t.fillBySwaps(ctx, to, true); err == nil {
 			t.printer().Note("tenant %s is above its limits: it can read and delete, but not add", to.ID)
 		}
+	}
+	if err == nil && t.lost {
+		err = t.checkNoLeftovers(ctx, to, len(databases))
 	}
 	if err == nil && !statusFirst {
 		serve, err = t.copyStatus(ctx, to, o)

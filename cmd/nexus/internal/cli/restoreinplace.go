@@ -29,6 +29,9 @@ func (t *tenantImport) replace(ctx context.Context, o tenantOptions) error {
 	if err := t.enterCell(ctx, to.Cell, o); err != nil {
 		return err
 	}
+	if err := t.checkNotLost(ctx, to); err != nil {
+		return err
+	}
 	inFile, err := t.statusInFile(to, o)
 	if err != nil {
 		return err
