@@ -122,7 +122,7 @@ func restore(s step, r restoration) {
 		rejoinHome(s.world, r.home)
 	}
 	s.moveCount++ // what older backups know of other cells is outdated
-	reconcile(s.world, r)
+	reconcile(s, r)
 }
 
 // hubCanConfirm is false if a suspension since a backup would not count again: the published hub must answer about another user.
@@ -135,11 +135,12 @@ func hubCanConfirm(w *world, r restoration, b *backup) bool {
 }
 
 // reconcile takes the operator's decisions after a restore, and checks who reaches which data.
-func reconcile(w *world, r restoration) {
+func reconcile(s step, r restoration) {
+	w := s.world
 	awaitCells(w)
 	discardForgottenStays(w, r)
 	for _, b := range r.backups() {
-		for _, t := range resolveLosses(w, r, b) {
+		for _, t := range resolveLosses(s, r, b) {
 			rollBack(w, r, b, t)
 		}
 	}

@@ -71,8 +71,8 @@ func discardForgottenStays(w *world, r restoration) {
 
 // resolveLosses checks which tenants a restored cell has lost. It restores those that another backup has, gives up the others, and
 // returns the tenants that were not lost.
-func resolveLosses(w *world, r restoration, restored *backup) (others []*tenant) {
-	c := restored.cell
+func resolveLosses(s step, r restoration, restored *backup) (others []*tenant) {
+	w, c := s.world, restored.cell
 	lost := namedByDoctor(w, c, lostTenants)
 	for _, t := range w.tenants {
 		_, held := restored.accounts[t]
@@ -84,7 +84,7 @@ func resolveLosses(w *world, r restoration, restored *backup) (others []*tenant)
 		}
 		if !marked {
 			others = append(others, t)
-		} else if t.works() && restoreLost(w, r, t, newest) {
+		} else if t.works() && restoreLost(s, r, t, newest) {
 			lost = without(lost, t.ID)
 		} else {
 			w.forget(lostTenant, t)
@@ -96,17 +96,43 @@ func resolveLosses(w *world, r restoration, restored *backup) (others []*tenant)
 	return others
 }
 
-func restoreLost(w *world, r restoration, t *tenant, newest facts) bool {
+// checkWithheld checks that neither a client nor an export gets anything of a lost tenant.
+func checkWithheld(w *world, t *tenant) {
 	if lines, o := readLines(w, t, w.next(w.hosts())); o.OK() {
 		w.fail("lost", "%s is lost, and is served as %q", t, lines)
 	}
+	if result := w.at().try("tenant", "export", "id:"+t.ID, w.path(w.unique("part"))); result.Exit == 0 {
+		w.fail("lost", "%s is lost, and was exported", t)
+	}
+}
+
+// importLost imports a lost tenant. It may interrupt the command after some requests, and then resume it or replace its part.
+func importLost(s step, t *tenant, arguments []string) {
+	requests := choose(s, "interrupt", 0, 0, 1, 2, 3, 4, 6, 9)
+	if requests > 0 {
+		s.at().interrupted(requests).try(arguments...)
+		time.Sleep(spreadTime)
+		if !slices.Contains(namedByDoctor(s.world, t.cell, lostTenants), t.ID) {
+			return // it had ended, so the tenant must be whole
+		}
+		checkWithheld(s.world, t)
+		if s.level == newest && s.flag("replace") {
+			arguments = append(arguments, "--replace")
+		}
+	}
+	s.must(arguments...)
+}
+
+func restoreLost(s step, r restoration, t *tenant, newest facts) bool {
+	w := s.world
+	checkWithheld(w, t)
 	at := slices.IndexFunc(w.backups, func(b *backup) bool {
 		then := b.accounts[t]
 		return b.kind == "full" && slices.Contains(b.copyable(w), t) && then.ID == t.ID && then.Status == model.Active && len(then.Possible) == 0
 	})
 	if at >= 0 {
 		newest.ended = slices.Concat(newest.ended, revokeLostKey(w, r, t, w.backups[at].accounts[t].Keys))
-		w.must(w.backups[at].restoreCommand("--tenant", t.argument())...)
+		importLost(s, t, w.backups[at].restoreCommand("--tenant", t.argument()))
 		then := w.backups[at].accounts[t]
 		then.Keys = filter(then.Keys, func(k model.Key) bool { return k.Parent == "" }) // their parents derive new ones
 		rollBackTo(w, r, t, then, newest)

@@ -374,6 +374,8 @@ var table = []row{
 	{"moment-by-cluster-time", "restores", "./scripts/test/simulation", "TestSimulation/moment_after_corrected_clock"},
 	// A copy in another cell takes its original's keys, and no claim stops it. Trigger: a restore with --name and --cell.
 	{"copy-keeps-keys", "restores", "./scripts/test/simulation", "TestSimulation/copy_in_other_cell_shares_key"},
+	// An export takes a part of a lost tenant for the whole. Trigger: its import was interrupted.
+	{"export-takes-a-part", "restores", "./scripts/test/simulation", "TestSimulation/lost_tenant_is_imported_twice"},
 	// A fill above the limits swaps whatever the target holds, and discards that. Trigger: the target writes before the swap.
 	{"fill-erases-writes", "restores", "./scripts/test/simulation", "TestSimulation/fill_above_limits_erases_write"},
 	// A restored cell repeats only the revocations of its tenants' keys. Trigger: its own operator key was revoked after the backup.
