@@ -94,10 +94,11 @@ func (r *Registry) Tenants() []tenancy.Account {
 	return list
 }
 
-// TenantsAfter returns up to most of the accounts that Tenants lists after an id, which need not exist.
+// TenantsAfter returns up to most of the accounts that Tenants lists after an id, which need not exist. It leaves out those that
+// are Incomplete: they are still lost.
 func (r *Registry) TenantsAfter(id tenancy.ID, most int) (list []tenancy.Account) {
 	r.tenants.Ascend(id.Number(), func(number uint64, t *tenant) bool {
-		if number > id.Number() && t.listed() && len(list) < most {
+		if number > id.Number() && t.listed() && !r.cells.incomplete(t) && len(list) < most {
 			list = append(list, *t.account)
 		}
 		return len(list) < most

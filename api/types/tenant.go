@@ -44,7 +44,7 @@ type TenantList struct {
 	OtherCells []string          `json:"other_cells,omitempty" doc:"The cells whose tenants the list lacks. The header X-Nexus-Cell asks one."`
 	Next       string            `json:"next,omitempty" doc:"The value of after for the next page. Absent on the last one."`
 	Elsewhere  []TenantElsewhere `json:"elsewhere,omitempty" doc:"With elsewhere=true, the tenants that the cell knows but does not own, of all pages."`
-	Lost       int               `json:"lost,omitempty" doc:"The number of tenants that the cell has lost in a restore. The list has only those whose import has begun."`
+	Lost       int               `json:"lost,omitempty" doc:"The number of tenants that the cell has lost in a restore. The list lacks each until its import has ended."`
 }
 
 // TenantElsewhere is a tenant that has left a cell, or is on its way to it.

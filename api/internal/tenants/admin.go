@@ -65,7 +65,7 @@ func (a *Admin) List(ctx context.Context, p tenancy.Principal) ([]tenancy.Accoun
 	return registry.Tenants(), nil
 }
 
-// ListAfter is like List, but lists up to limit accounts after an id, and reports whether there are more.
+// ListAfter is like List, but lists up to limit accounts after an id, and reports whether there are more. It lacks lost tenants.
 func (a *Admin) ListAfter(ctx context.Context, p tenancy.Principal, after tenancy.ID, limit int) (_ []tenancy.Account, more bool, _ error) {
 	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
 	if err != nil {
@@ -138,9 +138,13 @@ func (a *Admin) Delete(ctx context.Context, p tenancy.Principal, id string) erro
 }
 
 func (a *Admin) deleteTenant(ctx context.Context, _ tenancy.Principal, id string) (struct{}, uint64, error) {
-	account, err := admission.FindTenant(a.config.Machine.Registry(), id)
+	registry := a.config.Machine.Registry()
+	account, err := admission.FindTenant(registry, id)
 	if err != nil {
 		return struct{}{}, 0, err
+	}
+	if registry.Incomplete(account.ID) { // it would stay lost, and keep its name and its keys in the directory
+		return struct{}{}, 0, refusal.New(refusal.Conflict, `Tenant %s is lost, and its import is unfinished: finish that, or give it up with "nexus cell discard"`, account.ID)
 	}
 	if err := a.checkNotHubs(account, "delete it"); err != nil {
 		return struct{}{}, 0, err

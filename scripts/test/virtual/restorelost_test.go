@@ -20,15 +20,39 @@ func wantNote(t *testing.T, notes, want string) {
 	}
 }
 
+// interruptAtEnd imports a lost tenant with its keys, but does not get it served.
+func (c commandLine) interruptAtEnd(arguments ...string) {
+	c.s.t.Helper()
+	hasKeys := false
+	c.before = func(r *http.Request) {
+		hasKeys = hasKeys || strings.HasSuffix(r.URL.Path, "/restore/keys")
+		if hasKeys && strings.HasSuffix(r.URL.Path, "/resolve") {
+			r.Header.Del("Authorization")
+		}
+	}
+	c.run(refusal.ExitPartlyDone, append([]string{"tenant", "import"}, arguments...)...)
+}
+
+// exportNamesake exports an empty tenant of another service, with the id and the name of a given one.
+func exportNamesake(t *testing.T, of types.Tenant) (file string, key types.Key) {
+	t.Helper()
+	other := newService(t, 1)
+	namesake, key := other.tenantIn(other.cells[0], of.Name, "")
+	if namesake.ID != of.ID {
+		t.Fatalf("got tenant %s, want %s", namesake.ID, of.ID)
+	}
+	return commandLine{s: other, via: other.cells[0]}.save("tenant", "export", of.Name), key
+}
+
 // interruptImport imports a lost tenant up to its keys.
-func (c commandLine) interruptImport(file string) {
+func (c commandLine) interruptImport(arguments ...string) {
 	c.s.t.Helper()
 	c.before = func(r *http.Request) {
 		if strings.HasSuffix(r.URL.Path, "/restore/keys") {
 			r.Header.Del("Authorization")
 		}
 	}
-	c.run(refusal.ExitPartlyDone, "tenant", "import", file)
+	c.run(refusal.ExitPartlyDone, append([]string{"tenant", "import"}, arguments...)...)
 }
 
 func TestRestore_FinishesALostTenantFromAnotherFileOnlyWithReplace(t *testing.T) {
@@ -60,6 +84,115 @@ func TestRestore_FinishesALostTenantFromAnotherFileOnlyWithReplace(t *testing.T)
 		cli.run(0, "tenant", "import", wednesday, "--replace")
 		s.wantNodes(key.Key, 2)
 		east.must(t, key.Key, "CREATE DATABASE people") // which fails if it exists
+		var kept types.RestoreList
+		s.operate(home, "GET", "/admin/tenants/"+shop.ID+"/restores", nil).into(t, &kept)
+		if len(kept.Restores) > 0 {
+			t.Errorf("got %+v, want no undo, which would serve a part of the tenant", kept.Restores)
+		}
+	})
+}
+
+func TestRestore_TakesNoNamesakeForALostTenant(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		shop, key := s.tenantIn(home, "shop", "east")
+		east.must(t, key.Key, "CREATE ()")
+		export := cli.save("tenant", "export", "shop")
+		namesake, _ := exportNamesake(t, shop)
+		east.recoverFrom(t, earlier)
+
+		_, notes := cli.run(refusal.ExitConflict, "tenant", "import", namesake)
+		wantNote(t, notes, "two customers")
+		cli.interruptImport(export)
+		for _, flags := range [][]string{nil, {"--replace"}, {"--replace", "--into", "shop"}} {
+			_, notes = cli.run(refusal.ExitConflict, append([]string{"tenant", "import", namesake}, flags...)...)
+			wantNote(t, notes, "two customers")
+		}
+		cli.run(0, "tenant", "import", export)
+		s.wantNodes(key.Key, 1)
+	})
+}
+
+func TestRestore_BringsALostTenantBackFromTheServiceThatItCameFrom(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		export, key := exportNamesake(t, types.Tenant{ID: "t1", Name: "shop"})
+		cli.run(0, "tenant", "import", export, "--cell", "east")
+		east.recoverFrom(t, earlier)
+
+		cli.run(0, "tenant", "import", export)
+		s.wantNodes(key.Key, 0)
+	})
+}
+
+func TestRestore_ServesNoLostTenantWithTheKeysOfAWrongFile(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		shop, key := s.tenantIn(home, "shop", "east")
+		east.must(t, key.Key, "CREATE ()")
+		export := cli.save("tenant", "export", "shop")
+		namesake, stranger := exportNamesake(t, shop)
+		east.recoverFrom(t, earlier)
+		cli.interruptAtEnd(namesake, "--into", "id:"+shop.ID)
+
+		_, notes := cli.run(refusal.ExitPartlyDone, "tenant", "import", export)
+		wantNote(t, notes, "nexus key revoke "+stranger.KeyID)
+		cli.run(0, "key", "revoke", stranger.KeyID)
+		cli.run(0, "tenant", "import", export)
+		s.wantNodes(key.Key, 1)
+	})
+}
+
+func TestRestore_ServesNoLostTenantToTheUserOfAWrongFile(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		shop, _ := s.tenantIn(home, "shop", "east")
+		export := cli.save("tenant", "export", "shop")
+		other := newService(t, 1)
+		ann := other.register("ann", "pro")
+		other.wantNodes(ann.key, 0)
+		wrong := commandLine{s: other, via: other.cells[0]}.save("tenant", "export", "id:"+shop.ID)
+		east.recoverFrom(t, earlier)
+		cli.interruptImport(wrong, "--into", "id:"+shop.ID)
+
+		for _, flags := range [][]string{nil, {"--replace"}} {
+			_, notes := cli.run(refusal.ExitPartlyDone, append([]string{"tenant", "import", export}, flags...)...)
+			wantNote(t, notes, "nexus cell discard east "+shop.ID)
+		}
+	})
+}
+
+func TestRestore_ResumesWithAKeyThatTheHubHasIssuedSince(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		ann := s.registerIn(east, "ann")
+		east.must(t, ann.key, "CREATE ()")
+		export := cli.save("tenant", "export", "id:"+ann.tenant)
+		east.recoverFrom(t, earlier)
+		cli.interruptImport(export)
+		id, key := s.hub.Key(ann.token, "")
+		apitest.WaitFor(t, "the key", func() bool {
+			_, known := east.Nodes[0].Machine.Registry().Key(id)
+			return known
+		})
+
+		cli.run(0, "tenant", "import", export, "--replace")
+		s.wantNodes(key, 1)
+	})
+}
+
+func TestRestore_RefusesToDeleteAHalfImportedTenant(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		shop, _ := s.tenantIn(home, "shop", "east")
+		export := cli.save("tenant", "export", "shop")
+		east.recoverFrom(t, earlier)
+		cli.interruptImport(export)
+
+		_, notes := cli.run(refusal.ExitConflict, "tenant", "delete", "id:"+shop.ID, "--yes")
+		wantNote(t, notes, "nexus cell discard")
+		cli.run(0, "cell", "discard", "east", shop.ID, "--yes")
+		s.tenantIn(home, "shop", "east") // the name is free
 	})
 }
 
@@ -182,15 +315,21 @@ func TestEachTenant_SaysThatLostTenantsWereLeftOut(t *testing.T) {
 		check(t, os.WriteFile(script, []byte("CREATE ()"), 0o600))
 
 		const lacks = "lacks 1 tenant that a cell has lost"
-		for _, command := range [][]string{
-			{"migrations", "apply", list}, {"migrations", "status", list}, {"each", script},
-			{"migrations", "apply", list, "--cell", "east"}, {"migrations", "apply", list, "--tenant", "id:" + shop.ID},
-		} {
-			_, notes := cli.run(refusal.ExitPartlyDone, append([]string{"tenant"}, command...)...)
+		wantLeftOut := func() {
+			for _, command := range [][]string{
+				{"migrations", "apply", list}, {"migrations", "status", list}, {"each", script},
+				{"migrations", "apply", list, "--cell", "east"}, {"migrations", "apply", list, "--tenant", "id:" + shop.ID},
+				{"migrations", "status", list, "--tenant", "shop"},
+			} {
+				_, notes := cli.run(refusal.ExitPartlyDone, append([]string{"tenant"}, command...)...)
+				wantNote(t, notes, lacks)
+			}
+			_, notes := cli.run(0, "tenant", "ls")
 			wantNote(t, notes, lacks)
 		}
-		_, notes := cli.run(0, "tenant", "ls")
-		wantNote(t, notes, lacks)
+		wantLeftOut()
+		cli.interruptImport(export)
+		wantLeftOut()
 		cli.run(0, "tenant", "migrations", "status", list, "--tenant", "stays")
 		cli.run(0, "tenant", "migrations", "status", list, "--cell", "home")
 

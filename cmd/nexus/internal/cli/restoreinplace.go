@@ -134,7 +134,7 @@ func errWritten(to types.Tenant, database, outcome, hint string) error {
 func (t *tenantImport) swapIfUnchanged(ctx context.Context, to types.Tenant, id uint32, database string, had types.Copy, ignoreLimits bool) error {
 	admin, o := t.cluster.API().Admin(), swapOptions{ignoreLimits: ignoreLimits}
 	if had.FeatureLevel >= command.LevelGuardedSwaps {
-		o.ifDigest, o.keep = had.Digest, retention(time.Minute) // what it replaces expires by itself if the command is interrupted
+		o.ifDigest, o.keep = had.Digest, shortestRetention
 	}
 	replaced, err := t.swapIn(ctx, t.cluster, to.ID, id, o)
 	if problem, ok := errors.AsType[*client.Problem](err); ok && problem.Code == refusal.AlreadyExists {
@@ -145,7 +145,14 @@ func (t *tenantImport) swapIfUnchanged(ctx context.Context, to types.Tenant, id 
 	if slices.ContainsFunc(replaced.Databases, func(d types.RestoreDatabase) bool { return d.Digest != had.Digest }) {
 		return errWritten(to, database, fmt.Sprintf("was replaced, as only feature level %d can prevent", command.LevelGuardedSwaps), undoHint(to.ID, replaced))
 	}
-	_, err = t.cluster.Do(ctx, http.MethodDelete, fmt.Sprintf("%s/%d", restoresPath(to.ID), replaced.ID), nil)
+	return t.discardReplaced(ctx, to, replaced)
+}
+
+// shortestRetention is for a swap that discardReplaced follows. What it replaces then expires by itself if the command is interrupted.
+const shortestRetention = retention(time.Minute)
+
+func (t *tenantImport) discardReplaced(ctx context.Context, to types.Tenant, replaced types.Restore) error {
+	_, err := t.cluster.Do(ctx, http.MethodDelete, fmt.Sprintf("%s/%d", restoresPath(to.ID), replaced.ID), nil)
 	return err
 }
 
