@@ -21,11 +21,14 @@ type differences struct {
 func (d *differences) add(machine *fsm.Machine, asked ownCopy, p *placement) {
 	id, registry := asked.Tenant, machine.Registry()
 	now, owned := machine.Holding(id)
-	if p.Naming == nil || !owned || now.Account.Name != asked.Name || registry.Cells().LostAt(id) != 0 {
+	if p.Naming == nil || !owned || now.Account.Name != asked.Name {
 		return
 	}
 	if name := p.nameFor(id, asked.Name); registry.Cells().Unconfirmed && name != asked.Name {
 		d.renames = append(d.renames, fsm.Rename{Tenant: id, Name: name})
+		return
+	}
+	if registry.Cells().LostAt(id) != 0 { // its import is unfinished, and it is published after that
 		return
 	}
 	if !p.Naming.Rival.IsZero() && len(d.namesakes) < namedTenants {

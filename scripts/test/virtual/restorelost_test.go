@@ -81,7 +81,14 @@ func TestRestore_FinishesALostTenantFromAnotherFileOnlyWithReplace(t *testing.T)
 		wantNote(t, notes, "nexus key revoke "+unknown.KeyID)
 		cli.run(0, "key", "revoke", unknown.KeyID)
 
-		cli.run(0, "tenant", "import", wednesday, "--replace")
+		beforeDiscarding := cli
+		beforeDiscarding.before = func(r *http.Request) {
+			if r.Method == http.MethodDelete {
+				r.Header.Del("Authorization")
+			}
+		}
+		beforeDiscarding.run(refusal.ExitPartlyDone, "tenant", "import", wednesday, "--replace")
+		cli.run(0, "tenant", "import", wednesday)
 		s.wantNodes(key.Key, 2)
 		east.must(t, key.Key, "CREATE DATABASE people") // which fails if it exists
 		var kept types.RestoreList
@@ -239,6 +246,60 @@ func TestRestore_ACellDropsAHalfImportedTenantThatWasDeletedSince(t *testing.T) 
 	})
 }
 
+func TestRestore_GivesAHalfImportedTenantItsNewestName(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		first, _ := s.tenantIn(home, "shop", "east")
+		export := cli.save("tenant", "export", "shop")
+		east.recoverFrom(t, earlier)
+		cli.interruptImport(export)
+		half := east.copyOf(t)
+		cli.run(0, "tenant", "import", export)
+		cli.run(0, "tenant", "set", "shop", "--name", "shop-old")
+		second, _ := s.tenantIn(home, "shop", "home")
+
+		east.recoverFrom(t, half)
+		wantHolder := func(name, id string) {
+			t.Helper()
+			out, _ := commandLine{s: s, via: east}.run(0, "tenant", "show", name)
+			wantNote(t, string(out), `"id": "`+id+`"`)
+		}
+		wantHolder("shop", second.ID)
+		cli.run(0, "tenant", "import", export)
+		wantHolder("shop", second.ID)
+		wantHolder("shop-old", first.ID)
+	})
+}
+
+func TestRestore_WarnsOfACopyThatItsHubUserCannotReach(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		ann := s.registerIn(east, "ann")
+		east.must(t, ann.key, "CREATE ()")
+		export := cli.save("tenant", "export", "id:"+ann.tenant)
+		east.recoverFrom(t, earlier)
+		cli.run(0, "cell", "discard", "east", ann.tenant, "--yes")
+
+		_, notes := cli.run(0, "tenant", "import", export)
+		wantNote(t, notes, "the keys of HiveHub's user "+ann.id+" do not reach")
+	})
+}
+
+func TestRestore_AdvisesNoOtherCustomersTenantForAnImportedOne(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		s.tenantIn(home, "local", "east")
+		export, _ := exportNamesake(t, types.Tenant{ID: "t1", Name: "shop"})
+		arrived := cli.importKey(export, "--cell", "east")
+		east.recoverFrom(t, earlier)
+
+		_, notes := cli.run(refusal.ExitConflict, "tenant", "import", export)
+		if wantNote(t, notes, "keys belong to tenant "+*arrived.TenantID); strings.Contains(notes, "--into") {
+			t.Errorf("got %q, want no advice to force the import", notes)
+		}
+	})
+}
+
 func TestRestore_TakesNoHalfImportedTenantForAWholeOne(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
@@ -294,6 +355,8 @@ func TestRestore_DiscardsAHalfImportedTenantWhoseUserWasDeleted(t *testing.T) {
 		s.hub.Change(ann.id, `{"status":"deleted"}`)
 		apitest.WaitFor(t, "the deletion", func() bool { return east.Nodes[0].Machine.Hub().Retained() == 1 })
 
+		_, notes := cli.run(refusal.ExitPartlyDone, "tenant", "import", export)
+		wantNote(t, notes, "HiveHub has deleted its user")
 		cli.run(0, "cell", "discard", "east", ann.tenant, "--yes")
 		s.hub.Change(ann.id, `{"status":"active"}`)
 		<-time.After(2 * time.Minute)

@@ -317,6 +317,9 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 	}
 	sourceOf(t.image.Machine, t.account.ID).noteRules(t.program)
 	t.noteSettings(to)
+	if t.account.UserID != "" && to.UserID == nil {
+		t.printer().Note("warning: the keys of HiveHub's user %s do not reach tenant %s. To give the user this data, import it with --into and the user's own tenant", t.account.UserID, to.ID)
+	}
 	t.printer().Note("tenant %s (%s) holds what %s held at %s; the digests of its databases are equal", to.ID, to.Name, t.account.ID, restore.Format(t.image.Time))
 	return t.printValue(map[string]any{"id": to.ID, "name": to.Name, "time": restore.Format(t.image.Time), "databases": databases, "keys": keys},
 		"keys", []string{"tenant_id", "key_id", "name", "key"})

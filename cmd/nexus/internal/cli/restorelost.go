@@ -65,11 +65,11 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 	}
 	t.lost = true
 	to, err := t.cluster.API().Admin().Tenant(ctx, id)
-	if err == nil && begun.ID != "" {
-		err = t.checkAccess(ctx, to)
+	if hasCode(err, refusal.NotFound) && t.account.UserID != "" {
+		err = &needsDecision{`HiveHub has deleted its user since an earlier import. Repeat this one when the user is active again, or give the tenant up with "nexus cell discard"`}
 	}
-	if err == nil && begun.ID != "" && o.replace {
-		err = t.replaceAttempt(ctx, to, o)
+	if err == nil && begun.ID != "" {
+		err = t.takeOverAttempt(ctx, to, o)
 	}
 	if err == nil {
 		err = t.fill(ctx, to, o)
@@ -78,6 +78,29 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 		return true, &partlyDone{t.adviceForLost(ctx, id, err)}
 	}
 	return true, nil
+}
+
+// takeOverAttempt prepares a lost tenant that an earlier import has begun to fill. Whatever that or this one has replaced is
+// discarded: an undo would serve a part as the whole.
+func (t *tenantImport) takeOverAttempt(ctx context.Context, to types.Tenant, o tenantOptions) error {
+	if err := t.checkAccess(ctx, to); err != nil {
+		return err
+	}
+	if o.replace || to.Plan != t.account.Plan {
+		t.printer().Note("tenant %s keeps the plan %s and the limits that it had", to.ID, to.Plan)
+	}
+	if o.replace {
+		if err := t.replaceAttempt(ctx, to, o); err != nil {
+			return err
+		}
+	}
+	restores, err := t.cluster.API().Admin().Restores(ctx, to.ID)
+	for _, kept := range restores {
+		if err == nil && kept.State == types.RestoreReplaced {
+			err = t.discardReplaced(ctx, to, kept)
+		}
+	}
+	return err
 }
 
 // checkNotNamesake refuses an image that may be of another service, unless it has one of the lost tenant's keys. The cell compares
@@ -94,10 +117,19 @@ func (t *tenantImport) checkNotNamesake(ctx context.Context, id string) error {
 	} else if !hasCode(probed, refusal.BadRequest) {
 		return probed
 	}
+	other := ""
 	for _, key := range keys {
 		holder, _, err := t.recall(ctx, "key_id", key.ID)
 		if err != nil || holder.ID == id {
 			return err
+		}
+		other = cmp.Or(other, holder.ID)
+	}
+	if other != "" {
+		return &client.Problem{
+			Code: refusal.Conflict, Status: http.StatusConflict,
+			Detail: fmt.Sprintf("nothing was changed: the source has the id of the lost tenant %s, but its keys belong to tenant %s here", id, other),
+			Hint:   fmt.Sprintf("if %s is lost too, it needs a backup or export of this service; --name makes a copy with new keys", other),
 		}
 	}
 	return &client.Problem{
@@ -115,7 +147,8 @@ func (t *tenantImport) checkAccess(ctx context.Context, to types.Tenant) error {
 		user = *to.UserID
 	}
 	if user != t.account.UserID {
-		return &wrongAccess{fmt.Sprintf("its import began from a source with another HiveHub user. Resume with that one, or give the tenant up with \"nexus cell discard %s %s\", and import this one again", to.Cell, to.ID)}
+		return &needsDecision{fmt.Sprintf("its import began from a source with another HiveHub user. Resume with that one, or give the tenant up with \"nexus cell discard %s %s --yes\". "+
+			"A HiveHub user then gets a new tenant at a later request: wait for that, and fill it with --into", to.Cell, to.ID)}
 	} else if user != "" {
 		return nil
 	}
@@ -134,16 +167,16 @@ func (t *tenantImport) checkAccess(ctx context.Context, to types.Tenant) error {
 	if len(revocations) == 0 {
 		return nil
 	}
-	return &wrongAccess{"it has keys that the source lacks, and they would reach the data. Resume with the source that has them, or first run:\n  " + strings.Join(revocations, "\n  ")}
+	return &needsDecision{"it has keys that the source lacks, and they would reach the data. Resume with the source that has them, or first run:\n  " + strings.Join(revocations, "\n  ")}
 }
 
-// wrongAccess is an error of checkAccess. It has its own advice, since a repetition does not help.
-type wrongAccess struct{ message string }
+// needsDecision is a failure that has its own advice, since a repetition alone does not help.
+type needsDecision struct{ message string }
 
-func (e *wrongAccess) Error() string { return e.message }
+func (e *needsDecision) Error() string { return e.message }
 
 func (t *tenantImport) adviceForLost(ctx context.Context, id string, failure error) string {
-	_, hasAdvice := errors.AsType[*wrongAccess](failure)
+	_, hasAdvice := errors.AsType[*needsDecision](failure)
 	switch {
 	case hasCode(probeLoss(ctx, t.cluster, id), refusal.NotFound):
 		return fmt.Sprintf("another command has restored or discarded tenant %s meanwhile, so do not repeat this one; it may have added a database there: %v", id, failure)
@@ -161,23 +194,17 @@ func probeLoss(ctx context.Context, cluster *client.Client, id string) error {
 	return resolve(ctx, cluster, id, types.Resolution{Action: types.ResolveRecreate, Account: noAccount})
 }
 
-// replaceAttempt replaces the data that an earlier import has left in a lost tenant, and discards it: an undo would serve that part as
-// the whole.
+// replaceAttempt replaces the data that an earlier import has left in a lost tenant.
 func (t *tenantImport) replaceAttempt(ctx context.Context, to types.Tenant, o tenantOptions) error {
 	if o.swap.keep != 0 {
 		t.printer().Note("warning: --keep has no effect, since an unfinished import cannot be brought back")
 	}
 	request := types.RestoreRequest{AsOf: t.image.Time.UTC().Format(time.RFC3339Nano), IgnoreLimits: true}
 	id, _, err := t.prepare(ctx, sourceOf(t.image.Machine, t.account.ID), to, request)
-	if err != nil {
-		return err
+	if err == nil {
+		_, err = t.swapIn(ctx, t.cluster, to.ID, id, swapOptions{ignoreLimits: true, keep: shortestRetention})
 	}
-	replaced, err := t.swapIn(ctx, t.cluster, to.ID, id, swapOptions{ignoreLimits: true, keep: shortestRetention})
-	if err != nil {
-		return err
-	}
-	t.printer().Note("tenant %s keeps the plan and limits that it had; what the earlier import has left is discarded", to.ID)
-	return t.discardReplaced(ctx, to, replaced)
+	return err
 }
 
 // checkNoLeftovers refuses to serve a filled lost tenant that has more databases than the source. An earlier import has left them.
