@@ -81,6 +81,12 @@ func TestRestore_FinishesALostTenantFromAnotherFileOnlyWithReplace(t *testing.T)
 		wantNote(t, notes, "nexus key revoke "+unknown.KeyID)
 		cli.run(0, "key", "revoke", unknown.KeyID)
 
+		beforeSwapping := cli
+		beforeSwapping.before = func(r *http.Request) {
+			if strings.HasSuffix(r.URL.Path, "/swap") {
+				r.Header.Del("Authorization")
+			}
+		}
 		beforeDiscarding := cli
 		beforeDiscarding.before = func(r *http.Request) {
 			if r.Method == http.MethodDelete {
@@ -88,13 +94,14 @@ func TestRestore_FinishesALostTenantFromAnotherFileOnlyWithReplace(t *testing.T)
 			}
 		}
 		beforeDiscarding.run(refusal.ExitPartlyDone, "tenant", "import", wednesday, "--replace")
+		beforeSwapping.run(refusal.ExitPartlyDone, "tenant", "import", tuesday, "--replace")
 		cli.run(0, "tenant", "import", wednesday)
 		s.wantNodes(key.Key, 2)
 		east.must(t, key.Key, "CREATE DATABASE people") // which fails if it exists
 		var kept types.RestoreList
 		s.operate(home, "GET", "/admin/tenants/"+shop.ID+"/restores", nil).into(t, &kept)
 		if len(kept.Restores) > 0 {
-			t.Errorf("got %+v, want no undo, which would serve a part of the tenant", kept.Restores)
+			t.Errorf("got %+v, want nothing: an undo would serve a part of the tenant, and a prepared restore blocks moves", kept.Restores)
 		}
 	})
 }
@@ -117,6 +124,29 @@ func TestRestore_TakesNoNamesakeForALostTenant(t *testing.T) {
 		}
 		cli.run(0, "tenant", "import", export)
 		s.wantNodes(key.Key, 1)
+	})
+}
+
+// A node of release 0.22.0 cannot say who has a key, nor whether a file is of its service.
+func TestRestore_ALostTenantKeepsItsKeysIfTheNodeCannotTellThem(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		export, key := exportNamesake(t, types.Tenant{ID: "t1", Name: "shop"})
+		cli.run(0, "tenant", "import", export, "--cell", "east")
+		east.recoverFrom(t, earlier)
+
+		askedForNewKey := false
+		cli.before = func(r *http.Request) {
+			askedForNewKey = askedForNewKey || r.URL.Query().Get("replaces") == key.KeyID
+			if r.Method == http.MethodGet && r.URL.Path == "/admin/restore/tenants" {
+				r.URL.Path = "/admin/unknown"
+			}
+		}
+		if cli.run(0, "tenant", "import", export, "--name", "copy"); !askedForNewKey {
+			t.Error("the command has offered the lost tenant's key for a copy, and such a node would take it")
+		}
+		cli.run(0, "tenant", "import", export)
+		s.wantNodes(key.Key, 0)
 	})
 }
 

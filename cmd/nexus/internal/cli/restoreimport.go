@@ -302,6 +302,9 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 	if err == nil && t.lost {
 		err = t.checkNoLeftovers(ctx, to, len(databases))
 	}
+	if err == nil && t.lost {
+		err = t.discardAttempts(ctx, to)
+	}
 	if err == nil && !statusFirst {
 		serve, err = t.copyStatus(ctx, to, o)
 	}

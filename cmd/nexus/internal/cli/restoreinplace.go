@@ -145,16 +145,11 @@ func (t *tenantImport) swapIfUnchanged(ctx context.Context, to types.Tenant, id 
 	if slices.ContainsFunc(replaced.Databases, func(d types.RestoreDatabase) bool { return d.Digest != had.Digest }) {
 		return errWritten(to, database, fmt.Sprintf("was replaced, as only feature level %d can prevent", command.LevelGuardedSwaps), undoHint(to.ID, replaced))
 	}
-	return t.discardReplaced(ctx, to, replaced)
+	return admin.DiscardRestore(ctx, to.ID, replaced.ID)
 }
 
-// shortestRetention is for a swap that discardReplaced follows. What it replaces then expires by itself if the command is interrupted.
+// shortestRetention is for a swap whose replaced data is then discarded. That data expires by itself if the command is interrupted.
 const shortestRetention = retention(time.Minute)
-
-func (t *tenantImport) discardReplaced(ctx context.Context, to types.Tenant, replaced types.Restore) error {
-	_, err := t.cluster.Do(ctx, http.MethodDelete, fmt.Sprintf("%s/%d", restoresPath(to.ID), replaced.ID), nil)
-	return err
-}
 
 // replaceTarget returns the tenant that --into names, or else the one with the id of the backup's tenant. In an unrelated cluster
 // that id may belong to a stranger, so the name or the hub user must then be the same too.

@@ -42,12 +42,15 @@ func (t *tenantImport) isCopy(to types.Tenant, o tenantOptions) bool {
 // copyKeys gives the tenant the keys from its backup that still count. A copy from the service's own backup, a tenant that the archive shows as
 // deleted, and one without the hub that could revoke them, get new ones with the same rights. Derived keys are left out: their parents derive new ones.
 func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOptions) ([]importedKey, error) {
-	renew := t.isCopy(to, o) || (!t.lost || to.ID != t.account.ID.String()) && t.account.UserID != "" || t.origin.isOwn() && slices.Contains(t.image.Withdrawn.Tenants, t.account.ID)
+	ofLost, err := t.mayCopyLost(ctx)
+	if err != nil {
+		return nil, err
+	}
+	renew := ofLost || t.isCopy(to, o) || (!t.lost || to.ID != t.account.ID.String()) && t.account.UserID != "" || t.origin.isOwn() && slices.Contains(t.image.Withdrawn.Tenants, t.account.ID)
 	// A tenant without a record here comes back only once. If an earlier import has done that and was deleted, the cluster gives a new
 	// key for the oldest one, and the later ones follow.
 	returns := t.origin >= originMissing && !t.lost
 	if returns && !renew {
-		var err error
 		if renew, err = t.hasReturned(ctx, to); err != nil {
 			return nil, err
 		}

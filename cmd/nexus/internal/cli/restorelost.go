@@ -44,7 +44,7 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 		return false, err
 	}
 	var cells types.CellList // asked first, since the cell of a tenant that is not lost may be down
-	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil || !slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.Lost > 0 }) {
+	if err := t.cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil || !hasLost(cells) {
 		return false, err
 	}
 	begun, _ := t.cluster.API().Admin().Tenant(ctx, id) // of a lost tenant, there is a record only after an earlier attempt
@@ -80,8 +80,7 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 	return true, nil
 }
 
-// takeOverAttempt prepares a lost tenant that an earlier import has begun to fill. Whatever that or this one has replaced is
-// discarded: an undo would serve a part as the whole.
+// takeOverAttempt prepares a lost tenant that an earlier import has begun to fill.
 func (t *tenantImport) takeOverAttempt(ctx context.Context, to types.Tenant, o tenantOptions) error {
 	if err := t.checkAccess(ctx, to); err != nil {
 		return err
@@ -89,25 +88,33 @@ func (t *tenantImport) takeOverAttempt(ctx context.Context, to types.Tenant, o t
 	if o.replace || to.Plan != t.account.Plan {
 		t.printer().Note("tenant %s keeps the plan %s and the limits that it had", to.ID, to.Plan)
 	}
-	if o.replace {
-		if err := t.replaceAttempt(ctx, to, o); err != nil {
+	if !o.replace {
+		return nil
+	}
+	return t.replaceAttempt(ctx, to, o)
+}
+
+// discardAttempts deletes what the imports of a lost tenant have prepared or replaced. An undo would serve a part as the whole.
+func (t *tenantImport) discardAttempts(ctx context.Context, to types.Tenant) error {
+	admin := t.cluster.API().Admin()
+	restores, err := admin.Restores(ctx, to.ID)
+	if err != nil {
+		return err
+	}
+	for _, left := range restores {
+		if err := admin.DiscardRestore(ctx, to.ID, left.ID); err != nil {
 			return err
 		}
 	}
-	restores, err := t.cluster.API().Admin().Restores(ctx, to.ID)
-	for _, kept := range restores {
-		if err == nil && kept.State == types.RestoreReplaced {
-			err = t.discardReplaced(ctx, to, kept)
-		}
-	}
-	return err
+	return nil
 }
 
 // checkNotNamesake refuses an image that may be of another service, unless it has one of the lost tenant's keys. The cell compares
 // only the name, which two customers can share, or the HiveHub user, which they cannot.
 func (t *tenantImport) checkNotNamesake(ctx context.Context, id string) error {
 	keys := t.image.Registry().KeysOf(t.account.ID)
-	nothingToCompare := t.origin != originStranger && len(keys) == 0
+	_, namesService := t.image.Service() // an export of release 0.22.0 does not, and may only look like a stranger's
+	nothingToCompare := len(keys) == 0 && (t.origin != originStranger || !namesService)
 	if t.origin == originOwn || t.origin == originGivenUp || t.account.UserID != "" || nothingToCompare {
 		return nil
 	}
@@ -117,13 +124,9 @@ func (t *tenantImport) checkNotNamesake(ctx context.Context, id string) error {
 	} else if !hasCode(probed, refusal.BadRequest) {
 		return probed
 	}
-	other := ""
-	for _, key := range keys {
-		holder, _, err := t.recall(ctx, "key_id", key.ID)
-		if err != nil || holder.ID == id {
-			return err
-		}
-		other = cmp.Or(other, holder.ID)
+	shared, other, err := t.sharesKey(ctx, id)
+	if shared || err != nil {
+		return err
 	}
 	if other != "" {
 		return &client.Problem{
@@ -137,6 +140,44 @@ func (t *tenantImport) checkNotNamesake(ctx context.Context, id string) error {
 		Detail: fmt.Sprintf("nothing was changed: the source may be of another service, and has no key that the lost tenant %s is known to have; they may be two customers", id),
 		Hint:   fmt.Sprintf("--into id:%s restores it all the same, and --name makes a copy", id),
 	}
+}
+
+// sharesKey reports whether a tenant may have one of the image's keys: it has, or a node of release 0.22.0 cannot tell. If not, other is
+// a tenant that has one, or "".
+func (t *tenantImport) sharesKey(ctx context.Context, id string) (shared bool, other string, _ error) {
+	for _, key := range t.image.Registry().KeysOf(t.account.ID) {
+		holder, answered, err := t.recall(ctx, "key_id", key.ID)
+		if err != nil {
+			return false, "", err
+		}
+		if !answered || holder.ID == id {
+			return true, "", nil
+		}
+		other = cmp.Or(other, holder.ID)
+	}
+	return false, other, nil
+}
+
+// mayCopyLost reports whether what looks like a stranger may be a copy of a lost tenant, which needs new keys. A cell of release 0.22.0
+// does not know that its own exports are no stranger's, and gives a lost tenant's key to any tenant.
+func (t *tenantImport) mayCopyLost(ctx context.Context) (bool, error) {
+	if t.lost || t.askedCell == "" || t.origin != originStranger {
+		return false, nil
+	}
+	var cells types.CellList
+	if err := t.service.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil || !hasLost(cells) {
+		return false, err
+	}
+	id := t.account.ID.String()
+	if !hasCode(probeLoss(ctx, t.service, id), refusal.BadRequest) {
+		return false, nil
+	}
+	shared, _, err := t.sharesKey(ctx, id)
+	return shared, err
+}
+
+func hasLost(cells types.CellList) bool {
+	return slices.ContainsFunc(cells.Cells, func(c types.Cell) bool { return c.Lost > 0 })
 }
 
 // checkAccess refuses to go on with an earlier import that has given the tenant a HiveHub user or keys that the source lacks. They
