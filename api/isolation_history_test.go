@@ -145,6 +145,9 @@ func TestReadCommitted_History(t *testing.T) {
 						}
 					}
 					shared.mu.Unlock()
+					if p.failure != nil && refusal.CodeOf(p.failure) == refusal.AuthStale { // a refusal takes no time, so one election could use up all programs
+						time.Sleep(50 * time.Millisecond)
+					}
 				}
 			})
 		}
