@@ -1,8 +1,10 @@
 package api_test
 
 import (
+	"context"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
@@ -85,4 +87,32 @@ func TestTenant_ConcurrentChangesAreAllKept(t *testing.T) {
 			t.Errorf("feature level %d: a suspended tenant's key was accepted", born)
 		}
 	}
+}
+
+func TestTenant_AChangeThatWaitsForAnotherEndsAtItsDeadline(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := apitest.StartWith(t, 1, apitest.Options{Born: command.LevelFirst, Network: &apitest.Network{}})
+		node := c.Nodes[0]
+		operator := c.Operator(t, node)
+		account, _ := c.Tenant(t, "ann")
+		change := api.TenantChange{ID: account.ID.String(), Limits: &tenancy.Limits{MaxNodes: tenancy.LimitOf(77)}}
+		release := node.Gate.Hold()
+		defer release()
+		first := make(chan error, 1)
+		go func() {
+			_, err := node.Service.UpdateTenant(t.Context(), operator, change)
+			first <- err
+		}()
+		apitest.WaitFor(t, "a change in the log", node.Gate.Waiting)
+
+		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+		defer cancel()
+		if _, err := node.Service.UpdateTenant(ctx, operator, change); refusal.CodeOf(err) != refusal.QueryLimitExceeded {
+			t.Errorf("got %v, want QUERY_LIMIT_EXCEEDED", err)
+		}
+		release()
+		if err := <-first; err != nil {
+			t.Errorf("the first change was refused: %v", err)
+		}
+	})
 }

@@ -4,7 +4,8 @@ import (
 	"context"
 	"iter"
 	"log/slog"
-	"sync"
+
+	"golang.org/x/sync/semaphore"
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/control"
@@ -38,7 +39,7 @@ type Config struct {
 type Admin struct {
 	config Config
 	// accounts is held while an account is read and replaced, below the feature level that changes accounts in place.
-	accounts sync.Mutex
+	accounts *semaphore.Weighted
 
 	create operation.Operation[Spec, tenancy.Account]
 	adopt  operation.Operation[[]byte, tenancy.Account]
@@ -48,7 +49,7 @@ type Admin struct {
 
 // NewAdmin adds the operations on tenants to a table.
 func NewAdmin(c Config, t *operation.Table) *Admin {
-	a := &Admin{config: c}
+	a := &Admin{config: c, accounts: semaphore.NewWeighted(1)}
 	a.create = operation.Add(t, "tenant.create", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.createTenant))
 	a.adopt = operation.Add(t, "tenant.adopt", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.adoptTenant))
 	a.update = operation.Add(t, "tenant.update", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.updateTenant))

@@ -122,8 +122,10 @@ func (a *Admin) changeTenant(ctx context.Context, change *fsm.ChangeTenant) (ten
 			return change
 		}))
 	}
-	a.accounts.Lock()
-	defer a.accounts.Unlock()
+	if err := a.accounts.Acquire(ctx, 1); err != nil {
+		return tenancy.Account{}, 0, err
+	}
+	defer a.accounts.Release(1)
 	account, err := admission.FindTenant(a.config.Machine.Registry(), change.Tenant.String())
 	if err != nil {
 		return tenancy.Account{}, 0, err
