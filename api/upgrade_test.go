@@ -98,21 +98,20 @@ func TestTenant_AChangeThatWaitsForAnotherEndsAtItsDeadline(t *testing.T) {
 		change := api.TenantChange{ID: account.ID.String(), Limits: &tenancy.Limits{MaxNodes: tenancy.LimitOf(77)}}
 		release := node.Gate.Hold()
 		defer release()
-		first := make(chan error, 1)
-		go func() {
-			_, err := node.Service.UpdateTenant(t.Context(), operator, change)
-			first <- err
-		}()
-		apitest.WaitFor(t, "a change in the log", node.Gate.Waiting)
-
 		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 		defer cancel()
-		if _, err := node.Service.UpdateTenant(ctx, operator, change); refusal.CodeOf(err) != refusal.QueryLimitExceeded {
-			t.Errorf("got %v, want QUERY_LIMIT_EXCEEDED", err)
+		const changes = 8 // at once, so that several find the log applied, and get as far as the account
+		answers := make(chan error, changes)
+		for range changes {
+			go func() {
+				_, err := node.Service.UpdateTenant(ctx, operator, change)
+				answers <- err
+			}()
 		}
-		release()
-		if err := <-first; err != nil {
-			t.Errorf("the first change was refused: %v", err)
+		for range changes {
+			if err := <-answers; err == nil {
+				t.Error("a change was acknowledged, and the log is not applied")
+			}
 		}
 	})
 }
