@@ -127,10 +127,11 @@ func TestRestore_TakesNoNamesakeForALostTenant(t *testing.T) {
 	})
 }
 
-// A node of release 0.22.0 cannot say who has a key, nor whether a file is of its service.
-func TestRestore_ALostTenantKeepsItsKeysIfTheNodeCannotTellThem(t *testing.T) {
+// A cell of release 0.22.0 takes any key that the command offers.
+func TestRestore_OffersNoKeyOfALostTenantForACopy(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		s.tenantIn(home, "first", "home") // so the tenant arrives under another id
 		export, key := exportNamesake(t, types.Tenant{ID: "t1", Name: "shop"})
 		cli.run(0, "tenant", "import", export, "--cell", "east")
 		east.recoverFrom(t, earlier)
@@ -138,12 +139,31 @@ func TestRestore_ALostTenantKeepsItsKeysIfTheNodeCannotTellThem(t *testing.T) {
 		askedForNewKey := false
 		cli.before = func(r *http.Request) {
 			askedForNewKey = askedForNewKey || r.URL.Query().Get("replaces") == key.KeyID
+		}
+		if cli.run(0, "tenant", "import", export, "--name", "copy"); !askedForNewKey {
+			t.Error("the command has offered the lost tenant's key for a copy")
+		}
+	})
+}
+
+// A node of release 0.22.0 cannot say who has a key.
+func TestRestore_ImportsThroughANodeThatCannotTellKeys(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		export, key := exportNamesake(t, types.Tenant{ID: "t1", Name: "shop"})
+		ofStranger, strangersKey := exportNamesake(t, types.Tenant{ID: "t1", Name: "acme"})
+		cli.run(0, "tenant", "import", export, "--cell", "east")
+		east.recoverFrom(t, earlier)
+		_, notes := cli.run(refusal.ExitUsage, "tenant", "import", export, "--cell", "home")
+		wantNote(t, notes, "leave out --cell")
+
+		cli.before = func(r *http.Request) {
 			if r.Method == http.MethodGet && r.URL.Path == "/admin/restore/tenants" {
 				r.URL.Path = "/admin/unknown"
 			}
 		}
-		if cli.run(0, "tenant", "import", export, "--name", "copy"); !askedForNewKey {
-			t.Error("the command has offered the lost tenant's key for a copy, and such a node would take it")
+		if got := cli.importKey(ofStranger, "--name", "acme-too"); got.KeyID != strangersKey.KeyID {
+			t.Errorf("a stranger with the lost tenant's id: got key %s, want its own", got.KeyID)
 		}
 		cli.run(0, "tenant", "import", export)
 		s.wantNodes(key.Key, 0)

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -118,16 +119,15 @@ func (t *tenantImport) checkNotNamesake(ctx context.Context, id string) error {
 	if t.origin == originOwn || t.origin == originGivenUp || t.account.UserID != "" || nothingToCompare {
 		return nil
 	}
-	probed := probeLoss(ctx, t.cluster, id)
-	if hasCode(probed, refusal.NotFound) {
-		return nil
-	} else if !hasCode(probed, refusal.BadRequest) {
-		return probed
-	}
-	shared, other, err := t.sharesKey(ctx, id)
-	if shared || err != nil {
+	if lost, err := isLost(ctx, t.cluster, id); !lost {
 		return err
 	}
+	holders, answered, err := t.keyHolders(ctx)
+	ids := slices.Sorted(maps.Values(holders))
+	if !answered || slices.Contains(ids, id) {
+		return err
+	}
+	other := cmp.Or(ids...)
 	if other != "" {
 		return &client.Problem{
 			Code: refusal.Conflict, Status: http.StatusConflict,
@@ -142,38 +142,76 @@ func (t *tenantImport) checkNotNamesake(ctx context.Context, id string) error {
 	}
 }
 
-// sharesKey reports whether a tenant may have one of the image's keys: it has, or a node of release 0.22.0 cannot tell. If not, other is
-// a tenant that has one, or "".
-func (t *tenantImport) sharesKey(ctx context.Context, id string) (shared bool, other string, _ error) {
+// keyHolders returns the tenants that have the image's keys, lost ones too, by key. A node of release 0.22.0 does not answer that.
+func (t *tenantImport) keyHolders(ctx context.Context) (holders map[string]string, answered bool, _ error) {
+	holders = map[string]string{}
 	for _, key := range t.image.Registry().KeysOf(t.account.ID) {
 		holder, answered, err := t.recall(ctx, "key_id", key.ID)
-		if err != nil {
-			return false, "", err
+		if !answered {
+			return nil, false, err
 		}
-		if !answered || holder.ID == id {
-			return true, "", nil
+		if holder.ID != "" {
+			holders[key.ID] = holder.ID
 		}
-		other = cmp.Or(other, holder.ID)
 	}
-	return false, other, nil
+	return holders, true, nil
 }
 
-// mayCopyLost reports whether what looks like a stranger may be a copy of a lost tenant, which needs new keys. A cell of release 0.22.0
-// does not know that its own exports are no stranger's, and gives a lost tenant's key to any tenant.
-func (t *tenantImport) mayCopyLost(ctx context.Context) (bool, error) {
+// keysOfLost returns the keys of an apparent stranger that may be those of a lost tenant, and so must not go to the tenant that is
+// filled. The command has to find them: a cell of release 0.22.0 gives such a key to any tenant, and that release's exports can look
+// like a stranger's in their own service.
+func (t *tenantImport) keysOfLost(ctx context.Context, to types.Tenant) (map[string]bool, error) {
 	if t.lost || t.askedCell == "" || t.origin != originStranger {
-		return false, nil
+		return nil, nil
 	}
 	var cells types.CellList
 	if err := t.service.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil || !hasLost(cells) {
+		return nil, err
+	}
+	holders, answered, err := t.keyHolders(ctx)
+	if err != nil {
+		return nil, err
+	} else if !answered {
+		return t.keysIfIDIsLost(ctx, to)
+	}
+	taken := map[string]bool{}
+	for key, id := range holders {
+		holder, _, err := t.recall(ctx, "id", id)
+		if err != nil {
+			return nil, err
+		}
+		taken[key] = id != to.ID && !holder.GivenUp && !holder.Deleted
+	}
+	return taken, nil
+}
+
+// keysIfIDIsLost is keysOfLost through a node that cannot say who has a key. A file is no lost tenant's if it names another service, or
+// if its tenant's name was free.
+func (t *tenantImport) keysIfIDIsLost(ctx context.Context, to types.Tenant) (map[string]bool, error) {
+	if _, namesService := t.image.Service(); namesService || to.Name == t.account.Name {
+		return nil, nil
+	}
+	if lost, err := isLost(ctx, t.service, t.account.ID.String()); !lost {
+		return nil, err
+	}
+	t.printer().Note("warning: the source may be of the lost tenant %s, so tenant %s gets new keys. An upgraded node can tell, and lets a stranger keep its keys", t.account.ID, to.ID)
+	all := map[string]bool{}
+	for _, key := range t.image.Registry().KeysOf(t.account.ID) {
+		all[key.ID] = true
+	}
+	return all, nil
+}
+
+// isLost fails if the tenant's cell does not answer.
+func isLost(ctx context.Context, cluster *client.Client, id string) (bool, error) {
+	switch err := probeLoss(ctx, cluster, id); {
+	case hasCode(err, refusal.BadRequest):
+		return true, nil
+	case hasCode(err, refusal.NotFound):
+		return false, nil
+	default:
 		return false, err
 	}
-	id := t.account.ID.String()
-	if !hasCode(probeLoss(ctx, t.service, id), refusal.BadRequest) {
-		return false, nil
-	}
-	shared, _, err := t.sharesKey(ctx, id)
-	return shared, err
 }
 
 func hasLost(cells types.CellList) bool {
@@ -277,11 +315,14 @@ func (t *tenantImport) checkNotLost(ctx context.Context, to types.Tenant) error 
 
 // checkNotLostElsewhere refuses to make a copy by accident where --cell names another cell than the one that has lost the tenant.
 func (t *tenantImport) checkNotLostElsewhere(ctx context.Context, id string) error {
-	if t.cell == "" || !t.origin.isOwn() {
+	if t.cell == "" || !hasCode(probeLoss(ctx, t.service, id), refusal.BadRequest) {
 		return nil
 	}
-	if !hasCode(probeLoss(ctx, t.service, id), refusal.BadRequest) {
-		return nil
+	if !t.origin.isOwn() { // an export of release 0.22.0 may only look like a stranger's
+		holders, _, err := t.keyHolders(ctx)
+		if !slices.Contains(slices.Collect(maps.Values(holders)), id) {
+			return err
+		}
 	}
 	return usage("nothing was changed: another cell than %s has lost tenant %s; leave out --cell to restore it there, or make a copy with --name", t.cell, id)
 }
