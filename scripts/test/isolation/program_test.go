@@ -16,6 +16,8 @@ type step struct {
 	query cluster.Query
 	path  string
 	body  map[string]any
+	// target is the database that a tool fills.
+	target string
 }
 
 func (s step) String() string {
@@ -111,7 +113,7 @@ var copyCalls = []step{
 
 func toolCall(tool, name, source string) step {
 	parameters := map[string]any{"name": tool, "arguments": map[string]any{"name": name, "copy_of": source}}
-	return step{path: "/mcp", body: map[string]any{"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": parameters}}
+	return step{target: name, path: "/mcp", body: map[string]any{"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": parameters}}
 }
 
 // generator generates a tenant's program.
@@ -128,6 +130,11 @@ func program(seed uint64, mark string, length, nodes int) []step {
 	for range length {
 		s := g.step()
 		s.node = g.random.IntN(nodes)
+		// The query statistics of a replaced database stay until the next sweep. With those of several, the tenant has more than 100
+		// shapes, and which of them go into the row "other" depends on their processor time.
+		if s.target == "default" || strings.Contains(s.query.Text, "REPLACE DATABASE neo4j") {
+			steps = append(steps, step{node: s.node, query: cluster.Query{Text: "CALL db.stats.clear('QUERIES')"}})
+		}
 		steps = append(steps, s)
 	}
 	return steps
