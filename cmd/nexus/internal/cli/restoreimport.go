@@ -115,6 +115,9 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		if o.replace {
 			return t.replace(ctx, o)
 		}
+		if t.keysOfLost, err = t.findKeysOfLost(ctx); err != nil {
+			return err
+		}
 		t.cluster = t.service // from here on --cell only places the tenant, which may move while it is filled
 		to, err := t.target(ctx, o)
 		if err != nil {
@@ -163,6 +166,7 @@ type tenantImport struct {
 	foreign     bool                // a stranger cannot be a former tenant from a cluster whose id release 0.22.0 has erased
 	line        []types.KnownTenant // see findLine; nil unless the tenant was given up
 	successor   bool                // see isSuccessor
+	keysOfLost  map[string]string   // see findKeysOfLost
 	image       *restore.Image
 	account     tenancy.Account
 }

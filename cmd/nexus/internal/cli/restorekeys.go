@@ -42,15 +42,12 @@ func (t *tenantImport) isCopy(to types.Tenant, o tenantOptions) bool {
 // copyKeys gives the tenant the keys from its backup that still count. A copy from the service's own backup, a tenant that the archive shows as
 // deleted, and one without the hub that could revoke them, get new ones with the same rights. Derived keys are left out: their parents derive new ones.
 func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOptions) ([]importedKey, error) {
-	ofLost, err := t.keysOfLost(ctx, to)
-	if err != nil {
-		return nil, err
-	}
 	renew := t.isCopy(to, o) || (!t.lost || to.ID != t.account.ID.String()) && t.account.UserID != "" || t.origin.isOwn() && slices.Contains(t.image.Withdrawn.Tenants, t.account.ID)
 	// A tenant without a record here comes back only once. If an earlier import has done that and was deleted, the cluster gives a new
 	// key for the oldest one, and the later ones follow.
 	returns := t.origin >= originMissing && !t.lost
 	if returns && !renew {
+		var err error
 		if renew, err = t.hasReturned(ctx, to); err != nil {
 			return nil, err
 		}
@@ -70,11 +67,13 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOp
 			}
 			continue
 		}
+		holder := t.keysOfLost[record.ID]
+		taken := holder != "" && holder != to.ID
 		held, err := found(t.service.API().Admin().Key(ctx, record.ID))
-		if err != nil && !renew { // a new key is safe also while the original's cell is down
+		if err != nil && !renew && !taken { // a new key is safe also while the original's cell is down
 			return nil, fmt.Errorf("key %s: %w", record.ID, err)
 		}
-		elsewhere := ofLost[record.ID] || held != nil && (held.TenantID == nil || *held.TenantID != to.ID)
+		elsewhere := taken || held != nil && (held.TenantID == nil || *held.TenantID != to.ID)
 		// A lost tenant's key may still be found in the cell that it moved from.
 		if held != nil && (held.RevokedAt != nil && !(inGrace && t.lost && held.GraceUntil != nil) || !t.lost && !elsewhere) || inGrace && elsewhere {
 			continue

@@ -157,11 +157,11 @@ func (t *tenantImport) keyHolders(ctx context.Context) (holders map[string]strin
 	return holders, true, nil
 }
 
-// keysOfLost returns the keys of an apparent stranger that may be those of a lost tenant, and so must not go to the tenant that is
-// filled. The command has to find them: a cell of release 0.22.0 gives such a key to any tenant, and that release's exports can look
-// like a stranger's in their own service.
-func (t *tenantImport) keysOfLost(ctx context.Context, to types.Tenant) (map[string]bool, error) {
-	if t.lost || t.askedCell == "" || t.origin != originStranger {
+// findKeysOfLost returns the keys of an apparent stranger that are those of another tenant, while a cell has lost tenants. The command
+// has to find them: a cell of release 0.22.0 gives a lost tenant's key to any tenant, and that release's exports can look like a
+// stranger's in their own service.
+func (t *tenantImport) findKeysOfLost(ctx context.Context) (holders map[string]string, _ error) {
+	if t.askedCell == "" || t.origin != originStranger || t.account.UserID != "" { // a HiveHub user's copy gets new keys anyway
 		return nil, nil
 	}
 	var cells types.CellList
@@ -172,34 +172,34 @@ func (t *tenantImport) keysOfLost(ctx context.Context, to types.Tenant) (map[str
 	if err != nil {
 		return nil, err
 	} else if !answered {
-		return t.keysIfIDIsLost(ctx, to)
+		return nil, t.checkIDNotLost(ctx)
 	}
-	taken := map[string]bool{}
 	for key, id := range holders {
 		holder, _, err := t.recall(ctx, "id", id)
 		if err != nil {
 			return nil, err
 		}
-		taken[key] = id != to.ID && !holder.GivenUp && !holder.Deleted
+		if holder.GivenUp || holder.Deleted {
+			delete(holders, key)
+		}
 	}
-	return taken, nil
+	return holders, nil
 }
 
-// keysIfIDIsLost is keysOfLost through a node that cannot say who has a key. A file is no lost tenant's if it names another service, or
-// if its tenant's name was free.
-func (t *tenantImport) keysIfIDIsLost(ctx context.Context, to types.Tenant) (map[string]bool, error) {
-	if _, namesService := t.image.Service(); namesService || to.Name == t.account.Name {
-		return nil, nil
+// checkIDNotLost refuses a file that may be a lost tenant's, through a node that cannot say who has a key. Its keys must not go to a copy
+// of that tenant, and must stay with a stranger.
+func (t *tenantImport) checkIDNotLost(ctx context.Context) error {
+	if _, namesService := t.image.Service(); namesService {
+		return nil
 	}
-	if lost, err := isLost(ctx, t.service, t.account.ID.String()); !lost {
-		return nil, err
+	if lost, err := isLost(ctx, t.service, t.account.ID.String()); !lost && err == nil {
+		return nil
 	}
-	t.printer().Note("warning: the source may be of the lost tenant %s, so tenant %s gets new keys. An upgraded node can tell, and lets a stranger keep its keys", t.account.ID, to.ID)
-	all := map[string]bool{}
-	for _, key := range t.image.Registry().KeysOf(t.account.ID) {
-		all[key.ID] = true
+	return &client.Problem{
+		Code: refusal.Conflict, Status: http.StatusConflict,
+		Detail: fmt.Sprintf("nothing was copied: tenant %s is lost here, or its cell does not answer, and this node's release cannot say whether the source has its keys", t.account.ID),
+		Hint:   "import through an upgraded node, or restore the lost tenant first",
 	}
-	return all, nil
 }
 
 // isLost fails if the tenant's cell does not answer.
