@@ -61,6 +61,13 @@ func askDoctor(s step) {
 		asked = choose(s, "asked", without(s.cells, c)...)
 	}
 	h := choose(s, "node", filter(asked.hosts, (*site.Host).Responds)...)
+	if asked == c && s.faults["joining"] { // the cluster cannot miss a node that it has never heard of
+		members := s.call(h, s.operator, "GET /cluster/members", nil)
+		isMissed := func(one *site.Host) bool {
+			return !one.Responds() && bytes.Contains(members.Body, []byte(`"name":"`+one.Name+`"`))
+		}
+		s.need(!members.OK() || slices.ContainsFunc(c.hosts, isMissed))
+	}
 	s.eventually("doctor", 30*time.Second, func() string {
 		if len(complaints(s.world, asked, h)) == 0 {
 			return fmt.Sprintf("the doctor at %s is content, although of %v only %v respond", h, c.hosts, responding)
