@@ -1,6 +1,7 @@
 package virtual
 
 import (
+	"bytes"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/backup"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 )
@@ -42,6 +44,17 @@ func exportNamesake(t *testing.T, of types.Tenant) (file string, key types.Key) 
 		t.Fatalf("got tenant %s, want %s", namesake.ID, of.ID)
 	}
 	return commandLine{s: other, via: other.cells[0]}.save("tenant", "export", of.Name), key
+}
+
+// withoutService rewrites an export as release 0.22.0 writes it.
+func withoutService(t *testing.T, file string) string {
+	t.Helper()
+	from := succeeded(backup.NewReader(bytes.NewReader(succeeded(os.ReadFile(file)))))
+	from.Header.Service = ""
+	var old bytes.Buffer
+	check(t, backup.Copy(&old, from, nil))
+	check(t, os.WriteFile(file, old.Bytes(), 0o600))
+	return file
 }
 
 // interruptImport imports a lost tenant up to its keys.
@@ -131,7 +144,7 @@ func TestRestore_TakesNoNamesakeForALostTenant(t *testing.T) {
 func TestRestore_OffersNoKeyOfALostTenantForACopy(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
-		s.tenantIn(home, "first", "home") // so the tenant arrives under another id
+		s.tenantIn(home, "first", "east") // so the tenant arrives under another id
 		export, key := exportNamesake(t, types.Tenant{ID: "t1", Name: "shop"})
 		cli.run(0, "tenant", "import", export, "--cell", "east")
 		east.recoverFrom(t, earlier)
@@ -140,8 +153,11 @@ func TestRestore_OffersNoKeyOfALostTenantForACopy(t *testing.T) {
 		cli.before = func(r *http.Request) {
 			askedForNewKey = askedForNewKey || r.URL.Query().Get("replaces") == key.KeyID
 		}
-		if cli.run(0, "tenant", "import", export, "--name", "copy"); !askedForNewKey {
-			t.Error("the command has offered the lost tenant's key for a copy")
+		for _, flags := range [][]string{{"--name", "copy"}, {"--into", "id:t1"}} {
+			askedForNewKey = false
+			if cli.run(0, append([]string{"tenant", "import", export}, flags...)...); !askedForNewKey {
+				t.Errorf("%v: the command has offered the lost tenant's key for another tenant", flags)
+			}
 		}
 	})
 }
@@ -165,8 +181,26 @@ func TestRestore_ImportsThroughANodeThatCannotTellKeys(t *testing.T) {
 		if got := cli.importKey(ofStranger, "--name", "acme-too"); got.KeyID != strangersKey.KeyID {
 			t.Errorf("a stranger with the lost tenant's id: got key %s, want its own", got.KeyID)
 		}
+		_, notes = cli.run(refusal.ExitConflict, "tenant", "import", withoutService(t, export), "--name", "copy")
+		wantNote(t, notes, "through an upgraded node")
 		cli.run(0, "tenant", "import", export)
 		s.wantNodes(key.Key, 0)
+	})
+}
+
+func TestRestore_RecognizesAGivenUpTenantByItsKey(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+		cli := commandLine{s: s, via: home}
+		export, key := exportNamesake(t, types.Tenant{ID: "t1", Name: "shop"})
+		ofStranger, _ := exportNamesake(t, types.Tenant{ID: "t1", Name: "shop"})
+		cli.run(0, "tenant", "import", export, "--cell", "east")
+		s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
+
+		_, notes := cli.run(0, "tenant", "import", withoutService(t, export))
+		wantNote(t, notes, "(shop) holds")
+		s.wantNodes(key.Key, 0)
+		_, notes = cli.run(0, "tenant", "import", withoutService(t, ofStranger))
+		wantNote(t, notes, "(shop-restored) holds")
 	})
 }
 

@@ -69,6 +69,9 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 	if hasCode(err, refusal.NotFound) && t.account.UserID != "" {
 		err = &needsDecision{`HiveHub has deleted its user since an earlier import. Repeat this one when the user is active again, or give the tenant up with "nexus cell discard"`}
 	}
+	if err == nil {
+		t.keysOfLost, err = t.findKeysOfLost(ctx)
+	}
 	if err == nil && begun.ID != "" {
 		err = t.takeOverAttempt(ctx, to, o)
 	}
@@ -189,7 +192,7 @@ func (t *tenantImport) findKeysOfLost(ctx context.Context) (holders map[string]s
 // checkIDNotLost refuses a file that may be a lost tenant's, through a node that cannot say who has a key. Its keys must not go to a copy
 // of that tenant, and must stay with a stranger.
 func (t *tenantImport) checkIDNotLost(ctx context.Context) error {
-	if _, namesService := t.image.Service(); namesService {
+	if _, namesService := t.image.Service(); namesService || t.lost {
 		return nil
 	}
 	if lost, err := isLost(ctx, t.service, t.account.ID.String()); !lost && err == nil {

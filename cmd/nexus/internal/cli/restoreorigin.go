@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"maps"
 	"net/http"
 	"slices"
 	"time"
@@ -75,6 +76,15 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 			return 0, err
 		}
 	}
+	if !ours && !removed && !named && t.askedCell != "" {
+		known, givenUp, err := t.findGivenUp(ctx)
+		if givenUp {
+			t.line, err = t.findLine(ctx, known)
+			return originGivenUp, err
+		} else if err != nil && t.exitCode(client.Adapt(err)) != refusal.ExitUnavailable {
+			return 0, err
+		}
+	}
 	var now types.Tenant
 	err := t.service.Into(ctx, http.MethodGet, "/admin/tenants/"+t.account.ID.String()+"?deleted=true", nil, &now)
 	same, answered := err == nil && isSameTenant(now, &t.account), err == nil || hasCode(err, refusal.NotFound)
@@ -94,6 +104,20 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 	}
 	t.foreign = named || err == nil || answered && t.hasNeverHad(ctx)
 	return originStranger, nil
+}
+
+// findGivenUp recognizes a given-up tenant in an export of release 0.22.0 whose cluster's id a restore has erased: by its id and one of
+// its keys, or by its id and name if it has no keys.
+func (t *tenantImport) findGivenUp(ctx context.Context) (known types.KnownTenant, found bool, err error) {
+	known, _, err = t.recall(ctx, "id", t.account.ID.String())
+	if !known.GivenUp {
+		return known, false, err
+	}
+	if len(t.image.Registry().KeysOf(t.account.ID)) == 0 {
+		return known, known.Name == t.account.Name, nil
+	}
+	holders, _, err := t.keyHolders(ctx)
+	return known, slices.Contains(slices.Collect(maps.Values(holders)), known.ID), err
 }
 
 // hasNeverHad reports whether the directory lacks the id of the image's tenant. If it cannot be asked, the answer is no.
