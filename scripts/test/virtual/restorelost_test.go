@@ -204,6 +204,22 @@ func TestRestore_RecognizesAGivenUpTenantByItsKey(t *testing.T) {
 	})
 }
 
+func TestRestore_ACopyLeavesAGivenUpTenantItsName(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+		cli := commandLine{s: s, via: home}
+		s.tenantIn(home, "shop", "home")
+		_, key := s.tenantIn(home, "shop-restored", "east")
+		shop, givenUp := cli.save("tenant", "export", "shop"), cli.save("tenant", "export", "shop-restored")
+		s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
+
+		_, notes := cli.run(refusal.ExitConflict, "tenant", "import", shop)
+		wantNote(t, notes, "--name chooses another")
+		_, notes = cli.run(0, "tenant", "import", givenUp)
+		wantNote(t, notes, "(shop-restored) holds")
+		s.wantNodes(key.Key, 0)
+	})
+}
+
 func TestRestore_BringsALostTenantBackFromTheServiceThatItCameFrom(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
