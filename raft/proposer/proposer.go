@@ -228,7 +228,7 @@ func (p *Proposer) appendNext() bool {
 // await passes an entry's outcome on to its commands. After Close it no longer waits for the log.
 func (p *Proposer) await(batch []*Proposal, appended Appended) {
 	known := make(chan Outcome, 1)
-	go func() { known <- appended.Outcome() }() // ends when the log reports an outcome, at the latest at its shutdown
+	go func() { known <- appended.Outcome() }() // outlives Close if the log shuts down between the commit and the apply
 	select {
 	case outcome := <-known:
 		p.settle(batch, outcome)

@@ -63,6 +63,7 @@ type Host struct {
 	node   *nodetest.Node     // guarded by site.switching; nil while stopped
 	cancel context.CancelFunc // guarded by site.switching
 	disk   *disk              // guarded by site.switching
+	target string             // guarded by site.switching; its backup.target
 
 	up, frozen bool // guarded by site.mu
 	partition  int  // guarded by site.mu
@@ -102,6 +103,7 @@ func (h *Host) Start() error {
 		return err
 	}
 	h.disk = newDisk(h.Dir)
+	h.target = settings.Backup.Target
 	errorLog := &apitest.Logged{}
 	env := h.environment(errorLog)
 	h.site.changeLinks(func() { h.up = true })
@@ -195,11 +197,36 @@ func (s *Site) Crash(losePower bool, hosts ...*Host) (err error) {
 	for _, h := range hosts {
 		err = errors.Join(err, h.disk.copyTree(h.Dir, h.Dir+".crashed", losePower))
 	}
+	targets := s.unusedTargets(hosts)
+	for _, target := range targets {
+		err = errors.Join(err, newDisk(target).copyTree(target, target+".crashed", false))
+	}
+	for _, h := range hosts {
+		h.ResumeDisk()
+	}
+	synctest.Wait() // hashicorp/raft never answers an entry that is committed while it shuts down, which would leave a goroutine behind
 	for _, h := range hosts {
 		h.abandon()
 		err = errors.Join(err, os.RemoveAll(h.Dir), os.Rename(h.Dir+".crashed", h.Dir))
 	}
+	for _, target := range targets {
+		err = errors.Join(err, os.RemoveAll(target), os.Rename(target+".crashed", target))
+	}
 	return err
+}
+
+// unusedTargets returns the backup targets to which only crashed nodes write. Such a node runs on while it is abandoned: if it is the
+// only voter, it commits a write that had waited for the disk, and archives it. So these targets go back to the instant of the crash too.
+func (s *Site) unusedTargets(crashed []*Host) (targets []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, h := range crashed {
+		inUse := slices.ContainsFunc(s.hosts, func(other *Host) bool { return other.up && other.target == h.target })
+		if !inUse && inodeOf(h.target) != 0 && !slices.Contains(targets, h.target) {
+			targets = append(targets, h.target)
+		}
+	}
+	return targets
 }
 
 // Destroy ends the node without a word to the others. Its directory must not be used again.
