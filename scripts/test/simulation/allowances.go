@@ -27,6 +27,7 @@ var (
 	unavailable    = granted("HTTP.md", "| 503 | this attempt was not applied |")
 	abandonedCopy  = granted("COPIES.md", "It ends without effect if the leader changes, or if the client's node or the leader is silent for five seconds.")
 	timedOut       = granted("HTTP.md", "A query that reaches a limit ends at once with 422 `QUERY_LIMIT_EXCEEDED`, and its write is not applied.")
+	waitsForDisk   = granted("specs/protocol.md", "can block Raft's main loop, the state machine or the admission of requests.")
 	// After an outage, log time follows a clock back. The hub's answers then look old.
 	hubExpired = granted("HIVEHUB_INTEGRATION.md", "By default reads continue and writes get 403 `CONTROL_PLANE_EXPIRED`.")
 )

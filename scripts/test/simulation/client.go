@@ -71,7 +71,7 @@ func (w *world) call(h *site.Host, key, route string, body any, headers ...strin
 	switch {
 	case r.Status == http.StatusInternalServerError && !bytes.Contains(r.Body, []byte("TransactionCommitFailed")): // Neo4j's unknown outcome
 		w.fail("progress", "%s at %s: %s", route, h, r)
-	case r.Code == site.TimedOut && h.Responds():
+	case r.Code == site.TimedOut && h.Responds() && !w.allow(waitsForDisk, h.FilesHang()):
 		w.fail("progress", "%s has no answer from %s after %v", route, h, site.RequestTimeout)
 	}
 	return r

@@ -33,6 +33,12 @@ func (h *Host) HangDisk(calls Hang, length time.Duration) {
 // ResumeDisk lets all calls return.
 func (h *Host) ResumeDisk() { h.setHang(nil) }
 
+// FilesHang reports whether calls for the node's files wait now, other than the writes of the log and the measuring of space.
+func (h *Host) FilesHang() bool {
+	hang := h.hang.Load()
+	return hang != nil && time.Now().Before(hang.end) && slices.ContainsFunc(hang.Ops, func(op files.Op) bool { return op != files.Measure })
+}
+
 // setHang wakes the waiting calls at once. They cannot poll: one that returns first may wait for another with a mutex, which stops
 // virtual time.
 func (h *Host) setHang(next *timedHang) {
