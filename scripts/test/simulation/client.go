@@ -24,6 +24,8 @@ const (
 	queryTimeoutMs = 6000
 	// retryTime is how long a client repeats a request, and disturbedRetryTime that under faults.
 	retryTime, disturbedRetryTime = 10 * time.Second, 2 * time.Second
+	// lentTokensTime is how long the leader counts a lease, and a second in which the bucket refills.
+	lentTokensTime = 12 * time.Second
 )
 
 // request is a request of a tenant's program.
@@ -88,7 +90,11 @@ func (w *world) send(t *tenant, r request) (o outcome) {
 		lost := o.is(site.Broken, site.TimedOut, types.CodeUnknownOutcome) || r.opaque && !o.OK() && !unadmitted
 		o.unknown = !o.OK() && (o.unknown || lost)
 		again := lost && r.repeatable || !lost && o.temporary()
-		if waited := time.Since(began); !again || waited > retryTime || w.disturbed() && waited > disturbedRetryTime {
+		waited := time.Since(began)
+		if waited > retryTime && w.allow(lentTokens, t.slowed && o.is(types.CodeRateLimitExceeded) && waited < lentTokensTime) {
+			continue
+		}
+		if !again || waited > retryTime || w.disturbed() && waited > disturbedRetryTime {
 			return o
 		}
 	}
