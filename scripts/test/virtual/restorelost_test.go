@@ -212,11 +212,95 @@ func TestRestore_ACopyLeavesAGivenUpTenantItsName(t *testing.T) {
 		shop, givenUp := cli.save("tenant", "export", "shop"), cli.save("tenant", "export", "shop-restored")
 		s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
 
-		_, notes := cli.run(refusal.ExitConflict, "tenant", "import", shop)
+		_, notes := cli.run(0, "tenant", "import", shop)
+		wantNote(t, notes, "(shop-restored-2) holds")
+		_, notes = cli.run(refusal.ExitConflict, "tenant", "import", shop)
 		wantNote(t, notes, "--name chooses another")
 		_, notes = cli.run(0, "tenant", "import", givenUp)
 		wantNote(t, notes, "(shop-restored) holds")
 		s.wantNodes(key.Key, 0)
+	})
+}
+
+func TestRestore_AGivenUpTenantKeepsItsKeysWhenItsNamesAreTaken(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		_, key := s.tenantIn(home, "shop", "east")
+		east.must(t, key.Key, "CREATE ()")
+		export := cli.save("tenant", "export", "shop")
+		cli.run(0, "tenant", "import", export, "--cell", "east")
+		s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
+		s.tenantIn(home, "shop", "home")
+		s.tenantIn(home, "shop-restored-2", "home")
+
+		cli.interruptImport(export)
+		cli.run(0, "tenant", "import", export, "--into", "shop-restored-3")
+		s.wantNodes(key.Key, 1)
+		_, notes := cli.run(refusal.ExitConflict, "tenant", "import", export)
+		wantNote(t, notes, "--name chooses another")
+	})
+}
+
+func TestRestore_AnInterruptedCopyDoesNotSucceedItsOriginal(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		_, key := s.tenantIn(home, "shop", "east")
+		monday := cli.save("tenant", "export", "shop")
+		east.must(t, key.Key, "CREATE ()")
+		tuesday := cli.save("tenant", "export", "shop")
+		cli.interruptImport(monday, "--cell", "home")
+		s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
+		s.tenantIn(home, "shop", "home")
+
+		cli.run(0, "tenant", "import", monday, "--into", "shop-restored")
+		cli.run(0, "tenant", "import", tuesday)
+		s.wantNodes(key.Key, 1)
+	})
+}
+
+func TestRestore_TakesTheNameOfAGivenUpTenantForItsSuccessor(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		_, key := s.tenantIn(home, "shop", "east")
+		east.must(t, key.Key, "CREATE ()")
+		export := cli.save("tenant", "export", "shop")
+		s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
+
+		cli.interruptImport(export)
+		cli.run(0, "tenant", "import", export, "--into", "shop")
+		s.wantNodes(key.Key, 1)
+	})
+}
+
+func TestRestore_NamesWhatAnInterruptedImportMayHaveLeft(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+		cli := commandLine{s: s, via: home}
+		export, _ := exportNamesake(t, types.Tenant{ID: "t1", Name: "shop"})
+		time.Sleep(time.Second) // with the same id and time of creation, it would be the same tenant
+		cli.interruptImport(export)
+		_, notes := cli.run(0, "tenant", "import", export)
+		wantNote(t, notes, "left from an interrupted import")
+
+		cli.run(0, "tenant", "delete", "shop-restored", "--yes")
+		cli.run(0, "key", "create", "--tenant", "shop", "--name", "web")
+		if _, notes = cli.run(0, "tenant", "import", export); strings.Contains(notes, "delete") {
+			t.Errorf("got %q, want no advice to delete a tenant that has keys", notes)
+		}
+	})
+}
+
+func TestRestore_TakesTheNameOfAMissingTenantForItsSuccessor(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+		earlier, cli := home.copyOf(t), commandLine{s: s, via: home}
+		_, key := s.tenantIn(home, "shop", "home")
+		home.must(t, key.Key, "CREATE ()")
+		export := cli.save("tenant", "export", "shop")
+		home.recoverFrom(t, earlier)
+
+		cli.run(0, "tenant", "import", export)
+		home.must(t, key.Key, "CREATE ()")
+		cli.run(0, "tenant", "import", export, "--into", "shop", "--replace")
+		s.wantNodes(key.Key, 1)
 	})
 }
 

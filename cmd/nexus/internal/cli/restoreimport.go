@@ -199,9 +199,6 @@ func found[T any](value T, err error) (*T, error) {
 // unusableID makes a cluster give an imported tenant a new id. A copy leaves the id of a missing tenant free, for its return.
 var unusableID = tenancy.IDFromNumber(1 << 50)
 
-// restoredSuffix follows the name of a new tenant if another one has that.
-const restoredSuffix = "-restored"
-
 // target finds or creates the tenant to fill.
 func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Tenant, err error) {
 	if o.into != "" {
@@ -227,7 +224,7 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		if account.Name = o.name; t.origin == originMissing && o.name != t.account.Name {
 			account.ID = unusableID
 		}
-	} else if account.Name, err = t.defaultName(ctx); err != nil {
+	} else if account.Name, err = (naming{t}).choose(ctx); err != nil {
 		return to, err
 	}
 	label, err := t.placing(ctx)
@@ -245,24 +242,6 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		return to, fmt.Errorf("create tenant %q (--name chooses another name): %w", account.Name, err)
 	}
 	return to, nil
-}
-
-// defaultName returns the name of the image's tenant, with restoredSuffix if another tenant has it. One that was given up counts too,
-// since tokens may name it.
-func (t *tenantImport) defaultName(ctx context.Context) (string, error) {
-	fallback := t.account.Name + restoredSuffix
-	for _, name := range []string{t.account.Name, fallback} {
-		holder, err := t.holderOf(ctx, name)
-		if err != nil {
-			return "", fmt.Errorf("look up the name %q (--name chooses another): %w", name, err)
-		}
-		yields, err := t.isPredecessor(ctx, holder)
-		if err != nil || holder == "" || yields {
-			return name, err
-		}
-	}
-	taken := &client.Problem{Code: refusal.AlreadyExists, Status: http.StatusConflict, Detail: "another tenant has that name, or had it when its cell was removed"}
-	return "", fmt.Errorf("create tenant %q (--name chooses another name): %w", fallback, taken)
 }
 
 // checkNotBilled refuses to make a copy by accident where the export's HiveHub user has a tenant: the user's keys would not see it,

@@ -99,6 +99,11 @@ func (t *tenantImport) hasReturned(ctx context.Context, to types.Tenant) (bool, 
 	if last := t.last(); last.ID != "" && last.ID != to.ID && !last.GivenUp && !last.Deleted {
 		return true, nil
 	}
+	return t.anyKeyHolder(ctx, func(holder string) bool { return holder != to.ID })
+}
+
+// anyKeyHolder reports whether a tenant that matches has one of the image's keys now.
+func (t *tenantImport) anyKeyHolder(ctx context.Context, matches func(holder string) bool) (bool, error) {
 	for _, record := range t.image.Registry().KeysOf(t.account.ID) {
 		if record.Narrowing.Parent != "" {
 			continue
@@ -107,7 +112,7 @@ func (t *tenantImport) hasReturned(ctx context.Context, to types.Tenant) (bool, 
 		if err != nil {
 			return false, fmt.Errorf("key %s: %w", record.ID, err)
 		}
-		if held != nil && held.TenantID != nil && *held.TenantID != to.ID {
+		if held != nil && held.TenantID != nil && matches(*held.TenantID) {
 			return true, nil
 		}
 	}
@@ -121,15 +126,21 @@ func (t *tenantImport) checkNotInterrupted(ctx context.Context, o tenantOptions)
 	if o.name != "" || last.ID == "" || last.GivenUp || last.Deleted || t.account.UserID != "" || len(t.image.Registry().KeysOf(t.account.ID)) == 0 {
 		return nil
 	}
-	successor, err := found(t.service.API().Admin().Tenant(ctx, last.ID))
-	if successor == nil {
-		return err
-	}
-	keys, err := t.cluster.InCell(successor.Cell).API().Admin().Keys(ctx)
-	if err != nil || slices.ContainsFunc(keys, func(key types.Key) bool { return key.TenantID != nil && *key.TenantID == last.ID }) {
+	keyless, err := t.isKeyless(ctx, last.ID)
+	if err != nil || !keyless {
 		return err
 	}
 	return usage("nothing was copied: tenant %s has taken the place of %s, and has no keys yet. Finish its import with --into id:%[1]s --tenant id:%[2]s, or make a copy with --name", last.ID, t.account.ID)
+}
+
+// isKeyless reports whether a tenant exists and has no keys.
+func (t *tenantImport) isKeyless(ctx context.Context, id string) (bool, error) {
+	tenant, err := found(t.service.API().Admin().Tenant(ctx, id))
+	if tenant == nil {
+		return false, err
+	}
+	keys, err := t.cluster.InCell(tenant.Cell).API().Admin().Keys(ctx)
+	return !slices.ContainsFunc(keys, func(key types.Key) bool { return key.TenantID != nil && *key.TenantID == id }), err
 }
 
 // copyKey adds a key, or a new one in its place. The cluster also gives a new one for the key of another tenant.

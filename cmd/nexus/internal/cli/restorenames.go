@@ -115,6 +115,10 @@ func (t *tenantImport) checkName(ctx context.Context, flag, name string) error {
 	case err != nil:
 		return fmt.Errorf("look up %q, which is %s in the backup (%s id:%[2]s needs no lookup): %[4]w", name, then.ID, flag, err)
 	case now != "" && now != then.ID.String():
+		succeeds, err := t.succeeds(ctx, now, then.ID)
+		if err != nil || succeeds {
+			return err
+		}
 		advice := "use --into id:%[2]s or --into id:%[3]s"
 		if flag == "--tenant" {
 			advice = "they may be two customers. Use --tenant id:%[2]s for the earlier one's data, or --tenant id:%[3]s for the present one's, if the backup has it"
@@ -122,6 +126,17 @@ func (t *tenantImport) checkName(ctx context.Context, flag, name string) error {
 		return usage("nothing was changed: %[1]q is tenant %[2]s in the backup, and tenant %[3]s now; "+advice, name, then.ID, now)
 	}
 	return nil
+}
+
+// succeeds reports whether a present tenant has taken the place of the chosen one, and so is the same customer.
+func (t *tenantImport) succeeds(ctx context.Context, now string, then tenancy.ID) (bool, error) {
+	if t.origin < originMissing || then != t.account.ID {
+		return false, nil
+	}
+	if isIn(t.line, now) {
+		return true, nil
+	}
+	return t.anyKeyHolder(ctx, func(holder string) bool { return holder == now })
 }
 
 // holderOf returns the id of the tenant that has a name now, even if it is lost or its cell is down; "" if there is none.
