@@ -52,6 +52,7 @@ var (
 var (
 	userHasTenant    = granted("CELLS.md", "If the HiveHub user of an imported tenant already has a tenant in the target, the import asks for `--into`.")
 	lowerLimits      = granted("BACKUP.md", "If the limits are lower than in the backup, the command asks for `--ignore-limits`.")
+	capturingTarget  = granted("BACKUP.md", "A database that [captures its changes](CHANGES.md) is not empty, and needs `--replace`.")
 	writtenMeanwhile = granted("BACKUP.md", "if the tenant writes to one during the copy, the command fails with exit code 7.")
 )
 

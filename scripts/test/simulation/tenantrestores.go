@@ -164,7 +164,8 @@ func (r *tenantRestore) allows(verb string, writes *writer) bool {
 	case !r.flags.has("replace") && r.holdsOtherData(t):
 		return exit == refusal.ExitConflict
 	case exit == refusal.ExitConflict:
-		return r.allow(writtenMeanwhile, !r.flags.has("replace") && len(writes.acknowledged) > 0)
+		return !r.flags.has("replace") && (r.allow(writtenMeanwhile, len(writes.acknowledged) > 0) ||
+			r.allow(capturingTarget, r.capturing && len(captureModes(r.world, t, r.next(r.hosts()))) > 0))
 	case exit == refusal.ExitQuota:
 		most := writes.applied(r.restored(t.Content), 0, len(writes.acknowledged))
 		return !r.flags.has("ignore-limits") && (most.Nodes() > t.Plan.Nodes || len(most) > t.Plan.Databases)
