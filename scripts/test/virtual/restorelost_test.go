@@ -241,7 +241,7 @@ func TestRestore_AGivenUpTenantKeepsItsKeysWhenItsNamesAreTaken(t *testing.T) {
 	})
 }
 
-func TestRestore_AnInterruptedCopyDoesNotSucceedItsOriginal(t *testing.T) {
+func TestRestore_AnInterruptedCopyStaysOneWithName(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		cli := commandLine{s: s, via: home}
 		_, key := s.tenantIn(home, "shop", "east")
@@ -252,8 +252,34 @@ func TestRestore_AnInterruptedCopyDoesNotSucceedItsOriginal(t *testing.T) {
 		s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
 		s.tenantIn(home, "shop", "home")
 
-		cli.run(0, "tenant", "import", monday, "--into", "shop-restored")
+		_, notes := cli.run(refusal.ExitConflict, "tenant", "import", tuesday)
+		wantNote(t, notes, "left from an interrupted import")
+		cli.run(0, "tenant", "import", monday, "--into", "shop-restored", "--name", "shop-restored")
 		cli.run(0, "tenant", "import", tuesday)
+		s.wantNodes(key.Key, 1)
+	})
+}
+
+func TestRestore_ASuccessorKeepsTheKeysWhereverItsImportWasInterrupted(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		_, key := s.tenantIn(home, "shop", "east")
+		east.must(t, key.Key, "CREATE ()")
+		export := cli.save("tenant", "export", "shop")
+		s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
+		s.tenantIn(home, "shop", "home")
+
+		beforeNoting := cli
+		beforeNoting.before = func(r *http.Request) {
+			if strings.HasSuffix(r.URL.Path, "/resolve") {
+				r.Header.Del("Authorization")
+			}
+		}
+		beforeNoting.run(refusal.ExitPartlyDone, "tenant", "import", export)
+		cli.run(refusal.ExitConflict, "tenant", "import", export)
+		cli.run(0, "tenant", "set", "shop", "--name", "newcomer")
+		_, notes := cli.run(0, "tenant", "import", export, "--into", "shop-restored")
+		wantNote(t, notes, "takes the place of")
 		s.wantNodes(key.Key, 1)
 	})
 }

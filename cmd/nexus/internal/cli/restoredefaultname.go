@@ -8,14 +8,14 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/fsm/command"
 )
 
 // The name of a new tenant, if --name gives none. It is that of the image's tenant, or NAME-restored if another tenant has that. If
 // that is taken too, a copy needs --name. In two cases the names go on instead, with NAME-restored-2:
 //
 //   - The holder was given up with its cell. It keeps its name for its own return, since tokens may name it, and cannot be renamed.
-//   - The image's tenant is gone and comes back. With --name it would be a copy, and lose its keys.
+//   - The image's tenant is gone and comes back. With --name it would be a copy, and lose its keys. But a holder without keys may be
+//     left from an interrupted run, which should be resumed.
 
 // naming finds and recognizes the default names of an import.
 type naming struct{ of *tenantImport }
@@ -79,7 +79,18 @@ func (n naming) goesOnPast(ctx context.Context, holder string) (bool, error) {
 		return known.GivenUp, err
 	}
 	returned, err := n.of.hasReturned(ctx, types.Tenant{})
-	return !returned, err
+	if err != nil || returned {
+		return false, err
+	}
+	keyless, err := n.of.isKeyless(ctx, holder)
+	if err != nil || !keyless {
+		return err == nil, err
+	}
+	return false, &client.Problem{
+		Code: refusal.AlreadyExists, Status: http.StatusConflict,
+		Detail: fmt.Sprintf("nothing was copied: tenant %s has the default name, and no keys", holder),
+		Hint:   fmt.Sprintf("if it is left from an interrupted import, resume with --into id:%s, or delete it; --name makes a copy with new keys", holder),
+	}
 }
 
 // noteUnfinished warns if the tenant with the image's name has no keys. The command cannot tell whether it is another customer's, or
@@ -95,22 +106,12 @@ func (n naming) noteUnfinished(ctx context.Context, holder string) {
 	}
 }
 
-// isDisplaced reports whether the tenant that is filled comes back under a default name because the image's is taken. A copy that was
-// begun while its original lived has such a name too. From level 23 the home tells them apart for a given-up tenant, since a run notes
-// the successor before it copies. Otherwise it is a copy while the image's name is free.
-func (n naming) isDisplaced(ctx context.Context, to types.Tenant, o tenantOptions) (bool, error) {
-	isDefault := false
+// isDisplaced reports whether a tenant has a name that the image's tenant gets when its own is taken.
+func (n naming) isDisplaced(to types.Tenant) bool {
 	for tried := 1; tried < maxDefaultNames; tried++ {
-		isDefault = isDefault || to.Name == n.nameAt(tried)
+		if to.Name == n.nameAt(tried) {
+			return true
+		}
 	}
-	switch {
-	case n.of.origin < originMissing || o.name != "" || !isDefault:
-		return false, nil
-	case o.into == "" || isIn(n.of.line, to.ID):
-		return true, nil
-	case n.of.origin == originGivenUp && uint32(n.of.features) >= command.LevelLastingRevocations:
-		return false, nil
-	}
-	holder, err := n.otherHolderOf(ctx, n.of.account.Name)
-	return holder != "", err
+	return false
 }

@@ -278,6 +278,10 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 	if t.successor, err = t.isSuccessor(ctx, to, o); err != nil {
 		return err
 	}
+	// Nothing tells an interrupted return from a copy that was begun while its original lived.
+	if t.successor && t.origin >= originMissing && o.into != "" && !t.lost && (naming{t}).isDisplaced(to) && !isIn(t.line, to.ID) {
+		t.printer().Note("warning: tenant %s takes the place of %s, and its keys unless another has them. If it is only a copy, stop, and repeat with --name %s", to.ID, t.account.ID, to.Name)
+	}
 	// The tokens of a tenant that is gone reach its successor by the name. A tenant that existed stays as it is if it cannot be filled.
 	canSwap := t.origin.isOwn() && t.features.CheckRestoreInPlace() == nil
 	statusFirst := canSwap && t.successor && o.into == "" && !t.lost

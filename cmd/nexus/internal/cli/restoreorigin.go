@@ -196,10 +196,7 @@ func (t *tenantImport) noteSuccessor(ctx context.Context, to types.Tenant) error
 // isSuccessor reports whether the tenant that is filled takes the place of the image's: it has its name, and was created by this run or
 // by one that was interrupted. Such a tenant has only keys from the image.
 func (t *tenantImport) isSuccessor(ctx context.Context, to types.Tenant, o tenantOptions) (bool, error) {
-	displaced, err := naming{t}.isDisplaced(ctx, to, o)
-	if err != nil {
-		return false, err
-	}
+	displaced := t.origin >= originMissing && o.name == "" && naming{t}.isDisplaced(to)
 	wasItsName := slices.ContainsFunc(t.line, func(one types.KnownTenant) bool { return one.Name == to.Name })
 	if named := displaced || to.Name == t.account.Name || wasItsName; !named || o.into == "" {
 		return named, nil
