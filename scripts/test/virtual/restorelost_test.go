@@ -315,6 +315,18 @@ func TestRestore_NamesWhatAnInterruptedImportMayHaveLeft(t *testing.T) {
 	})
 }
 
+func TestRestore_WarnsOfARepeatedReturnWithoutKeys(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+		cli := commandLine{s: s, via: home}
+		cli.run(0, "tenant", "create", "shop", "--cell", "east")
+		export := cli.save("tenant", "export", "shop")
+		s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
+		cli.run(0, "tenant", "import", export)
+		_, notes := cli.run(0, "tenant", "import", export)
+		wantNote(t, notes, "left from an interrupted import")
+	})
+}
+
 func TestRestore_TakesTheNameOfAMissingTenantForItsSuccessor(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
 		earlier, cli := home.copyOf(t), commandLine{s: s, via: home}

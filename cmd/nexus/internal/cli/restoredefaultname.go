@@ -89,14 +89,14 @@ func (n naming) goesOnPast(ctx context.Context, holder string) (bool, error) {
 	return false, &client.Problem{
 		Code: refusal.AlreadyExists, Status: http.StatusConflict,
 		Detail: fmt.Sprintf("nothing was copied: tenant %s has the default name, and no keys", holder),
-		Hint:   fmt.Sprintf("if it is left from an interrupted import, resume with --into id:%s, or delete it; --name makes a copy with new keys", holder),
+		Hint:   fmt.Sprintf("if it is left from an interrupted import, resume with --into id:%s, or delete it. If it is in use, rename it first; --name makes a copy with new keys", holder),
 	}
 }
 
 // noteUnfinished warns if the tenant with the image's name has no keys. The command cannot tell whether it is another customer's, or
 // was left by a run that was killed. The import does not depend on that tenant, so it goes on if the tenant's cell is down.
 func (n naming) noteUnfinished(ctx context.Context, holder string) {
-	if n.of.origin == originOwn || n.of.account.UserID != "" || len(n.of.image.Registry().KeysOf(n.of.account.ID)) == 0 {
+	if n.of.origin == originOwn || n.of.account.UserID != "" {
 		return
 	}
 	keyless, err := n.of.isKeyless(ctx, holder)
