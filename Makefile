@@ -125,6 +125,7 @@ compat: ## records the data of the release COMMIT into ../shared/compat, for Tes
 
 upgrade: ## a cluster goes from the release before to this one and back, under load, in full size; then from each older release
 	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
+	NEXUS_FULL=1 NEXUS_NEIGHBOUR=3b0cca886f35 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
 	NEXUS_FULL=1 NEXUS_NEIGHBOUR=85245b78afee $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
 	NEXUS_FULL=1 NEXUS_NEIGHBOUR=c4860037e585 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
 	NEXUS_FULL=1 NEXUS_NEIGHBOUR=6e0b9c8bf14b $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade

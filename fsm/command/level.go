@@ -102,5 +102,5 @@ const (
 	LevelIncompleteImports = 23
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
-	FeatureLevel = 23
+	FeatureLevel = 24
 )

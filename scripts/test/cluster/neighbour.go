@@ -14,7 +14,7 @@ import (
 
 // Neighbour is the commit of the previous release. Nodes of both releases run side by side while a cluster is upgraded.
 // Update it with each release.
-const Neighbour = "3b0cca886f35"
+const Neighbour = "cf3d58e783d5"
 
 // EnvNeighbour is the commit of another earlier release to test with.
 const EnvNeighbour = "NEXUS_NEIGHBOUR"
