@@ -17,7 +17,7 @@ import (
 
 // TestRun_OpensTheDataOfEveryRelease reads and changes what testdata/releases/record.sh wrote with each release's binary.
 func TestRun_OpensTheDataOfEveryRelease(t *testing.T) {
-	releases := []string{"a90bc24", "6e0b9c8", "c4860037", "85245b78", "3b0cca88"}
+	releases := []string{"a90bc24", "6e0b9c8", "c4860037", "85245b78", "3b0cca88", "cf3d58e7"}
 	if !strings.HasPrefix(cluster.Neighbour, releases[len(releases)-1]) {
 		t.Errorf("the previous release, %s, is missing: add it with testdata/releases/record.sh", cluster.Neighbour)
 	}
