@@ -4,7 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/tenancy"
@@ -22,11 +23,11 @@ func BenchmarkAdmission(b *testing.B) {
 			RequestsPerMonth: tenancy.LimitOf(1 << 40), WritesPerMonth: tenancy.LimitOf(1 << 40),
 		},
 	} {
-		account, err := node.Service.CreateTenant(b.Context(), c.Operator(b, node), api.TenantSpec{Name: name, Limits: limits})
+		account, err := node.Service.Components().Tenants.Create(b.Context(), c.Operator(b, node), tenants.Spec{Name: name, Limits: limits})
 		if err != nil {
 			b.Fatal(err)
 		}
-		made, err := node.Service.CreateKey(b.Context(), c.Operator(b, node), api.KeySpec{Tenant: account.ID.String(), Name: name, Functions: tenancy.EveryFunction()})
+		made, err := node.Service.Components().Keys.Create(b.Context(), c.Operator(b, node), keys.Spec{Tenant: account.ID.String(), Name: name, Functions: tenancy.EveryFunction()})
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
@@ -21,10 +21,10 @@ func TestTransactions_TooOldToTell(t *testing.T) {
 		c := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}, MaxStaleness: time.Hour})
 		_, key := c.Tenant(t, "ann")
 		n := c.Nodes[0]
-		old := mustBegin(t, c, key, query.TxSpec{})
+		old := mustBegin(t, c, key, transaction.TxSpec{})
 		old.mustRun(t, "CREATE (:Old)", "")
 		time.Sleep(11 * time.Minute)
-		young := mustBegin(t, c, key, query.TxSpec{})
+		young := mustBegin(t, c, key, transaction.TxSpec{})
 		young.mustRun(t, "CREATE (:Young)", "")
 		n.Stop(t)
 		n.Restart(t)
@@ -36,7 +36,7 @@ func TestTransactions_TooOldToTell(t *testing.T) {
 			t.Errorf("commit after its record may have expired: got %+v, want UNKNOWN_OUTCOME without a hint", err)
 		}
 
-		hangs := mustBegin(t, c, key, query.TxSpec{})
+		hangs := mustBegin(t, c, key, transaction.TxSpec{})
 		hangs.mustRun(t, "CREATE (:Hangs)", "")
 		release := n.Gate.Hold()
 		defer release()
@@ -67,10 +67,10 @@ func TestUsage_OfAnIdleTenantInANewMonth(t *testing.T) {
 		must(t, n, key, "CREATE (:A)")
 		time.Sleep(2 * time.Minute)
 		must(t, n, other, "RETURN 1 AS x") // any spending tenant starts the new period
-		var usage api.TenantUsage
+		var usage tenants.Usage
 		apitest.WaitFor(t, "the next month", func() bool {
 			var err error
-			usage, err = n.Service.UsageOf(t.Context(), apitest.Authenticate(t, n, key))
+			usage, err = n.Service.Components().Tenants.OwnUsage(t.Context(), apitest.Authenticate(t, n, key))
 			return err == nil && len(usage.Months) == 2
 		})
 		old, running := usage.Months[0], usage.Running()

@@ -10,7 +10,6 @@ import (
 
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/wire"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -71,11 +70,11 @@ func (s *Service) noteHeadsOnce(ctx context.Context) error {
 	for _, h := range s.machine.AuditHeads() {
 		known[h.NodeID] = h.Seq
 	}
-	var heads []fsm.AuditHead
+	var heads []command.AuditHead
 	note := func(nodeID string, seq uint64, hexHash string) {
-		if hash, err := hex.DecodeString(hexHash); seq > known[nodeID] && err == nil && len(hash) == len(fsm.AuditHash{}) {
-			heads = slices.DeleteFunc(heads, func(h fsm.AuditHead) bool { return h.NodeID == nodeID })
-			heads, known[nodeID] = append(heads, fsm.AuditHead{NodeID: nodeID, Seq: seq, Hash: fsm.AuditHash(hash)}), seq
+		if hash, err := hex.DecodeString(hexHash); seq > known[nodeID] && err == nil && len(hash) == len(command.AuditHash{}) {
+			heads = slices.DeleteFunc(heads, func(h command.AuditHead) bool { return h.NodeID == nodeID })
+			heads, known[nodeID] = append(heads, command.AuditHead{NodeID: nodeID, Seq: seq, Hash: command.AuditHash(hash)}), seq
 		}
 	}
 	for _, a := range answers {
@@ -94,7 +93,7 @@ func (s *Service) noteHeadsOnce(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, markTimeout)
 	defer cancel()
-	_, err := s.leader.Command(ctx, func(h fsm.Header) fsm.Command { return &fsm.AuditHeads{Header: h, Heads: heads} })
+	_, err := s.leader.Command(ctx, func(h command.Header) command.Command { return &command.AuditHeads{Header: h, Heads: heads} })
 	return err
 }
 
@@ -108,7 +107,7 @@ func (s *Service) serveAuditHead(ctx context.Context, _ string, _ []byte) ([]byt
 
 // AuditHeads returns the heads of the nodes' audit logs that the replicated log holds, and the position and hash of the
 // chain of administrative commands. Errors are *refusal.Error.
-func (s *Service) AuditHeads(p tenancy.Principal) (heads []fsm.AuditHead, seq uint64, chain fsm.AuditHash, err error) {
+func (s *Service) AuditHeads(p tenancy.Principal) (heads []command.AuditHead, seq uint64, chain command.AuditHash, err error) {
 	if err := s.Allow(p, tenancy.FunctionAuditAdmin); err != nil {
 		return nil, 0, chain, err
 	}

@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -40,13 +41,13 @@ func TestBatches_CommitOneByOne(t *testing.T) {
 			if want := "[3,1][6,1][9,1][12,1][15,1]"; got.text() != want || got.summary.Stats.NodesCreated != before.NodesCreated {
 				t.Errorf("got %s with %+v, want %s and 5 nodes created", got.text(), got.summary.Stats, want)
 			}
-			read, err := ask(s.third, s.key, query.Request{Query: "MATCH (m:M) RETURN count(m)", Bookmark: got.summary.Bookmark})
+			read, err := ask(s.third, s.key, statement.Request{Query: "MATCH (m:M) RETURN count(m)", Bookmark: got.summary.Bookmark})
 			if err != nil || read.text() != "[5]" {
 				t.Errorf("another node at the bookmark: got %v and error %v, want [5]", read, err)
 			}
 			must(t, n, s.key, "MATCH (n) CALL (n) { DETACH DELETE n } IN TRANSACTIONS OF 3 ROWS")
 
-			_, err = ask(n, s.key, query.Request{Query: "UNWIND [1, 2, 2, 3] AS x CALL (x) { CREATE (:Unique {x: x}) } IN TRANSACTIONS OF 1 ROWS"})
+			_, err = ask(n, s.key, statement.Request{Query: "UNWIND [1, 2, 2, 3] AS x CALL (x) { CREATE (:Unique {x: x}) } IN TRANSACTIONS OF 1 ROWS"})
 			afterBatches(t, err, refusal.ConstraintViolation, 2)
 			got = must(t, n, s.key, `UNWIND [3, 3, 4] AS x CALL (x) { CREATE (:Unique {x: x}) } IN TRANSACTIONS OF 1 ROWS ON ERROR CONTINUE REPORT STATUS AS s
 				RETURN s.committed AS c, s.errorMessage CONTAINS 'already' AS e`)
@@ -58,7 +59,7 @@ func TestBatches_CommitOneByOne(t *testing.T) {
 			if want := "[4,1,3,1]"; got.text() != want {
 				t.Errorf("apoc.periodic.iterate: got %s, want %s", got.text(), want)
 			}
-			_, err = ask(n, s.key, query.Request{Query: "CALL { CREATE (:N) } IN TRANSACTIONS", IdempotencyKey: "k"})
+			_, err = ask(n, s.key, statement.Request{Query: "CALL { CREATE (:N) } IN TRANSACTIONS", IdempotencyKey: "k"})
 			afterBatches(t, err, refusal.BadRequest, 0)
 			must(t, n, s.key, "MATCH (n) DETACH DELETE n")
 		})
@@ -70,11 +71,11 @@ func TestBatches_EndBetweenTwo(t *testing.T) {
 	s := newRealScene(t)
 	rows := func(n int64) *value.Map { return value.NewMap([]string{"rows"}, []value.Value{value.Int(n)}) }
 	for i, n := range []*apitest.Node{s.leader, s.follower} {
-		_, err := ask(n, s.key, query.Request{Query: stuckAfter, Parameters: rows(2), Timeout: time.Second})
+		_, err := ask(n, s.key, statement.Request{Query: stuckAfter, Parameters: rows(2), Timeout: time.Second})
 		if told := afterBatches(t, err, refusal.QueryLimitExceeded, 2); !strings.Contains(told.Detail, "2 batches") {
 			t.Errorf("got the detail %q, want the number of batches", told.Detail)
 		}
-		stuck := run(n, s.key, "batches", query.Request{Query: stuckAfter, Parameters: rows(3)})
+		stuck := run(n, s.key, "batches", statement.Request{Query: stuckAfter, Parameters: rows(3)})
 		apitest.WaitFor(t, "three batches", func() bool { return s.count(t, s.third, "Stuck") == []string{"[5]", "[10]"}[i] })
 		killed := time.Now()
 		for _, q := range listed(t, s.Cluster, n, 1) {
@@ -89,7 +90,7 @@ func TestBatches_EndBetweenTwo(t *testing.T) {
 // TestBatches_ALostAnswerIsNotRepeated loses the connection of a follower while the leader writes for it.
 func TestBatches_ALostAnswerIsNotRepeated(t *testing.T) {
 	s := newRealScene(t)
-	lost := run(s.follower, s.key, "batches", query.Request{Query: stuckAfter, Parameters: value.NewMap([]string{"rows"}, []value.Value{value.Int(1)})})
+	lost := run(s.follower, s.key, "batches", statement.Request{Query: stuckAfter, Parameters: value.NewMap([]string{"rows"}, []value.Value{value.Int(1)})})
 	apitest.WaitFor(t, "a batch", func() bool { return s.count(t, s.third, "Stuck") == "[1]" })
 	s.Links.Sever(s.follower.Name, s.leader.Name)
 	endedWith(t, lost, time.Now(), refusal.UnknownOutcome)
@@ -103,18 +104,18 @@ func TestBatches_InATransaction(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const batches = "UNWIND [1, 2] AS x CALL (x) { CREATE (:N) } IN TRANSACTIONS OF 1 ROWS RETURN count(*)"
 		s := newScene(t)
-		_, err := mustBegin(t, s.Cluster, s.key, query.TxSpec{}).run(batches)
+		_, err := mustBegin(t, s.Cluster, s.key, transaction.TxSpec{}).run(batches)
 		wantCode(t, "in a transaction over HTTP", err, refusal.BadRequest)
 		for _, n := range []*apitest.Node{s.leader, s.follower} {
 			c := connection{t, n, s.key}
-			alone := c.hold(query.TxSpec{})
+			alone := c.hold(transaction.TxSpec{})
 			alone.mustRun(batches, "[2]")
 			_, err := alone.run("RETURN 1")
 			wantCode(t, "a query after it", err, refusal.BadRequest)
 			if done := alone.mustCommit(); done.Bookmark == "" {
 				t.Error("the commit has no bookmark")
 			}
-			second := c.hold(query.TxSpec{})
+			second := c.hold(transaction.TxSpec{})
 			second.mustRun("RETURN 1", "[1]")
 			_, err = second.run(batches)
 			wantCode(t, "after another query", err, refusal.BadRequest)

@@ -5,7 +5,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -14,7 +15,7 @@ import (
 func TestCompute_LeavesWaitsOut(t *testing.T) {
 	withIsolation(t, apitest.Options{}, tenancy.ReadCommitted, map[string]func(locking){"ann": func(l locking) {
 		const sleep = "CALL apoc.util.sleep(500) "
-		h := l.hold(query.TxSpec{})
+		h := l.hold(transaction.TxSpec{})
 		for name, got := range map[string]*answer{
 			"a read":                       must(l.T, l.at, l.key, sleep+"RETURN 1"),
 			"a write":                      must(l.T, l.at, l.key, sleep+"CREATE ()"),
@@ -25,11 +26,11 @@ func TestCompute_LeavesWaitsOut(t *testing.T) {
 				l.Errorf("%s is billed %v", name, got.summary.Compute)
 			}
 		}
-		_, err := ask(l.at, l.key, query.Request{Query: raiseFirst, Timeout: time.Second})
+		_, err := ask(l.at, l.key, statement.Request{Query: raiseFirst, Timeout: time.Second})
 		wantCode(l.T, "a wait for a lock", err, refusal.QueryLimitExceeded)
 		h.mustCommit()
 		time.Sleep(time.Minute)
-		usage, err := l.leader.Service.UsageOf(l.Context(), apitest.Authenticate(l, l.leader, l.key))
+		usage, err := l.leader.Service.Components().Tenants.OwnUsage(l.Context(), apitest.Authenticate(l, l.leader, l.key))
 		if err != nil || usage.Running().Totals.Writes == 0 || usage.Running().Totals.ComputeMs != 0 {
 			l.Errorf("got %+v and error %v, want no compute time", usage, err)
 		}

@@ -43,6 +43,6 @@ func (s *Service) SetDatabaseLimit(ctx context.Context, p tenancy.Principal, lim
 }
 
 func (s *Service) setDatabaseLimit(ctx context.Context, _ tenancy.Principal, bytes uint64) (struct{}, uint64, error) {
-	result, err := s.leader.Command(ctx, func(h fsm.Header) fsm.Command { return &fsm.SetDatabaseLimit{Header: h, MaxBytes: bytes} })
+	result, err := s.leader.Command(ctx, func(h command.Header) command.Command { return &command.SetDatabaseLimit{Header: h, MaxBytes: bytes} })
 	return struct{}{}, result.Index, err
 }

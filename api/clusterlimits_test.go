@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -46,7 +46,7 @@ func TestDatabaseLimit_IsReplicatedAndLosesNothing(t *testing.T) {
 
 		must(t, follower, key, "UNWIND range(1, 100) AS i CREATE (:P {i: i})")
 		wantEverywhere(set(tenancy.LimitOf(100)), tenancy.LimitOf(100))
-		_, err = ask(follower, key, query.Request{Query: "CREATE (:P)"})
+		_, err = ask(follower, key, statement.Request{Query: "CREATE (:P)"})
 		var refused *refusal.Error
 		if !errors.As(err, &refused) || refused.Code != refusal.StorageQuotaExceeded || refused.Quota != "resident_bytes" || !strings.Contains(refused.Hint, "max_database_bytes") {
 			t.Errorf("growth above the limit: got %+v, want the quota resident_bytes and a hint", err)

@@ -35,6 +35,6 @@ func (s *Service) repairTime(ctx context.Context, _ tenancy.Principal, _ struct{
 	if !clocks.Agreed {
 		return timeChange{}, 0, &refusal.Error{Code: refusal.Conflict, Detail: "No majority of the voters shows the same time", Hint: "synchronize their clocks first"}
 	}
-	result, err := s.leader.Command(ctx, func(h fsm.Header) fsm.Command { return &fsm.SetClock{Header: h, NowMs: clocks.NowMs} })
+	result, err := s.leader.Command(ctx, func(h command.Header) command.Command { return &command.SetClock{Header: h, NowMs: clocks.NowMs} })
 	return timeChange{max(before.SettledMs, before.InheritedMs), clocks.NowMs}, result.Index, err
 }

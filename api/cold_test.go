@@ -12,7 +12,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/bulk"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/export"
 	"github.com/hivellm/nexus/api/transfer/step"
@@ -46,16 +48,16 @@ func TestColdTenant_RequestsEndWhileItLoads(t *testing.T) {
 	p, s := apitest.Authenticate(t, n, key), n.Service
 	alone := func(text string) func(context.Context, time.Duration) error {
 		return func(ctx context.Context, limit time.Duration) error {
-			_, err := s.Cypher(ctx, query.Request{Principal: p, Query: text, Timeout: limit}, &answer{})
+			_, err := s.Cypher(ctx, statement.Request{Principal: p, Query: text, Timeout: limit}, &answer{})
 			return err
 		}
 	}
 	held := func(text string) func(context.Context, time.Duration) error {
 		return func(ctx context.Context, limit time.Duration) error {
-			tx, err := s.Transactions().Hold(ctx, p, query.TxSpec{})
+			tx, err := s.Transactions().Hold(ctx, p, transaction.TxSpec{})
 			if err == nil {
 				defer func() { _ = tx.Rollback(ctx) }()
-				_, err = tx.Cypher(ctx, query.Request{Query: text, Timeout: limit}, &answer{})
+				_, err = tx.Cypher(ctx, statement.Request{Query: text, Timeout: limit}, &answer{})
 			}
 			return err
 		}
@@ -74,15 +76,15 @@ func TestColdTenant_RequestsEndWhileItLoads(t *testing.T) {
 		cancel()
 	}
 	requests["a transaction over HTTP"] = func(ctx context.Context, _ time.Duration) error {
-		_, err := s.Transactions().Begin(ctx, p, query.TxSpec{})
+		_, err := s.Transactions().Begin(ctx, p, transaction.TxSpec{})
 		return err
 	}
 	requests["an import"] = func(ctx context.Context, _ time.Duration) error {
-		_, err := s.Transfers().ImportStep(ctx, query.Transfer{Principal: p}, step.Step{Data: new(step.Builder).Data(nil)})
+		_, err := s.Transfers().ImportStep(ctx, bulk.Transfer{Principal: p}, step.Step{Data: new(step.Builder).Data(nil)})
 		return err
 	}
 	requests["an export"] = func(ctx context.Context, _ time.Duration) error {
-		_, err := s.Transfers().Export(ctx, query.Transfer{Principal: p}, export.Export{}, io.Discard)
+		_, err := s.Transfers().Export(ctx, bulk.Transfer{Principal: p}, export.Export{}, io.Discard)
 		return err
 	}
 	for name, request := range requests {

@@ -1,12 +1,12 @@
 package api
 
 import (
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/restores"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/changes"
-	"github.com/hivellm/nexus/api/internal/keys"
 	"github.com/hivellm/nexus/api/internal/plans"
-	"github.com/hivellm/nexus/api/internal/restores"
-	"github.com/hivellm/nexus/api/internal/tenants"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/tenancy"

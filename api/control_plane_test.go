@@ -8,10 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -33,7 +34,7 @@ func codeOfQuery(t *testing.T, n *apitest.Node, key, text string) refusal.Code {
 	t.Helper()
 	principal, err := n.Service.Authenticate(key)
 	if err == nil {
-		_, err = n.Service.Cypher(t.Context(), query.Request{Principal: principal, Query: text, Route: "POST /cypher", ArrivedMs: time.Now().UnixMilli()}, nowhere{})
+		_, err = n.Service.Cypher(t.Context(), statement.Request{Principal: principal, Query: text, Route: "POST /cypher", ArrivedMs: time.Now().UnixMilli()}, nowhere{})
 	}
 	var refused *refusal.Error
 	switch {
@@ -88,7 +89,7 @@ func TestPlane_TheLifeOfAUser(t *testing.T) {
 			t.Errorf("a write with a read-only key: got %q, want FUNCTION_NOT_ALLOWED", got)
 		}
 		account := c.Operator(t, follower)
-		list, err := follower.Service.Tenants(t.Context(), account)
+		list, err := follower.Service.Components().Tenants.List(t.Context(), account)
 		if err != nil || len(list) != 1 || list[0].UserID != user || list[0].Plan != "pro" {
 			t.Fatalf("got tenants %+v and error %v, want one of user %s with plan pro", list, err, user)
 		}
@@ -164,7 +165,7 @@ func TestPlane_StaleThenExpired(t *testing.T) {
 			_, keys[plan] = hub.Key(token, "")
 			apitest.Authenticate(t, n, keys[plan])
 		}
-		if _, err := n.Service.CreateTenant(t.Context(), c.Operator(t, n), api.TenantSpec{Name: "x", UserID: "u"}); err == nil {
+		if _, err := n.Service.Components().Tenants.Create(t.Context(), c.Operator(t, n), tenants.Spec{Name: "x", UserID: "u"}); err == nil {
 			t.Error("a user's tenant was created through /admin")
 		}
 		state := func(want hivehub.State) {
@@ -176,7 +177,7 @@ func TestPlane_StaleThenExpired(t *testing.T) {
 		}
 		state(hivehub.StateFresh)
 		apitest.WaitFor(t, "the plans known", func() bool { // a key may become known before its user's change of plan
-			accounts, err := n.Service.Tenants(t.Context(), c.Operator(t, n))
+			accounts, err := n.Service.Components().Tenants.List(t.Context(), c.Operator(t, n))
 			return err == nil && !slices.ContainsFunc(plans, func(plan string) bool {
 				return !slices.ContainsFunc(accounts, func(a tenancy.Account) bool { return a.Plan == plan })
 			})
@@ -184,7 +185,7 @@ func TestPlane_StaleThenExpired(t *testing.T) {
 		local, localKey := c.Tenant(t, "local")
 		hub.Faults(`{"status":500}`)
 		state(hivehub.StateStale)
-		if _, err := n.Service.CreateTenant(t.Context(), c.Operator(t, n), api.TenantSpec{Name: "late"}); err == nil {
+		if _, err := n.Service.Components().Tenants.Create(t.Context(), c.Operator(t, n), tenants.Spec{Name: "late"}); err == nil {
 			t.Error("a tenant was created while the hub was out of contact")
 		}
 		for _, key := range keys {
@@ -222,35 +223,35 @@ func TestPlane_TheHubsTenantsAreNotAdmins(t *testing.T) {
 	keyID, key := hub.Key(token, "")
 	apitest.Authenticate(t, n, key)
 	operator := c.Operator(t, n)
-	list, err := n.Service.Tenants(t.Context(), operator)
+	list, err := n.Service.Components().Tenants.List(t.Context(), operator)
 	if err != nil || len(list) != 1 {
 		t.Fatalf("got tenants %+v and error %v, want one", list, err)
 	}
 	id, plan, name := list[0].ID.String(), "free", "renamed"
 	setStatus := func(status tenancy.AccountStatus) error {
-		_, err := n.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: id, Status: &status})
+		_, err := n.Service.Components().Tenants.Update(t.Context(), operator, tenants.Change{ID: id, Status: &status})
 		return err
 	}
 	for what, do := range map[string]func() error{
 		"plan": func() error {
-			_, err := n.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: id, Plan: &plan})
+			_, err := n.Service.Components().Tenants.Update(t.Context(), operator, tenants.Change{ID: id, Plan: &plan})
 			return err
 		},
 		"limits": func() error {
-			_, err := n.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: id, Limits: &tenancy.Limits{}})
+			_, err := n.Service.Components().Tenants.Update(t.Context(), operator, tenants.Change{ID: id, Limits: &tenancy.Limits{}})
 			return err
 		},
-		"delete": func() error { return n.Service.DeleteTenant(t.Context(), operator, id) },
+		"delete": func() error { return n.Service.Components().Tenants.Delete(t.Context(), operator, id) },
 	} {
 		var refused *refusal.Error
 		if err := do(); !errors.As(err, &refused) || refused.Code != refusal.Conflict {
 			t.Errorf("%s: got %v, want CONFLICT", what, err)
 		}
 	}
-	if _, err := n.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: id, Name: &name}); err != nil {
+	if _, err := n.Service.Components().Tenants.Update(t.Context(), operator, tenants.Change{ID: id, Name: &name}); err != nil {
 		t.Errorf("renaming the tenant failed: %v", err)
 	}
-	made, err := n.Service.CreateKey(t.Context(), operator, api.KeySpec{Tenant: id, Name: "k", Functions: tenancy.EveryFunction()})
+	made, err := n.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: id, Name: "k", Functions: tenancy.EveryFunction()})
 	if err != nil || codeOfQuery(t, n, made.Text, "RETURN 1") != "" {
 		t.Errorf("a key created by the operator does not work: %v", err)
 	}
@@ -272,7 +273,7 @@ func TestPlane_TheHubsTenantsAreNotAdmins(t *testing.T) {
 	}
 	hub.Change(user, `{"status":"active"}`)
 	event(t, n, hub)
-	if _, err := n.Service.RevokeKey(t.Context(), operator, keyID); err != nil {
+	if _, err := n.Service.Components().Keys.Revoke(t.Context(), operator, keyID); err != nil {
 		t.Errorf("revoking the key failed: %v", err)
 	}
 	if err := n.Service.HubEvent(t.Context(), hub.Event()); err != nil {

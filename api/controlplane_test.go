@@ -4,10 +4,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -34,26 +34,26 @@ func TestControlPlane_AHubThatFails(t *testing.T) {
 
 		const read, write = "MATCH (n) RETURN count(n) AS n", "CREATE (:A)"
 		for what, one := range map[string]struct {
-			request query.Request
+			request statement.Request
 			want    refusal.Code
 		}{
-			"a read":                   {query.Request{Query: read}, ""},
-			"a write":                  {query.Request{Query: write}, refusal.ControlPlaneExpired},
-			"a tool's read":            {query.Request{Query: read, Function: tenancy.FunctionMCPReadCypher}, ""},
-			"a write by a tool's read": {query.Request{Query: write, Function: tenancy.FunctionMCPReadCypher}, refusal.ControlPlaneExpired},
+			"a read":                   {statement.Request{Query: read}, ""},
+			"a write":                  {statement.Request{Query: write}, refusal.ControlPlaneExpired},
+			"a tool's read":            {statement.Request{Query: read, Function: tenancy.FunctionMCPReadCypher}, ""},
+			"a write by a tool's read": {statement.Request{Query: write, Function: tenancy.FunctionMCPReadCypher}, refusal.ControlPlaneExpired},
 		} {
 			_, err := ask(n, key, one.request)
 			wantCode(t, what, err, one.want)
 		}
 		plan, second := "enterprise", func(_ any, err error) error { return err }
-		wantCode(t, "a new tenant", second(s.CreateTenant(ctx, operator, api.TenantSpec{Name: "bob"})), refusal.ControlPlaneExpired)
-		wantCode(t, "a user's tenant", second(s.CreateTenant(ctx, operator, api.TenantSpec{Name: "bob", UserID: "u"})), refusal.Conflict)
-		wantCode(t, "another plan", second(s.UpdateTenant(ctx, operator, api.TenantChange{ID: account, Plan: &plan})), refusal.Conflict)
-		wantCode(t, "an end of the tenant", s.DeleteTenant(ctx, operator, account), refusal.Conflict)
+		wantCode(t, "a new tenant", second(s.Components().Tenants.Create(ctx, operator, tenants.Spec{Name: "bob"})), refusal.ControlPlaneExpired)
+		wantCode(t, "a user's tenant", second(s.Components().Tenants.Create(ctx, operator, tenants.Spec{Name: "bob", UserID: "u"})), refusal.Conflict)
+		wantCode(t, "another plan", second(s.Components().Tenants.Update(ctx, operator, tenants.Change{ID: account, Plan: &plan})), refusal.Conflict)
+		wantCode(t, "an end of the tenant", s.Components().Tenants.Delete(ctx, operator, account), refusal.Conflict)
 		if refused := n.Figure("nexus_hub_expired_refusals_total"); refused < 2 {
 			t.Errorf("got %v refusals in the metrics, want at least 2", refused)
 		}
 		hub.Faults(`{}`)
-		apitest.WaitFor(t, "writes again", func() bool { _, err := ask(n, key, query.Request{Query: write}); return err == nil })
+		apitest.WaitFor(t, "writes again", func() bool { _, err := ask(n, key, statement.Request{Query: write}); return err == nil })
 	})
 }

@@ -10,8 +10,10 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
@@ -28,13 +30,13 @@ func TestService_CutOffFromTheOthers(t *testing.T) {
 		for _, other := range c.Nodes {
 			apitest.Authenticate(t, other, key)
 		}
-		held := mustBegin(t, c, key, query.TxSpec{})
+		held := mustBegin(t, c, key, transaction.TxSpec{})
 		held.mustRun(t, "CREATE (:Held)", "")
 		c.Links.Isolate(n.Name)
 		apitest.WaitFor(t, "no leader known", func() bool { _, known := n.Raft.Leader(); return !known })
 		cypher := func(text string) func(context.Context) error {
 			return func(ctx context.Context) error {
-				_, err := s.Cypher(ctx, query.Request{Principal: ann, Query: text, Route: "POST /cypher", ArrivedMs: time.Now().UnixMilli()}, &answer{})
+				_, err := s.Cypher(ctx, statement.Request{Principal: ann, Query: text, Route: "POST /cypher", ArrivedMs: time.Now().UnixMilli()}, &answer{})
 				return err
 			}
 		}
@@ -42,12 +44,12 @@ func TestService_CutOffFromTheOthers(t *testing.T) {
 		for what, call := range map[string]func(context.Context) error{
 			"a strong read": cypher("MATCH (n) RETURN count(n)"), "a write": cypher("CREATE (:A)"),
 			"a transaction": func(ctx context.Context) error {
-				_, err := s.Transactions().Begin(ctx, ann, query.TxSpec{})
+				_, err := s.Transactions().Begin(ctx, ann, transaction.TxSpec{})
 				return err
 			},
 			"a database": func(ctx context.Context) error { _, err := s.CreateDatabase(ctx, ann, "more", nil); return err },
 			"a transaction's statement": func(ctx context.Context) error {
-				_, err := s.Transactions().Cypher(ctx, held.id, query.Request{Principal: ann, Query: "CREATE (:A)"}, &answer{})
+				_, err := s.Transactions().Cypher(ctx, held.id, statement.Request{Principal: ann, Query: "CREATE (:A)"}, &answer{})
 				return err
 			},
 			"a transaction's commit": func(ctx context.Context) error {
@@ -58,14 +60,14 @@ func TestService_CutOffFromTheOthers(t *testing.T) {
 			"who has less time": func(ctx context.Context) error {
 				hurried, cancel := context.WithTimeout(ctx, 20*time.Millisecond)
 				defer cancel()
-				_, err := s.CreateTenant(hurried, op, api.TenantSpec{Name: "x"})
+				_, err := s.Components().Tenants.Create(hurried, op, tenants.Spec{Name: "x"})
 				return err
 			},
 			"the schema":  func(ctx context.Context) error { _, err := s.Schema(ctx, ann, ""); return err },
-			"usage":       func(ctx context.Context) error { _, err := s.UsageOf(ctx, ann); return err },
-			"the tenants": func(ctx context.Context) error { _, err := s.Tenants(ctx, op); return err },
+			"usage":       func(ctx context.Context) error { _, err := s.Components().Tenants.OwnUsage(ctx, ann); return err },
+			"the tenants": func(ctx context.Context) error { _, err := s.Components().Tenants.List(ctx, op); return err },
 			"a new tenant": func(ctx context.Context) error {
-				_, err := s.CreateTenant(ctx, op, api.TenantSpec{Name: "x"})
+				_, err := s.Components().Tenants.Create(ctx, op, tenants.Spec{Name: "x"})
 				return err
 			},
 		} {
@@ -120,36 +122,36 @@ func TestService_AFollowerWhoseMachineHangs(t *testing.T) {
 		defer cancel()
 		const read = "MATCH (n:N) RETURN n.i AS i"
 		served := &answer{}
-		if summary, err := s.Cypher(ctx, query.Request{Principal: p, Query: read}, served); err != nil || len(served.rows) != 3 || summary.Node == c.follower.Name {
+		if summary, err := s.Cypher(ctx, statement.Request{Principal: p, Query: read}, served); err != nil || len(served.rows) != 3 || summary.Node == c.follower.Name {
 			t.Errorf("a strong read: got %+v with rows %s and error %v, want 3 rows from another node", summary, served.text(), err)
 		}
-		if summary, err := s.Cypher(ctx, query.Request{Principal: p, Query: read}, &sated{most: 2}); err != nil || summary.Rows != 2 {
+		if summary, err := s.Cypher(ctx, statement.Request{Principal: p, Query: read}, &sated{most: 2}); err != nil || summary.Rows != 2 {
 			t.Errorf("a strong read of two rows: got %+v and error %v, want 2 rows", summary, err)
 		}
 		const fails = "MATCH (n:N) RETURN 1 / (n.i - n.i) AS x"
-		_, there := ask(c.leader, c.key, query.Request{Query: fails})
-		_, err := s.Cypher(ctx, query.Request{Principal: p, Query: fails}, &answer{})
+		_, there := ask(c.leader, c.key, statement.Request{Query: fails})
+		_, err := s.Cypher(ctx, statement.Request{Principal: p, Query: fails}, &answer{})
 		if there == nil || err == nil || err.Error() != there.Error() {
 			t.Errorf("a read that fails: got %v, want %v as on the leader", err, there)
 		}
-		_, err = s.Cypher(ctx, query.Request{Principal: p, Query: read, Bookmark: made.summary.Bookmark, Timeout: 50 * time.Millisecond}, &answer{})
+		_, err = s.Cypher(ctx, statement.Request{Principal: p, Query: read, Bookmark: made.summary.Bookmark, Timeout: 50 * time.Millisecond}, &answer{})
 		wantCode(t, "a read at a bookmark", err, refusal.Stale)
 		hurried, end := context.WithTimeout(ctx, time.Second)
 		defer end()
-		_, err = s.CreateTenant(hurried, op, api.TenantSpec{Name: "bob"})
+		_, err = s.Components().Tenants.Create(hurried, op, tenants.Spec{Name: "bob"})
 		wantCode(t, "a tenant that was made elsewhere", err, refusal.UnknownOutcome)
 		if _, err := c.leader.Service.CreateDatabase(ctx, apitest.Authenticate(t, c.leader, c.key), "newer", nil); err != nil {
 			t.Fatal(err)
 		}
 		moment, over := context.WithTimeout(ctx, 50*time.Millisecond)
 		defer over()
-		_, err = s.Cypher(moment, query.Request{Principal: p, Query: read, Database: "newer"}, &answer{})
+		_, err = s.Cypher(moment, statement.Request{Principal: p, Query: read, Database: "newer"}, &answer{})
 		wantCode(t, "a database that was made elsewhere", err, refusal.Stale)
 		apitest.WaitFor(t, "the word that it is behind", func() bool { return strings.Contains(s.Ready().Reason, "behind the leader") })
 		release()
-		_, err = s.CreateTenant(ctx, op, api.TenantSpec{Name: "bob"})
+		_, err = s.Components().Tenants.Create(ctx, op, tenants.Spec{Name: "bob"})
 		wantCode(t, "the tenant again", err, refusal.AlreadyExists)
-		if _, err := ask(c.follower, c.key, query.Request{Query: read, Database: "newer"}); err != nil {
+		if _, err := ask(c.follower, c.key, statement.Request{Query: read, Database: "newer"}); err != nil {
 			t.Errorf("the new database is still unknown: %v", err)
 		}
 	})
@@ -165,7 +167,7 @@ func TestService_AForwardedReadEndsWithItsClient(t *testing.T) {
 	defer leave()
 	left := make(chan error, 1)
 	go func() {
-		_, err := s.Cypher(leaving, query.Request{Principal: p, Query: endless + counted}, &answer{})
+		_, err := s.Cypher(leaving, statement.Request{Principal: p, Query: endless + counted}, &answer{})
 		left <- err
 	}()
 	listed(t, c.Cluster, c.leader, 1)
@@ -188,7 +190,7 @@ func TestService_AHangingFollowerReadsFromANewLeader(t *testing.T) {
 		ctx, cancel := patient()
 		defer cancel()
 		served := &answer{}
-		summary, err := c.follower.Service.Cypher(ctx, query.Request{Principal: p, Query: "MATCH (n:N) RETURN count(n) AS n"}, served)
+		summary, err := c.follower.Service.Cypher(ctx, statement.Request{Principal: p, Query: "MATCH (n:N) RETURN count(n) AS n"}, served)
 		if err != nil || served.text() != "[1]" || summary.Node != c.third.Name {
 			t.Errorf("got %s from %s and error %v, want [1] from %s", served.text(), summary.Node, err, c.third.Name)
 		}
@@ -202,7 +204,7 @@ func (s *sated) Columns([]string) error { return nil }
 
 func (s *sated) Row([]byte) error {
 	if s.rows++; s.rows == s.most {
-		return &query.EnoughError{Rows: s.rows}
+		return &statement.EnoughError{Rows: s.rows}
 	}
 	return nil
 }
@@ -222,7 +224,7 @@ func TestCypher_AppliesAWriteWhoseAnswerIsNotRead(t *testing.T) {
 	n := c.Nodes[0]
 	p := apitest.Authenticate(t, n, key)
 	for _, client := range []deaf{{errors.New("nobody reads")}, {}} {
-		if _, err := n.Service.Cypher(t.Context(), query.Request{Principal: p, Query: "CREATE (:A) RETURN 1 AS x"}, client); err == nil {
+		if _, err := n.Service.Cypher(t.Context(), statement.Request{Principal: p, Query: "CREATE (:A) RETURN 1 AS x"}, client); err == nil {
 			t.Error("a query succeeded although its client was gone")
 		}
 	}
@@ -241,7 +243,7 @@ func TestService_StopsWithoutAMajority(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				s := newScene(t)
 				s.Links.Isolate(s.leader.Name)
-				write := s.start(t, s.leader, query.Request{Query: "CREATE (:Last)"})
+				write := s.start(t, s.leader, statement.Request{Query: "CREATE (:Last)"})
 				apitest.WaitFor(t, "the leader to step down", func() bool { return !s.leader.Service.Ready().Leader })
 				stopped := make(chan struct{})
 				go func() {
@@ -269,7 +271,7 @@ func TestService_AnswersWritesThatNoLeaderCanSettle(t *testing.T) {
 		s := newScene(t)
 		p := apitest.Authenticate(t, s.leader, s.key)
 		write := func(ctx context.Context, n *apitest.Node) error {
-			_, err := n.Service.Cypher(ctx, query.Request{Principal: p, Query: "CREATE (:A)"}, &answer{})
+			_, err := n.Service.Cypher(ctx, statement.Request{Principal: p, Query: "CREATE (:A)"}, &answer{})
 			return err
 		}
 		if err := write(t.Context(), s.leader); err != nil {

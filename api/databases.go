@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -132,8 +133,8 @@ func (s *Service) createDatabase(ctx context.Context, p tenancy.Principal, name 
 	if err := p.Binding().CheckDatabase(name); err != nil {
 		return DatabaseInfo{}, 0, err
 	}
-	database, index, err := operation.Made[fsm.Database](s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.CreateDatabase{Header: h, Tenant: p.Tenant(), Name: name}
+	database, index, err := operation.Made[fsm.Database](s.leader.Command(ctx, func(h command.Header) command.Command {
+		return &command.CreateDatabase{Header: h, Tenant: p.Tenant(), Name: name}
 	}))
 	return DatabaseInfo{Name: database.Name, CreatedAtMs: database.CreatedAtMs}, index, err
 }
@@ -146,8 +147,8 @@ func (s *Service) dropDatabase(ctx context.Context, p tenancy.Principal, name st
 	if err != nil {
 		return struct{}{}, 0, err
 	}
-	result, err := s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.DropDatabase{Header: h, Tenant: p.Tenant(), Database: database.Number}
+	result, err := s.leader.Command(ctx, func(h command.Header) command.Command {
+		return &command.DropDatabase{Header: h, Tenant: p.Tenant(), Database: database.Number}
 	})
 	return struct{}{}, result.Index, err
 }

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	queries "github.com/hivellm/nexus/api/running"
 )
@@ -18,7 +18,7 @@ func TestWrite_IsNotRetryableOnceApplied(t *testing.T) {
 	c := apitest.Start(t, 3)
 	_, key := c.Tenant(t, "ann")
 	for _, n := range c.Nodes {
-		request := query.Request{Principal: apitest.Authenticate(t, n, key), Query: "CREATE (n:Once) RETURN n"}
+		request := statement.Request{Principal: apitest.Authenticate(t, n, key), Query: "CREATE (n:Once) RETURN n"}
 		_, err := n.Service.Cypher(t.Context(), request, &noMemory{})
 		wantCode(t, "at "+n.Name, err, refusal.AnswerLost)
 	}

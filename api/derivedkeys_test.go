@@ -7,9 +7,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -25,10 +25,10 @@ func boundTo(t *testing.T, databases ...string) tenancy.Binding {
 	return binding
 }
 
-func derive(t *testing.T, n *apitest.Node, parent string, spec api.DerivedKeySpec) api.NewKey {
+func derive(t *testing.T, n *apitest.Node, parent string, spec keys.DerivedSpec) keys.Issued {
 	t.Helper()
 	spec.Name, spec.Functions = "agent", tenancy.EveryFunction()
-	made, err := n.Service.DeriveKey(t.Context(), apitest.Authenticate(t, n, parent), spec, nil)
+	made, err := n.Service.Components().Keys.Derive(t.Context(), apitest.Authenticate(t, n, parent), spec, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,15 +43,15 @@ func TestNarrowKeys_HoldOnEveryNode(t *testing.T) {
 		follower, sales := c.Follower(t), boundTo(t, "sales")
 		must(t, follower, key, "CREATE DATABASE sales")
 		operator := c.Operator(t, follower)
-		made, err := follower.Service.CreateKey(t.Context(), operator, api.KeySpec{Tenant: account.ID.String(), Name: "k", Functions: tenancy.EveryFunction(), Binding: sales})
+		made, err := follower.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "k", Functions: tenancy.EveryFunction(), Binding: sales})
 		if err != nil {
 			t.Fatal(err)
 		}
-		rotated, err := follower.Service.RotateKey(t.Context(), operator, api.KeyRotation{ID: made.Record.ID, GraceMs: time.Hour.Milliseconds()})
+		rotated, err := follower.Service.Components().Keys.Rotate(t.Context(), operator, keys.Rotation{ID: made.Record.ID, GraceMs: time.Hour.Milliseconds()})
 		if err != nil {
 			t.Fatal(err)
 		}
-		keys := []api.NewKey{made, rotated, derive(t, follower, key, api.DerivedKeySpec{Binding: sales}), derive(t, follower, rotated.Text, api.DerivedKeySpec{})}
+		keys := []keys.Issued{made, rotated, derive(t, follower, key, keys.DerivedSpec{Binding: sales}), derive(t, follower, rotated.Text, keys.DerivedSpec{})}
 		follower.Stop(t)
 		follower.Restart(t)
 		for i, narrow := range keys {
@@ -60,7 +60,7 @@ func TestNarrowKeys_HoldOnEveryNode(t *testing.T) {
 			}
 			for _, n := range c.Nodes {
 				must(t, n, narrow.Text, "CREATE (:Sale)")
-				if _, err := ask(n, narrow.Text, query.Request{Query: "CREATE (:Sale)", Database: "default"}); code(err) != refusal.FunctionNotAllowed {
+				if _, err := ask(n, narrow.Text, statement.Request{Query: "CREATE (:Sale)", Database: "default"}); code(err) != refusal.FunctionNotAllowed {
 					t.Errorf("key %d on %s, in another database: got %v, want FUNCTION_NOT_ALLOWED", i, n.Name, err)
 				}
 			}
@@ -82,7 +82,7 @@ func TestDerivedKey_WorksAtOnceOnEveryNode(t *testing.T) {
 		apitest.Authenticate(t, follower, key)
 		release := sync.OnceFunc(follower.Gate.Hold())
 		defer release()
-		child := derive(t, leader, key, api.DerivedKeySpec{})
+		child := derive(t, leader, key, keys.DerivedSpec{})
 		time.AfterFunc(100*time.Millisecond, release)
 		if _, err := follower.Service.Authenticate(child.Text); err != nil {
 			t.Errorf("a follower that is 100 ms behind: %v", err)
@@ -105,25 +105,25 @@ func TestDerivedKey_EndsWithItsTimeOrItsParent(t *testing.T) {
 				}
 			}
 		}
-		for name, end := range map[string]func(parent tenancy.Principal, child api.NewKey) error{
-			"it expired": func(tenancy.Principal, api.NewKey) error { time.Sleep(20 * time.Second); return nil },
-			"its parent revoked it": func(parent tenancy.Principal, child api.NewKey) error {
-				_, err := n.Service.RevokeDerivedKey(t.Context(), parent, child.Record.ID)
+		for name, end := range map[string]func(parent tenancy.Principal, child keys.Issued) error{
+			"it expired": func(tenancy.Principal, keys.Issued) error { time.Sleep(20 * time.Second); return nil },
+			"its parent revoked it": func(parent tenancy.Principal, child keys.Issued) error {
+				_, err := n.Service.Components().Keys.RevokeDerived(t.Context(), parent, child.Record.ID)
 				return err
 			},
-			"its parent was revoked": func(parent tenancy.Principal, _ api.NewKey) error {
-				_, err := n.Service.RevokeKey(t.Context(), operator, parent.KeyID())
+			"its parent was revoked": func(parent tenancy.Principal, _ keys.Issued) error {
+				_, err := n.Service.Components().Keys.Revoke(t.Context(), operator, parent.KeyID())
 				return err
 			},
-			"its parent's grace is over": func(parent tenancy.Principal, child api.NewKey) error {
-				_, err := n.Service.RotateKey(t.Context(), operator, api.KeyRotation{ID: parent.KeyID(), GraceMs: 3000})
+			"its parent's grace is over": func(parent tenancy.Principal, child keys.Issued) error {
+				_, err := n.Service.Components().Keys.Rotate(t.Context(), operator, keys.Rotation{ID: parent.KeyID(), GraceMs: 3000})
 				works("in its parent's grace", child.Text, true)
 				time.Sleep(2 * time.Second)
 				return err
 			},
 		} {
 			_, key := c.Tenant(t, name)
-			child := derive(t, n, key, api.DerivedKeySpec{Lifetime: 20 * time.Second})
+			child := derive(t, n, key, keys.DerivedSpec{Lifetime: 20 * time.Second})
 			works("before "+name, child.Text, true)
 			if err := end(apitest.Authenticate(t, n, key), child); err != nil {
 				t.Fatal(err)
@@ -137,9 +137,9 @@ func TestDerivedKey_EndsWithItsTimeOrItsParent(t *testing.T) {
 func TestDerivedKey_ARunningQueryEndsWithIt(t *testing.T) {
 	c := apitest.Start(t, 1)
 	_, key := c.Tenant(t, "acme")
-	child := derive(t, c.Nodes[0], key, api.DerivedKeySpec{Lifetime: time.Second})
+	child := derive(t, c.Nodes[0], key, keys.DerivedSpec{Lifetime: time.Second})
 	const endless = "UNWIND range(1, 100000) AS a UNWIND range(1, 100000) AS b WITH a, b WHERE a + b < 0 RETURN count(*)"
-	if _, err := ask(c.Nodes[0], child.Text, query.Request{Query: endless}); code(err) != refusal.InvalidToken {
+	if _, err := ask(c.Nodes[0], child.Text, statement.Request{Query: endless}); code(err) != refusal.InvalidToken {
 		t.Errorf("got %v, want INVALID_TOKEN", err)
 	}
 }
@@ -149,8 +149,8 @@ func TestNarrowKeys_WaitForTheirFeatureLevel(t *testing.T) {
 	c := apitest.StartWith(t, 1, apitest.Options{Born: command.LevelNarrowKeys - 1})
 	n := c.Nodes[0]
 	account, key := c.Tenant(t, "acme")
-	_, created := n.Service.CreateKey(t.Context(), c.Operator(t, n), api.KeySpec{Tenant: account.ID.String(), Name: "k", Binding: boundTo(t, "sales")})
-	_, derived := n.Service.DeriveKey(t.Context(), apitest.Authenticate(t, n, key), api.DerivedKeySpec{Name: "k"}, nil)
+	_, created := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: "k", Binding: boundTo(t, "sales")})
+	_, derived := n.Service.Components().Keys.Derive(t.Context(), apitest.Authenticate(t, n, key), keys.DerivedSpec{Name: "k"}, nil)
 	for _, err := range []error{created, derived} {
 		if err == nil || !strings.Contains(err.Error(), "level 13") {
 			t.Errorf("got %v, want an error that names feature level 13", err)
@@ -159,5 +159,5 @@ func TestNarrowKeys_WaitForTheirFeatureLevel(t *testing.T) {
 	if _, err := n.Service.FinalizeUpgrade(t.Context(), c.Operator(t, n)); err != nil {
 		t.Fatal(err)
 	}
-	derive(t, n, key, api.DerivedKeySpec{})
+	derive(t, n, key, keys.DerivedSpec{})
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/fsmtest"
 	"github.com/hivellm/nexus/tenancy"
@@ -54,7 +54,7 @@ func (c *infirmary) harm(t *testing.T, n *apitest.Node) {
 const look = "MATCH (t:Text {n: 0}) RETURN t.text AS text"
 
 func local(n *apitest.Node, key string) (*answer, error) {
-	return ask(n, key, query.Request{Query: look, Consistency: query.Local})
+	return ask(n, key, statement.Request{Query: look, Consistency: statement.Local})
 }
 
 // named waits until a mark has found a difference for the node and its database.
@@ -133,7 +133,7 @@ func TestDigests_DamagedLeaderGivesLeadershipAway(t *testing.T) {
 		_ = c.Nodes[0].Service.TransferLeadership(ctx, operator, n.Name) // retried by the loop
 		return n.Service.Ready().Leader
 	})
-	if got, err := ask(n, c.key, query.Request{Query: look}); err == nil && got.text() != `["`+soundText+`"]` {
+	if got, err := ask(n, c.key, statement.Request{Query: look}); err == nil && got.text() != `["`+soundText+`"]` {
 		t.Fatalf("the damaged leader answered %s, want the undamaged text", got.text())
 	}
 	c.named(t, n)
@@ -169,7 +169,7 @@ func TestDigests_NoMajorityIsReadOnly(t *testing.T) {
 		t.Fatalf("a local read of the damaged copy: got %v, want DATABASE_UNAVAILABLE", err)
 	}
 	apitest.WaitFor(t, "a refused write", func() bool {
-		_, err := ask(sick, c.key, query.Request{Query: "CREATE (:Refused)"})
+		_, err := ask(sick, c.key, statement.Request{Query: "CREATE (:Refused)"})
 		return code(err) == refusal.DatabaseUnavailable
 	})
 	must(t, sick, c.well, "CREATE (:Taken)")
@@ -188,7 +188,7 @@ func TestDigests_NoMajorityIsReadOnly(t *testing.T) {
 	}
 	silent.Restart(t)
 	apitest.WaitFor(t, "a write taken again", func() bool {
-		_, err := ask(leader, c.key, query.Request{Query: "CREATE (:Taken)"})
+		_, err := ask(leader, c.key, statement.Request{Query: "CREATE (:Taken)"})
 		return err == nil
 	})
 	c.whole(t, sick)

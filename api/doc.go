@@ -16,8 +16,8 @@
 // rows as clients get them).
 //
 // This package's Service connects them, follows leadership, and implements the operations on databases and audit records. Its
-// Components serve tenants, plans, keys, restores, databases and cells, from the packages of those names in api/internal. forwarders.go keeps
-// the released names of their methods and types.
+// Components serve tenants, plans, keys, restores, databases and cells, from the packages of those names in api/admin and
+// api/internal.
 //
 // Invariants: a request's tenant comes from its principal and nothing else. A write that may have been applied is never
 // answered as one that failed. Nothing runs that the leader did not authorize itself.

@@ -10,7 +10,7 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
@@ -129,12 +129,12 @@ func TestMembers_Leave(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		mustBegin(t, c, key, query.TxSpec{})
+		mustBegin(t, c, key, transaction.TxSpec{})
 		marked := time.Now()
 		e.must(via, (*api.Service).DrainMember, leader.Name)
 		apitest.WaitFor(t, "a transaction at the next leader", func() bool {
 			p := apitest.Authenticate(t, via, key)
-			next, err := via.Service.Transactions().Begin(t.Context(), p, query.TxSpec{})
+			next, err := via.Service.Transactions().Begin(t.Context(), p, transaction.TxSpec{})
 			return err == nil && via.Service.Transactions().Rollback(t.Context(), p, next.ID) == nil
 		})
 		if waited := time.Since(marked); waited < 3*time.Second {

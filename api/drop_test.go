@@ -9,7 +9,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
@@ -26,7 +27,7 @@ type running struct {
 	err  chan error
 }
 
-func run(n *apitest.Node, key, what string, request query.Request) *running {
+func run(n *apitest.Node, key, what string, request statement.Request) *running {
 	r := &running{what: what, err: make(chan error, 1)}
 	principal, err := n.Service.Authenticate(key)
 	if err != nil {
@@ -57,9 +58,9 @@ func TestDrop_EndsWhatRuns(t *testing.T) {
 	}
 	queries := func(database string) []*running {
 		return []*running{
-			run(follower, key, "a local read", query.Request{Query: endless + counted, Database: database, Consistency: query.Local}),
-			run(leader, key, "a strong read", query.Request{Query: endless + counted, Database: database}),
-			run(follower, key, "a forwarded write", query.Request{Query: endless + " CREATE (:Never)", Database: database}),
+			run(follower, key, "a local read", statement.Request{Query: endless + counted, Database: database, Consistency: statement.Local}),
+			run(leader, key, "a strong read", statement.Request{Query: endless + counted, Database: database}),
+			run(follower, key, "a forwarded write", statement.Request{Query: endless + " CREATE (:Never)", Database: database}),
 		}
 	}
 	cases := []struct {
@@ -70,11 +71,11 @@ func TestDrop_EndsWhatRuns(t *testing.T) {
 			return leader.Service.DropDatabase(t.Context(), apitest.Authenticate(t, leader, key), "second", nil)
 		}},
 		{"tenant", "", func() error {
-			return leader.Service.DeleteTenant(t.Context(), c.Operator(t, leader), account.ID.String())
+			return leader.Service.Components().Tenants.Delete(t.Context(), c.Operator(t, leader), account.ID.String())
 		}},
 	}
 	for _, one := range cases {
-		survivor := run(follower, other, "another tenant's read", query.Request{Query: endless + counted, Consistency: query.Local})
+		survivor := run(follower, other, "another tenant's read", statement.Request{Query: endless + counted, Consistency: statement.Local})
 		started := queries(one.database)
 		listed(t, c, leader, len(started)+1)
 		if err := one.drop(); err != nil {
@@ -99,12 +100,12 @@ func TestDrop_RefusesWhatIsOnItsWay(t *testing.T) {
 		s := newScene(t)
 		admitted := apitest.Authenticate(t, s.follower, s.key)
 		defer s.follower.Gate.Hold()()
-		if err := s.leader.Service.DeleteTenant(t.Context(), s.Operator(t, s.leader), admitted.Tenant().String()); err != nil {
+		if err := s.leader.Service.Components().Tenants.Delete(t.Context(), s.Operator(t, s.leader), admitted.Tenant().String()); err != nil {
 			t.Fatal(err)
 		}
-		_, err := askAs(s.follower, admitted, query.Request{Query: "CREATE (:Late)"})
+		_, err := askAs(s.follower, admitted, statement.Request{Query: "CREATE (:Late)"})
 		wantCode(t, "a write", err, refusal.InvalidToken)
-		_, err = s.follower.Service.Transactions().Begin(t.Context(), admitted, query.TxSpec{})
+		_, err = s.follower.Service.Transactions().Begin(t.Context(), admitted, transaction.TxSpec{})
 		wantCode(t, "a transaction", err, refusal.InvalidToken)
 	})
 }
@@ -116,7 +117,7 @@ func TestDrop_ANodeThatIsBehindNamesTheDatabase(t *testing.T) {
 		release := s.follower.Gate.Hold()
 		defer release()
 		must(t, s.leader, s.key, "DROP DATABASE gone")
-		read := run(s.follower, s.key, "a read", query.Request{Query: "USE gone MATCH (n) RETURN n"})
+		read := run(s.follower, s.key, "a read", statement.Request{Query: "USE gone MATCH (n) RETURN n"})
 		synctest.Wait()
 		release()
 		if err := <-read.err; !strings.Contains(fmt.Sprint(err), `The database "gone" does not exist`) {

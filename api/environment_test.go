@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -22,8 +22,8 @@ func TestNode_UsesTheClockOfItsEnvironment(t *testing.T) {
 		c := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}})
 		n, expiry := c.Nodes[0], time.Now().Add(time.Second).UnixMilli()
 		account, lasting := c.Tenant(t, "ann")
-		spec := api.KeySpec{Tenant: account.ID.String(), Name: "brief", Functions: tenancy.EveryFunction(), ExpiresAtMs: expiry}
-		brief, err := n.Service.CreateKey(t.Context(), c.Operator(t, n), spec)
+		spec := keys.Spec{Tenant: account.ID.String(), Name: "brief", Functions: tenancy.EveryFunction(), ExpiresAtMs: expiry}
+		brief, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), spec)
 		if err != nil {
 			t.Fatal(err)
 		}

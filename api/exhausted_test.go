@@ -5,10 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
@@ -22,7 +23,7 @@ func TestService_RefusesEveryRequestWhenTheMonthIsUsedUp(t *testing.T) {
 	account, key := c.Tenant(t, "ann")
 	n := c.Nodes[0]
 	s, ctx, ann := n.Service, t.Context(), apitest.Authenticate(t, n, key)
-	begun, err := s.Transactions().Begin(ctx, ann, query.TxSpec{})
+	begun, err := s.Transactions().Begin(ctx, ann, transaction.TxSpec{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,15 +31,15 @@ func TestService_RefusesEveryRequestWhenTheMonthIsUsedUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	limits := tenancy.Limits{RequestsPerMonth: tenancy.LimitOf(1)}
-	if _, err := s.UpdateTenant(ctx, c.Operator(t, n), api.TenantChange{ID: account.ID.String(), Limits: &limits}); err != nil {
+	if _, err := s.Components().Tenants.Update(ctx, c.Operator(t, n), tenants.Change{ID: account.ID.String(), Limits: &limits}); err != nil {
 		t.Fatal(err)
 	}
 	apitest.WaitFor(t, "the month used up", func() bool {
-		_, err := ask(n, key, query.Request{Query: "RETURN 1 AS x"})
+		_, err := ask(n, key, statement.Request{Query: "RETURN 1 AS x"})
 		return code(err) == refusal.QuotaExceeded
 	})
 	second := func(_ any, err error) error { return err }
-	request := query.Request{Principal: ann, Query: "RETURN 1 AS x", Route: "POST /tx/{id}", ArrivedMs: time.Now().UnixMilli()}
+	request := statement.Request{Principal: ann, Query: "RETURN 1 AS x", Route: "POST /tx/{id}", ArrivedMs: time.Now().UnixMilli()}
 	for what, err := range map[string]error{
 		"a statement": second(s.Transactions().Cypher(ctx, begun.ID, request, &answer{})), "a database": second(s.CreateDatabase(ctx, ann, "more", nil)),
 		"a database dropped": s.DropDatabase(ctx, ann, "held", nil), "a tool": second(s.ToolSchema(ctx, ann, "", nil)),
@@ -69,7 +70,7 @@ func TestService_ANodeThatIsGrantedNoMore(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				s := newScene(t)
 				p := apitest.Authenticate(t, s.follower, s.key)
-				_, err := s.leader.Service.UpdateTenant(t.Context(), s.Operator(t, s.leader), api.TenantChange{ID: p.Tenant().String(), Limits: &limits})
+				_, err := s.leader.Service.Components().Tenants.Update(t.Context(), s.Operator(t, s.leader), tenants.Change{ID: p.Tenant().String(), Limits: &limits})
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 )
 
 // BenchmarkForwardedWrite measures writes through a follower, by 32 clients of three nodes in one process.
@@ -23,7 +23,7 @@ func BenchmarkForwardedWrite(b *testing.B) {
 			b.SetParallelism(16)
 			b.RunParallel(func(pb *testing.PB) {
 				for pb.Next() {
-					if _, err := ask(follower, key, query.Request{Query: one.query}); err != nil {
+					if _, err := ask(follower, key, statement.Request{Query: one.query}); err != nil {
 						b.Error(err)
 						return
 					}

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -23,7 +23,7 @@ func TestCypher_AsksForTheFrontendsOwnFunction(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		made, err := leader.Service.CreateKey(t.Context(), c.Operator(t, leader), api.KeySpec{
+		made, err := leader.Service.Components().Keys.Create(t.Context(), c.Operator(t, leader), keys.Spec{
 			Tenant: account.ID.String(), Name: "k", Functions: allowed,
 		})
 		if err != nil {
@@ -52,7 +52,7 @@ func TestCypher_AsksForTheFrontendsOwnFunction(t *testing.T) {
 			{"a write behind a union", tools, "RETURN 1 AS x UNION CREATE (a:A) RETURN 2 AS x", read, true, refusal.BadRequest},
 			{"a write in a subquery", tools, "CALL { CREATE (:A) } RETURN 1", read, true, refusal.BadRequest},
 		} {
-			_, err := ask(n, one.key, query.Request{Query: one.query, Function: one.function, ReadOnly: one.readOnly})
+			_, err := ask(n, one.key, statement.Request{Query: one.query, Function: one.function, ReadOnly: one.readOnly})
 			var refused *refusal.Error
 			if errors.As(err, &refused); err == nil && one.want != "" || err != nil && (refused == nil || refused.Code != one.want) {
 				t.Errorf("%s on %s: got %v, want %q", one.name, n.Name, err, one.want)
@@ -74,7 +74,7 @@ func TestCypher_InnerQueriesNeedTheSameFunction(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	made, err := n.Service.CreateKey(t.Context(), c.Operator(t, n), api.KeySpec{Tenant: account.ID.String(), Name: "reader", Functions: reads})
+	made, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: "reader", Functions: reads})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +93,7 @@ func TestCypher_InnerQueriesNeedTheSameFunction(t *testing.T) {
 		"EXPLAIN CALL apoc.merge.node(['A'], {x: 1})":                                                               "",
 		"RETURN 1 AS x UNION CALL apoc.cypher.doIt('CREATE (n) RETURN 1 AS x', {}) YIELD value RETURN value.x AS x": refusal.FunctionNotAllowed,
 	} {
-		_, err := ask(n, made.Text, query.Request{Query: text})
+		_, err := ask(n, made.Text, statement.Request{Query: text})
 		var refused *refusal.Error
 		if errors.As(err, &refused); err == nil && want != "" || err != nil && (refused == nil || refused.Code != want) {
 			t.Errorf("%s: got %v, want %q", text, err, want)
@@ -114,7 +114,7 @@ func TestCypher_FunctionsFindNothingBesideTheSchema(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	made, err := n.Service.CreateKey(t.Context(), c.Operator(t, n), api.KeySpec{Tenant: account.ID.String(), Name: "schema", Functions: schema})
+	made, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: "schema", Functions: schema})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -125,7 +125,7 @@ func TestCypher_FunctionsFindNothingBesideTheSchema(t *testing.T) {
 		"apoc.map.fromNodes('A', 'x')", "apoc.nodes.relationship.types([0])", "apoc.nodes.relationships.exist(['n:0'])",
 		"apoc.cypher.runFirstColumnMany('MATCH (n) RETURN n.x', {})",
 	} {
-		got, err := ask(n, made.Text, query.Request{Query: "SHOW INDEXES YIELD name RETURN " + f})
+		got, err := ask(n, made.Text, statement.Request{Query: "SHOW INDEXES YIELD name RETURN " + f})
 		var refused *refusal.Error
 		if !errors.As(err, &refused) || refused.Code != refusal.QuerySemantic {
 			t.Errorf("%s: got %v, %v, want an error", f, got, err)

@@ -6,9 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -23,7 +25,7 @@ type connection struct {
 	key string
 }
 
-func (c connection) hold(spec query.TxSpec) *heldTx {
+func (c connection) hold(spec transaction.TxSpec) *heldTx {
 	c.Helper()
 	held, err := c.at.Service.Transactions().Hold(c.Context(), apitest.Authenticate(c, c.at, c.key), spec)
 	if err != nil {
@@ -35,7 +37,7 @@ func (c connection) hold(spec query.TxSpec) *heldTx {
 // heldTx is a transaction that its connection holds.
 type heldTx struct {
 	connection
-	held *query.HeldTx
+	held *transaction.HeldTx
 }
 
 func (h *heldTx) run(text string) (*answer, error) {
@@ -43,7 +45,7 @@ func (h *heldTx) run(text string) (*answer, error) {
 	defer cancel()
 	out := &answer{}
 	var err error
-	out.summary, err = h.held.Cypher(ctx, query.Request{Query: text}, out)
+	out.summary, err = h.held.Cypher(ctx, statement.Request{Query: text}, out)
 	return out, err
 }
 
@@ -56,13 +58,13 @@ func (h *heldTx) mustRun(text, want string) *answer {
 	return got
 }
 
-func (h *heldTx) commit() (query.TxCommit, error) {
+func (h *heldTx) commit() (transaction.TxCommit, error) {
 	ctx, cancel := patient()
 	defer cancel()
 	return h.held.Commit(ctx)
 }
 
-func (h *heldTx) mustCommit() query.TxCommit {
+func (h *heldTx) mustCommit() transaction.TxCommit {
 	h.Helper()
 	done, err := h.commit()
 	if err != nil {
@@ -119,7 +121,7 @@ const pages = "MATCH (p:Page) RETURN count(p) AS c, sum(p.n) AS s"
 
 func heldReads(c connection, cluster *apitest.Cluster) {
 	for _, readOnly := range []bool{false, true} {
-		h, first := c.holdReading(query.TxSpec{ReadOnly: readOnly}, c.at != cluster.Leader(c))
+		h, first := c.holdReading(transaction.TxSpec{ReadOnly: readOnly}, c.at != cluster.Leader(c))
 		must(c.T, c.at, c.key, "CREATE (:Page {n: 9})")
 		second := h.mustRun(pages, "[2,3]")
 		before := version(c.T, cluster.Leader(c), c.key)
@@ -136,7 +138,7 @@ func heldReads(c connection, cluster *apitest.Cluster) {
 
 // holdReading begins a transaction with a read. If here is set, it tries until this node was new enough to serve the read, and
 // checks that the leader does not know the transaction.
-func (c connection) holdReading(spec query.TxSpec, here bool) (h *heldTx, first *answer) {
+func (c connection) holdReading(spec transaction.TxSpec, here bool) (h *heldTx, first *answer) {
 	c.Helper()
 	apitest.WaitFor(c, "a read on this node", func() bool {
 		before := c.at.Figure("nexus_transactions_open")
@@ -163,7 +165,7 @@ func heldBehind(c connection, cluster *apitest.Cluster) {
 	must(c.T, leader, c.key, "CREATE (:Page {n: 3})")
 	before := leader.Figure("nexus_transactions_open")
 	for _, readOnly := range []bool{false, true} {
-		h := c.hold(query.TxSpec{ReadOnly: readOnly})
+		h := c.hold(transaction.TxSpec{ReadOnly: readOnly})
 		first := h.mustRun(pages, "[3,6]")
 		if now := leader.Figure("nexus_transactions_open"); now == 0 {
 			c.Error("the leader has no open transaction, want this one")
@@ -176,7 +178,7 @@ func heldBehind(c connection, cluster *apitest.Cluster) {
 }
 
 func heldWrites(c connection, cluster *apitest.Cluster) {
-	h := c.hold(query.TxSpec{})
+	h := c.hold(transaction.TxSpec{})
 	h.mustRun(pages, "[2,3]")
 	h.mustRun("MATCH (p:Page) RETURN p.n AS n ORDER BY n", "[1][2]")
 	must(c.T, c.at, c.key, "MATCH (o:Other) SET o.n = 5") // it did not read that
@@ -186,7 +188,7 @@ func heldWrites(c connection, cluster *apitest.Cluster) {
 		c.Errorf("before the commit others see %s, want [2,3]", got)
 	}
 	done := h.mustCommit()
-	got, err := ask(c.at, c.key, query.Request{Query: pages, Bookmark: done.Bookmark})
+	got, err := ask(c.at, c.key, statement.Request{Query: pages, Bookmark: done.Bookmark})
 	if err != nil || got.text() != "[2,21]" || done.Stats.PropertiesSet != 1 || done.Replayed {
 		c.Errorf("after the commit %+v: got %s and error %v, want [2,21] and 1 property set", done, got.text(), err)
 	}
@@ -196,7 +198,7 @@ func heldWrites(c connection, cluster *apitest.Cluster) {
 	if err := h.held.Rollback(c.Context()); err != nil {
 		c.Errorf("a rollback after the commit: %v", err)
 	}
-	undone := c.hold(query.TxSpec{})
+	undone := c.hold(transaction.TxSpec{})
 	undone.mustRun("CREATE (:Page {n: 100})", "")
 	if err := undone.held.Rollback(c.Context()); err != nil {
 		c.Error(err)
@@ -207,7 +209,7 @@ func heldWrites(c connection, cluster *apitest.Cluster) {
 }
 
 func heldChanged(c connection, cluster *apitest.Cluster) {
-	early, late := c.hold(query.TxSpec{}), c.hold(query.TxSpec{})
+	early, late := c.hold(transaction.TxSpec{}), c.hold(transaction.TxSpec{})
 	for _, h := range []*heldTx{early, late} {
 		h.mustRun(pages, "[2,3]")
 	}
@@ -227,10 +229,10 @@ func heldChanged(c connection, cluster *apitest.Cluster) {
 
 func heldReplaced(c connection, cluster *apitest.Cluster) {
 	for _, isolation := range []tenancy.Isolation{tenancy.Serializable, tenancy.ReadCommitted} {
-		_, c.key = cluster.TenantWith(c.T, api.TenantSpec{Name: c.Name() + isolation.String(), Settings: tenancy.Settings{Isolation: &isolation}})
+		_, c.key = cluster.TenantWith(c.T, tenants.Spec{Name: c.Name() + isolation.String(), Settings: tenancy.Settings{Isolation: &isolation}})
 		must(c.T, c.at, c.key, "CREATE DATABASE before AS COPY OF neo4j")
 		must(c.T, c.at, c.key, "CREATE (:Page {n: 1})")
-		h := c.hold(query.TxSpec{})
+		h := c.hold(transaction.TxSpec{})
 		h.mustRun(pages, "[1,1]")
 		must(c.T, c.at, c.key, "CREATE OR REPLACE DATABASE neo4j AS COPY OF before")
 		_, err := h.run("CREATE (:Page {n: 2})")
@@ -240,7 +242,7 @@ func heldReplaced(c connection, cluster *apitest.Cluster) {
 
 // Each of these reads would move the transaction to the leader.
 func heldOnlyReads(c connection, _ *apitest.Cluster) {
-	reader, writer := c.hold(query.TxSpec{}), c.hold(query.TxSpec{})
+	reader, writer := c.hold(transaction.TxSpec{}), c.hold(transaction.TxSpec{})
 	for _, h := range []*heldTx{reader, writer} {
 		h.mustRun(pages, "[2,3]")
 	}
@@ -261,7 +263,7 @@ func heldFollows(c connection, _ *apitest.Cluster) {
 	must(c.T, c.at, c.key, "ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'")
 	const current = "CALL db.cdc.current()"
 	before := must(c.T, c.at, c.key, current).text()
-	h := c.hold(query.TxSpec{Locks: true})
+	h := c.hold(transaction.TxSpec{Locks: true})
 	h.mustRun("CALL db.cdc.query("+strings.Trim(before, "[]")+") YIELD id RETURN count(id)", "[0]")
 	must(c.T, c.at, c.key, "MATCH (c:Counter) SET c.n = 1 CREATE (:Order)")
 	h.mustRun("MATCH (c:Counter) SET c.n = c.n + 1 RETURN c.n", "[2]")
@@ -270,7 +272,7 @@ func heldFollows(c connection, _ *apitest.Cluster) {
 }
 
 func heldReadsMuch(c connection, cluster *apitest.Cluster) {
-	h := c.hold(query.TxSpec{})
+	h := c.hold(transaction.TxSpec{})
 	for range 40 {
 		h.mustRun(pages, "[2,3]")
 	}
@@ -283,17 +285,17 @@ func heldReadsMuch(c connection, cluster *apitest.Cluster) {
 }
 
 func heldRefusals(c connection, cluster *apitest.Cluster) {
-	h := c.hold(query.TxSpec{ReadOnly: true})
+	h := c.hold(transaction.TxSpec{ReadOnly: true})
 	_, err := h.run("CREATE (:Page)")
 	wantSaid(c.T, "a write in a transaction that reads", err, refusal.BadRequest, "does not accept statements that write")
-	_, err = h.held.Cypher(c.Context(), query.Request{Query: pages, Database: "elsewhere"}, &answer{})
+	_, err = h.held.Cypher(c.Context(), statement.Request{Query: pages, Database: "elsewhere"}, &answer{})
 	wantSaid(c.T, "another database", err, refusal.BadRequest, `the database "default"`)
 	h.mustRun(pages, "[2,3]")
 	h.mustCommit()
-	h = c.hold(query.TxSpec{Database: "elsewhere"})
+	h = c.hold(transaction.TxSpec{Database: "elsewhere"})
 	_, err = h.run(pages)
 	wantCode(c.T, "a database that is not there", err, refusal.NotFound)
-	_, err = c.at.Service.Transactions().Hold(c.Context(), apitest.Authenticate(c, c.at, c.key), query.TxSpec{Bookmark: "none"})
+	_, err = c.at.Service.Transactions().Hold(c.Context(), apitest.Authenticate(c, c.at, c.key), transaction.TxSpec{Bookmark: "none"})
 	wantCode(c.T, "no bookmark", err, refusal.BookmarkInvalid)
 }
 
@@ -306,24 +308,24 @@ func heldFunctions(c connection, cluster *apitest.Cluster) {
 		if err != nil {
 			c.Fatal(err)
 		}
-		made, err := leader.Service.CreateKey(c.Context(), cluster.Operator(c, leader), api.KeySpec{Tenant: tenant, Name: "k", Functions: allowed})
+		made, err := leader.Service.Components().Keys.Create(c.Context(), cluster.Operator(c, leader), keys.Spec{Tenant: tenant, Name: "k", Functions: allowed})
 		if err != nil {
 			c.Fatal(err)
 		}
 		return made.Text
 	}
-	reader := connection{c.T, c.at, key("cypher.read")}.hold(query.TxSpec{})
+	reader := connection{c.T, c.at, key("cypher.read")}.hold(transaction.TxSpec{})
 	reader.mustRun(pages, "[2,3]")
 	_, err := reader.run("CREATE (:Page)")
 	wantCode(c.T, "a write of a reader", err, refusal.FunctionNotAllowed)
 	reader.mustCommit()
-	writer := connection{c.T, c.at, key("cypher.write")}.hold(query.TxSpec{})
+	writer := connection{c.T, c.at, key("cypher.write")}.hold(transaction.TxSpec{})
 	writer.mustRun("CREATE (:Page {n: 1})", "")
 	writer.mustCommit()
 }
 
 func heldSchema(c connection, cluster *apitest.Cluster) {
-	h := c.hold(query.TxSpec{})
+	h := c.hold(transaction.TxSpec{})
 	if got := h.mustRun("CREATE INDEX FOR (p:Page) ON (p.n)", "").summary.Stats.IndexesAdded; got != 1 {
 		c.Errorf("got %d indexes added, want 1", got)
 	}
@@ -346,16 +348,16 @@ type first struct{ answer }
 
 func (f *first) Row(encoded []byte) error {
 	if len(f.rows) == 1 {
-		return &query.EnoughError{Rows: 1}
+		return &statement.EnoughError{Rows: 1}
 	}
 	return f.answer.Row(encoded)
 }
 
 func heldCut(c connection, cluster *apitest.Cluster) {
 	for _, order := range []string{"p.n", "p.n + 0 * rand()"} { // the leader runs the second one
-		h := c.hold(query.TxSpec{})
+		h := c.hold(transaction.TxSpec{})
 		cut := &first{}
-		done, err := h.held.Cypher(c.Context(), query.Request{Query: "MATCH (p:Page) RETURN p.n AS n ORDER BY " + order}, cut)
+		done, err := h.held.Cypher(c.Context(), statement.Request{Query: "MATCH (p:Page) RETURN p.n AS n ORDER BY " + order}, cut)
 		if err != nil || cut.text() != "[1]" || done.Rows != 1 {
 			c.Fatalf("got %s, %d rows and error %v, want the first row", cut.text(), done.Rows, err)
 		}
@@ -369,7 +371,7 @@ func heldIdle(c connection, cluster *apitest.Cluster) {
 		var h *heldTx
 		var err error
 		apitest.WaitFor(c, "a first statement that starts within the limit", func() bool {
-			h = c.hold(query.TxSpec{Idle: time.Nanosecond})
+			h = c.hold(transaction.TxSpec{Idle: time.Nanosecond})
 			if _, err = h.run(text); err != nil {
 				wantSaid(c.T, text, err, refusal.Conflict, "was idle for longer than 1ns")
 			}
@@ -388,17 +390,17 @@ func heldIdle(c connection, cluster *apitest.Cluster) {
 
 func heldRevoked(c connection, cluster *apitest.Cluster) {
 	leader := cluster.Leader(c)
-	made, err := leader.Service.CreateKey(c.Context(), cluster.Operator(c, leader), api.KeySpec{
+	made, err := leader.Service.Components().Keys.Create(c.Context(), cluster.Operator(c, leader), keys.Spec{
 		Tenant: apitest.Authenticate(c, leader, c.key).Tenant().String(), Name: "k", Functions: tenancy.EveryFunction(),
 	})
 	if err != nil {
 		c.Fatal(err)
 	}
 	mine := connection{c.T, c.at, made.Text}
-	reads, writes := mine.hold(query.TxSpec{}), mine.hold(query.TxSpec{})
+	reads, writes := mine.hold(transaction.TxSpec{}), mine.hold(transaction.TxSpec{})
 	reads.mustRun(pages, "[2,3]")
 	writes.mustRun("CREATE (:Page)", "")
-	if _, err := leader.Service.RevokeKey(c.Context(), cluster.Operator(c, leader), made.Record.ID); err != nil {
+	if _, err := leader.Service.Components().Keys.Revoke(c.Context(), cluster.Operator(c, leader), made.Record.ID); err != nil {
 		c.Fatal(err)
 	}
 	apitest.WaitFor(c, "the key to be gone here", func() bool {
@@ -416,7 +418,7 @@ func heldRevoked(c connection, cluster *apitest.Cluster) {
 
 func heldApart(c connection, cluster *apitest.Cluster) {
 	const batches = "UNWIND [1, 2, 3] AS i CALL (i) { CREATE (:Page {n: 0}) } IN TRANSACTIONS OF 1 ROW"
-	h := c.hold(query.TxSpec{})
+	h := c.hold(transaction.TxSpec{})
 	h.mustRun(batches, "")
 	if got := must(c.T, c.at, c.key, pages).text(); got != "[5,3]" {
 		c.Errorf("before the commit: got %s, want [5,3]", got)
@@ -426,7 +428,7 @@ func heldApart(c connection, cluster *apitest.Cluster) {
 	if done := h.mustCommit(); done.Bookmark == "" {
 		c.Error("the commit has no bookmark")
 	}
-	h = c.hold(query.TxSpec{})
+	h = c.hold(transaction.TxSpec{})
 	h.mustRun(pages, "[5,3]")
 	_, err = h.run(batches)
 	wantSaid(c.T, "batches after another statement", err, refusal.BadRequest, "must be the only statement")
@@ -438,7 +440,7 @@ func TestHeld_OutcomeAfterItsLeaderFell(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newScene(t)
 		c := connection{t, s.follower, s.key}
-		logged, lost := c.hold(query.TxSpec{}), c.hold(query.TxSpec{})
+		logged, lost := c.hold(transaction.TxSpec{}), c.hold(transaction.TxSpec{})
 		logged.mustRun("CREATE (:Logged)", "")
 		lost.mustRun("CREATE (:Lost)", "")
 		release := s.leader.Gate.Hold()
@@ -449,7 +451,7 @@ func TestHeld_OutcomeAfterItsLeaderFell(t *testing.T) {
 			done <- err
 		}()
 		apitest.WaitFor(t, "the commit on a majority", func() bool {
-			got, err := ask(s.third, s.key, query.Request{Query: "MATCH (n:Logged) RETURN count(n) AS n", Consistency: query.Local})
+			got, err := ask(s.third, s.key, statement.Request{Query: "MATCH (n:Logged) RETURN count(n) AS n", Consistency: statement.Local})
 			return err == nil && got.text() == "[1]"
 		})
 		s.Links.Isolate(s.leader.Name)
@@ -470,7 +472,7 @@ func TestHeld_UnknownIsNotRetried(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newScene(t)
 		for name, at := range map[string]*apitest.Node{"leader": s.leader, "follower": s.follower} {
-			h := connection{t, at, s.key}.hold(query.TxSpec{})
+			h := connection{t, at, s.key}.hold(transaction.TxSpec{})
 			h.mustRun("CREATE (:Maybe)", "")
 			releases := []func(){s.leader.Gate.Hold(), s.follower.Gate.Hold()}
 			ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
@@ -488,6 +490,6 @@ func TestHeld_UnknownIsNotRetried(t *testing.T) {
 func TestHeld_WaitsForTheUpgrade(t *testing.T) {
 	c := apitest.StartWith(t, 1, apitest.Options{Born: command.LevelLargeWrites})
 	_, key := c.Tenant(t, "ann")
-	_, err := c.Nodes[0].Service.Transactions().Hold(t.Context(), apitest.Authenticate(t, c.Nodes[0], key), query.TxSpec{})
+	_, err := c.Nodes[0].Service.Transactions().Hold(t.Context(), apitest.Authenticate(t, c.Nodes[0], key), transaction.TxSpec{})
 	wantSaid(t, "a held transaction before the upgrade is finished", err, refusal.NotReady, "upgrade finalize")
 }

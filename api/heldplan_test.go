@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/fsm/command"
 )
 
@@ -20,7 +20,7 @@ const (
 // readAt begins a transaction with a read that the node answers itself.
 func (c connection) readAt(text, want string) (h *heldTx) {
 	apitest.WaitFor(c, "a read on this node", func() bool {
-		h = c.hold(query.TxSpec{})
+		h = c.hold(transaction.TxSpec{})
 		if h.mustRun(text, want).summary.Node == c.at.Name {
 			return true
 		}

@@ -3,9 +3,9 @@ package api_test
 import (
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph"
 )
@@ -26,16 +26,16 @@ func TestImport_RefusesAChangedPiece(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sent := api.ImportPiece{Changes: changes, After: pieces.Made().Digest}
+	sent := restores.ImportPiece{Changes: changes, After: pieces.Made().Digest}
 	changed := sent
 	changed.After[0] ^= 1
-	put := func(piece *api.ImportPiece) (api.ImportState, error) {
-		return n.Service.ImportTenant(t.Context(), c.Operator(t, n), api.Import{Tenant: account.ID.String(), Database: "copy", Piece: piece})
+	put := func(piece *restores.ImportPiece) (restores.ImportState, error) {
+		return n.Service.Components().Restores.Import(t.Context(), c.Operator(t, n), restores.Import{Tenant: account.ID.String(), Database: "copy", Piece: piece})
 	}
-	if state, err := put(nil); err != nil || state != (api.ImportState{}) {
+	if state, err := put(nil); err != nil || state != (restores.ImportState{}) {
 		t.Errorf("without a database: got %+v and error %v, want an empty state", state, err)
 	}
-	if _, err := ask(n, key, query.Request{Query: "RETURN 1 AS x", Database: "copy"}); code(err) != refusal.NotFound {
+	if _, err := ask(n, key, statement.Request{Query: "RETURN 1 AS x", Database: "copy"}); code(err) != refusal.NotFound {
 		t.Errorf("asking for the state created a database: got %v, want NOT_FOUND", err)
 	}
 	_, err = put(&changed)

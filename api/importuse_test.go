@@ -4,9 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/bulk"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/step"
@@ -22,7 +23,7 @@ func TestImportStep_ChecksStatementsLikeAnyOther(t *testing.T) {
 		n := c.Follower(t)
 		account, key := c.Tenant(t, "ann")
 		plan := "unlimited"
-		if _, err := n.Service.UpdateTenant(t.Context(), c.Operator(t, n), api.TenantChange{ID: account.ID.String(), Plan: &plan}); err != nil {
+		if _, err := n.Service.Components().Tenants.Update(t.Context(), c.Operator(t, n), tenants.Change{ID: account.ID.String(), Plan: &plan}); err != nil {
 			t.Fatal(err)
 		}
 		must(t, n, key, "CREATE DATABASE scratch")
@@ -31,7 +32,7 @@ func TestImportStep_ChecksStatementsLikeAnyOther(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			made, err := n.Service.CreateKey(t.Context(), c.Operator(t, n), api.KeySpec{
+			made, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{
 				Tenant: account.ID.String(), Name: "bound", Functions: tenancy.EveryFunction(), Binding: binding,
 			})
 			if err != nil {
@@ -64,7 +65,7 @@ func TestImportStep_ChecksStatementsLikeAnyOther(t *testing.T) {
 			for _, text := range []string{"CREATE ()", test.text} {
 				b.Add(&record.Record{Kind: record.Statement, Names: []string{text}, Keys: []string{"name"}, Values: []value.Value{value.String("scratch")}})
 			}
-			_, err := n.Service.Transfers().ImportStep(t.Context(), query.Transfer{Principal: apitest.Authenticate(t, n, test.key)}, step.Step{Data: b.Data(nil)})
+			_, err := n.Service.Transfers().ImportStep(t.Context(), bulk.Transfer{Principal: apitest.Authenticate(t, n, test.key)}, step.Step{Data: b.Data(nil)})
 			if code(err) != test.code || err != nil && !strings.Contains(err.Error(), test.names) {
 				t.Errorf("%s: got %v, want the code %q and the text %q", test.text, err, test.code, test.names)
 			}

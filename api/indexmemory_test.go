@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 )
@@ -24,7 +24,7 @@ func TestMemory_AnIndexThatDoesNotFitFailsAndCanBeDropped(t *testing.T) {
 	must(t, n, key, "CREATE INDEX numbers FOR (a:A) ON a.i")
 	must(t, n, key, "CALL db.awaitIndex('numbers')")
 	for _, text := range []string{"CALL db.index.fulltext.queryNodes('words', 'a')", "CALL db.awaitIndex('words')"} {
-		if _, err := ask(n, key, query.Request{Query: text}); err == nil || !strings.Contains(err.Error(), "does not fit in this node's memory.budget") {
+		if _, err := ask(n, key, statement.Request{Query: text}); err == nil || !strings.Contains(err.Error(), "does not fit in this node's memory.budget") {
 			t.Errorf("%s: got %v", text, err)
 		}
 	}
@@ -153,7 +153,7 @@ func TestMemory_WritesLeaveRoomForAnIndexThatIsBuiltAgain(t *testing.T) {
 		again(t, n, budget)
 		must(t, n, key, "MATCH (a:A) RETURN count(a)")
 		write := fmt.Sprintf("USE %s CREATE ({text: apoc.text.repeat('x', %d)})", database, budget/6)
-		if _, err := ask(n, key, query.Request{Query: write}); code(err) != refusal.Overloaded {
+		if _, err := ask(n, key, statement.Request{Query: write}); code(err) != refusal.Overloaded {
 			t.Errorf("a write to %s takes the index's room: %v", database, err)
 		}
 		must(t, n, key, search)
@@ -170,7 +170,7 @@ func TestMemory_AWriteUnderManyIndexesIsRefusedBeforeItsEntriesAreBuilt(t *testi
 		must(t, n, key, fmt.Sprintf("CREATE INDEX FOR (n:L%d) ON (n.p, n.q)", i))
 	}
 	before := n.Machine.Applied()
-	_, err := ask(n, key, query.Request{Query: "WITH apoc.text.repeat('x', 1000000) AS text CREATE (" + labels + " {p: text, q: text})"})
+	_, err := ask(n, key, statement.Request{Query: "WITH apoc.text.repeat('x', 1000000) AS text CREATE (" + labels + " {p: text, q: text})"})
 	if code(err) != refusal.QueryLimitExceeded || n.Machine.Residency().ResidentBytes() > 1<<20 {
 		t.Errorf("got %v with %d bytes in memory, and %d entries in the log", err, n.Machine.Residency().ResidentBytes(), n.Machine.Applied()-before)
 	}

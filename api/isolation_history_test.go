@@ -9,9 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/seed"
@@ -66,14 +67,14 @@ func (p *program) run(t *testing.T, c *apitest.Cluster, key string, r *rand.Rand
 	}
 	mark := fmt.Sprintf("CREATE (:Mark {name: '%s'})", p.name)
 	if r.IntN(4) == 0 {
-		_, err := ask(at, key, query.Request{Query: mark + " WITH 1 AS one " + appendTo(r.IntN(programLists)) + " WITH count(*) AS one " + write()})
+		_, err := ask(at, key, statement.Request{Query: mark + " WITH 1 AS one " + appendTo(r.IntN(programLists)) + " WITH count(*) AS one " + write()})
 		p.end(err)
 		return
 	}
 	principal, err := at.Service.Authenticate(key)
-	var held *query.HeldTx
+	var held *transaction.HeldTx
 	if err == nil {
-		held, err = at.Service.Transactions().Hold(t.Context(), principal, query.TxSpec{})
+		held, err = at.Service.Transactions().Hold(t.Context(), principal, transaction.TxSpec{})
 	}
 	if p.fate, p.failure = abandoned, err; err != nil {
 		return
@@ -123,7 +124,7 @@ func namesIn(a *answer) []string {
 func TestReadCommitted_History(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}})
-		_, key := c.TenantWith(t, api.TenantSpec{Name: "ann", Plan: "enterprise", Settings: tenancy.Settings{Isolation: new(tenancy.ReadCommitted)}})
+		_, key := c.TenantWith(t, tenants.Spec{Name: "ann", Plan: "enterprise", Settings: tenancy.Settings{Isolation: new(tenancy.ReadCommitted)}})
 		for _, n := range c.Nodes {
 			apitest.Authenticate(t, n, key)
 		}

@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/internal/lock"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -166,10 +168,10 @@ func TestReadCommitted_ChecksWait(t *testing.T) {
 	} {
 		for _, how := range []string{" alone", " in a transaction"} {
 			tests[name+how] = func(l locking) {
-				first, second := l.begin(one.first, one.rows), l.hold(query.TxSpec{})
+				first, second := l.begin(one.first, one.rows), l.hold(transaction.TxSpec{})
 				waiting := l.waits(func() (*answer, error) {
 					if how == " alone" {
-						return ask(l.at, l.key, query.Request{Query: one.second})
+						return ask(l.at, l.key, statement.Request{Query: one.second})
 					}
 					return second.run(one.second)
 				})
@@ -190,7 +192,7 @@ func TestReadCommitted_ConstraintWaitsForARepair(t *testing.T) {
 		tests[repair] = func(l locking) {
 			l.single("CREATE (:Tag {name: 'old', double: true})", "")
 			first := l.begin("MATCH (t:Tag {double: true}) "+repair, "")
-			waiting := l.waitsAlone(query.Request{Query: "CREATE CONSTRAINT FOR (t:Tag) REQUIRE t.name IS UNIQUE"})
+			waiting := l.waitsAlone(statement.Request{Query: "CREATE CONSTRAINT FOR (t:Tag) REQUIRE t.name IS UNIQUE"})
 			first.mustCommit()
 			wantCode(l.T, "the constraint", waiting.ends(), "")
 		}
@@ -201,7 +203,7 @@ func TestReadCommitted_ConstraintWaitsForARepair(t *testing.T) {
 func TestReadCommitted_LocksLast(t *testing.T) {
 	tests := map[string]func(locking){
 		"beyond the bound": func(l locking) {
-			first, second := l.begin(raiseFirst, "[1]"), l.hold(query.TxSpec{})
+			first, second := l.begin(raiseFirst, "[1]"), l.hold(transaction.TxSpec{})
 			waiting := l.waitsIn(second, raiseFirst)
 			time.Sleep(2 * lock.DefaultWait)
 			first.mustCommit()
@@ -210,7 +212,7 @@ func TestReadCommitted_LocksLast(t *testing.T) {
 		},
 		"until a time limit": func(l locking) {
 			first := l.begin(raiseFirst, "[1]")
-			wantCode(l.T, "the statement", l.waitsAlone(query.Request{Query: raiseFirst, Timeout: time.Second}).ends(), refusal.QueryLimitExceeded)
+			wantCode(l.T, "the statement", l.waitsAlone(statement.Request{Query: raiseFirst, Timeout: time.Second}).ends(), refusal.QueryLimitExceeded)
 			first.mustCommit()
 		},
 		"until a deadlock of links and deletions": func(l locking) {
@@ -232,8 +234,8 @@ func TestReadCommitted_LocksLast(t *testing.T) {
 		},
 		"a change of the setting loses no update": func(l locking) {
 			h := l.begin(raiseFirst, "[1]")
-			change := api.TenantChange{ID: apitest.Authenticate(l, l.at, l.key).Tenant().String(), Settings: tenancy.Settings{Isolation: new(tenancy.Serializable)}}
-			_, err := l.leader.Service.UpdateTenant(l.Context(), l.cluster.Operator(l, l.leader), change)
+			change := tenants.Change{ID: apitest.Authenticate(l, l.at, l.key).Tenant().String(), Settings: tenancy.Settings{Isolation: new(tenancy.Serializable)}}
+			_, err := l.leader.Service.Components().Tenants.Update(l.Context(), l.cluster.Operator(l, l.leader), change)
 			wantCode(l.T, "the change", err, "")
 			l.single(raiseFirst, "[1]") // it waits no longer than the bound
 			if h.commits() {

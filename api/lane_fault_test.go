@@ -9,8 +9,9 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
@@ -141,7 +142,7 @@ func TestLanes_EveryWriteIsAnsweredWhenItsDatabaseGoes(t *testing.T) {
 	p.Database = r.database(p, "doomed")
 	first, release := r.hold(p, "CREATE (:Hub)")
 	defer release()
-	drop, err := fsm.Encode(&fsm.DropDatabase{Header: fsm.Header{Term: r.term, TimeMs: nowMs()}, Tenant: p.Tenant, Database: p.Database})
+	drop, err := command.Encode(&command.DropDatabase{Header: command.Header{Term: r.term, TimeMs: nowMs()}, Tenant: p.Tenant, Database: p.Database})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -180,7 +181,7 @@ func TestLanes_NothingIsAnsweredFromThePast(t *testing.T) {
 		_ = r.node.Raft.TransferLeadership(t.Context(), next.Raft.Self().ID) // retried until the node is the leader
 		return next.Service.Ready().Leader
 	})
-	request := query.Request{Principal: apitest.Authenticate(t, next, key), Query: "MATCH (c:Counter) SET c.n = 1, c.id = 2"}
+	request := statement.Request{Principal: apitest.Authenticate(t, next, key), Query: "MATCH (c:Counter) SET c.n = 1, c.id = 2"}
 	if _, err := next.Service.Cypher(t.Context(), request, nothing{}); err != nil {
 		t.Fatal(err)
 	}

@@ -7,11 +7,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	encoding "github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
@@ -63,8 +64,8 @@ func (r *rig) place(name string) fsm.Place {
 func (r *rig) limitNodes(p fsm.Place, most uint64) {
 	r.t.Helper()
 	limits := tenancy.Limits{MaxNodes: tenancy.LimitOf(most)}
-	change := api.TenantChange{ID: p.Tenant.String(), Limits: &limits}
-	if _, err := r.node.Service.UpdateTenant(r.t.Context(), r.c.Operator(r.t, r.node), change); err != nil {
+	change := tenants.Change{ID: p.Tenant.String(), Limits: &limits}
+	if _, err := r.node.Service.Components().Tenants.Update(r.t.Context(), r.c.Operator(r.t, r.node), change); err != nil {
 		r.t.Fatal(err)
 	}
 }
@@ -72,8 +73,8 @@ func (r *rig) limitNodes(p fsm.Place, most uint64) {
 // database creates another database for the same tenant.
 func (r *rig) database(p fsm.Place, name string) tenancy.DatabaseID {
 	r.t.Helper()
-	command := &fsm.CreateDatabase{Header: fsm.Header{Term: r.term, TimeMs: nowMs()}, Tenant: p.Tenant, Name: name}
-	encoded, err := fsm.Encode(command)
+	cmd := &command.CreateDatabase{Header: command.Header{Term: r.term, TimeMs: nowMs()}, Tenant: p.Tenant, Name: name}
+	encoded, err := command.Encode(cmd)
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -109,7 +110,7 @@ func (r *rig) job(query, key string) *laneWrite {
 		return encoding.AppendRow(dst, g, row)
 	}
 	if key != "" {
-		w.Idempotency = &fsm.IdempotencyKey{Key: key, Hash: [32]byte{byte(len(query))}, ArrivedMs: nowMs(), Last: true}
+		w.Idempotency = &command.IdempotencyKey{Key: key, Hash: [32]byte{byte(len(query))}, ArrivedMs: nowMs(), Last: true}
 	}
 	return w
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/raft/peer"
@@ -24,13 +24,13 @@ func TestCypher_ForwardsLargeRequestsAndRows(t *testing.T) {
 		return value.NewMap([]string{"text"}, []value.Value{value.String(strings.Repeat("x", sizeBytes))})
 	}
 	const write, back = "CREATE (n:Text {length: size($text)}) RETURN n.length AS length", "CREATE (:Text) RETURN $text AS text"
-	if out, err := ask(c.Follower(t), key, query.Request{Query: write, Parameters: with(12_000_000)}); err != nil || out.text() != "[12000000]" {
+	if out, err := ask(c.Follower(t), key, statement.Request{Query: write, Parameters: with(12_000_000)}); err != nil || out.text() != "[12000000]" {
 		t.Fatalf("a parameter of 12 MB: got %.100s and error %v, want its length", out.text(), err)
 	}
-	if out, err := ask(c.Follower(t), key, query.Request{Query: back, Parameters: with(10_000_000)}); err != nil || len(out.text()) != 10_000_000+len(`[""]`) {
+	if out, err := ask(c.Follower(t), key, statement.Request{Query: back, Parameters: with(10_000_000)}); err != nil || len(out.text()) != 10_000_000+len(`[""]`) {
 		t.Fatalf("a row of 10 MB: got %d bytes and error %v", len(out.text()), err)
 	}
-	if _, err := ask(c.Follower(t), key, query.Request{Query: write, Parameters: with(peer.DefaultMaxRequestBytes)}); code(err) != refusal.PayloadTooLarge {
+	if _, err := ask(c.Follower(t), key, statement.Request{Query: write, Parameters: with(peer.DefaultMaxRequestBytes)}); code(err) != refusal.PayloadTooLarge {
 		t.Fatalf("a parameter that is too large: got %v, want PAYLOAD_TOO_LARGE", err)
 	}
 	if out := must(t, c.Follower(t), key, "MATCH (n:Text) RETURN count(n) AS n"); out.text() != "[2]" {

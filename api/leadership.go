@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/raft"
 )
@@ -131,8 +132,8 @@ func (s *Service) followLeadership() {
 func (s *Service) mark(ctx context.Context, from int) (index uint64, next int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, markTimeout)
 	defer cancel()
-	result, err := s.leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		var mark *fsm.DigestMark
+	result, err := s.leader.Command(ctx, func(h command.Header) command.Command {
+		var mark *command.DigestMark
 		mark, next = s.machine.Integrity().NextMark(h, from)
 		return mark
 	})
@@ -143,7 +144,7 @@ func (s *Service) mark(ctx context.Context, from int) (index uint64, next int, e
 func (s *Service) markPlaces(ctx context.Context, places []fsm.Place) (index uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, markTimeout)
 	defer cancel()
-	result, err := s.leader.Command(ctx, func(h fsm.Header) fsm.Command { return s.machine.Integrity().MarkOf(h, places) })
+	result, err := s.leader.Command(ctx, func(h command.Header) command.Command { return s.machine.Integrity().MarkOf(h, places) })
 	return result.Index, err
 }
 

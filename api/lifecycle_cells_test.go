@@ -48,7 +48,7 @@ func TestHubUser_HasOneGraphAtEveryCell(t *testing.T) {
 	tenant, written := home.Machine.Hub().Tenant(hubUser), uint64(0)
 	for _, owner := range []*node{home, east} {
 		if owner == east {
-			succeeded(home.Service.MoveTenant(t.Context(), home.cluster.Operator(t, home.Node), tenant.String(), "east"))
+			succeeded(home.Service.Components().Cells.Move(t.Context(), home.cluster.Operator(t, home.Node), tenant.String(), "east"))
 			apitest.WaitFor(t, "the end of the move", func() bool { return home.Machine.Registry().TenantCount() == 0 })
 		}
 		for _, n := range []*node{home, east} {

@@ -23,14 +23,14 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// statement is a query, with the permission that its plan needs and the MCP tool that runs it.
-type statement struct {
+// sampleStatement is a query, with the permission that its plan needs and the MCP tool that runs it.
+type sampleStatement struct {
 	query        string
 	byPlan, tool tenancy.Function
 }
 
 // sender sends a statement as one request, and returns the error that it was answered with.
-type sender func(statement) error
+type sender func(sampleStatement) error
 
 // frontend is a way to send statements.
 type frontend struct {
@@ -38,20 +38,20 @@ type frontend struct {
 	// connect returns an error if the frontend has a login, and that fails.
 	connect func(t *testing.T, n *node, key string) (sender, error)
 	// permission is what a statement needs here.
-	permission func(statement) tenancy.Function
+	permission func(sampleStatement) tenancy.Function
 	// histogram times its requests.
 	histogram string
 	// column is its place in the records of the matrix.
 	column int
 }
 
-func byPlan(s statement) tenancy.Function { return s.byPlan }
+func byPlan(s sampleStatement) tenancy.Function { return s.byPlan }
 
 var frontends = [...]frontend{
 	{"REST", connectREST, byPlan, "nexus_request_seconds", 0},
 	{"Neo4j's transactional API", connectNeo4j("/db/neo4j/tx/commit", `{"statements":[{"statement":%q}]}`), byPlan, "nexus_request_seconds", 0},
 	{"Neo4j's Query API", connectNeo4j("/db/neo4j/query/v2", `{"statement":%q}`), byPlan, "nexus_request_seconds", 0},
-	{"MCP", connectMCP, func(s statement) tenancy.Function { return s.tool }, "nexus_request_seconds", 1},
+	{"MCP", connectMCP, func(s sampleStatement) tenancy.Function { return s.tool }, "nexus_request_seconds", 1},
 	{"Bolt", connectBolt, byPlan, "nexus_bolt_statement_seconds", 2},
 	{"RPC", connectRPC, byPlan, "nexus_rpc_request_seconds", 3},
 }
@@ -90,7 +90,7 @@ func (n *node) do(method, path, key, body string) *httptest.ResponseRecorder {
 }
 
 func connectREST(_ *testing.T, n *node, key string) (sender, error) {
-	return func(s statement) error {
+	return func(s sampleStatement) error {
 		if r := n.do("POST", "/cypher", key, fmt.Sprintf(`{"query":%q}`, s.query)); r.Code != http.StatusOK {
 			return errors.New(r.Body.String())
 		}
@@ -100,7 +100,7 @@ func connectREST(_ *testing.T, n *node, key string) (sender, error) {
 
 func connectNeo4j(path, body string) func(*testing.T, *node, string) (sender, error) {
 	return func(_ *testing.T, n *node, key string) (sender, error) {
-		return func(s statement) error {
+		return func(s sampleStatement) error {
 			if r := n.do("POST", path, key, fmt.Sprintf(body, s.query)); r.Code >= 300 || strings.Contains(r.Body.String(), `"errors":[{`) {
 				return errors.New(r.Body.String())
 			}
@@ -111,7 +111,7 @@ func connectNeo4j(path, body string) func(*testing.T, *node, string) (sender, er
 
 func connectMCP(_ *testing.T, n *node, key string) (sender, error) {
 	const call = `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":%q,"arguments":{"query":%q}}}`
-	return func(s statement) error {
+	return func(s sampleStatement) error {
 		r := n.do("POST", "/mcp", key, fmt.Sprintf(call, strings.TrimPrefix(s.tool.Name(), "mcp."), s.query))
 		if !strings.Contains(r.Body.String(), `"structuredContent"`) {
 			return errors.New(r.Body.String())
@@ -129,7 +129,7 @@ func connectBolt(t *testing.T, n *node, key string) (sender, error) {
 	}
 	driver := succeeded(neo4j.NewDriverWithContext("bolt://"+n.BoltAddress, credential))
 	t.Cleanup(func() { _ = driver.Close(ctx) })
-	return func(s statement) error {
+	return func(s sampleStatement) error {
 		session := driver.NewSession(ctx, neo4j.SessionConfig{})
 		defer func() { _ = session.Close(ctx) }()
 		result, err := session.Run(ctx, s.query, nil)
@@ -163,5 +163,5 @@ func connectRPC(t *testing.T, n *node, key string) (sender, error) {
 		}
 		return nil
 	}
-	return func(s statement) error { return call("CYPHER", s.query) }, call("AUTH", key)
+	return func(s sampleStatement) error { return call("CYPHER", s.query) }, call("AUTH", key)
 }

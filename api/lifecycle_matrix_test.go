@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
@@ -18,13 +20,13 @@ import (
 )
 
 var (
-	reading     = statement{"RETURN 1", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
-	writing     = statement{"CREATE (:A)", tenancy.FunctionCypherWrite, tenancy.FunctionMCPWriteCypher}
-	inDefault   = statement{"USE neo4j CREATE (:A)", tenancy.FunctionCypherWrite, tenancy.FunctionMCPWriteCypher}
-	readSchema  = statement{"SHOW INDEXES", tenancy.FunctionSchemaRead, tenancy.FunctionMCPExecuteCypher}
-	writeSchema = statement{"DROP INDEX none IF EXISTS", tenancy.FunctionSchemaWrite, tenancy.FunctionMCPExecuteCypher}
-	failing     = statement{"UNWIND [0] AS x RETURN 1 / x", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
-	malformed   = statement{"RETUR 1", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
+	reading     = sampleStatement{"RETURN 1", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
+	writing     = sampleStatement{"CREATE (:A)", tenancy.FunctionCypherWrite, tenancy.FunctionMCPWriteCypher}
+	inDefault   = sampleStatement{"USE neo4j CREATE (:A)", tenancy.FunctionCypherWrite, tenancy.FunctionMCPWriteCypher}
+	readSchema  = sampleStatement{"SHOW INDEXES", tenancy.FunctionSchemaRead, tenancy.FunctionMCPExecuteCypher}
+	writeSchema = sampleStatement{"DROP INDEX none IF EXISTS", tenancy.FunctionSchemaWrite, tenancy.FunctionMCPExecuteCypher}
+	failing     = sampleStatement{"UNWIND [0] AS x RETURN 1 / x", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
+	malformed   = sampleStatement{"RETUR 1", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
 
 	free, oneRead, oneWrite = ledger.Units{}, ledger.Units{Requests: 1}, ledger.Units{Requests: 1, Writes: 1}
 )
@@ -64,7 +66,7 @@ const (
 type row struct {
 	name      string
 	caller    caller
-	statement statement
+	statement sampleStatement
 	outcome   audit.Outcome
 	code      string
 	charge    ledger.Units
@@ -170,13 +172,13 @@ func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *a
 		withoutRate:    {RequestsPerSecond: tenancy.LimitOf(0), Burst: tenancy.LimitOf(0)},
 		withoutMonthly: {WritesPerMonth: tenancy.LimitOf(0)},
 	}
-	tenant := api.TenantSpec{Name: t.Name(), Plan: "pro", Limits: limits[c]}
+	tenant := tenants.Spec{Name: t.Name(), Plan: "pro", Limits: limits[c]}
 	if n.entry != nil {
-		if _, _, err := a.service.PlaceTenant(t.Context(), a.operator, tenant, n.cell, tenancy.ID{}); err != nil {
+		if _, _, err := a.service.Components().Tenants.Place(t.Context(), a.operator, tenant, n.cell, tenancy.ID{}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	a.tenant = succeeded(a.service.CreateTenant(t.Context(), a.operator, tenant)).ID.String()
+	a.tenant = succeeded(a.service.Components().Tenants.Create(t.Context(), a.operator, tenant)).ID.String()
 	permissions, binding := []string{permission.Name()}, tenancy.Binding{}
 	switch c {
 	case operator:
@@ -204,11 +206,11 @@ func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *a
 			}
 		}
 	}
-	spec := api.KeySpec{Tenant: a.tenant, Name: "k", Functions: succeeded(tenancy.OnlyFunctions(permissions...)), Binding: binding}
-	a.key = succeeded(a.service.CreateKey(t.Context(), a.operator, spec)).Text
+	spec := keys.Spec{Tenant: a.tenant, Name: "k", Functions: succeeded(tenancy.OnlyFunctions(permissions...)), Binding: binding}
+	a.key = succeeded(a.service.Components().Keys.Create(t.Context(), a.operator, spec)).Text
 	if c == derived || c == orphaned {
 		parent := succeeded(a.service.Authenticate(a.key))
-		a.key = succeeded(a.service.DeriveKey(t.Context(), parent, api.DerivedKeySpec{Name: "k", Functions: tenancy.EveryFunction()}, nil)).Text
+		a.key = succeeded(a.service.Components().Keys.Derive(t.Context(), parent, keys.DerivedSpec{Name: "k", Functions: tenancy.EveryFunction()}, nil)).Text
 		a.parent, a.before = parent.KeyID(), a.charged()
 	}
 	return a
@@ -219,16 +221,16 @@ func (a *account) id() string { return cmp.Or(a.keyID, lifecycle.KeyIDOf(a.key))
 func (a *account) afterLogin(c caller) {
 	switch c {
 	case revoked:
-		succeeded(a.service.RevokeKey(a.t.Context(), a.operator, a.id()))
+		succeeded(a.service.Components().Keys.Revoke(a.t.Context(), a.operator, a.id()))
 	case orphaned:
-		succeeded(a.service.RevokeKey(a.t.Context(), a.operator, a.parent))
+		succeeded(a.service.Components().Keys.Revoke(a.t.Context(), a.operator, a.parent))
 	case suspended:
-		succeeded(a.service.UpdateTenant(a.t.Context(), a.operator, api.TenantChange{ID: a.tenant, Status: new(tenancy.StatusSuspended)}))
+		succeeded(a.service.Components().Tenants.Update(a.t.Context(), a.operator, tenants.Change{ID: a.tenant, Status: new(tenancy.StatusSuspended)}))
 	}
 }
 
 func (a *account) charged() ledger.Units {
-	used := succeeded(a.service.TenantUsage(a.t.Context(), a.operator, a.tenant)).Running().Used()
+	used := succeeded(a.service.Components().Tenants.Usage(a.t.Context(), a.operator, a.tenant)).Running().Used()
 	used.Requests, used.Writes = used.Requests-a.before.Requests, used.Writes-a.before.Writes
 	return used
 }

@@ -74,7 +74,7 @@ func (n node) withHeaders(secure bool, headers ...string) *node {
 	return &n
 }
 
-func try(t *testing.T, f frontend, n *node, key string, s statement) error {
+func try(t *testing.T, f frontend, n *node, key string, s sampleStatement) error {
 	send, err := f.connect(t, n, key)
 	if err != nil {
 		return err

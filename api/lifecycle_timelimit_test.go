@@ -10,9 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -56,9 +57,9 @@ func TestTimeLimit_BoundsTheWaitForAdmission(t *testing.T) {
 				cluster := apitest.StartWith(t, 3, apitest.Options{Network: network})
 				leader, follower := cluster.Leader(t), cluster.Follower(t)
 				operator := cluster.Operator(t, leader)
-				tenant := succeeded(leader.Service.CreateTenant(t.Context(), operator, api.TenantSpec{Name: "ann", Limits: c.limits}))
-				key := succeeded(leader.Service.CreateKey(t.Context(), operator, api.KeySpec{Tenant: tenant.ID.String(), Name: "k", Functions: tenancy.EveryFunction()})).Text
-				begun := succeeded(follower.Service.Transactions().Begin(t.Context(), apitest.Authenticate(t, follower, key), query.TxSpec{}))
+				tenant := succeeded(leader.Service.Components().Tenants.Create(t.Context(), operator, tenants.Spec{Name: "ann", Limits: c.limits}))
+				key := succeeded(leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: tenant.ID.String(), Name: "k", Functions: tenancy.EveryFunction()})).Text
+				begun := succeeded(follower.Service.Transactions().Begin(t.Context(), apitest.Authenticate(t, follower, key), transaction.TxSpec{}))
 				to := target{&node{Node: follower, http: follower.HTTP.Handler()}, network, key, begun.ID}
 				cluster.Links.Isolate(follower.Name)
 

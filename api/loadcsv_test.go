@@ -13,9 +13,14 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/loadcsv"
+	"github.com/hivellm/nexus/api/query/staging"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -23,7 +28,7 @@ import (
 )
 
 // upload returns the uploads of one file.
-func upload(url string, content io.Reader) query.Uploads {
+func upload(url string, content io.Reader) loadcsv.Uploads {
 	return func() (string, io.Reader, error) {
 		next := content
 		if content = nil; next == nil {
@@ -47,7 +52,7 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 	defer host.Close()
 	dir := t.TempDir()
 	c := apitest.StartWith(t, 3, apitest.Options{TimeoutFactor: 4, Configure: func(node string, c *api.Config) {
-		c.Files = query.FileSettings{Dir: filepath.Join(dir, node), Hosts: []string{host.URL}, TempDir: dir}
+		c.Files = staging.Settings{Dir: filepath.Join(dir, node), Hosts: []string{host.URL}, TempDir: dir}
 	}})
 	account, key := c.Tenant(t, "ann")
 	leader, follower := c.Leader(t), c.Follower(t)
@@ -59,23 +64,23 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 	if got := must(t, follower, key, create).text(); got != "[2]" {
 		t.Errorf("through a follower: got %s", got)
 	}
-	if _, err := askAs(leader, apitest.Authenticate(t, leader, key), query.Request{Query: create}); code(err) != refusal.QuerySemantic {
+	if _, err := askAs(leader, apitest.Authenticate(t, leader, key), statement.Request{Query: create}); code(err) != refusal.QuerySemantic {
 		t.Errorf("on the leader, which has no such file: got %v", err)
 	}
-	missing := query.Request{Query: "UNWIND ['a', 'b'] AS name LOAD CSV FROM 'file:///' + name + '.csv' AS r CREATE (:A)"}
+	missing := statement.Request{Query: "UNWIND ['a', 'b'] AS name LOAD CSV FROM 'file:///' + name + '.csv' AS r CREATE (:A)"}
 	if _, err := askAs(follower, apitest.Authenticate(t, follower, key), missing); code(err) != refusal.QuerySemantic || !strings.Contains(err.Error(), "b.csv") {
 		t.Errorf("a file that the leader asks the follower for in vain: got %v", err)
 	}
 
-	held := connection{t, follower, key}.hold(query.TxSpec{})
+	held := connection{t, follower, key}.hold(transaction.TxSpec{})
 	held.mustRun("LOAD CSV FROM 'file:///a.csv' AS r RETURN count(*)", "[2]")
 	held.mustRun(create, "[2]")
 	held.mustCommit()
 
 	p, out := apitest.Authenticate(t, follower, key), &answer{}
-	open, err := follower.Service.Transactions().Begin(t.Context(), p, query.TxSpec{})
+	open, err := follower.Service.Transactions().Begin(t.Context(), p, transaction.TxSpec{})
 	if err == nil {
-		_, err = follower.Service.Transactions().Cypher(t.Context(), open.ID, query.Request{Principal: p, Query: create, Uploads: upload("file:///a.csv", strings.NewReader("x"))}, out)
+		_, err = follower.Service.Transactions().Cypher(t.Context(), open.ID, statement.Request{Principal: p, Query: create, Uploads: upload("file:///a.csv", strings.NewReader("x"))}, out)
 	}
 	if err != nil || out.text() != "[1]" || follower.Service.Transactions().Rollback(t.Context(), p, open.ID) != nil {
 		t.Errorf("an upload in a transaction: got %s, %v", out.text(), err)
@@ -89,7 +94,7 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 	} {
 		result := make(chan string, 1)
 		go func() {
-			out, err := askAs(follower, p, query.Request{Query: text})
+			out, err := askAs(follower, p, statement.Request{Query: text})
 			result <- fmt.Sprint(out.text(), err)
 		}()
 		select {
@@ -97,7 +102,7 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 		case got := <-result:
 			t.Fatalf("%s: got %s before the download", text, got)
 		}
-		_, err := ask(leader, key, query.Request{Query: "CREATE (:Meanwhile)"})
+		_, err := ask(leader, key, statement.Request{Query: "CREATE (:Meanwhile)"})
 		proceed <- struct{}{}
 		if got := <-result; got != "[3]<nil>" || err != nil {
 			t.Errorf("%s: got %s; the write beside it: %v", text, got, err)
@@ -109,11 +114,11 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 
 	operator := c.Operator(t, leader)
 	reading, _ := tenancy.OnlyFunctions("cypher.read")
-	plain, err := leader.Service.CreateKey(t.Context(), operator, api.KeySpec{Tenant: account.ID.String(), Name: "plain", Functions: reading})
+	plain, err := leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "plain", Functions: reading})
 	if err != nil {
 		t.Fatal(err)
 	}
-	reader, read := apitest.Authenticate(t, follower, plain.Text), query.Request{Query: "LOAD CSV FROM 'file:///a.csv' AS r RETURN r"}
+	reader, read := apitest.Authenticate(t, follower, plain.Text), statement.Request{Query: "LOAD CSV FROM 'file:///a.csv' AS r RETURN r"}
 	if _, err := askAs(follower, reader, read); code(err) != refusal.FunctionNotAllowed {
 		t.Errorf("without data.import: got %v", err)
 	}
@@ -149,7 +154,7 @@ func TestLoadCSV_TimeAndPriceFollowTheFiles(t *testing.T) {
 		leader, follower := c.Leader(t), c.Follower(t)
 		account, key := c.Tenant(t, "ann")
 		account.Limits.MaxQueryMs = tenancy.LimitOf(1000)
-		if _, err := leader.Service.UpdateTenant(t.Context(), c.Operator(t, leader), api.TenantChange{ID: account.ID.String(), Limits: &account.Limits}); err != nil {
+		if _, err := leader.Service.Components().Tenants.Update(t.Context(), c.Operator(t, leader), tenants.Change{ID: account.ID.String(), Limits: &account.Limits}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second) // the follower learns of it
@@ -169,7 +174,7 @@ func TestLoadCSV_TimeAndPriceFollowTheFiles(t *testing.T) {
 		} {
 			var charge admission.Charge
 			content := io.MultiReader(strings.NewReader(strings.Repeat("x\n", one.rows)), slowReader{one.wait})
-			_, err := askAs(follower, apitest.Authenticate(t, follower, key), query.Request{Query: one.query, Timeout: one.timeout, Uploads: upload("f:", content), Charge: &charge})
+			_, err := askAs(follower, apitest.Authenticate(t, follower, key), statement.Request{Query: one.query, Timeout: one.timeout, Uploads: upload("f:", content), Charge: &charge})
 			if code(err) != one.want || charge.Cost() != (admission.Cost{Requests: one.units, Writes: one.units}) {
 				t.Errorf("%s: got %v for %+v, want %q for %d", name, err, charge.Cost(), one.want, one.units)
 			}
@@ -181,7 +186,7 @@ func TestLoadCSV_WaitsForTheEndOfAnUpgrade(t *testing.T) {
 	t.Parallel()
 	c := apitest.StartWith(t, 1, apitest.Options{Born: command.LevelOperations})
 	_, key := c.Tenant(t, "ann")
-	_, err := askAs(c.Nodes[0], apitest.Authenticate(t, c.Nodes[0], key), query.Request{Query: "LOAD CSV FROM 'file:///a' AS r CREATE ()"})
+	_, err := askAs(c.Nodes[0], apitest.Authenticate(t, c.Nodes[0], key), statement.Request{Query: "LOAD CSV FROM 'file:///a' AS r CREATE ()"})
 	if code(err) != refusal.NotReady || !strings.Contains(err.Error(), "upgrade finalize") {
 		t.Errorf("got %v", err)
 	}

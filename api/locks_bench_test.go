@@ -10,7 +10,8 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -21,8 +22,8 @@ type lockClient struct {
 	principal tenancy.Principal
 }
 
-func (c lockClient) request(text string, id int) query.Request {
-	return query.Request{Principal: c.principal, Query: text, Parameters: value.NewMap([]string{"id"}, []value.Value{value.Int(int64(id))})}
+func (c lockClient) request(text string, id int) statement.Request {
+	return statement.Request{Principal: c.principal, Query: text, Parameters: value.NewMap([]string{"id"}, []value.Value{value.Int(int64(id))})}
 }
 
 func (c lockClient) single(ctx context.Context, text string, id int) error {
@@ -32,7 +33,7 @@ func (c lockClient) single(ctx context.Context, text string, id int) error {
 
 // transact runs a statement for some ids in a row, in one transaction.
 func (c lockClient) transact(ctx context.Context, text string, id, statements int) error {
-	transaction, err := c.node.Service.Transactions().Hold(ctx, c.principal, query.TxSpec{})
+	transaction, err := c.node.Service.Transactions().Hold(ctx, c.principal, transaction.TxSpec{})
 	for i := 0; i < statements && err == nil; i++ {
 		_, err = transaction.Cypher(ctx, c.request(text, id+i), &answer{})
 	}

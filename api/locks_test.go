@@ -10,9 +10,11 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/internal/lock"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -42,7 +44,7 @@ func withIsolation(t *testing.T, options apitest.Options, isolation tenancy.Isol
 		c := apitest.StartWith(t, 3, options)
 		for name, test := range tests {
 			t.Log(name) // a bubble has no subtests
-			_, key := c.TenantWith(t, api.TenantSpec{Name: name, Settings: tenancy.Settings{Isolation: &isolation}})
+			_, key := c.TenantWith(t, tenants.Spec{Name: name, Settings: tenancy.Settings{Isolation: &isolation}})
 			for _, n := range c.Nodes { // a transaction over HTTP uses them all
 				apitest.Authenticate(t, n, key)
 			}
@@ -64,7 +66,7 @@ func (l locking) single(text, want string) {
 // begin returns a transaction that has run a statement.
 func (l locking) begin(text, want string) *heldTx {
 	l.Helper()
-	h := l.hold(query.TxSpec{})
+	h := l.hold(transaction.TxSpec{})
 	h.mustRun(text, want)
 	return h
 }
@@ -91,7 +93,7 @@ func (l locking) waitsIn(h *heldTx, text string) *pending {
 	return l.waits(func() (*answer, error) { return h.run(text) })
 }
 
-func (l locking) waitsAlone(request query.Request) *pending {
+func (l locking) waitsAlone(request statement.Request) *pending {
 	l.Helper()
 	return l.waits(func() (*answer, error) { return ask(l.at, l.key, request) })
 }
@@ -137,7 +139,7 @@ func TestLocks_WritersTakeTurns(t *testing.T) {
 		"a write of nothing":  {"MATCH (t:Tag) SET t.name = t.name RETURN 1", "[1]", "[1]", "MATCH (t:Tag) RETURN t.name", `["old"]`},
 	} {
 		tests[name] = func(l locking) {
-			first, second := l.begin(one.text, one.first), l.hold(query.TxSpec{})
+			first, second := l.begin(one.text, one.first), l.hold(transaction.TxSpec{})
 			waiting := l.waitsIn(second, one.text)
 			first.mustCommit()
 			waiting.returns(one.second)
@@ -147,12 +149,12 @@ func TestLocks_WritersTakeTurns(t *testing.T) {
 	}
 	tests["a unique key"] = func(l locking) {
 		first := l.begin("CREATE (:Counter {id: 3})", "")
-		waiting := l.waitsIn(l.hold(query.TxSpec{}), "CREATE (:Counter {id: 3})")
+		waiting := l.waitsIn(l.hold(transaction.TxSpec{}), "CREATE (:Counter {id: 3})")
 		first.mustCommit()
 		wantCode(l.T, "the second creation", waiting.ends(), refusal.ConstraintViolation)
 	}
 	tests["after a rollback"] = func(l locking) {
-		first, second := l.begin(raiseFirst, "[1]"), l.hold(query.TxSpec{})
+		first, second := l.begin(raiseFirst, "[1]"), l.hold(transaction.TxSpec{})
 		waiting := l.waitsIn(second, raiseFirst)
 		wantCode(l.T, "the rollback", first.held.Rollback(l.Context()), "")
 		waiting.returns("[1]")
@@ -265,10 +267,10 @@ func TestLocks_WhoDoesNotWait(t *testing.T) {
 			h.mustCommit()
 		},
 		"a transaction over HTTP, unless it asks": func(l locking) {
-			holder, plain := l.begin(raiseFirst, "[1]"), mustBegin(l.T, l.cluster, l.key, query.TxSpec{})
+			holder, plain := l.begin(raiseFirst, "[1]"), mustBegin(l.T, l.cluster, l.key, transaction.TxSpec{})
 			defer l.within(lock.DefaultWait / 2)()
 			plain.mustRun(l.T, raiseFirst, "[1]")
-			info, err := l.at.Service.Transactions().Begin(l.Context(), apitest.Authenticate(l, l.at, l.key), query.TxSpec{Locks: true})
+			info, err := l.at.Service.Transactions().Begin(l.Context(), apitest.Authenticate(l, l.at, l.key), transaction.TxSpec{Locks: true})
 			if err != nil || !info.Locks {
 				l.Fatalf("begin with locks: got %+v and error %v", info, err)
 			}
@@ -298,7 +300,7 @@ func TestLocks_WhoDoesNotWait(t *testing.T) {
 
 func TestLocks_SingleStatementsWaitOutsideTheLane(t *testing.T) {
 	tests := map[string]func(locking){}
-	for name, request := range map[string]query.Request{
+	for name, request := range map[string]statement.Request{
 		"a statement":    {Query: raiseFirst},
 		"under a key":    {Query: raiseFirst, IdempotencyKey: "once"},
 		"a batch":        {Query: "MATCH (c:Counter {id: 1}) CALL (c) { SET c.n = c.n + 1 } IN TRANSACTIONS RETURN c.n"},
@@ -322,7 +324,7 @@ func TestLocks_WaitersLeaveTheirPlaces(t *testing.T) {
 		holder := l.begin(raiseFirst, "[1]")
 		var all []*pending
 		for range 4 {
-			all = append(all, l.waitsAlone(query.Request{Query: "MATCH (c:Counter {id: 1}) SET c.n = c.n + 1"}))
+			all = append(all, l.waitsAlone(statement.Request{Query: "MATCH (c:Counter {id: 1}) SET c.n = c.n + 1"}))
 		}
 		l.single("RETURN 1", "[1]")
 		holder.mustRun(raiseSecond, "[1]")
@@ -368,19 +370,19 @@ func TestLocks_WaitsEnd(t *testing.T) {
 			wantCode(l.T, "the idle transaction", err, refusal.Conflict)
 		},
 		"by a time limit": func(l locking) {
-			holder, request := l.begin(raiseFirst, "[1]"), query.Request{Query: raiseFirst, Timeout: 250 * time.Millisecond}
+			holder, request := l.begin(raiseFirst, "[1]"), statement.Request{Query: raiseFirst, Timeout: 250 * time.Millisecond}
 			l.wantStopped(l.waitsAlone(request).ends(), refusal.QueryLimitExceeded)
-			_, err := l.hold(query.TxSpec{}).held.Cypher(l.Context(), request, &answer{})
+			_, err := l.hold(transaction.TxSpec{}).held.Cypher(l.Context(), request, &answer{})
 			l.wantStopped(err, refusal.QueryLimitExceeded)
 			holder.mustCommit()
 			l.single(counters, "[1][0]")
 		},
 		"with the client's connection": func(l locking) {
-			holder, gone := l.begin(raiseFirst, "[1]"), l.hold(query.TxSpec{})
+			holder, gone := l.begin(raiseFirst, "[1]"), l.hold(transaction.TxSpec{})
 			ctx, cancel := context.WithCancel(l.Context())
 			defer l.within(lock.DefaultWait / 2)()
 			waiting := l.waits(func() (*answer, error) {
-				_, err := gone.held.Cypher(ctx, query.Request{Query: raiseFirst}, &answer{})
+				_, err := gone.held.Cypher(ctx, statement.Request{Query: raiseFirst}, &answer{})
 				return nil, err
 			})
 			cancel()
@@ -402,7 +404,7 @@ func TestLocks_WaitsEnd(t *testing.T) {
 		},
 		"by TERMINATE of the holder": func(l locking) {
 			holder := l.begin(raiseFirst, "[1]")
-			waiting := l.waitsAlone(query.Request{Query: raiseFirst})
+			waiting := l.waitsAlone(statement.Request{Query: raiseFirst})
 			rows := must(l.T, l.at, l.key, `SHOW TRANSACTIONS YIELD transactionId, currentQuery, status, activeLockCount, resourceInformation
 				WHERE NOT currentQuery STARTS WITH 'SHOW' RETURN transactionId, status, activeLockCount, resourceInformation ORDER BY currentQuery`).rows
 			id, _, _ := strings.Cut(strings.TrimPrefix(rows[0], `["`), `"`)
@@ -420,9 +422,9 @@ func TestLocks_WaitsEnd(t *testing.T) {
 
 func TestLocks_EndWithTheirTerm(t *testing.T) {
 	withLocks(t, apitest.Options{}, map[string]func(locking){"ann": func(l locking) {
-		holder, begun, fresh := l.begin(raiseFirst, "[1]"), l.begin("CREATE (:Note)", ""), l.hold(query.TxSpec{})
+		holder, begun, fresh := l.begin(raiseFirst, "[1]"), l.begin("CREATE (:Note)", ""), l.hold(transaction.TxSpec{})
 		const raise = "MATCH (c:Counter {id: 1}) SET c.n = c.n + 1"
-		lost, again, single := l.waitsIn(begun, raise), l.waitsIn(fresh, raise), l.waitsAlone(query.Request{Query: raise})
+		lost, again, single := l.waitsIn(begun, raise), l.waitsIn(fresh, raise), l.waitsAlone(statement.Request{Query: raise})
 		if err := l.leader.Service.TransferLeadership(l.Context(), l.cluster.Operator(l, l.leader), ""); err != nil {
 			l.Fatal(err)
 		}
@@ -444,7 +446,7 @@ func TestLocks_NobodyFails(t *testing.T) {
 		each := size.Long(10, 30)
 		l.single("UNWIND range(10, 15) AS id CREATE (:Counter:Account {id: id, n: 0})", "")
 		transact := func(texts ...string) error {
-			h := l.hold(query.TxSpec{})
+			h := l.hold(transaction.TxSpec{})
 			for _, text := range texts {
 				if _, err := h.run(text); err != nil {
 					return err
@@ -458,7 +460,7 @@ func TestLocks_NobodyFails(t *testing.T) {
 			group.Go(func() {
 				r := rand.New(rand.NewPCG(client, 3))
 				for range each {
-					_, err := ask(l.at, l.key, query.Request{Query: raiseFirst})
+					_, err := ask(l.at, l.key, statement.Request{Query: raiseFirst})
 					wantCode(l.T, "a single statement", err, "")
 					wantCode(l.T, "a transaction", transact(raiseFirst, raiseSecond), "")
 					const add = "MATCH (a:Counter {id: %d}) SET a.n = a.n + %d"

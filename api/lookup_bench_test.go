@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -17,7 +17,7 @@ func BenchmarkWarmRead(b *testing.B) {
 	node := c.Nodes[0]
 	p := apitest.Authenticate(b, node, key)
 	for _, text := range []string{"CREATE INDEX FOR (p:Person) ON (p.id)", "UNWIND range(0, 9999) AS i CREATE (:Person {id: i, name: 'a name'})"} {
-		if _, err := ask(node, key, query.Request{Query: text}); err != nil {
+		if _, err := ask(node, key, statement.Request{Query: text}); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -36,7 +36,7 @@ func BenchmarkWarmRead(b *testing.B) {
 	})
 	b.Run("read", func(b *testing.B) {
 		b.ReportAllocs()
-		request := query.Request{Principal: p, Query: "MATCH (p:Person {id: $id}) RETURN p.name", Consistency: query.Local}
+		request := statement.Request{Principal: p, Query: "MATCH (p:Person {id: $id}) RETURN p.name", Consistency: statement.Local}
 		for i := 0; b.Loop(); i++ {
 			request.Parameters = value.NewMap([]string{"id"}, []value.Value{value.Int(int64(i % 10_000))})
 			if _, err := node.Service.Cypher(b.Context(), request, &answer{}); err != nil {

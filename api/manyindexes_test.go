@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/fsm/command"
 )
 
@@ -19,7 +19,7 @@ func TestIndexes_BeyondTheEarlierLimitNeedTheirLevel(t *testing.T) {
 	}
 	must(t, at, key, "CREATE INDEX IF NOT EXISTS FOR (n:A) ON (n.p1)")
 	const another = "CREATE CONSTRAINT FOR (n:A) REQUIRE n.id IS UNIQUE"
-	if _, err := ask(at, key, query.Request{Query: another}); !strings.Contains(fmt.Sprint(err), "nexus upgrade finalize") {
+	if _, err := ask(at, key, statement.Request{Query: another}); !strings.Contains(fmt.Sprint(err), "nexus upgrade finalize") {
 		t.Fatalf("got %v, although an earlier release could not apply it", err)
 	}
 	if _, err := at.Service.FinalizeUpgrade(t.Context(), c.Operator(t, at)); err != nil {
@@ -30,7 +30,7 @@ func TestIndexes_BeyondTheEarlierLimitNeedTheirLevel(t *testing.T) {
 	at.Stop(t)
 	at.Restart(t)
 	apitest.Authenticate(t, c.Leader(t), key)
-	if _, err := ask(at, key, query.Request{Query: "CREATE (:A {id: 1})"}); !strings.Contains(fmt.Sprint(err), "already") {
+	if _, err := ask(at, key, statement.Request{Query: "CREATE (:A {id: 1})"}); !strings.Contains(fmt.Sprint(err), "already") {
 		t.Errorf("a duplicate after a restart: got %v", err)
 	}
 	if got := must(t, at, key, "MATCH (n:A {p900: 2}) RETURN n.id").text(); got != "[1]" {

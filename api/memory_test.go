@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -58,10 +59,10 @@ func TestMemory_ADatabaseTooLargeIsRefusedAndKept(t *testing.T) {
 	const budget = 2 << 20
 	again(t, n, budget)
 	for _, text := range []string{countAll, "CREATE (:Text {i: -1})", "MATCH (t:Text) DETACH DELETE t", "CREATE INDEX FOR (t:Text) ON (t.i)"} {
-		_, err := ask(n, large, query.Request{Query: text})
+		_, err := ask(n, large, statement.Request{Query: text})
 		tooBig(t, text, err, refusal.DatabaseUnavailable, budget)
 	}
-	_, err := begin(c, large, 0, query.TxSpec{})
+	_, err := begin(c, large, 0, transaction.TxSpec{})
 	tooBig(t, "begin", err, refusal.DatabaseUnavailable, budget)
 	_, err = n.Service.Schema(t.Context(), apitest.Authenticate(t, n, large), "")
 	tooBig(t, "its schema", err, refusal.DatabaseUnavailable, budget)
@@ -91,11 +92,11 @@ func TestMemory_ATenantThatGrowsIsRefusedInTime(t *testing.T) {
 	acknowledged := 0
 	var refused error
 	for ; refused == nil && acknowledged < 100; acknowledged++ {
-		_, refused = ask(n, grows, query.Request{Query: fmt.Sprintf(textBatch, 0)})
+		_, refused = ask(n, grows, statement.Request{Query: fmt.Sprintf(textBatch, 0)})
 	}
 	acknowledged-- // the last one was refused
 	tooBig(t, "a write that grows", refused, refusal.Overloaded, budget)
-	_, err := ask(n, grows, query.Request{Query: "CREATE INDEX FOR (t:Text) ON (t.text)"})
+	_, err := ask(n, grows, statement.Request{Query: "CREATE INDEX FOR (t:Text) ON (t.text)"})
 	tooBig(t, "an index over texts", err, refusal.Overloaded, budget)
 	again(t, n, budget)
 	if got := must(t, n, grows, countAll).text(); got != fmt.Sprintf("[%d]", acknowledged*500) {
@@ -119,7 +120,7 @@ func TestMemory_TakenByThoseInUse(t *testing.T) {
 	write(t, n, one, 4)
 	write(t, n, two, 4)
 	again(t, n, n.Machine.Residency().ResidentBytes()*3/4)
-	held, err := begin(c, one, 0, query.TxSpec{})
+	held, err := begin(c, one, 0, transaction.TxSpec{})
 	if err == nil {
 		_, err = held.run(countAll)
 	}
@@ -127,7 +128,7 @@ func TestMemory_TakenByThoseInUse(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, text := range []string{countAll, "CREATE (:Text)"} {
-		if _, err := ask(n, two, query.Request{Query: text, Timeout: 300 * time.Millisecond}); code(err) != refusal.Overloaded && code(err) != refusal.QueryLimitExceeded {
+		if _, err := ask(n, two, statement.Request{Query: text, Timeout: 300 * time.Millisecond}); code(err) != refusal.Overloaded && code(err) != refusal.QueryLimitExceeded {
 			t.Errorf("%s with the memory in use: got %v, want OVERLOADED or QUERY_LIMIT_EXCEEDED", text, err)
 		}
 	}
@@ -159,10 +160,10 @@ func TestMemory_AFollowerThatCannotLoad(t *testing.T) {
 	if served.text() != "[3000]" || served.summary.Node != leader.Name {
 		t.Errorf("a strong read through the follower: got %s from %s, want 3000 from the leader", served.text(), served.summary.Node)
 	}
-	_, err := ask(follower, key, query.Request{Query: countAll, Consistency: query.Local})
+	_, err := ask(follower, key, statement.Request{Query: countAll, Consistency: statement.Local})
 	tooBig(t, "a local read", err, refusal.DatabaseUnavailable, budget)
 	made := must(t, follower, key, "CREATE (:Text {i: -1})")
-	_, err = ask(follower, key, query.Request{Query: countAll, Bookmark: made.summary.Bookmark})
+	_, err = ask(follower, key, statement.Request{Query: countAll, Bookmark: made.summary.Bookmark})
 	tooBig(t, "a read at a bookmark", err, refusal.DatabaseUnavailable, budget)
 	if follower.Machine.Residency().ResidentBytes() > budget {
 		t.Errorf("%d bytes are in memory, want at most %d", follower.Machine.Residency().ResidentBytes(), budget)

@@ -5,7 +5,8 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
@@ -23,13 +24,13 @@ func namesOfAnEarlierLevelMakeRoom(t *testing.T) {
 	_, key := c.Tenant(t, "ann")
 	must(t, at, key, createKeys("old", 65_536))
 	must(t, at, key, "MATCH (d) DELETE d")
-	if _, err := askAs(at, apitest.Authenticate(t, at, key), query.Request{Query: "CREATE ({title: 1})"}); err == nil {
+	if _, err := askAs(at, apitest.Authenticate(t, at, key), statement.Request{Query: "CREATE ({title: 1})"}); err == nil {
 		t.Fatal("names were freed although an earlier release could not apply that")
 	}
 	if _, err := at.Service.FinalizeUpgrade(t.Context(), c.Operator(t, at)); err != nil {
 		t.Fatal(err)
 	}
-	h := connection{t, at, key}.hold(query.TxSpec{})
+	h := connection{t, at, key}.hold(transaction.TxSpec{})
 	h.mustRun("CREATE ({title: 1})", "")
 	h.mustCommit()
 	if got := must(t, at, key, "CREATE ({total: 2}) WITH 1 AS one MATCH (n) RETURN collect(keys(n))").text(); got != `[[["title"],["total"]]]` {

@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 )
 
@@ -41,7 +42,7 @@ func TestReadCommitted_LocksEndWithTheirNode(t *testing.T) {
 			l.single(tagUses, "[0]")
 		},
 		"its client rolls back while a commit waits": func(l locking) {
-			holder, adder := l.begin(lockTag, ""), mustBegin(l.T, l.cluster, l.key, query.TxSpec{})
+			holder, adder := l.begin(lockTag, ""), mustBegin(l.T, l.cluster, l.key, transaction.TxSpec{})
 			adder.mustRun(l.T, attachTag, "")
 			waiting := l.waits(func() (*answer, error) {
 				_, err := adder.commit()
@@ -86,7 +87,7 @@ func TestReadCommitted_LocksEndWithTheirNode(t *testing.T) {
 	atReadCommitted(t, map[string]func(locking){
 		"it freezes while a single write waits": func(l locking) {
 			holder := atLeader(l).begin(raiseFirst, "[1]")
-			waiting := l.waitsAlone(query.Request{Query: raiseFirst})
+			waiting := l.waitsAlone(statement.Request{Query: raiseFirst})
 			l.cluster.Links.Freeze(l.at.Name) // for good, so this case has a cluster of its own
 			time.Sleep(7 * time.Second)
 			holder.mustCommit()

@@ -4,11 +4,12 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/graph/value"
@@ -76,14 +77,14 @@ func TestPeers_TheLeaderJudgesForItself(t *testing.T) {
 		apitest.Authenticate(t, n, key)
 	}
 	operator := c.Operator(t, leader)
-	ended, err := leader.Service.CreateKey(t.Context(), operator, api.KeySpec{Tenant: account.ID.String(), Name: "ended", Functions: tenancy.EveryFunction()})
+	ended, err := leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "ended", Functions: tenancy.EveryFunction()})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := leader.Service.RevokeKey(t.Context(), operator, ended.Record.ID); err != nil {
+	if _, err := leader.Service.Components().Keys.Revoke(t.Context(), operator, ended.Record.ID); err != nil {
 		t.Fatal(err)
 	}
-	open := mustBegin(t, c, key, query.TxSpec{})
+	open := mustBegin(t, c, key, transaction.TxSpec{})
 	term, _ := leader.Raft.Leadership()
 	p := peerVoice{t, follower, leader.Raft.Self().ID}
 	good, garbage := apitest.Authenticate(t, leader, key).KeyID(), []byte{0xc1}
@@ -98,15 +99,15 @@ func TestPeers_TheLeaderJudgesForItself(t *testing.T) {
 		"a query for an unknown tool":      {&query.Hop{Term: term, KeyID: good, Query: "CREATE (:A)", Parameters: none, Function: "mcp.of_tomorrow"}, refusal.NotFound},
 		"a query that is none":             {&query.Hop{Term: term, KeyID: good, Query: "CREATE (", Parameters: none}, refusal.QuerySyntax},
 		"a query for another term":         {&query.Hop{Term: term + 1, KeyID: good, Query: "CREATE (:A)", Parameters: none}, notTaken},
-		"a commit of a key that ended":     {&query.TxHop{Step: query.StepCommit, KeyID: ended.Record.ID, ID: open.id}, refusal.InvalidToken},
-		"a begin at no bookmark":           {&query.TxHop{Step: query.StepBegin, KeyID: good, Term: term, Spec: query.TxSpec{Bookmark: "nxb_x"}}, refusal.BookmarkInvalid},
-		"a begin for another term":         {&query.TxHop{Step: query.StepBegin, KeyID: good, Term: term + 1}, notTaken},
-		"a statement's parameters":         {&query.TxHop{Step: query.StepStatement, KeyID: good, ID: open.id, Query: "CREATE (:A)", Parameters: garbage}, refusal.Internal},
-		"a first step for another term":    {&query.TxHop{Step: query.StepFirst, KeyID: good, Term: term + 1, Query: "CREATE (:A)", Parameters: none}, notTaken},
-		"a first step of a key that ended": {&query.TxHop{Step: query.StepFirst, KeyID: ended.Record.ID, Term: term, Query: "CREATE (:A)", Parameters: none}, refusal.InvalidToken},
-		"a statement of no transaction":    {&query.TxHop{Step: query.StepStatement, KeyID: good, ID: "nxt_x", Query: "CREATE (:A)", Parameters: none}, refusal.NotFound},
-		"a commit of no transaction":       {&query.TxHop{Step: query.StepCommit, KeyID: good, ID: "nxt_x"}, refusal.NotFound},
-		"a step that is of tomorrow":       {&query.TxHop{Step: 99, KeyID: good, ID: open.id}, refusal.BadRequest},
+		"a commit of a key that ended":     {&transaction.TxHop{Step: transaction.StepCommit, KeyID: ended.Record.ID, ID: open.id}, refusal.InvalidToken},
+		"a begin at no bookmark":           {&transaction.TxHop{Step: transaction.StepBegin, KeyID: good, Term: term, Spec: transaction.TxSpec{Bookmark: "nxb_x"}}, refusal.BookmarkInvalid},
+		"a begin for another term":         {&transaction.TxHop{Step: transaction.StepBegin, KeyID: good, Term: term + 1}, notTaken},
+		"a statement's parameters":         {&transaction.TxHop{Step: transaction.StepStatement, KeyID: good, ID: open.id, Query: "CREATE (:A)", Parameters: garbage}, refusal.Internal},
+		"a first step for another term":    {&transaction.TxHop{Step: transaction.StepFirst, KeyID: good, Term: term + 1, Query: "CREATE (:A)", Parameters: none}, notTaken},
+		"a first step of a key that ended": {&transaction.TxHop{Step: transaction.StepFirst, KeyID: ended.Record.ID, Term: term, Query: "CREATE (:A)", Parameters: none}, refusal.InvalidToken},
+		"a statement of no transaction":    {&transaction.TxHop{Step: transaction.StepStatement, KeyID: good, ID: "nxt_x", Query: "CREATE (:A)", Parameters: none}, refusal.NotFound},
+		"a commit of no transaction":       {&transaction.TxHop{Step: transaction.StepCommit, KeyID: good, ID: "nxt_x"}, refusal.NotFound},
+		"a step that is of tomorrow":       {&transaction.TxHop{Step: 99, KeyID: good, ID: open.id}, refusal.BadRequest},
 		"an operation of a key that ended": {&operation.Request{Name: "database.create", KeyID: ended.Record.ID, Body: p.encode("more")}, refusal.InvalidToken},
 		"an operation of a tenant's key":   {&operation.Request{Name: "tenant.delete", KeyID: good, Body: p.encode(account.ID.String())}, refusal.FunctionNotAllowed},
 		"a database's name":                {&operation.Request{Name: "database.create", KeyID: good, Body: p.encode("No!")}, refusal.BadRequest},
@@ -159,8 +160,8 @@ func (p peerVoice) say(what any) refusal.Code {
 	switch letter := p.encode(what); what.(type) {
 	case *query.Hop:
 		_, err = forward.Do(ctx, p.from.Raft, p.to, query.MethodCypher, letter, &answer{})
-	case *query.TxHop:
-		_, err = forward.Do(ctx, p.from.Raft, p.to, query.MethodTx, letter, &answer{})
+	case *transaction.TxHop:
+		_, err = forward.Do(ctx, p.from.Raft, p.to, transaction.MethodTx, letter, &answer{})
 	default:
 		var said []byte
 		if said, err = p.from.Raft.Call(ctx, p.to, operation.Method, letter); err == nil {

@@ -5,9 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/activity"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
@@ -33,7 +35,7 @@ func endedWith(t *testing.T, r *running, since time.Time, code refusal.Code) *re
 }
 
 // listed waits until the given number of queries run on all nodes.
-func listed(t *testing.T, c *apitest.Cluster, asked *apitest.Node, count int) (list []query.RunningQuery) {
+func listed(t *testing.T, c *apitest.Cluster, asked *apitest.Node, count int) (list []activity.RunningQuery) {
 	t.Helper()
 	operator := c.Operator(t, asked)
 	apitest.WaitFor(t, "the queries listed", func() bool {
@@ -61,9 +63,9 @@ func TestQueries_AreListedAndKilledFromAnyNode(t *testing.T) {
 	operator := c.Operator(t, follower)
 	apitest.Authenticate(t, follower, key)
 	queries := []*running{
-		run(follower, key, "a local read", query.Request{Query: endless + counted, Consistency: query.Local}),
-		run(leader, key, "a strong read", query.Request{Query: endless + counted}),
-		run(follower, key, "a forwarded write", query.Request{Query: endless + " CREATE (:Never)"}),
+		run(follower, key, "a local read", statement.Request{Query: endless + counted, Consistency: statement.Local}),
+		run(leader, key, "a strong read", statement.Request{Query: endless + counted}),
+		run(follower, key, "a forwarded write", statement.Request{Query: endless + " CREATE (:Never)"}),
 	}
 	list := listed(t, c, follower, len(queries))
 	prints, forwarded := map[string]int{}, 0
@@ -116,18 +118,18 @@ func TestQueries_EndWithTheRightToRun(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			_, err = n.Service.RevokeKey(t.Context(), operator, parsed.ID)
+			_, err = n.Service.Components().Keys.Revoke(t.Context(), operator, parsed.ID)
 			return err
 		}, refusal.InvalidToken},
 		{"suspended", func(a tenancy.Account, _ string) error {
 			suspended := tenancy.StatusSuspended
-			_, err := n.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: a.ID.String(), Status: &suspended})
+			_, err := n.Service.Components().Tenants.Update(t.Context(), operator, tenants.Change{ID: a.ID.String(), Status: &suspended})
 			return err
 		}, refusal.TenantSuspended},
 	} {
 		account, key := c.Tenant(t, one.name)
-		read := run(n, key, one.name+", a read", query.Request{Query: endless + counted})
-		write := run(n, key, one.name+", a write", query.Request{Query: endless + " CREATE (:Never)"})
+		read := run(n, key, one.name+", a read", statement.Request{Query: endless + counted})
+		write := run(n, key, one.name+", a write", statement.Request{Query: endless + " CREATE (:Never)"})
 		listed(t, c, n, 2)
 		if err := one.take(account, key); err != nil {
 			t.Fatal(err)
@@ -148,10 +150,10 @@ func TestQueries_RefusesOneTooMany(t *testing.T) {
 	_, other := c.Tenant(t, "bob")
 	under := map[string]*running{}
 	for _, state := range []string{"running", "waiting"} {
-		under[state] = run(n, key, "one "+state, query.Request{Query: endless + counted})
+		under[state] = run(n, key, "one "+state, statement.Request{Query: endless + counted})
 		apitest.WaitFor(t, "one "+state, func() bool { return queryIn(t, n, operator, state) != "" })
 	}
-	_, err := ask(n, key, query.Request{Query: "RETURN 1 AS x"})
+	_, err := ask(n, key, statement.Request{Query: "RETURN 1 AS x"})
 	wantSaid(t, "one too many", err, refusal.Overloaded, "queries")
 	must(t, n, other, "RETURN 1 AS x")
 	for _, state := range []string{"waiting", "running"} {
@@ -190,12 +192,12 @@ func TestLimits_AreNamedAtEveryDoor(t *testing.T) {
 		account, key := c.Tenant(t, name)
 		limits := account.Limits
 		change(&limits)
-		if _, err := leader.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: account.ID.String(), Limits: &limits}); err != nil {
+		if _, err := leader.Service.Components().Tenants.Update(t.Context(), operator, tenants.Change{ID: account.ID.String(), Limits: &limits}); err != nil {
 			t.Fatal(err)
 		}
 		for _, n := range nodes {
 			apitest.WaitFor(t, "the limits known", func() bool {
-				known, err := n.Service.Tenant(t.Context(), c.Operator(t, n), account.ID.String())
+				known, err := n.Service.Components().Tenants.Get(t.Context(), c.Operator(t, n), account.ID.String())
 				return err == nil && known.Limits == limits
 			})
 		}
@@ -222,12 +224,12 @@ func TestLimits_AreNamedAtEveryDoor(t *testing.T) {
 			{small, "memory", "WITH reduce(t = 'x', k IN range(1, 10) | t + t) AS t UNWIND range(1, 1000000) AS i RETURN size(collect(t + i)) AS n", 0, "max_query_memory_bytes", 1 << 20},
 			{small, "memory of a write", "WITH reduce(t = 'x', k IN range(1, 10) | t + t) AS t UNWIND range(1, 1000000) AS i WITH collect(t + i) AS l CREATE (:Never {n: size(l)})", 0, "max_query_memory_bytes", 1 << 20},
 		} {
-			principal, request := apitest.Authenticate(t, n, one.key), query.Request{Query: one.query, Timeout: one.timeout}
+			principal, request := apitest.Authenticate(t, n, one.key), statement.Request{Query: one.query, Timeout: one.timeout}
 			refused := endedWith(t, run(n, one.key, one.what, request), time.Now(), refusal.QueryLimitExceeded)
 			if refused.Quota != one.quota || refused.Limit != one.limit {
 				t.Errorf("%s on %s: got %s %d (%s), want %s %d", one.what, n.Name, refused.Quota, refused.Limit, refused.Detail, one.quota, one.limit)
 			}
-			tx, err := n.Service.Transactions().Begin(t.Context(), principal, query.TxSpec{})
+			tx, err := n.Service.Transactions().Begin(t.Context(), principal, transaction.TxSpec{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -261,7 +263,7 @@ func TestLimits_AreNamedWhenTheLeaderServesARead(t *testing.T) {
 	for range size.Long(10, 40) {
 		var refused *refusal.Error
 		apitest.WaitFor(t, "a read that reaches the leader in time", func() bool {
-			_, err := ask(follower, key, query.Request{Query: endless + counted, Timeout: 25 * time.Millisecond})
+			_, err := ask(follower, key, statement.Request{Query: endless + counted, Timeout: 25 * time.Millisecond})
 			return errors.As(err, &refused) && refused.Code == refusal.QueryLimitExceeded
 		})
 		if refused.Quota != "timeout_ms" || refused.Limit != 25 {

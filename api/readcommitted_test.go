@@ -8,9 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/tenancy"
@@ -57,14 +58,14 @@ func TestReadCommitted_LockCoversReads(t *testing.T) {
 		"MATCH ()-[r:R]->() SET r += {}", "CALL (t) { SET t += {} }", "FOREACH (one IN [t] | SET one += {})",
 	} {
 		tests[fmt.Sprint("after a transaction ", i)] = func(l locking) {
-			first, second := l.begin(fmt.Sprintf(next, lock, 0), "[1]"), l.hold(query.TxSpec{})
+			first, second := l.begin(fmt.Sprintf(next, lock, 0), "[1]"), l.hold(transaction.TxSpec{})
 			running := l.starts(func() (*answer, error) { return second.run(fmt.Sprintf(next, lock, 500)) })
 			time.Sleep(250 * time.Millisecond)
 			first.mustCommit()
 			running.returns("[2]")
 		}
 		tests[fmt.Sprint("after a single statement ", i)] = func(l locking) {
-			second := l.hold(query.TxSpec{})
+			second := l.hold(transaction.TxSpec{})
 			running := l.starts(func() (*answer, error) { return second.run(fmt.Sprintf(next, lock, 500)) })
 			time.Sleep(250 * time.Millisecond)
 			l.single(fmt.Sprintf(next, lock, 0), "[1]")
@@ -80,7 +81,7 @@ func TestReadCommitted_LockOutlivesItsClient(t *testing.T) {
 		l.at = l.leader
 		second := l.begin("CREATE (:Note)", "")
 		l.cluster.Links.Isolate(l.leader.Name)
-		_, err := ask(l.at, l.key, query.Request{Query: lockTag + " CREATE (:Invoice)", Timeout: 10 * time.Millisecond})
+		_, err := ask(l.at, l.key, statement.Request{Query: lockTag + " CREATE (:Invoice)", Timeout: 10 * time.Millisecond})
 		wantCode(l.T, "the abandoned write", err, refusal.UnknownOutcome)
 		l.cluster.Links.Heal(l.leader.Name)
 		got, err := second.run(lockTag + " WITH t MATCH (i:Invoice) RETURN count(i)")
@@ -119,7 +120,7 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 		},
 		"two link and update in one statement": func(l locking) {
 			const follow = "MATCH (a:Counter {id: %d}), (b:Counter {id: %d}) CREATE (a)-[:F]->(b) SET a.n = a.n + 1"
-			first, second := l.begin(fmt.Sprintf(follow, 1, 2), ""), l.hold(query.TxSpec{})
+			first, second := l.begin(fmt.Sprintf(follow, 1, 2), ""), l.hold(transaction.TxSpec{})
 			waiting := l.waitsIn(second, fmt.Sprintf(follow, 2, 1))
 			first.mustCommit()
 			waiting.returns("")
@@ -140,7 +141,7 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 			linker, holder := l.begin(attachTag, ""), l.begin(lockTag, "")
 			ctx, cancel := context.WithTimeout(l.Context(), 900*time.Millisecond)
 			defer cancel()
-			if _, err := linker.held.Cypher(ctx, query.Request{Query: "MATCH (c:Counter {id: 1}) CALL apoc.util.sleep(500) SET c.n = 1"}, &answer{}); err != nil {
+			if _, err := linker.held.Cypher(ctx, statement.Request{Query: "MATCH (c:Counter {id: 1}) CALL apoc.util.sleep(500) SET c.n = 1"}, &answer{}); err != nil {
 				l.Fatal(err)
 			}
 			holder.mustCommit()
@@ -148,7 +149,7 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 		},
 		"a creation under the locks of both ends": func(l locking) {
 			const ends = "MATCH (t:Tag), (c:Counter {id: 1}) "
-			holder, merger := l.begin(ends+"CALL apoc.lock.nodes([t, c])", ""), l.hold(query.TxSpec{})
+			holder, merger := l.begin(ends+"CALL apoc.lock.nodes([t, c])", ""), l.hold(transaction.TxSpec{})
 			waiting := l.waitsIn(merger, ends+"MERGE (t)-[:HAS]->(c)")
 			holder.mustRun(ends+"WHERE NOT (t)--(c) CREATE (t)-[:HAS]->(c)", "")
 			holder.mustCommit()
@@ -157,7 +158,7 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 			l.single(tagUses, "[1]")
 		},
 		"a commit gives up": func(l locking) {
-			holder, adder := l.hold(query.TxSpec{Idle: 5 * time.Minute}), l.hold(query.TxSpec{Idle: 5 * time.Minute})
+			holder, adder := l.hold(transaction.TxSpec{Idle: 5 * time.Minute}), l.hold(transaction.TxSpec{Idle: 5 * time.Minute})
 			holder.mustRun(lockTag, "")
 			adder.mustRun(attachTag, "")
 			waiting := l.waitsAtCommit(adder)
@@ -180,9 +181,9 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 		"a deleted neighbour": {"MATCH (p:Post) DETACH DELETE p", "[0]"},
 	} {
 		for how, start := range map[string]func(locking) *pending{
-			" alone": func(l locking) *pending { return l.waitsAlone(query.Request{Query: change.text}) },
+			" alone": func(l locking) *pending { return l.waitsAlone(statement.Request{Query: change.text}) },
 			" in a transaction": func(l locking) *pending {
-				h := l.hold(query.TxSpec{})
+				h := l.hold(transaction.TxSpec{})
 				return l.waits(func() (*answer, error) {
 					got, err := h.run(change.text)
 					if err == nil {
@@ -209,8 +210,8 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 // TestReadCommitted_SerializableWriterEndsTheHolder: around a change of the setting, a serializable writer passes a node's lock.
 func TestReadCommitted_SerializableWriterEndsTheHolder(t *testing.T) {
 	set := func(l locking, isolation tenancy.Isolation) {
-		change := api.TenantChange{ID: apitest.Authenticate(l, l.at, l.key).Tenant().String(), Settings: tenancy.Settings{Isolation: &isolation}}
-		_, err := l.leader.Service.UpdateTenant(l.Context(), l.cluster.Operator(l, l.leader), change)
+		change := tenants.Change{ID: apitest.Authenticate(l, l.at, l.key).Tenant().String(), Settings: tenancy.Settings{Isolation: &isolation}}
+		_, err := l.leader.Service.Components().Tenants.Update(l.Context(), l.cluster.Operator(l, l.leader), change)
 		wantCode(l.T, "the change", err, "")
 	}
 	deletes := func(l locking, holder *heldTx) {
@@ -254,7 +255,7 @@ func TestReadCommitted_MergesOfOneRelationshipTakeTurns(t *testing.T) {
 		"one end is bound": {"MERGE (t)-[:IN]->(c)", "MERGE (t)-[:IN]->(:Counter)"},
 	} {
 		tests[name] = func(l locking) {
-			first, second := l.begin(ends+pair[0], ""), l.hold(query.TxSpec{})
+			first, second := l.begin(ends+pair[0], ""), l.hold(transaction.TxSpec{})
 			waiting := l.waitsIn(second, ends+pair[1])
 			first.mustCommit()
 			waiting.returns("")
@@ -287,7 +288,7 @@ func TestReadCommitted_MergesOfOneRelationshipTakeTurns(t *testing.T) {
 func TestReadCommitted_DiscardedRunsCostNoRunningTime(t *testing.T) {
 	atReadCommitted(t, map[string]func(locking){"ann": func(l locking) {
 		const run = 900 * time.Millisecond
-		h := l.hold(query.TxSpec{})
+		h := l.hold(transaction.TxSpec{})
 		for i := range int(tx.MaxBusy/run) - 1 {
 			l.single(fmt.Sprintf("CREATE (:Job {id: %d})", i), "")
 			lock := fmt.Sprintf("MATCH (j:Job {id: %d}) SET j.taken = true", i)
@@ -384,7 +385,7 @@ func TestReadCommitted_WaitsEndWithTheirGrounds(t *testing.T) {
 func TestTransactions_EndWhenTheirLeaderFallsSilent(t *testing.T) {
 	atReadCommitted(t, map[string]func(locking){"ann": func(l locking) {
 		l.begin(lockTag, "")
-		first := l.waitsIn(l.hold(query.TxSpec{}), lockTag)
+		first := l.waitsIn(l.hold(transaction.TxSpec{}), lockTag)
 		later := l.waitsIn(l.begin(raiseFirst, "[1]"), lockTag)
 		l.cluster.Links.Freeze(l.leader.Name)
 		<-time.After(5 * time.Second) // an election, and the grace for the old leader

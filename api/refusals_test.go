@@ -11,9 +11,14 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/restores"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/bookmark"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/bulk"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -50,10 +55,10 @@ var ungranted = []string{"Allow", "Rate", "Load", "Look", "Count", "Charge"}
 func mayNothing(t *testing.T, c *apitest.Cluster, account tenancy.Account) {
 	n := c.Follower(t)
 	callers := map[string]tenancy.Principal{"nobody": {}}
-	for name, spec := range map[string]api.KeySpec{
+	for name, spec := range map[string]keys.Spec{
 		"a tenant's key": {Tenant: account.ID.String(), Name: "none"}, "an operator's key": {Operator: true, Name: "none"},
 	} {
-		made, err := n.Service.CreateKey(t.Context(), c.Operator(t, n), spec) // the zero set is the empty list
+		made, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), spec) // the zero set is the empty list
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -94,10 +99,10 @@ func argumentsOf(ctx context.Context, method reflect.Type, p tenancy.Principal) 
 			arguments = append(arguments, reflect.ValueOf(ctx))
 		case reflect.TypeFor[tenancy.Principal]():
 			arguments, takes = append(arguments, reflect.ValueOf(p)), true
-		case reflect.TypeFor[query.Transfer]():
-			arguments, takes = append(arguments, reflect.ValueOf(query.Transfer{Principal: p})), true
-		case reflect.TypeFor[query.Request]():
-			arguments, takes = append(arguments, reflect.ValueOf(query.Request{Principal: p, Query: "CREATE (:X)"})), true
+		case reflect.TypeFor[bulk.Transfer]():
+			arguments, takes = append(arguments, reflect.ValueOf(bulk.Transfer{Principal: p})), true
+		case reflect.TypeFor[statement.Request]():
+			arguments, takes = append(arguments, reflect.ValueOf(statement.Request{Principal: p, Query: "CREATE (:X)"})), true
 		default:
 			arguments = append(arguments, reflect.Zero(in))
 		}
@@ -108,11 +113,11 @@ func argumentsOf(ctx context.Context, method reflect.Type, p tenancy.Principal) 
 // sameWords: refusals of the leader keep their code when a follower forwards the request.
 func sameWords(t *testing.T, c *apitest.Cluster, account tenancy.Account) {
 	id, leader := account.ID.String(), c.Leader(t)
-	ended, err := leader.Service.CreateKey(t.Context(), c.Operator(t, leader), api.KeySpec{Tenant: id, Name: "ended", Test: true})
+	ended, err := leader.Service.Components().Keys.Create(t.Context(), c.Operator(t, leader), keys.Spec{Tenant: id, Name: "ended", Test: true})
 	if err != nil || ended.Record.Kind != tenancy.KeyTest {
 		t.Fatalf("got key %+v and error %v, want a test key", ended.Record, err)
 	}
-	if _, err := leader.Service.RevokeKey(t.Context(), c.Operator(t, leader), ended.Record.ID); err != nil {
+	if _, err := leader.Service.Components().Keys.Revoke(t.Context(), c.Operator(t, leader), ended.Record.ID); err != nil {
 		t.Fatal(err)
 	}
 	deleted, golden := tenancy.StatusDeleted, "golden"
@@ -123,22 +128,22 @@ func sameWords(t *testing.T, c *apitest.Cluster, account tenancy.Account) {
 			err  error
 			want refusal.Code
 		}{
-			"a tenant's name":             {second(s.CreateTenant(ctx, op, api.TenantSpec{Name: "\n"})), refusal.BadRequest},
-			"a plan nobody knows":         {second(s.CreateTenant(ctx, op, api.TenantSpec{Name: "x", Plan: golden})), refusal.BadRequest},
-			"a name that is taken":        {second(s.CreateTenant(ctx, op, api.TenantSpec{Name: "ann"})), refusal.AlreadyExists},
-			"no tenant to show":           {second(s.Tenant(ctx, op, "t999")), refusal.NotFound},
-			"no tenant's id":              {second(s.Tenant(ctx, op, "ann")), refusal.NotFound},
-			"no tenant to change":         {second(s.UpdateTenant(ctx, op, api.TenantChange{ID: "t999"})), refusal.NotFound},
-			"deleted by a change":         {second(s.UpdateTenant(ctx, op, api.TenantChange{ID: id, Status: &deleted})), refusal.BadRequest},
-			"a change to no plan":         {second(s.UpdateTenant(ctx, op, api.TenantChange{ID: id, Plan: &golden})), refusal.BadRequest},
-			"no tenant to delete":         {s.DeleteTenant(ctx, op, "t999"), refusal.NotFound},
-			"no tenant's usage":           {second(s.TenantUsage(ctx, op, "t999")), refusal.NotFound},
+			"a tenant's name":             {second(s.Components().Tenants.Create(ctx, op, tenants.Spec{Name: "\n"})), refusal.BadRequest},
+			"a plan nobody knows":         {second(s.Components().Tenants.Create(ctx, op, tenants.Spec{Name: "x", Plan: golden})), refusal.BadRequest},
+			"a name that is taken":        {second(s.Components().Tenants.Create(ctx, op, tenants.Spec{Name: "ann"})), refusal.AlreadyExists},
+			"no tenant to show":           {second(s.Components().Tenants.Get(ctx, op, "t999")), refusal.NotFound},
+			"no tenant's id":              {second(s.Components().Tenants.Get(ctx, op, "ann")), refusal.NotFound},
+			"no tenant to change":         {second(s.Components().Tenants.Update(ctx, op, tenants.Change{ID: "t999"})), refusal.NotFound},
+			"deleted by a change":         {second(s.Components().Tenants.Update(ctx, op, tenants.Change{ID: id, Status: &deleted})), refusal.BadRequest},
+			"a change to no plan":         {second(s.Components().Tenants.Update(ctx, op, tenants.Change{ID: id, Plan: &golden})), refusal.BadRequest},
+			"no tenant to delete":         {s.Components().Tenants.Delete(ctx, op, "t999"), refusal.NotFound},
+			"no tenant's usage":           {second(s.Components().Tenants.Usage(ctx, op, "t999")), refusal.NotFound},
 			"no tenant's usage as a tool": {second(s.ToolTenantUsage(ctx, op, "t999")), refusal.NotFound},
-			"a key of no tenant":          {second(s.CreateKey(ctx, op, api.KeySpec{Tenant: "t999", Name: "k"})), refusal.NotFound},
-			"a key's name":                {second(s.CreateKey(ctx, op, api.KeySpec{Tenant: id, Name: "\n"})), refusal.BadRequest},
-			"no key to revoke":            {second(s.RevokeKey(ctx, op, "0123456789abcdef")), refusal.NotFound},
-			"no key to rotate":            {second(s.RotateKey(ctx, op, api.KeyRotation{ID: "0123456789abcdef"})), refusal.NotFound},
-			"an ended key to rotate":      {second(s.RotateKey(ctx, op, api.KeyRotation{ID: ended.Record.ID})), refusal.Conflict},
+			"a key of no tenant":          {second(s.Components().Keys.Create(ctx, op, keys.Spec{Tenant: "t999", Name: "k"})), refusal.NotFound},
+			"a key's name":                {second(s.Components().Keys.Create(ctx, op, keys.Spec{Tenant: id, Name: "\n"})), refusal.BadRequest},
+			"no key to revoke":            {second(s.Components().Keys.Revoke(ctx, op, "0123456789abcdef")), refusal.NotFound},
+			"no key to rotate":            {second(s.Components().Keys.Rotate(ctx, op, keys.Rotation{ID: "0123456789abcdef"})), refusal.NotFound},
+			"an ended key to rotate":      {second(s.Components().Keys.Rotate(ctx, op, keys.Rotation{ID: ended.Record.ID})), refusal.Conflict},
 			"leadership to nobody":        {s.TransferLeadership(ctx, op, "n9"), refusal.NotFound},
 			"nobody to drain":             {second(s.DrainMember(ctx, op, "n9")), refusal.NotFound},
 			"nobody's way out":            {second(s.DrainOf(ctx, op, "n9")), refusal.NotFound},
@@ -146,8 +151,8 @@ func sameWords(t *testing.T, c *apitest.Cluster, account tenancy.Account) {
 			"nobody to remove":            {second(s.RemoveMember(ctx, op, "n9")), refusal.NotFound},
 			"records, more than a page":   {second(s.AuditAll(ctx, op, api.AuditQuery{Limit: -1})), refusal.BadRequest},
 			"no query's id":               {s.Activity().Kill(ctx, op, "x"), refusal.NotFound},
-			"an import into no database":  {second(s.ImportTenant(ctx, op, api.Import{Tenant: id, Database: "No!"})), refusal.BadRequest},
-			"a piece for no database":     {second(s.ImportTenant(ctx, op, api.Import{Tenant: id, Database: "No!", Piece: &api.ImportPiece{}})), refusal.BadRequest},
+			"an import into no database":  {second(s.Components().Restores.Import(ctx, op, restores.Import{Tenant: id, Database: "No!"})), refusal.BadRequest},
+			"a piece for no database":     {second(s.Components().Restores.Import(ctx, op, restores.Import{Tenant: id, Database: "No!", Piece: &restores.ImportPiece{}})), refusal.BadRequest},
 			"no query here":               {s.Activity().Kill(ctx, op, n.Raft.Self().ID+".99"), refusal.NotFound},
 			"no query there":              {s.Activity().Kill(ctx, op, leader.Raft.Self().ID+".99"), refusal.NotFound},
 			"no query to show":            {second(s.Activity().Get(ctx, op, "x.1")), refusal.NotFound},
@@ -200,50 +205,50 @@ func TestCypher_HoldsARequestToItsBounds(t *testing.T) {
 	const read, write = "RETURN 1 AS x", "CREATE (:A)"
 	beforeRestore := c.Bookmark(t, account.ID, bookmark.Position{Epoch: leader.Machine.Epoch() + 1, Index: 1})
 	for what, one := range map[string]struct {
-		request query.Request
+		request statement.Request
 		want    refusal.Code
 	}{
-		"a read of another epoch":  {query.Request{Query: read, Bookmark: beforeRestore}, refusal.BookmarkInvalid},
-		"a write of another epoch": {query.Request{Query: write, Bookmark: beforeRestore}, refusal.BookmarkInvalid},
-		"no such level":            {query.Request{Query: read, Consistency: "now"}, refusal.BadRequest},
-		"no bookmark":              {query.Request{Query: read, Consistency: query.AtBookmark}, refusal.BadRequest},
-		"a write here alone":       {query.Request{Query: write, Consistency: query.Local}, refusal.BadRequest},
-		"a write at no bookmark":   {query.Request{Query: write, Bookmark: "nxb_x"}, refusal.BookmarkInvalid},
-		"a long key":               {query.Request{Query: write, IdempotencyKey: strings.Repeat("k", 256)}, refusal.BadRequest},
-		"a key with a space":       {query.Request{Query: write, IdempotencyKey: "a b"}, refusal.BadRequest},
-		"younger than can be":      {query.Request{Query: read, Consistency: query.Local, MaxStaleness: 1}, refusal.Stale},
-		"no database's name":       {query.Request{Query: read, Database: "No!"}, refusal.BadRequest},
+		"a read of another epoch":  {statement.Request{Query: read, Bookmark: beforeRestore}, refusal.BookmarkInvalid},
+		"a write of another epoch": {statement.Request{Query: write, Bookmark: beforeRestore}, refusal.BookmarkInvalid},
+		"no such level":            {statement.Request{Query: read, Consistency: "now"}, refusal.BadRequest},
+		"no bookmark":              {statement.Request{Query: read, Consistency: statement.AtBookmark}, refusal.BadRequest},
+		"a write here alone":       {statement.Request{Query: write, Consistency: statement.Local}, refusal.BadRequest},
+		"a write at no bookmark":   {statement.Request{Query: write, Bookmark: "nxb_x"}, refusal.BookmarkInvalid},
+		"a long key":               {statement.Request{Query: write, IdempotencyKey: strings.Repeat("k", 256)}, refusal.BadRequest},
+		"a key with a space":       {statement.Request{Query: write, IdempotencyKey: "a b"}, refusal.BadRequest},
+		"younger than can be":      {statement.Request{Query: read, Consistency: statement.Local, MaxStaleness: 1}, refusal.Stale},
+		"no database's name":       {statement.Request{Query: read, Database: "No!"}, refusal.BadRequest},
 	} {
 		if _, err := ask(follower, key, one.request); code(err) != one.want {
 			t.Errorf("%s: got %v, want %s", what, err, one.want)
 		}
 	}
-	if _, err := begin(c, key, 0, query.TxSpec{Bookmark: beforeRestore}); code(err) != refusal.BookmarkInvalid {
+	if _, err := begin(c, key, 0, transaction.TxSpec{Bookmark: beforeRestore}); code(err) != refusal.BookmarkInvalid {
 		t.Errorf("a bookmark of another epoch: got %v, want BOOKMARK_INVALID", err)
 	}
-	for _, request := range []query.Request{{Query: read, Timeout: time.Hour}, {Query: read, Consistency: query.Local, MaxStaleness: time.Hour}} {
+	for _, request := range []statement.Request{{Query: read, Timeout: time.Hour}, {Query: read, Consistency: statement.Local, MaxStaleness: time.Hour}} {
 		out, err := ask(follower, key, request)
 		if err != nil || len(out.summary.Notifications) != 1 || out.summary.Notifications[0].Code != "LIMIT_CAPPED" {
 			t.Errorf("%+v: got notifications %+v and error %v, want LIMIT_CAPPED", request, out.summary.Notifications, err)
 		}
 	}
 	timeless := tenancy.Limits{MaxQueryMs: tenancy.NoLimit()}
-	if _, err := leader.Service.UpdateTenant(t.Context(), c.Operator(t, leader), api.TenantChange{ID: account.ID.String(), Limits: &timeless}); err != nil {
+	if _, err := leader.Service.Components().Tenants.Update(t.Context(), c.Operator(t, leader), tenants.Change{ID: account.ID.String(), Limits: &timeless}); err != nil {
 		t.Fatal(err)
 	}
 	for _, n := range []*apitest.Node{leader, follower} { // without any deadline, locally or forwarded
 		out := &answer{}
-		summary, err := n.Service.Cypher(context.Background(), query.Request{Principal: apitest.Authenticate(t, n, key), Query: write}, out)
+		summary, err := n.Service.Cypher(context.Background(), statement.Request{Principal: apitest.Authenticate(t, n, key), Query: write}, out)
 		if err != nil || summary.Stats.NodesCreated != 1 {
 			t.Errorf("a write without a time limit on %s: got %+v and error %v, want 1 node created", n.Name, summary, err)
 		}
 	}
 	nothing := tenancy.Limits{MaxResultRows: tenancy.LimitOf(0)}
-	if _, err := leader.Service.UpdateTenant(t.Context(), c.Operator(t, leader), api.TenantChange{ID: account.ID.String(), Limits: &nothing}); err != nil {
+	if _, err := leader.Service.Components().Tenants.Update(t.Context(), c.Operator(t, leader), tenants.Change{ID: account.ID.String(), Limits: &nothing}); err != nil {
 		t.Fatal(err)
 	}
 	var refused *refusal.Error
-	if _, err := ask(leader, key, query.Request{Query: read}); !errors.As(err, &refused) || refused.Code != refusal.QueryLimitExceeded || refused.Quota != "max_result_rows" {
+	if _, err := ask(leader, key, statement.Request{Query: read}); !errors.As(err, &refused) || refused.Code != refusal.QueryLimitExceeded || refused.Quota != "max_result_rows" {
 		t.Errorf("a limit of 0 rows: got %v, want QUERY_LIMIT_EXCEEDED for max_result_rows", err)
 	}
 }
@@ -260,7 +265,7 @@ func TestCypher_AKeyKeepsItsRefusalAndLargeAnswers(t *testing.T) {
 	leader := c.Leader(t)
 	must(t, leader, key, "CREATE CONSTRAINT one FOR (u:User) REQUIRE u.mail IS UNIQUE")
 	must(t, leader, key, "CREATE (:User {mail: 'a'})")
-	doubled := query.Request{Query: "CREATE (:User {mail: 'a'})", IdempotencyKey: "doubled"}
+	doubled := statement.Request{Query: "CREATE (:User {mail: 'a'})", IdempotencyKey: "doubled"}
 	var first *refusal.Error
 	if _, err := ask(leader, key, doubled); !errors.As(err, &first) || first.Code != refusal.ConstraintViolation {
 		t.Fatalf("got %v, want CONSTRAINT_VIOLATION", err)
@@ -272,7 +277,7 @@ func TestCypher_AKeyKeepsItsRefusalAndLargeAnswers(t *testing.T) {
 			t.Errorf("%s: got %v, want %v as at first", n.Name, err, first)
 		}
 	}
-	long := query.Request{Query: "UNWIND range(1, 5000) AS i CREATE (l:Long {i: i}) RETURN l.i AS i", IdempotencyKey: "long"}
+	long := statement.Request{Query: "UNWIND range(1, 5000) AS i CREATE (l:Long {i: i}) RETURN l.i AS i", IdempotencyKey: "long"}
 	for i, n := range append([]*apitest.Node{leader}, c.Nodes...) {
 		out, err := ask(n, key, long)
 		if err != nil || out.summary.Replayed != (i > 0) || i == 0 && len(out.rows) == 0 || i > 0 && len(out.rows) > 0 {

@@ -9,12 +9,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/bulk"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/step"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft/reserve"
@@ -52,28 +53,28 @@ func (r restorer) version() *graph.Graph {
 }
 
 // prepare copies a version into a prepared database of each name.
-func (r restorer) prepare(source *graph.Graph, names ...string) (api.RestoreID, error) {
+func (r restorer) prepare(source *graph.Graph, names ...string) (restores.ID, error) {
 	ctx, operator, meta := r.t.Context(), r.cluster.Operator(r.t, r.via), source.Meta()
-	plan := api.RestorePlan{Tenant: r.tenant.String()}
+	plan := restores.Plan{Tenant: r.tenant.String()}
 	for _, name := range names {
 		size := command.Size{Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes}
-		plan.Databases = append(plan.Databases, fsm.RestoreDatabase{Name: name, Digest: meta.Digest, Size: size})
+		plan.Databases = append(plan.Databases, command.RestoreDatabase{Name: name, Digest: meta.Digest, Size: size})
 	}
-	info, err := r.via.Service.PrepareRestore(ctx, operator, plan)
-	id := api.RestoreID{Tenant: plan.Tenant, Set: info.Set.ID}
+	info, err := r.via.Service.Components().Restores.Prepare(ctx, operator, plan)
+	id := restores.ID{Tenant: plan.Tenant, Set: info.Set.ID}
 	for _, name := range names {
 		for pieces := graph.NewCopy(source, graph.DraftLimits{}); err == nil && pieces.Made().Digest != meta.Digest; {
-			piece := api.ImportPiece{Before: pieces.Made().Digest}
+			piece := restores.ImportPiece{Before: pieces.Made().Digest}
 			if piece.Changes, err = pieces.Next(); err == nil {
 				piece.After = pieces.Made().Digest
-				_, err = r.via.Service.FillRestore(ctx, operator, api.RestorePiece{Restore: id, Database: name, Piece: &piece})
+				_, err = r.via.Service.Components().Restores.Fill(ctx, operator, restores.Piece{Restore: id, Database: name, Piece: &piece})
 			}
 		}
 	}
 	return id, err
 }
 
-func (r restorer) mustPrepare(source *graph.Graph, names ...string) api.RestoreID {
+func (r restorer) mustPrepare(source *graph.Graph, names ...string) restores.ID {
 	r.t.Helper()
 	id, err := r.prepare(source, names...)
 	if err != nil {
@@ -83,13 +84,13 @@ func (r restorer) mustPrepare(source *graph.Graph, names ...string) api.RestoreI
 }
 
 // swap swaps a set in, and returns the replaced one.
-func (r restorer) swap(id api.RestoreID) api.RestoreID {
+func (r restorer) swap(id restores.ID) restores.ID {
 	r.t.Helper()
-	info, err := r.via.Service.SwapRestore(r.t.Context(), r.cluster.Operator(r.t, r.via), api.RestoreSwap{Restore: id, Keep: time.Hour})
+	info, err := r.via.Service.Components().Restores.Swap(r.t.Context(), r.cluster.Operator(r.t, r.via), restores.Swap{Restore: id, Keep: time.Hour})
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	return api.RestoreID{Tenant: id.Tenant, Set: info.Set.ID}
+	return restores.ID{Tenant: id.Tenant, Set: info.Set.ID}
 }
 
 func (r restorer) want(n *apitest.Node, text, want string) {
@@ -123,7 +124,7 @@ func TestRestoreInPlace_UnderReadersAndWriters(t *testing.T) {
 	for _, n := range c.Nodes {
 		clients.Go(func() {
 			for !over.Load() {
-				if _, err := ask(n, r.key, query.Request{Query: "CREATE (:W)"}); err != nil {
+				if _, err := ask(n, r.key, statement.Request{Query: "CREATE (:W)"}); err != nil {
 					t.Errorf("a write on %s: %v", n.Name, err)
 					return
 				}
@@ -133,8 +134,8 @@ func TestRestoreInPlace_UnderReadersAndWriters(t *testing.T) {
 		clients.Go(func() {
 			for !over.Load() {
 				before := swaps.Load()
-				first, err1 := ask(n, r.key, query.Request{Query: countP})
-				second, err2 := ask(n, r.key, query.Request{Query: countP, Database: "second"})
+				first, err1 := ask(n, r.key, statement.Request{Query: countP})
+				second, err2 := ask(n, r.key, statement.Request{Query: countP, Database: "second"})
 				if err := errors.Join(err1, err2); err != nil {
 					t.Errorf("a read on %s: %v", n.Name, err)
 					return
@@ -179,7 +180,7 @@ func TestRestoreInPlace_AWaitingReadSeesTheSwap(t *testing.T) {
 	r.want(follower, countP, "[0]")
 	release := follower.Gate.Hold()
 	r.swap(id)
-	request := query.Request{Query: countP, Bookmark: must(t, r.via, r.key, countP).summary.Bookmark}
+	request := statement.Request{Query: countP, Bookmark: must(t, r.via, r.key, countP).summary.Bookmark}
 	var got *answer
 	var err error
 	var reader sync.WaitGroup
@@ -209,14 +210,14 @@ func TestRestoreInPlace_OpenWork(t *testing.T) {
 	}
 	id := r.mustPrepare(r.version(), "default")
 	must(t, n, r.key, "DROP INDEX words")
-	once := query.Request{Query: "CREATE (p:P {i: 3}) RETURN id(p)", IdempotencyKey: "once"}
+	once := statement.Request{Query: "CREATE (p:P {i: 3}) RETURN id(p)", IdempotencyKey: "once"}
 	if _, err := ask(n, r.key, once); err != nil {
 		t.Fatal(err)
 	}
-	reader, writer, late := mustBegin(t, c, r.key, query.TxSpec{}), mustBegin(t, c, r.key, query.TxSpec{}), mustBegin(t, c, r.key, query.TxSpec{})
+	reader, writer, late := mustBegin(t, c, r.key, transaction.TxSpec{}), mustBegin(t, c, r.key, transaction.TxSpec{}), mustBegin(t, c, r.key, transaction.TxSpec{})
 	writer.mustRun(t, "MATCH (p:P {i: 1}) SET p.x = 1", "")
 	importStep := func(number uint32) error {
-		transfer := query.Transfer{Principal: apitest.Authenticate(t, n, r.key), IdempotencyKey: "import"}
+		transfer := bulk.Transfer{Principal: apitest.Authenticate(t, n, r.key), IdempotencyKey: "import"}
 		_, err := n.Service.Transfers().ImportStep(t.Context(), transfer, step.Step{Number: number, Data: new(step.Builder).Data(nil)})
 		return err
 	}
@@ -239,8 +240,8 @@ func TestRestoreInPlace_OpenWork(t *testing.T) {
 	r.want(n, "CALL db.index.fulltext.queryNodes('words', 'whale') YIELD node RETURN node.i", "[2]")
 	r.want(n, "CALL db.index.vector.queryNodes('near', 1, [0.9, 0.1]) YIELD node RETURN node.i", "[1]")
 	r.want(n, "SHOW DATABASES YIELD name, default WHERE name <> 'system' RETURN default", "[true]")
-	mustBegin(t, c, r.key, query.TxSpec{}).mustRun(t, "CREATE (n) RETURN id(n)", "[3]")
-	_, err = ask(n, r.key, query.Request{Query: "CREATE (:P {i: 1})"})
+	mustBegin(t, c, r.key, transaction.TxSpec{}).mustRun(t, "CREATE (n) RETURN id(n)", "[3]")
+	_, err = ask(n, r.key, statement.Request{Query: "CREATE (:P {i: 1})"})
 	wantCode(t, "a duplicate", err, refusal.ConstraintViolation)
 }
 

@@ -11,6 +11,8 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/graph/value"
@@ -64,7 +66,7 @@ type asked struct {
 }
 
 // start sends a request; the test does not end before the answer.
-func (s *scene) start(t *testing.T, n *apitest.Node, request query.Request) *asked {
+func (s *scene) start(t *testing.T, n *apitest.Node, request statement.Request) *asked {
 	t.Helper()
 	a := &asked{done: make(chan struct{})}
 	t.Cleanup(func() { <-a.done })
@@ -81,7 +83,7 @@ func (s *scene) count(t *testing.T, n *apitest.Node, label string) string {
 	var got *answer
 	apitest.WaitFor(t, "a strong read", func() bool {
 		var err error
-		got, err = ask(n, s.key, query.Request{Query: "MATCH (n:" + label + ") RETURN count(n) AS n"})
+		got, err = ask(n, s.key, statement.Request{Query: "MATCH (n:" + label + ") RETURN count(n) AS n"})
 		return err == nil
 	})
 	return got.text()
@@ -98,7 +100,7 @@ func TestScenario_EntryOnAMajorityWhoseLeaderFell(t *testing.T) {
 		s := newScene(t)
 		letter := s.Links.LoseAnswers(s.leader.Name, large)
 		text := value.NewMap([]string{"text"}, []value.Value{value.String(strings.Repeat("x", large))})
-		write := s.start(t, s.leader, query.Request{Query: "CREATE (:Once {text: $text})", Parameters: text})
+		write := s.start(t, s.leader, statement.Request{Query: "CREATE (:Once {text: $text})", Parameters: text})
 		select {
 		case <-letter.Answered:
 		case <-write.done:
@@ -126,7 +128,7 @@ func TestScenario_ForwardedWriteWhoseAnswerIsLost(t *testing.T) {
 		s := newScene(t)
 		release := s.leader.Gate.Hold()
 		defer release()
-		write := s.start(t, s.follower, query.Request{Query: "CREATE (:Once)"})
+		write := s.start(t, s.follower, statement.Request{Query: "CREATE (:Once)"})
 		apitest.WaitFor(t, "the write to be in the log", s.leader.Gate.Waiting)
 		s.Links.Sever(s.follower.Name, s.leader.Name)
 		release()
@@ -167,7 +169,7 @@ func TestScenario_HolderAnswersByItsOwnMachine(t *testing.T) {
 		} {
 			release := s.leader.Gate.Hold()
 			defer release()
-			write := s.start(t, s.follower, query.Request{Query: one.query, IdempotencyKey: one.key})
+			write := s.start(t, s.follower, statement.Request{Query: one.query, IdempotencyKey: one.key})
 			select {
 			case <-write.done:
 			case <-time.After(apitest.Patience / 2):
@@ -205,7 +207,7 @@ func TestScenario_AReplayWhoseLeaderFell(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newScene(t)
 		text := value.NewMap([]string{"text"}, []value.Value{value.String(strings.Repeat("x", large))})
-		request := query.Request{Query: "CREATE (o:Once {text: $text}) RETURN 7 AS x", Parameters: text, IdempotencyKey: "once"}
+		request := statement.Request{Query: "CREATE (o:Once {text: $text}) RETURN 7 AS x", Parameters: text, IdempotencyKey: "once"}
 		if _, err := ask(s.leader, s.key, request); err != nil {
 			t.Fatal(err)
 		}
@@ -243,11 +245,11 @@ func TestScenario_TheClientLeavesAWriteUnderWay(t *testing.T) {
 		defer leave()
 		left := make(chan error, 1)
 		go func() {
-			_, err := s.follower.Service.Cypher(ctx, query.Request{Principal: p, Query: "CREATE (:Once)"}, &answer{})
+			_, err := s.follower.Service.Cypher(ctx, statement.Request{Principal: p, Query: "CREATE (:Once)"}, &answer{})
 			left <- err
 		}()
 		apitest.WaitFor(t, "the write on a majority", func() bool {
-			got, err := ask(s.third, s.key, query.Request{Query: "MATCH (n:Once) RETURN count(n) AS n", Consistency: query.Local})
+			got, err := ask(s.third, s.key, statement.Request{Query: "MATCH (n:Once) RETURN count(n) AS n", Consistency: statement.Local})
 			return err == nil && got.text() == "[1]"
 		})
 		leave()
@@ -284,7 +286,7 @@ func TestScenario_RowsThatBreakOff(t *testing.T) {
 		defer cancel()
 		const rows = 200
 		sink := &torn{cut: func() { s.Links.Sever(s.follower.Name, s.leader.Name) }}
-		_, err := s.follower.Service.Cypher(ctx, query.Request{
+		_, err := s.follower.Service.Cypher(ctx, statement.Request{
 			Principal: p, Query: "UNWIND range(1, 200) AS i CREATE (:Once) RETURN $text AS text",
 			Parameters: value.NewMap([]string{"text"}, []value.Value{value.String(strings.Repeat("x", large/10))}),
 		}, sink)
@@ -312,7 +314,7 @@ func TestScenario_ForwardOfAnEarlierTermArrivesLate(t *testing.T) {
 		principal := apitest.Authenticate(t, s.follower, s.key)
 		letter, err := wire.Marshal(&query.Hop{
 			Term: term, ID: leader.NewRequestID(), KeyID: principal.KeyID(), AuthVersion: principal.AuthVersion(), Query: "CREATE (:Late)",
-			Parameters: value.AppendEncoded(nil, value.MapOf(value.NewMap(nil, nil))), Consistency: query.Strong,
+			Parameters: value.AppendEncoded(nil, value.MapOf(value.NewMap(nil, nil))), Consistency: statement.Strong,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -369,11 +371,11 @@ func TestScenario_ALeaderThatStoodStill(t *testing.T) {
 		leadStill(s.leader.Service, term)
 		for what, ask := range map[string]func(context.Context) error{
 			"a write that finds all": func(ctx context.Context) error {
-				_, err := s.leader.Service.Cypher(ctx, query.Request{Principal: p, Query: "MERGE (c:Counter) RETURN c.n"}, &answer{})
+				_, err := s.leader.Service.Cypher(ctx, statement.Request{Principal: p, Query: "MERGE (c:Counter) RETURN c.n"}, &answer{})
 				return err
 			},
 			"a transaction": func(ctx context.Context) error {
-				_, err := s.leader.Service.Transactions().Begin(ctx, p, query.TxSpec{})
+				_, err := s.leader.Service.Transactions().Begin(ctx, p, transaction.TxSpec{})
 				return err
 			},
 			"the end of a database": func(ctx context.Context) error { return s.leader.Service.DropDatabase(ctx, p, "newer", nil) },

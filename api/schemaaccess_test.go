@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -21,7 +21,7 @@ func TestCypher_IndexesAndConstraintsNeedSchemaRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	limited, err := n.Service.CreateKey(t.Context(), c.Operator(t, n), api.KeySpec{Tenant: account.ID.String(), Name: "data", Functions: functions})
+	limited, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: "data", Functions: functions})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +31,7 @@ func TestCypher_IndexesAndConstraintsNeedSchemaRead(t *testing.T) {
 		"RETURN apoc.schema.relationship.indexExists('R', ['k'])", "RETURN apoc.schema.relationship.constraintExists('R', ['k'])",
 		"CALL apoc.cypher.run('CALL apoc.schema.nodes()', {})", "CALL apoc.schema.nodes() YIELD name CREATE (:Copy {name: name})",
 	} {
-		_, err := ask(n, limited.Text, query.Request{Query: text})
+		_, err := ask(n, limited.Text, statement.Request{Query: text})
 		wantSaid(t, text, err, refusal.FunctionNotAllowed, "schema.read")
 		must(t, n, full, text)
 	}
@@ -63,7 +63,7 @@ func TestCypher_ShowAmongOtherClausesNeedsThePermissionsOfAll(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		key, err := n.Service.CreateKey(t.Context(), c.Operator(t, n), api.KeySpec{Tenant: account.ID.String(), Name: names[0], Functions: functions})
+		key, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: names[0], Functions: functions})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -78,13 +78,13 @@ func TestCypher_ShowAmongOtherClausesNeedsThePermissionsOfAll(t *testing.T) {
 		"SHOW INDEXES YIELD name SHOW DATABASES YIELD name AS database RETURN name, database",
 	} {
 		must(t, n, full, text)
-		_, err := ask(n, data, query.Request{Query: text})
+		_, err := ask(n, data, statement.Request{Query: text})
 		wantSaid(t, text, err, refusal.FunctionNotAllowed, "schema.read")
-		_, err = ask(n, schema, query.Request{Query: text})
+		_, err = ask(n, schema, statement.Request{Query: text})
 		wantSaid(t, text, err, refusal.FunctionNotAllowed, "cypher.")
 	}
 	for _, function := range []string{"apoc.map.fromNodes('A', 'k')", "apoc.cypher.runFirstColumnSingle('MATCH (a:A) RETURN a.k', {})", "apoc.meta.nodes.count(['A'])"} {
-		if got, err := ask(n, schema, query.Request{Query: "SHOW INDEXES YIELD name RETURN " + function}); err == nil {
+		if got, err := ask(n, schema, statement.Request{Query: "SHOW INDEXES YIELD name RETURN " + function}); err == nil {
 			t.Errorf("%s reads the graph with schema.read alone: %s", function, got.text())
 		}
 	}

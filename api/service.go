@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/bookmark"
@@ -24,7 +25,6 @@ import (
 	"github.com/hivellm/nexus/api/internal/plans"
 	"github.com/hivellm/nexus/api/internal/recent"
 	"github.com/hivellm/nexus/api/internal/residents"
-	"github.com/hivellm/nexus/api/internal/tenants"
 	"github.com/hivellm/nexus/api/internal/top"
 	"github.com/hivellm/nexus/api/internal/txnumber"
 	"github.com/hivellm/nexus/api/lane"
@@ -32,6 +32,7 @@ import (
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/staging"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
@@ -67,7 +68,7 @@ type Config struct {
 	// LockWait is transactions.lock_wait: how long a statement waits for locks; 0 = the default, negative = no locks are taken.
 	LockWait time.Duration
 	// Files says what LOAD CSV may read on this node; the zero value allows nothing but uploads.
-	Files query.FileSettings
+	Files staging.Settings
 	// Audit records who did what; nil for none. Its owner closes it after the service.
 	Audit *audit.Log
 	// AuditHeadsEvery is how often the heads of the audit logs are written to the replicated log; 0 = 10 s.

@@ -13,8 +13,9 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/scripts/test/leaks"
@@ -29,7 +30,7 @@ func TestMain(m *testing.M) {
 type answer struct {
 	columns []string
 	rows    []string
-	summary query.Summary
+	summary statement.Summary
 }
 
 func (a *answer) Columns(names []string) error {
@@ -44,7 +45,7 @@ func (a *answer) Row(encoded []byte) error {
 
 func (a *answer) text() string { return strings.Join(a.rows, "") }
 
-func ask(n *apitest.Node, key string, request query.Request) (*answer, error) {
+func ask(n *apitest.Node, key string, request statement.Request) (*answer, error) {
 	principal, err := n.Service.Authenticate(key)
 	if err != nil {
 		return nil, err
@@ -52,7 +53,7 @@ func ask(n *apitest.Node, key string, request query.Request) (*answer, error) {
 	return askAs(n, principal, request)
 }
 
-func askAs(n *apitest.Node, p tenancy.Principal, request query.Request) (*answer, error) {
+func askAs(n *apitest.Node, p tenancy.Principal, request statement.Request) (*answer, error) {
 	request.Principal, request.Route, request.ArrivedMs = p, "POST /cypher", time.Now().UnixMilli()
 	ctx, cancel := context.WithTimeout(context.Background(), apitest.Patience)
 	defer cancel()
@@ -65,7 +66,7 @@ func askAs(n *apitest.Node, p tenancy.Principal, request query.Request) (*answer
 // must runs a query with a valid key, and retries while the node cannot check keys.
 func must(t *testing.T, n *apitest.Node, key, text string) *answer {
 	t.Helper()
-	out, err := askAs(n, apitest.Authenticate(t, n, key), query.Request{Query: text})
+	out, err := askAs(n, apitest.Authenticate(t, n, key), statement.Request{Query: text})
 	if err != nil {
 		t.Fatalf("%s: %v", text, err)
 	}
@@ -106,17 +107,17 @@ func TestService_ThreeNodes(t *testing.T) {
 	t.Run("a bookmark works, but only for its tenant", func(t *testing.T) {
 		made := must(t, c.Nodes[0], ann, "CREATE (:Mark)")
 		for _, n := range c.Nodes {
-			got, err := ask(n, ann, query.Request{Query: "MATCH (m:Mark) RETURN count(m) AS n", Bookmark: made.summary.Bookmark})
-			if err != nil || got.text() != "[1]" || got.summary.Consistency != query.AtBookmark {
+			got, err := ask(n, ann, statement.Request{Query: "MATCH (m:Mark) RETURN count(m) AS n", Bookmark: made.summary.Bookmark})
+			if err != nil || got.text() != "[1]" || got.summary.Consistency != statement.AtBookmark {
 				t.Errorf("a read at the bookmark: got %v and error %v, want 1 node", got, err)
 			}
-			if _, err := ask(n, bob, query.Request{Query: "RETURN 1 AS n", Bookmark: made.summary.Bookmark}); code(err) != refusal.BookmarkInvalid {
+			if _, err := ask(n, bob, statement.Request{Query: "RETURN 1 AS n", Bookmark: made.summary.Bookmark}); code(err) != refusal.BookmarkInvalid {
 				t.Errorf("another tenant's bookmark: got %v, want BOOKMARK_INVALID", err)
 			}
 		}
 	})
 	t.Run("a key is replayed with its answer, on any node", func(t *testing.T) {
-		request := query.Request{Query: "CREATE (k:Keyed {x: $x}) RETURN k.x AS x", IdempotencyKey: "once", Parameters: value.NewMap([]string{"x"}, []value.Value{value.Int(7)})}
+		request := statement.Request{Query: "CREATE (k:Keyed {x: $x}) RETURN k.x AS x", IdempotencyKey: "once", Parameters: value.NewMap([]string{"x"}, []value.Value{value.Int(7)})}
 		for i := range 6 {
 			got, err := ask(c.Nodes[i%3], ann, request)
 			if err != nil || got.text() != "[7]" || got.summary.Replayed != (i > 0) {
@@ -134,14 +135,14 @@ func TestService_ThreeNodes(t *testing.T) {
 	t.Run("errors keep their code over a hop", func(t *testing.T) {
 		must(t, c.Nodes[0], ann, "CREATE CONSTRAINT one FOR (u:User) REQUIRE u.mail IS UNIQUE")
 		for i, n := range c.Nodes {
-			_, err := ask(n, ann, query.Request{Query: "CREATE (:User {mail: 'a'})"})
+			_, err := ask(n, ann, statement.Request{Query: "CREATE (:User {mail: 'a'})"})
 			if want := refusal.ConstraintViolation; i > 0 && code(err) != want {
 				t.Errorf("a duplicate value on node %d: got %v, want CONSTRAINT_VIOLATION", i, err)
 			}
-			if _, err := ask(n, ann, query.Request{Query: "CREATE (:X) RETURN y"}); code(err) != refusal.QuerySemantic && code(err) != refusal.QuerySyntax {
+			if _, err := ask(n, ann, statement.Request{Query: "CREATE (:X) RETURN y"}); code(err) != refusal.QuerySemantic && code(err) != refusal.QuerySyntax {
 				t.Errorf("an undefined variable: got %v, want QUERY_SEMANTIC or QUERY_SYNTAX", err)
 			}
-			if _, err := ask(n, ann, query.Request{Query: "RETURN 1 AS n", Database: "nowhere"}); code(err) != refusal.NotFound {
+			if _, err := ask(n, ann, statement.Request{Query: "RETURN 1 AS n", Database: "nowhere"}); code(err) != refusal.NotFound {
 				t.Errorf("a missing database: got %v, want NOT_FOUND", err)
 			}
 		}
@@ -168,7 +169,7 @@ func moveLeadership(t *testing.T, c *apitest.Cluster, key string) {
 	for w := range writers {
 		group.Go(func() {
 			for i := range each {
-				request := query.Request{Query: fmt.Sprintf("CREATE (:Moved {w: %d, i: %d})", w, i), IdempotencyKey: fmt.Sprintf("m-%d-%d", w, i)}
+				request := statement.Request{Query: fmt.Sprintf("CREATE (:Moved {w: %d, i: %d})", w, i), IdempotencyKey: fmt.Sprintf("m-%d-%d", w, i)}
 				if err := untilAnswered(c, key, request, w+i); err != nil {
 					t.Errorf("write %d of %d: %v", i, w, err)
 				}
@@ -189,7 +190,7 @@ func moveLeadership(t *testing.T, c *apitest.Cluster, key string) {
 }
 
 // untilAnswered retries with the same key as long as the error allows it.
-func untilAnswered(c *apitest.Cluster, key string, request query.Request, first int) error {
+func untilAnswered(c *apitest.Cluster, key string, request statement.Request, first int) error {
 	var err error
 	for try := range 20 {
 		if _, err = ask(c.Nodes[(first+try)%len(c.Nodes)], key, request); err == nil {
@@ -221,39 +222,39 @@ func TestService_RevokedAndSuspended(t *testing.T) {
 	operator := c.Operator(t, node)
 	account, key := c.Tenant(t, "ann")
 	suspended, active := tenancy.StatusSuspended, tenancy.StatusActive
-	if _, err := node.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: account.ID.String(), Status: &suspended}); err != nil {
+	if _, err := node.Service.Components().Tenants.Update(t.Context(), operator, tenants.Change{ID: account.ID.String(), Status: &suspended}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := node.Service.Authenticate(key); code(err) != refusal.TenantSuspended {
 		t.Errorf("a suspended tenant: got %v, want TENANT_SUSPENDED", err)
 	}
-	if _, err := node.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: account.ID.String(), Status: &active}); err != nil {
+	if _, err := node.Service.Components().Tenants.Update(t.Context(), operator, tenants.Change{ID: account.ID.String(), Status: &active}); err != nil {
 		t.Fatal(err)
 	}
 	principal := apitest.Authenticate(t, node, key)
-	if _, err := node.Service.RevokeKey(t.Context(), operator, principal.KeyID()); err != nil {
+	if _, err := node.Service.Components().Keys.Revoke(t.Context(), operator, principal.KeyID()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := node.Service.Authenticate(key); code(err) != refusal.InvalidToken {
 		t.Errorf("a revoked key: got %v, want INVALID_TOKEN", err)
 	}
-	if _, err := node.Service.CreateTenant(t.Context(), principal, api.TenantSpec{Name: "x"}); code(err) != refusal.FunctionNotAllowed {
+	if _, err := node.Service.Components().Tenants.Create(t.Context(), principal, tenants.Spec{Name: "x"}); code(err) != refusal.FunctionNotAllowed {
 		t.Errorf("creating a tenant with a tenant's key: got %v, want FUNCTION_NOT_ALLOWED", err)
 	}
 	s, ctx := node.Service, t.Context()
 	second := func(_ any, err error) error { return err }
 	for what, err := range map[string]error{ // of requests that were admitted before the key was revoked
-		"databases": second(s.Databases(ctx, principal)), "schema": second(s.Schema(ctx, principal, "")), "usage": second(s.UsageOf(ctx, principal)),
+		"databases": second(s.Databases(ctx, principal)), "schema": second(s.Schema(ctx, principal, "")), "usage": second(s.Components().Tenants.OwnUsage(ctx, principal)),
 		"a tool's schema": second(s.ToolSchema(ctx, principal, "", nil)), "a tool's counts": second(s.ToolStats(ctx, principal, "", nil)),
 		"a tool's databases": second(s.ToolDatabases(ctx, principal, nil)),
-		"a read":             second(s.Cypher(ctx, query.Request{Principal: principal, Query: "RETURN 1 AS x"}, &answer{})),
+		"a read":             second(s.Cypher(ctx, statement.Request{Principal: principal, Query: "RETURN 1 AS x"}, &answer{})),
 	} {
 		wantCode(t, what+" for a key that ended meanwhile", err, refusal.InvalidToken)
 	}
-	if err := s.DeleteTenant(ctx, operator, account.ID.String()); err != nil {
+	if err := s.Components().Tenants.Delete(ctx, operator, account.ID.String()); err != nil {
 		t.Fatal(err)
 	}
-	_, err := s.Cypher(ctx, query.Request{Principal: principal, Query: "CREATE (:A)"}, &answer{})
+	_, err := s.Cypher(ctx, statement.Request{Principal: principal, Query: "CREATE (:A)"}, &answer{})
 	wantCode(t, "a write for a tenant that is gone", err, refusal.NotFound)
 }
 
@@ -262,11 +263,11 @@ func TestService_StateQuotaIsExact(t *testing.T) {
 	node := c.Nodes[0]
 	account, key := c.Tenant(t, "ann")
 	limits := tenancy.Limits{MaxNodes: tenancy.LimitOf(3)}
-	if _, err := node.Service.UpdateTenant(t.Context(), c.Operator(t, node), api.TenantChange{ID: account.ID.String(), Limits: &limits}); err != nil {
+	if _, err := node.Service.Components().Tenants.Update(t.Context(), c.Operator(t, node), tenants.Change{ID: account.ID.String(), Limits: &limits}); err != nil {
 		t.Fatal(err)
 	}
 	must(t, node, key, "UNWIND range(1, 3) AS i CREATE (:N)")
-	_, err := ask(node, key, query.Request{Query: "CREATE (:N)"})
+	_, err := ask(node, key, statement.Request{Query: "CREATE (:N)"})
 	var e *refusal.Error
 	if !errors.As(err, &e) || e.Code != refusal.StorageQuotaExceeded || e.Quota != "nodes" || e.Limit != 3 || e.Used != 3 {
 		t.Fatalf("one node too many: got %+v, want STORAGE_QUOTA_EXCEEDED for nodes, 3 of 3", e)

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 )
 
 // aboutTheServer are the commands that ask the server about itself, with what a tenant learns of its own.
@@ -46,7 +46,7 @@ func TestShow_TellsATenantOnlyOfItself(t *testing.T) {
 		must(t, leader, key, "CREATE CONSTRAINT only_"+name+" FOR (n:N) REQUIRE n.y IS UNIQUE")
 		for _, n := range []*apitest.Node{leader, follower} {
 			apitest.Authenticate(t, n, key)
-			queries = append(queries, run(n, key, "a query of "+name, query.Request{Query: endless + counted + " // secret of " + name, Consistency: query.Local}))
+			queries = append(queries, run(n, key, "a query of "+name, statement.Request{Query: endless + counted + " // secret of " + name, Consistency: statement.Local}))
 		}
 	}
 	list := listed(t, c, leader, len(queries))
@@ -94,7 +94,7 @@ func TestShow_AnswersOnTheSystemDatabase(t *testing.T) {
 		"SHOW DATABASES YIELD name": `["neo4j"]["system"]`, "SHOW INDEXES YIELD name": "", "CALL dbms.showCurrentUser() YIELD username": `["ann"]`,
 		"CALL db.info() YIELD name": "",
 	} {
-		if got, err := ask(n, key, query.Request{Query: text, Database: "system"}); err != nil || got.text() != want {
+		if got, err := ask(n, key, statement.Request{Query: text, Database: "system"}); err != nil || got.text() != want {
 			t.Errorf("%s: got %v and %v, want %s", text, got, err, want)
 		}
 	}

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
@@ -44,7 +44,7 @@ func proTenants(t *testing.T, c *apitest.Cluster, count int) (keys []string) {
 	leader, plan := c.Leader(t), "pro"
 	for i := range count {
 		account, key := c.Tenant(t, fmt.Sprint("quiet", i))
-		if _, err := leader.Service.UpdateTenant(t.Context(), c.Operator(t, leader), api.TenantChange{ID: account.ID.String(), Plan: &plan}); err != nil {
+		if _, err := leader.Service.Components().Tenants.Update(t.Context(), c.Operator(t, leader), tenants.Change{ID: account.ID.String(), Plan: &plan}); err != nil {
 			t.Fatal(err)
 		}
 		keys = append(keys, key)
@@ -62,7 +62,7 @@ func entriesPerQuietRequest(t *testing.T, c *apitest.Cluster, keys []string) (wo
 		for _, n := range c.Nodes {
 			before := n.Machine.Applied()
 			for _, key := range keys {
-				if _, err := ask(n, key, query.Request{Query: "RETURN 1", Consistency: query.Local}); err != nil {
+				if _, err := ask(n, key, statement.Request{Query: "RETURN 1", Consistency: statement.Local}); err != nil {
 					t.Fatalf("a read on %s: %v", n.Name, err)
 				}
 			}

@@ -3,12 +3,13 @@ package api
 import (
 	"context"
 
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/describe"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -75,9 +76,9 @@ func (s *Service) ToolDatabases(ctx context.Context, p tenancy.Principal, charge
 }
 
 // ToolClusterStatus returns the cluster as this node sees it, for the operator's mcp.cluster_status.
-func (s *Service) ToolClusterStatus(ctx context.Context, p tenancy.Principal) (raft.Status, error) {
+func (s *Service) ToolClusterStatus(ctx context.Context, p tenancy.Principal) (survey.Status, error) {
 	if err := s.Allow(p, tenancy.FunctionMCPClusterStatus); err != nil {
-		return raft.Status{}, err
+		return survey.Status{}, err
 	}
 	return s.node.Status(ctx), nil
 }
@@ -92,16 +93,16 @@ func (s *Service) ToolTenants(ctx context.Context, p tenancy.Principal) ([]tenan
 }
 
 // ToolTenantUsage returns one tenant's account and usage, for the operator's mcp.tenant_usage.
-func (s *Service) ToolTenantUsage(ctx context.Context, p tenancy.Principal, id string) (TenantUsage, error) {
+func (s *Service) ToolTenantUsage(ctx context.Context, p tenancy.Principal, id string) (tenants.Usage, error) {
 	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionMCPTenantUsage)
 	if err != nil {
-		return TenantUsage{}, err
+		return tenants.Usage{}, err
 	}
 	account, err := admission.FindTenant(registry, id)
 	if err != nil {
-		return TenantUsage{}, s.Explain(err)
+		return tenants.Usage{}, s.Explain(err)
 	}
-	return TenantUsage{Account: *account, Usage: registry.Usage(account.ID)}, nil
+	return tenants.Usage{Account: *account, Usage: registry.Usage(account.ID)}, nil
 }
 
 // CheckMemory returns an error unless all nodes know the functions and the analyser of the agents' memory.

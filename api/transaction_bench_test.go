@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 )
 
 // BenchmarkTransaction moves money between two of a thousand accounts: begin, one statement, commit, on the leader of three
@@ -22,7 +23,7 @@ func BenchmarkTransaction(b *testing.B) {
 		"CREATE INDEX FOR (a:Account) ON (a.id)",
 		"UNWIND range(0, 999) AS i CREATE (:Account {id: i, balance: 100})",
 	} {
-		if _, err := ask(leader, key, query.Request{Query: text}); err != nil {
+		if _, err := ask(leader, key, statement.Request{Query: text}); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -31,12 +32,12 @@ func BenchmarkTransaction(b *testing.B) {
 	i := 0
 	for b.Loop() {
 		i++
-		begun, err := leader.Service.Transactions().Begin(ctx, p, query.TxSpec{})
+		begun, err := leader.Service.Transactions().Begin(ctx, p, transaction.TxSpec{})
 		if err != nil {
 			b.Fatal(err)
 		}
 		text := fmt.Sprintf("MATCH (a:Account {id: %d}) MATCH (b:Account {id: %d}) SET a.balance = a.balance - 1, b.balance = b.balance + 1", i%1000, (i+7)%1000)
-		if _, err := leader.Service.Transactions().Cypher(ctx, begun.ID, query.Request{Principal: p, Query: text}, &answer{}); err != nil {
+		if _, err := leader.Service.Transactions().Cypher(ctx, begun.ID, statement.Request{Principal: p, Query: text}, &answer{}); err != nil {
 			b.Fatal(err)
 		}
 		if _, err := leader.Service.Transactions().Commit(ctx, p, begun.ID, time.Now().UnixMilli()); err != nil {
@@ -54,7 +55,7 @@ func BenchmarkHeldTransaction(b *testing.B) {
 		"CREATE INDEX FOR (a:Account) ON (a.id)",
 		"UNWIND range(0, 999) AS i CREATE (:Account {id: i, balance: 100})",
 	} {
-		if _, err := ask(c.Leader(b), key, query.Request{Query: text}); err != nil {
+		if _, err := ask(c.Leader(b), key, statement.Request{Query: text}); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -68,7 +69,7 @@ func BenchmarkHeldTransaction(b *testing.B) {
 			{"update", "MATCH (a:Account {id: 7}) SET a.balance = a.balance + 1"},
 			{"create", "CREATE (:Entry {amount: 1})"},
 		} {
-			request := query.Request{Principal: p, Query: one.text}
+			request := statement.Request{Principal: p, Query: one.text}
 			b.Run(at.name+"/"+one.name, func(b *testing.B) {
 				var plain, held []time.Duration
 				for b.Loop() {
@@ -87,8 +88,8 @@ func BenchmarkHeldTransaction(b *testing.B) {
 }
 
 // holdOne runs a held transaction of one statement.
-func holdOne(ctx context.Context, n *apitest.Node, request query.Request) error {
-	transaction, err := n.Service.Transactions().Hold(ctx, request.Principal, query.TxSpec{})
+func holdOne(ctx context.Context, n *apitest.Node, request statement.Request) error {
+	transaction, err := n.Service.Transactions().Hold(ctx, request.Principal, transaction.TxSpec{})
 	if err != nil {
 		return err
 	}

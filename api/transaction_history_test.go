@@ -10,7 +10,8 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 )
 
@@ -64,7 +65,7 @@ func eventually(t *testing.T, n *apitest.Node, key, text string) *answer {
 	var got *answer
 	apitest.WaitFor(t, text, func() (ok bool) {
 		var err error
-		got, err = ask(n, key, query.Request{Query: text})
+		got, err = ask(n, key, statement.Request{Query: text})
 		return err == nil
 	})
 	return got
@@ -137,7 +138,7 @@ type stepper interface {
 	rollback() error
 }
 
-func beginAnywhere(c *apitest.Cluster, key string, at int, spec query.TxSpec) (stepper, error) {
+func beginAnywhere(c *apitest.Cluster, key string, at int, spec transaction.TxSpec) (stepper, error) {
 	return begin(c, key, at, spec)
 }
 
@@ -155,9 +156,9 @@ func (s *session) settle() fate {
 }
 
 // heldAt is a transaction that a connection to one node holds.
-type heldAt struct{ *query.HeldTx }
+type heldAt struct{ *transaction.HeldTx }
 
-func holdAnywhere(c *apitest.Cluster, key string, at int, spec query.TxSpec) (stepper, error) {
+func holdAnywhere(c *apitest.Cluster, key string, at int, spec transaction.TxSpec) (stepper, error) {
 	n := c.Nodes[at]
 	p, err := n.Service.Authenticate(key)
 	if err != nil {
@@ -171,7 +172,7 @@ func (h heldAt) run(text string) (string, error) {
 	ctx, cancel := patient()
 	defer cancel()
 	out := &answer{}
-	_, err := h.Cypher(ctx, query.Request{Query: text}, out)
+	_, err := h.Cypher(ctx, statement.Request{Query: text}, out)
 	return out.text(), err
 }
 
@@ -198,7 +199,7 @@ func (d *deed) do(c *apitest.Cluster, key string, r *rand.Rand) {
 	if r.IntN(2) == 0 {
 		open = holdAnywhere
 	}
-	s, err := open(c, key, r.IntN(3), query.TxSpec{ReadOnly: kind == 0, Locks: r.IntN(4) > 0})
+	s, err := open(c, key, r.IntN(3), transaction.TxSpec{ReadOnly: kind == 0, Locks: r.IntN(4) > 0})
 	if err != nil {
 		return
 	}

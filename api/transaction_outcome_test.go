@@ -7,17 +7,18 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
 // commitWithin commits on a node, with a time limit.
-func commitWithin(n *apitest.Node, key, id string, most time.Duration) (query.TxCommit, error) {
+func commitWithin(n *apitest.Node, key, id string, most time.Duration) (transaction.TxCommit, error) {
 	p, err := n.Service.Authenticate(key)
 	if err != nil {
-		return query.TxCommit{}, err
+		return transaction.TxCommit{}, err
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), most)
 	defer cancel()
@@ -29,7 +30,7 @@ func commitWithin(n *apitest.Node, key, id string, most time.Duration) (query.Tx
 func TestTransactions_BehindAMachineThatHangs(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newScene(t)
-		logged, queued := mustBegin(t, s.Cluster, s.key, query.TxSpec{}), mustBegin(t, s.Cluster, s.key, query.TxSpec{})
+		logged, queued := mustBegin(t, s.Cluster, s.key, transaction.TxSpec{}), mustBegin(t, s.Cluster, s.key, transaction.TxSpec{})
 		logged.mustRun(t, "CREATE (:Logged)", "")
 		queued.mustRun(t, "CREATE (:Queued)", "")
 		release := s.leader.Gate.Hold()
@@ -43,7 +44,7 @@ func TestTransactions_BehindAMachineThatHangs(t *testing.T) {
 			left <- err
 		}()
 		apitest.WaitFor(t, "the commit on a majority", func() bool {
-			got, err := ask(s.third, s.key, query.Request{Query: "MATCH (n:Logged) RETURN count(n) AS n", Consistency: query.Local})
+			got, err := ask(s.third, s.key, statement.Request{Query: "MATCH (n:Logged) RETURN count(n) AS n", Consistency: statement.Local})
 			return err == nil && got.text() == "[1]"
 		})
 		leave()
@@ -74,11 +75,11 @@ func TestTransactions_BehindAMachineThatHangs(t *testing.T) {
 func TestTransactions_AtALeaderThatFell(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newScene(t)
-		done, open := mustBegin(t, s.Cluster, s.key, query.TxSpec{}), mustBegin(t, s.Cluster, s.key, query.TxSpec{})
+		done, open := mustBegin(t, s.Cluster, s.key, transaction.TxSpec{}), mustBegin(t, s.Cluster, s.key, transaction.TxSpec{})
 		done.mustRun(t, "CREATE (:Done)", "")
 		done.mustCommit(t)
 		open.mustRun(t, "CREATE (:Open)", "")
-		caught := mustBegin(t, s.Cluster, s.key, query.TxSpec{})
+		caught := mustBegin(t, s.Cluster, s.key, transaction.TxSpec{})
 		caught.mustRun(t, "CREATE (:Open)", "")
 		p := apitest.Authenticate(t, s.leader, s.key)
 		commitLater := func(id string) <-chan error {
@@ -99,7 +100,7 @@ func TestTransactions_AtALeaderThatFell(t *testing.T) {
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), hurry)
 		defer cancel()
-		_, err := s.leader.Service.Transactions().Cypher(ctx, open.id, query.Request{Principal: p, Query: "RETURN 1 AS x"}, &answer{})
+		_, err := s.leader.Service.Transactions().Cypher(ctx, open.id, statement.Request{Principal: p, Query: "RETURN 1 AS x"}, &answer{})
 		wantCode(t, "a statement", err, refusal.NoLeader)
 		openEnds := commitLater(open.id)
 		apitest.WaitFor(t, "another leader", func() bool { // otherwise it may lead again and complete what is in its log
@@ -137,8 +138,8 @@ func TestTransactions_StatementWhoseAnswerIsLost(t *testing.T) {
 		t.Run(text, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				s := newScene(t)
-				open := mustBegin(t, s.Cluster, s.key, query.TxSpec{})
-				request := query.Request{
+				open := mustBegin(t, s.Cluster, s.key, transaction.TxSpec{})
+				request := statement.Request{
 					Principal: apitest.Authenticate(t, s.follower, s.key), Query: text,
 					Parameters: value.NewMap([]string{"text"}, []value.Value{value.String(strings.Repeat("x", large))}),
 				}

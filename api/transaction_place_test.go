@@ -9,7 +9,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
@@ -54,7 +55,7 @@ func database(t *testing.T, c *apitest.Cluster, key, name string) {
 	}
 	for _, n := range c.Nodes {
 		apitest.WaitFor(t, name, func() bool {
-			_, err := ask(n, key, query.Request{Query: "RETURN 1 AS x", Database: name})
+			_, err := ask(n, key, statement.Request{Query: "RETURN 1 AS x", Database: name})
 			return err == nil
 		})
 	}
@@ -64,7 +65,7 @@ func txDatabases(t *testing.T, c *apitest.Cluster, key string) {
 	database(t, c, key, "other")
 	in := func(database, text string) string {
 		t.Helper()
-		got, err := ask(c.Nodes[1], key, query.Request{Query: text, Database: database})
+		got, err := ask(c.Nodes[1], key, statement.Request{Query: text, Database: database})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -74,7 +75,7 @@ func txDatabases(t *testing.T, c *apitest.Cluster, key string) {
 		in(name, "CREATE (:Counter {of: '"+name+"', n: 0})")
 	}
 	const up, look = "MATCH (k:Counter) SET k.n = k.n + 1 RETURN k.of AS of, k.n AS n", "MATCH (k:Counter) RETURN k.of AS of, k.n AS n"
-	here, there := mustBegin(t, c, key, query.TxSpec{}), mustBegin(t, c, key, query.TxSpec{Database: "other"})
+	here, there := mustBegin(t, c, key, transaction.TxSpec{}), mustBegin(t, c, key, transaction.TxSpec{Database: "other"})
 	here.mustRun(t, up, `["default",1]`)
 	there.mustRun(t, up, `["other",1]`)
 	if got := in("other", up); got != `["other",1]` {
@@ -88,9 +89,9 @@ func txDatabases(t *testing.T, c *apitest.Cluster, key string) {
 			t.Errorf("database %s: got %s", name, got)
 		}
 	}
-	s := mustBegin(t, c, key, query.TxSpec{Database: "other"})
+	s := mustBegin(t, c, key, transaction.TxSpec{Database: "other"})
 	n := s.node()
-	_, err = n.Service.Transactions().Cypher(t.Context(), s.id, query.Request{Principal: apitest.Authenticate(t, n, key), Query: look, Database: "default"}, &answer{})
+	_, err = n.Service.Transactions().Cypher(t.Context(), s.id, statement.Request{Principal: apitest.Authenticate(t, n, key), Query: look, Database: "default"}, &answer{})
 	wantSaid(t, "a statement for another database", err, refusal.BadRequest, `the database "other"`)
 	s.mustRun(t, look, `["other",1]`)
 	if err := s.rollback(); err != nil {
@@ -108,11 +109,11 @@ func txTenants(t *testing.T, c *apitest.Cluster, key string) {
 		must(t, c.Nodes[0], each, "CREATE (:Thing {id: 1, n: 0})")
 	}
 	const up = "MATCH (x:Thing {id: 1}) SET x.n = x.n + 1 RETURN x.n AS n, id(x) AS i"
-	theirs := mustBegin(t, c, other, query.TxSpec{})
+	theirs := mustBegin(t, c, other, transaction.TxSpec{})
 	theirs.mustRun(t, up, "[1,0]")
 	open := make([]*session, 16)
 	for i := range open {
-		open[i] = mustBegin(t, c, key, query.TxSpec{})
+		open[i] = mustBegin(t, c, key, transaction.TxSpec{})
 		open[i].mustRun(t, up, "[1,0]")
 	}
 	open[0].mustCommit(t)
@@ -131,7 +132,7 @@ func txTenants(t *testing.T, c *apitest.Cluster, key string) {
 
 func txDropped(t *testing.T, c *apitest.Cluster, key string) {
 	database(t, c, key, "passing")
-	one, two := mustBegin(t, c, key, query.TxSpec{Database: "passing"}), mustBegin(t, c, key, query.TxSpec{Database: "passing"})
+	one, two := mustBegin(t, c, key, transaction.TxSpec{Database: "passing"}), mustBegin(t, c, key, transaction.TxSpec{Database: "passing"})
 	one.mustRun(t, "CREATE (:Old)", "")
 	two.mustRun(t, "CREATE (:Old)", "")
 	if err := c.Nodes[0].Service.DropDatabase(t.Context(), apitest.Authenticate(t, c.Nodes[0], key), "passing", nil); err != nil {
@@ -148,14 +149,14 @@ func txDropped(t *testing.T, c *apitest.Cluster, key string) {
 	wantSaid(t, "a statement where another database has the name", err, refusal.NotFound, "was deleted")
 	_, err = two.commit()
 	wantCode(t, "a commit where another database has the name", err, refusal.NotFound)
-	got, err := ask(c.Leader(t), key, query.Request{Query: "MATCH (n) RETURN count(n) AS n", Database: "passing"})
+	got, err := ask(c.Leader(t), key, statement.Request{Query: "MATCH (n) RETURN count(n) AS n", Database: "passing"})
 	if err != nil || got.text() != "[0]" {
 		t.Errorf("the new database: got %v and error %v, want it empty", got, err)
 	}
 }
 
 func txIdle(t *testing.T, c *apitest.Cluster, key string) {
-	s := mustBegin(t, c, key, query.TxSpec{Idle: 20 * time.Millisecond})
+	s := mustBegin(t, c, key, transaction.TxSpec{Idle: 20 * time.Millisecond})
 	<-time.After(100 * time.Millisecond)
 	const words = "was idle for longer than 20ms and was rolled back"
 	_, err := s.run("RETURN 1 AS x")
@@ -187,7 +188,7 @@ func (s *session) stick(t *testing.T, leader *apitest.Node, text string) (vanish
 	p := apitest.Authenticate(t, leader, s.key)
 	var gone sync.WaitGroup
 	gone.Go(func() {
-		if _, err := leader.Service.Transactions().Cypher(ctx, s.id, query.Request{Principal: p, Query: text}, sink); err == nil {
+		if _, err := leader.Service.Transactions().Cypher(ctx, s.id, statement.Request{Principal: p, Query: text}, sink); err == nil {
 			t.Error("a statement succeeded although its client was gone")
 		}
 	})
@@ -202,7 +203,7 @@ func (s *session) stick(t *testing.T, leader *apitest.Node, text string) (vanish
 func txVanished(t *testing.T, c *apitest.Cluster, key string) {
 	leader := c.Leader(t)
 	p := apitest.Authenticate(t, leader, key)
-	s := mustBegin(t, c, key, query.TxSpec{})
+	s := mustBegin(t, c, key, transaction.TxSpec{})
 	s.mustRun(t, "CREATE (:Kept)", "")
 	vanish := s.stick(t, leader, "CREATE (d:Dropped) RETURN 1 AS x")
 	waiting, stop := context.WithTimeout(t.Context(), 30*time.Millisecond)
@@ -224,7 +225,7 @@ func txVanished(t *testing.T, c *apitest.Cluster, key string) {
 // txTransfer: commits during a transfer of leadership get a final and correct answer.
 func txTransfer(t *testing.T, c *apitest.Cluster, key string) {
 	for i := range 5 {
-		one := mustBegin(t, c, key, query.TxSpec{})
+		one := mustBegin(t, c, key, transaction.TxSpec{})
 		one.mustRun(t, "CREATE (:Moved {i: "+string(rune('0'+i))+"})", "")
 		var moving sync.WaitGroup
 		moving.Go(func() { moveOnce(t, c) })
@@ -253,7 +254,7 @@ func TestTransactions_BeginWhoseAnswerIsLost(t *testing.T) {
 		go func() {
 			ctx, cancel := patient()
 			defer cancel()
-			_, err := s.follower.Service.Transactions().Begin(ctx, p, query.TxSpec{})
+			_, err := s.follower.Service.Transactions().Begin(ctx, p, transaction.TxSpec{})
 			done <- err
 		}()
 		<-letter.Answered
@@ -266,13 +267,13 @@ func TestTransactions_BeginWhoseAnswerIsLost(t *testing.T) {
 func txSteps(t *testing.T, c *apitest.Cluster, key string) {
 	leader := c.Leader(t)
 	p := apitest.Authenticate(t, leader, key)
-	s := mustBegin(t, c, key, query.TxSpec{})
+	s := mustBegin(t, c, key, transaction.TxSpec{})
 	vanish := s.stick(t, leader, "RETURN 1 AS x")
 	const most, all = 16, 40
 	answers := make(chan error, all)
 	for range all {
 		go func() {
-			_, err := leader.Service.Transactions().Cypher(t.Context(), s.id, query.Request{Principal: p, Query: "RETURN 1 AS x"}, &answer{})
+			_, err := leader.Service.Transactions().Cypher(t.Context(), s.id, statement.Request{Principal: p, Query: "RETURN 1 AS x"}, &answer{})
 			answers <- err
 		}()
 	}

@@ -5,9 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
@@ -30,7 +31,7 @@ func patient() (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.Background(), apitest.Patience)
 }
 
-func begin(c *apitest.Cluster, key string, at int, spec query.TxSpec) (*session, error) {
+func begin(c *apitest.Cluster, key string, at int, spec transaction.TxSpec) (*session, error) {
 	s := &session{c: c, key: key, at: at}
 	n := s.node()
 	p, err := n.Service.Authenticate(key)
@@ -53,15 +54,15 @@ func (s *session) run(text string) (string, error) {
 	ctx, cancel := patient()
 	defer cancel()
 	out := &answer{}
-	_, err = n.Service.Transactions().Cypher(ctx, s.id, query.Request{Principal: p, Query: text}, out)
+	_, err = n.Service.Transactions().Cypher(ctx, s.id, statement.Request{Principal: p, Query: text}, out)
 	return out.text(), err
 }
 
-func (s *session) commit() (query.TxCommit, error) {
+func (s *session) commit() (transaction.TxCommit, error) {
 	n := s.node()
 	p, err := n.Service.Authenticate(s.key)
 	if err != nil {
-		return query.TxCommit{}, err
+		return transaction.TxCommit{}, err
 	}
 	ctx, cancel := patient()
 	defer cancel()
@@ -80,7 +81,7 @@ func (s *session) rollback() error {
 }
 
 // mustBegin, mustRun and mustCommit fail the test if the step is refused.
-func mustBegin(t *testing.T, c *apitest.Cluster, key string, spec query.TxSpec) *session {
+func mustBegin(t *testing.T, c *apitest.Cluster, key string, spec transaction.TxSpec) *session {
 	t.Helper()
 	s, err := begin(c, key, 0, spec)
 	if err != nil {
@@ -96,7 +97,7 @@ func (s *session) mustRun(t *testing.T, query, want string) {
 	}
 }
 
-func (s *session) mustCommit(t *testing.T) query.TxCommit {
+func (s *session) mustCommit(t *testing.T) transaction.TxCommit {
 	t.Helper()
 	done, err := s.commit()
 	if err != nil {
@@ -142,7 +143,7 @@ func TestTransactions(t *testing.T) {
 
 func txStepsOnAnyNode(t *testing.T, c *apitest.Cluster, key string) {
 	must(t, c.Nodes[0], key, "CREATE (:Doc {n: 1})")
-	s := mustBegin(t, c, key, query.TxSpec{})
+	s := mustBegin(t, c, key, transaction.TxSpec{})
 	s.mustRun(t, "MATCH (d:Doc) RETURN count(d) AS n", "[1]")
 	s.mustRun(t, "CREATE (d:Doc {n: 2}) RETURN d.n AS n", "[2]")
 	s.mustRun(t, "MATCH (d:Doc) SET d.seen = true RETURN count(d) AS n", "[2]")
@@ -155,7 +156,7 @@ func txStepsOnAnyNode(t *testing.T, c *apitest.Cluster, key string) {
 		t.Errorf("got commit %+v, want 1 node created, 3 properties set, no replay", done)
 	}
 	for _, n := range c.Nodes {
-		got, err := ask(n, key, query.Request{Query: "MATCH (d:Doc) RETURN count(d) AS n, count(d.seen) AS m", Bookmark: done.Bookmark})
+		got, err := ask(n, key, statement.Request{Query: "MATCH (d:Doc) RETURN count(d) AS n, count(d.seen) AS m", Bookmark: done.Bookmark})
 		if err != nil || got.text() != "[2,2]" {
 			t.Errorf("a read at its bookmark: got %v and error %v, want [2,2]", got.rows, err)
 		}
@@ -174,7 +175,7 @@ func txStepsOnAnyNode(t *testing.T, c *apitest.Cluster, key string) {
 func TestTerminate_RollsBackTheTransactionThatWasShown(t *testing.T) {
 	c := apitest.Start(t, 1)
 	_, key := c.Tenant(t, "ann")
-	s := mustBegin(t, c, key, query.TxSpec{})
+	s := mustBegin(t, c, key, transaction.TxSpec{})
 	s.mustRun(t, "CREATE (:Never)", "")
 	ended := make(chan error, 1)
 	go func() {
@@ -195,7 +196,7 @@ func TestTerminate_RollsBackTheTransactionThatWasShown(t *testing.T) {
 func TestKill_LeavesTheTransactionOpen(t *testing.T) {
 	c := apitest.Start(t, 1)
 	_, key := c.Tenant(t, "ann")
-	n, s := c.Nodes[0], mustBegin(t, c, key, query.TxSpec{})
+	n, s := c.Nodes[0], mustBegin(t, c, key, transaction.TxSpec{})
 	s.mustRun(t, "CREATE (:Kept)", "")
 	ended := make(chan error, 1)
 	go func() {
@@ -210,7 +211,7 @@ func TestKill_LeavesTheTransactionOpen(t *testing.T) {
 }
 
 func txFailedStatement(t *testing.T, c *apitest.Cluster, key string) {
-	s := mustBegin(t, c, key, query.TxSpec{})
+	s := mustBegin(t, c, key, transaction.TxSpec{})
 	s.mustRun(t, "CREATE (:Kept)", "")
 	_, err := s.run("CREATE (:Dropped) WITH 1 AS x RETURN 1 / 0 AS y")
 	if err == nil {
@@ -222,7 +223,7 @@ func txFailedStatement(t *testing.T, c *apitest.Cluster, key string) {
 	if got := must(t, c.Nodes[2], key, "MATCH (n) RETURN count(n) AS n, count(CASE WHEN n:Dropped THEN 1 END) AS m").text(); got != "[2,0]" {
 		t.Errorf("after the commit: got %s, want [2,0]", got)
 	}
-	s = mustBegin(t, c, key, query.TxSpec{})
+	s = mustBegin(t, c, key, transaction.TxSpec{})
 	s.mustRun(t, "CREATE (:Never)", "")
 	if err := s.rollback(); err != nil {
 		t.Fatal(err)
@@ -236,7 +237,7 @@ func txFailedStatement(t *testing.T, c *apitest.Cluster, key string) {
 }
 
 func txRefusals(t *testing.T, c *apitest.Cluster, key string) {
-	s := mustBegin(t, c, key, query.TxSpec{})
+	s := mustBegin(t, c, key, transaction.TxSpec{})
 	for query, want := range map[string]refusal.Code{
 		"DROP INDEX nothing": refusal.QuerySemantic,
 		"MATCH (n RETURN n":  refusal.QuerySyntax,
@@ -245,16 +246,16 @@ func txRefusals(t *testing.T, c *apitest.Cluster, key string) {
 		wantCode(t, query, err, want)
 	}
 	n := s.node()
-	request := query.Request{Principal: apitest.Authenticate(t, n, key), Query: "CREATE (:N)", IdempotencyKey: "once"}
+	request := statement.Request{Principal: apitest.Authenticate(t, n, key), Query: "CREATE (:N)", IdempotencyKey: "once"}
 	_, err := n.Service.Transactions().Cypher(t.Context(), s.id, request, &answer{})
 	wantSaid(t, "a key of a statement", err, refusal.BadRequest, "the commit can be sent again")
 	s.mustRun(t, "CREATE (:N)", "")
 	_, err = s.run("CREATE INDEX FOR (n:N) ON (n.x)")
 	wantSaid(t, "a change of the schema after one of data", err, refusal.BadRequest, "has changed data")
 	s.mustCommit(t)
-	_, err = begin(c, key, 1, query.TxSpec{Database: "nowhere"})
+	_, err = begin(c, key, 1, transaction.TxSpec{Database: "nowhere"})
 	wantCode(t, "a database that is not there", err, refusal.NotFound)
-	_, err = begin(c, key, 1, query.TxSpec{Bookmark: "nxb_x"})
+	_, err = begin(c, key, 1, transaction.TxSpec{Bookmark: "nxb_x"})
 	wantCode(t, "no bookmark", err, refusal.BookmarkInvalid)
 	for _, id := range []string{"", "x", "nxt_AAAA", s.id + "A"} {
 		_, err := (&session{c: c, key: key, id: id}).run("RETURN 1 AS x")
@@ -264,7 +265,7 @@ func txRefusals(t *testing.T, c *apitest.Cluster, key string) {
 
 func txLostUpdate(t *testing.T, c *apitest.Cluster, key string) {
 	must(t, c.Nodes[0], key, "CREATE (:Counter {n: 0, other: 0})")
-	one, two := mustBegin(t, c, key, query.TxSpec{}), mustBegin(t, c, key, query.TxSpec{})
+	one, two := mustBegin(t, c, key, transaction.TxSpec{}), mustBegin(t, c, key, transaction.TxSpec{})
 	one.mustRun(t, "MATCH (k:Counter) SET k.n = k.n + 1 RETURN k.n AS n", "[1]")
 	two.mustRun(t, "MATCH (k:Counter) SET k.n = k.n + 1 RETURN k.n AS n", "[1]")
 	one.mustCommit(t)
@@ -272,7 +273,7 @@ func txLostUpdate(t *testing.T, c *apitest.Cluster, key string) {
 	wantCode(t, "the second increment", err, refusal.Conflict)
 	_, err = two.commit()
 	wantCode(t, "the second increment again", err, refusal.Conflict)
-	three := mustBegin(t, c, key, query.TxSpec{})
+	three := mustBegin(t, c, key, transaction.TxSpec{})
 	three.mustRun(t, "MATCH (k:Counter) SET k.n = k.n + 1 RETURN k.n AS n", "[2]")
 	must(t, c.Nodes[1], key, "MATCH (k:Counter) SET k.other = 5") // another property of the same node is no conflict
 	three.mustCommit(t)
@@ -283,7 +284,7 @@ func txLostUpdate(t *testing.T, c *apitest.Cluster, key string) {
 
 func txWriteSkew(t *testing.T, c *apitest.Cluster, key string) {
 	must(t, c.Nodes[0], key, "CREATE (:Doctor {name: 'ann', on: true}), (:Doctor {name: 'bob', on: true})")
-	one, two := mustBegin(t, c, key, query.TxSpec{}), mustBegin(t, c, key, query.TxSpec{})
+	one, two := mustBegin(t, c, key, transaction.TxSpec{}), mustBegin(t, c, key, transaction.TxSpec{})
 	const count = "MATCH (d:Doctor) WHERE d.on RETURN count(d) AS n"
 	one.mustRun(t, count, "[2]")
 	two.mustRun(t, count, "[2]")
@@ -310,7 +311,7 @@ func txAbsentReads(t *testing.T, c *apitest.Cluster, key string) {
 	} {
 		make := []string{"CREATE (:User {mail: 'a@b'})", "CREATE (:Ghost)", "MATCH (u:User {mail: 'other'}) SET u.ghost = 1",
 			"MATCH (u:User {mail: 'other'}) CREATE (u)-[:HAUNTS]->(u)"}[i]
-		one, two := mustBegin(t, c, key, query.TxSpec{}), mustBegin(t, c, key, query.TxSpec{})
+		one, two := mustBegin(t, c, key, transaction.TxSpec{}), mustBegin(t, c, key, transaction.TxSpec{})
 		one.mustRun(t, look, "[0]")
 		two.mustRun(t, look, "[0]")
 		one.mustRun(t, make, "")
@@ -323,7 +324,7 @@ func txAbsentReads(t *testing.T, c *apitest.Cluster, key string) {
 
 func txDisjointWork(t *testing.T, c *apitest.Cluster, key string) {
 	must(t, c.Nodes[0], key, "CREATE (:Room {id: 1, n: 0}), (:Room {id: 2, n: 0})")
-	one, two := mustBegin(t, c, key, query.TxSpec{}), mustBegin(t, c, key, query.TxSpec{})
+	one, two := mustBegin(t, c, key, transaction.TxSpec{}), mustBegin(t, c, key, transaction.TxSpec{})
 	one.mustRun(t, "MATCH (r:Room {id: 1}) SET r.n = r.n + 1, r.alpha = 'a' CREATE (:Alpha {by: 'one'})-[:ONLY_ONE]->(r)", "")
 	two.mustRun(t, "MATCH (r:Room {id: 2}) SET r.n = r.n + 1, r.beta = 'b' CREATE (:Beta {by: 'two'})-[:ONLY_TWO]->(r)", "")
 	two.mustCommit(t)
@@ -340,7 +341,7 @@ func txDisjointWork(t *testing.T, c *apitest.Cluster, key string) {
 
 func txOnlyReads(t *testing.T, c *apitest.Cluster, key string) {
 	must(t, c.Nodes[0], key, "CREATE (:Page {n: 1})")
-	s := mustBegin(t, c, key, query.TxSpec{ReadOnly: true})
+	s := mustBegin(t, c, key, transaction.TxSpec{ReadOnly: true})
 	s.mustRun(t, "MATCH (p:Page) RETURN p.n AS n", "[1]")
 	_, err := s.run("CREATE (:Page)")
 	wantCode(t, "a write", err, refusal.BadRequest)
@@ -350,7 +351,7 @@ func txOnlyReads(t *testing.T, c *apitest.Cluster, key string) {
 	if again := s.mustCommit(t); !again.Replayed || again.Stats != done.Stats {
 		t.Errorf("a repeated commit: got %+v, want a replay with the same stats", again)
 	}
-	empty := mustBegin(t, c, key, query.TxSpec{})
+	empty := mustBegin(t, c, key, transaction.TxSpec{})
 	empty.mustRun(t, "MATCH (p:Page) RETURN p.n AS n", "[2]")
 	must(t, c.Nodes[1], key, "MATCH (p:Page) SET p.n = 3")
 	before := version(t, c.Leader(t), key)
@@ -365,7 +366,7 @@ func txOtherTenant(t *testing.T, c *apitest.Cluster, key string) {
 	for _, n := range c.Nodes {
 		apitest.Authenticate(t, n, other)
 	}
-	mine := mustBegin(t, c, key, query.TxSpec{})
+	mine := mustBegin(t, c, key, transaction.TxSpec{})
 	mine.mustRun(t, "CREATE (:Mine)", "")
 	theirs := &session{c: c, key: other, id: mine.id}
 	_, err := theirs.run("MATCH (n) RETURN n")
@@ -380,7 +381,7 @@ func txOtherTenant(t *testing.T, c *apitest.Cluster, key string) {
 
 // txIDs creates entities inside and outside of transactions: ids are unique, and small transactions leave small gaps.
 func txIDs(t *testing.T, c *apitest.Cluster, key string) {
-	one, two := mustBegin(t, c, key, query.TxSpec{}), mustBegin(t, c, key, query.TxSpec{})
+	one, two := mustBegin(t, c, key, transaction.TxSpec{}), mustBegin(t, c, key, transaction.TxSpec{})
 	one.mustRun(t, "UNWIND range(1, 5) AS i CREATE (:T {by: 1})", "")
 	must(t, c.Nodes[0], key, "UNWIND range(1, 7) AS i CREATE (:T {by: 0})-[:R]->(:T {by: 0})")
 	two.mustRun(t, "UNWIND range(1, 40) AS i CREATE (:T {by: 2})-[:R]->(:T {by: 2})", "")
@@ -392,7 +393,7 @@ func txIDs(t *testing.T, c *apitest.Cluster, key string) {
 		t.Errorf("got %s, want 130 nodes with distinct ids below 300", got)
 	}
 	for range 20 {
-		s := mustBegin(t, c, key, query.TxSpec{})
+		s := mustBegin(t, c, key, transaction.TxSpec{})
 		s.mustRun(t, "CREATE (:Small)", "")
 		s.mustCommit(t)
 	}
@@ -403,7 +404,7 @@ func txIDs(t *testing.T, c *apitest.Cluster, key string) {
 
 func txConstraints(t *testing.T, c *apitest.Cluster, key string) {
 	must(t, c.Nodes[0], key, "CREATE CONSTRAINT one FOR (u:Login) REQUIRE u.mail IS UNIQUE")
-	one, two := mustBegin(t, c, key, query.TxSpec{}), mustBegin(t, c, key, query.TxSpec{})
+	one, two := mustBegin(t, c, key, transaction.TxSpec{}), mustBegin(t, c, key, transaction.TxSpec{})
 	one.mustRun(t, "CREATE (:Login {mail: 'x'})", "")
 	_, err := one.run("CREATE (:Login {mail: 'x'})")
 	wantCode(t, "doubled in one transaction", err, refusal.ConstraintViolation)
@@ -415,7 +416,7 @@ func txConstraints(t *testing.T, c *apitest.Cluster, key string) {
 
 func txDeleted(t *testing.T, c *apitest.Cluster, key string) {
 	must(t, c.Nodes[0], key, "CREATE (:Gone {n: 1}), (:Stays {n: 1})")
-	s, u := mustBegin(t, c, key, query.TxSpec{}), mustBegin(t, c, key, query.TxSpec{})
+	s, u := mustBegin(t, c, key, transaction.TxSpec{}), mustBegin(t, c, key, transaction.TxSpec{})
 	s.mustRun(t, "MATCH (g:Gone) SET g.m = 1", "")
 	u.mustRun(t, "MATCH (g:Stays) DELETE g", "")
 	must(t, c.Nodes[1], key, "MATCH (g:Gone) DELETE g")
@@ -430,10 +431,10 @@ func txQuota(t *testing.T, c *apitest.Cluster, key string) {
 	leader := c.Leader(t)
 	p := apitest.Authenticate(t, leader, key)
 	limits := tenancy.Limits{MaxNodes: tenancy.LimitOf(2)}
-	if _, err := leader.Service.UpdateTenant(t.Context(), c.Operator(t, leader), api.TenantChange{ID: p.Tenant().String(), Limits: &limits}); err != nil {
+	if _, err := leader.Service.Components().Tenants.Update(t.Context(), c.Operator(t, leader), tenants.Change{ID: p.Tenant().String(), Limits: &limits}); err != nil {
 		t.Fatal(err)
 	}
-	s := mustBegin(t, c, key, query.TxSpec{})
+	s := mustBegin(t, c, key, transaction.TxSpec{})
 	s.mustRun(t, "UNWIND range(1, 3) AS i CREATE (:N)", "")
 	for range 2 {
 		_, err := s.commit()
@@ -446,14 +447,14 @@ func txQuota(t *testing.T, c *apitest.Cluster, key string) {
 // txForgotten: records of a tenant's older transactions are dropped at some point. Such a transaction must not be reported
 // as committed.
 func txForgotten(t *testing.T, c *apitest.Cluster, key string) {
-	forgotten := mustBegin(t, c, key, query.TxSpec{})
+	forgotten := mustBegin(t, c, key, transaction.TxSpec{})
 	forgotten.mustRun(t, "CREATE (:Never)", "")
 	if err := forgotten.rollback(); err != nil {
 		t.Fatal(err)
 	}
 	const remembered = 256
 	for range remembered {
-		if err := mustBegin(t, c, key, query.TxSpec{}).rollback(); err != nil {
+		if err := mustBegin(t, c, key, transaction.TxSpec{}).rollback(); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -472,7 +473,7 @@ func TestTransactions_LostWithTheirTerm(t *testing.T) {
 		for _, n := range c.Nodes {
 			apitest.Authenticate(t, n, key)
 		}
-		done, open := mustBegin(t, c, key, query.TxSpec{}), mustBegin(t, c, key, query.TxSpec{})
+		done, open := mustBegin(t, c, key, transaction.TxSpec{}), mustBegin(t, c, key, transaction.TxSpec{})
 		done.mustRun(t, "CREATE (:Done)", "")
 		open.mustRun(t, "CREATE (:Open)", "")
 		first := done.mustCommit(t)
@@ -505,7 +506,7 @@ func TestTransactions_CommitWhoseAnswerIsLost(t *testing.T) {
 			apitest.Authenticate(t, n, key)
 		}
 		leader := c.Leader(t)
-		s := mustBegin(t, c, key, query.TxSpec{})
+		s := mustBegin(t, c, key, transaction.TxSpec{})
 		s.mustRun(t, "CREATE (:Once)", "")
 		release := leader.Gate.Hold()
 		defer release()

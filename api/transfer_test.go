@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 )
 
@@ -32,7 +32,7 @@ func TestRequests_OutliveTransfersOfLeadership(t *testing.T) {
 				text = "CREATE (:A)"
 			}
 			for !over.Load() {
-				_, err := ask(n, key, query.Request{Query: text})
+				_, err := ask(n, key, statement.Request{Query: text})
 				var refused *refusal.Error
 				switch {
 				case errors.As(err, &refused) && refused.Code == refusal.UnknownOutcome && i < 6:
@@ -54,7 +54,7 @@ func TestRequests_OutliveTransfersOfLeadership(t *testing.T) {
 	}
 	over.Store(true)
 	clients.Wait()
-	rows, err := ask(c.Leader(t), key, query.Request{Query: "MATCH (a:A) RETURN count(a)"})
+	rows, err := ask(c.Leader(t), key, statement.Request{Query: "MATCH (a:A) RETURN count(a)"})
 	if err != nil {
 		t.Fatal(err)
 	}

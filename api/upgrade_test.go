@@ -6,10 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
@@ -25,7 +24,7 @@ func TestUpgrade_TheLevelRisesWhenAllMembersKnowIt(t *testing.T) {
 			account, _ := c.Tenant(t, "ann")
 			rename := func(name string) {
 				t.Helper()
-				changed, err := asked.Service.UpdateTenant(t.Context(), operator, api.TenantChange{ID: account.ID.String(), Name: &name})
+				changed, err := asked.Service.Components().Tenants.Update(t.Context(), operator, tenants.Change{ID: account.ID.String(), Name: &name})
 				if err != nil || changed.Name != name {
 					t.Errorf("renaming a tenant at feature level %d failed: %v", asked.Machine.FeatureLevel(), err)
 				}
@@ -38,7 +37,7 @@ func TestUpgrade_TheLevelRisesWhenAllMembersKnowIt(t *testing.T) {
 				}
 				continue
 			}
-			if err != nil || level != fsm.FeatureLevel || asked.Machine.FeatureLevel() != level {
+			if err != nil || level != command.FeatureLevel || asked.Machine.FeatureLevel() != level {
 				t.Errorf("got level %d, on this node %d, and error %v; want the newest level", level, asked.Machine.FeatureLevel(), err)
 			}
 			rename("after")
@@ -52,20 +51,20 @@ func TestUpgrade_TheLevelRisesWhenAllMembersKnowIt(t *testing.T) {
 // TestTenant_ConcurrentChangesAreAllKept: one operator suspends a tenant while another renames it and a third raises a
 // limit, at every feature level.
 func TestTenant_ConcurrentChangesAreAllKept(t *testing.T) {
-	for _, born := range []uint32{command.LevelFirst, fsm.FeatureLevel} {
+	for _, born := range []uint32{command.LevelFirst, command.FeatureLevel} {
 		c := apitest.StartWith(t, 1, apitest.Options{Born: born})
 		node := c.Nodes[0]
 		operator := c.Operator(t, node)
 		account, key := c.Tenant(t, "ann")
 		name, suspended, most := "renamed", tenancy.StatusSuspended, tenancy.LimitOf(77)
-		changes := []api.TenantChange{{Status: &suspended}, {Name: &name}, {Limits: &tenancy.Limits{MaxNodes: most}}, {Limits: &tenancy.Limits{MaxDatabases: most}}}
+		changes := []tenants.Change{{Status: &suspended}, {Name: &name}, {Limits: &tenancy.Limits{MaxNodes: most}}, {Limits: &tenancy.Limits{MaxDatabases: most}}}
 		answers := make(chan error, len(changes))
 		release := node.Gate.Hold()
 		defer release()
 		for _, change := range changes {
 			change.ID = account.ID.String()
 			go func() {
-				_, err := node.Service.UpdateTenant(t.Context(), operator, change)
+				_, err := node.Service.Components().Tenants.Update(t.Context(), operator, change)
 				answers <- err
 			}()
 		}
@@ -76,7 +75,7 @@ func TestTenant_ConcurrentChangesAreAllKept(t *testing.T) {
 				t.Errorf("a change was refused: %v", err)
 			}
 		}
-		now, err := node.Service.Tenant(t.Context(), operator, account.ID.String())
+		now, err := node.Service.Components().Tenants.Get(t.Context(), operator, account.ID.String())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -95,7 +94,7 @@ func TestTenant_AChangeThatWaitsForAnotherEndsAtItsDeadline(t *testing.T) {
 		node := c.Nodes[0]
 		operator := c.Operator(t, node)
 		account, _ := c.Tenant(t, "ann")
-		change := api.TenantChange{ID: account.ID.String(), Limits: &tenancy.Limits{MaxNodes: tenancy.LimitOf(77)}}
+		change := tenants.Change{ID: account.ID.String(), Limits: &tenancy.Limits{MaxNodes: tenancy.LimitOf(77)}}
 		release := node.Gate.Hold()
 		defer release()
 		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
@@ -104,7 +103,7 @@ func TestTenant_AChangeThatWaitsForAnotherEndsAtItsDeadline(t *testing.T) {
 		answers := make(chan error, changes)
 		for range changes {
 			go func() {
-				_, err := node.Service.UpdateTenant(ctx, operator, change)
+				_, err := node.Service.Components().Tenants.Update(ctx, operator, change)
 				answers <- err
 			}()
 		}

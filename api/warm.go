@@ -4,14 +4,14 @@ import (
 	"context"
 	"time"
 
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // changedResidents returns the tenants in this leader's memory, nil if they need not be sent again.
 func (s *Service) changedResidents() []tenancy.ID {
-	return s.residents.Changed(s.machine.Residency().ResidentTenants, fsm.MaxResident)
+	return s.residents.Changed(s.machine.Residency().ResidentTenants, command.MaxResident)
 }
 
 // warm loads the tenants that the leader has in memory, as far as they fit, until the context ends (R22). It does nothing on

@@ -36,7 +36,7 @@ type commandPosition struct {
 
 // aheadWrite is a decoded write. If it was computed, out is its result on the version base.
 type aheadWrite struct {
-	command *GraphWrite
+	command *command.GraphWrite
 	base    *graph.Graph
 	out     *graph.Output
 }
@@ -75,7 +75,7 @@ func (b *batch) chainsOf(entries []*hraft.Log) (writes map[commandPosition]*ahea
 		commands, _ := command.Unpack(entry.Data) // Apply reports what is malformed
 		for i, raw := range commands {
 			decoded, err := command.Decode(raw)
-			c, isWrite := decoded.(*GraphWrite)
+			c, isWrite := decoded.(*command.GraphWrite)
 			if err != nil || !isWrite {
 				continue
 			}
@@ -98,7 +98,7 @@ func (b *batch) chainsOf(entries []*hraft.Log) (writes map[commandPosition]*ahea
 }
 
 // residentTarget returns the database of a whole write if that is in memory, and the write's stated size is within the quotas.
-func (b *writeBatch) residentTarget(c *GraphWrite) *database {
+func (b *writeBatch) residentTarget(c *command.GraphWrite) *database {
 	t, d, err := b.databases.find(c.Tenant, c.Database)
 	if err != nil || c.Part != nil || d.lost || d.current().graph == nil || t.isRetained(d.Number) || b.checkStatedSize(t, d, c) != nil {
 		return nil
@@ -176,7 +176,7 @@ type aheadWrites struct {
 }
 
 // decode returns the command at a position, and makes it the current one.
-func (a *aheadWrites) decode(at commandPosition, raw []byte) (Command, error) {
+func (a *aheadWrites) decode(at commandPosition, raw []byte) (command.Command, error) {
 	a.current = a.decoded[at]
 	if a.current == nil {
 		return command.Decode(raw)
@@ -185,7 +185,7 @@ func (a *aheadWrites) decode(at commandPosition, raw []byte) (Command, error) {
 }
 
 // resultOn returns what was computed ahead for a command on a version, or nil. w may be nil.
-func (w *aheadWrite) resultOn(c *GraphWrite, on writeBase) *graph.Output {
+func (w *aheadWrite) resultOn(c *command.GraphWrite, on writeBase) *graph.Output {
 	if w == nil || w.command != c || w.base != on.graph {
 		return nil
 	}

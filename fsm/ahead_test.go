@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	hraft "github.com/hashicorp/raft"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -37,12 +38,12 @@ func TestComputeAhead_DecidesNothing(t *testing.T) {
 			if random.IntN(4) == 0 {
 				r.sequence--
 				rival := r.write(id, 0, create(70, random.Int64()))
-				r.must(&SetDatabaseLimit{Header: r.header(), MaxBytes: 1})
+				r.must(&command.SetDatabaseLimit{Header: r.header(), MaxBytes: 1})
 				r.apply(rival)
-				r.must(&SetDatabaseLimit{Header: r.header(), MaxBytes: 1 << 30})
+				r.must(&command.SetDatabaseLimit{Header: r.header(), MaxBytes: 1 << 30})
 			}
 			if round > 15 && len(tenants) > 3 && random.IntN(8) == 0 {
-				r.must(&DeleteTenant{Header: r.header(), Tenant: id})
+				r.must(&command.DeleteTenant{Header: r.header(), Tenant: id})
 				tenants = slices.DeleteFunc(tenants, func(other tenancy.ID) bool { return other == id })
 			}
 			r.apply(write)

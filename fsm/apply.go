@@ -96,24 +96,24 @@ func (b *batch) failOnPanic() {
 	b.machine.fail(b.entry, fmt.Errorf("panic: %v\n%s", p, debug.Stack()))
 }
 
-func (b *batch) addEvents(c Command, result Result) {
+func (b *batch) addEvents(c command.Command, result Result) {
 	if request := c.Head().Request; !request.IsZero() {
 		b.events = append(b.events, watch.Event{Request: request, Result: result})
 	}
-	if c, ok := c.(*TermStart); ok && result.Err == nil {
+	if c, ok := c.(*command.TermStart); ok && result.Err == nil {
 		b.events = append(b.events, watch.Event{Term: c.Term})
 	}
 }
 
 // applyCommand applies one command, with its checks in the order that R8 prescribes. A rejected command only advances log
 // time.
-func (b *batch) applyCommand(c Command) Result {
+func (b *batch) applyCommand(c command.Command) Result {
 	h := c.Head()
 	b.clock.advance(h.TimeMs)
 	b.idempotency.expire()
 	b.restores.expire()
 	b.streams.trimOld()
-	if write, ok := c.(*GraphWrite); ok {
+	if write, ok := c.(*command.GraphWrite); ok {
 		return b.writes.apply(write)
 	}
 	if h.Term != b.term {
@@ -123,34 +123,34 @@ func (b *batch) applyCommand(c Command) Result {
 		return Result{Err: ErrTenantMoving}
 	}
 	switch c := c.(type) {
-	case *TermStart:
+	case *command.TermStart:
 		b.restores.cancelCopies()
 		return b.cluster.startTerm(c)
-	case *GiveUpWrite:
+	case *command.GiveUpWrite:
 		return b.parts.giveUp(c)
-	case *ClusterInit:
+	case *command.ClusterInit:
 		return b.cluster.initialize(c)
-	case *CreateTenant:
+	case *command.CreateTenant:
 		return b.tenants.create(c)
-	case *AdoptTenant:
+	case *command.AdoptTenant:
 		return b.tenants.adopt(c)
-	case *UpdateTenant:
+	case *command.UpdateTenant:
 		return b.tenants.update(c)
-	case *ChangeTenant:
+	case *command.ChangeTenant:
 		return b.tenants.change(c)
-	case *DeleteTenant:
+	case *command.DeleteTenant:
 		return b.tenants.delete(c)
 	case *command.SetPlans:
 		return b.tenants.setPlans(c)
 	case *command.ApplyPlans:
 		return b.tenants.applyPlans(c)
-	case *CreateKey:
+	case *command.CreateKey:
 		return b.keys.create(c)
-	case *RevokeKey:
+	case *command.RevokeKey:
 		return b.keys.revoke(c)
-	case *CreateDatabase:
+	case *command.CreateDatabase:
 		return b.databases.create(c)
-	case *DropDatabase:
+	case *command.DropDatabase:
 		return b.restores.dropDatabase(c)
 	case *command.ChangeDatabase:
 		return b.restores.changeDatabase(c)
@@ -163,43 +163,43 @@ func (b *batch) applyCommand(c Command) Result {
 	case *command.ResumeExpiry:
 		b.setExpiryPause(ClusterRuns)
 		return Result{}
-	case *PrepareRestore:
+	case *command.PrepareRestore:
 		return b.restores.prepare(c)
-	case *SwapRestore:
+	case *command.SwapRestore:
 		return b.restores.swap(c)
-	case *DiscardRestore:
+	case *command.DiscardRestore:
 		return b.restores.discard(c)
-	case *RaiseFeatureLevel:
+	case *command.RaiseFeatureLevel:
 		return b.cluster.raiseFeatureLevel(c)
-	case *SetDatabaseLimit:
+	case *command.SetDatabaseLimit:
 		return b.quotas.setDatabaseLimit(c)
 	case *command.ExpectBackups:
 		return b.cluster.expectBackups(c)
-	case *DigestMark:
+	case *command.DigestMark:
 		return b.cluster.digestMark(c)
-	case *SetClock:
+	case *command.SetClock:
 		return b.clock.set(c)
-	case *RemoveMember:
+	case *command.RemoveMember:
 		return b.members.remove(c)
-	case *MarkMember:
+	case *command.MarkMember:
 		return b.members.mark(c)
-	case *LedgerTick:
+	case *command.LedgerTick:
 		return b.ledger.apply(c)
-	case *HubChange:
+	case *command.HubChange:
 		return b.hub.applyChange(c)
-	case *HubPoll:
+	case *command.HubPoll:
 		return b.hub.applyPoll(c)
-	case *AuditHeads:
+	case *command.AuditHeads:
 		return b.audit.setHeads(c)
-	case *SetCells:
+	case *command.SetCells:
 		return b.cells.set(c)
-	case *PlaceTenants:
+	case *command.PlaceTenants:
 		return b.directory.placeTenants(c)
-	case *PublishTenants:
+	case *command.PublishTenants:
 		return b.directory.publishTenants(c)
-	case *GrantMove:
+	case *command.GrantMove:
 		return b.directory.grantMove(c)
-	case *NoteDirectory:
+	case *command.NoteDirectory:
 		return b.cells.noteDirectory(c)
 	case *command.ReassignKey:
 		return b.keys.reassign(c, &b.directory)
@@ -212,15 +212,15 @@ func (b *batch) applyCommand(c Command) Result {
 		return b.directory.noteKeyOrigins(c)
 	case *command.NoteStatuses:
 		return b.cells.noteStatuses(c, &b.directory)
-	case *MoveTenant:
+	case *command.MoveTenant:
 		return b.moves.step(c)
-	case *BeginArrival:
+	case *command.BeginArrival:
 		return b.moves.beginArrival(c)
-	case *AddArrivingRecords:
+	case *command.AddArrivingRecords:
 		return b.moves.addArrivingRecords(c)
 	case *command.AddArrivingHistory:
 		return b.moves.addArrivingHistory(c)
-	case *SealArrival:
+	case *command.SealArrival:
 		return b.moves.sealArrival(c)
 	}
 	panic(fmt.Sprintf("fsm: no apply for %T", c))

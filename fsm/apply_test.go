@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	hraft "github.com/hashicorp/raft"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
@@ -47,29 +48,29 @@ func TestApply_OrderOfChecks(t *testing.T) {
 	limits.MaxNodes = tenancy.LimitOf(3)
 	account := r.m.Registry().Tenants()[0]
 	account.Limits = limits
-	r.must(&UpdateTenant{Header: r.header(), Account: account})
+	r.must(&command.UpdateTenant{Header: r.header(), Account: account})
 	first := r.write(id, 0, create(2, 0))
-	first.Idempotency = &IdempotencyKey{Key: "one", Hash: [32]byte{1}, ArrivedMs: r.timeMs, Last: true}
+	first.Idempotency = &command.IdempotencyKey{Key: "one", Hash: [32]byte{1}, ArrivedMs: r.timeMs, Last: true}
 	wrote := r.must(first)
 
 	for _, c := range []struct {
 		name   string
-		change func(*GraphWrite)
+		change func(*command.GraphWrite)
 		want   error
 	}{
-		{"an unknown tenant before all", func(c *GraphWrite) { c.Tenant, c.Database, c.Term = tenancy.IDFromNumber(99), 7, 9 }, ErrTenantUnknown},
-		{"an unknown database before a kept id", func(c *GraphWrite) { c.Database, c.Idempotency.Hash = 7, [32]byte{9} }, ErrDatabaseUnknown},
-		{"a kept id of another request before the term", func(c *GraphWrite) { c.Idempotency.Hash, c.Term = [32]byte{9}, 9 }, ErrIdempotencyMismatch},
-		{"an old request before the base", func(c *GraphWrite) {
+		{"an unknown tenant before all", func(c *command.GraphWrite) { c.Tenant, c.Database, c.Term = tenancy.IDFromNumber(99), 7, 9 }, ErrTenantUnknown},
+		{"an unknown database before a kept id", func(c *command.GraphWrite) { c.Database, c.Idempotency.Hash = 7, [32]byte{9} }, ErrDatabaseUnknown},
+		{"a kept id of another request before the term", func(c *command.GraphWrite) { c.Idempotency.Hash, c.Term = [32]byte{9}, 9 }, ErrIdempotencyMismatch},
+		{"an old request before the base", func(c *command.GraphWrite) {
 			c.Idempotency.Key, c.Idempotency.ArrivedMs, c.Changes.Base = "two", r.timeMs-idempotency.WindowMs-1, graph.Stamp{}
 		}, ErrIdempotencyExpired},
-		{"the term before the quota", func(c *GraphWrite) { c.Idempotency, c.Term = nil, 9 }, ErrConflict},
-		{"the base before the quota", func(c *GraphWrite) { c.Idempotency, c.Changes.Base = nil, graph.Stamp{} }, ErrConflict},
-		{"a stamp used before", func(c *GraphWrite) { c.Idempotency, c.Changes.Stamp = nil, wrote.Stamp }, ErrConflict},
-		{"the quota last", func(c *GraphWrite) { c.Idempotency = nil }, &tenancy.QuotaError{}},
+		{"the term before the quota", func(c *command.GraphWrite) { c.Idempotency, c.Term = nil, 9 }, ErrConflict},
+		{"the base before the quota", func(c *command.GraphWrite) { c.Idempotency, c.Changes.Base = nil, graph.Stamp{} }, ErrConflict},
+		{"a stamp used before", func(c *command.GraphWrite) { c.Idempotency, c.Changes.Stamp = nil, wrote.Stamp }, ErrConflict},
+		{"the quota last", func(c *command.GraphWrite) { c.Idempotency = nil }, &tenancy.QuotaError{}},
 	} {
 		write := r.write(id, 0, create(2, 10))
-		write.Idempotency = &IdempotencyKey{Key: "one", Hash: [32]byte{1}, ArrivedMs: r.timeMs, Last: true}
+		write.Idempotency = &command.IdempotencyKey{Key: "one", Hash: [32]byte{1}, ArrivedMs: r.timeMs, Last: true}
 		c.change(write)
 		before := dump(t, r.m)
 		result := r.apply(write)[0]
@@ -86,7 +87,7 @@ func TestApply_OrderOfChecks(t *testing.T) {
 		}
 	}
 	write := r.write(id, 0, create(2, 10))
-	write.Idempotency, write.Term = &IdempotencyKey{Key: "one", Hash: [32]byte{1}, ArrivedMs: 0, Last: true}, 9
+	write.Idempotency, write.Term = &command.IdempotencyKey{Key: "one", Hash: [32]byte{1}, ArrivedMs: 0, Last: true}, 9
 	if result := r.apply(write)[0]; result.Err != nil || result.Replay == nil || result.Replay.Stamp != wrote.Stamp {
 		t.Errorf("a kept id is answered before window, term and base: %+v", result)
 	}
@@ -116,7 +117,7 @@ func TestApply_MaxDatabaseBytes(t *testing.T) {
 	id := r.tenant("acme")
 	account := r.m.Registry().Tenants()[0]
 	account.MaxDatabaseBytes = tenancy.LimitOf(100)
-	r.must(&UpdateTenant{Header: r.header(), Account: account})
+	r.must(&command.UpdateTenant{Header: r.header(), Account: account})
 	result := r.apply(r.write(id, 0, create(20, 0)))[0]
 	var quota *tenancy.QuotaError
 	if !errors.As(result.Err, &quota) || quota.Quota != tenancy.QuotaResidentBytes {
@@ -139,7 +140,7 @@ func TestApply_LogTimeIsCapped(t *testing.T) {
 	if got := r.m.LogTimeMs(); got != testTimeMs+maxLogTimeAdvanceMs {
 		t.Fatalf("log time went back by %d ms", testTimeMs+maxLogTimeAdvanceMs-got)
 	}
-	r.must(&SetClock{Header: r.header(), NowMs: 12345})
+	r.must(&command.SetClock{Header: r.header(), NowMs: 12345})
 	if got := r.m.LogTimeMs(); got != 12345 {
 		t.Fatalf("log time %d", got)
 	}
@@ -174,8 +175,8 @@ func TestApply_ConfigurationAdvancesApplied(t *testing.T) {
 func TestApply_WhatOnlyAnotherReleaseCanReadStopsTheNode(t *testing.T) {
 	for name, data := range map[string][]byte{
 		"another entry":   []byte("?"),
-		"unknown kind":    Pack([][]byte{{1, 200}}),
-		"unknown version": Pack([][]byte{{99, 1}}),
+		"unknown kind":    command.Pack([][]byte{{1, 200}}),
+		"unknown version": command.Pack([][]byte{{99, 1}}),
 	} {
 		var index uint64
 		m, err := openLoaded(Config{
@@ -202,38 +203,38 @@ func TestApply_WhatOnlyAnotherReleaseCanReadStopsTheNode(t *testing.T) {
 func TestApply_TenantsKeysDatabases(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
-	r.refuse(&CreateTenant{Header: r.header(), Name: "acme", Plan: "unlimited", Limits: noLimits()}, ErrTenantExists)
-	var invalid *InvalidError
-	if got := r.apply(&CreateTenant{Header: r.header(), Name: "no limits", Plan: "unlimited"})[0]; !errors.As(got.Err, &invalid) {
+	r.refuse(&command.CreateTenant{Header: r.header(), Name: "acme", Plan: "unlimited", Limits: noLimits()}, ErrTenantExists)
+	var invalid *command.InvalidError
+	if got := r.apply(&command.CreateTenant{Header: r.header(), Name: "no limits", Plan: "unlimited"})[0]; !errors.As(got.Err, &invalid) {
 		t.Fatalf("limits that are not complete: %v", got.Err)
 	}
 	key := tenantKey("1", id)
-	r.must(&CreateKey{Header: r.header(), Record: key})
-	r.refuse(&CreateKey{Header: r.header(), Record: key}, ErrKeyExists)
-	r.refuse(&CreateKey{Header: r.header(), Record: tenantKey("2", tenancy.IDFromNumber(77))}, ErrTenantUnknown)
+	r.must(&command.CreateKey{Header: r.header(), Record: key})
+	r.refuse(&command.CreateKey{Header: r.header(), Record: key}, ErrKeyExists)
+	r.refuse(&command.CreateKey{Header: r.header(), Record: tenantKey("2", tenancy.IDFromNumber(77))}, ErrTenantUnknown)
 	next := tenantKey("3", id)
-	r.must(&CreateKey{Header: r.header(), Record: next, Rotation: &Rotation{KeyID: key.ID, GraceMs: 1000}})
+	r.must(&command.CreateKey{Header: r.header(), Record: next, Rotation: &command.Rotation{KeyID: key.ID, GraceMs: 1000}})
 	old, _ := r.m.Registry().Key(key.ID)
 	if old.RevokedAtMs == 0 || old.GraceUntilMs != old.RevokedAtMs+1000 {
 		t.Fatalf("rotated key %+v", old)
 	}
-	r.refuse(&CreateKey{Header: r.header(), Record: tenantKey("4", id), Rotation: &Rotation{KeyID: "nobody"}}, ErrKeyUnknown)
-	if got := r.must(&RevokeKey{Header: r.header(), KeyID: next.ID}).Value.(*tenancy.KeyRecord); got.RevokedAtMs == 0 {
+	r.refuse(&command.CreateKey{Header: r.header(), Record: tenantKey("4", id), Rotation: &command.Rotation{KeyID: "nobody"}}, ErrKeyUnknown)
+	if got := r.must(&command.RevokeKey{Header: r.header(), KeyID: next.ID}).Value.(*tenancy.KeyRecord); got.RevokedAtMs == 0 {
 		t.Fatal("not revoked")
 	}
-	r.refuse(&RevokeKey{Header: r.header(), KeyID: "nobody"}, ErrKeyUnknown)
+	r.refuse(&command.RevokeKey{Header: r.header(), KeyID: "nobody"}, ErrKeyUnknown)
 
-	made := r.must(&CreateDatabase{Header: r.header(), Tenant: id, Name: "second"}).Value.(*Database)
-	r.refuse(&CreateDatabase{Header: r.header(), Tenant: id, Name: "second"}, ErrDatabaseExists)
-	r.refuse(&CreateDatabase{Header: r.header(), Tenant: id, Name: "neo4j"}, ErrDatabaseExists)
+	made := r.must(&command.CreateDatabase{Header: r.header(), Tenant: id, Name: "second"}).Value.(*Database)
+	r.refuse(&command.CreateDatabase{Header: r.header(), Tenant: id, Name: "second"}, ErrDatabaseExists)
+	r.refuse(&command.CreateDatabase{Header: r.header(), Tenant: id, Name: "neo4j"}, ErrDatabaseExists)
 	r.must(r.write(id, made.Number, create(5, 0)))
-	r.refuse(&DropDatabase{Header: r.header(), Tenant: id, Database: 0}, ErrDatabaseDefault)
-	r.must(&DropDatabase{Header: r.header(), Tenant: id, Database: made.Number})
-	r.refuse(&DropDatabase{Header: r.header(), Tenant: id, Database: made.Number}, ErrDatabaseUnknown)
+	r.refuse(&command.DropDatabase{Header: r.header(), Tenant: id, Database: 0}, ErrDatabaseDefault)
+	r.must(&command.DropDatabase{Header: r.header(), Tenant: id, Database: made.Number})
+	r.refuse(&command.DropDatabase{Header: r.header(), Tenant: id, Database: made.Number}, ErrDatabaseUnknown)
 	if u := r.m.Registry().Usage(id); u != (tenancy.Usage{Databases: 1}) {
 		t.Fatalf("usage after a drop %+v", u)
 	}
-	again := r.must(&CreateDatabase{Header: r.header(), Tenant: id, Name: "second"}).Value.(*Database)
+	again := r.must(&command.CreateDatabase{Header: r.header(), Tenant: id, Name: "second"}).Value.(*Database)
 	if again.Number == made.Number {
 		t.Fatal("a database's number was used again")
 	}
@@ -245,15 +246,15 @@ func TestApply_TenantsKeysDatabases(t *testing.T) {
 func TestApply_DeletedTenantIsGone(t *testing.T) {
 	r := newRig(t)
 	id, other := r.tenant("acme"), r.tenant("other")
-	r.must(&CreateKey{Header: r.header(), Record: tenantKey("1", id)})
+	r.must(&command.CreateKey{Header: r.header(), Record: tenantKey("1", id)})
 	write := r.write(id, 0, create(5, 0))
-	write.Idempotency = &IdempotencyKey{Key: "k", ArrivedMs: r.timeMs, Last: true}
+	write.Idempotency = &command.IdempotencyKey{Key: "k", ArrivedMs: r.timeMs, Last: true}
 	r.must(write)
 	r.must(r.write(other, 0, create(3, 0)))
 	stale := r.write(id, 0, create(1, 0))
-	r.must(&DeleteTenant{Header: r.header(), Tenant: id})
+	r.must(&command.DeleteTenant{Header: r.header(), Tenant: id})
 	r.refuse(stale, ErrTenantUnknown)
-	r.refuse(&DeleteTenant{Header: r.header(), Tenant: id}, ErrTenantUnknown)
+	r.refuse(&command.DeleteTenant{Header: r.header(), Tenant: id}, ErrTenantUnknown)
 	if _, found := r.m.Registry().Account(id); found {
 		t.Error("the account is found")
 	}
@@ -284,24 +285,24 @@ func TestApply_SuspendedTenant(t *testing.T) {
 	write := r.write(id, 0, create(1, 0))
 	account := r.m.Registry().Tenants()[0]
 	account.Status = tenancy.StatusSuspended
-	r.must(&UpdateTenant{Header: r.header(), Account: account})
+	r.must(&command.UpdateTenant{Header: r.header(), Account: account})
 	r.refuse(write, ErrTenantSuspended)
 	account.Status = tenancy.StatusDeleted
-	var invalid *InvalidError
-	if got := r.apply(&UpdateTenant{Header: r.header(), Account: account})[0]; !errors.As(got.Err, &invalid) {
+	var invalid *command.InvalidError
+	if got := r.apply(&command.UpdateTenant{Header: r.header(), Account: account})[0]; !errors.As(got.Err, &invalid) {
 		t.Fatalf("deleted by update: %v", got.Err)
 	}
 	account.Status, account.LimitVersion = tenancy.StatusActive, 0
-	r.refuse(&UpdateTenant{Header: r.header(), Account: account}, ErrConflict)
+	r.refuse(&command.UpdateTenant{Header: r.header(), Account: account}, ErrConflict)
 }
 
 func TestApply_ClusterIsMadeOnce(t *testing.T) {
 	r := newRig(t)
-	if r.m.ClusterID() != testCluster || !r.m.Registry().ClusterReady() || r.m.FeatureLevel() != FeatureLevel {
+	if r.m.ClusterID() != testCluster || !r.m.Registry().ClusterReady() || r.m.FeatureLevel() != command.FeatureLevel {
 		t.Fatal("the cluster was not made")
 	}
-	r.must(&ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: FeatureLevel})
-	r.refuse(&ClusterInit{Header: r.header(), ClusterID: "another", OperatorKey: operatorKey(), FeatureLevel: FeatureLevel}, ErrClusterExists)
+	r.must(&command.ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: command.FeatureLevel})
+	r.refuse(&command.ClusterInit{Header: r.header(), ClusterID: "another", OperatorKey: operatorKey(), FeatureLevel: command.FeatureLevel}, ErrClusterExists)
 }
 
 func TestApply_DigestMarkFindsADifference(t *testing.T) {
@@ -309,7 +310,7 @@ func TestApply_DigestMarkFindsADifference(t *testing.T) {
 	id := r.tenant("acme")
 	r.must(r.write(id, 0, create(3, 0)))
 	_, list := r.m.Digests()
-	mark := StampedDigest{Tenant: id, Stamp: list[0].Meta.Stamp, Digest: list[0].Meta.Digest}
+	mark := command.StampedDigest{Tenant: id, Stamp: list[0].Meta.Stamp, Digest: list[0].Meta.Digest}
 	own, next := r.m.Integrity().NextMark(r.header(), 0)
 	if next != 1 || len(own.Digests) != 1 || own.Digests[0] != mark {
 		t.Fatalf("own mark %+v, next %d", own, next)
@@ -321,7 +322,7 @@ func TestApply_DigestMarkFindsADifference(t *testing.T) {
 	mark.Digest[3]++
 	older := mark
 	older.Stamp.Sequence--
-	r.must(&DigestMark{Header: r.header(), Digests: []StampedDigest{mark, older}})
+	r.must(&command.DigestMark{Header: r.header(), Digests: []command.StampedDigest{mark, older}})
 	if found := r.m.Integrity().Disagreements(); len(found) != 1 || found[0].Theirs != mark.Digest {
 		t.Fatalf("found %v", found)
 	}
@@ -336,7 +337,7 @@ func TestRehearse_OfferIsInstalledOnlyInItsPlace(t *testing.T) {
 	r.sequence-- // another database has its own sequence, so the same stamp means a different version there
 	writeB, builtB := r.writeOn(baseB, b, 0, create(7, 100))
 	for _, c := range []struct {
-		write       *GraphWrite
+		write       *command.GraphWrite
 		base, built *graph.Graph
 	}{{writeA, baseA, builtA}, {writeB, baseB, builtB}} {
 		rehearsal, err := r.m.DryRun(c.write, c.base, c.built)
@@ -401,7 +402,7 @@ func TestGraph_LoadsAfterARestart(t *testing.T) {
 }
 
 // coldWrite builds a write from another machine's copy of the graph, so that this machine does not load the database.
-func (r *rig) coldWrite(id tenancy.ID, base *graph.Graph) *GraphWrite {
+func (r *rig) coldWrite(id tenancy.ID, base *graph.Graph) *command.GraphWrite {
 	c, _ := r.writeOn(base, id, 0, func(d *graph.Draft) {
 		if _, err := d.SetNodeProperty(3, "name", value.String("x")); err != nil {
 			r.t.Fatal(err)

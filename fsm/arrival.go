@@ -15,7 +15,7 @@ import (
 // A tenant that moves in is filled like a restore in place: its databases are a prepared set, which the seal makes live. They get
 // new numbers, so nothing that a node remembers of an earlier stay can be taken for them.
 
-func (b *moveBatch) beginArrival(c *BeginArrival) Result {
+func (b *moveBatch) beginArrival(c *command.BeginArrival) Result {
 	id := c.From.Tenant
 	old, known := b.state.tenants.Get(id.Number())
 	before := tenancy.Residence{Phase: tenancy.PhaseGone}
@@ -50,20 +50,20 @@ func (b *moveBatch) beginArrival(c *BeginArrival) Result {
 	return Result{}
 }
 
-func (b *moveBatch) checkArrival(c *BeginArrival) error {
-	names := &PrepareRestore{}
+func (b *moveBatch) checkArrival(c *command.BeginArrival) error {
+	names := &command.PrepareRestore{}
 	seen := make(map[string]int, len(c.Databases))
 	for _, d := range c.Databases {
 		if seen[d.Name] != 1 || !b.atLevel(command.LevelCopies) { // of two with one name, the seal says which a copy has replaced
-			names.Databases = append(names.Databases, RestoreDatabase{Name: d.Name})
+			names.Databases = append(names.Databases, command.RestoreDatabase{Name: d.Name})
 		}
 		seen[d.Name]++
 	}
 	if err := checkRestoreNames(names); err != nil {
-		return &InvalidError{Err: err}
+		return &command.InvalidError{Err: err}
 	}
 	if !b.state.cells.Member() || c.Account.ID != c.From.Tenant || c.Databases[0].Name != tenancy.DefaultDatabase {
-		return &InvalidError{Err: errors.New("an arrival needs a cell, the tenant's account, and the default database first")}
+		return &command.InvalidError{Err: errors.New("an arrival needs a cell, the tenant's account, and the default database first")}
 	}
 	return b.checkArrivingAccount(&c.Account)
 }
@@ -88,7 +88,7 @@ func (b *moveBatch) arriving(id tenancy.ID, epoch uint64) (*tenant, bool) {
 	return t, ok && t.phase() == tenancy.PhaseArriving && t.residence.Move == epoch
 }
 
-func (b *moveBatch) addArrivingRecords(c *AddArrivingRecords) Result {
+func (b *moveBatch) addArrivingRecords(c *command.AddArrivingRecords) Result {
 	t, ok := b.arriving(c.Tenant, c.Epoch)
 	if !ok {
 		return Result{Err: tenancy.ErrStep}
@@ -104,14 +104,14 @@ func (b *moveBatch) addArrivingRecords(c *AddArrivingRecords) Result {
 			return Result{Err: ErrKeyExists}
 		} // otherwise release 0.22.0 has given the key to two tenants, and one record of its revocation will do
 	}
-	keys, records := make([]*IdempotencyKey, len(c.Outcomes)), make([]*IdempotencyRecord, len(c.Outcomes))
+	keys, records := make([]*command.IdempotencyKey, len(c.Outcomes)), make([]*IdempotencyRecord, len(c.Outcomes))
 	for i, o := range c.Outcomes {
 		var err error
 		if keys[i], err = idempotency.KeyNamed(o.Name); err == nil {
 			records[i], err = idempotency.Decode(o.Record)
 		}
 		if err != nil {
-			return Result{Err: &InvalidError{Err: err}}
+			return Result{Err: &command.InvalidError{Err: err}}
 		}
 	}
 	for _, key := range arriving {
@@ -126,7 +126,7 @@ func (b *moveBatch) addArrivingRecords(c *AddArrivingRecords) Result {
 		known, err := idempotency.Get(b.records.System().System, c.Tenant, key)
 		if b.must(err); known == nil { // the record gets a full lifetime: the source's order of expiry is not by tenant
 			records[i].Index, records[i].Stamp = b.entry, graph.Stamp{}
-			b.idempotency.put(t, &GraphWrite{Header: c.Header, Tenant: c.Tenant, Idempotency: key}, *records[i])
+			b.idempotency.put(t, &command.GraphWrite{Header: c.Header, Tenant: c.Tenant, Idempotency: key}, *records[i])
 		}
 	}
 	return Result{}
@@ -136,22 +136,24 @@ func revokedForGood(key *tenancy.KeyRecord) bool {
 	return key.RevokedAtMs != 0 && key.GraceUntilMs == 0
 }
 
-func (b *moveBatch) sealArrival(c *SealArrival) Result {
+func (b *moveBatch) sealArrival(c *command.SealArrival) Result {
 	account := c.Account
 	t, ok := b.arriving(account.ID, c.Epoch)
 	if !ok {
 		return Result{Err: tenancy.ErrStep}
 	}
-	verified := func(d *database, sealed SealedDatabase) bool { return d.current().meta.Stamp == sealed.Verified }
+	verified := func(d *database, sealed command.SealedDatabase) bool {
+		return d.current().meta.Stamp == sealed.Verified
+	}
 	if !slices.EqualFunc(t.databases, c.Databases, verified) {
 		return Result{Err: ErrConflict}
 	}
 	if account.UserID != t.account.UserID || c.User != nil && c.User.Row.UserID != account.UserID || !c.Usage.Period.Valid() {
-		return Result{Err: &InvalidError{Err: errors.New("the seal has another user than the arrival, or no period")}}
+		return Result{Err: &command.InvalidError{Err: errors.New("the seal has another user than the arrival, or no period")}}
 	}
 	states, err := sealedStates(t, c)
 	if err != nil {
-		return Result{Err: &InvalidError{Err: err}}
+		return Result{Err: &command.InvalidError{Err: err}}
 	}
 	retained := account.Status == tenancy.StatusDeleted && t.history != nil && c.User != nil
 	if retained {
@@ -180,24 +182,24 @@ func (b *moveBatch) sealArrival(c *SealArrival) Result {
 }
 
 // sealedStates returns the state of each database of a seal, and checks that the live ones have different names.
-func sealedStates(t *tenant, c *SealArrival) ([]command.SealedState, error) {
+func sealedStates(t *tenant, c *command.SealArrival) ([]command.SealedState, error) {
 	states := make([]command.SealedState, len(t.databases))
 	if c.More != nil {
 		if states = c.More.Databases; len(states) != len(t.databases) {
 			return nil, errors.New("the seal lacks the state of a database")
 		}
 	}
-	live := &PrepareRestore{}
+	live := &command.PrepareRestore{}
 	for i, d := range t.databases {
 		if states[i].ExpiresAtMs == 0 {
-			live.Databases = append(live.Databases, RestoreDatabase{Name: d.Name})
+			live.Databases = append(live.Databases, command.RestoreDatabase{Name: d.Name})
 		}
 	}
 	return states, checkRestoreNames(live)
 }
 
 // completeDatabases makes the databases of a sealed tenant live, or retains them as the source has, and returns the changed tenant.
-func (b *moveBatch) completeDatabases(t *tenant, c *SealArrival, states []command.SealedState) *tenant {
+func (b *moveBatch) completeDatabases(t *tenant, c *command.SealArrival, states []command.SealedState) *tenant {
 	var usage tenancy.Usage
 	var replaced []DatabaseSet
 	arrival := t.preparedSet().ID

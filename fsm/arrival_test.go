@@ -14,21 +14,21 @@ import (
 )
 
 // newArrival returns a home with the tenant "resident", and the first command of a move of "shop" from cell 2.
-func newArrival(t *testing.T) (r *rig, resident tenancy.ID, begin BeginArrival) {
+func newArrival(t *testing.T) (r *rig, resident tenancy.ID, begin command.BeginArrival) {
 	r = newRig(t)
-	created := r.must(&CreateTenant{Header: r.header(), Name: "resident", UserID: "ann", Plan: tenancy.PlanUnlimited, Limits: noLimits()})
+	created := r.must(&command.CreateTenant{Header: r.header(), Name: "resident", UserID: "ann", Plan: tenancy.PlanUnlimited, Limits: noLimits()})
 	r.must(r.becomeCell(tenancy.HomeCell))
 	account := *created.Value.(*tenancy.Account)
 	resident, account.ID, account.Name, account.UserID = account.ID, tenancy.IDFromNumber(40), "shop", ""
-	return r, resident, BeginArrival{
+	return r, resident, command.BeginArrival{
 		Header: r.header(), From: tenancy.Location{Tenant: account.ID, Cell: 2, Epoch: 1}, Epoch: 2, Account: account,
 		Databases: []command.ArrivingDatabase{{Name: tenancy.DefaultDatabase}},
 	}
 }
 
 // sealOf returns the seal of an arrival whose database is empty.
-func (r *rig) sealOf(begin BeginArrival) *SealArrival {
-	return &SealArrival{
+func (r *rig) sealOf(begin command.BeginArrival) *command.SealArrival {
+	return &command.SealArrival{
 		Header: r.header(), Epoch: begin.Epoch, Account: begin.Account, Databases: make([]command.SealedDatabase, 1),
 		Usage: ledger.Carry{Period: ledger.PeriodOf(r.timeMs)},
 	}
@@ -37,7 +37,7 @@ func (r *rig) sealOf(begin BeginArrival) *SealArrival {
 func (r *rig) moveSteps(id tenancy.ID, epoch uint64, kinds ...tenancy.StepKind) {
 	r.t.Helper()
 	for _, kind := range kinds {
-		r.must(&MoveTenant{Header: r.header(), Tenant: id, Step: tenancy.Step{Kind: kind, Epoch: epoch, Cell: 2}})
+		r.must(&command.MoveTenant{Header: r.header(), Tenant: id, Step: tenancy.Step{Kind: kind, Epoch: epoch, Cell: 2}})
 	}
 }
 
@@ -46,24 +46,24 @@ func refusedWith(err, want error) bool {
 	if want != nil {
 		return errors.Is(err, want)
 	}
-	_, invalid := errors.AsType[*InvalidError](err)
+	_, invalid := errors.AsType[*command.InvalidError](err)
 	return invalid
 }
 
 func TestArrival_ARefusedOneLeavesNoTenant(t *testing.T) {
 	r, resident, valid := newArrival(t)
 	for name, c := range map[string]struct {
-		change func(*BeginArrival)
+		change func(*command.BeginArrival)
 		want   error
 	}{
-		"another tenant's id":   {func(c *BeginArrival) { c.From.Tenant, c.Account.ID = resident, resident }, tenancy.ErrStep},
-		"another tenant's name": {func(c *BeginArrival) { c.Account.Name = "resident" }, ErrTenantExists},
-		"another tenant's user": {func(c *BeginArrival) { c.Account.UserID = "ann" }, ErrUserTaken},
-		"a deleted account":     {func(c *BeginArrival) { c.Account.Status = tenancy.StatusDeleted }, ErrTenantUnknown},
-		"a foreign account":     {func(c *BeginArrival) { c.Account.ID = resident }, nil},
-		"no database":           {func(c *BeginArrival) { c.Databases = nil }, nil},
-		"a name three times":    {func(c *BeginArrival) { c.Databases = slices.Repeat(c.Databases, 3) }, nil},
-		"no default database":   {func(c *BeginArrival) { c.Databases = []command.ArrivingDatabase{{Name: "other"}} }, nil},
+		"another tenant's id":   {func(c *command.BeginArrival) { c.From.Tenant, c.Account.ID = resident, resident }, tenancy.ErrStep},
+		"another tenant's name": {func(c *command.BeginArrival) { c.Account.Name = "resident" }, ErrTenantExists},
+		"another tenant's user": {func(c *command.BeginArrival) { c.Account.UserID = "ann" }, ErrUserTaken},
+		"a deleted account":     {func(c *command.BeginArrival) { c.Account.Status = tenancy.StatusDeleted }, ErrTenantUnknown},
+		"a foreign account":     {func(c *command.BeginArrival) { c.Account.ID = resident }, nil},
+		"no database":           {func(c *command.BeginArrival) { c.Databases = nil }, nil},
+		"a name three times":    {func(c *command.BeginArrival) { c.Databases = slices.Repeat(c.Databases, 3) }, nil},
+		"no default database":   {func(c *command.BeginArrival) { c.Databases = []command.ArrivingDatabase{{Name: "other"}} }, nil},
 	} {
 		begin := valid
 		c.change(&begin)
@@ -81,7 +81,7 @@ func TestArrival_OnlyTheNewestAttemptGoesOn(t *testing.T) {
 	r, _, first := newArrival(t)
 	id, second := first.Account.ID, first
 	second.Epoch++
-	begin := func(c BeginArrival) tenancy.DatabaseID {
+	begin := func(c command.BeginArrival) tenancy.DatabaseID {
 		r.must(&c)
 		numbers, err := r.m.Registry().ArrivingDatabases(id, c.Epoch)
 		if err != nil {
@@ -93,7 +93,7 @@ func TestArrival_OnlyTheNewestAttemptGoesOn(t *testing.T) {
 		t.Errorf("the database has the number %d, after a retry %d, and in the next attempt %d", began, retried, replaced)
 	}
 	r.refuse(&first, tenancy.ErrStep)
-	r.refuse(&AddArrivingRecords{Header: r.header(), Tenant: id, Epoch: first.Epoch}, tenancy.ErrStep)
+	r.refuse(&command.AddArrivingRecords{Header: r.header(), Tenant: id, Epoch: first.Epoch}, tenancy.ErrStep)
 	r.refuse(r.sealOf(first), tenancy.ErrStep)
 	if _, err := r.m.Registry().ArrivingDatabases(id, first.Epoch); !errors.Is(err, tenancy.ErrStep) {
 		t.Errorf("the databases of the first attempt: %v", err)
@@ -105,10 +105,10 @@ func TestArrival_BringsOnlyItsOwnKeys(t *testing.T) {
 	r, resident, begin := newArrival(t)
 	id, theirs := begin.Account.ID, tenantKey("theirs", resident)
 	own := tenantKey("own", id)
-	r.must(&CreateKey{Header: r.header(), Record: theirs})
+	r.must(&command.CreateKey{Header: r.header(), Record: theirs})
 	r.must(&begin)
-	add := func(keys ...tenancy.KeyRecord) *AddArrivingRecords {
-		return &AddArrivingRecords{Header: r.header(), Tenant: id, Epoch: begin.Epoch, Keys: keys}
+	add := func(keys ...tenancy.KeyRecord) *command.AddArrivingRecords {
+		return &command.AddArrivingRecords{Header: r.header(), Tenant: id, Epoch: begin.Epoch, Keys: keys}
 	}
 	r.refuse(add(own, tenantKey("theirs", id)), ErrKeyExists)
 	r.refuse(add(own, tenantKey("new", resident)), ErrKeyExists)
@@ -132,13 +132,13 @@ func TestArrival_IsSealedOnlyAsItWasVerified(t *testing.T) {
 	id := begin.Account.ID
 	r.must(&begin)
 	for name, c := range map[string]struct {
-		change func(*SealArrival)
+		change func(*command.SealArrival)
 		want   error
 	}{
-		"another version":       {func(c *SealArrival) { c.Databases[0].Verified.Sequence++ }, ErrConflict},
-		"another database":      {func(c *SealArrival) { c.Databases = slices.Repeat(c.Databases, 2) }, ErrConflict},
-		"another tenant's name": {func(c *SealArrival) { c.Account.Name = "resident" }, ErrTenantExists},
-		"another user":          {func(c *SealArrival) { c.Account.UserID = "bob" }, nil},
+		"another version":       {func(c *command.SealArrival) { c.Databases[0].Verified.Sequence++ }, ErrConflict},
+		"another database":      {func(c *command.SealArrival) { c.Databases = slices.Repeat(c.Databases, 2) }, ErrConflict},
+		"another tenant's name": {func(c *command.SealArrival) { c.Account.Name = "resident" }, ErrTenantExists},
+		"another user":          {func(c *command.SealArrival) { c.Account.UserID = "bob" }, nil},
 	} {
 		seal := r.sealOf(begin)
 		c.change(seal)
@@ -168,7 +168,7 @@ func TestArrival_TheKeysOfATenantThatReturnsExpireOnce(t *testing.T) {
 		begin.Header = r.header()
 		r.must(&begin)
 		outcome := command.StoredOutcome{Name: []byte("key"), Record: idempotency.Encode(&IdempotencyRecord{Rows: []byte(rows)})}
-		r.must(&AddArrivingRecords{Header: r.header(), Tenant: id, Epoch: begin.Epoch, Outcomes: []command.StoredOutcome{outcome}})
+		r.must(&command.AddArrivingRecords{Header: r.header(), Tenant: id, Epoch: begin.Epoch, Outcomes: []command.StoredOutcome{outcome}})
 		r.must(r.sealOf(begin))
 		r.moveSteps(id, begin.Epoch, tenancy.StepActivate)
 	}
@@ -215,7 +215,7 @@ func TestArrival_DeletesAMonthThatLacksTheUsageInOtherCells(t *testing.T) {
 			for range c.monthsAway {
 				current = current.Next()
 			}
-			r.must(&BeginArrival{
+			r.must(&command.BeginArrival{
 				Header: r.header(), From: tenancy.Location{Tenant: id, Cell: 2, Epoch: 2}, Epoch: 3, Account: *account,
 				Databases: []command.ArrivingDatabase{{Name: tenancy.DefaultDatabase}},
 			})
@@ -231,10 +231,10 @@ func TestArrival_DeletesAMonthThatLacksTheUsageInOtherCells(t *testing.T) {
 
 func TestArrival_OnlyOneOfTwoDatabasesWithANameIsLive(t *testing.T) {
 	twice := &tenant{databases: []*database{{Database: Database{Name: "default"}}, {Database: Database{Name: "default"}}}}
-	if _, err := sealedStates(twice, &SealArrival{}); err == nil {
+	if _, err := sealedStates(twice, &command.SealArrival{}); err == nil {
 		t.Error("a seal makes both live")
 	}
-	if _, err := sealedStates(twice, &SealArrival{More: &command.SealExtension{Databases: []command.SealedState{{}, {ExpiresAtMs: 1}}}}); err != nil {
+	if _, err := sealedStates(twice, &command.SealArrival{More: &command.SealExtension{Databases: []command.SealedState{{}, {ExpiresAtMs: 1}}}}); err != nil {
 		t.Error(err)
 	}
 }

@@ -17,8 +17,8 @@ import (
 // log, sorted by node id. The slice is copied on write.
 type auditState struct {
 	seq   uint64
-	hash  AuditHash
-	heads []AuditHead
+	hash  command.AuditHash
+	heads []command.AuditHead
 }
 
 var auditSuffix = []byte("audit")
@@ -31,7 +31,7 @@ type auditBatch struct {
 
 // chain adds an applied administrative command to the chain. Its hash is the SHA-256 of the previous hash, the index of
 // the entry in big endian, and the command's bytes.
-func (b *auditBatch) chain(c Command, raw []byte, result Result) {
+func (b *auditBatch) chain(c command.Command, raw []byte, result Result) {
 	if result.Err != nil || !command.Administrative(c) {
 		return
 	}
@@ -40,13 +40,13 @@ func (b *auditBatch) chain(c Command, raw []byte, result Result) {
 	h.Write(binary.BigEndian.AppendUint64(nil, b.entry))
 	h.Write(raw)
 	b.state.audit.seq++
-	b.state.audit.hash = AuditHash(h.Sum(nil))
+	b.state.audit.hash = command.AuditHash(h.Sum(nil))
 	b.changed = true
 }
 
-func (b *auditBatch) setHeads(c *AuditHeads) Result {
-	if slices.ContainsFunc(c.Heads, func(h AuditHead) bool { return h.NodeID == "" }) {
-		return Result{Err: &InvalidError{Err: errors.New("an audit head has no node id")}}
+func (b *auditBatch) setHeads(c *command.AuditHeads) Result {
+	if slices.ContainsFunc(c.Heads, func(h command.AuditHead) bool { return h.NodeID == "" }) {
+		return Result{Err: &command.InvalidError{Err: errors.New("an audit head has no node id")}}
 	}
 	heads := slices.Clone(b.state.audit.heads)
 	for _, head := range c.Heads {
@@ -60,8 +60,8 @@ func (b *auditBatch) setHeads(c *AuditHeads) Result {
 		}
 	}
 	for len(heads) > command.MaxAuditHeads {
-		oldest := slices.MinFunc(heads, func(a, b AuditHead) int { return cmp.Compare(a.NotedMs, b.NotedMs) })
-		heads = slices.DeleteFunc(heads, func(h AuditHead) bool { return h.NodeID == oldest.NodeID })
+		oldest := slices.MinFunc(heads, func(a, b command.AuditHead) int { return cmp.Compare(a.NotedMs, b.NotedMs) })
+		heads = slices.DeleteFunc(heads, func(h command.AuditHead) bool { return h.NodeID == oldest.NodeID })
 	}
 	b.state.audit.heads = heads
 	b.changed = true
@@ -75,7 +75,7 @@ func (b *auditBatch) noteLoss(f Fork) {
 	nowMs, heads := max(f.NowMs, b.state.clock.logTimeMs), slices.Clone(b.state.audit.heads)
 	if old := b.state.cluster.id; f.ClusterID != old {
 		name := "cluster " + old
-		heads = []AuditHead{{NodeID: name[:min(len(name), command.MaxNodeID)], Seq: 1, NotedMs: nowMs}}
+		heads = []command.AuditHead{{NodeID: name[:min(len(name), command.MaxNodeID)], Seq: 1, NotedMs: nowMs}}
 	}
 	for i := range heads {
 		if slices.Contains(f.Lost, heads[i].NodeID) {
@@ -85,15 +85,15 @@ func (b *auditBatch) noteLoss(f Fork) {
 	b.state.audit.heads, b.changed = heads, true
 }
 
-func byNode(a, b AuditHead) int { return cmp.Compare(a.NodeID, b.NodeID) }
+func byNode(a, b command.AuditHead) int { return cmp.Compare(a.NodeID, b.NodeID) }
 
 // AuditHeads returns the latest replicated head of each node's audit log, sorted by node id. The caller must not modify
 // the slice.
-func (m *Machine) AuditHeads() []AuditHead { return m.published.Load().audit.heads }
+func (m *Machine) AuditHeads() []command.AuditHead { return m.published.Load().audit.heads }
 
 // AdminChain returns the number of applied administrative commands, and the hash of the last one. It is equal on all
 // nodes that have applied the same entries.
-func (m *Machine) AdminChain() (seq uint64, hash AuditHash) {
+func (m *Machine) AdminChain() (seq uint64, hash command.AuditHash) {
 	audit := m.published.Load().audit
 	return audit.seq, audit.hash
 }
@@ -101,7 +101,7 @@ func (m *Machine) AdminChain() (seq uint64, hash AuditHash) {
 func (a *auditState) fields(f *fields.Codec) {
 	f.Uint(&a.seq)
 	f.Fixed(a.hash[:])
-	fields.List(f, &a.heads, command.MaxAuditHeads, func(f *fields.Codec, h *AuditHead) {
+	fields.List(f, &a.heads, command.MaxAuditHeads, func(f *fields.Codec, h *command.AuditHead) {
 		h.Fields(f)
 		f.Int(&h.NotedMs)
 	})

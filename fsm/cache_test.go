@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/graph/store/storetest"
@@ -266,7 +267,7 @@ func TestCache_RemovesTheFilesOfWhatIsDeleted(t *testing.T) {
 	for _, stopped := range []bool{false, true} {
 		n := newCachedNode(t)
 		n.saved()
-		if n.must(&DeleteTenant{Header: n.header(), Tenant: n.id}); stopped {
+		if n.must(&command.DeleteTenant{Header: n.header(), Tenant: n.id}); stopped {
 			n.restart(func() {
 				for _, name := range []string{"unfinished", "99-0-old.v12"} {
 					writeOn(t, vfs.Default, filepath.Join(n.dir, name), []byte("x"))

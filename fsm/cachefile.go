@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/imagefiles"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
@@ -12,7 +13,7 @@ import (
 
 // cacheName names the files of a database. Another release may lay out memory or order values differently, so it has its own.
 func cacheName(at place) string {
-	return fmt.Sprintf("%d-%d.v%d", at.tenant.Number(), at.database, FeatureLevel)
+	return fmt.Sprintf("%d-%d.v%d", at.tenant.Number(), at.database, command.FeatureLevel)
 }
 
 // placeOfFile returns the database of an image or a journal of this release.

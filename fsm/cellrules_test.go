@@ -11,13 +11,13 @@ import (
 )
 
 // becomeCell makes the machine one of two cells.
-func (r *rig) becomeCell(self tenancy.CellID) *SetCells {
-	return &SetCells{Header: r.header(), Membership: &Membership{Service: "service", Self: self}, Cells: []tenancy.Cell{
+func (r *rig) becomeCell(self tenancy.CellID) *command.SetCells {
+	return &command.SetCells{Header: r.header(), Membership: &command.Membership{Service: "service", Self: self}, Cells: []tenancy.Cell{
 		{ID: tenancy.HomeCell, Name: "home", State: tenancy.CellOpen}, {ID: 2, Name: "east", State: tenancy.CellDraining},
 	}}
 }
 
-func (r *rig) wantRefused(what string, c Command) {
+func (r *rig) wantRefused(what string, c command.Command) {
 	r.t.Helper()
 	if result := r.apply(c)[0]; result.Err == nil {
 		r.t.Errorf("%s was applied: %+v", what, result)
@@ -27,10 +27,10 @@ func (r *rig) wantRefused(what string, c Command) {
 func TestCells_OnlyTheHomeChangesTheDirectory(t *testing.T) {
 	r := newRig(t)
 	at := tenancy.Location{Tenant: r.tenant("acme"), Cell: tenancy.HomeCell, Epoch: 1}
-	r.refuse(&PlaceTenants{Header: r.header()}, errNotHome)
-	r.refuse(&PublishTenants{Header: r.header()}, errNotHome)
-	r.refuse(&GrantMove{Header: r.header(), From: at, Target: 2}, errNotHome)
-	r.wantRefused("news of cells in a single cluster", &SetCells{Header: r.header()})
+	r.refuse(&command.PlaceTenants{Header: r.header()}, errNotHome)
+	r.refuse(&command.PublishTenants{Header: r.header()}, errNotHome)
+	r.refuse(&command.GrantMove{Header: r.header(), From: at, Target: 2}, errNotHome)
+	r.wantRefused("news of cells in a single cluster", &command.SetCells{Header: r.header()})
 	r.refuse(r.becomeCell(2), ErrNotEmpty)
 	r.must(r.becomeCell(tenancy.HomeCell))
 	r.wantRefused("a second membership", r.becomeCell(2))
@@ -40,14 +40,14 @@ func TestDirectory_PlacesANameOnceAndBoundsItsAliases(t *testing.T) {
 	r := newRig(t)
 	r.must(r.becomeCell(tenancy.HomeCell))
 	place := func(name string, cell tenancy.CellID, id tenancy.ID) tenancy.Location {
-		placement := NewPlacement{Cell: cell, Routes: []tenancy.Route{tenancy.RouteOfName(name)}, Tenant: id}
-		return (*r.must(&PlaceTenants{Header: r.header(), Placements: []NewPlacement{placement}}).Value.(*[]tenancy.Location))[0]
+		placement := command.NewPlacement{Cell: cell, Routes: []tenancy.Route{tenancy.RouteOfName(name)}, Tenant: id}
+		return (*r.must(&command.PlaceTenants{Header: r.header(), Placements: []command.NewPlacement{placement}}).Value.(*[]tenancy.Location))[0]
 	}
 	at := place("shop", tenancy.HomeCell, tenancy.IDFromNumber(40))
 	if again, draining := place("shop", 2, tenancy.ID{}), place("blog", 2, tenancy.ID{}); at.Tenant.Number() != 40 || again != at || draining.Cell != 0 {
 		t.Errorf("got %+v, for the same name %+v, and in a draining cell %+v", at, again, draining)
 	}
-	r.refuse(&GrantMove{Header: r.header(), From: tenancy.Location{Tenant: at.Tenant, Cell: 2}, Target: tenancy.HomeCell}, ErrNotOwner)
+	r.refuse(&command.GrantMove{Header: r.header(), From: tenancy.Location{Tenant: at.Tenant, Cell: 2}, Target: tenancy.HomeCell}, ErrNotOwner)
 
 	alias := func(i int) tenancy.Route { return tenancy.RouteOfName(fmt.Sprint("alias-", i)) }
 	leads := func(i int) bool {
@@ -55,12 +55,12 @@ func TestDirectory_PlacesANameOnceAndBoundsItsAliases(t *testing.T) {
 		return err == nil && id == at.Tenant
 	}
 	for i := range maxAliases + 1 {
-		r.must(&PublishTenants{Header: r.header(), Aliases: slices.Repeat([]Alias{{Route: alias(i), Tenant: at.Tenant}}, 2)})
+		r.must(&command.PublishTenants{Header: r.header(), Aliases: slices.Repeat([]command.Alias{{Route: alias(i), Tenant: at.Tenant}}, 2)})
 	}
 	if leads(0) || !leads(1) || !leads(maxAliases) {
 		t.Error("the newest aliases have not replaced exactly the oldest")
 	}
-	if r.must(&PublishTenants{Header: r.header(), Publications: []Publication{{Location: at, RevisionMs: 1}}}); leads(1) {
+	if r.must(&command.PublishTenants{Header: r.header(), Publications: []command.Publication{{Location: at, RevisionMs: 1}}}); leads(1) {
 		t.Error("an alias outlives its tenant")
 	}
 }
@@ -69,9 +69,9 @@ func TestFork_RepeatsWhatWasWithdrawnSinceTheBackup(t *testing.T) {
 	r := newRig(t)
 	gone, kept, operator := r.tenant("gone"), r.tenant("kept"), operatorKey().ID
 	var withdrawn Withdrawals
-	for _, c := range []Command{
-		&RevokeKey{KeyID: operator}, &CreateKey{}, &CreateKey{Rotation: &Rotation{KeyID: "rotated"}}, &DeleteTenant{Tenant: gone},
-		&HubChange{Change: hivehub.Change{Keys: []hivehub.KeyRow{{KeyID: "live"}, {KeyID: "revoked", RevokedAtMs: 1}}}},
+	for _, c := range []command.Command{
+		&command.RevokeKey{KeyID: operator}, &command.CreateKey{}, &command.CreateKey{Rotation: &command.Rotation{KeyID: "rotated"}}, &command.DeleteTenant{Tenant: gone},
+		&command.HubChange{Change: hivehub.Change{Keys: []hivehub.KeyRow{{KeyID: "live"}, {KeyID: "revoked", RevokedAtMs: 1}}}},
 	} {
 		withdrawn.Note(c)
 	}
@@ -102,11 +102,11 @@ func TestDirectory_RemembersNamesAndRevocations(t *testing.T) {
 	at, directory := tenancy.Location{Tenant: tenancy.IDFromNumber(7), Cell: 2, Epoch: 1}, r.m.Directory()
 	lasting, expiring := tenancy.RouteOfKey("lasting"), tenancy.RouteOfKey("expiring")
 	publish := func(revision int64, name string, revoked ...command.Revocation) {
-		news := Publication{Location: at, RevisionMs: revision}
+		news := command.Publication{Location: at, RevisionMs: revision}
 		if name != "" {
 			news.Routes = []tenancy.Route{tenancy.RouteOfName(name)}
 		}
-		r.must(&PublishTenants{Header: r.header(), Publications: []Publication{news}, Facts: &command.Facts{Tenants: []command.TenantFacts{{Name: name, Revoked: revoked}}}})
+		r.must(&command.PublishTenants{Header: r.header(), Publications: []command.Publication{news}, Facts: &command.Facts{Tenants: []command.TenantFacts{{Name: name, Revoked: revoked}}}})
 	}
 	want := func(when, name string, key tenancy.Route, revoked, final bool) {
 		t.Helper()
@@ -123,9 +123,9 @@ func TestDirectory_RemembersNamesAndRevocations(t *testing.T) {
 	want("after a newer one", "store", lasting, true, true)
 	publish(7, "")
 	want("after the deletion", "", expiring, true, true)
-	r.must(&SetClock{Header: r.header(), NowMs: r.m.LogTimeMs() + 2000})
+	r.must(&command.SetClock{Header: r.header(), NowMs: r.m.LogTimeMs() + 2000})
 	publish(8, "")
 	want("after the expiry", "", expiring, false, false)
 	want("after the expiry", "", lasting, true, true)
-	r.wantRefused("facts without their publication", &PublishTenants{Header: r.header(), Facts: &command.Facts{Tenants: make([]command.TenantFacts, 1)}})
+	r.wantRefused("facts without their publication", &command.PublishTenants{Header: r.header(), Facts: &command.Facts{Tenants: make([]command.TenantFacts, 1)}})
 }

@@ -37,7 +37,7 @@ const (
 
 // Cells is what a cluster knows of the service that it is a cell of (docs/specs/cells.md). A Registry's Cells is immutable.
 type Cells struct {
-	Membership
+	command.Membership
 	// Revision is the home's log index up to which the records are complete.
 	Revision uint64
 
@@ -86,10 +86,10 @@ func (c *Cells) Moving() (ids []tenancy.ID) {
 }
 
 // Unpublished yields the tenants whose last change the home may lack.
-func (c *Cells) Unpublished() iter.Seq[PublishedMark] {
-	return func(yield func(PublishedMark) bool) {
+func (c *Cells) Unpublished() iter.Seq[command.PublishedMark] {
+	return func(yield func(command.PublishedMark) bool) {
 		c.unpublished.Scan(func(number, index uint64) bool {
-			return yield(PublishedMark{Tenant: tenancy.IDFromNumber(number), Index: index})
+			return yield(command.PublishedMark{Tenant: tenancy.IDFromNumber(number), Index: index})
 		})
 	}
 }
@@ -110,17 +110,17 @@ type cellBatch struct {
 	hub       *hubBatch
 }
 
-func (b *cellBatch) set(c *SetCells) Result {
+func (b *cellBatch) set(c *command.SetCells) Result {
 	cells, sys := &b.state.cells, b.records.System()
 	switch m := c.Membership; {
 	case m == nil && !cells.Member():
-		return Result{Err: &InvalidError{Err: errors.New("the cluster is not a cell")}}
+		return Result{Err: &command.InvalidError{Err: errors.New("the cluster is not a cell")}}
 	case m == nil:
 	case m.Self == 0:
 		b.leaveService()
 		return Result{}
 	case cells.Member() && (m.Self != cells.Self || m.Service != cells.Service):
-		return Result{Err: &InvalidError{Err: errors.New("the cluster is another cell already")}}
+		return Result{Err: &command.InvalidError{Err: errors.New("the cluster is another cell already")}}
 	case !cells.Member() && m.Self != tenancy.HomeCell && b.state.tenants.Len() > 0:
 		return Result{Err: ErrNotEmpty}
 	default:
@@ -226,7 +226,7 @@ func (b *cellBatch) markUnpublished(id tenancy.ID) {
 	}
 }
 
-func (b *cellBatch) noteDirectory(c *NoteDirectory) Result {
+func (b *cellBatch) noteDirectory(c *command.NoteDirectory) Result {
 	sys := b.records.System()
 	if !b.state.cells.Member() {
 		return Result{Err: ErrNotPlaced}
@@ -307,7 +307,7 @@ func (st *state) loadCells(sys store.System) error {
 		case kind == lostTenantPrefix && len(suffix) == 9 && len(value) == 8:
 			st.cells.lost.Set(binary.BigEndian.Uint64(suffix[1:]), binary.BigEndian.Uint64(value))
 		case kind != reservationPrefix && kind != copiedRecordPrefix:
-			return malformed("an unknown record %q about cells", suffix)
+			return fields.Malformed("an unknown record %q about cells", suffix)
 		}
 		return nil
 	})

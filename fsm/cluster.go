@@ -26,17 +26,17 @@ type clusterBatch struct {
 	changed bool
 }
 
-func (b *clusterBatch) startTerm(c *TermStart) Result {
+func (b *clusterBatch) startTerm(c *command.TermStart) Result {
 	b.state.clock.term, b.state.clock.termIndex = c.Term, b.entry
 	b.offers.drop()
 	b.parts.abortAll()
 	return Result{}
 }
 
-func (b *clusterBatch) initialize(c *ClusterInit) Result {
+func (b *clusterBatch) initialize(c *command.ClusterInit) Result {
 	switch {
 	case c.ClusterID == "":
-		return Result{Err: &InvalidError{Err: errors.New("the cluster id is missing")}}
+		return Result{Err: &command.InvalidError{Err: errors.New("the cluster id is missing")}}
 	case b.state.cluster.id == c.ClusterID:
 		return Result{} // a duplicate, from a leader that had not yet applied the first one
 	case b.state.cluster.id != "":
@@ -57,7 +57,7 @@ func (b *clusterBatch) initialize(c *ClusterInit) Result {
 	return Result{}
 }
 
-func (b *clusterBatch) raiseFeatureLevel(c *RaiseFeatureLevel) Result {
+func (b *clusterBatch) raiseFeatureLevel(c *command.RaiseFeatureLevel) Result {
 	if c.Level <= b.state.cluster.featureLevel {
 		return Result{}
 	}
@@ -80,8 +80,8 @@ func (b *clusterBatch) raiseFeatureLevel(c *RaiseFeatureLevel) Result {
 // checkLevel returns an error for a feature level that only a newer release supports, because this release would apply
 // its commands differently.
 func checkLevel(level uint32) error {
-	if level > FeatureLevel {
-		return fmt.Errorf("the cluster is at feature level %d, but this release supports only up to %d: %w", level, FeatureLevel, command.ErrUnknown)
+	if level > command.FeatureLevel {
+		return fmt.Errorf("the cluster is at feature level %d, but this release supports only up to %d: %w", level, command.FeatureLevel, command.ErrUnknown)
 	}
 	return nil
 }

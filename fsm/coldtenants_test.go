@@ -2,6 +2,8 @@ package fsm
 
 import (
 	"fmt"
+
+	"github.com/hivellm/nexus/fsm/command"
 	"os"
 	"path/filepath"
 	"testing"
@@ -56,11 +58,11 @@ func fillTenants(t *testing.T, config Config, count int) {
 		t.Fatal(err)
 	}
 	r := &rig{t: t, m: m, term: 1, timeMs: testTimeMs}
-	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
-	r.must(&ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: FeatureLevel})
+	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
+	r.must(&command.ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: command.FeatureLevel})
 	for i := range count {
 		id := r.tenant(fmt.Sprint("t", i))
-		r.must(&CreateKey{Header: r.header(), Record: tenantKey(fmt.Sprint(i), id)})
+		r.must(&command.CreateKey{Header: r.header(), Record: tenantKey(fmt.Sprint(i), id)})
 		clear(r.log)
 	}
 	if err := m.Close(); err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -88,5 +89,5 @@ func readAll(t *testing.T, m *Machine, id tenancy.ID) {
 	m.IdempotencyRecord(id, "k")
 	m.Digests()
 	m.Registry().Usage(id)
-	m.Watches().Add(RequestID{9}, 1).Cancel()
+	m.Watches().Add(command.RequestID{9}, 1).Cancel()
 }

@@ -34,7 +34,7 @@ var (
 var changedDatabase = []byte{1}
 
 // activeTenant returns a tenant that may change its databases, or the result of a command that must not.
-func (b *restoreBatch) activeTenant(id tenancy.ID, key *IdempotencyKey) (*tenant, *Result) {
+func (b *restoreBatch) activeTenant(id tenancy.ID, key *command.IdempotencyKey) (*tenant, *Result) {
 	t, ok := b.tenants.find(id)
 	switch {
 	case !ok:
@@ -42,15 +42,15 @@ func (b *restoreBatch) activeTenant(id tenancy.ID, key *IdempotencyKey) (*tenant
 	case t.account.Status == tenancy.StatusSuspended:
 		return nil, &Result{Err: ErrTenantSuspended}
 	case key != nil:
-		return t, b.idempotency.check(t, &GraphWrite{Tenant: id, Idempotency: key})
+		return t, b.idempotency.check(t, &command.GraphWrite{Tenant: id, Idempotency: key})
 	}
 	return t, nil
 }
 
 // record stores the outcome of a database command under its idempotency key, if it has one.
-func (b *restoreBatch) record(t *tenant, h Header, key *IdempotencyKey, stats []byte) Result {
+func (b *restoreBatch) record(t *tenant, h command.Header, key *command.IdempotencyKey, stats []byte) Result {
 	if key != nil {
-		write := &GraphWrite{Header: h, Tenant: t.account.ID, Idempotency: key}
+		write := &command.GraphWrite{Header: h, Tenant: t.account.ID, Idempotency: key}
 		b.idempotency.put(t, write, IdempotencyRecord{Hash: key.Hash, Index: b.entry, ArrivedMs: key.ArrivedMs, Stats: stats})
 	}
 	return Result{Stats: stats}
@@ -61,8 +61,8 @@ func (b *restoreBatch) prepareCopy(c *command.PrepareCopy) Result {
 	if refused != nil {
 		return *refused
 	}
-	if err := checkRestoreNames(&PrepareRestore{Only: c.Name, Databases: []RestoreDatabase{{Name: c.Name}}}); err != nil {
-		return Result{Err: &InvalidError{Err: err}}
+	if err := checkRestoreNames(&command.PrepareRestore{Only: c.Name, Databases: []command.RestoreDatabase{{Name: c.Name}}}); err != nil {
+		return Result{Err: &command.InvalidError{Err: err}}
 	}
 	if err := t.checkCopy(); err != nil {
 		return Result{Err: err}
@@ -162,7 +162,7 @@ func (b *restoreBatch) cancelCopies() {
 }
 
 // dropDatabase deletes a database, with what a copy has replaced under its name.
-func (b *restoreBatch) dropDatabase(c *DropDatabase) Result {
+func (b *restoreBatch) dropDatabase(c *command.DropDatabase) Result {
 	result := b.databases.drop(c)
 	if dropped, ok := result.Value.(*Database); ok {
 		t, _ := b.state.tenants.Get(c.Tenant.Number())
@@ -179,9 +179,9 @@ func (b *restoreBatch) changeDatabase(c *command.ChangeDatabase) Result {
 	var result Result
 	switch live := t.byName(c.Name); {
 	case c.Action == command.ActionCreate && (live == nil || !c.Lenient):
-		result = b.databases.create(&CreateDatabase{Tenant: c.Tenant, Name: c.Name})
+		result = b.databases.create(&command.CreateDatabase{Tenant: c.Tenant, Name: c.Name})
 	case c.Action == command.ActionDrop && live != nil:
-		result = b.dropDatabase(&DropDatabase{Tenant: c.Tenant, Database: live.Number})
+		result = b.dropDatabase(&command.DropDatabase{Tenant: c.Tenant, Database: live.Number})
 	case c.Action == command.ActionDrop && !c.Lenient:
 		result.Err = ErrDatabaseUnknown
 	default:
@@ -206,13 +206,13 @@ func (b *restoreBatch) createWithWrite(c *command.CreateWithWrite, writes *write
 		err = errors.New("the first write of a database must not count for a quota")
 	}
 	if err != nil {
-		return Result{Err: &InvalidError{Err: err}}
+		return Result{Err: &command.InvalidError{Err: err}}
 	}
-	result := b.databases.create(&CreateDatabase{Tenant: c.Tenant, Name: c.Name})
+	result := b.databases.create(&command.CreateDatabase{Tenant: c.Tenant, Name: c.Name})
 	if result.Err != nil {
 		return result
 	}
 	t, _ = b.state.tenants.Get(c.Tenant.Number())
-	writes.install(t.byName(c.Name), &GraphWrite{Changes: c.Changes}, outcome{out.Meta, out, true})
+	writes.install(t.byName(c.Name), &command.GraphWrite{Changes: c.Changes}, outcome{out.Meta, out, true})
 	return b.record(t, c.Header, c.Idempotency, changedDatabase)
 }

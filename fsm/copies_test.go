@@ -37,11 +37,11 @@ func (r *rig) suspend(id tenancy.ID) {
 	account, _ := r.m.Registry().Account(id)
 	next := *account
 	next.Status = tenancy.StatusSuspended
-	r.must(&UpdateTenant{Header: r.header(), Account: next})
+	r.must(&command.UpdateTenant{Header: r.header(), Account: next})
 }
 
 // refuseUnchanged wants a command to be refused, and to leave the tenant's databases and usage as they are.
-func (r *rig) refuseUnchanged(id tenancy.ID, c Command, want func(error) bool) {
+func (r *rig) refuseUnchanged(id tenancy.ID, c command.Command, want func(error) bool) {
 	r.t.Helper()
 	databases, usage := r.m.Registry().Databases(id), r.m.Registry().Usage(id)
 	if err := r.apply(c)[0].Err; !want(err) {
@@ -69,7 +69,7 @@ func TestPrepareCopy_RefusesWhatHasChangedSinceTheLeadersCheck(t *testing.T) {
 		want      func(error) bool
 	}{
 		"suspended":     {(*rig).suspend, isError(ErrTenantSuspended)},
-		"deleted":       {func(r *rig, id tenancy.ID) { r.must(&DeleteTenant{Header: r.header(), Tenant: id}) }, isError(ErrTenantUnknown)},
+		"deleted":       {func(r *rig, id tenancy.ID) { r.must(&command.DeleteTenant{Header: r.header(), Tenant: id}) }, isError(ErrTenantUnknown)},
 		"a lower quota": {func(r *rig, _ tenancy.ID) { r.limitNodes(6) }, overQuota},
 		"a restore":     {func(r *rig, id tenancy.ID) { r.must(r.planOf(id, "later", 1, "later")) }, isError(ErrCopyDuringRestore)},
 	} {
@@ -84,10 +84,12 @@ func TestPrepareCopy_RefusesWhatHasChangedSinceTheLeadersCheck(t *testing.T) {
 
 func TestSwapCopy_RefusesWhatHasChangedSinceTheCopyBegan(t *testing.T) {
 	drop := func(r *rig, id tenancy.ID) {
-		r.must(&DropDatabase{Header: r.header(), Tenant: id, Database: r.numberOf(id, "later")})
+		r.must(&command.DropDatabase{Header: r.header(), Tenant: id, Database: r.numberOf(id, "later")})
 	}
 	createAs := func(name string) func(*rig, tenancy.ID) {
-		return func(r *rig, id tenancy.ID) { r.must(&CreateDatabase{Header: r.header(), Tenant: id, Name: name}) }
+		return func(r *rig, id tenancy.ID) {
+			r.must(&command.CreateDatabase{Header: r.header(), Tenant: id, Name: name})
+		}
 	}
 	for name, c := range map[string]struct {
 		target    string
@@ -122,8 +124,8 @@ func TestSwapCopy_NeedsTheVersionThatWasVerified(t *testing.T) {
 func TestDatabaseCommands_RecordNoKeyIfTheyAreRefused(t *testing.T) {
 	r := newRig(t)
 	id := r.shop()
-	key := IdempotencyKey{Key: "k", ArrivedMs: r.timeMs, Last: true}
-	change := func(name string, action command.DatabaseAction) Command {
+	key := command.IdempotencyKey{Key: "k", ArrivedMs: r.timeMs, Last: true}
+	change := func(name string, action command.DatabaseAction) command.Command {
 		return &command.ChangeDatabase{Header: r.header(), Tenant: id, Name: name, Action: action, Idempotency: key}
 	}
 	createWith := func(name string, do func(*graph.Draft)) *command.CreateWithWrite {
@@ -139,7 +141,7 @@ func TestDatabaseCommands_RecordNoKeyIfTheyAreRefused(t *testing.T) {
 	r.refuseUnchanged(id, change("later", command.ActionCreate), isError(ErrDatabaseExists))
 	r.refuseUnchanged(id, change("missing", command.ActionDrop), isError(ErrDatabaseUnknown))
 	r.refuseUnchanged(id, createWith("later", capture), isError(ErrDatabaseExists))
-	r.refuseUnchanged(id, createWith("free", create(1, 0)), isErrorType[*InvalidError])
+	r.refuseUnchanged(id, createWith("free", create(1, 0)), isErrorType[*command.InvalidError])
 	if _, recorded := r.m.IdempotencyRecord(id, key.Key); recorded {
 		t.Error("a refused command has recorded its key")
 	}

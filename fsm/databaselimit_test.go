@@ -15,11 +15,11 @@ func TestDatabaseLimit_DefaultFollowsTheFeatureLevel(t *testing.T) {
 		t.Errorf("a new cluster: got %d, want no limit", got)
 	}
 	r := newRigAt(t, vfs.NewMem(), command.LevelOperations)
-	r.must(&RaiseFeatureLevel{Header: r.header(), Level: command.LevelStandby})
-	if got := r.m.MaxDatabaseBytes(); got != 2<<30 || r.m.Features().Can(&SetDatabaseLimit{}) {
+	r.must(&command.RaiseFeatureLevel{Header: r.header(), Level: command.LevelStandby})
+	if got := r.m.MaxDatabaseBytes(); got != 2<<30 || r.m.Features().Can(&command.SetDatabaseLimit{}) {
 		t.Errorf("below the level: got %d, want 2 GiB that cannot be changed", got)
 	}
-	r.must(&RaiseFeatureLevel{Header: r.header(), Level: command.LevelBounds})
+	r.must(&command.RaiseFeatureLevel{Header: r.header(), Level: command.LevelBounds})
 	if got := r.m.MaxDatabaseBytes(); got != tenancy.MaxLimit {
 		t.Errorf("after the upgrade: got %d, want no limit", got)
 	}
@@ -28,9 +28,9 @@ func TestDatabaseLimit_DefaultFollowsTheFeatureLevel(t *testing.T) {
 func TestDatabaseLimit_SurvivesARestart(t *testing.T) {
 	fs := vfs.NewMem()
 	r := newRigOn(t, fs)
-	r.must(&SetDatabaseLimit{Header: r.header(), MaxBytes: 5 << 30})
+	r.must(&command.SetDatabaseLimit{Header: r.header(), MaxBytes: 5 << 30})
 	for _, bytes := range []uint64{0, tenancy.MaxLimit + 1} {
-		if err := r.apply(&SetDatabaseLimit{Header: r.header(), MaxBytes: bytes})[0].Err; !errors.As(err, new(*InvalidError)) {
+		if err := r.apply(&command.SetDatabaseLimit{Header: r.header(), MaxBytes: bytes})[0].Err; !errors.As(err, new(*command.InvalidError)) {
 			t.Errorf("a limit of %d: got %v, want it refused", bytes, err)
 		}
 	}

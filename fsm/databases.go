@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
@@ -107,7 +108,7 @@ type databaseBatch struct {
 	touched []*database // the databases with a pending version
 }
 
-func (b *databaseBatch) create(c *CreateDatabase) Result {
+func (b *databaseBatch) create(c *command.CreateDatabase) Result {
 	t, ok := b.tenants.find(c.Tenant)
 	switch {
 	case !ok:
@@ -118,7 +119,7 @@ func (b *databaseBatch) create(c *CreateDatabase) Result {
 		return Result{Err: ErrDatabaseExists}
 	}
 	if err := tenancy.CheckDatabaseName(c.Name); err != nil {
-		return Result{Err: &InvalidError{Err: err}}
+		return Result{Err: &command.InvalidError{Err: err}}
 	}
 	next := t.usage.working
 	next.Databases++
@@ -176,7 +177,7 @@ func (b *databaseBatch) markDropped(d *database) {
 	b.residency.account(d, 0)
 }
 
-func (b *databaseBatch) drop(c *DropDatabase) Result {
+func (b *databaseBatch) drop(c *command.DropDatabase) Result {
 	t, ok := b.tenants.find(c.Tenant)
 	if !ok {
 		return Result{Err: ErrTenantUnknown}

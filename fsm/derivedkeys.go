@@ -70,7 +70,7 @@ func (b *keyBatch) checkDerived(record *tenancy.KeyRecord) (ended []string, err 
 		return nil, ErrKeyUnknown
 	}
 	if narrowed, err := parent.Narrowing.Binding.Narrow(record.Narrowing.Binding); err != nil || narrowed != record.Narrowing.Binding {
-		return nil, &InvalidError{Err: errors.New("the derived key reaches past its parent's binding")}
+		return nil, &command.InvalidError{Err: errors.New("the derived key reaches past its parent's binding")}
 	}
 	limit := feature.Level(b.state.cluster.featureLevel).Limits(t.account.Plan, t.account.Limits).MaxDerivedKeys
 	fits := func() bool { return limit.Allows(uint64(b.state.derived.counts[record.Tenant] - len(ended) + 1)) }

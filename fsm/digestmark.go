@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -52,7 +53,7 @@ type marks struct {
 
 // NextMark returns a DigestMark command for the leader to propose, with the digests of up to MaxMarkDigests databases.
 // from is 0 or the position that the previous call returned, so that successive marks cycle through all databases.
-func (n *Integrity) NextMark(h Header, from int) (mark *DigestMark, next int) {
+func (n *Integrity) NextMark(h command.Header, from int) (mark *command.DigestMark, next int) {
 	votes, next := n.Window(from)
 	return markOf(h, votes), next
 }
@@ -65,7 +66,7 @@ func (d *database) vote(meta graph.Meta) Vote {
 // digestMark records this node's digests of the databases that the command lists. All nodes do so at the same log
 // index, so their digests are comparable. A difference from the leader's digest of the same version is logged
 // immediately. Nothing is written to the store.
-func (b *clusterBatch) digestMark(c *DigestMark) Result {
+func (b *clusterBatch) digestMark(c *command.DigestMark) Result {
 	votes := make([]Vote, 0, len(c.Digests))
 	for i := range c.Digests {
 		mark := &c.Digests[i]

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"sync"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 )
 
@@ -63,12 +64,12 @@ func (n *Integrity) WindowAt(first Place) []Vote { return n.votesFrom(first, 0) 
 
 func (n *Integrity) votesFrom(first Place, skip int) []Vote {
 	registry := n.env.registry()
-	votes := make([]Vote, 0, min(registry.living, MaxMarkDigests))
+	votes := make([]Vote, 0, min(registry.living, command.MaxMarkDigests))
 	for d := range registry.databasesFrom(first) {
 		if skip--; skip >= 0 {
 			continue
 		}
-		if votes = append(votes, d.vote(d.published.Load().meta)); len(votes) == MaxMarkDigests {
+		if votes = append(votes, d.vote(d.published.Load().meta)); len(votes) == command.MaxMarkDigests {
 			break
 		}
 	}
@@ -77,10 +78,10 @@ func (n *Integrity) votesFrom(first Place, skip int) []Vote {
 
 // MarkOf returns a DigestMark command with this node's digests of up to MaxMarkDigests given databases. Unknown
 // databases are omitted.
-func (n *Integrity) MarkOf(h Header, places []Place) *DigestMark {
+func (n *Integrity) MarkOf(h command.Header, places []Place) *command.DigestMark {
 	registry := n.env.registry()
 	var votes []Vote
-	for _, p := range places[:min(len(places), MaxMarkDigests)] {
+	for _, p := range places[:min(len(places), command.MaxMarkDigests)] {
 		if d := registry.find(place{p.Tenant, p.Database}); d != nil {
 			votes = append(votes, d.vote(d.published.Load().meta))
 		}
@@ -88,10 +89,10 @@ func (n *Integrity) MarkOf(h Header, places []Place) *DigestMark {
 	return markOf(h, votes)
 }
 
-func markOf(h Header, votes []Vote) *DigestMark {
-	mark := &DigestMark{Header: h}
+func markOf(h command.Header, votes []Vote) *command.DigestMark {
+	mark := &command.DigestMark{Header: h}
 	for _, v := range votes {
-		mark.Digests = append(mark.Digests, StampedDigest{Tenant: v.Tenant, Database: v.Database, Stamp: v.Stamp, Digest: v.Digest})
+		mark.Digests = append(mark.Digests, command.StampedDigest{Tenant: v.Tenant, Database: v.Database, Stamp: v.Stamp, Digest: v.Digest})
 	}
 	return mark
 }
@@ -123,7 +124,7 @@ func (n *Integrity) Impaired() (list []Place) {
 		} else {
 			list = append(list, p)
 		}
-		return len(list) < MaxMarkDigests
+		return len(list) < command.MaxMarkDigests
 	})
 	for _, p := range recovered {
 		n.impaired.places.Delete(p)

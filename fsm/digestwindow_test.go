@@ -4,15 +4,16 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // TestWindow_VisitsOnlyItsDatabases replaces the tenants outside a window by nil, so that a single visit panics.
 func TestWindow_VisitsOnlyItsDatabases(t *testing.T) {
 	r := newRig(t)
-	ids := slices.Concat(r.tenants(MaxMarkDigests), r.tenants(10))
-	split := ids[MaxMarkDigests-1] // its second database begins the second window
-	r.must(&CreateDatabase{Header: r.header(), Tenant: split, Name: "second"})
+	ids := slices.Concat(r.tenants(command.MaxMarkDigests), r.tenants(10))
+	split := ids[command.MaxMarkDigests-1] // its second database begins the second window
+	r.must(&command.CreateDatabase{Header: r.header(), Tenant: split, Name: "second"})
 	only := func(visible []tenancy.ID, from int) ([]Vote, int) {
 		r.m.apply.Lock() // reading a window must not visit it
 		defer r.m.apply.Unlock()
@@ -24,9 +25,9 @@ func TestWindow_VisitsOnlyItsDatabases(t *testing.T) {
 		}
 		return r.m.Integrity().Window(from)
 	}
-	first, next := only(ids[:MaxMarkDigests], 0)
-	second, next := only(ids[MaxMarkDigests-1:], next)
-	if len(first) != MaxMarkDigests || len(second) != 11 || second[0].Place != (Place{split, 1}) || next != len(ids)+1 {
+	first, next := only(ids[:command.MaxMarkDigests], 0)
+	second, next := only(ids[command.MaxMarkDigests-1:], next)
+	if len(first) != command.MaxMarkDigests || len(second) != 11 || second[0].Place != (Place{split, 1}) || next != len(ids)+1 {
 		t.Fatalf("windows of %d and %d databases, the second from %v to position %d", len(first), len(second), second[0].Place, next)
 	}
 	if again, _ := only(ids, next); !slices.Equal(again, first) {

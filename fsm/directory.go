@@ -28,7 +28,7 @@ var ErrNotOwner = errors.New("the directory has a newer owner of the tenant")
 
 // Placement is the directory's record of a tenant. A deleted tenant's record stays, without routes.
 type Placement struct {
-	Publication
+	command.Publication
 	// Move is the last epoch that was given out, and Target where that attempt was to go.
 	Move    uint64
 	Target  tenancy.CellID
@@ -39,7 +39,7 @@ type Placement struct {
 func (p *Placement) Deleted() bool { return p.RevisionMs != 0 && len(p.Routes) == 0 }
 
 // Accepts reports whether a publication is not older than the record.
-func (p *Placement) Accepts(news *Publication) bool {
+func (p *Placement) Accepts(news *command.Publication) bool {
 	return news.Epoch > p.Epoch || news.Epoch == p.Epoch && news.RevisionMs >= p.RevisionMs
 }
 
@@ -68,7 +68,7 @@ func readRoute(sys store.System, route tenancy.Route) (tenancy.ID, error) {
 		return tenancy.ID{}, err
 	}
 	if len(raw) != 8 {
-		return tenancy.ID{}, malformed("a route of %d bytes", len(raw))
+		return tenancy.ID{}, fields.Malformed("a route of %d bytes", len(raw))
 	}
 	return tenancy.IDFromNumber(binary.BigEndian.Uint64(raw)), nil
 }
@@ -167,9 +167,9 @@ func (b *directoryBatch) deleteRoute(route tenancy.Route, id tenancy.ID) {
 	}
 }
 
-var errNotHome = &InvalidError{Err: errors.New("only the home cell keeps the directory")}
+var errNotHome = &command.InvalidError{Err: errors.New("only the home cell keeps the directory")}
 
-func (b *directoryBatch) placeTenants(c *PlaceTenants) Result {
+func (b *directoryBatch) placeTenants(c *command.PlaceTenants) Result {
 	if b.state.cells.Self != tenancy.HomeCell {
 		return Result{Err: errNotHome}
 	}
@@ -181,7 +181,7 @@ func (b *directoryBatch) placeTenants(c *PlaceTenants) Result {
 }
 
 // place returns the zero location if the cell takes no tenants.
-func (b *directoryBatch) place(n *NewPlacement) tenancy.Location {
+func (b *directoryBatch) place(n *command.NewPlacement) tenancy.Location {
 	for _, route := range n.Routes {
 		if p := b.placementOf(route); p.Cell != 0 {
 			return p.Location
@@ -194,7 +194,7 @@ func (b *directoryBatch) place(n *NewPlacement) tenancy.Location {
 	if number := n.Tenant.Number(); number > id.Number() && number <= maxAdoptedNumber {
 		id = n.Tenant
 	}
-	p := &Placement{Publication: Publication{Location: tenancy.Location{Tenant: id, Cell: n.Cell, Epoch: 1}, Routes: n.Routes}, Move: 1}
+	p := &Placement{Publication: command.Publication{Location: tenancy.Location{Tenant: id, Cell: n.Cell, Epoch: 1}, Routes: n.Routes}, Move: 1}
 	for _, route := range n.Routes {
 		b.setRoute(route, id)
 	}
@@ -202,14 +202,14 @@ func (b *directoryBatch) place(n *NewPlacement) tenancy.Location {
 	return p.Location
 }
 
-func (b *directoryBatch) publishTenants(c *PublishTenants) Result {
+func (b *directoryBatch) publishTenants(c *command.PublishTenants) Result {
 	if b.state.cells.Self != tenancy.HomeCell {
 		return Result{Err: errNotHome}
 	}
 	facts := make([]command.TenantFacts, len(c.Publications))
 	if c.Facts != nil {
 		if facts = c.Facts.Tenants; len(facts) != len(c.Publications) {
-			return Result{Err: &InvalidError{Err: errors.New("the facts do not match the publications")}}
+			return Result{Err: &command.InvalidError{Err: errors.New("the facts do not match the publications")}}
 		}
 		b.forgetExpired()
 	}
@@ -226,7 +226,7 @@ func (b *directoryBatch) publishTenants(c *PublishTenants) Result {
 	return Result{}
 }
 
-func (b *directoryBatch) publishTenant(news *Publication, facts *command.TenantFacts) {
+func (b *directoryBatch) publishTenant(news *command.Publication, facts *command.TenantFacts) {
 	p := b.placement(news.Tenant)
 	if news.Tenant.IsZero() || !p.Accepts(news) {
 		return
@@ -275,7 +275,7 @@ func (b *directoryBatch) publishTenant(news *Publication, facts *command.TenantF
 
 // mayTake reports whether a publication gets a route from its holder: if there is none, or if a restored home has created the holder
 // because it did not know of the tenant. before is the tenant's record so far.
-func (b *directoryBatch) mayTake(before *Placement, news *Publication, holder Placement) bool {
+func (b *directoryBatch) mayTake(before *Placement, news *command.Publication, holder Placement) bool {
 	return holder.Cell == 0 || b.atLevel(command.LevelOneService) && before.RevisionMs == 0 && b.state.cluster.history.Precedes(news.Tenant, holder.Tenant)
 }
 
@@ -287,7 +287,7 @@ func routeSet(routes []tenancy.Route) map[tenancy.Route]bool {
 	return set
 }
 
-func (b *directoryBatch) addAlias(alias Alias) {
+func (b *directoryBatch) addAlias(alias command.Alias) {
 	p := b.placement(alias.Tenant)
 	if len(p.Routes) == 0 || b.placementOf(alias.Route).Cell != 0 {
 		return
@@ -301,7 +301,7 @@ func (b *directoryBatch) addAlias(alias Alias) {
 	b.setPlacement(&p)
 }
 
-func (b *directoryBatch) grantMove(c *GrantMove) Result {
+func (b *directoryBatch) grantMove(c *command.GrantMove) Result {
 	if b.state.cells.Self != tenancy.HomeCell {
 		return Result{Err: errNotHome}
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -15,7 +16,7 @@ import (
 
 func (b *cellBatch) copyDirectory(c *command.CopyDirectory) Result {
 	if b.state.cells.Self <= tenancy.HomeCell {
-		return Result{Err: &InvalidError{Err: errors.New("only a cell other than the home copies from the directory")}}
+		return Result{Err: &command.InvalidError{Err: errors.New("only a cell other than the home copies from the directory")}}
 	}
 	for i := range c.Records {
 		record := &c.Records[i]
@@ -49,7 +50,7 @@ func (d Directory) Copied(id tenancy.ID) (record command.CopiedRecord, err error
 func (d Directory) CopiedTenants() (ids []tenancy.ID, err error) {
 	err = d.scanPrefix(store.Cells, copiedRecordPrefix, nil, func(rest, _ []byte) error {
 		if len(rest) != 8 {
-			return malformed("a copied record with a key of %d bytes", len(rest))
+			return fields.Malformed("a copied record with a key of %d bytes", len(rest))
 		}
 		ids = append(ids, tenancy.IDFromNumber(binary.BigEndian.Uint64(rest)))
 		return nil

@@ -131,7 +131,7 @@ func (b *directoryBatch) forgetExpired() {
 		if len(expired) == maxForgotten || bytes.Compare(suffix, end) >= 0 {
 			return sysrecord.ErrStop
 		} else if len(suffix) != keyAt+len(tenancy.Route{}) {
-			return malformed("the expiry of a revocation in %d bytes", len(suffix))
+			return fields.Malformed("the expiry of a revocation in %d bytes", len(suffix))
 		}
 		expired = append(expired, bytes.Clone(suffix))
 		return nil

@@ -29,7 +29,7 @@ func (r *DryRun) Meta() graph.Meta { return r.out.Meta }
 // DryRun does a dry run of a write against its base version, which need not be applied yet (R12). built is the
 // version that the query's draft produced, or nil. A panic is returned as an error. If the cluster's feature level
 // allows, it sets c.Size to the database's resulting size.
-func (m *Machine) DryRun(c *GraphWrite, base, built *graph.Graph) (r *DryRun, err error) {
+func (m *Machine) DryRun(c *command.GraphWrite, base, built *graph.Graph) (r *DryRun, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			r, err = nil, fmt.Errorf("dry run of a write: panic: %v\n%s", p, debug.Stack())

@@ -103,7 +103,7 @@ func (b *clusterBatch) fork(f Fork) {
 	b.state.cluster.epoch++
 	b.changed = true
 	for _, id := range b.committed.Members().DrainingMembers() {
-		b.members.mark(&MarkMember{NodeID: id})
+		b.members.mark(&command.MarkMember{NodeID: id})
 	}
 	for _, id := range f.Lost {
 		b.members.set(id, memberRemoved)

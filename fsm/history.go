@@ -41,7 +41,7 @@ func (b *moveBatch) addArrivingHistory(c *command.AddArrivingHistory) Result {
 		return Result{Err: tenancy.ErrStep}
 	}
 	if len(c.Origins) != len(t.databases) || len(c.Usage.Months) == 0 {
-		return Result{Err: &InvalidError{Err: errors.New("a tenant's history needs an origin for each database, and a month")}}
+		return Result{Err: &command.InvalidError{Err: errors.New("a tenant's history needs an origin for each database, and a month")}}
 	}
 	h := &history{first: uint32(t.databases[0].Number), origins: c.Origins, cells: c.Cells, deletedMs: c.DeletedMs}
 	t = t.with(func(t *tenant) { t.history, t.nextDatabase = h, max(t.nextDatabase, c.NextDatabase) })

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -8,7 +9,7 @@ import (
 type Holding struct {
 	Account tenancy.Account
 	// User is nil unless HiveHub has reported the tenant's user. DeletedMs is when it reported the user as deleted, or 0.
-	User      *ArrivingUser
+	User      *command.ArrivingUser
 	DeletedMs int64
 	// The sizes of the live databases: together, of the largest, and together in memory. Bytes includes what copies have replaced.
 	Bytes, LargestBytes, MemoryBytes uint64
@@ -28,7 +29,7 @@ func (m *Machine) Holding(id tenancy.ID) (Holding, bool) {
 	}
 	h := Holding{Account: *t.account, Restores: t.restoreSets() > 0, NextDatabase: t.nextDatabase}
 	if user, known := now.hub.users.Get(t.account.UserID); known {
-		h.User, h.DeletedMs = &ArrivingUser{Row: user.row, CheckedMs: user.checkedMs}, user.deletedMs
+		h.User, h.DeletedMs = &command.ArrivingUser{Row: user.row, CheckedMs: user.checkedMs}, user.deletedMs
 	}
 	for _, d := range t.databases {
 		if v := d.published.Load(); t.isLive(d) {

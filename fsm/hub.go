@@ -148,7 +148,7 @@ func (h Hub) Overdue(retention time.Duration) (ids []tenancy.ID) {
 		if now.registry.CheckOwned(user.tenant) == nil { // a sealed copy waits for its source's verdict
 			ids = append(ids, user.tenant)
 		}
-		return len(ids) < MaxHubDrops
+		return len(ids) < command.MaxHubDrops
 	})
 	return ids
 }
@@ -210,7 +210,7 @@ func (st *state) loadHub(sys store.System) error {
 			st.hub.putUser(user)
 			return nil
 		}
-		return malformed("an unknown hub record %q", suffix)
+		return fields.Malformed("an unknown hub record %q", suffix)
 	})
 }
 
@@ -241,7 +241,7 @@ func decodeHubUser(id string, raw []byte) (*hubUser, error) {
 	u := &hubUser{}
 	err := sysrecord.Decode(raw, hubUserFields, u.fields)
 	if err == nil && u.row.UserID != id {
-		err = malformed("the record of a hub user has the key of another")
+		err = fields.Malformed("the record of a hub user has the key of another")
 	}
 	return u, err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
@@ -33,7 +34,7 @@ func keyRow(number int, user string) hivehub.KeyRow {
 // hub applies a HiveHub change, and fails the test if the command is rejected.
 func (r *rig) hub(c hivehub.Change) *HubOutcome {
 	r.t.Helper()
-	return r.must(&HubChange{Header: r.header(), Change: c}).Value.(*HubOutcome)
+	return r.must(&command.HubChange{Header: r.header(), Change: c}).Value.(*HubOutcome)
 }
 
 func (r *rig) account(user string) (*tenancy.Account, bool) {
@@ -68,7 +69,7 @@ func TestHub_AUserBecomesATenant(t *testing.T) {
 	if r.m.Hub().Cursors().Users != "c1" || r.m.Hub().LastPull().UnixMilli() != testTimeMs {
 		t.Fatalf("cursors %+v, last pull %s; want cursor c1 and %d", r.m.Hub().Cursors(), r.m.Hub().LastPull(), testTimeMs)
 	}
-	r.refuse(&CreateTenant{Header: r.header(), Name: "x", UserID: "u-1", Plan: "free", Limits: noLimits()}, ErrUserTaken)
+	r.refuse(&command.CreateTenant{Header: r.header(), Name: "x", UserID: "u-1", Plan: "free", Limits: noLimits()}, ErrUserTaken)
 }
 
 // TestHub_ALongForeignNameThatIsTaken: shortening a name to add a number must not cut a character in two.
@@ -84,7 +85,7 @@ func TestHub_ALongForeignNameThatIsTaken(t *testing.T) {
 
 func TestHub_ATenantMadeForTheUserIsHis(t *testing.T) {
 	r := newRig(t)
-	made := r.must(&CreateTenant{Header: r.header(), Name: "acme", UserID: "u-1", Plan: "free", Limits: noLimits()}).Value.(*tenancy.Account)
+	made := r.must(&command.CreateTenant{Header: r.header(), Name: "acme", UserID: "u-1", Plan: "free", Limits: noLimits()}).Value.(*tenancy.Account)
 	r.hub(users(userRow("u-1", 4, tenancy.StatusActive)))
 	if account, _ := r.account("u-1"); account.ID != made.ID || account.Name != "acme" || account.Plan != "pro" {
 		t.Fatalf("the tenant is now %+v, want the existing acme with plan pro", account)
@@ -123,7 +124,7 @@ func TestHub_SuspensionRefusesAtOnce(t *testing.T) {
 func TestHub_KeysFollow(t *testing.T) {
 	r := newRig(t)
 	local := r.tenant("local")
-	r.must(&CreateKey{Header: r.header(), Record: tenantKey("9", local)})
+	r.must(&command.CreateKey{Header: r.header(), Record: tenantKey("9", local)})
 	r.hub(hivehub.Change{Users: []hivehub.UserRow{userRow("u", 1, tenancy.StatusActive)}, Keys: []hivehub.KeyRow{keyRow(1, "u")}})
 	revoked := keyRow(1, "u")
 	revoked.RevokedAtMs = testTimeMs + 5
@@ -160,7 +161,7 @@ func TestHub_ADeletedUserGoesLater(t *testing.T) {
 	if _, ok := r.m.Registry().Account(id); ok {
 		t.Fatal("the tenant of a deleted user can still be used")
 	}
-	r.must(&HubChange{Header: r.header(), Drops: []tenancy.ID{id}, RetentionMs: retention}) // too early
+	r.must(&command.HubChange{Header: r.header(), Drops: []tenancy.ID{id}, RetentionMs: retention}) // too early
 	r.hub(users(userRow("u", 3, tenancy.StatusActive)))
 	if meta, err := r.m.Meta(id, 0); err != nil || meta.Nodes != 1 {
 		t.Fatalf("the tenant returned with %+v, %v; want one node", meta, err)
@@ -174,18 +175,18 @@ func TestHub_ADeletedUserGoesLater(t *testing.T) {
 	}
 	for range 7 {
 		r.timeMs += maxLogTimeAdvanceMs
-		r.must(&TermStart{Header: r.header(), NodeID: "n1"})
+		r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
 	}
 	if err := r.m.Close(); err != nil {
 		t.Fatal(err)
 	}
 	r.m = openMachine(t, fs)
-	r.refuse(&CreateTenant{Header: r.header(), Name: account.Name, Plan: "free", Limits: noLimits()}, ErrTenantExists)
+	r.refuse(&command.CreateTenant{Header: r.header(), Name: account.Name, Plan: "free", Limits: noLimits()}, ErrTenantExists)
 	due := r.m.Hub().Overdue(retention * time.Millisecond)
 	if len(due) != 1 || due[0] != id {
 		t.Fatalf("tenants to drop: %v, want %s", due, id)
 	}
-	r.must(&HubChange{Header: r.header(), Drops: due, RetentionMs: retention})
+	r.must(&command.HubChange{Header: r.header(), Drops: due, RetentionMs: retention})
 	if len(r.m.Hub().Overdue(0)) != 0 || bytes.Contains(dump(t, r.m), []byte(fmt.Sprintf("%s/0", id))) {
 		t.Fatal("the drop left data behind")
 	}
@@ -226,8 +227,8 @@ func TestHub_AnyOrderTwice(t *testing.T) {
 		fs := vfs.NewMem()
 		r := &rig{t: rt, m: openMachine(rt, fs), term: 1, timeMs: testTimeMs}
 		defer func() { _ = r.m.Close() }()
-		r.must(&TermStart{Header: r.header(), NodeID: "n1"})
-		r.must(&ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: FeatureLevel})
+		r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
+		r.must(&command.ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: command.FeatureLevel})
 		newest := map[string]uint64{}
 		for range rapid.IntRange(1, 30).Draw(rt, "changes") {
 			id := rapid.SampledFrom([]string{"a", "b", "c"}).Draw(rt, "user")
@@ -285,7 +286,7 @@ func TestHub_UsageIsToldUntilItIsAcknowledged(t *testing.T) {
 	r.hub(users(row))
 	r.settle(account.ID, 7, true)
 	told = r.m.Hub().Outbox(hivehub.OutboxPlace{}, 9)
-	r.must(&HubChange{Header: r.header(), Drops: []tenancy.ID{account.ID}})
+	r.must(&command.HubChange{Header: r.header(), Drops: []tenancy.ID{account.ID}})
 	if left := r.m.Hub().Waiting(); left != 1 {
 		t.Fatalf("%d reports wait after the drop, want 1", left)
 	}

@@ -27,7 +27,7 @@ type hubBatch struct {
 }
 
 // applyChange applies what the hub reported: first users, then keys, since a key may belong to a user of the same change.
-func (b *hubBatch) applyChange(c *HubChange) Result {
+func (b *hubBatch) applyChange(c *command.HubChange) Result {
 	out := &HubOutcome{}
 	b.settings = c.Settings
 	for i := range c.Change.Users {

@@ -49,7 +49,7 @@ func (p pollState) snapshot() pollState {
 
 // applyPoll applies the results of polling HiveHub. Users come first, because checks and keys may refer to a user in the
 // same command.
-func (b *hubBatch) applyPoll(c *HubPoll) Result {
+func (b *hubBatch) applyPoll(c *command.HubPoll) Result {
 	poll, out := &c.Poll, &HubOutcome{}
 	b.settings = c.Settings
 	var changed []hivehub.UserRow
@@ -196,7 +196,7 @@ func (h *hubState) loadValidatedKey(raw []byte) error {
 func (h *hubState) loadCheck(userID string, raw []byte) error {
 	user, ok := h.users.Get(userID)
 	if !ok {
-		return malformed("a poll record for a hub user that does not exist")
+		return fields.Malformed("a poll record for a hub user that does not exist")
 	}
 	next := *user
 	if err := decodeTime(raw, &next.checkedMs); err != nil {

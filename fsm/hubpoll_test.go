@@ -13,11 +13,11 @@ import (
 
 func (r *rig) poll(p hivehub.Poll) *HubOutcome {
 	r.t.Helper()
-	return r.must(&HubPoll{Header: r.header(), Poll: p}).Value.(*HubOutcome)
+	return r.must(&command.HubPoll{Header: r.header(), Poll: p}).Value.(*HubOutcome)
 }
 
 func TestHubPoll_NeedsItsLevel(t *testing.T) {
-	if newRigAt(t, vfs.NewMem(), command.LevelBounds).m.Features().Can(&HubPoll{}) {
+	if newRigAt(t, vfs.NewMem(), command.LevelBounds).m.Features().Can(&command.HubPoll{}) {
 		t.Error("the command can be proposed while an earlier release may be a member")
 	}
 }

@@ -81,7 +81,7 @@ func (b *billing) fork(clusterID string) {
 	}
 	b.m, b.term, b.spent = openMachine(b.t, b.fs), term+1, 0
 	b.log = append(b.log, nil) // the fork is an entry
-	b.must(&TermStart{Header: b.header(), NodeID: "n1"})
+	b.must(&command.TermStart{Header: b.header(), NodeID: "n1"})
 }
 
 func (b *billing) billed() (requests uint64) {
@@ -97,7 +97,7 @@ func (b *billing) billed() (requests uint64) {
 // whatever had not been reported yet.
 func TestSeries_EachRequestIsBilledOnce(t *testing.T) {
 	seed.Check(t, func(rt *rapid.T) {
-		b := newBilling(t, FeatureLevel)
+		b := newBilling(t, command.FeatureLevel)
 		defer func() { _ = b.m.Close() }()
 		b.t = rt
 		b.spend(1)
@@ -136,7 +136,7 @@ func TestSeries_BeginsWhenTheLevelIsRaised(t *testing.T) {
 	if got := b.billed(); got != 25 || b.m.Hub().Waiting() != 1 || b.m.state.hub.closed.Len() != 0 {
 		t.Fatalf("billed %d with %d reports waiting, want 25, one refused report, and no new records", got, b.m.Hub().Waiting())
 	}
-	b.must(&RaiseFeatureLevel{Header: b.header(), Level: command.LevelBounds})
+	b.must(&command.RaiseFeatureLevel{Header: b.header(), Level: command.LevelBounds})
 	b.spend(3)
 	if got := b.billed(); got != 28 || b.m.Hub().Waiting() != 0 {
 		t.Errorf("billed %d with %d reports waiting, want 28 and none", got, b.m.Hub().Waiting())

@@ -13,7 +13,7 @@ type idempotencyBatch struct{ *batchContext }
 
 // check checks a write's idempotency key. It returns nil if the write should be applied, and otherwise the replayed
 // result or an error.
-func (b *idempotencyBatch) check(t *tenant, c *GraphWrite) *Result {
+func (b *idempotencyBatch) check(t *tenant, c *command.GraphWrite) *Result {
 	if err := idempotency.CheckKey(c.Idempotency.Key); err != nil {
 		return &Result{Err: err}
 	}
@@ -36,7 +36,7 @@ func (b *idempotencyBatch) check(t *tenant, c *GraphWrite) *Result {
 
 // expiry returns the elapsed time at which a write's idempotency record expires. Until cluster time begins, that
 // may lag by hours and catch up within seconds, so the command's timestamp is used if it is later.
-func (b *idempotencyBatch) expiry(c *GraphWrite) int64 {
+func (b *idempotencyBatch) expiry(c *command.GraphWrite) int64 {
 	from := b.state.clock.elapsedMs()
 	if b.atLevel(command.LevelSizedWrites) && !b.state.clock.time.Begun() {
 		from = max(from, c.TimeMs)
@@ -49,17 +49,17 @@ func (b *idempotencyBatch) expiry(c *GraphWrite) int64 {
 
 // resumable reports whether a write with an idempotency key is an intermediate step of an import, which a client may
 // retry days later.
-func (b *idempotencyBatch) resumable(c *GraphWrite) bool {
+func (b *idempotencyBatch) resumable(c *command.GraphWrite) bool {
 	return !c.Idempotency.Last && b.atLevel(command.LevelOperations)
 }
 
 // IdempotencyRecord returns the record of a tenant's idempotency key, as far as this node has applied the log.
 func (m *Machine) IdempotencyRecord(t tenancy.ID, key string) (*IdempotencyRecord, bool) {
-	return m.PartRecord(t, &IdempotencyKey{Key: key, Last: true})
+	return m.PartRecord(t, &command.IdempotencyKey{Key: key, Last: true})
 }
 
 // PartRecord is like IdempotencyRecord, but looks up one step of a multi-step request.
-func (m *Machine) PartRecord(t tenancy.ID, key *IdempotencyKey) (*IdempotencyRecord, bool) {
+func (m *Machine) PartRecord(t tenancy.ID, key *command.IdempotencyKey) (*IdempotencyRecord, bool) {
 	if idempotency.CheckKey(key.Key) != nil || t.IsZero() {
 		return nil, false
 	}
@@ -82,7 +82,7 @@ func (m *Machine) PartRecord(t tenancy.ID, key *IdempotencyKey) (*IdempotencyRec
 const ImportLifeMs = idempotency.ImportLifeMs
 
 // put stores the outcome of a write under its idempotency key.
-func (b *idempotencyBatch) put(t *tenant, c *GraphWrite, record IdempotencyRecord) {
+func (b *idempotencyBatch) put(t *tenant, c *command.GraphWrite, record IdempotencyRecord) {
 	// After a move, only these times order a write and a replacement, and they are of different clocks.
 	for _, set := range t.sets() {
 		if set.Copy && set.Retained() {

@@ -14,9 +14,9 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-func (r *rig) keptWrite(id tenancy.ID, key string, nodes int) *GraphWrite {
+func (r *rig) keptWrite(id tenancy.ID, key string, nodes int) *command.GraphWrite {
 	c := r.write(id, 0, create(nodes, 0))
-	c.Idempotency = &IdempotencyKey{Key: key, Hash: [32]byte{byte(len(key))}, ArrivedMs: r.timeMs, Last: true}
+	c.Idempotency = &command.IdempotencyKey{Key: key, Hash: [32]byte{byte(len(key))}, ArrivedMs: r.timeMs, Last: true}
 	return c
 }
 
@@ -49,7 +49,7 @@ func TestIdempotency_QuotaRefusalIsKept(t *testing.T) {
 	id := r.tenant("acme")
 	account := r.m.Registry().Tenants()[0]
 	account.Limits.MaxNodes = tenancy.LimitOf(1)
-	r.must(&UpdateTenant{Header: r.header(), Account: account})
+	r.must(&command.UpdateTenant{Header: r.header(), Account: account})
 	refused := r.apply(r.keptWrite(id, "key", 2))[0]
 	var quota, kept *tenancy.QuotaError
 	if !errors.As(refused.Err, &quota) {
@@ -60,7 +60,7 @@ func TestIdempotency_QuotaRefusalIsKept(t *testing.T) {
 		t.Fatalf("%v %+v", found, record)
 	}
 	account.Limits.MaxNodes = tenancy.NoLimit()
-	r.must(&UpdateTenant{Header: r.header(), Account: account})
+	r.must(&command.UpdateTenant{Header: r.header(), Account: account})
 	if got := r.must(r.keptWrite(id, "key", 2)); got.Replay == nil || r.m.Registry().Usage(id).Nodes != 0 {
 		t.Fatalf("a refused key has a later effect: %+v", got)
 	}
@@ -90,7 +90,7 @@ func TestIdempotency_BoundsOfRows(t *testing.T) {
 	}
 	tenant, _ := r.m.state.tenants.Get(id.Number())
 	tenant.idempotency.RowsBytes = idempotency.MaxTenantRowsBytes - 10
-	fits, over := r.keptWrite(id, "fits", 1), (*GraphWrite)(nil)
+	fits, over := r.keptWrite(id, "fits", 1), (*command.GraphWrite)(nil)
 	fits.Rows = make([]byte, 10)
 	r.must(fits)
 	over = r.keptWrite(id, "over", 1)
@@ -110,16 +110,16 @@ func TestIdempotency_FullAndMalformed(t *testing.T) {
 	tenant.idempotency.Count = idempotency.MaxKeys - 1
 	r.must(r.keptWrite(id, "last", 1))
 	r.refuse(r.keptWrite(id, "one-more", 1), ErrIdempotencyFull)
-	var invalid *InvalidError
+	var invalid *command.InvalidError
 	for _, key := range []string{"", "a b", "ü"} {
 		c := r.write(id, 0, create(1, 0))
-		c.Idempotency = &IdempotencyKey{Key: key, ArrivedMs: r.timeMs, Last: true}
+		c.Idempotency = &command.IdempotencyKey{Key: key, ArrivedMs: r.timeMs, Last: true}
 		if got := r.apply(c)[0]; !errors.As(got.Err, &invalid) {
 			t.Errorf("key %q: %v", key, got.Err)
 		}
 	}
-	long := r.keptWrite(id, strings.Repeat("x", MaxIdempotencyKey+1), 1)
-	if _, err := Encode(long); !errors.As(err, &invalid) {
+	long := r.keptWrite(id, strings.Repeat("x", command.MaxIdempotencyKey+1), 1)
+	if _, err := command.Encode(long); !errors.As(err, &invalid) {
 		t.Errorf("a key above the bound: %v", err)
 	}
 }
@@ -160,8 +160,8 @@ func TestIdempotency_ExpireAfterTwentyMinutes(t *testing.T) {
 		t.Fatal("forgotten early")
 	}
 	r.clock(idempotency.ExpireSlackMs + 1)
-	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
-	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
+	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
+	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
 	left := 0
 	for i := range 100 {
 		if _, found := r.m.IdempotencyRecord(id, fmt.Sprint("key", i)); found {
@@ -182,7 +182,7 @@ func TestIdempotency_ExpireAfterTwentyMinutes(t *testing.T) {
 // clock advances log time.
 func (r *rig) clock(ms int64) {
 	r.timeMs += ms
-	r.must(&SetClock{Header: r.header(), NowMs: r.timeMs})
+	r.must(&command.SetClock{Header: r.header(), NowMs: r.timeMs})
 }
 
 func TestIdempotency_PartsHaveTheirOwnRecords(t *testing.T) {
@@ -216,7 +216,7 @@ func TestIdempotency_StepsOfAnImportLastAWeek(t *testing.T) {
 		t.Fatal("forgotten early")
 	}
 	r.clock(idempotency.ExpireSlackMs + 1)
-	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
+	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
 	if _, found := r.m.PartRecord(id, part.Idempotency); found {
 		t.Fatal("never forgotten")
 	}

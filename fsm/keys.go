@@ -20,7 +20,7 @@ type keyBatch struct {
 func (b *keyBatch) set(record *tenancy.KeyRecord) error {
 	encoded, err := tenancy.EncodeKeyRecord(record)
 	if err != nil {
-		return &InvalidError{Err: err}
+		return &command.InvalidError{Err: err}
 	}
 	b.records.System().Set(store.Keys, []byte(record.ID), encoded)
 	before, known := b.state.keys.Get(record.ID)
@@ -33,7 +33,7 @@ func (b *keyBatch) set(record *tenancy.KeyRecord) error {
 	return nil
 }
 
-func (b *keyBatch) create(c *CreateKey) Result {
+func (b *keyBatch) create(c *command.CreateKey) Result {
 	record := c.Record
 	if _, ok := b.tenants.find(record.Tenant); !record.Tenant.IsZero() && !ok {
 		return Result{Err: ErrTenantUnknown}
@@ -91,7 +91,7 @@ func (st *state) endedTemporaryKeys(tenant tenancy.ID) []string {
 	})
 }
 
-func (b *keyBatch) revoke(c *RevokeKey) Result {
+func (b *keyBatch) revoke(c *command.RevokeKey) Result {
 	found, ok := b.state.keys.Get(c.KeyID)
 	if !ok {
 		return Result{Err: ErrKeyUnknown}

@@ -9,25 +9,26 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-func (r *rig) derive(id string, parent tenancy.KeyRecord, lifetimeMs int64) *CreateKey {
+func (r *rig) derive(id string, parent tenancy.KeyRecord, lifetimeMs int64) *command.CreateKey {
 	record := tenantKey(id, parent.Tenant)
 	record.ExpiresAtMs, record.Narrowing = r.timeMs+lifetimeMs, tenancy.Narrowing{Binding: parent.Narrowing.Binding, Parent: parent.ID}
-	return &CreateKey{Header: r.header(), Record: record}
+	return &command.CreateKey{Header: r.header(), Record: record}
 }
 
 func TestDerivedKeys_AreBoundedAndDisplaceThoseThatEnded(t *testing.T) {
 	r := newRig(t)
 	tenant := r.tenant("acme")
-	r.must(&ChangeTenant{Header: r.header(), Tenant: tenant, Plan: &PlanLimits{Name: "free", Limits: noLimits()}})
+	r.must(&command.ChangeTenant{Header: r.header(), Tenant: tenant, Plan: &command.PlanLimits{Name: "free", Limits: noLimits()}})
 	first, second, neighbour := tenantKey("first", tenant), tenantKey("second", tenant), tenantKey("other", r.tenant("other"))
 	for _, key := range []tenancy.KeyRecord{first, second, neighbour} {
-		r.must(&CreateKey{Header: r.header(), Record: key})
+		r.must(&command.CreateKey{Header: r.header(), Record: key})
 	}
-	commands := []Command{r.derive("brief", first, 1000), r.derive("orphan", second, 1e9)}
+	commands := []command.Command{r.derive("brief", first, 1000), r.derive("orphan", second, 1e9)}
 	for i := len(commands); i < tenancy.MaxDerivedKeys; i++ {
 		commands = append(commands, r.derive(fmt.Sprint(i), first, 1e9))
 	}
@@ -37,8 +38,8 @@ func TestDerivedKeys_AreBoundedAndDisplaceThoseThatEnded(t *testing.T) {
 
 	for name, end := range map[string]func(){
 		"expired":  func() { r.timeMs += 1000 },
-		"revoked":  func() { r.must(&RevokeKey{Header: r.header(), KeyID: tenantKey("7", tenant).ID}) },
-		"orphaned": func() { r.must(&RevokeKey{Header: r.header(), KeyID: second.ID}) },
+		"revoked":  func() { r.must(&command.RevokeKey{Header: r.header(), KeyID: tenantKey("7", tenant).ID}) },
+		"orphaned": func() { r.must(&command.RevokeKey{Header: r.header(), KeyID: second.ID}) },
 	} {
 		end()
 		r.must(r.derive(name, first, 1e9))
@@ -54,7 +55,7 @@ func TestDerivedKeys_NeedALiveParentThatIsNoNarrower(t *testing.T) {
 	parent := tenantKey("parent", r.tenant("acme"))
 	parent.Narrowing.Binding, _ = tenancy.NewBinding([]string{"sales"}, "")
 	r.refuse(r.derive("early", parent, 1000), ErrKeyUnknown)
-	r.must(&CreateKey{Header: r.header(), Record: parent})
+	r.must(&command.CreateKey{Header: r.header(), Record: parent})
 	child := r.derive("child", parent, 1000)
 	r.must(child)
 	r.refuse(r.derive("grandchild", child.Record, 1000), ErrKeyUnknown)
@@ -64,10 +65,10 @@ func TestDerivedKeys_NeedALiveParentThatIsNoNarrower(t *testing.T) {
 	r.refuse(foreign, ErrKeyUnknown)
 	wider := r.derive("wider", parent, 1000)
 	wider.Record.Narrowing.Binding = tenancy.Binding{}
-	if _, invalid := errors.AsType[*InvalidError](r.apply(wider)[0].Err); !invalid {
+	if _, invalid := errors.AsType[*command.InvalidError](r.apply(wider)[0].Err); !invalid {
 		t.Error("a key without its parent's binding was not refused")
 	}
-	r.must(&RevokeKey{Header: r.header(), KeyID: parent.ID})
+	r.must(&command.RevokeKey{Header: r.header(), KeyID: parent.ID})
 	r.refuse(r.derive("late", parent, 1000), ErrKeyUnknown)
 }
 
@@ -91,13 +92,13 @@ func TestDerivedKeys_AreRefusedExactlyAtTheLimit(t *testing.T) {
 			switch action, ms := rapid.IntRange(0, 9).Draw(t, "action"), rapid.Int64Range(1, 5).Draw(t, "ms"); {
 			case step == 0 || action == 9:
 				limit = rapid.IntRange(0, 6).Draw(t, "limit")
-				r.must(&ChangeTenant{Header: r.header(), Tenant: tenant, Limits: &tenancy.Limits{MaxDerivedKeys: tenancy.LimitOf(uint64(limit))}})
+				r.must(&command.ChangeTenant{Header: r.header(), Tenant: tenant, Limits: &tenancy.Limits{MaxDerivedKeys: tenancy.LimitOf(uint64(limit))}})
 			case len(parents) < 2:
-				r.must(&CreateKey{Header: r.header(), Record: tenantKey(next(), tenant)})
+				r.must(&command.CreateKey{Header: r.header(), Record: tenantKey(next(), tenant)})
 			case action == 8:
-				r.must(&RevokeKey{Header: r.header(), KeyID: rapid.SampledFrom(keys).Draw(t, "key").ID})
+				r.must(&command.RevokeKey{Header: r.header(), KeyID: rapid.SampledFrom(keys).Draw(t, "key").ID})
 			case action == 7:
-				r.must(&CreateKey{Header: r.header(), Record: tenantKey(next(), tenant), Rotation: &Rotation{KeyID: parents[0].ID, GraceMs: ms}})
+				r.must(&command.CreateKey{Header: r.header(), Record: tenantKey(next(), tenant), Rotation: &command.Rotation{KeyID: parents[0].ID, GraceMs: ms}})
 			case action >= 5:
 				r.timeMs++
 			default:
@@ -119,7 +120,7 @@ func TestTemporaryKeys_AreDeletedOnceTheyHaveEnded(t *testing.T) {
 			if key.Name, key.CreatedAtMs, names[key.ID] = name, r.timeMs, id; lifetimeMs != 0 {
 				key.ExpiresAtMs = r.timeMs + lifetimeMs
 			}
-			r.must(&CreateKey{Header: r.header(), Record: key})
+			r.must(&command.CreateKey{Header: r.header(), Record: key})
 			return key
 		}
 		create("expired", tenancy.TemporaryKeyName, 1000)
@@ -129,11 +130,11 @@ func TestTemporaryKeys_AreDeletedOnceTheyHaveEnded(t *testing.T) {
 		child := r.derive("child", lasting, 1000)
 		child.Record.Name, names[child.Record.ID] = tenancy.TemporaryKeyName, "child"
 		r.must(child)
-		r.must(&RevokeKey{Header: r.header(), KeyID: lasting.ID})
+		r.must(&command.RevokeKey{Header: r.header(), KeyID: lasting.ID})
 		r.timeMs += 2000
 		create("next", tenancy.TemporaryKeyName, 1000)
 		revoked := create("revoked", tenancy.TemporaryKeyName, 1e9)
-		r.must(&RevokeKey{Header: r.header(), KeyID: revoked.ID})
+		r.must(&command.RevokeKey{Header: r.header(), KeyID: revoked.ID})
 		var kept []string
 		for _, key := range r.m.Registry().KeysOf(tenant) {
 			kept = append(kept, names[key.ID])

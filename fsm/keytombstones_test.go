@@ -24,10 +24,10 @@ func TestTombstones_OutliveTheTenantFromTheirLevelOn(t *testing.T) {
 		r := newRigAt(t, vfs.NewMem(), level)
 		id := r.tenant("shop")
 		revoked, live := tenantKey(numberedKey(1), id), tenantKey(numberedKey(2), id)
-		r.must(&CreateKey{Header: r.header(), Record: revoked})
-		r.must(&CreateKey{Header: r.header(), Record: live})
-		r.must(&RevokeKey{Header: r.header(), KeyID: revoked.ID})
-		r.must(&DeleteTenant{Header: r.header(), Tenant: id})
+		r.must(&command.CreateKey{Header: r.header(), Record: revoked})
+		r.must(&command.CreateKey{Header: r.header(), Record: live})
+		r.must(&command.RevokeKey{Header: r.header(), KeyID: revoked.ID})
+		r.must(&command.DeleteTenant{Header: r.header(), Tenant: id})
 		if r.hasTombstone(revoked.ID) != want || r.hasTombstone(live.ID) {
 			t.Errorf("at level %d, the revoked key has a tombstone: %v; the other one: %v", level, r.hasTombstone(revoked.ID), r.hasTombstone(live.ID))
 		}
@@ -43,11 +43,11 @@ func TestTombstones_TheOldestMakeRoom(t *testing.T) {
 	gone := max(0, revoked-maxTombstones)
 	for n := 0; n < revoked; n += together {
 		id := r.tenant("shop")
-		var commands []Command
+		var commands []command.Command
 		for i := range together {
-			commands = append(commands, &CreateKey{Header: r.header(), Record: tenantKey(numberedKey(n+i), id).Revoked(1)})
+			commands = append(commands, &command.CreateKey{Header: r.header(), Record: tenantKey(numberedKey(n+i), id).Revoked(1)})
 		}
-		r.apply(append(commands, &DeleteTenant{Header: r.header(), Tenant: id})...)
+		r.apply(append(commands, &command.DeleteTenant{Header: r.header(), Tenant: id})...)
 	}
 	list, after, err := r.m.Directory().Tombstones(TombstoneCursor{}, 2*maxTombstones)
 	if err != nil || len(list) != revoked-gone || gone > 0 && r.hasTombstone(numberedKey(gone-1)) || !r.hasTombstone(numberedKey(gone)) {

@@ -84,15 +84,15 @@ func (d *database) storeLayers(sys store.BatchSystem) {
 func (st *state) loadLayers(s *store.Store) error {
 	return s.System().Scan(store.Layers, nil, func(suffix, value []byte) error {
 		if len(suffix) != 12 {
-			return malformed("a layer record key of %d bytes", len(suffix))
+			return fields.Malformed("a layer record key of %d bytes", len(suffix))
 		}
 		t, ok := st.tenants.Get(binary.BigEndian.Uint64(suffix))
 		if !ok {
-			return malformed("layers of a tenant that does not exist")
+			return fields.Malformed("layers of a tenant that does not exist")
 		}
 		d := t.byNumber(tenancy.DatabaseID(binary.BigEndian.Uint32(suffix[8:])))
 		if d == nil {
-			return malformed("layers of a database that does not exist")
+			return fields.Malformed("layers of a database that does not exist")
 		}
 		d.layers = &layers{}
 		if err := sysrecord.Decode(value, layerFields, d.layers.fields); err != nil {

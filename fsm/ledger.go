@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
@@ -143,7 +144,7 @@ type ledgerBatch struct {
 	changed bool
 }
 
-func (b *ledgerBatch) apply(c *LedgerTick) Result {
+func (b *ledgerBatch) apply(c *command.LedgerTick) Result {
 	b.residency.requestPreload(c.Resident)
 	return Result{Value: b.tick(c.Tick)}
 }
@@ -250,7 +251,7 @@ func (st *state) loadLedger(sys store.System) error {
 			return fmt.Errorf("decode a tenant's book: %w", err)
 		}
 		if string(sysrecord.TenantSuffix(book.Tenant)) != string(suffix) {
-			return malformed("the book of tenant %s has the key of another tenant", book.Tenant)
+			return fields.Malformed("the book of tenant %s has the key of another tenant", book.Tenant)
 		}
 		st.ledger.books.Set(book.Tenant.Number(), book)
 		return nil

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -18,14 +19,14 @@ func (r *rig) limited(name, userID string, requests uint64) tenancy.ID {
 	r.t.Helper()
 	limits := noLimits()
 	limits.RequestsPerMonth = tenancy.LimitOf(requests)
-	made := r.must(&CreateTenant{Header: r.header(), Name: name, UserID: userID, Plan: tenancy.PlanUnlimited, Limits: limits})
+	made := r.must(&command.CreateTenant{Header: r.header(), Name: name, UserID: userID, Plan: tenancy.PlanUnlimited, Limits: limits})
 	return made.Value.(*tenancy.Account).ID
 }
 
 // tick applies a ledger tick and returns how many of its items were rejected.
 func (r *rig) tick(t ledger.Tick) int {
 	r.t.Helper()
-	refused, _ := r.must(&LedgerTick{Header: r.header(), Tick: &t}).Value.([]*ledger.RefusedError)
+	refused, _ := r.must(&command.LedgerTick{Header: r.header(), Tick: &t}).Value.([]*ledger.RefusedError)
 	return len(refused)
 }
 
@@ -126,8 +127,8 @@ func TestLedger_RemovedMemberDeparts(t *testing.T) {
 	r := newRig(t)
 	id := r.limited("acme", "", 1000)
 	r.spent(id, 100, 40)
-	r.must(&RemoveMember{Header: r.header(), NodeID: "unknown"})
-	r.must(&RemoveMember{Header: r.header(), NodeID: "n1"})
+	r.must(&command.RemoveMember{Header: r.header(), NodeID: "unknown"})
+	r.must(&command.RemoveMember{Header: r.header(), NodeID: "n1"})
 	if node, _ := r.m.Ledger().Cluster().NodeByID("n1"); !node.Departed {
 		t.Fatalf("%+v", node)
 	}
@@ -150,7 +151,7 @@ func TestLedger_BookOfADeletedTenant(t *testing.T) {
 	r.spent(local, 10, 10)
 	r.spent(billed, 10, 4)
 	for _, id := range []tenancy.ID{local, billed, idle} {
-		r.must(&DeleteTenant{Header: r.header(), Tenant: id})
+		r.must(&command.DeleteTenant{Header: r.header(), Tenant: id})
 	}
 	if r.m.Ledger().Book(local) != nil || r.m.Ledger().Book(idle) != nil {
 		t.Fatal("books that nobody asks for stay")
@@ -224,8 +225,8 @@ func TestResident_FollowersLoadWhatTheLeaderHas(t *testing.T) {
 		t.Fatalf("%v resident", list)
 	}
 	for range 2 { // the newer list replaces the older one
-		r.must(&LedgerTick{Header: r.header(), Tick: &ledger.Tick{}, Resident: list[:1]})
-		r.must(&LedgerTick{Header: r.header(), Tick: &ledger.Tick{}, Resident: list})
+		r.must(&command.LedgerTick{Header: r.header(), Tick: &ledger.Tick{}, Resident: list[:1]})
+		r.must(&command.LedgerTick{Header: r.header(), Tick: &ledger.Tick{}, Resident: list})
 	}
 	evictAll(r.m)
 	wanted := <-r.m.Residency().Wanted()

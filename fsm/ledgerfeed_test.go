@@ -6,6 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -22,7 +23,7 @@ func TestLedgerChanges_NameTheTenantsThatChanged(t *testing.T) {
 	}{
 		{"a tick", func() { r.spent(a, 10, 1) }, []tenancy.ID{a}},
 		{"a write", func() { r.must(r.write(b, 0, create(1, 1))) }, nil},
-		{"a deletion", func() { r.must(&DeleteTenant{Header: r.header(), Tenant: b}) }, []tenancy.ID{b}},
+		{"a deletion", func() { r.must(&command.DeleteTenant{Header: r.header(), Tenant: b}) }, []tenancy.ID{b}},
 	} {
 		step.do()
 		state, got, all := r.m.LedgerFeed().Changes()

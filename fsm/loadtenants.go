@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
@@ -71,7 +72,7 @@ func (r *tenantRange) load(s *store.Store, applied uint64) error {
 	err = r.scan(s.System(), store.Databases, func(suffix, value []byte) error {
 		number := binary.BigEndian.Uint64(suffix)
 		if rest = tenantsFrom(rest, number); len(rest) == 0 || rest[0].account.ID.Number() != number {
-			return malformed("a database belongs to a tenant that does not exist")
+			return fields.Malformed("a database belongs to a tenant that does not exist")
 		}
 		return rest[0].loadDatabase(suffix[8:], value, applied)
 	})
@@ -90,7 +91,7 @@ func (r *tenantRange) load(s *store.Store, applied uint64) error {
 func (r *tenantRange) scan(sys store.System, kind store.SystemKind, fn func(suffix, value []byte) error) error {
 	err := sys.Scan(kind, binary.BigEndian.AppendUint64(nil, r.from), func(suffix, value []byte) error {
 		if len(suffix) < 8 {
-			return malformed("a tenant's key of %d bytes", len(suffix))
+			return fields.Malformed("a tenant's key of %d bytes", len(suffix))
 		}
 		if binary.BigEndian.Uint64(suffix) >= r.below {
 			return sysrecord.ErrStop
@@ -112,7 +113,7 @@ func (r *tenantRange) loadIdempotency(sys store.System) error {
 			return err
 		}
 		if len(suffix) != 8 {
-			return malformed("idempotency records without their tenant's totals")
+			return fields.Malformed("idempotency records without their tenant's totals")
 		}
 		number := binary.BigEndian.Uint64(suffix)
 		if rest = tenantsFrom(rest, number); len(rest) > 0 && rest[0].account.ID.Number() == number {
@@ -155,12 +156,12 @@ func (t *tenant) loadDatabase(suffix, value []byte, applied uint64) error {
 		t.databases = append(t.databases, newDatabase(p, t.memory, info, &version{index: applied}))
 		return nil
 	}
-	return malformed("a database's key of %d bytes", 8+len(suffix))
+	return fields.Malformed("a database's key of %d bytes", 8+len(suffix))
 }
 
 func (t *tenant) decodeNext(value []byte) error {
 	if len(value) != 4 {
-		return malformed("a next database number of %d bytes", len(value))
+		return fields.Malformed("a next database number of %d bytes", len(value))
 	}
 	t.nextDatabase = binary.BigEndian.Uint32(value)
 	return nil

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
@@ -59,7 +60,7 @@ func TestLookup_IdleTenantsAreNotVisited(t *testing.T) {
 		t.Errorf("%d tenants, keys %v and %v", registry.TenantCount(), own, operators)
 	}
 	r.hub(users(billedUser(busy, 2, tenancy.StatusDeleted)))
-	r.must(&HubChange{Header: r.header(), Drops: hub.Overdue(0)})
+	r.must(&command.HubChange{Header: r.header(), Drops: hub.Overdue(0)})
 	reports := hub.Outbox(hivehub.OutboxPlace{}, 9)
 	if len(reports) != 1 || hub.Waiting() != 1 || len(r.m.Registry().KeysOf(account.ID)) != 0 {
 		t.Fatalf("after the drop the outbox has %+v, want one report and no keys", reports)
@@ -97,7 +98,7 @@ func TestLookup_IndexesEqualScans(t *testing.T) {
 			case 3:
 				r.hub(hivehub.Change{Acks: acksOf(r.m.Hub().Outbox(hivehub.OutboxPlace{UserID: user}, 1))})
 			case 4:
-				r.must(&HubChange{Header: r.header(), Drops: r.m.Hub().Overdue(0)})
+				r.must(&command.HubChange{Header: r.header(), Drops: r.m.Hub().Overdue(0)})
 			}
 			checkIndexes(rt, r.m, user)
 		}

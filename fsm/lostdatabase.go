@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
@@ -34,7 +35,7 @@ func (b *writeBatch) markLost(d *database, err error) bool {
 
 // statedOutcome returns the database's metadata after a write, using the size stated in the command instead of applying
 // the changes.
-func statedOutcome(meta graph.Meta, c *GraphWrite) outcome {
+func statedOutcome(meta graph.Meta, c *command.GraphWrite) outcome {
 	meta.Stamp = c.Changes.Stamp
 	meta.Nodes, meta.Relationships, meta.Bytes = c.Size.Nodes, c.Size.Relationships, c.Size.Bytes
 	return outcome{meta: meta}
@@ -49,7 +50,7 @@ func (b *writeBatch) installLost(d *database, meta graph.Meta) {
 
 // skipLost skips a write to a lost database whose command does not state the resulting size. Only the version stamp
 // advances.
-func (b *writeBatch) skipLost(d *database, c *GraphWrite) Result {
+func (b *writeBatch) skipLost(d *database, c *command.GraphWrite) Result {
 	if meta := d.current().meta; c.Changes.Stamp.After(meta.Stamp) {
 		meta.Stamp = c.Changes.Stamp
 		b.installLost(d, meta)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/graph/store/storetest"
@@ -100,10 +101,10 @@ func TestScenario_ATornRecordStopsItsDatabaseAlone(t *testing.T) {
 // depend on whether this node can read one of them. The outcomes of writes to the damaged database are still known.
 func TestLost_TheTenantsOtherDatabasesStayTheSame(t *testing.T) {
 	p := newTorn(t)
-	p.both(&CreateDatabase{Header: p.header(), Tenant: p.tenant, Name: "whole"})
+	p.both(&command.CreateDatabase{Header: p.header(), Tenant: p.tenant, Name: "whole"})
 	most := tenancy.LimitOf(205)
-	p.both(&ChangeTenant{Header: p.header(), Tenant: p.tenant, Limits: &tenancy.Limits{MaxNodes: most}})
-	apply := func(what string, c *GraphWrite, refused bool) {
+	p.both(&command.ChangeTenant{Header: p.header(), Tenant: p.tenant, Limits: &tenancy.Limits{MaxNodes: most}})
+	apply := func(what string, c *command.GraphWrite, refused bool) {
 		t.Helper()
 		healthy := p.apply(c)[0]
 		sick := p.sick.Apply(p.log[len(p.log)-1]).([]any)[0].(Result)

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
@@ -30,9 +32,9 @@ type memberBatch struct {
 }
 
 // mark marks a node as draining, or removes the mark. It is idempotent.
-func (b *memberBatch) mark(c *MarkMember) Result {
+func (b *memberBatch) mark(c *command.MarkMember) Result {
 	if c.NodeID == "" {
-		return Result{Err: &InvalidError{Err: errMemberUnnamed}}
+		return Result{Err: &command.InvalidError{Err: errMemberUnnamed}}
 	}
 	switch mark, marked := b.state.members.Get(c.NodeID); {
 	case marked && mark == memberRemoved:
@@ -47,9 +49,9 @@ func (b *memberBatch) mark(c *MarkMember) Result {
 	return Result{}
 }
 
-func (b *memberBatch) remove(c *RemoveMember) Result {
+func (b *memberBatch) remove(c *command.RemoveMember) Result {
 	if c.NodeID == "" {
-		return Result{Err: &InvalidError{Err: errMemberUnnamed}}
+		return Result{Err: &command.InvalidError{Err: errMemberUnnamed}}
 	}
 	b.set(c.NodeID, memberRemoved)
 	b.ledger.removeNode(c.NodeID)
@@ -74,13 +76,13 @@ func encodeMember(mark memberMark) []byte {
 func decodeMember(raw []byte) (memberMark, error) {
 	switch {
 	case len(raw) == 0 || raw[0] != sysrecord.Format:
-		return 0, malformed("unknown format of a member's record: %v", raw)
+		return 0, fields.Malformed("unknown format of a member's record: %v", raw)
 	case len(raw) == 1:
 		return memberRemoved, nil
 	case len(raw) == 2 && memberMark(raw[1]) == memberDraining:
 		return memberDraining, nil
 	}
-	return 0, malformed("unknown member's record: %v", raw)
+	return 0, fields.Malformed("unknown member's record: %v", raw)
 }
 
 func (st *state) loadMembers(sys store.System) error {

@@ -5,13 +5,15 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 )
 
 func TestApply_MarksMembers(t *testing.T) {
 	r := newRig(t)
-	mark := func(id string, draining bool) *MarkMember {
-		return &MarkMember{Header: r.header(), NodeID: id, Draining: draining}
+	mark := func(id string, draining bool) *command.MarkMember {
+		return &command.MarkMember{Header: r.header(), NodeID: id, Draining: draining}
 	}
 	want := func(when string, draining, removed []string) {
 		t.Helper()
@@ -30,16 +32,16 @@ func TestApply_MarksMembers(t *testing.T) {
 	r.must(mark("n2", true))
 	want("marked", []string{"n1", "n2"}, nil)
 	r.must(mark("n1", false))
-	r.must(&RemoveMember{Header: r.header(), NodeID: "n2"})
-	r.must(&RemoveMember{Header: r.header(), NodeID: "n3"})
-	r.must(&RemoveMember{Header: r.header(), NodeID: "n3"})
+	r.must(&command.RemoveMember{Header: r.header(), NodeID: "n2"})
+	r.must(&command.RemoveMember{Header: r.header(), NodeID: "n3"})
+	r.must(&command.RemoveMember{Header: r.header(), NodeID: "n3"})
 	want("removed", nil, []string{"n2", "n3"})
 	r.refuse(mark("n2", false), ErrMemberRemoved)
 	r.refuse(mark("n3", true), ErrMemberRemoved)
 	r.must(mark("n1", true))
-	for _, command := range []Command{mark("", true), &RemoveMember{Header: r.header()}} {
-		var invalid *InvalidError
-		if got := r.apply(command)[0]; !errors.As(got.Err, &invalid) {
+	for _, cmd := range []command.Command{mark("", true), &command.RemoveMember{Header: r.header()}} {
+		var invalid *command.InvalidError
+		if got := r.apply(cmd)[0]; !errors.As(got.Err, &invalid) {
 			t.Fatalf("a member without an id: %v", got.Err)
 		}
 	}
@@ -60,7 +62,7 @@ func TestApply_MarksMembers(t *testing.T) {
 
 func TestMember_RefusesWhatItCannotRead(t *testing.T) {
 	for _, raw := range [][]byte{nil, {2}, {sysrecord.Format, 0}, {sysrecord.Format, 9}, {sysrecord.Format, 1, 1}} {
-		if _, err := decodeMember(raw); !errors.Is(err, ErrMalformed) {
+		if _, err := decodeMember(raw); !errors.Is(err, fields.ErrMalformed) {
 			t.Errorf("%v: %v", raw, err)
 		}
 	}

@@ -26,27 +26,27 @@ type moveBatch struct {
 }
 
 // fenced reports whether a command would change a tenant that this cell does not serve. Writes are checked by databaseBatch.find.
-func (b *moveBatch) fenced(c Command) bool {
+func (b *moveBatch) fenced(c command.Command) bool {
 	if !b.state.cells.Member() {
 		return false
 	}
 	var id tenancy.ID
 	switch c := c.(type) {
-	case *UpdateTenant:
+	case *command.UpdateTenant:
 		id = c.Account.ID
-	case *ChangeTenant:
+	case *command.ChangeTenant:
 		id = c.Tenant
-	case *DeleteTenant:
+	case *command.DeleteTenant:
 		id = c.Tenant
-	case *CreateKey:
+	case *command.CreateKey:
 		id = c.Record.Tenant
-	case *RevokeKey:
+	case *command.RevokeKey:
 		if key, ok := b.state.keys.Get(c.KeyID); ok {
 			id = key.Tenant
 		}
-	case *CreateDatabase:
+	case *command.CreateDatabase:
 		id = c.Tenant
-	case *DropDatabase:
+	case *command.DropDatabase:
 		id = c.Tenant
 	case *command.ChangeDatabase:
 		id = c.Tenant
@@ -56,23 +56,23 @@ func (b *moveBatch) fenced(c Command) bool {
 		id = c.Tenant
 	case *command.SwapCopy:
 		id = c.Tenant
-	case *PrepareRestore:
+	case *command.PrepareRestore:
 		id = c.Tenant
-	case *SwapRestore:
+	case *command.SwapRestore:
 		id = c.Tenant
-	case *DiscardRestore:
+	case *command.DiscardRestore:
 		id = c.Tenant
 	}
 	t, ok := b.state.tenants.Get(id.Number())
 	return ok && !t.phase().Serves()
 }
 
-func (b *moveBatch) step(c *MoveTenant) Result {
+func (b *moveBatch) step(c *command.MoveTenant) Result {
 	t, ok := b.state.tenants.Get(c.Tenant.Number())
 	kind := c.Step.Kind
 	switch {
 	case kind == tenancy.StepArrive, kind == tenancy.StepSeal, !b.state.cells.Member():
-		return Result{Err: &InvalidError{Err: errors.New("this step of a move needs another command, or a cell")}}
+		return Result{Err: &command.InvalidError{Err: errors.New("this step of a move needs another command, or a cell")}}
 	case kind >= tenancy.StepDiverge && !b.atLevel(command.LevelOneService):
 		return Result{Err: tenancy.ErrStep}
 	case kind == tenancy.StepLose, kind == tenancy.StepFind:

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 )
@@ -26,7 +27,7 @@ type partBatch struct {
 }
 
 // apply applies one part of a multi-part write, and commits the write if the part is the last.
-func (b *partBatch) apply(t *tenant, d *database, c *GraphWrite) Result {
+func (b *partBatch) apply(t *tenant, d *database, c *command.GraphWrite) Result {
 	if c.Part.Number == 0 {
 		if c.Idempotency != nil {
 			if answer := b.idempotency.check(t, c); answer != nil {
@@ -77,7 +78,7 @@ func (b *partBatch) apply(t *tenant, d *database, c *GraphWrite) Result {
 }
 
 // expects reports whether a command is the next part of this staged write.
-func (s *staged) expects(c *GraphWrite) bool {
+func (s *staged) expects(c *command.GraphWrite) bool {
 	return s.term == c.Term && s.next == c.Part.Number && (s.next == 0 || s.meta.Stamp == c.Changes.Base)
 }
 
@@ -143,7 +144,7 @@ func (b *partBatch) abortAll() {
 	b.state.layered = slices.DeleteFunc(b.state.layered, func(d *database) bool { return d.layers == nil })
 }
 
-func (b *partBatch) giveUp(c *GiveUpWrite) Result {
+func (b *partBatch) giveUp(c *command.GiveUpWrite) Result {
 	_, d, err := b.databases.find(c.Tenant, c.Database)
 	if err == nil {
 		b.abort(d)

@@ -15,16 +15,16 @@ import (
 )
 
 // parts builds a multi-part write on a database's applied version, and returns it with the resulting version.
-func (r *rig) parts(t tenancy.ID, db tenancy.DatabaseID, limits graph.PartLimits, do func(*graph.Draft)) ([]Command, graph.Meta) {
+func (r *rig) parts(t tenancy.ID, db tenancy.DatabaseID, limits graph.PartLimits, do func(*graph.Draft)) ([]command.Command, graph.Meta) {
 	r.t.Helper()
 	base, err := r.m.Graph(t, db)
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	var commands []Command
+	var commands []command.Command
 	part := func(p graph.Part, last bool) {
 		meta := p.Built.Meta()
-		c := &GraphWrite{Tenant: t, Database: db, Changes: p.Changes, Part: &WritePart{Number: uint32(len(commands)), Last: last},
+		c := &command.GraphWrite{Tenant: t, Database: db, Changes: p.Changes, Part: &command.Part{Number: uint32(len(commands)), Last: last},
 			Size: &command.Size{Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes}}
 		c.Header = r.header()
 		if last {
@@ -96,10 +96,10 @@ func TestParts_AreOneWrite(t *testing.T) {
 					t.Fatalf("%+v, the draft made %+v", got, made)
 				}
 			case rapid.Bool().Draw(t, "given up"):
-				r.must(&GiveUpWrite{Header: r.header(), Tenant: id})
+				r.must(&command.GiveUpWrite{Header: r.header(), Tenant: id})
 			case rapid.Bool().Draw(t, "new term"):
 				r.term++
-				r.must(&TermStart{Header: r.header(), NodeID: "n2"})
+				r.must(&command.TermStart{Header: r.header(), NodeID: "n2"})
 				if end > 0 {
 					r.refuse(commands[end], ErrConflict)
 				}
@@ -110,7 +110,7 @@ func TestParts_AreOneWrite(t *testing.T) {
 			loadAll(t, r.m)
 		}
 		r.term++
-		r.must(&TermStart{Header: r.header(), NodeID: "n2"})
+		r.must(&command.TermStart{Header: r.header(), NodeID: "n2"})
 		foldAll(t, r.m)
 		other := replayed(t, r.log)
 		defer other.Close()

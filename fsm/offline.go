@@ -83,7 +83,7 @@ func (o *Offline) LoadOnce(id tenancy.ID, number tenancy.DatabaseID) (*graph.Gra
 
 // CommandsOf decodes the commands of a log entry. It omits those that are malformed or were created in another term
 // than the entry's.
-func CommandsOf(entry *Entry) (commands []Command) {
+func CommandsOf(entry *Entry) (commands []command.Command) {
 	if entry.Type != hraft.LogCommand {
 		return nil
 	}

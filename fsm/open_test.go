@@ -6,6 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -19,7 +20,7 @@ func TestLoad_ServesRaftWhileItLoads(t *testing.T) {
 	for i := range count {
 		r.tenant(fmt.Sprint("t", i))
 	}
-	r.must(&RemoveMember{Header: r.header(), NodeID: "gone"})
+	r.must(&command.RemoveMember{Header: r.header(), NodeID: "gone"})
 	applied, term := r.m.Applied(), r.m.AppliedTerm()
 	if err := r.m.Close(); err != nil {
 		t.Fatal(err)
@@ -36,7 +37,7 @@ func TestLoad_ServesRaftWhileItLoads(t *testing.T) {
 	if m.Applied() != applied || m.AppliedTerm() != term || m.ClusterID() != testCluster || !m.RemovedMember("gone") {
 		t.Errorf("applied %d, term %d, cluster %q", m.Applied(), m.AppliedTerm(), m.ClusterID())
 	}
-	r.refuse(&CreateTenant{Header: r.header(), Name: "t499", Plan: "unlimited", Limits: noLimits()}, ErrTenantExists)
+	r.refuse(&command.CreateTenant{Header: r.header(), Name: "t499", Plan: "unlimited", Limits: noLimits()}, ErrTenantExists)
 	m.AwaitLoad()
 	if found := len(m.Registry().Tenants()); found != count {
 		t.Errorf("%d tenants, not %d", found, count)

@@ -35,7 +35,7 @@ func (b *tenantBatch) setPlans(c *command.SetPlans) Result {
 		return Result{Err: ErrConflict}
 	}
 	if err := c.Table.Check(); err != nil {
-		return Result{Err: &InvalidError{Err: err}}
+		return Result{Err: &command.InvalidError{Err: err}}
 	}
 	b.state.plans, b.registryChanged = c.Table, true
 	b.records.System().Set(store.Cluster, plansSuffix, sysrecord.Encode(planTableFields, b.state.planFields))

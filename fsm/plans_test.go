@@ -20,7 +20,7 @@ func TestPlans_ReachAccountsThatWereProposedBeforeAChange(t *testing.T) {
 		t.Fatalf("got %v behind their plan, want the two older tenants", behind)
 	}
 	published, _ := r.m.Registry().Account(before)
-	r.must(&DeleteTenant{Header: r.header(), Tenant: gone})
+	r.must(&command.DeleteTenant{Header: r.header(), Tenant: gone})
 	for range 2 {
 		r.must(&command.ApplyPlans{Header: r.header(), Tenants: behind})
 	}
@@ -32,5 +32,5 @@ func TestPlans_ReachAccountsThatWereProposedBeforeAChange(t *testing.T) {
 	if published.Limits != noLimits() {
 		t.Error("an account changed after it was published")
 	}
-	r.refuse(&ChangeTenant{Header: r.header(), Tenant: before, Reset: &command.LimitReset{Plan: PlanLimits{Name: "pro", Limits: limits}}}, ErrConflict)
+	r.refuse(&command.ChangeTenant{Header: r.header(), Tenant: before, Reset: &command.LimitReset{Plan: command.PlanLimits{Name: "pro", Limits: limits}}}, ErrConflict)
 }

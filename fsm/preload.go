@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -12,10 +13,10 @@ import (
 
 // ResidentTenants returns the tenants in memory, sorted by number: the most recently used ones, at most MaxResident.
 func (r *Residency) ResidentTenants() []tenancy.ID {
-	ids := make([]tenancy.ID, 0, MaxResident)
+	ids := make([]tenancy.ID, 0, command.MaxResident)
 	r.tenants.newestFirst(func(number uint64) bool {
 		ids = append(ids, tenancy.IDFromNumber(number))
-		return len(ids) < MaxResident
+		return len(ids) < command.MaxResident
 	})
 	slices.SortFunc(ids, tenancy.ID.Compare)
 	return ids

@@ -9,7 +9,7 @@ import (
 
 // Encode encodes a command for proposing; all proposals must use it. It ensures that every member can apply the
 // command, by checking the cluster's feature level and decoding the result again.
-func (m *Machine) Encode(c Command) ([]byte, error) {
+func (m *Machine) Encode(c command.Command) ([]byte, error) {
 	if !m.Features().Can(c) {
 		return nil, &LevelError{Needs: command.Level(c), Has: m.FeatureLevel()}
 	}

@@ -8,6 +8,10 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
+// DefaultMaxDatabaseBytes is the default limit on a database's stored size in clusters below feature level
+// command.LevelBounds (R21).
+const DefaultMaxDatabaseBytes = 2 << 30
+
 // quotaBatch enforces the limits on stored data.
 type quotaBatch struct {
 	*batchContext
@@ -55,9 +59,9 @@ func (b *quotaBatch) defaultDatabaseLimit() uint64 {
 	return DefaultMaxDatabaseBytes
 }
 
-func (b *quotaBatch) setDatabaseLimit(c *SetDatabaseLimit) Result {
+func (b *quotaBatch) setDatabaseLimit(c *command.SetDatabaseLimit) Result {
 	if c.MaxBytes == 0 || c.MaxBytes > tenancy.MaxLimit {
-		return Result{Err: &InvalidError{Err: fmt.Errorf("max_database_bytes must be from 1 to %d", tenancy.MaxLimit)}}
+		return Result{Err: &command.InvalidError{Err: fmt.Errorf("max_database_bytes must be from 1 to %d", tenancy.MaxLimit)}}
 	}
 	b.state.cluster.maxDatabaseBytes = c.MaxBytes
 	b.cluster.changed = true
@@ -66,7 +70,7 @@ func (b *quotaBatch) setDatabaseLimit(c *SetDatabaseLimit) Result {
 
 // reject returns the result of a write that a quota rejected, and stores it under the write's idempotency key,
 // if any.
-func (b *quotaBatch) reject(t *tenant, c *GraphWrite, refused error) Result {
+func (b *quotaBatch) reject(t *tenant, c *command.GraphWrite, refused error) Result {
 	if c.Idempotency != nil && !b.idempotency.resumable(c) { // an import step is not recorded, so that it can be retried later
 		b.idempotency.put(t, c, IdempotencyRecord{Hash: c.Idempotency.Hash, Index: b.entry, ArrivedMs: c.Idempotency.ArrivedMs, Err: refused})
 	}

@@ -6,15 +6,16 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // tenants creates tenants in one entry. They are in memory, and were never used.
 func (r *rig) tenants(count int) (ids []tenancy.ID) {
-	commands := make([]Command, count)
+	commands := make([]command.Command, count)
 	for i := range commands {
-		commands[i] = &CreateTenant{Header: r.header(), Name: fmt.Sprint("t", len(r.log), "-", i), Plan: tenancy.PlanUnlimited, Limits: noLimits()}
+		commands[i] = &command.CreateTenant{Header: r.header(), Name: fmt.Sprint("t", len(r.log), "-", i), Plan: tenancy.PlanUnlimited, Limits: noLimits()}
 	}
 	for _, result := range r.apply(commands...) {
 		ids = append(ids, result.Value.(*tenancy.Account).ID)
@@ -47,8 +48,8 @@ func TestRecency_EvictionVisitsOnlyTenantsInUse(t *testing.T) {
 
 func TestResidentTenants_AreTheNewestAndNeedNoApplyLock(t *testing.T) {
 	r := newRig(t)
-	ids := r.tenants(3 * MaxResident)
-	want := ids[100 : 100+MaxResident]
+	ids := r.tenants(3 * command.MaxResident)
+	want := ids[100 : 100+command.MaxResident]
 	var readers sync.WaitGroup
 	for range 4 {
 		readers.Go(func() {

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/snapshot"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
@@ -52,14 +53,14 @@ func (r *Reclaimer) note(d Deletions) {
 }
 
 // onlyCreates reports whether each operation of a write has added a node, a relationship or an event.
-func onlyCreates(c *GraphWrite, before, after graph.Meta) bool {
+func onlyCreates(c *command.GraphWrite, before, after graph.Meta) bool {
 	added := func(m graph.Meta) uint64 { return m.Nodes + m.Relationships + m.Capture.End.Number - m.Capture.First }
 	return added(before)+uint64(c.Changes.Count) == added(after)
 }
 
 // noteDeletions records whether a command has left dead data. A rejected write leaves its data in the log.
-func (b *writeBatch) noteDeletions(c Command, result Result) {
-	_, write := c.(*GraphWrite)
+func (b *writeBatch) noteDeletions(c command.Command, result Result) {
+	_, write := c.(*command.GraphWrite)
 	if b.overwrites || b.records.Drops() || write && result.Err != nil {
 		if b.deleted.Last == 0 {
 			b.deleted.FirstMs = c.Head().TimeMs

@@ -84,7 +84,7 @@ func (b *cellBatch) markLost(id tenancy.ID, s tenancy.Step) Result {
 // recreateLost creates a lost tenant under its id and user. It stays lost until its data is back.
 func (b *cellBatch) recreateLost(account *tenancy.Account) Result {
 	if t, known := b.state.tenants.Get(account.ID.Number()); known && t.phase() == tenancy.PhaseDiverged {
-		return Result{Err: &InvalidError{Err: errors.New("the cell also keeps a diverged copy of the tenant: export and discard that first")}}
+		return Result{Err: &command.InvalidError{Err: errors.New("the cell also keeps a diverged copy of the tenant: export and discard that first")}}
 	} else if known && !t.dropped() {
 		return Result{Value: t.account} // an import is resumed
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/tenancy"
@@ -27,7 +28,7 @@ func FuzzDecodeRecords(f *testing.F) {
 		pulled := (&hubState{}).decodePulled(raw)
 		unreadable := sysrecord.Decode(raw, 2, new(unreadableState).fields)
 		for _, err := range []error{kept, clock, cluster, database, user, pulled, unreadable} {
-			if err != nil && !errors.Is(err, ErrMalformed) {
+			if err != nil && !errors.Is(err, fields.ErrMalformed) {
 				t.Fatal(err)
 			}
 		}

@@ -23,33 +23,33 @@ func TestApply_ARefusedCommandLeavesNothing(t *testing.T) {
 	account, _ := r.m.Registry().Account(id)
 	suspended := *account
 	suspended.ID, suspended.Name, suspended.Status = other, "other", tenancy.StatusSuspended
-	r.must(&UpdateTenant{Header: r.header(), Account: suspended})
-	changed := func(change func(*tenancy.Account)) *UpdateTenant {
+	r.must(&command.UpdateTenant{Header: r.header(), Account: suspended})
+	changed := func(change func(*tenancy.Account)) *command.UpdateTenant {
 		next := *account
 		change(&next)
-		return &UpdateTenant{Header: r.header(), Account: next}
+		return &command.UpdateTenant{Header: r.header(), Account: next}
 	}
 	r.must(changed(func(a *tenancy.Account) { a.Limits.MaxDatabases = tenancy.LimitOf(1) }))
 	nobody := tenancy.IDFromNumber(99)
 
 	before := dump(t, r.m)
 	for name, c := range map[string]struct {
-		command Command
+		command command.Command
 		with    error // nil for an *InvalidError
 	}{
 		"a tenant that is not there":         {changed(func(a *tenancy.Account) { a.ID = nobody }), ErrTenantUnknown},
 		"another tenant's name":              {changed(func(a *tenancy.Account) { a.Name = "other" }), ErrTenantExists},
-		"a name that is none":                {&CreateTenant{Header: r.header(), Name: "\n", Plan: "free", Limits: noLimits()}, nil},
-		"a database of nobody":               {&CreateDatabase{Header: r.header(), Tenant: nobody, Name: "more"}, ErrTenantUnknown},
-		"a database of a suspended tenant":   {&CreateDatabase{Header: r.header(), Tenant: other, Name: "more"}, ErrTenantSuspended},
-		"a database's name that is none":     {&CreateDatabase{Header: r.header(), Tenant: id, Name: "No"}, nil},
-		"a database dropped of nobody":       {&DropDatabase{Header: r.header(), Tenant: nobody, Database: 1}, ErrTenantUnknown},
-		"a rotation by another tenant":       {&CreateKey{Header: r.header(), Record: tenantKey("2", id), Rotation: &Rotation{KeyID: operatorKey().ID}}, ErrKeyUnknown},
-		"a member without an id":             {&RemoveMember{Header: r.header()}, nil},
-		"an audit head of nobody":            {&AuditHeads{Header: r.header(), Heads: []AuditHead{{Seq: 1}}}, nil},
-		"a tenant deleted that is not there": {&DeleteTenant{Header: r.header(), Tenant: nobody}, ErrTenantUnknown},
+		"a name that is none":                {&command.CreateTenant{Header: r.header(), Name: "\n", Plan: "free", Limits: noLimits()}, nil},
+		"a database of nobody":               {&command.CreateDatabase{Header: r.header(), Tenant: nobody, Name: "more"}, ErrTenantUnknown},
+		"a database of a suspended tenant":   {&command.CreateDatabase{Header: r.header(), Tenant: other, Name: "more"}, ErrTenantSuspended},
+		"a database's name that is none":     {&command.CreateDatabase{Header: r.header(), Tenant: id, Name: "No"}, nil},
+		"a database dropped of nobody":       {&command.DropDatabase{Header: r.header(), Tenant: nobody, Database: 1}, ErrTenantUnknown},
+		"a rotation by another tenant":       {&command.CreateKey{Header: r.header(), Record: tenantKey("2", id), Rotation: &command.Rotation{KeyID: operatorKey().ID}}, ErrKeyUnknown},
+		"a member without an id":             {&command.RemoveMember{Header: r.header()}, nil},
+		"an audit head of nobody":            {&command.AuditHeads{Header: r.header(), Heads: []command.AuditHead{{Seq: 1}}}, nil},
+		"a tenant deleted that is not there": {&command.DeleteTenant{Header: r.header(), Tenant: nobody}, ErrTenantUnknown},
 	} {
-		var invalid *InvalidError
+		var invalid *command.InvalidError
 		got := r.apply(c.command)[0].Err
 		if c.with != nil && !errors.Is(got, c.with) || c.with == nil && !errors.As(got, &invalid) {
 			t.Errorf("%s: %v", name, got)
@@ -59,7 +59,7 @@ func TestApply_ARefusedCommandLeavesNothing(t *testing.T) {
 		}
 	}
 	var quota *tenancy.QuotaError
-	if got := r.apply(&CreateDatabase{Header: r.header(), Tenant: id, Name: "more"})[0].Err; !errors.As(got, &quota) || quota.Quota != tenancy.QuotaDatabases {
+	if got := r.apply(&command.CreateDatabase{Header: r.header(), Tenant: id, Name: "more"})[0].Err; !errors.As(got, &quota) || quota.Quota != tenancy.QuotaDatabases {
 		t.Errorf("a database too many: %v", got)
 	}
 	if after := dump(t, r.m); !bytes.Equal(before, after) {
@@ -91,7 +91,7 @@ func TestHub_RowsThatCannotBeUsedChangeNothing(t *testing.T) {
 	if out := r.hub(hivehub.Change{Keys: []hivehub.KeyRow{unnamed}}); out.Refused != 1 {
 		t.Errorf("a key without a proper id: %+v", out)
 	}
-	r.must(&HubChange{Header: r.header(), Drops: []tenancy.ID{tenancy.IDFromNumber(99)}}) // gone already: nothing to do
+	r.must(&command.HubChange{Header: r.header(), Drops: []tenancy.ID{tenancy.IDFromNumber(99)}}) // gone already: nothing to do
 	if after := unchained(t, r.m); !bytes.Equal(before, after) {
 		t.Fatalf("it left something:\n%s", firstDifference(before, after))
 	}
@@ -110,8 +110,8 @@ func TestAudit_HeadsAreBounded(t *testing.T) {
 	r := newRig(t)
 	for i := range command.MaxAuditHeads + 1 {
 		r.timeMs++
-		r.must(&AuditHeads{Header: r.header(), Heads: []AuditHead{{NodeID: fmt.Sprintf("n%03d", i), Seq: 1}}})
-		r.must(&AuditHeads{Header: r.header(), Heads: []AuditHead{{NodeID: "n000", Seq: uint64(i + 1)}}})
+		r.must(&command.AuditHeads{Header: r.header(), Heads: []command.AuditHead{{NodeID: fmt.Sprintf("n%03d", i), Seq: 1}}})
+		r.must(&command.AuditHeads{Header: r.header(), Heads: []command.AuditHead{{NodeID: "n000", Seq: uint64(i + 1)}}})
 	}
 	heads := r.m.AuditHeads()
 	if len(heads) != command.MaxAuditHeads || heads[0].NodeID != "n000" || heads[0].Seq != command.MaxAuditHeads+1 || heads[1].NodeID != "n002" {
@@ -127,8 +127,8 @@ func TestOpen_ADamagedSystemRecordStopsTheStart(t *testing.T) {
 		id := r.limited("acme", "", 1000)
 		r.spent(id, 10, 1)
 		r.must(r.keptWrite(id, "key", 1))
-		r.must(&MarkMember{Header: r.header(), NodeID: "n1", Draining: true})
-		r.must(&AuditHeads{Header: r.header(), Heads: []AuditHead{{NodeID: "n1", Seq: 1}}})
+		r.must(&command.MarkMember{Header: r.header(), NodeID: "n1", Draining: true})
+		r.must(&command.AuditHeads{Header: r.header(), Heads: []command.AuditHead{{NodeID: "n1", Seq: 1}}})
 		r.hub(hivehub.Change{Users: []hivehub.UserRow{userRow("u", 1, tenancy.StatusActive)}, Keys: []hivehub.KeyRow{keyRow(1, "u")}, UsersMove: &hivehub.CursorMove{To: "c"}})
 		return r
 	}

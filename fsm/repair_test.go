@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	hraft "github.com/hashicorp/raft"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store/storetest"
 	"github.com/hivellm/nexus/graph/value"
@@ -64,7 +65,7 @@ func newPair(t *testing.T) *pair {
 }
 
 // both applies commands on both machines, as one entry.
-func (p *pair) both(commands ...Command) *hraft.Log {
+func (p *pair) both(commands ...command.Command) *hraft.Log {
 	p.t.Helper()
 	p.apply(commands...)
 	entry := p.log[len(p.log)-1]
@@ -192,7 +193,7 @@ func TestAdopt_MakesWholeWhileTheLogGoesOn(t *testing.T) {
 			if _, err := p.sick.Graph(p.tenant, 0); !errors.Is(err, ErrDamaged) {
 				t.Fatal(err)
 			}
-			watch := p.sick.Watches().Add(RequestID{9}, p.term)
+			watch := p.sick.Watches().Add(command.RequestID{9}, p.term)
 			var late *hraft.Log
 			if ahead {
 				p.must(p.write(p.other, 0, create(5, 1)))

@@ -8,6 +8,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/scripts/test/seed"
@@ -16,34 +17,34 @@ import (
 )
 
 // program generates one random command that is valid for a tenant's current state.
-func (r *rig) program(t *rapid.T, id tenancy.ID, name string) Command {
+func (r *rig) program(t *rapid.T, id tenancy.ID, name string) command.Command {
 	list := r.m.Registry().Databases(id)
 	db := list[rapid.IntRange(0, len(list)-1).Draw(t, "database")]
 	switch rapid.IntRange(0, 10).Draw(t, "step") {
 	case 0:
-		return &CreateDatabase{Header: r.header(), Tenant: id, Name: fmt.Sprintf("d%d", rapid.IntRange(0, 3).Draw(t, "name"))}
+		return &command.CreateDatabase{Header: r.header(), Tenant: id, Name: fmt.Sprintf("d%d", rapid.IntRange(0, 3).Draw(t, "name"))}
 	case 1:
-		return &DropDatabase{Header: r.header(), Tenant: id, Database: db.Number}
+		return &command.DropDatabase{Header: r.header(), Tenant: id, Database: db.Number}
 	case 2:
-		return &CreateKey{Header: r.header(), Record: tenantKey(fmt.Sprint(name, rapid.IntRange(0, 5).Draw(t, "key")), id)}
+		return &command.CreateKey{Header: r.header(), Record: tenantKey(fmt.Sprint(name, rapid.IntRange(0, 5).Draw(t, "key")), id)}
 	case 3:
 		c := r.write(id, db.Number, create(1, 3))
 		c.Changes.Base.Sequence += 1000 // a conflict
 		return c
 	case 4:
 		c := r.write(id, db.Number, create(2, 3))
-		c.Idempotency = &IdempotencyKey{Key: fmt.Sprint("k", rapid.IntRange(0, 4).Draw(t, "kept")), ArrivedMs: r.timeMs, Last: true}
+		c.Idempotency = &command.IdempotencyKey{Key: fmt.Sprint("k", rapid.IntRange(0, 4).Draw(t, "kept")), ArrivedMs: r.timeMs, Last: true}
 		return c
 	case 5:
 		r.timeMs += rapid.Int64Range(-dayMs, dayMs).Draw(t, "time")
 		if rapid.Bool().Draw(t, "reading") {
 			r.monotonicMs += rapid.Int64Range(1, hourMs).Draw(t, "elapsed")
-			return &DigestMark{Header: r.header()}
+			return &command.DigestMark{Header: r.header()}
 		}
-		return &SetClock{Header: r.header(), NowMs: r.timeMs}
+		return &command.SetClock{Header: r.header(), NowMs: r.timeMs}
 	case 6:
 		n := rapid.Uint64Range(1, 9).Draw(t, "spent")
-		return &LedgerTick{Header: r.header(), Tick: &ledger.Tick{
+		return &command.LedgerTick{Header: r.header(), Tick: &ledger.Tick{
 			Period: ledger.PeriodOf(r.timeMs), Opens: []ledger.Open{{ID: "n1", Incarnation: n}},
 			Settles: []ledger.Settle{{Tenant: id, Node: 1, Incarnation: n, Period: ledger.PeriodOf(testTimeMs), Spent: ledger.Totals{Requests: n}}},
 		}}
@@ -136,8 +137,8 @@ func TestReplay_AnyBatchingGivesTheSameBytes(t *testing.T) {
 
 func newRapidRig(t *rapid.T) *rig {
 	r := &rig{t: t, m: openMachine(t, vfs.NewMem()), term: 1, timeMs: testTimeMs}
-	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
-	r.must(&ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: FeatureLevel})
+	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
+	r.must(&command.ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: command.FeatureLevel})
 	return r
 }
 

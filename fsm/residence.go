@@ -97,8 +97,8 @@ func (r *Registry) Location(id tenancy.ID) tenancy.Location {
 
 // Publication returns what the directory should have about a tenant. logTimeMs must not be newer than the registry. What a
 // former owner says is older than anything from the new one.
-func (r *Registry) Publication(id tenancy.ID, logTimeMs int64) Publication {
-	p := Publication{Location: r.Location(id)}
+func (r *Registry) Publication(id tenancy.ID, logTimeMs int64) command.Publication {
+	p := command.Publication{Location: r.Location(id)}
 	t, ok := r.tenants.Get(id.Number())
 	if !ok || r.cells.LostAt(id) != 0 {
 		return p
@@ -154,7 +154,7 @@ func (st *state) loadResidence(number uint64, raw []byte) error {
 	}
 	t, ok := st.tenants.Get(number)
 	if !ok || !r.Phase.Known() {
-		return malformed("a residence of an unknown tenant, or with an unknown phase")
+		return fields.Malformed("a residence of an unknown tenant, or with an unknown phase")
 	}
 	st.putTenant(t.with(func(t *tenant) { t.residence = r }))
 	return nil

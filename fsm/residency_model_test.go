@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -36,9 +37,9 @@ func modelLog(t *testing.T, entries int) (*rig, []tenancy.ID) {
 		number, has := extra[id]
 		switch draw := random.IntN(20); {
 		case draw == 0 && !has:
-			extra[id] = r.must(&CreateDatabase{Header: r.header(), Tenant: id, Name: "extra"}).Value.(*Database).Number
+			extra[id] = r.must(&command.CreateDatabase{Header: r.header(), Tenant: id, Name: "extra"}).Value.(*Database).Number
 		case draw == 1 && has:
-			r.must(&DropDatabase{Header: r.header(), Tenant: id, Database: number})
+			r.must(&command.DropDatabase{Header: r.header(), Tenant: id, Database: number})
 			delete(extra, id)
 		case draw < 8 && has:
 			r.must(r.write(id, number, create(1+random.IntN(20), 3)))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -189,7 +190,7 @@ func TestResidency_TooBigIsRefusedAndLosesNothing(t *testing.T) {
 func TestResidency_TenantIsWhatIsMeasured(t *testing.T) {
 	fs := vfs.NewMem()
 	r, ids, each := filled(t, fs, 1, 3000)
-	other := r.must(&CreateDatabase{Header: r.header(), Tenant: ids[0], Name: "other"}).Value.(*Database).Number
+	other := r.must(&command.CreateDatabase{Header: r.header(), Tenant: ids[0], Name: "other"}).Value.(*Database).Number
 	r.must(r.write(ids[0], other, create(3000, 0)))
 	m := reopened(t, r, fs, each+each/2)
 	first, err := m.Graph(ids[0], 0)

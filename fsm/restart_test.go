@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 )
 
@@ -29,8 +30,8 @@ func TestRestart_LoadsNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := &rig{t: t, m: m, term: 1, timeMs: testTimeMs}
-	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
-	r.must(&ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: FeatureLevel})
+	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
+	r.must(&command.ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: command.FeatureLevel})
 	large, small := r.tenant("large"), r.tenant("small")
 	r.must(r.write(small, 0, create(10, 0)))
 	for made := 0; made < records; made += 2*5_000 - 1 { // nodes and the relationships between them

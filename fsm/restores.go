@@ -51,13 +51,13 @@ type restoreBatch struct {
 	residency   *Residency
 }
 
-func (b *restoreBatch) prepare(c *PrepareRestore) Result {
+func (b *restoreBatch) prepare(c *command.PrepareRestore) Result {
 	t, ok := b.tenants.find(c.Tenant)
 	if !ok {
 		return Result{Err: ErrTenantUnknown}
 	}
 	if err := checkRestoreNames(c); err != nil {
-		return Result{Err: &InvalidError{Err: err}}
+		return Result{Err: &command.InvalidError{Err: err}}
 	}
 	earlier := t.preparedSet()
 	if (earlier == nil || earlier.Copy) && t.restoreSets() >= MaxRetainedSets {
@@ -89,7 +89,7 @@ func (b *restoreBatch) prepare(c *PrepareRestore) Result {
 }
 
 // checkRestoreNames checks that a swap will leave the tenant with a default database, and with one database per name.
-func checkRestoreNames(c *PrepareRestore) error {
+func checkRestoreNames(c *command.PrepareRestore) error {
 	seen := make(map[string]bool, len(c.Databases))
 	for _, d := range c.Databases {
 		if err := tenancy.CheckDatabaseName(d.Name); err != nil {
@@ -113,8 +113,8 @@ func checkRestoreNames(c *PrepareRestore) error {
 }
 
 // preparesSame reports whether a prepared set was made for the contents that a command lists.
-func (t *tenant) preparesSame(s *DatabaseSet, c *PrepareRestore) bool {
-	return s.Only == c.Only && slices.EqualFunc(t.membersOf(s), c.Databases, func(d *database, want RestoreDatabase) bool {
+func (t *tenant) preparesSame(s *DatabaseSet, c *command.PrepareRestore) bool {
+	return s.Only == c.Only && slices.EqualFunc(t.membersOf(s), c.Databases, func(d *database, want command.RestoreDatabase) bool {
 		m := s.member(d.Number)
 		return d.Name == want.Name && m.Digest == want.Digest && m.Bytes == want.Size.Bytes
 	})
@@ -124,7 +124,7 @@ func (t *tenant) preparesSame(s *DatabaseSet, c *PrepareRestore) bool {
 // be larger than its source: it numbers labels and keys anew, and such a number takes one to three bytes.
 func checkPreparedSize(m *SetMember, bytes uint64) error {
 	if bytes/3 > m.Bytes {
-		return &InvalidError{Err: fmt.Errorf("the database would take %d bytes, but its restore announced %d", bytes, m.Bytes)}
+		return &command.InvalidError{Err: fmt.Errorf("the database would take %d bytes, but its restore announced %d", bytes, m.Bytes)}
 	}
 	return nil
 }
@@ -145,13 +145,13 @@ func (b *restoreBatch) usageAfterSwap(t *tenant, s *DatabaseSet, sizes []tenancy
 	return next, b.quotas.check(t, t.usage.working, next, largestBefore, largest)
 }
 
-func (b *restoreBatch) swap(c *SwapRestore) Result {
+func (b *restoreBatch) swap(c *command.SwapRestore) Result {
 	t, ok := b.tenants.find(c.Tenant)
 	if !ok {
 		return Result{Err: ErrTenantUnknown}
 	}
 	if c.KeepMs <= 0 || c.KeepMs > MaxKeepMs {
-		return Result{Err: &InvalidError{Err: fmt.Errorf("the retention must be from 1 to %d ms", int64(MaxKeepMs))}}
+		return Result{Err: &command.InvalidError{Err: fmt.Errorf("the retention must be from 1 to %d ms", int64(MaxKeepMs))}}
 	}
 	set := t.setByID(c.Set)
 	if set == nil {
@@ -275,7 +275,7 @@ func (b *restoreBatch) makeLive(d *database, replaced graph.Meta, pause graph.Ex
 	d.unbuildable.Store(nil)
 }
 
-func (b *restoreBatch) discard(c *DiscardRestore) Result {
+func (b *restoreBatch) discard(c *command.DiscardRestore) Result {
 	t, ok := b.tenants.find(c.Tenant)
 	ofDeletedUser := t != nil && t.retained() && b.atLevel(command.LevelRestores)
 	if !ok && !ofDeletedUser {

@@ -17,19 +17,19 @@ import (
 const testKeepMs = 60_000
 
 // planOf returns the command that prepares databases with a chain of the given length each.
-func (r *rig) planOf(id tenancy.ID, only string, nodes int, names ...string) *PrepareRestore {
+func (r *rig) planOf(id tenancy.ID, only string, nodes int, names ...string) *command.PrepareRestore {
 	_, built := r.writeOn(graph.Empty(), id, 0, create(nodes, 1000))
 	meta := built.Meta()
-	c := &PrepareRestore{Header: r.header(), Tenant: id, Only: only}
+	c := &command.PrepareRestore{Header: r.header(), Tenant: id, Only: only}
 	for _, name := range names {
 		size := command.Size{Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes}
-		c.Databases = append(c.Databases, RestoreDatabase{Name: name, Digest: meta.Digest, Size: size})
+		c.Databases = append(c.Databases, command.RestoreDatabase{Name: name, Digest: meta.Digest, Size: size})
 	}
 	return c
 }
 
 // prepared applies a plan of planOf and fills its databases.
-func (r *rig) prepared(plan *PrepareRestore) *DatabaseSet {
+func (r *rig) prepared(plan *command.PrepareRestore) *DatabaseSet {
 	set := r.must(plan).Value.(*DatabaseSet)
 	for _, m := range set.Members {
 		r.must(r.write(plan.Tenant, m.Number, create(int(plan.Databases[0].Size.Nodes), 1000)))
@@ -37,8 +37,8 @@ func (r *rig) prepared(plan *PrepareRestore) *DatabaseSet {
 	return set
 }
 
-func (r *rig) swapOf(id tenancy.ID, set *DatabaseSet) *SwapRestore {
-	c := &SwapRestore{Header: r.header(), Tenant: id, Set: set.ID, KeepMs: testKeepMs}
+func (r *rig) swapOf(id tenancy.ID, set *DatabaseSet) *command.SwapRestore {
+	c := &command.SwapRestore{Header: r.header(), Tenant: id, Set: set.ID, KeepMs: testKeepMs}
 	for _, m := range set.Members {
 		meta, _ := r.m.Meta(id, m.Number)
 		c.Verified = append(c.Verified, meta.Stamp)
@@ -72,7 +72,7 @@ func wantLive(t *testing.T, m *Machine, id tenancy.ID, want string) {
 func (r *rig) shop() tenancy.ID {
 	id := r.tenant("shop")
 	r.must(r.write(id, 0, create(3, 0)))
-	later := r.must(&CreateDatabase{Header: r.header(), Tenant: id, Name: "later"}).Value.(*Database)
+	later := r.must(&command.CreateDatabase{Header: r.header(), Tenant: id, Name: "later"}).Value.(*Database)
 	r.must(r.write(id, later.Number, create(2, 0)))
 	return id
 }
@@ -105,8 +105,8 @@ func TestSwap_ReplacesAllDatabasesAndIsUndone(t *testing.T) {
 		t.Fatalf("a repeated swap returned set %d, want %d", again.ID, replaced.ID)
 	}
 	r.wantSameElsewhere(t, id, "[default:5 dropped:5]")
-	r.refuse(&DropDatabase{Header: r.header(), Tenant: id, Database: set.Members[0].Number}, ErrDatabaseDefault)
-	r.refuse(&DropDatabase{Header: r.header(), Tenant: id, Database: replaced.Members[1].Number}, ErrConflict)
+	r.refuse(&command.DropDatabase{Header: r.header(), Tenant: id, Database: set.Members[0].Number}, ErrDatabaseDefault)
+	r.refuse(&command.DropDatabase{Header: r.header(), Tenant: id, Database: replaced.Members[1].Number}, ErrConflict)
 	restored := r.swapIn(id, replaced)
 	r.wantSameElsewhere(t, id, "[default:3 later:2]")
 	r.swapIn(id, restored)
@@ -127,7 +127,7 @@ func TestSwap_WithAGuardFailsAfterAWrite(t *testing.T) {
 	r := newRig(t)
 	id := r.shop()
 	set := r.prepared(r.planOf(id, "default", 5, "default"))
-	guarded := func() *SwapRestore {
+	guarded := func() *command.SwapRestore {
 		c := r.swapOf(id, set)
 		meta, _ := r.m.Meta(id, 0)
 		c.Guard = &command.SwapGuard{Replaces: []command.DatabaseVersion{{Stamp: meta.Stamp}}}
@@ -189,13 +189,13 @@ func TestRestore_AtThePlansLimits(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	id := r.must(&CreateTenant{Header: r.header(), Name: "small", Plan: "free", Limits: limits}).Value.(*tenancy.Account).ID
+	id := r.must(&command.CreateTenant{Header: r.header(), Name: "small", Plan: "free", Limits: limits}).Value.(*tenancy.Account).ID
 	r.must(r.write(id, 0, create(10, 0)))
-	r.must(&ChangeTenant{Header: r.header(), Tenant: id, Status: new(tenancy.StatusSuspended)})
+	r.must(&command.ChangeTenant{Header: r.header(), Tenant: id, Status: new(tenancy.StatusSuspended)})
 	r.swapIn(id, r.prepared(r.planOf(id, "", 9, "default")))
 	wantLive(t, r.m, id, "[default:9]")
 
-	wantQuota := func(c Command, quota tenancy.Quota) {
+	wantQuota := func(c command.Command, quota tenancy.Quota) {
 		t.Helper()
 		if refused, ok := errors.AsType[*tenancy.QuotaError](r.apply(c)[0].Err); !ok || refused.Quota != quota {
 			t.Fatalf("%T: %v, want the quota %s", c, refused, quota)
@@ -206,7 +206,7 @@ func TestRestore_AtThePlansLimits(t *testing.T) {
 	wantQuota(plan, tenancy.QuotaNodes)
 	plan.IgnoreLimits = true
 	set := r.prepared(plan)
-	if result := r.apply(r.write(id, set.Members[0].Number, create(100, 0)))[0]; !errors.As(result.Err, new(*InvalidError)) {
+	if result := r.apply(r.write(id, set.Members[0].Number, create(100, 0)))[0]; !errors.As(result.Err, new(*command.InvalidError)) {
 		t.Fatalf("a write far beyond the announced size: %v", result.Err)
 	}
 	swap := r.swapOf(id, set)
@@ -250,12 +250,12 @@ func TestSets_AreBoundedAndDeleted(t *testing.T) {
 	}
 	r.refuse(r.swapOf(id, first), ErrSetUnknown)
 	r.refuse(r.planOf(id, "", 4, "default"), ErrTooManySets)
-	r.must(&DiscardRestore{Header: r.header(), Tenant: id, Set: replaced.ID})
+	r.must(&command.DiscardRestore{Header: r.header(), Tenant: id, Set: replaced.ID})
 	r.prepared(r.planOf(id, "", 6, "default"))
 	pass := func(ms int64) {
 		r.timeMs += ms
 		for range MaxRetainedSets + 1 {
-			r.must(&SetClock{Header: r.header(), NowMs: r.timeMs})
+			r.must(&command.SetClock{Header: r.header(), NowMs: r.timeMs})
 		}
 	}
 	for _, step := range []struct {
@@ -273,7 +273,7 @@ func TestSets_AreBoundedAndDeleted(t *testing.T) {
 
 	r.swapIn(id, r.prepared(r.planOf(id, "", 4, "default")))
 	r.prepared(r.planOf(id, "", 6, "default"))
-	r.must(&DeleteTenant{Header: r.header(), Tenant: id})
+	r.must(&command.DeleteTenant{Header: r.header(), Tenant: id})
 	pass(PreparedLifeMs)
 	if stored := storedDatabases(t, r.m, tenancy.ID{}); len(stored) != 0 || r.m.Residency().ResidentBytes() != 0 {
 		t.Fatalf("the deleted tenant has left databases %v and %d bytes in memory", stored, r.m.Residency().ResidentBytes())
@@ -310,7 +310,7 @@ func TestResidency_ReplacedDatabasesLeaveMemory(t *testing.T) {
 	reader := pin(t, r.m, id, set.Members[0].Number)
 	defer reader.Release()
 	r.timeMs += unloadAfterMs
-	r.must(&SetClock{Header: r.header(), NowMs: r.timeMs})
+	r.must(&command.SetClock{Header: r.header(), NowMs: r.timeMs})
 	if got := r.m.Residency().ResidentBytes(); r.m.Residency().Resident(id, 0) || got != reader.Graph.MemoryBytes() {
 		t.Fatalf("%d bytes are in memory, want the %d of the live database", got, reader.Graph.MemoryBytes())
 	}

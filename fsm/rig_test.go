@@ -62,15 +62,15 @@ func openMachine(t rapid.TB, fs vfs.FS) *Machine {
 // newRig opens an empty machine in memory, with a term begun and the cluster made.
 func newRig(t testing.TB) *rig { return newRigOn(t, vfs.NewMem()) }
 
-func newRigOn(t testing.TB, fs vfs.FS) *rig { return newRigAt(t, fs, FeatureLevel) }
+func newRigOn(t testing.TB, fs vfs.FS) *rig { return newRigAt(t, fs, command.FeatureLevel) }
 
 // newRigAt is newRig for a cluster of a feature level.
 func newRigAt(t testing.TB, fs vfs.FS, level uint32) *rig {
 	t.Helper()
 	r := &rig{t: t, m: openMachine(t, fs), term: 1, timeMs: testTimeMs}
 	t.Cleanup(func() { _ = r.m.Close() })
-	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
-	r.must(&ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: level})
+	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
+	r.must(&command.ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: level})
 	return r
 }
 
@@ -83,8 +83,8 @@ func newDiskRig(t *testing.T) *rig {
 	}
 	r := &rig{t: t, m: m, term: 1, timeMs: testTimeMs}
 	t.Cleanup(func() { _ = r.m.Close() })
-	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
-	r.must(&ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: FeatureLevel})
+	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
+	r.must(&command.ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: command.FeatureLevel})
 	return r
 }
 
@@ -102,23 +102,23 @@ func tenantKey(id string, t tenancy.ID) tenancy.KeyRecord {
 	}
 }
 
-func (r *rig) header() Header {
+func (r *rig) header() command.Header {
 	r.requests++
-	return Header{Term: r.term, TimeMs: r.timeMs, Request: RequestID{r.requests, 1}}
+	return command.Header{Term: r.term, TimeMs: r.timeMs, Request: command.RequestID{r.requests, 1}}
 }
 
 // entry puts commands into the log as one entry, without applying it.
-func (r *rig) entry(commands ...Command) *hraft.Log {
+func (r *rig) entry(commands ...command.Command) *hraft.Log {
 	r.t.Helper()
 	var encoded [][]byte
 	for _, c := range commands {
-		raw, err := Encode(c)
+		raw, err := command.Encode(c)
 		if err != nil {
 			r.t.Fatal(err)
 		}
 		encoded = append(encoded, raw)
 	}
-	e := &hraft.Log{Index: uint64(len(r.log) + 1), Term: r.term, Type: hraft.LogCommand, Data: Pack(encoded)}
+	e := &hraft.Log{Index: uint64(len(r.log) + 1), Term: r.term, Type: hraft.LogCommand, Data: command.Pack(encoded)}
 	if r.monotonicMs != 0 {
 		e.Data = command.PackTimed(command.Reading{MonotonicMs: r.monotonicMs, ClockMs: r.timeMs}, encoded)
 	}
@@ -127,7 +127,7 @@ func (r *rig) entry(commands ...Command) *hraft.Log {
 }
 
 // apply applies commands as one entry.
-func (r *rig) apply(commands ...Command) []Result {
+func (r *rig) apply(commands ...command.Command) []Result {
 	r.t.Helper()
 	answers, ok := r.m.Apply(r.entry(commands...)).([]any)
 	if !ok || len(answers) != len(commands) {
@@ -141,7 +141,7 @@ func (r *rig) apply(commands ...Command) []Result {
 }
 
 // must applies one command, and fails the test if it is rejected.
-func (r *rig) must(c Command) Result {
+func (r *rig) must(c command.Command) Result {
 	r.t.Helper()
 	result := r.apply(c)[0]
 	if result.Err != nil {
@@ -151,7 +151,7 @@ func (r *rig) must(c Command) Result {
 }
 
 // refuse applies one command, and checks that it is rejected with the given error.
-func (r *rig) refuse(c Command, with error) Result {
+func (r *rig) refuse(c command.Command, with error) Result {
 	r.t.Helper()
 	result := r.apply(c)[0]
 	if !errors.Is(result.Err, with) {
@@ -170,12 +170,12 @@ func noLimits() tenancy.Limits {
 
 func (r *rig) tenant(name string) tenancy.ID {
 	r.t.Helper()
-	made := r.must(&CreateTenant{Header: r.header(), Name: name, Plan: tenancy.PlanUnlimited, Limits: noLimits()})
+	made := r.must(&command.CreateTenant{Header: r.header(), Name: name, Plan: tenancy.PlanUnlimited, Limits: noLimits()})
 	return made.Value.(*tenancy.Account).ID
 }
 
 // write makes a GraphWrite on a database's applied version.
-func (r *rig) write(t tenancy.ID, db tenancy.DatabaseID, do func(*graph.Draft)) *GraphWrite {
+func (r *rig) write(t tenancy.ID, db tenancy.DatabaseID, do func(*graph.Draft)) *command.GraphWrite {
 	r.t.Helper()
 	base, err := r.m.Graph(t, db)
 	if err != nil {
@@ -186,13 +186,13 @@ func (r *rig) write(t tenancy.ID, db tenancy.DatabaseID, do func(*graph.Draft)) 
 }
 
 // writeOn builds a GraphWrite on a version, and returns it with the resulting version.
-func (r *rig) writeOn(base *graph.Graph, t tenancy.ID, db tenancy.DatabaseID, do func(*graph.Draft)) (*GraphWrite, *graph.Graph) {
+func (r *rig) writeOn(base *graph.Graph, t tenancy.ID, db tenancy.DatabaseID, do func(*graph.Draft)) (*command.GraphWrite, *graph.Graph) {
 	r.t.Helper()
 	r.sequence++
 	d := graph.NewDraft(base, graph.Stamp{Term: r.term, Sequence: r.sequence}, graph.DraftLimits{MaxOperations: 50_000, MaxBytes: 4 << 20})
 	do(d)
 	built := d.Graph()
-	c := &GraphWrite{Header: r.header(), Tenant: t, Database: db, Changes: d.Changes(), Stats: []byte("stats")}
+	c := &command.GraphWrite{Header: r.header(), Tenant: t, Database: db, Changes: d.Changes(), Stats: []byte("stats")}
 	if meta := built.Meta(); r.m.FeatureLevel() >= command.LevelSizedWrites {
 		c.Size = &command.Size{Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	hraft "github.com/hashicorp/raft"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/watch"
 )
 
@@ -22,7 +23,7 @@ func TestScenario_WatchIsToldBeforeTheTermIsPublished(t *testing.T) {
 	before := r.m.Applied()
 	entries := []*hraft.Log{r.entry(write)}
 	r.term++
-	entries = append(entries, r.entry(&TermStart{Header: r.header(), NodeID: "n2"}))
+	entries = append(entries, r.entry(&command.TermStart{Header: r.header(), NodeID: "n2"}))
 
 	release := make(chan struct{})
 	r.m.events = heldSink{r.m.events, release}
@@ -76,7 +77,7 @@ func TestScenario_SnapshotAtTheHolderLeavesTheOutcomeUnknown(t *testing.T) {
 	holder := forwarder.Watches().AddForwarded(write.Request, leader.term)
 	leader.must(write)
 	leader.term++
-	leader.must(&TermStart{Header: leader.header(), NodeID: "n2"})
+	leader.must(&command.TermStart{Header: leader.header(), NodeID: "n2"})
 	transfer(t, leader.m, forwarder)
 	if !ended(holder) {
 		t.Fatal("the holder still waits for what the snapshot covers")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -19,7 +20,7 @@ func (r *rig) limitNodes(most uint64) {
 	r.t.Helper()
 	account := r.m.Registry().Tenants()[0]
 	account.Limits.MaxNodes = tenancy.LimitOf(most)
-	r.must(&UpdateTenant{Header: r.header(), Account: account})
+	r.must(&command.UpdateTenant{Header: r.header(), Account: account})
 }
 
 // TestScenario_WhatStoodBehindARefusedWriteDoesNotLand: a write to another database uses up the tenant's quota, so
@@ -28,7 +29,7 @@ func (r *rig) limitNodes(most uint64) {
 func TestScenario_WhatStoodBehindARefusedWriteDoesNotLand(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
-	other := r.must(&CreateDatabase{Header: r.header(), Tenant: id, Name: "other"}).Value.(*Database).Number
+	other := r.must(&command.CreateDatabase{Header: r.header(), Tenant: id, Name: "other"}).Value.(*Database).Number
 	r.must(r.write(id, 0, create(1, 40)))
 	r.limitNodes(3)
 	base, err := r.m.Graph(id, 0)
@@ -64,7 +65,7 @@ func TestScenario_CommandOfAnEarlierTermIsRefused(t *testing.T) {
 	holder := r.m.Watches().AddForwarded(left.Request, r.term)
 	for _, term := range []uint64{2, 3} {
 		r.term = term
-		r.must(&TermStart{Header: r.header(), NodeID: "n1"})
+		r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
 	}
 	if !ended(holder) || holder.Outcome().Kind != OutcomeLaterTerm {
 		t.Fatal("the holder was not told that the write did not happen")
@@ -97,7 +98,7 @@ func TestScenario_TenantsKeepTheirRecords(t *testing.T) {
 	fs := vfs.NewMem()
 	r := newRigOn(t, fs)
 	ann, bob := r.tenant("ann"), r.tenant("bob")
-	annsOther := r.must(&CreateDatabase{Header: r.header(), Tenant: ann, Name: "other"}).Value.(*Database).Number
+	annsOther := r.must(&command.CreateDatabase{Header: r.header(), Tenant: ann, Name: "other"}).Value.(*Database).Number
 	want := map[place]graph.Meta{}
 	for p, nodes := range map[place]int{{ann, 0}: 2, {bob, 0}: 3, {ann, annsOther}: 4} {
 		r.must(r.write(p.tenant, p.database, create(nodes, int64(nodes)*100)))

@@ -16,7 +16,7 @@ import (
 // revokeOf is the command that a release without bounds put into the log for a mistyped key id.
 func revokeOf(t *testing.T, r *rig) []byte {
 	t.Helper()
-	raw, err := Encode(&RevokeKey{Header: r.header(), KeyID: "X"})
+	raw, err := command.Encode(&command.RevokeKey{Header: r.header(), KeyID: "X"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,13 +30,13 @@ func TestApply_AMalformedCommandIsPassedOver(t *testing.T) {
 	fs := vfs.NewMem()
 	r := newRigOn(t, fs)
 	id := r.tenant("acme")
-	first, err := Encode(&CreateDatabase{Header: r.header(), Tenant: id, Name: "one"})
-	second, err2 := Encode(&CreateDatabase{Header: r.header(), Tenant: id, Name: "two"})
+	first, err := command.Encode(&command.CreateDatabase{Header: r.header(), Tenant: id, Name: "one"})
+	second, err2 := command.Encode(&command.CreateDatabase{Header: r.header(), Tenant: id, Name: "two"})
 	if err := errors.Join(err, err2); err != nil {
 		t.Fatal(err)
 	}
 	at := uint64(len(r.log) + 1)
-	entry := &hraft.Log{Index: at, Term: r.term, Type: hraft.LogCommand, Data: Pack([][]byte{first, revokeOf(t, r), second})}
+	entry := &hraft.Log{Index: at, Term: r.term, Type: hraft.LogCommand, Data: command.Pack([][]byte{first, revokeOf(t, r), second})}
 	torn := &hraft.Log{Index: at + 1, Term: r.term, Type: hraft.LogCommand, Data: []byte{1, 200}}
 	r.log = append(r.log, entry, torn)
 	answers := r.m.ApplyBatch([]*hraft.Log{entry, torn})
@@ -85,11 +85,11 @@ func TestApply_AnOperatorSkipsAnEntry(t *testing.T) {
 func TestEncode_KeepsToTheClustersLevel(t *testing.T) {
 	r := &rig{t: t, m: openMachine(t, vfs.NewMem()), term: 1, timeMs: testTimeMs}
 	defer r.m.Close()
-	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
-	r.must(&ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: 1})
+	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
+	r.must(&command.ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: 1})
 	id := r.tenant("acme")
 	name := "other"
-	change := &ChangeTenant{Header: r.header(), Tenant: id, Name: &name}
+	change := &command.ChangeTenant{Header: r.header(), Tenant: id, Name: &name}
 	var level *LevelError
 	if _, err := r.m.Encode(change); !errors.As(err, &level) || level.Needs != 2 || level.Has != 1 {
 		t.Errorf("below its level: %v", err)
@@ -103,7 +103,7 @@ func TestEncode_KeepsToTheClustersLevel(t *testing.T) {
 	if _, err := r.m.DryRun(write, base, built); err != nil || write.Size != nil {
 		t.Errorf("a write says its size below the level that has words for it: %v", err)
 	}
-	r.must(&RaiseFeatureLevel{Header: r.header(), Level: 2})
+	r.must(&command.RaiseFeatureLevel{Header: r.header(), Level: 2})
 	if _, err := r.m.Encode(change); err != nil {
 		t.Errorf("at its level: %v", err)
 	}
@@ -120,7 +120,7 @@ func TestMachine_SearchNeedsItsLevel(t *testing.T) {
 	if err := r.m.Features().CheckSearch(); !errors.As(err, &level) || level.Needs != command.LevelSearch || !strings.Contains(err.Error(), "nexus upgrade finalize") {
 		t.Errorf("below its level: %v", err)
 	}
-	r.must(&RaiseFeatureLevel{Header: r.header(), Level: command.LevelSearch})
+	r.must(&command.RaiseFeatureLevel{Header: r.header(), Level: command.LevelSearch})
 	if err := r.m.Features().CheckSearch(); err != nil {
 		t.Errorf("at its level: %v", err)
 	}

@@ -11,6 +11,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/snapshot"
 	"github.com/hivellm/nexus/graph/store"
 )
@@ -95,9 +96,9 @@ func TestSnapshot_AndTailAreTheWholeLog(t *testing.T) {
 	other := openMachine(t, fs)
 	transfer(t, r.m, other)
 	same(t, r.m, other)
-	w := other.Watches().Add(RequestID{1}, 9)
+	w := other.Watches().Add(command.RequestID{1}, 9)
 	r.must(r.keptWrite(id, "tail", 3))
-	r.must(&CreateDatabase{Header: r.header(), Tenant: id, Name: "second"})
+	r.must(&command.CreateDatabase{Header: r.header(), Tenant: id, Name: "second"})
 	other.ApplyBatch(r.log)
 	same(t, r.m, other)
 	transfer(t, r.m, other)

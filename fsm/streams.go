@@ -86,7 +86,7 @@ func (st *state) loadStreams(sys store.System) error {
 			}
 		}
 		if d == nil {
-			return malformed("the stream %x of a database that does not exist", suffix)
+			return fields.Malformed("the stream %x of a database that does not exist", suffix)
 		}
 		d.stream = &stream{}
 		err := sysrecord.Decode(value, streamFields, d.stream.fields)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
@@ -38,7 +39,7 @@ type Tap struct {
 // Tapped is what a Tap has collected, in the order of the log.
 type Tapped struct {
 	Writes   []TappedWrite
-	Outcomes []StoredOutcome
+	Outcomes []command.StoredOutcome
 }
 
 // TappedWrite is a write that was applied.
@@ -91,7 +92,7 @@ func (t *Tap) add(sizeBytes int, add func(*Tapped)) {
 }
 
 // tap passes on a write, or a part of one, that has been applied. after is the resulting metadata.
-func (b *writeBatch) tap(c *GraphWrite, after graph.Meta) {
+func (b *writeBatch) tap(c *command.GraphWrite, after graph.Meta) {
 	t := b.state.taps[c.Tenant]
 	if t == nil {
 		return
@@ -118,16 +119,16 @@ func (b *writeBatch) tap(c *GraphWrite, after graph.Meta) {
 	}
 }
 
-func (b *idempotencyBatch) tap(c *GraphWrite, record *IdempotencyRecord) {
+func (b *idempotencyBatch) tap(c *command.GraphWrite, record *IdempotencyRecord) {
 	if t := b.state.taps[c.Tenant]; t != nil {
-		o := StoredOutcome{Name: idempotency.Name(c.Idempotency), Record: idempotency.Encode(record)}
+		o := command.StoredOutcome{Name: idempotency.Name(c.Idempotency), Record: idempotency.Encode(record)}
 		t.add(len(o.Name)+len(o.Record), func(to *Tapped) { to.Outcomes = append(to.Outcomes, o) })
 	}
 }
 
 // Outcomes returns the next of the tenant's idempotency records after a name, nil for the first ones: up to limit of them, or a
 // little more than maxBytes.
-func (t *Tap) Outcomes(after []byte, limit, maxBytes int) (list []StoredOutcome, err error) {
+func (t *Tap) Outcomes(after []byte, limit, maxBytes int) (list []command.StoredOutcome, err error) {
 	m := t.machine
 	m.handles.RLock()
 	defer m.handles.RUnlock()
@@ -139,7 +140,7 @@ func (t *Tap) Outcomes(after []byte, limit, maxBytes int) (list []StoredOutcome,
 		if len(suffix) < 8 || binary.BigEndian.Uint64(suffix) != t.tenant.Number() || len(list) == limit || maxBytes <= 0 {
 			return sysrecord.ErrStop
 		}
-		list = append(list, StoredOutcome{Name: bytes.Clone(suffix[8:]), Record: bytes.Clone(value)})
+		list = append(list, command.StoredOutcome{Name: bytes.Clone(suffix[8:]), Record: bytes.Clone(value)})
 		maxBytes -= len(suffix) + len(value)
 		return nil
 	})

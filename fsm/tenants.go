@@ -38,7 +38,7 @@ func (b *tenantBatch) set(t *tenant) error {
 	t.account.DefaultBurst = getsDefaultBurst(t.account, b.state.cluster.featureLevel)
 	encoded, err := tenancy.EncodeAccount(t.account)
 	if err != nil {
-		return &InvalidError{Err: err}
+		return &command.InvalidError{Err: err}
 	}
 	b.ledger.changeLimits(t.account)
 	b.records.System().Set(store.Tenants, sysrecord.TenantSuffix(t.account.ID), encoded)
@@ -49,7 +49,7 @@ func (b *tenantBatch) set(t *tenant) error {
 	return nil
 }
 
-func (b *tenantBatch) create(c *CreateTenant) Result {
+func (b *tenantBatch) create(c *command.CreateTenant) Result {
 	if !b.claimName(tenancy.ID{}, c.Name) {
 		return Result{Err: ErrTenantExists}
 	}
@@ -70,7 +70,7 @@ func (b *tenantBatch) create(c *CreateTenant) Result {
 // numbers left for new tenants.
 const maxAdoptedNumber = 1 << 40
 
-func (b *tenantBatch) adopt(c *AdoptTenant) Result {
+func (b *tenantBatch) adopt(c *command.AdoptTenant) Result {
 	account := c.Account
 	if b.state.cells.LostAt(account.ID) != 0 {
 		if _, isCopy := b.cells.reservation(tenancy.RouteOfName(account.Name)); !isCopy {
@@ -140,7 +140,7 @@ func (b *tenantBatch) insert(account *tenancy.Account, residence *tenancy.Reside
 	return t, nil
 }
 
-func (b *tenantBatch) update(c *UpdateTenant) Result {
+func (b *tenantBatch) update(c *command.UpdateTenant) Result {
 	t, ok := b.find(c.Account.ID)
 	if !ok {
 		return Result{Err: ErrTenantUnknown}
@@ -158,7 +158,7 @@ func (b *tenantBatch) replaceAccount(t *tenant, next tenancy.Account) Result {
 	old := t.account
 	switch {
 	case next.Status == tenancy.StatusDeleted:
-		return Result{Err: &InvalidError{Err: errDeletedByUpdate}}
+		return Result{Err: &command.InvalidError{Err: errDeletedByUpdate}}
 	case !b.claimName(next.ID, next.Name):
 		return Result{Err: ErrTenantExists}
 	}
@@ -177,7 +177,7 @@ func (b *tenantBatch) replaceAccount(t *tenant, next tenancy.Account) Result {
 }
 
 // change applies the changes in the command to the current account.
-func (b *tenantBatch) change(c *ChangeTenant) Result {
+func (b *tenantBatch) change(c *command.ChangeTenant) Result {
 	t, ok := b.find(c.Tenant)
 	if !ok {
 		return Result{Err: ErrTenantUnknown}
@@ -201,7 +201,7 @@ func (b *tenantBatch) change(c *ChangeTenant) Result {
 }
 
 // delete keeps the account as a tombstone and deletes everything else at once (R20).
-func (b *tenantBatch) delete(c *DeleteTenant) Result {
+func (b *tenantBatch) delete(c *command.DeleteTenant) Result {
 	t, ok := b.find(c.Tenant)
 	if !ok {
 		return Result{Err: ErrTenantUnknown}

@@ -130,7 +130,7 @@ func (b *clockBatch) advance(timeMs int64) {
 }
 
 // timeOf returns the time from which the retention of a set counts. Log time may lag by hours until cluster time begins.
-func (b *clockBatch) timeOf(h *Header) int64 {
+func (b *clockBatch) timeOf(h *command.Header) int64 {
 	if b.state.clock.time.Begun() {
 		return b.nowMs
 	}
@@ -145,10 +145,10 @@ func (b *clockBatch) notAhead(ms int64) int64 {
 	return ms
 }
 
-func (b *clockBatch) set(c *SetClock) Result {
+func (b *clockBatch) set(c *command.SetClock) Result {
 	switch clock := &b.state.clock; {
 	case c.NowMs <= 0:
-		return Result{Err: &InvalidError{Err: errors.New("the time must be after 1970")}}
+		return Result{Err: &command.InvalidError{Err: errors.New("the time must be after 1970")}}
 	case clock.time.Begun():
 		lead := leadMs(&clock.time)
 		b.timeMoved(clock.time.Set(c.NowMs))

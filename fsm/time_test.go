@@ -19,7 +19,7 @@ const minuteMs, hourMs, dayMs = 60_000, 3_600_000, 86_400_000
 func (r *rig) pass(elapsedMs, stepMs int64) {
 	r.monotonicMs, r.timeMs = max(r.monotonicMs, 1)+elapsedMs, r.timeMs+elapsedMs+stepMs
 	for range 2 { // each deletes one set
-		r.must(&DigestMark{Header: r.header()})
+		r.must(&command.DigestMark{Header: r.header()})
 	}
 }
 
@@ -36,9 +36,9 @@ func (r *rig) dated(name string, ms int64) dated {
 	r.must(swap)
 	old, parent, derived := tenantKey(name+"old", d.tenant), tenantKey(name+"new", d.tenant), tenantKey(name+"derived", d.tenant)
 	derived.Narrowing.Parent, derived.CreatedAtMs, derived.ExpiresAtMs = parent.ID, r.timeMs, r.timeMs+ms
-	r.must(&CreateKey{Header: r.header(), Record: old})
-	r.must(&CreateKey{Header: r.header(), Record: parent, Rotation: &command.Rotation{KeyID: old.ID, GraceMs: ms}})
-	r.must(&CreateKey{Header: r.header(), Record: derived})
+	r.must(&command.CreateKey{Header: r.header(), Record: old})
+	r.must(&command.CreateKey{Header: r.header(), Record: parent, Rotation: &command.Rotation{KeyID: old.ID, GraceMs: ms}})
+	r.must(&command.CreateKey{Header: r.header(), Record: derived})
 	r.hub(users(userRow(name, 1, tenancy.StatusActive)))
 	r.hub(users(userRow(name, 2, tenancy.StatusDeleted)))
 	return d
@@ -108,7 +108,7 @@ func TestTime_ARepairRevivesNoKey(t *testing.T) {
 	r.pass(hourMs, 0)
 	during := r.dated("b", dayMs)
 	r.pass(0, -2*dayMs)
-	r.must(&SetClock{Header: r.header(), NowMs: r.timeMs})
+	r.must(&command.SetClock{Header: r.header(), NowMs: r.timeMs})
 	r.wantLeft(before, 0, false, false)
 	r.pass(dayMs-1, 0)
 	r.wantLeft(during, dayMs, true, true)

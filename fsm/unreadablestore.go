@@ -6,6 +6,7 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -88,7 +89,7 @@ func (m *Machine) skipEntries(entries []*hraft.Log) []any {
 		if entry.Type != hraft.LogCommand {
 			continue
 		}
-		commands, _ := Unpack(entry.Data) // a malformed entry is reported by the nodes that apply it
+		commands, _ := command.Unpack(entry.Data) // a malformed entry is reported by the nodes that apply it
 		results := make([]any, len(commands))
 		for j := range results {
 			results[j] = Result{Index: entry.Index, Err: ErrDamaged}

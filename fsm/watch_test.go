@@ -8,6 +8,7 @@ import (
 	"time"
 
 	hraft "github.com/hashicorp/raft"
+	"github.com/hivellm/nexus/fsm/command"
 )
 
 func ended(w *Watch) bool {
@@ -23,7 +24,7 @@ func TestWatch_ToldOfItsRequest(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
 	write := r.write(id, 0, create(1, 0))
-	w, other := r.m.Watches().Add(write.Request, 1), r.m.Watches().Add(RequestID{99}, 1)
+	w, other := r.m.Watches().Add(write.Request, 1), r.m.Watches().Add(command.RequestID{99}, 1)
 	cancelled := r.m.Watches().Add(write.Request, 1)
 	cancelled.Cancel()
 	cancelled.Cancel()
@@ -55,16 +56,16 @@ func TestWatch_ConflictEndsTheLanesWatchOnly(t *testing.T) {
 
 func TestWatch_LaterTerm(t *testing.T) {
 	r := newRig(t)
-	w, later := r.m.Watches().Add(RequestID{7}, 1), r.m.Watches().Add(RequestID{8}, 2)
+	w, later := r.m.Watches().Add(command.RequestID{7}, 1), r.m.Watches().Add(command.RequestID{8}, 2)
 	r.term = 2
-	r.must(&TermStart{Header: r.header(), NodeID: "n2"})
+	r.must(&command.TermStart{Header: r.header(), NodeID: "n2"})
 	if !ended(w) || w.Outcome().Kind != OutcomeLaterTerm || ended(later) {
 		t.Fatalf("%v %+v %v", ended(w), w.Outcome(), ended(later))
 	}
-	if late := r.m.Watches().Add(RequestID{9}, 1); !ended(late) || late.Outcome().Kind != OutcomeLaterTerm {
+	if late := r.m.Watches().Add(command.RequestID{9}, 1); !ended(late) || late.Outcome().Kind != OutcomeLaterTerm {
 		t.Fatal("a watch of a term that is over waits")
 	}
-	r.refuse(&TermStart{Header: Header{Term: 1}, NodeID: "n1"}, ErrConflict)
+	r.refuse(&command.TermStart{Header: command.Header{Term: 1}, NodeID: "n1"}, ErrConflict)
 	if r.m.AppliedTerm() != 2 {
 		t.Fatalf("term %d", r.m.AppliedTerm())
 	}
@@ -97,7 +98,7 @@ func TestWatch_ToldBeforePublished(t *testing.T) {
 		}()
 		e := []*hraft.Log{r.entry(write)}
 		r.term++
-		r.m.ApplyBatch(append(e, r.entry(&TermStart{Header: r.header(), NodeID: "n1"})))
+		r.m.ApplyBatch(append(e, r.entry(&command.TermStart{Header: r.header(), NodeID: "n1"})))
 		if err := <-seen; err != nil {
 			t.Fatal(err)
 		}
@@ -124,7 +125,7 @@ func TestWait_AppliedAndTerm(t *testing.T) {
 	}()
 	r.tenant("acme")
 	r.term = 5
-	r.must(&TermStart{Header: r.header(), NodeID: "n1"})
+	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
 	if term := <-done; term != 5 {
 		t.Fatalf("term %d", term)
 	}

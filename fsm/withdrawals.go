@@ -59,33 +59,33 @@ type Rename struct {
 }
 
 // Note adds the keys that a command revokes or rotates, and the tenant that it creates, renames, suspends, resumes or deletes.
-func (w *Withdrawals) Note(c Command) {
+func (w *Withdrawals) Note(c command.Command) {
 	if w.noted++; w.userEnded == nil {
 		w.userEnded = map[string]int{}
 		w.userActive = map[string]int{}
 		w.laterKeys = map[string]laterKey{}
 	}
 	switch c := c.(type) {
-	case *RevokeKey:
+	case *command.RevokeKey:
 		w.Keys = append(w.Keys, c.KeyID)
-	case *CreateKey:
+	case *command.CreateKey:
 		w.noteKey(&c.Record)
 		if c.Rotation != nil {
 			w.Keys = append(w.Keys, c.Rotation.KeyID)
 		}
-	case *AddArrivingRecords:
+	case *command.AddArrivingRecords:
 		for i := range c.Keys {
 			w.noteKey(&c.Keys[i])
 		}
-	case *DeleteTenant:
+	case *command.DeleteTenant:
 		w.Tenants, w.names = append(w.Tenants, c.Tenant), append(w.names, Rename{Tenant: c.Tenant})
-	case *CreateTenant:
+	case *command.CreateTenant:
 		w.names = append(w.names, Rename{Name: c.Name})
-	case *AdoptTenant:
+	case *command.AdoptTenant:
 		w.names = append(w.names, Rename{Name: c.Account.Name})
-	case *UpdateTenant:
+	case *command.UpdateTenant:
 		w.names = append(w.names, Rename{c.Account.ID, c.Account.Name})
-	case *ChangeTenant:
+	case *command.ChangeTenant:
 		rename := -1
 		if c.Name != nil {
 			rename, w.names = len(w.names), append(w.names, Rename{c.Tenant, *c.Name})
@@ -93,7 +93,7 @@ func (w *Withdrawals) Note(c Command) {
 		if c.Status != nil {
 			w.statuses = append(w.statuses, statusChange{c.Tenant, *c.Status, w.noted, c.TimeMs, rename, c.Reset != nil})
 		}
-	case *HubChange:
+	case *command.HubChange:
 		// Deleted users need no entry: HiveHub reports them again when it is read from the backup's cursor.
 		for _, row := range c.Change.Users {
 			if row.Status == tenancy.StatusSuspended || row.Status == tenancy.StatusDeleted {
@@ -206,14 +206,14 @@ func byNumber(a, b tenancy.ID) int { return cmp.Compare(a.Number(), b.Number()) 
 // withdraw repeats the withdrawals in a fork. Of later keys it stores what an import is checked against.
 func (b *clusterBatch) withdraw(w *Withdrawals) {
 	for _, id := range w.Keys {
-		if b.keys.revoke(&RevokeKey{KeyID: id}).Err != nil {
+		if b.keys.revoke(&command.RevokeKey{KeyID: id}).Err != nil {
 			key := w.laterKeys[id]
 			b.keys.queueTombstone(key.queue, command.Revocation{Key: tenancy.RouteOfKey(id), Final: true, ExpiresAtMs: key.expiresAtMs})
 		}
 	}
 	deleted := map[tenancy.ID]bool{}
 	for _, id := range w.Tenants {
-		b.tenants.delete(&DeleteTenant{Tenant: id})
+		b.tenants.delete(&command.DeleteTenant{Tenant: id})
 		deleted[id] = true
 	}
 	for _, id := range slices.Sorted(maps.Keys(w.laterKeys)) {
@@ -229,16 +229,16 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 	}
 	renames := w.Renames(b.committed.Registry())
 	for _, r := range renames { // first all give up their names, since they may have swapped them
-		b.tenants.change(&ChangeTenant{Tenant: r.Tenant, Name: new(Unnamed(r.Tenant, r.Name))})
+		b.tenants.change(&command.ChangeTenant{Tenant: r.Tenant, Name: new(Unnamed(r.Tenant, r.Name))})
 	}
 	for _, r := range renames {
-		b.tenants.change(&ChangeTenant{Tenant: r.Tenant, Name: &r.Name})
+		b.tenants.change(&command.ChangeTenant{Tenant: r.Tenant, Name: &r.Name})
 	}
 }
 
 // repeatStatus repeats an operator's last change of a status, or stores it for the import of a tenant that the state lacks.
 func (b *clusterBatch) repeatStatus(w *Withdrawals, change statusChange) {
-	b.tenants.change(&ChangeTenant{Tenant: change.tenant, Status: &change.status})
+	b.tenants.change(&command.ChangeTenant{Tenant: change.tenant, Status: &change.status})
 	t, exists := b.tenants.find(change.tenant)
 	switch {
 	case !b.atLevel(command.LevelLastingRevocations):

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -27,11 +28,11 @@ func TestFork_LeavesNoNameWithItsFormerTenant(t *testing.T) {
 		for change := range strings.FieldsSeq(later) {
 			switch name := change[len(change)-1:]; change[0] {
 			case '+':
-				withdrawn.Note(&CreateTenant{Name: name})
+				withdrawn.Note(&command.CreateTenant{Name: name})
 			case '-':
-				withdrawn.Note(&DeleteTenant{Tenant: ids[name]})
+				withdrawn.Note(&command.DeleteTenant{Tenant: ids[name]})
 			default:
-				withdrawn.Note(&ChangeTenant{Tenant: ids[change[:1]], Name: &name})
+				withdrawn.Note(&command.ChangeTenant{Tenant: ids[change[:1]], Name: &name})
 			}
 		}
 		if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: testCluster, Withdrawn: withdrawn}); err != nil {
@@ -50,16 +51,16 @@ func TestFork_LeavesNoNameWithItsFormerTenant(t *testing.T) {
 func TestFork_KeepsTheLastSuspensionOrResumption(t *testing.T) {
 	r := newRig(t)
 	suspended, resumed, both := r.tenant("suspended"), r.tenant("resumed"), r.tenant("both")
-	r.must(&ChangeTenant{Header: r.header(), Tenant: resumed, Status: new(tenancy.StatusSuspended)})
+	r.must(&command.ChangeTenant{Header: r.header(), Tenant: resumed, Status: new(tenancy.StatusSuspended)})
 	var withdrawn Withdrawals
 	for _, id := range []tenancy.ID{suspended, both} {
-		withdrawn.Note(&ChangeTenant{Tenant: id, Status: new(tenancy.StatusSuspended)})
+		withdrawn.Note(&command.ChangeTenant{Tenant: id, Status: new(tenancy.StatusSuspended)})
 	}
-	withdrawn.Note(&ChangeTenant{Tenant: both, Status: new(tenancy.StatusActive)})
-	withdrawn.Note(&ChangeTenant{Tenant: resumed, Status: new(tenancy.StatusActive), Name: new("free")})
+	withdrawn.Note(&command.ChangeTenant{Tenant: both, Status: new(tenancy.StatusActive)})
+	withdrawn.Note(&command.ChangeTenant{Tenant: resumed, Status: new(tenancy.StatusActive), Name: new("free")})
 	// A name that is taken refuses the whole command.
-	withdrawn.Note(&ChangeTenant{Tenant: both, Status: new(tenancy.StatusSuspended), Name: new("suspended")})
-	withdrawn.Note(&ChangeTenant{Tenant: suspended, Status: new(tenancy.StatusActive), Name: new("both")})
+	withdrawn.Note(&command.ChangeTenant{Tenant: both, Status: new(tenancy.StatusSuspended), Name: new("suspended")})
+	withdrawn.Note(&command.ChangeTenant{Tenant: suspended, Status: new(tenancy.StatusActive), Name: new("both")})
 	if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: testCluster, Withdrawn: withdrawn}); err != nil {
 		t.Fatal(err)
 	}
@@ -77,10 +78,10 @@ func TestFork_RemembersTheEndOfKeysThatItsStateLacks(t *testing.T) {
 	revoked, live, ofDeleted, ofRestored := tenantKey(numberedKey(1), late), tenantKey(numberedKey(2), late), tenantKey(numberedKey(3), deleted), tenantKey(numberedKey(4), restored)
 	arrivedRevoked := tenantKey(numberedKey(5), arrived).Revoked(1)
 	var withdrawn Withdrawals
-	for _, c := range []Command{
-		&CreateKey{Record: revoked}, &CreateKey{Record: live}, &CreateKey{Record: ofDeleted}, &CreateKey{Record: ofRestored},
-		&AddArrivingRecords{Tenant: arrived, Keys: []tenancy.KeyRecord{arrivedRevoked}},
-		&RevokeKey{KeyID: revoked.ID}, &DeleteTenant{Tenant: deleted}, &DeleteTenant{Tenant: restored},
+	for _, c := range []command.Command{
+		&command.CreateKey{Record: revoked}, &command.CreateKey{Record: live}, &command.CreateKey{Record: ofDeleted}, &command.CreateKey{Record: ofRestored},
+		&command.AddArrivingRecords{Tenant: arrived, Keys: []tenancy.KeyRecord{arrivedRevoked}},
+		&command.RevokeKey{KeyID: revoked.ID}, &command.DeleteTenant{Tenant: deleted}, &command.DeleteTenant{Tenant: restored},
 	} {
 		withdrawn.Note(c)
 	}
@@ -105,9 +106,9 @@ func TestFork_TheHubUndoesNothingThatAnOperatorDidLater(t *testing.T) {
 	ann, _ := r.account("ann")
 	late := tenancy.IDFromNumber(100)
 	var withdrawn Withdrawals
-	for _, c := range []Command{
-		&HubChange{Change: resumed}, &RevokeKey{KeyID: resumed.Keys[0].KeyID},
-		&ChangeTenant{Tenant: ann.ID, Status: new(tenancy.StatusSuspended)}, &ChangeTenant{Tenant: late, Status: new(tenancy.StatusSuspended)},
+	for _, c := range []command.Command{
+		&command.HubChange{Change: resumed}, &command.RevokeKey{KeyID: resumed.Keys[0].KeyID},
+		&command.ChangeTenant{Tenant: ann.ID, Status: new(tenancy.StatusSuspended)}, &command.ChangeTenant{Tenant: late, Status: new(tenancy.StatusSuspended)},
 	} {
 		withdrawn.Note(c)
 	}

@@ -29,7 +29,7 @@ type writeBatch struct {
 
 // apply applies a GraphWrite. It checks, in the order of R8: tenant, database, idempotency key, term and base
 // version, quotas.
-func (b *writeBatch) apply(c *GraphWrite) Result {
+func (b *writeBatch) apply(c *command.GraphWrite) Result {
 	t, d, err := b.databases.find(c.Tenant, c.Database)
 	if err != nil {
 		return Result{Err: err}
@@ -58,7 +58,7 @@ func (b *writeBatch) apply(c *GraphWrite) Result {
 
 // checkBase returns ErrConflict unless a write was created in its entry's term and against the database's current
 // version.
-func (b *writeBatch) checkBase(c *GraphWrite, d *database) error {
+func (b *writeBatch) checkBase(c *command.GraphWrite, d *database) error {
 	current := d.current().meta.Stamp
 	switch {
 	case c.Term != b.term:
@@ -72,7 +72,7 @@ func (b *writeBatch) checkBase(c *GraphWrite, d *database) error {
 }
 
 // write computes the database's next version, checks quotas against its exact size, and adds its records to the batch.
-func (b *writeBatch) write(t *tenant, d *database, c *GraphWrite) Result {
+func (b *writeBatch) write(t *tenant, d *database, c *command.GraphWrite) Result {
 	b.parts.abort(d)
 	now := d.current()
 	if refused := b.checkStatedSize(t, d, c); refused != nil {
@@ -93,7 +93,7 @@ func (b *writeBatch) write(t *tenant, d *database, c *GraphWrite) Result {
 
 // checkStatedSize checks quotas against the resulting size that the command states, so that no node computes a write
 // that will be rejected. The decision is the same as with the computed size.
-func (b *writeBatch) checkStatedSize(t *tenant, d *database, c *GraphWrite) error {
+func (b *writeBatch) checkStatedSize(t *tenant, d *database, c *command.GraphWrite) error {
 	if c.Size == nil {
 		return nil
 	}
@@ -106,7 +106,7 @@ func (b *writeBatch) checkStatedSize(t *tenant, d *database, c *GraphWrite) erro
 
 // finish updates the tenant's usage after a successful write, stores the idempotency record if there is a key, and
 // returns the result.
-func (b *writeBatch) finish(t *tenant, c *GraphWrite, made graph.Meta, next tenancy.Usage) Result {
+func (b *writeBatch) finish(t *tenant, c *command.GraphWrite, made graph.Meta, next tenancy.Usage) Result {
 	shrinks := next.Bytes < t.usage.working.Bytes
 	b.tenants.setUsage(t, next)
 	if shrinks && made.Expiry.Rules > 0 { // expiry is no usage, so no tick of the ledger may follow
@@ -139,7 +139,7 @@ type outcome struct {
 
 // evaluate computes the result of a write. For a lost database it uses the size stated in the command, because the tenant's
 // other databases share its quotas.
-func (b *writeBatch) evaluate(d *database, c *GraphWrite, on writeBase) (outcome, error) {
+func (b *writeBatch) evaluate(d *database, c *command.GraphWrite, on writeBase) (outcome, error) {
 	if d.lost {
 		b.overwrites = true
 		return statedOutcome(on.meta, c), nil
@@ -163,7 +163,7 @@ func (b *writeBatch) evaluate(d *database, c *GraphWrite, on writeBase) (outcome
 // compute returns the cached dry-run result of a write, or what was computed ahead. Otherwise it applies the changes to the
 // in-memory version, or to the stored records of a cold database. resident reports whether the new version may stay in
 // memory.
-func (b *writeBatch) compute(d *database, c *GraphWrite, on writeBase) (out *graph.Output, resident bool, err error) {
+func (b *writeBatch) compute(d *database, c *command.GraphWrite, on writeBase) (out *graph.Output, resident bool, err error) {
 	if offer := b.offers.take(d.place, c.Changes.Stamp); offer != nil {
 		if offer.base == on.meta.Stamp {
 			return offer.out, on.graph != nil, nil
@@ -184,7 +184,7 @@ func (b *writeBatch) compute(d *database, c *GraphWrite, on writeBase) (out *gra
 }
 
 // install adds a write's records to the batch and makes its result the database's pending version.
-func (b *writeBatch) install(d *database, c *GraphWrite, made outcome) {
+func (b *writeBatch) install(d *database, c *command.GraphWrite, made outcome) {
 	if made.out == nil {
 		b.installLost(d, made.meta)
 		return

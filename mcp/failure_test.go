@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/mcp"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -39,7 +39,7 @@ func TestTools_NameADatabaseThatDoesNotExist(t *testing.T) {
 
 func TestResources_AreRefusedWhenTheMonthIsUsedUp(t *testing.T) {
 	w := newWorld(t)
-	_, key := w.cluster.TenantWith(t, api.TenantSpec{Name: "spent", Limits: tenancy.Limits{RequestsPerMonth: tenancy.LimitOf(1)}})
+	_, key := w.cluster.TenantWith(t, tenants.Spec{Name: "spent", Limits: tenancy.Limits{RequestsPerMonth: tenancy.LimitOf(1)}})
 	w.cypher(key, "RETURN 1")
 	for _, uri := range []string{"nexus://schema", "nexus://stats"} {
 		if _, answer := w.message(key, "resources/read", map[string]any{"uri": uri}); !strings.Contains(answer, `"code":-32602`) || !strings.Contains(answer, "requests_per_month") {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/answer"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
@@ -32,9 +32,9 @@ func (w *work) database(a arguments) string {
 }
 
 // request returns the next request of a call, with the tool's function. Only the first one is charged.
-func (w *work) request(a arguments) query.Request {
+func (w *work) request(a arguments) statement.Request {
 	w.requests++
-	return query.Request{
+	return statement.Request{
 		Principal: w.Principal, Function: w.function, ReadOnly: w.reads,
 		Database: w.database(a), Target: &w.Told.Database, Bookmark: a.text("bookmark"),
 		Timeout: time.Duration(a.integer("timeout_ms", 0)) * time.Millisecond,

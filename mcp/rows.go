@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 )
 
 // Limits of a result.
@@ -39,7 +39,7 @@ func (r *rowSink) Row(encoded []byte) error {
 	if r.truncated || len(r.rows) >= r.limit || r.bytes+len(escaped) > maxAnswerBytes {
 		r.truncated = true
 		if r.stopsEarly {
-			return &query.EnoughError{Rows: uint64(len(r.rows))}
+			return &statement.EnoughError{Rows: uint64(len(r.rows))}
 		}
 		return nil
 	}
@@ -51,7 +51,7 @@ func (r *rowSink) Row(encoded []byte) error {
 // queryResult is the result of a query.
 type queryResult struct {
 	rowSink
-	summary query.Summary
+	summary statement.Summary
 	notes   []string
 }
 

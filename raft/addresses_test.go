@@ -14,6 +14,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/gossip/gossiptest"
+	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/raft/tcp/tcptest"
 )
 
@@ -70,7 +71,7 @@ func TestMember_IsFoundAtOtherPorts(t *testing.T) {
 	wait(t, "its address to be known", func() bool {
 		for _, m := range leader.Status(testContext(t)).Members {
 			if m.ID == id {
-				return m.Peer == moved.config.PeerListen && m.State == StateAlive
+				return m.Peer == moved.config.PeerListen && m.State == survey.StateAlive
 			}
 		}
 		return false

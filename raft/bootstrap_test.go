@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/raft/internal/discovery"
-	"github.com/hivellm/nexus/raft/internal/protocol"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/protocol"
 )
 
 // refusal waits until a node says why it does not create a cluster.

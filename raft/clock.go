@@ -3,7 +3,7 @@ package raft
 import (
 	"time"
 
-	"github.com/hivellm/nexus/raft/internal/survey"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 // Clocks is the time by the clocks of a majority of the voters.

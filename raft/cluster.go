@@ -4,24 +4,27 @@ import (
 	"context"
 	"math"
 
+	"github.com/hivellm/nexus/raft/membership"
+	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/reserve"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 // Self returns this node's own contact.
-func (n *Node) Self() Contact { return n.peers.Self() }
+func (n *Node) Self() network.Contact { return n.peers.Self() }
 
 // Membership returns the component that reads and changes the Raft configuration.
-func (n *Node) Membership() *Membership { return n.roster }
+func (n *Node) Membership() *membership.Roster { return n.roster }
 
 // Status asks every member for its state. Members are in the order of the configuration.
-func (n *Node) Status(ctx context.Context) Status { return n.monitor.Status(ctx) }
+func (n *Node) Status(ctx context.Context) survey.Status { return n.monitor.Status(ctx) }
 
 // Members returns the members with their current state. It takes at most half a second.
-func (n *Node) Members(ctx context.Context) []Member { return n.Status(ctx).Members }
+func (n *Node) Members(ctx context.Context) []survey.Member { return n.Status(ctx).Members }
 
 // Live returns this node and the members that gossip reports as alive. If gossip does not know all members, as just after a start,
 // it asks them, which takes at most half a second.
-func (n *Node) Live(ctx context.Context) []Contact { return n.monitor.Live(ctx) }
+func (n *Node) Live(ctx context.Context) []network.Contact { return n.monitor.Live(ctx) }
 
 // WithdrawBolt takes this node out of the other nodes' routing tables for good, if there is gossip. Call it before Close.
 func (n *Node) WithdrawBolt() error {
@@ -33,7 +36,7 @@ func (n *Node) WithdrawBolt() error {
 
 // Surveyed returns the status from the last periodic survey, a few seconds ago, without asking any node. The caller must not
 // modify it.
-func (n *Node) Surveyed() Status { return n.monitor.Last() }
+func (n *Node) Surveyed() survey.Status { return n.monitor.Last() }
 
 // DiskState returns the state of this node's disk.
 func (n *Node) DiskState() reserve.State { return n.config.Disk.State() }
@@ -57,7 +60,7 @@ func (n *Node) CheckOverwrites() error { return n.monitor.CheckOverwrites() }
 func (n *Node) BootstrapRefusal() error { return n.discovery.Obstacle() }
 
 // Superseded reports whether a new, empty node has taken a member's peer address, as after the loss of a data directory.
-func (n *Node) Superseded(ctx context.Context, m Member) bool {
+func (n *Node) Superseded(ctx context.Context, m survey.Member) bool {
 	return n.discovery.Superseded(ctx, m.ID, m.Peer)
 }
 

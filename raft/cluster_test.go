@@ -12,6 +12,8 @@ import (
 
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/proposer"
+	"github.com/hivellm/nexus/raft/protocol"
+	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -109,8 +111,8 @@ func (c *harness) describes(t *testing.T) {
 			whole := len(status.Members) == 3 && status.Quorum && status.FailuresTolerated == 1
 			for _, member := range status.Members {
 				isLeader := member.ID == leader.config.NodeID
-				whole = whole && member.State == StateAlive && member.Name == "n-"+member.ID &&
-					isLeader == (member.Role == RoleLeader) && member.DiskFree > 0 && member.Version == "test" &&
+				whole = whole && member.State == survey.StateAlive && member.Name == "n-"+member.ID &&
+					isLeader == (member.Role == survey.RoleLeader) && member.DiskFree > 0 && member.Version == "test" &&
 					member.HTTP == "http-"+member.ID && member.LastContact >= 0
 			}
 			seen, known := node.Leader()
@@ -218,9 +220,9 @@ func (c *harness) transfers(t *testing.T) {
 	var err error
 	wait(t, "the old leader to know a leader", func() bool {
 		err = leader.TransferLeadership(testContext(t), "no such node")
-		return !errors.Is(err, ErrNoLeader)
+		return !errors.Is(err, protocol.ErrNoLeader)
 	})
-	if !errors.Is(err, ErrUnknownNode) {
+	if !errors.Is(err, protocol.ErrUnknownNode) {
 		t.Fatalf("transfer to an unknown node: error %v, want ErrUnknownNode", err)
 	}
 }

@@ -1,7 +1,7 @@
 // Package raft makes a process a member of a cluster: consensus, leadership, linearizable reads, membership, and calls between
 // nodes.
 //
-// [Node] is the entry point. It creates the components in internal/ (wiring.go), starts and stops them in order (node.go), and
+// [Node] is the entry point. It creates the components in its subdirectories (wiring.go), starts and stops them in order (node.go), and
 // delegates to them. Each component owns its state, states its invariants in its doc.go, and uses only those listed above it:
 //
 //	protocol, lifetime   shared names, errors and timeouts; the node's context and goroutines

@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/raft/internal/membership"
-	"github.com/hivellm/nexus/raft/internal/protocol"
+	"github.com/hivellm/nexus/raft/membership"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/proposer"
+	"github.com/hivellm/nexus/raft/protocol"
 	"github.com/hivellm/nexus/raft/round"
 )
 
@@ -25,7 +25,7 @@ func TestLeader_CutOffCannotConfirmAndLosesNothingAcknowledged(t *testing.T) {
 	term, _ := old.Leadership()
 	cut := time.Now()
 	c.links.isolate(old.config.NodeID)
-	if at, err := old.reads.ConfirmByRound(testContext(t)); !errors.Is(err, ErrNoLeader) {
+	if at, err := old.reads.ConfirmByRound(testContext(t)); !errors.Is(err, protocol.ErrNoLeader) {
 		t.Fatalf("a leader without followers: read index %+v, error %v; want ErrNoLeader", at, err)
 	}
 	lost := old.Propose(testContext(t), []byte("lost"), term).Wait(testContext(t))
@@ -113,12 +113,12 @@ func TestConfirmTerm_IsOfThatTermAlone(t *testing.T) {
 		_, err := old.ReadIndex(testContext(t))
 		return !leading && err == nil
 	})
-	if _, err := old.ConfirmTerm(testContext(t), first); !errors.Is(err, ErrNoLeader) {
+	if _, err := old.ConfirmTerm(testContext(t), first); !errors.Is(err, protocol.ErrNoLeader) {
 		t.Errorf("confirm the first term on a node that no longer leads: error %v, want ErrNoLeader", err)
 	}
 	c.transfer(c.leader(), old)
 	wait(t, "the first leader to lead again", func() bool { _, leading := old.Leadership(); return leading })
-	if _, err := old.ConfirmTerm(testContext(t), first); !errors.Is(err, ErrNoLeader) {
+	if _, err := old.ConfirmTerm(testContext(t), first); !errors.Is(err, protocol.ErrNoLeader) {
 		t.Errorf("confirm the first term on the same node in a later term: error %v, want ErrNoLeader", err)
 	}
 }
@@ -137,7 +137,7 @@ func TestLeadership_WaitsForItsOwnMachine(t *testing.T) {
 	if _, leading := next.Leadership(); leading {
 		t.Fatal("leading before TermStart was applied")
 	}
-	if _, err := next.reads.ConfirmByRound(testContext(t)); !errors.Is(err, ErrNoLeader) {
+	if _, err := next.reads.ConfirmByRound(testContext(t)); !errors.Is(err, protocol.ErrNoLeader) {
 		t.Fatalf("a read before TermStart was applied: error %v, want ErrNoLeader", err)
 	}
 	release()

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/proposer"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -28,22 +29,22 @@ func (c *harness) onRealMachine(node *testNode) *fsm.Machine {
 			c.t.Error(err)
 		}
 	})
-	encode := func(command fsm.Command) []byte {
-		encoded, err := fsm.Encode(command)
+	encode := func(cmd command.Command) []byte {
+		encoded, err := command.Encode(cmd)
 		if err != nil {
 			panic(err)
 		}
 		return encoded
 	}
-	header := func(term uint64) fsm.Header { return fsm.Header{Term: term, TimeMs: testTimeMs} }
-	node.config.Snapshots, node.config.BeforeStart, node.config.Pack = machine.Snapshots(), machine.BeforeStart, fsm.Pack
+	header := func(term uint64) command.Header { return command.Header{Term: term, TimeMs: testTimeMs} }
+	node.config.Snapshots, node.config.BeforeStart, node.config.Pack = machine.Snapshots(), machine.BeforeStart, command.Pack
 	node.config.TermStart = func(term uint64) []byte {
-		return encode(&fsm.TermStart{Header: header(term), NodeID: node.config.NodeID})
+		return encode(&command.TermStart{Header: header(term), NodeID: node.config.NodeID})
 	}
 	node.config.ClusterInit = func(term uint64, level uint32) []byte {
 		operator := tenancy.KeyRecord{ID: "00000000000000op", Kind: tenancy.KeyOperator, Role: tenancy.RoleOperator,
 			Name: "operator", AuthVersion: 1, CreatedAtMs: testTimeMs, SecretSHA256: tenancy.SecretHash{1}}
-		return encode(&fsm.ClusterInit{Header: header(term), ClusterID: testCluster, OperatorKey: operator, FeatureLevel: level})
+		return encode(&command.ClusterInit{Header: header(term), ClusterID: testCluster, OperatorKey: operator, FeatureLevel: level})
 	}
 	c.startOn(node, machine)
 	return machine
@@ -60,7 +61,7 @@ func (c *harness) createTenant(name string) uint64 {
 		if err != nil {
 			c.t.Fatal(err)
 		}
-		encoded, err := fsm.Encode(&fsm.CreateTenant{Header: fsm.Header{Term: term, TimeMs: testTimeMs}, Name: name, Plan: plan, Limits: limits})
+		encoded, err := command.Encode(&command.CreateTenant{Header: command.Header{Term: term, TimeMs: testTimeMs}, Name: name, Plan: plan, Limits: limits})
 		if err != nil {
 			c.t.Fatal(err)
 		}

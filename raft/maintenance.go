@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/raft/internal/compaction"
-	"github.com/hivellm/nexus/raft/internal/membership"
+	"github.com/hivellm/nexus/raft/membership"
 )
 
 // maintenanceEvery is the time between two rounds of maintenance.

@@ -10,8 +10,9 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/disk"
-	"github.com/hivellm/nexus/raft/internal/membership"
-	"github.com/hivellm/nexus/raft/internal/protocol"
+	"github.com/hivellm/nexus/raft/membership"
+	"github.com/hivellm/nexus/raft/protocol"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 // mark sets a mark on every machine, as a command of the log would.
@@ -37,7 +38,7 @@ func TestMember_LeavesStepByStep(t *testing.T) {
 	id := leaving.config.NodeID
 	c.mark(draining, id)
 	c.mark(draining, other.config.NodeID)
-	if err := leaving.TransferLeadership(testContext(t), other.config.NodeID); !errors.Is(err, ErrUnknownNode) {
+	if err := leaving.TransferLeadership(testContext(t), other.config.NodeID); !errors.Is(err, protocol.ErrUnknownNode) {
 		t.Fatalf("transfer to a node that is being drained: error %v, want ErrUnknownNode", err)
 	}
 	other.machine.mu.Lock()
@@ -52,8 +53,8 @@ func TestMember_LeavesStepByStep(t *testing.T) {
 	if _, voter := leader.Membership().Suffrage(id); voter {
 		t.Fatal("a node that is being drained was promoted again")
 	}
-	if role := roleOf(leader.Status(testContext(t)), id); role != RoleDraining {
-		t.Fatalf("role %s, want %s", role, RoleDraining)
+	if role := roleOf(leader.Status(testContext(t)), id); role != survey.RoleDraining {
+		t.Fatalf("role %s, want %s", role, survey.RoleDraining)
 	}
 	c.mark(removed, id)
 	wait(t, "it to know", func() bool { return closed(leaving.Removed()) })
@@ -76,8 +77,8 @@ func TestMember_LeavesStepByStep(t *testing.T) {
 	}
 }
 
-func roleOf(status Status, id string) string {
-	i := slices.IndexFunc(status.Members, func(m Member) bool { return m.ID == id })
+func roleOf(status survey.Status, id string) string {
+	i := slices.IndexFunc(status.Members, func(m survey.Member) bool { return m.ID == id })
 	if i < 0 {
 		return ""
 	}

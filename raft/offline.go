@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/discovery"
 	"github.com/hivellm/nexus/raft/internal/engine"
+	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -24,7 +25,7 @@ type StoppedLog struct {
 	// CurrentTerm is the highest term that the node has seen.
 	CurrentTerm uint64
 	// Members are those of the last configuration, with ID and Peer.
-	Members []Contact
+	Members []network.Contact
 
 	store *disk.Log
 }
@@ -61,7 +62,7 @@ func (l *StoppedLog) read(snapshots hraft.SnapshotStore) (err error) {
 		}
 	}
 	for _, server := range servers {
-		l.Members = append(l.Members, Contact{ID: string(server.ID), Peer: string(server.Address)})
+		l.Members = append(l.Members, network.Contact{ID: string(server.ID), Peer: string(server.Address)})
 	}
 	if err != nil || l.Last <= l.EndIndex {
 		return err
@@ -78,7 +79,7 @@ func (l *StoppedLog) Entry(index uint64) (*hraft.Log, error) { return l.store.En
 func (l *StoppedLog) Close() error { return l.store.Close() }
 
 // Answers reports whether a member accepts a TLS connection from the given identity, which shows that it is running.
-func Answers(ctx context.Context, identity peer.Identity, member Contact) bool {
+func Answers(ctx context.Context, identity peer.Identity, member network.Contact) bool {
 	ctx, cancel := context.WithTimeout(ctx, discovery.ProbeTimeout)
 	defer cancel()
 	client := peer.NewClient(peer.ClientConfig{Identity: identity})
@@ -100,7 +101,7 @@ func ClusterExists(ctx context.Context, identity peer.Identity, secret []byte, a
 
 // Seed initializes a data directory without a log as that of a voter whose history starts with the machine's current state (R27).
 // It writes a snapshot at the machine's index with the given term, and an empty log. A voter without a peer address is standalone.
-func Seed(dataDir string, machine Machine, snapshots hraft.SnapshotStore, term uint64, voters []Contact) error {
+func Seed(dataDir string, machine Machine, snapshots hraft.SnapshotStore, term uint64, voters []network.Contact) error {
 	var configuration hraft.Configuration
 	for _, v := range voters {
 		configuration.Servers = append(configuration.Servers,

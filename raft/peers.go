@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/protocol"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -52,7 +53,7 @@ func (n *Node) Identity() peer.Identity { return n.config.TLS }
 // Invite offers an invitation for a new node on this node's peer port.
 func (n *Node) Invite(invitation peer.Invitation) error {
 	if n.peers.Listener() == nil {
-		return ErrAlone
+		return protocol.ErrAlone
 	}
 	return n.peers.Listener().Invite(invitation)
 }
@@ -67,7 +68,7 @@ func (n *Node) ServeCells(cells peer.Cells) {
 // DialCell connects to a node of another cell.
 func (n *Node) DialCell(ctx context.Context, address string, verify func(peer.Foreigner) error) (net.Conn, error) {
 	if n.peers.Client() == nil {
-		return nil, ErrAlone
+		return nil, protocol.ErrAlone
 	}
 	return n.peers.Client().DialCell(ctx, address, verify)
 }

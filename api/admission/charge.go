@@ -135,20 +135,6 @@ func (g *Gate) CountWork(p tenancy.Principal, rows uint64, ran time.Duration) {
 	g.count(p, meter.RequestCost{RowsOut: rows, ComputeUs: uint64(ran.Microseconds())})
 }
 
-// CountRun is CountWork, but counts all time since began for a query that has reached a limit, and nothing for another error.
-//
-// Deprecated: that includes waits. Use CountWork.
-func (g *Gate) CountRun(p tenancy.Principal, rows uint64, compute time.Duration, began time.Time, err error) {
-	done := meter.RequestCost{RowsOut: rows, ComputeUs: uint64(compute.Microseconds())}
-	if err != nil {
-		if refusal.CodeOf(err) != refusal.QueryLimitExceeded {
-			return
-		}
-		done.ComputeUs = uint64(time.Since(began).Microseconds())
-	}
-	g.count(p, done)
-}
-
 func (g *Gate) count(p tenancy.Principal, done meter.RequestCost) {
 	if p.Tenant().IsZero() || done == (meter.RequestCost{}) {
 		return

@@ -18,11 +18,11 @@ func (c *Cluster) StartBeside(t testing.TB, n int) *Cluster {
 func (c *Cluster) AddCell(t testing.TB, n int, name string, labels ...string) *Cluster {
 	t.Helper()
 	cell, home := c.StartBeside(t, n), c.Leader(t)
-	token, err := home.Service.InviteCell(t.Context(), c.Operator(t, home), cells.Invitation{Name: name, Labels: labels})
+	token, err := home.Service.Components().Cells.Invite(t.Context(), c.Operator(t, home), cells.Invitation{Name: name, Labels: labels})
 	if err != nil {
 		t.Fatal(err)
 	}
-	joined, err := cell.Nodes[0].Service.JoinCells(t.Context(), cell.Operator(t, cell.Nodes[0]), token.Text)
+	joined, err := cell.Nodes[0].Service.Components().Cells.Join(t.Context(), cell.Operator(t, cell.Nodes[0]), token.Text)
 	if err != nil {
 		t.Fatal(err)
 	}

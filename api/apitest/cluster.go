@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/api/rpc"
 	"github.com/hivellm/nexus/cmd/nexus/config"
@@ -218,19 +220,19 @@ func Authenticate(t testing.TB, n *Node, key string) tenancy.Principal {
 // Tenant creates a tenant without limits and a key for it, through the leader.
 func (c *Cluster) Tenant(t testing.TB, name string) (account tenancy.Account, key string) {
 	t.Helper()
-	return c.TenantWith(t, api.TenantSpec{Name: name})
+	return c.TenantWith(t, tenants.Spec{Name: name})
 }
 
 // TenantWith is Tenant with a plan or limits.
-func (c *Cluster) TenantWith(t testing.TB, spec api.TenantSpec) (account tenancy.Account, key string) {
+func (c *Cluster) TenantWith(t testing.TB, spec tenants.Spec) (account tenancy.Account, key string) {
 	t.Helper()
 	leader := c.Leader(t)
 	operator := c.Operator(t, leader)
-	account, err := leader.Service.CreateTenant(t.Context(), operator, spec)
+	account, err := leader.Service.Components().Tenants.Create(t.Context(), operator, spec)
 	if err != nil {
 		t.Fatal(err)
 	}
-	made, err := leader.Service.CreateKey(t.Context(), operator, api.KeySpec{
+	made, err := leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{
 		Tenant: account.ID.String(), Name: spec.Name, Functions: tenancy.EveryFunction(),
 	})
 	if err != nil {

@@ -10,6 +10,8 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -37,7 +39,7 @@ func (w *world) want(driver neo4j.DriverWithContext, query, part string) {
 
 // driverOf connects with a new key of a tenant.
 func (w world) driverOf(n *apitest.Node, tenant string, functions tenancy.FunctionSet) neo4j.DriverWithContext {
-	key, err := n.Service.CreateKey(w.context, w.cluster.Operator(w.t, n), api.KeySpec{Tenant: tenant, Name: "k", Functions: functions})
+	key, err := n.Service.Components().Keys.Create(w.context, w.cluster.Operator(w.t, n), keys.Spec{Tenant: tenant, Name: "k", Functions: functions})
 	w.must(err)
 	w.key = key.Text
 	apitest.Authenticate(w.t, n, w.key)
@@ -94,7 +96,7 @@ func TestAlgorithms_KeepThePlansLimits(t *testing.T) {
 	w := newWorld(t, 1)
 	n := w.cluster.Nodes[0]
 	limits := tenancy.Limits{MaxRelationships: tenancy.LimitOf(150), MaxQueryMemoryBytes: tenancy.LimitOf(4 << 20), RequestsPerSecond: tenancy.LimitOf(1000), Burst: tenancy.LimitOf(1000)}
-	tenant, err := n.Service.CreateTenant(w.context, w.cluster.Operator(t, n), api.TenantSpec{Name: "small", Plan: "free", Limits: limits})
+	tenant, err := n.Service.Components().Tenants.Create(w.context, w.cluster.Operator(t, n), tenants.Spec{Name: "small", Plan: "free", Limits: limits})
 	w.must(err)
 	driver := w.driverOf(n, tenant.ID.String(), tenancy.EveryFunction())
 	w.run(driver, ring)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -18,7 +18,7 @@ func TestBoundKey_HasItsHomeDatabase(t *testing.T) {
 	owner := w.driver("bolt", follower)
 	w.run(owner, "CREATE DATABASE sales")
 	sales, _ := tenancy.NewBinding([]string{"sales"}, "")
-	made, err := follower.Service.DeriveKey(w.context, apitest.Authenticate(t, follower, w.key), api.DerivedKeySpec{Name: "k", Functions: tenancy.EveryFunction(), Binding: sales}, nil)
+	made, err := follower.Service.Components().Keys.Derive(w.context, apitest.Authenticate(t, follower, w.key), keys.DerivedSpec{Name: "k", Functions: tenancy.EveryFunction(), Binding: sales}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

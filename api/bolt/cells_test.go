@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -57,7 +57,7 @@ func TestSession_FollowsItsTenantBetweenCells(t *testing.T) {
 	inTx.expect("SUCCESS")
 
 	wrong, _ := w.dial(0, 0, 0, 5)
-	revoked, err := cells["east"].Service.CreateKey(t.Context(), w.cluster.Operator(t, cells["east"]), api.KeySpec{Tenant: tenant.String(), Name: "k", Functions: tenancy.EveryFunction()})
+	revoked, err := cells["east"].Service.Components().Keys.Create(t.Context(), w.cluster.Operator(t, cells["east"]), keys.Spec{Tenant: tenant.String(), Name: "k", Functions: tenancy.EveryFunction()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -56,7 +56,7 @@ func TestDiscovery_AnswersForTheKey(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		made, err := leader.Service.CreateKey(t.Context(), w.cluster.Operator(t, leader), api.KeySpec{Tenant: tenant, Name: permissions, Functions: only})
+		made, err := leader.Service.Components().Keys.Create(t.Context(), w.cluster.Operator(t, leader), keys.Spec{Tenant: tenant, Name: permissions, Functions: only})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/bolt"
 	"github.com/hivellm/nexus/api/socket"
@@ -20,7 +20,7 @@ func limited(limits socket.Limits) apitest.Options {
 // useTenant makes the world's key one of a new tenant with the free plan, changed by limits.
 func (w *world) useTenant(name string, limits tenancy.Limits) tenancy.Principal {
 	w.t.Helper()
-	_, w.key = w.cluster.TenantWith(w.t, api.TenantSpec{Name: name, Plan: "free", Limits: limits})
+	_, w.key = w.cluster.TenantWith(w.t, tenants.Spec{Name: name, Plan: "free", Limits: limits})
 	return apitest.Authenticate(w.t, w.cluster.Nodes[0], w.key)
 }
 

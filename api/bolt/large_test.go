@@ -8,7 +8,7 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -18,7 +18,7 @@ import (
 func smallPlanWorld(t *testing.T, nodes int, options apitest.Options) *world {
 	options.TimeoutFactor = apitest.SteadyFactor
 	w := &world{t: t, cluster: apitest.StartWith(t, nodes, options), context: t.Context()}
-	_, w.key = w.cluster.TenantWith(t, api.TenantSpec{Name: "acme", Plan: "pro", Limits: tenancy.Limits{MaxQueryMemoryBytes: tenancy.LimitOf(18 << 20)}})
+	_, w.key = w.cluster.TenantWith(t, tenants.Spec{Name: "acme", Plan: "pro", Limits: tenancy.Limits{MaxQueryMemoryBytes: tenancy.LimitOf(18 << 20)}})
 	for _, n := range w.cluster.Nodes {
 		apitest.Authenticate(t, n, w.key)
 	}

@@ -7,7 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/bolt"
@@ -64,9 +65,9 @@ type matrix struct {
 	tenant   string
 }
 
-func (m *matrix) newKey(spec api.KeySpec) api.NewKey {
+func (m *matrix) newKey(spec keys.Spec) keys.Issued {
 	spec.Name = "walker"
-	made, err := m.node.Service.CreateKey(m.context, m.operator, spec)
+	made, err := m.node.Service.Components().Keys.Create(m.context, m.operator, spec)
 	m.must(err)
 	return made
 }
@@ -78,7 +79,7 @@ func (m *matrix) keyWith(functions []tenancy.Function) string {
 	}
 	only, err := tenancy.OnlyFunctions(names...)
 	m.must(err)
-	return m.newKey(api.KeySpec{Tenant: m.tenant, Functions: only}).Text
+	return m.newKey(keys.Spec{Tenant: m.tenant, Functions: only}).Text
 }
 
 func (m *matrix) loginWith(key string) *rawClient {
@@ -88,12 +89,12 @@ func (m *matrix) loginWith(key string) *rawClient {
 
 // losers returns a key and a tenant's key that are valid until lose is called.
 func (m *matrix) losers(name string) (revoked, suspended string, lose func()) {
-	key := m.newKey(api.KeySpec{Tenant: m.tenant, Functions: tenancy.EveryFunction()})
+	key := m.newKey(keys.Spec{Tenant: m.tenant, Functions: tenancy.EveryFunction()})
 	account, suspended := m.cluster.Tenant(m.t, name)
 	return key.Text, suspended, func() {
-		_, err := m.node.Service.RevokeKey(m.context, m.operator, key.Record.ID)
+		_, err := m.node.Service.Components().Keys.Revoke(m.context, m.operator, key.Record.ID)
 		m.must(err)
-		_, err = m.node.Service.UpdateTenant(m.context, m.operator, api.TenantChange{ID: account.ID.String(), Status: new(tenancy.StatusSuspended)})
+		_, err = m.node.Service.Components().Tenants.Update(m.context, m.operator, tenants.Change{ID: account.ID.String(), Status: new(tenancy.StatusSuspended)})
 		m.must(err)
 	}
 }
@@ -226,7 +227,7 @@ func (m *matrix) walkLogins() {
 		{"malformed", "bearer", "nx_live_x", unauthorized},
 		{"unknown", "basic", unknown.Reveal(), unauthorized},
 		{"revoked", "basic", revoked, unauthorized},
-		{"expired", "basic", m.newKey(api.KeySpec{Tenant: m.tenant, ExpiresAtMs: 1}).Text, unauthorized},
+		{"expired", "basic", m.newKey(keys.Spec{Tenant: m.tenant, ExpiresAtMs: 1}).Text, unauthorized},
 		{"suspended tenant", "basic", suspended, forbidden},
 	} {
 		credentials := options("scheme", c.scheme, "credentials", c.key)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -18,7 +18,7 @@ func TestSetMetaData_LastsUntilTheTransactionEnds(t *testing.T) {
 		get  = "CALL tx.getMetaData()"
 		show = "SHOW TRANSACTIONS YIELD currentQuery, metaData WHERE currentQuery STARTS WITH 'SHOW' RETURN metaData"
 	)
-	_, committed := w.cluster.TenantWith(t, api.TenantSpec{Name: "committed", Settings: tenancy.Settings{Isolation: new(tenancy.ReadCommitted)}})
+	_, committed := w.cluster.TenantWith(t, tenants.Spec{Name: "committed", Settings: tenancy.Settings{Isolation: new(tenancy.ReadCommitted)}})
 	for _, key := range []string{w.key, committed} {
 		w.key = key
 		driver := w.driver("bolt", w.cluster.Follower(t))

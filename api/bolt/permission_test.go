@@ -6,7 +6,7 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -39,7 +39,7 @@ func TestPermissions_AreThoseOfTheKey(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		made, err := n.Service.CreateKey(t.Context(), operator, api.KeySpec{Tenant: tenant.Tenant().String(), Name: granted.Name(), Functions: only})
+		made, err := n.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: tenant.Tenant().String(), Name: granted.Name(), Functions: only})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -60,7 +60,7 @@ func TestPermissions_AreThoseOfTheKey(t *testing.T) {
 				}
 			}
 		}
-		if _, err := n.Service.RevokeKey(t.Context(), operator, made.Record.ID); err != nil {
+		if _, err := n.Service.Components().Keys.Revoke(t.Context(), operator, made.Record.ID); err != nil {
 			t.Fatal(err)
 		}
 		_, err = session.Run(w.context, "RETURN 1", nil)

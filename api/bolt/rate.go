@@ -14,7 +14,7 @@ import (
 var errForwardAgain = errors.New("the message is for another cell")
 
 // turn returns the kind of the next statement. The transaction is nil if there is none.
-func (t *transaction) turn() ledger.TurnKind {
+func (t *explicitTx) turn() ledger.TurnKind {
 	switch {
 	case t == nil:
 		return ledger.TurnAlone

@@ -78,7 +78,7 @@ func TestRate_WaitEnds(t *testing.T) {
 		c.run("RETURN 1")
 		<-time.After(100 * time.Millisecond)
 		leader := w.cluster.Leader(w.t)
-		if _, err := leader.Service.RevokeKey(w.context, w.cluster.Operator(w.t, leader), p.KeyID()); err != nil {
+		if _, err := leader.Service.Components().Keys.Revoke(w.context, w.cluster.Operator(w.t, leader), p.KeyID()); err != nil {
 			w.t.Fatal(err)
 		}
 		c.expect("FAILURE revoked")

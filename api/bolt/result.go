@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/packstream"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
@@ -54,7 +54,7 @@ type result struct {
 
 	done    bool
 	held    int64 // what openResults counts for it
-	summary query.Summary
+	summary statement.Summary
 	err     error
 }
 
@@ -133,7 +133,7 @@ func (r *result) pass(row []byte) error {
 		return r.session.out.addFor(r.load, row)
 	}
 	if r.credit == everything && r.session.current.Permission == tenancy.FunctionCypherRead {
-		return &query.EnoughError{Rows: r.count}
+		return &statement.EnoughError{Rows: r.count}
 	}
 	return nil
 }
@@ -239,7 +239,7 @@ func (r *result) request(n int64, discard bool) error {
 }
 
 // finish ends the run of the statement. The error is the answer to the client's present request.
-func (r *result) finish(summary query.Summary, err error) error {
+func (r *result) finish(summary statement.Summary, err error) error {
 	r.done, r.summary, r.err, r.row = true, summary, err, nil
 	r.patience = running.Pauser{} // it refers to the query, with its text
 	s := r.session

@@ -65,7 +65,7 @@ type session struct {
 	work           work
 	look           *time.Timer // watches a long query
 	looking        atomic.Bool // look is running
-	tx             *transaction
+	tx             *explicitTx
 	results        openResults
 	usage          usage
 }

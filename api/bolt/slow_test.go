@@ -61,7 +61,7 @@ func TestCompute_LeavesOutTheWaitsForAClient(t *testing.T) {
 		}
 		<-time.After(time.Minute)
 		leader := w.cluster.Leader(w.t)
-		usage, err := leader.Service.UsageOf(w.t.Context(), apitest.Authenticate(w.t, leader, w.key))
+		usage, err := leader.Service.Components().Tenants.OwnUsage(w.t.Context(), apitest.Authenticate(w.t, leader, w.key))
 		if totals := usage.Running().Totals; err != nil || totals.Requests < 2 || totals.ComputeMs != 0 {
 			w.t.Errorf("got %+v and error %v, want no compute time", totals, err)
 		}

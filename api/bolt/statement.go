@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/hivellm/nexus/api/internal/traceparent"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -22,7 +22,7 @@ func (s *session) run(f []value.Value) error {
 	r := s.results.next()
 	r.session, r.inTx = s, s.tx != nil
 	s.beginRequest()
-	request := query.Request{
+	request := statement.Request{
 		Query: f[0].Str(), Parameters: f[1].Map(), Format: s.version.format(s.utc), Patience: &r.patience,
 		Route: "BOLT RUN", RequestID: s.id,
 	}
@@ -41,7 +41,7 @@ func (s *session) run(f []value.Value) error {
 }
 
 // execute admits a statement and runs it.
-func (s *session) execute(r *result, request query.Request, bookmarks []string) (err error) {
+func (s *session) execute(r *result, request statement.Request, bookmarks []string) (err error) {
 	defer func() {
 		if leftCell(err) {
 			s.endRequest()
@@ -71,7 +71,7 @@ func (s *session) execute(r *result, request query.Request, bookmarks []string) 
 }
 
 // admit admits a statement, and starts its time. BEGIN has passed the rate for the first one of its transaction.
-func (s *session) admit(request *query.Request) (leave func(), err error) {
+func (s *session) admit(request *statement.Request) (leave func(), err error) {
 	if err := s.client.Reserve(0); err != nil {
 		return nil, err
 	}
@@ -91,21 +91,21 @@ func (s *session) admit(request *query.Request) (leave func(), err error) {
 	return leave, nil
 }
 
-func (s *session) evaluate(ctx context.Context, r *result, request query.Request, bookmarks []string) (query.Summary, error) {
+func (s *session) evaluate(ctx context.Context, r *result, request statement.Request, bookmarks []string) (statement.Summary, error) {
 	service := s.server.config.Service
 	if r.inTx {
 		if s.tx.timedOut() {
-			return query.Summary{}, errTimedOut
+			return statement.Summary{}, errTimedOut
 		}
 		return s.tx.held.Cypher(ctx, request, r)
 	}
 	newest, err := service.NewestBookmark(s.principal.Tenant(), bookmarks)
 	if err != nil {
-		return query.Summary{}, err
+		return statement.Summary{}, err
 	}
 	request.Bookmark = newest
 	if newest != "" {
-		request.Consistency = query.Strong // at least as new as any bookmark
+		request.Consistency = statement.Strong // at least as new as any bookmark
 	}
 	return service.Cypher(ctx, request, r)
 }

@@ -13,7 +13,8 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/config"
@@ -132,7 +133,7 @@ func TestStatistics_BelongToOneDatabaseAndRankAcrossTenants(t *testing.T) {
 		Logger: slog.New(slog.NewTextHandler(logged, nil)), Settings: func(_ string, c *config.Config) { c.Log.SlowQuery = time.Nanosecond },
 	})
 	n := w.cluster.Nodes[0]
-	big, bigKey := w.cluster.TenantWith(t, api.TenantSpec{Name: "big", Plan: "pro"})
+	big, bigKey := w.cluster.TenantWith(t, tenants.Spec{Name: "big", Plan: "pro"})
 	const lookup = "MATCH (n:Order {number: ?}) RETURN n"
 	w.post(n, "/cypher", bigKey, "UNWIND range(1, 20000) AS i CREATE (:Order {number: i})")
 	for _, key := range []string{w.key, bigKey, bigKey} {
@@ -166,7 +167,7 @@ func TestStatistics_BelongToOneDatabaseAndRankAcrossTenants(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	narrow, err := n.Service.CreateKey(t.Context(), w.cluster.Operator(t, n), api.KeySpec{Tenant: big.ID.String(), Name: "k", Functions: reader})
+	narrow, err := n.Service.Components().Keys.Create(t.Context(), w.cluster.Operator(t, n), keys.Spec{Tenant: big.ID.String(), Name: "k", Functions: reader})
 	if err != nil {
 		t.Fatal(err)
 	}

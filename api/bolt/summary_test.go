@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -101,7 +101,7 @@ func TestTransaction_SaysThatItsQueryHasCommittedByItself(t *testing.T) {
 	c.expect("SUCCESS")
 	c.summary(batches)
 	none := tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(0), Burst: tenancy.LimitOf(0)}
-	if _, err := n.Service.UpdateTenant(w.context, w.cluster.Operator(t, n), api.TenantChange{ID: p.Tenant().String(), Limits: &none}); err != nil {
+	if _, err := n.Service.Components().Tenants.Update(w.context, w.cluster.Operator(t, n), tenants.Change{ID: p.Tenant().String(), Limits: &none}); err != nil {
 		t.Fatal(err)
 	}
 	apitest.WaitFor(t, "the new rate", func() bool { return n.Do("GET", "/stats", w.key, "").Code == http.StatusTooManyRequests })

@@ -10,7 +10,7 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/config"
@@ -23,7 +23,7 @@ func TestTraceparent_ReachesBothLogs(t *testing.T) {
 	w := newWorldWith(t, 3, apitest.Options{
 		Logger: slog.New(slog.NewTextHandler(logged, nil)), Settings: func(_ string, c *config.Config) { c.Log.SlowQuery = time.Nanosecond },
 	})
-	_, w.key = w.cluster.TenantWith(t, api.TenantSpec{Name: "traced", Plan: "pro"})
+	_, w.key = w.cluster.TenantWith(t, tenants.Spec{Name: "traced", Plan: "pro"})
 	far := w.cluster.AddCell(t, 1, "far").Nodes[0]
 
 	type expected struct {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/internal/traceparent"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/graph/value"
@@ -15,9 +15,9 @@ import (
 // endTimeout is how long the end of an abandoned transaction may take. It expires by itself later.
 const endTimeout = 5 * time.Second
 
-// transaction is the session's open transaction.
-type transaction struct {
-	held     *query.HeldTx
+// explicitTx is the session's open transaction.
+type explicitTx struct {
+	held     *transaction.HeldTx
 	database string
 	metadata *value.Map
 	ends     time.Time // by the client's own limit; zero for none
@@ -29,7 +29,7 @@ type transaction struct {
 }
 
 // bytes estimates what the transaction keeps on its connection; 0 for nil.
-func (t *transaction) bytes() int64 {
+func (t *explicitTx) bytes() int64 {
 	if t == nil {
 		return 0
 	}
@@ -37,10 +37,10 @@ func (t *transaction) bytes() int64 {
 }
 
 // mayHoldLocks reports whether it has a write that is not committed; false for nil.
-func (t *transaction) mayHoldLocks() bool { return t != nil && t.held.Writes() }
+func (t *explicitTx) mayHoldLocks() bool { return t != nil && t.held.Writes() }
 
 // left returns the time until the client's own limit; 0 if there is none.
-func (t *transaction) left() time.Duration {
+func (t *explicitTx) left() time.Duration {
 	if t.ends.IsZero() {
 		return 0
 	}
@@ -50,7 +50,7 @@ func (t *transaction) left() time.Duration {
 // errTimedOut ends a transaction whose client's own limit has passed.
 var errTimedOut = &failure{codeTimedOut, "The transaction took longer than its tx_timeout and was rolled back"}
 
-func (t *transaction) timedOut() bool {
+func (t *explicitTx) timedOut() bool {
 	return !t.ends.IsZero() && time.Now().After(t.ends) && !t.held.Committed()
 }
 
@@ -85,13 +85,13 @@ func (s *session) begin(f []value.Value) error {
 	if err != nil {
 		return err
 	}
-	opened := &transaction{database: s.named(options.database), metadata: options.metadata, filter: options.filter.over(s.filter), prepaid: true, epoch: s.epoch}
+	opened := &explicitTx{database: s.named(options.database), metadata: options.metadata, filter: options.filter.over(s.filter), prepaid: true, epoch: s.epoch}
 	idle := tx.MaxIdle
 	if options.timeout > 0 { // the locks of a silent client end with that time
 		opened.ends, idle = began.Add(options.timeout), min(idle, options.timeout)
 	}
 	err = s.during(func(ctx context.Context) (err error) {
-		opened.held, err = service.Transactions().Hold(ctx, s.principal, query.TxSpec{
+		opened.held, err = service.Transactions().Hold(ctx, s.principal, transaction.TxSpec{
 			Database: options.database, ReadOnly: options.readOnly, Bookmark: newest, Idle: idle,
 		})
 		return err
@@ -116,7 +116,7 @@ func (s *session) commit([]value.Value) error {
 		return errTimedOut
 	}
 	s.tx, s.stage = nil, ready
-	var done query.TxCommit
+	var done transaction.TxCommit
 	err := s.during(func(ctx context.Context) (err error) {
 		defer context.AfterFunc(ctx, ending.held.Disown)()
 		done, err = ending.held.Commit(s.patience) // a client that goes away does not end a commit that has begun

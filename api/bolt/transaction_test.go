@@ -7,7 +7,8 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/bolt"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 )
 
 type noRows struct{}
@@ -19,9 +20,9 @@ func TestCommit_AfterTheTimeoutFailsOnlyIfItRollsBack(t *testing.T) {
 	w := newWorld(t, 1)
 	n := w.cluster.Nodes[0]
 	for text, rolledBack := range map[string]bool{"CREATE ()": true, "CALL () { CREATE () } IN TRANSACTIONS": false} {
-		held, err := n.Service.Transactions().Hold(w.context, apitest.Authenticate(t, n, w.key), query.TxSpec{})
+		held, err := n.Service.Transactions().Hold(w.context, apitest.Authenticate(t, n, w.key), transaction.TxSpec{})
 		if err == nil {
-			_, err = held.Cypher(w.context, query.Request{Query: text}, noRows{})
+			_, err = held.Cypher(w.context, statement.Request{Query: text}, noRows{})
 		}
 		if err != nil {
 			t.Fatal(err)

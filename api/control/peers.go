@@ -40,11 +40,6 @@ type learned struct {
 	Unknown bool
 }
 
-// Learn reports whether LookUpKey succeeds.
-//
-// Deprecated: Use [Plane.LookUpKey], which tells an outage from an invalid key.
-func (p *Plane) Learn(keyID string) bool { return p.LookUpKey(keyID) == nil }
-
 // LookUpKey asks about a key that this node does not know, for at most hivehub.LearnWait. After nil the key may be known. The errors
 // are tenancy.ErrInvalidToken and ErrNotAsked.
 func (p *Plane) LookUpKey(keyID string) error {

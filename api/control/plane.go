@@ -11,8 +11,9 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/hubpoll"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -44,8 +45,8 @@ type Settings struct {
 
 // Node is what a plane needs from the group.
 type Node interface {
-	Self() raft.Contact
-	Leader() (raft.Contact, bool)
+	Self() network.Contact
+	Leader() (network.Contact, bool)
 	Call(ctx context.Context, nodeID, method string, request []byte) ([]byte, error)
 	HandleCall(method string, function tenancy.Function, handler peer.CallHandler)
 	WaitApplied(ctx context.Context, index uint64) error
@@ -57,7 +58,7 @@ type Config struct {
 	Machine *fsm.Machine
 	Node    Node
 	// Command proposes a system command in the term that this node leads, and waits for its outcome.
-	Command func(ctx context.Context, make func(fsm.Header) fsm.Command) (fsm.Result, error)
+	Command func(ctx context.Context, make func(command.Header) command.Command) (fsm.Result, error)
 	// Placer finds the cells of users; nil if all are this cluster's.
 	Placer hivehub.Placer
 	// Screen may correct a change before it is proposed; nil for none. After its error, the rest of the change is still proposed.
@@ -169,7 +170,7 @@ func (p *Plane) Propose(ctx context.Context, change hivehub.Change) (withheld er
 	if p.config.Screen != nil {
 		withheld = p.config.Screen(ctx, &change)
 	}
-	result, err := p.config.Command(ctx, func(h fsm.Header) fsm.Command { return &fsm.HubChange{Header: h, Change: change} })
+	result, err := p.config.Command(ctx, func(h command.Header) command.Command { return &command.HubChange{Header: h, Change: change} })
 	if err != nil {
 		return err
 	}
@@ -215,8 +216,8 @@ func (p *Plane) drop(ctx context.Context) error {
 		if len(due) == 0 {
 			return nil
 		}
-		_, err := p.config.Command(ctx, func(h fsm.Header) fsm.Command {
-			return &fsm.HubChange{Header: h, Drops: due, RetentionMs: p.config.Retention.Milliseconds()}
+		_, err := p.config.Command(ctx, func(h command.Header) command.Command {
+			return &command.HubChange{Header: h, Drops: due, RetentionMs: p.config.Retention.Milliseconds()}
 		})
 		if err != nil {
 			return err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -115,7 +116,7 @@ func suspectsOf(own []fsm.Vote, ballots []ballot) []fsm.Place {
 	}
 	for _, b := range ballots {
 		for _, p := range b.more.Impaired {
-			if len(suspects) < fsm.MaxMarkDigests {
+			if len(suspects) < command.MaxMarkDigests {
 				suspects[p.place()] = true
 			}
 		}

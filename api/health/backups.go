@@ -63,14 +63,14 @@ func (m *Monitor) backupFacts() backupFacts {
 func (m *Monitor) SetBackupsOff(off bool) { m.backupsOff.Store(off) }
 
 // RememberBackups records in the log, while this node leads, that the cluster has backups or that they were switched off.
-func (m *Monitor) RememberBackups(ctx context.Context, propose func(context.Context, func(fsm.Header) fsm.Command) (fsm.Result, error)) {
+func (m *Monitor) RememberBackups(ctx context.Context, propose func(context.Context, func(command.Header) command.Command) (fsm.Result, error)) {
 	repeat(ctx, func() {
 		expected := m.config.Machine.ExpectsBackups()
 		wanted := m.backupFacts().Known || expected && !m.backupsOff.Load()
 		if wanted == expected || m.config.Machine.FeatureLevel() < command.LevelExpectBackups {
 			return
 		}
-		_, _ = propose(ctx, func(h fsm.Header) fsm.Command { return &command.ExpectBackups{Header: h, Expected: wanted} }) // the next step repeats it
+		_, _ = propose(ctx, func(h command.Header) command.Command { return &command.ExpectBackups{Header: h, Expected: wanted} }) // the next step repeats it
 	})
 }
 

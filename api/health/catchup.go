@@ -4,11 +4,12 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/retention"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 // catchingUp is trouble for a member that receives a snapshot, or replays the log that the leader has kept for it.
-func catchingUp(m raft.Member) (fault, remedy string) {
+func catchingUp(m survey.Member) (fault, remedy string) {
 	if m.Progress == nil || m.Disk.Short() || m.DiskStall > 0 {
 		return "", ""
 	}
@@ -17,7 +18,7 @@ func catchingUp(m raft.Member) (fault, remedy string) {
 		if fault = "receives a snapshot " + pace(*m.Progress); b.SnapshotBytes > 0 {
 			fault += fmt.Sprintf(" (%s of %s sent), and then %s", Size(uint64(b.SentBytes)), Size(uint64(b.SnapshotBytes)), backlogText(b))
 		}
-	case b.Replaying && m.State == raft.StateAlive:
+	case b.Replaying && m.State == survey.StateAlive:
 		fault = fmt.Sprintf("is %d entries behind and %s", m.Behind, backlogText(b))
 	default:
 		return "", ""
@@ -29,7 +30,7 @@ func catchingUp(m raft.Member) (fault, remedy string) {
 }
 
 // backlogText describes the log that a member or an archive lacks, to follow its name.
-func backlogText(b raft.Backlog) string {
+func backlogText(b retention.Status) string {
 	text := "needs " + Size(uint64(b.LogBytes)) + " of log"
 	switch {
 	case b.Dropped:
@@ -46,7 +47,7 @@ func backlogText(b raft.Backlog) string {
 }
 
 // withBacklog adds to the finding of an archive that it catches up.
-func withBacklog(f Finding, b raft.Backlog) Finding {
+func withBacklog(f Finding, b retention.Status) Finding {
 	if !b.Replaying {
 		return f
 	}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 // The thresholds of docs/HEALTH.md.
@@ -29,7 +29,7 @@ const (
 var checks = []struct {
 	name      string
 	cluster   func(*facts) Finding
-	member    func(*facts, raft.Member) Finding
+	member    func(*facts, survey.Member) Finding
 	examined  func(examination) Finding
 	silentToo bool
 }{
@@ -68,7 +68,7 @@ func checkQuorum(f *facts) Finding {
 	return OK.Because("%s", s.Text)
 }
 
-func checkLag(f *facts, m raft.Member) Finding {
+func checkLag(f *facts, m survey.Member) Finding {
 	fault, remedy := trouble(m, f.Quorum)
 	switch progress, _ := catchingUp(m); {
 	case progress != "":
@@ -83,7 +83,7 @@ func checkLag(f *facts, m raft.Member) Finding {
 	return OK.Because("%d entries behind", m.Behind)
 }
 
-func checkDisk(f *facts, m raft.Member) Finding {
+func checkDisk(f *facts, m survey.Member) Finding {
 	free := Size(m.DiskFree) + " free"
 	if m.DiskTotal > 0 {
 		free += " of " + Size(m.DiskTotal)
@@ -107,7 +107,7 @@ func checkDisk(f *facts, m raft.Member) Finding {
 }
 
 // lacksRoomForSnapshot returns how many bytes a member lacks for the largest snapshot that another one might send.
-func lacksRoomForSnapshot(f *facts, m raft.Member) (missingBytes uint64) {
+func lacksRoomForSnapshot(f *facts, m survey.Member) (missingBytes uint64) {
 	room := f.examined[m.ID].SnapshotRoomBytes
 	for id, other := range f.examined {
 		if id != m.ID && room > 0 && other.StoreBytes > room {
@@ -118,10 +118,10 @@ func lacksRoomForSnapshot(f *facts, m raft.Member) (missingBytes uint64) {
 }
 
 // clockOffset returns how far a member's clock is ahead of the median of those that answer.
-func clockOffset(status raft.Status, m raft.Member) time.Duration {
+func clockOffset(status survey.Status, m survey.Member) time.Duration {
 	offsets := []time.Duration{m.ClockOffset}
 	for _, other := range status.Members {
-		if other.State == raft.StateAlive && other.ID != m.ID {
+		if other.State == survey.StateAlive && other.ID != m.ID {
 			offsets = append(offsets, other.ClockOffset)
 		}
 	}
@@ -129,7 +129,7 @@ func clockOffset(status raft.Status, m raft.Member) time.Duration {
 	return m.ClockOffset - (offsets[(len(offsets)-1)/2]+offsets[len(offsets)/2])/2
 }
 
-func checkClock(f *facts, m raft.Member) Finding {
+func checkClock(f *facts, m survey.Member) Finding {
 	const remedy = "synchronize its clock: timedatectl set-ntp true"
 	switch off := clockOffset(f.Status, m).Abs().Round(time.Millisecond); {
 	case off > clockFailure:
@@ -141,7 +141,7 @@ func checkClock(f *facts, m raft.Member) Finding {
 	}
 }
 
-func checkCertificates(f *facts, m raft.Member) Finding {
+func checkCertificates(f *facts, m survey.Member) Finding {
 	var told []string
 	least, remedy := math.Inf(1), ""
 	for _, c := range []struct {
@@ -218,7 +218,7 @@ func checkVersions(f *facts) Finding {
 	var builds, told []string
 	possible := uint32(math.MaxUint32)
 	for _, m := range f.Members {
-		if possible = min(possible, m.Level); m.State == raft.StateAlive {
+		if possible = min(possible, m.Level); m.State == survey.StateAlive {
 			build := fmt.Sprintf("%s for feature level %d", Build(m.Version, m.Revision), m.Level)
 			builds, told = append(builds, build), append(told, m.Title()+" runs "+build)
 		}

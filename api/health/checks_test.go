@@ -13,14 +13,16 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/replication"
 	"github.com/hivellm/nexus/raft/reserve"
+	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // world is a healthy cluster of three, and its leader n1 to be changed.
 type world struct {
 	facts
-	m *raft.Member
+	m *survey.Member
 	e examination
 }
 
@@ -29,7 +31,7 @@ func complaints(t *testing.T, change func(*world)) (text string) {
 	w := world{e: examination{Host: Host{MaxFiles: 65536}, Compared: true, AccessChecked: true, Erasure: &types.NodeErasure{}}}
 	w.Leader, w.level, w.hub.State, w.examined = "n1", 7, hivehub.StateFresh, map[string]examination{}
 	for _, id := range []string{"n1", "n2", "n3"} {
-		w.Members = append(w.Members, raft.Member{ID: id, Voter: true, State: raft.StateAlive, Level: 7, Version: "1", DiskFree: 500, DiskTotal: 1000})
+		w.Members = append(w.Members, survey.Member{ID: id, Voter: true, State: survey.StateAlive, Level: 7, Version: "1", DiskFree: 500, DiskTotal: 1000})
 		w.examined[id] = w.e
 	}
 	w.m = &w.Members[0]
@@ -72,7 +74,7 @@ func TestChecks_NameEachFault(t *testing.T) {
 		want   string
 		change func(*world)
 	}{
-		{"warning quorum: 2 of 3: another loss stops writes\nfailure lag n1: does not answer", func(w *world) { w.m.State = raft.StateDead }},
+		{"warning quorum: 2 of 3: another loss stops writes\nfailure lag n1: does not answer", func(w *world) { w.m.State = survey.StateDead }},
 		{"warning disks n1: 500 B free of 1000 B: after a long absence it would have no room for a snapshot", func(w *world) {
 			other := w.examined["n2"]
 			other.StoreBytes, w.e.SnapshotRoomBytes = 900, 800
@@ -91,10 +93,10 @@ func TestChecks_NameEachFault(t *testing.T) {
 		{"warning backups n1: old backups are not deleted", func(w *world) { w.e.Backups = backups(func(b *Backups) { b.PruneError = "403" }) }},
 		{"warning quorum: 2 of 2 voters, tolerates 0 failures", func(w *world) { w.m.Voter = false }},
 		{"warning lag n1: is 5000 entries behind and is catching up at 900 entries/s, about 7s left", func(w *world) {
-			w.m.Behind, w.m.Progress = 5000, &raft.Progress{EntriesPerSecond: 900, Left: 7 * time.Second}
+			w.m.Behind, w.m.Progress = 5000, &replication.Progress{EntriesPerSecond: 900, Left: 7 * time.Second}
 		}},
 		{"warning lag n1: receives a snapshot at 2.0 MiB/s, about 1m0s left", func(w *world) {
-			w.m.State, w.m.Progress = raft.StateSuspect, &raft.Progress{BytesPerSecond: 2 << 20, Left: time.Minute}
+			w.m.State, w.m.Progress = survey.StateSuspect, &replication.Progress{BytesPerSecond: 2 << 20, Left: time.Minute}
 		}},
 		{"warning erasure n1: it is starting, or runs a release", func(w *world) { w.e.Erasure = nil }},
 		{"warning erasure n1: overdue since 2027-01-31T12:00:00Z: it waits for n2", func(w *world) {

@@ -9,7 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -31,7 +31,7 @@ const (
 
 // facts are all that the checks go by.
 type facts struct {
-	raft.Status
+	survey.Status
 	examined map[string]examination // by node id
 	hub      control.Status
 	settings []members.NodeSettings
@@ -84,9 +84,9 @@ func (f *facts) diagnose() (d Diagnosis) {
 			e.Backups.elsewhere = f.anyHasBackups()
 			d.Pending = d.Pending || e.Recounting
 			switch {
-			case check.member != nil && (m.State == raft.StateAlive || check.silentToo):
+			case check.member != nil && (m.State == survey.StateAlive || check.silentToo):
 				d.Add(check.name, m.Title(), check.member(f, m))
-			case m.State != raft.StateAlive:
+			case m.State != survey.StateAlive:
 			case examined:
 				d.Add(check.name, m.Title(), check.examined(e))
 			default:

@@ -11,8 +11,8 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/hivehub"
-	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/reserve"
+	"github.com/hivellm/nexus/raft/retention"
 )
 
 // methodExamine asks a node for its examination.
@@ -55,7 +55,7 @@ type examination struct {
 	Backups       backupFacts
 	Erasure       *types.NodeErasure // nil from an earlier release
 
-	ArchiveBacklog, TargetBacklog raft.Backlog
+	ArchiveBacklog, TargetBacklog retention.Status
 
 	Reports hivehub.ReportFaults // zero unless this node leads
 	Hub     control.Faults       // likewise

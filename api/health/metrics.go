@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 // Describe implements prometheus.Collector. It describes nothing, since the members vary.
@@ -58,7 +58,7 @@ type gauges struct {
 	labels prometheus.Labels
 }
 
-func (g gauges) own(status raft.Status, m raft.Member) {
+func (g gauges) own(status survey.Status, m survey.Member) {
 	g.with(prometheus.Labels{"version": m.Version, "revision": m.Revision, "goversion": runtime.Version(), "node": m.Name}).
 		add("nexus_build_info", "Always 1; the labels name the node and its binary.", 1)
 	g.add("nexus_disk_free_bytes", "Free space on the disk of the data directory.", float64(m.DiskFree))
@@ -77,10 +77,10 @@ func (g gauges) certificate(name string, expiry time.Time) {
 	}
 }
 
-func (g gauges) peer(m raft.Member) {
+func (g gauges) peer(m survey.Member) {
 	g.flag("nexus_peer_voter", "1 if the peer is a voter.", m.Voter)
 	g.flag("nexus_peer_healthy", "1 while the peer responds to this node and is replicating the log.", m.Healthy())
-	if m.State == raft.StateAlive {
+	if m.State == survey.StateAlive {
 		g.add("nexus_peer_lag_entries", "Committed log entries that the peer has not applied.", float64(m.Behind))
 	}
 	if m.Progress != nil {

@@ -7,8 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/replication"
 	"github.com/hivellm/nexus/raft/reserve"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 // Condition is the state of a cluster in one word.
@@ -37,7 +38,7 @@ func (s Summary) String() string {
 }
 
 // Summarize describes a status.
-func Summarize(status raft.Status) Summary {
+func Summarize(status survey.Status) Summary {
 	voters := status.Voters()
 	count := fmt.Sprintf("%d of %s", voters.Answering, plural(voters.Voters, "voter"))
 	var steps []string
@@ -45,7 +46,7 @@ func Summarize(status raft.Status) Summary {
 	for _, m := range status.Members {
 		if fault, remedy := trouble(m, status.Quorum); m.Voter && fault != "" {
 			steps = append(steps, fmt.Sprintf("%s %s: %s", m.Title(), fault, remedy))
-			short, gone = short || m.Disk.Short(), gone || m.State != raft.StateAlive
+			short, gone = short || m.Disk.Short(), gone || m.State != survey.StateAlive
 		}
 	}
 	s := Summary{Degraded, count + ", tolerates " + plural(status.FailuresTolerated, "failure"), strings.Join(steps, "; ")}
@@ -71,7 +72,7 @@ func Summarize(status raft.Status) Summary {
 }
 
 // trouble returns what is wrong with a member, to follow its name, and what helps; "" if nothing is.
-func trouble(m raft.Member, quorum bool) (fault, remedy string) {
+func trouble(m survey.Member, quorum bool) (fault, remedy string) {
 	if fault, remedy = catchingUp(m); fault != "" {
 		return fault, remedy
 	}
@@ -82,9 +83,9 @@ func trouble(m raft.Member, quorum bool) (fault, remedy string) {
 			"start the other voters, enlarge its disk, or restart it with: nexus serve --discard-store"
 	case m.Progress != nil && m.Progress.MissingBytes > 0:
 		return "needs " + Size(m.Progress.MissingBytes) + " more disk space to receive a snapshot", remedyDisk
-	case m.State != raft.StateAlive && quorum:
+	case m.State != survey.StateAlive && quorum:
 		return "does not answer", "start it or " + network + " (if it is permanently lost: nexus cluster remove " + m.Title() + ")"
-	case m.State != raft.StateAlive:
+	case m.State != survey.StateAlive:
 		return "does not answer", "start it or " + network
 	case m.DiskStall > 0:
 		return diskStall(m), remedyStall
@@ -102,17 +103,17 @@ const remedyDisk = "free space on its disk or enlarge it; it resumes automatical
 
 const remedyStall = "check its storage; it resumes automatically, or exits at disk.stall_limit"
 
-func diskStall(m raft.Member) string {
+func diskStall(m survey.Member) string {
 	return fmt.Sprintf("has waited %v for its disk", m.DiskStall.Round(time.Second))
 }
 
 // Note describes a member that is in trouble or catches up, to follow its name; "" for others.
-func Note(m raft.Member) string {
+func Note(m survey.Member) string {
 	if fault, _ := trouble(m, true); fault != "" {
 		return fault
 	}
 	switch {
-	case m.Progress == nil || m.Role != raft.RoleLearner && m.Behind <= MaxLag:
+	case m.Progress == nil || m.Role != survey.RoleLearner && m.Behind <= MaxLag:
 		return ""
 	case m.Progress.Left == 0 && m.Behind <= MaxLag:
 		return fmt.Sprintf("has caught up (%.0f entries/s), and votes within seconds", m.Progress.EntriesPerSecond)
@@ -120,7 +121,7 @@ func Note(m raft.Member) string {
 	return fmt.Sprintf("is %d entries behind and is catching up %s", m.Behind, pace(*m.Progress))
 }
 
-func pace(p raft.Progress) string {
+func pace(p replication.Progress) string {
 	speed := fmt.Sprintf("at %.0f entries/s", p.EntriesPerSecond)
 	if p.BytesPerSecond > 0 {
 		speed = "at " + Size(uint64(p.BytesPerSecond)) + "/s"

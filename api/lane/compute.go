@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/migration"
@@ -22,7 +23,7 @@ type member struct {
 
 	// write is nil if the job changed nothing. Its result is then withheld until the version that it read has been
 	// applied.
-	write    *fsm.GraphWrite
+	write    *command.GraphWrite
 	encoded  []byte
 	dryRun   *fsm.DryRun
 	watch    *fsm.Watch
@@ -282,7 +283,7 @@ func (l *lane) checkCapacity(base, built *graph.Graph) error {
 
 // addRows stores the result rows in the command if another node may need them: to replay an idempotent request, or to
 // answer a forwarded one.
-func addRows(m *member, write *fsm.GraphWrite) {
+func addRows(m *member, write *command.GraphWrite) {
 	switch job := m.ticket.job; {
 	case job.Idempotency != nil:
 		write.Rows = recordedRows(m.result)
@@ -301,7 +302,7 @@ func (l *lane) stageViolation(m *member, base *graph.Graph, stamp graph.Stamp, r
 	return l.dryRun(m, write, base, draft.Graph())
 }
 
-func (l *lane) dryRun(m *member, write *fsm.GraphWrite, base, built *graph.Graph) (*member, *graph.Graph) {
+func (l *lane) dryRun(m *member, write *command.GraphWrite, base, built *graph.Graph) (*member, *graph.Graph) {
 	dryRun, err := l.set.config.Machine.DryRun(write, base, built)
 	if err == nil {
 		m.encoded, err = l.set.config.Machine.Encode(write)
@@ -314,9 +315,9 @@ func (l *lane) dryRun(m *member, write *fsm.GraphWrite, base, built *graph.Graph
 	return m, built
 }
 
-func (l *lane) command(m *member, changes graph.Changes) *fsm.GraphWrite {
-	return &fsm.GraphWrite{
-		Header:      fsm.Header{Term: l.term, TimeMs: l.set.config.NowMs(), Request: m.ticket.job.Request},
+func (l *lane) command(m *member, changes graph.Changes) *command.GraphWrite {
+	return &command.GraphWrite{
+		Header:      command.Header{Term: l.term, TimeMs: l.set.config.NowMs(), Request: m.ticket.job.Request},
 		Tenant:      l.place.Tenant,
 		Database:    l.place.Database,
 		Idempotency: m.ticket.job.Idempotency,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/migration"
@@ -75,9 +76,9 @@ type Job struct {
 	// Options holds the query's parameters, the statement's timestamp and the tenant's limits.
 	Options cypher.Options
 	// Request identifies the write in the Raft log, so that a node can watch for its outcome. It must not be zero.
-	Request fsm.RequestID
+	Request command.RequestID
 	// Idempotency is the client's idempotency key, or nil if the client sent none.
-	Idempotency *fsm.IdempotencyKey
+	Idempotency *command.IdempotencyKey
 	// Forwarded means that another node received the request. A small result is then included in the log command, so
 	// that the other node can still answer its client if this node fails.
 	Forwarded bool

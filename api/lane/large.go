@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft/proposer"
 )
@@ -47,7 +48,7 @@ func (l *Lanes) pace() pace {
 }
 
 // anyPart is a sample command, used to ask whether the cluster's feature level supports writes in parts.
-var anyPart = &fsm.GraphWrite{Part: &fsm.WritePart{}}
+var anyPart = &command.GraphWrite{Part: &command.Part{}}
 
 // largeWrite is the state of a write that is being proposed in parts.
 type largeWrite struct {
@@ -112,7 +113,7 @@ func (w *largeWrite) end() {
 	}
 	l, m, last := w.lane, w.member, w.draft.LastPart()
 	write := l.command(m, last.Changes)
-	write.Part = &fsm.WritePart{Number: w.number, Last: true}
+	write.Part = &command.Part{Number: w.number, Last: true}
 	addRows(m, write)
 	if m, _ = l.dryRun(m, write, last.On, last.Built); m.write == nil {
 		w.abort()
@@ -141,9 +142,9 @@ func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 	if err := l.checkCapacity(w.base, p.Built); err != nil {
 		return next, err
 	}
-	write := &fsm.GraphWrite{
-		Header: fsm.Header{Term: l.term, TimeMs: l.set.config.NowMs()}, Tenant: l.place.Tenant, Database: l.place.Database,
-		Changes: p.Changes, Part: &fsm.WritePart{Number: w.number},
+	write := &command.GraphWrite{
+		Header: command.Header{Term: l.term, TimeMs: l.set.config.NowMs()}, Tenant: l.place.Tenant, Database: l.place.Database,
+		Changes: p.Changes, Part: &command.Part{Number: w.number},
 	}
 	if w.number == 0 {
 		write.Idempotency = w.ticket.job.Idempotency
@@ -247,8 +248,8 @@ func (w *largeWrite) abort() {
 	if w.number == 0 {
 		return
 	}
-	encoded, err := l.set.config.Machine.Encode(&fsm.GiveUpWrite{
-		Header: fsm.Header{Term: l.term, TimeMs: l.set.config.NowMs()}, Tenant: l.place.Tenant, Database: l.place.Database,
+	encoded, err := l.set.config.Machine.Encode(&command.GiveUpWrite{
+		Header: command.Header{Term: l.term, TimeMs: l.set.config.NowMs()}, Tenant: l.place.Tenant, Database: l.place.Database,
 	})
 	if err == nil {
 		l.set.config.Node.ProposeAll(l.alive, [][]byte{encoded}, l.term)

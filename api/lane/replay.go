@@ -10,13 +10,14 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/cypher"
 )
 
 // Limits of a single write command: the number of operations and their encoded size (R7).
 const (
 	MaxOperations   = 50_000
-	MaxCommandBytes = fsm.MaxCommandBytes - 64<<10 // leaves room for the command's other fields
+	MaxCommandBytes = command.MaxBytes - 64<<10 // leaves room for the command's other fields
 )
 
 const (
@@ -46,7 +47,7 @@ func (l *lane) replay(m *member) bool {
 
 // Replay returns the recorded result for an idempotency key, and whether there is one. Callers use it when an attempt
 // has ended without a known outcome.
-func Replay(machine *fsm.Machine, place fsm.Place, key *fsm.IdempotencyKey) (Result, bool, error) {
+func Replay(machine *fsm.Machine, place fsm.Place, key *command.IdempotencyKey) (Result, bool, error) {
 	record, ok := machine.PartRecord(place.Tenant, key)
 	switch {
 	case !ok:
@@ -61,7 +62,7 @@ func Replay(machine *fsm.Machine, place fsm.Place, key *fsm.IdempotencyKey) (Res
 // ResultFromApply builds the result of a forwarded write from the command as this node applied it. The idempotency
 // record takes precedence, because a command that only records a constraint violation is applied like a successful
 // write.
-func ResultFromApply(machine *fsm.Machine, place fsm.Place, key *fsm.IdempotencyKey, applied fsm.Result) (Result, error) {
+func ResultFromApply(machine *fsm.Machine, place fsm.Place, key *command.IdempotencyKey, applied fsm.Result) (Result, error) {
 	switch {
 	case applied.Err != nil:
 		return Result{}, applied.Err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/proposer"
 )
 
@@ -93,7 +94,7 @@ func (l *lane) outcome(m *member, outcome fsm.WatchOutcome) (again bool) {
 
 // recorded returns the result of a write that this node did not see applied. Without an idempotency record, the outcome
 // is unknown.
-func (l *lane) recorded(key *fsm.IdempotencyKey) (Result, error) {
+func (l *lane) recorded(key *command.IdempotencyKey) (Result, error) {
 	if key != nil {
 		if result, found, err := Replay(l.set.config.Machine, l.place, key); found {
 			return result, err

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/proposer"
 )
 
@@ -14,18 +15,18 @@ import (
 func NowMs() int64 { return time.Now().UnixMilli() }
 
 // NewRequestID returns a random id for a write without an idempotency key (R10).
-func NewRequestID() (id fsm.RequestID) {
+func NewRequestID() (id command.RequestID) {
 	rand.Read(id[:]) // never fails
 	return id
 }
 
 // Command proposes one system command in the term that this node leads, and waits for its outcome as a lane does (R8, R10).
-func (l *Leader) Command(ctx context.Context, make func(fsm.Header) fsm.Command) (fsm.Result, error) {
+func (l *Leader) Command(ctx context.Context, make func(command.Header) command.Command) (fsm.Result, error) {
 	term := l.term()
 	if term == 0 {
 		return fsm.Result{}, ErrNotTaken
 	}
-	header := fsm.Header{Term: term, TimeMs: l.node.NowMs(), Request: NewRequestID()}
+	header := command.Header{Term: term, TimeMs: l.node.NowMs(), Request: NewRequestID()}
 	encoded, err := l.machine.Encode(make(header))
 	if err != nil {
 		return fsm.Result{}, err

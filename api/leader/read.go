@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/protocol"
 )
 
 // Confirm returns the read index for a term that this node leads (R3), or ErrNotTaken if the term is over.
 func (l *Leader) Confirm(ctx context.Context, term uint64) (uint64, error) {
 	index, err := l.node.ConfirmTerm(ctx, term)
-	if errors.Is(err, raft.ErrNoLeader) {
+	if errors.Is(err, protocol.ErrNoLeader) {
 		return 0, fmt.Errorf("%w: %w", ErrNotTaken, err)
 	}
 	return index, err
@@ -21,10 +21,10 @@ func (l *Leader) Confirm(ctx context.Context, term uint64) (uint64, error) {
 // and finally returns ErrNone.
 func (l *Leader) ReadIndex(ctx context.Context) (uint64, error) {
 	index, err := l.node.ReadIndex(ctx)
-	if !errors.Is(err, raft.ErrNoLeader) {
+	if !errors.Is(err, protocol.ErrNoLeader) {
 		return index, err
 	}
-	for again := NewAttempts(ctx); errors.Is(err, raft.ErrNoLeader); index, err = l.node.ReadIndex(ctx) {
+	for again := NewAttempts(ctx); errors.Is(err, protocol.ErrNoLeader); index, err = l.node.ReadIndex(ctx) {
 		if !again.Pause() {
 			return 0, fmt.Errorf("%w: %w", ErrNone, err)
 		}

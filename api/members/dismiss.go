@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -20,7 +20,7 @@ func (g *Group) Dismiss(ctx context.Context, nodeID string) (changed bool, err e
 		return false, err
 	}
 	event, step := "cluster.auto_remove", g.removeMember
-	if m.State == raft.StateAlive {
+	if m.State == survey.StateAlive {
 		if g.leaving(nodeID) {
 			return false, nil
 		}

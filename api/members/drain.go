@@ -10,7 +10,9 @@ import (
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/raft/protocol"
+	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -93,7 +95,7 @@ func (g *Group) DrainOf(ctx context.Context, p tenancy.Principal, name string) (
 }
 
 // heldBy describes what a drain waits for.
-func heldBy(m raft.Member, status raft.Status, w Work, answers bool, left raft.Loss) string {
+func heldBy(m survey.Member, status survey.Status, w Work, answers bool, left survey.Loss) string {
 	switch {
 	case status.Leader == "":
 		return "the cluster has no leader now"
@@ -156,8 +158,8 @@ func (g *Group) undrainMember(ctx context.Context, _ tenancy.Principal, name str
 }
 
 func (g *Group) markMember(ctx context.Context, id string, draining bool) (string, uint64, error) {
-	result, err := g.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.MarkMember{Header: h, NodeID: id, Draining: draining}
+	result, err := g.config.Leader.Command(ctx, func(h command.Header) command.Command {
+		return &command.MarkMember{Header: h, NodeID: id, Draining: draining}
 	})
 	return id, result.Index, err
 }
@@ -173,7 +175,7 @@ func (g *Group) removeMember(ctx context.Context, _ tenancy.Principal, name stri
 	switch {
 	case err != nil:
 		return "", 0, err
-	case m.State == raft.StateAlive:
+	case m.State == survey.StateAlive:
 		return "", 0, &refusal.Error{Code: refusal.Conflict, Detail: fmt.Sprintf("%s is still responding: drain a running node instead of removing it", m.Title()),
 			Hint: "nexus cluster drain " + m.Title() + " --wait"}
 	}
@@ -188,13 +190,13 @@ func (g *Group) removeMember(ctx context.Context, _ tenancy.Principal, name stri
 }
 
 func (g *Group) proposeRemoval(ctx context.Context, id string) (uint64, error) {
-	result, err := g.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command { return &fsm.RemoveMember{Header: h, NodeID: id} })
+	result, err := g.config.Leader.Command(ctx, func(h command.Header) command.Command { return &command.RemoveMember{Header: h, NodeID: id} })
 	return result.Index, err
 }
 
 // expel removes a node from the configuration. If leadership is lost, the next leader does it.
 func (g *Group) expel(ctx context.Context, id string) error {
-	if err := g.config.Node.Membership().Expel(ctx, id); err != nil && !errors.Is(err, raft.ErrNotLeader) {
+	if err := g.config.Node.Membership().Expel(ctx, id); err != nil && !errors.Is(err, protocol.ErrNotLeader) {
 		return fmt.Errorf("the node is removed, but is still in the configuration: %w", err)
 	}
 	return nil
@@ -202,7 +204,7 @@ func (g *Group) expel(ctx context.Context, id string) error {
 
 // checkQuorum refuses what would cost the quorum, with the numbers and a command that helps (docs/CLUSTER.md). Nodes that are
 // already leaving count as gone.
-func (g *Group) checkQuorum(status raft.Status, m raft.Member, doing string) error {
+func (g *Group) checkQuorum(status survey.Status, m survey.Member, doing string) error {
 	if !m.Voter {
 		return nil
 	}
@@ -214,7 +216,7 @@ func (g *Group) checkQuorum(status raft.Status, m raft.Member, doing string) err
 }
 
 // quorumRefusal returns the refusal, which describes what would be left without the member.
-func quorumRefusal(m raft.Member, left raft.Loss, doing string) *refusal.Error {
+func quorumRefusal(m survey.Member, left survey.Loss, doing string) *refusal.Error {
 	if left.Voters == 0 {
 		return &refusal.Error{Code: refusal.Conflict, Detail: fmt.Sprintf("%s %s would leave no voter", doing, m.Title()),
 			Hint: "let another node join first: nexus cluster init --add"}

@@ -6,32 +6,32 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 func TestDrain_SaysWhatHoldsIt(t *testing.T) {
-	m, status := raft.Member{ID: "a", Name: "n1", Voter: true}, raft.Status{Leader: "b"}
-	bearable, not := raft.Loss{Voters: 2, Answering: 2}, raft.Loss{Voters: 2, Answering: 1, Silent: []string{"n3"}}
+	m, status := survey.Member{ID: "a", Name: "n1", Voter: true}, survey.Status{Leader: "b"}
+	bearable, not := survey.Loss{Voters: 2, Answering: 2}, survey.Loss{Voters: 2, Answering: 1, Silent: []string{"n3"}}
 	learner := m
 	learner.Voter = false
 	for _, one := range []struct {
-		member raft.Member
-		status raft.Status
+		member survey.Member
+		status survey.Status
 		work   Work
 		silent bool
-		left   raft.Loss
+		left   survey.Loss
 		says   string
 	}{
-		{m, raft.Status{}, Work{}, false, bearable, "no leader"}, {m, status, Work{}, true, bearable, "does not answer"}, {m, status, Work{}, false, bearable, "not received the drain request"},
+		{m, survey.Status{}, Work{}, false, bearable, "no leader"}, {m, status, Work{}, true, bearable, "does not answer"}, {m, status, Work{}, false, bearable, "not received the drain request"},
 		{m, status, Work{Draining: true, Transactions: 2, Requests: 3}, false, bearable, "2 transactions"}, {m, status, Work{Draining: true, Requests: 3}, false, bearable, "3 requests"},
-		{m, raft.Status{Leader: "a"}, Work{Draining: true}, false, bearable, "leadership"}, {m, status, Work{Draining: true}, false, not, "n3 does not"},
+		{m, survey.Status{Leader: "a"}, Work{Draining: true}, false, bearable, "leadership"}, {m, status, Work{Draining: true}, false, not, "n3 does not"},
 		{m, status, Work{Draining: true}, false, bearable, "demoted"}, {learner, status, Work{Draining: true}, false, bearable, "removed"},
 	} {
 		if got := heldBy(one.member, one.status, one.work, !one.silent, one.left); !strings.Contains(got, one.says) {
 			t.Errorf("got %q, want it to contain %q", got, one.says)
 		}
 	}
-	for says, left := range map[string]raft.Loss{
+	for says, left := range map[string]survey.Loss{
 		"would leave no voter": {}, "of the 4 voters that remain 3 must answer, and 2 do (n3, n4 do not)": {Voters: 4, Answering: 2, Silent: []string{"n3", "n4"}},
 	} {
 		if got := quorumRefusal(m, left, "Draining"); got.Code != refusal.Conflict || !strings.Contains(got.Detail, says) || got.Hint == "" {
@@ -42,7 +42,7 @@ func TestDrain_SaysWhatHoldsIt(t *testing.T) {
 
 // TestMembers_RefusesAnAmbiguousName: several nodes may have the same name, but ids are unique.
 func TestMembers_RefusesAnAmbiguousName(t *testing.T) {
-	status := raft.Status{Members: []raft.Member{{ID: "a", Name: "n1"}, {ID: "b", Name: "n1"}}}
+	status := survey.Status{Members: []survey.Member{{ID: "a", Name: "n1"}, {ID: "b", Name: "n1"}}}
 	var refused *refusal.Error
 	if _, err := findMember(status, "n1"); !errors.As(err, &refused) || refused.Code != refusal.Conflict || !strings.Contains(refused.Detail, "node's id") {
 		t.Errorf("by a name that two nodes have: got %v, want a CONFLICT that recommends the id", err)

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 const (
@@ -73,15 +73,15 @@ func (g *Group) recordDifferences(differences []string) {
 }
 
 // successors returns the voters that have the hub and would keep leadership.
-func (g *Group) successors(members []raft.Member, list []NodeSettings) []raft.Member {
-	return slices.DeleteFunc(slices.Clone(members), func(m raft.Member) bool {
+func (g *Group) successors(members []survey.Member, list []NodeSettings) []survey.Member {
+	return slices.DeleteFunc(slices.Clone(members), func(m survey.Member) bool {
 		return !m.Voter || !m.Healthy() || m.Disk.Short() || g.leaving(m.ID) ||
 			!slices.ContainsFunc(list, func(s NodeSettings) bool { return s.ID == m.ID && s.Hub && !s.Unfit })
 	})
 }
 
 // handOver transfers leadership to the first successor that takes it, unless the last attempt is too recent.
-func (g *Group) handOver(ctx context.Context, successors []raft.Member) {
+func (g *Group) handOver(ctx context.Context, successors []survey.Member) {
 	if len(successors) == 0 || !g.watch.allowHandover(time.Now()) {
 		return
 	}

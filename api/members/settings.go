@@ -9,8 +9,8 @@ import (
 
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/wire"
-	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -61,13 +61,13 @@ func (g *Group) serveSettings(context.Context, string, []byte) ([]byte, error) {
 }
 
 // SettingsOf asks the members that are alive for their settings. Those that do not answer within AskPatience are left out.
-func (g *Group) SettingsOf(ctx context.Context, members []raft.Member) (list []NodeSettings) {
+func (g *Group) SettingsOf(ctx context.Context, members []survey.Member) (list []NodeSettings) {
 	ctx, cancel := context.WithTimeout(ctx, AskPatience)
 	defer cancel()
 	found := make([]NodeSettings, len(members))
 	var asking sync.WaitGroup
 	for i, m := range members {
-		if m.State != raft.StateAlive {
+		if m.State != survey.StateAlive {
 			continue
 		}
 		asking.Go(func() {

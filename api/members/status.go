@@ -6,14 +6,15 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/protocol"
+	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // ClusterStatus returns the state of the cluster as this node sees it. Any node answers.
-func (g *Group) ClusterStatus(ctx context.Context, p tenancy.Principal) (raft.Status, error) {
+func (g *Group) ClusterStatus(ctx context.Context, p tenancy.Principal) (survey.Status, error) {
 	if err := g.config.Gate.Allow(p, tenancy.FunctionClusterRead); err != nil {
-		return raft.Status{}, err
+		return survey.Status{}, err
 	}
 	return g.config.Node.Status(ctx), nil
 }
@@ -41,9 +42,9 @@ func (g *Group) transferLeadership(ctx context.Context, _ tenancy.Principal, to 
 // transferTo gives the operator the reason why a transfer has failed.
 func (g *Group) transferTo(ctx context.Context, nodeID string) error {
 	switch err := g.config.Node.TransferLeadership(ctx, nodeID); {
-	case err == nil, errors.Is(err, raft.ErrNoLeader), ctx.Err() != nil:
+	case err == nil, errors.Is(err, protocol.ErrNoLeader), ctx.Err() != nil:
 		return err
-	case errors.Is(err, raft.ErrUnknownNode):
+	case errors.Is(err, protocol.ErrUnknownNode):
 		return refusal.New(refusal.Conflict, "Leadership can move only to another voter that is not being drained")
 	default:
 		return refusal.New(refusal.NotReady, "%s", refusal.Sentence(err.Error()))
@@ -51,8 +52,8 @@ func (g *Group) transferTo(ctx context.Context, nodeID string) error {
 }
 
 // findMember finds a member by id or unique name.
-func findMember(status raft.Status, name string) (raft.Member, error) {
-	var found []raft.Member
+func findMember(status survey.Status, name string) (survey.Member, error) {
+	var found []survey.Member
 	for _, m := range status.Members {
 		if m.ID == name {
 			return m, nil
@@ -63,11 +64,11 @@ func findMember(status raft.Status, name string) (raft.Member, error) {
 	}
 	switch len(found) {
 	case 0:
-		return raft.Member{}, refusal.New(refusal.NotFound, "There is no member %q", name)
+		return survey.Member{}, refusal.New(refusal.NotFound, "There is no member %q", name)
 	case 1:
 		return found[0], nil
 	}
-	return raft.Member{}, refusal.New(refusal.Conflict, "%d members are named %q: use the node's id", len(found), name)
+	return survey.Member{}, refusal.New(refusal.Conflict, "%d members are named %q: use the node's id", len(found), name)
 }
 
 // Readiness reports whether this node should get traffic.

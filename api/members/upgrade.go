@@ -9,7 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -23,7 +23,7 @@ type Features struct {
 }
 
 // FeaturesOf returns the features of the cluster with the given status.
-func (g *Group) FeaturesOf(status raft.Status) Features {
+func (g *Group) FeaturesOf(status survey.Status) Features {
 	f := Features{Level: g.config.Machine.FeatureLevel()}
 	f.Unreadable, f.Last = g.config.Machine.Unreadable()
 	for i, m := range status.Members {
@@ -43,19 +43,19 @@ func (g *Group) FinalizeUpgrade(ctx context.Context, p tenancy.Principal) (level
 // raiseLevel runs on the leader.
 func (g *Group) raiseLevel(ctx context.Context, _ tenancy.Principal, _ struct{}) (uint32, uint64, error) {
 	now := g.config.Machine.FeatureLevel()
-	oldest := slices.MinFunc(g.config.Node.Status(ctx).Members, func(a, b raft.Member) int { return cmp.Compare(a.Level, b.Level) })
+	oldest := slices.MinFunc(g.config.Node.Status(ctx).Members, func(a, b survey.Member) int { return cmp.Compare(a.Level, b.Level) })
 	switch {
 	case oldest.Level == 0:
 		return 0, 0, &refusal.Error{Code: refusal.Conflict, Detail: oldest.Title() + " does not answer. It may run an earlier release, which could not start after the upgrade",
 			Hint: "start it with this release, or remove it: nexus cluster remove " + oldest.Title()}
 	case oldest.Level > now:
-		level := min(oldest.Level, fsm.FeatureLevel)
-		result, err := g.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command { return &fsm.RaiseFeatureLevel{Header: h, Level: level} })
+		level := min(oldest.Level, command.FeatureLevel)
+		result, err := g.config.Leader.Command(ctx, func(h command.Header) command.Command { return &command.RaiseFeatureLevel{Header: h, Level: level} })
 		if err == nil && now < command.LevelClusterTime && level >= command.LevelClusterTime { // cluster time begins with the next entry
-			result, err = g.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command { return &fsm.DigestMark{Header: h} })
+			result, err = g.config.Leader.Command(ctx, func(h command.Header) command.Command { return &command.DigestMark{Header: h} })
 		}
 		return level, result.Index, err
-	case now < fsm.FeatureLevel:
+	case now < command.FeatureLevel:
 		return 0, 0, &refusal.Error{Code: refusal.Conflict, Detail: fmt.Sprintf("%s runs release %s, which supports only feature level %d", oldest.Title(), oldest.Version, oldest.Level),
 			Hint: "start every node with the new release first"}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/raft/peer"
@@ -101,8 +102,8 @@ func (l *Link) Follow(ctx context.Context) {
 
 // propose appends a tick to the Raft log and waits for the result.
 func (l *Link) propose(ctx context.Context, tick *ledger.Tick) error {
-	_, err := l.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.LedgerTick{Header: h, Tick: tick, Resident: l.config.Resident()}
+	_, err := l.config.Leader.Command(ctx, func(h command.Header) command.Command {
+		return &command.LedgerTick{Header: h, Tick: tick, Resident: l.config.Resident()}
 	})
 	return err
 }

@@ -11,10 +11,11 @@ import (
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/relay"
-	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/raft/peer"
@@ -34,26 +35,26 @@ type batches struct {
 }
 
 // writeInBatches runs a query with CALL { … } IN TRANSACTIONS on this node, which leads term.
-func (e *Engine) writeInBatches(ctx context.Context, r *statement.Run, term uint64, sink Sink) (Summary, error) {
+func (e *Engine) writeInBatches(ctx context.Context, r *statement.Run, term uint64, sink statement.Sink) (statement.Summary, error) {
 	end, ok := e.running.Batched().Begin(r.Input.Principal.Tenant())
 	if !ok {
-		return Summary{}, fsm.ErrTenantMoving
+		return statement.Summary{}, fsm.ErrTenantMoving
 	}
 	defer end()
 	index, err := e.leader.Confirm(ctx, term)
 	if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	if err := e.node.WaitApplied(ctx, index); err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	if err := r.ResolveAgain(); err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	place := r.Place()
 	base, err := e.machine.Writable(ctx, place.Tenant, place.Database, graph.NeedConstraints)
 	if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	defer base.Release()
 	b := &batches{engine: e, ctx: ctx, run: r, term: term, index: max(index, base.Index)}
@@ -61,13 +62,13 @@ func (e *Engine) writeInBatches(ctx context.Context, r *statement.Run, term uint
 	rows := lane.NewRowBuffer(r.Encoder().AppendRow, r.Options.Limits.MaxMemoryBytes)
 	summary, err := cypher.Transact(ctx, r.Query, base.Graph, r.Options, b, rows)
 	if err != nil {
-		return Summary{}, b.after(r.EndCause(ctx, err))
+		return statement.Summary{}, b.after(r.EndCause(ctx, err))
 	}
 	result := rows.Result()
 	result.Summary, result.Index = summary, b.index
 	delivered, err := e.deliver(r, result, sink)
 	if err != nil {
-		return Summary{}, b.after(err)
+		return statement.Summary{}, b.after(err)
 	}
 	return delivered, nil
 }
@@ -119,10 +120,10 @@ func (b *batches) after(err error) error {
 
 // forwardBatches sends a query with CALL { … } IN TRANSACTIONS to the leader. If the response is lost, the number of committed
 // batches is unknown.
-func (e *Engine) forwardBatches(ctx context.Context, r *statement.Run, id fsm.RequestID, node string, term uint64, sink Sink) (Summary, error) {
+func (e *Engine) forwardBatches(ctx context.Context, r *statement.Run, id command.RequestID, node string, term uint64, sink statement.Sink) (statement.Summary, error) {
 	request, err := encodeHop(r, id, term, remaining(ctx))
 	if err != nil {
-		return Summary{}, fmt.Errorf("encode a forwarded write: %w", err)
+		return statement.Summary{}, fmt.Errorf("encode a forwarded write: %w", err)
 	}
 	defer awaitLeader(r.Running)()
 	guarded := &relay.GuardedSink{Sink: sink}
@@ -136,9 +137,9 @@ func (e *Engine) forwardBatches(ctx context.Context, r *statement.Run, id fsm.Re
 	case err == nil:
 		return decodeSummary(end)
 	case errors.As(err, &failure):
-		return Summary{}, relay.RemoteError(err)
+		return statement.Summary{}, relay.RemoteError(err)
 	case errors.Is(err, peer.ErrNotTaken):
-		return Summary{}, leader.ErrNotTaken
+		return statement.Summary{}, leader.ErrNotTaken
 	}
-	return Summary{}, fmt.Errorf("%w: %w", leader.ErrUnknownOutcome, err)
+	return statement.Summary{}, fmt.Errorf("%w: %w", leader.ErrUnknownOutcome, err)
 }

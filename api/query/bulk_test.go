@@ -3,14 +3,14 @@ package query_test
 import (
 	"testing"
 
-	"github.com/hivellm/nexus/api/query/internal/bulk"
-	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/query/bulk"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/transfer/step"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 )
 
 func TestIdempotencyKey_IgnoresOnlySkip(t *testing.T) {
-	keyOf := func(s step.Step) fsm.IdempotencyKey {
+	keyOf := func(s step.Step) command.IdempotencyKey {
 		request := statement.Request{IdempotencyKey: "k", Parameters: bulk.StepParameters(s, bulk.Transfer{})}
 		return *bulk.IdempotencyKey(&statement.Run{Input: statement.Input{Request: request}}, 0)
 	}

@@ -5,24 +5,24 @@ import (
 	"errors"
 	"time"
 
-	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/graph/cypher"
 )
 
 // Cypher runs one query for a principal. Errors are *refusal.Error.
-func (e *Engine) Cypher(ctx context.Context, request Request, sink Sink) (Summary, error) {
+func (e *Engine) Cypher(ctx context.Context, request statement.Request, sink statement.Sink) (statement.Summary, error) {
 	summary, err := e.cypher(ctx, statement.Input{Request: request}, sink)
 	if err != nil {
-		return Summary{}, e.Explain(err)
+		return statement.Summary{}, e.Explain(err)
 	}
 	return summary, nil
 }
 
-func (e *Engine) cypher(outer context.Context, in statement.Input, sink Sink) (Summary, error) {
+func (e *Engine) cypher(outer context.Context, in statement.Input, sink statement.Sink) (statement.Summary, error) {
 	request := in.Request
 	ctx, r, err := e.preparer.Prepare(outer, in)
 	if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	if r.Query.AltersDatabase() {
 		r.End() // its write needs the slot
@@ -30,33 +30,33 @@ func (e *Engine) cypher(outer context.Context, in statement.Input, sink Sink) (S
 	}
 	defer r.End()
 	if err := e.preparer.AttachFiles(&r.Input, r.Query); err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	defer r.Input.Files.Close()
 	if r.Query.Kind() == cypher.KindDatabase {
 		return e.changeDatabase(ctx, r, sink)
 	}
 	if r.System && r.Query.Writes() {
-		return Summary{}, statement.ErrSystemWrite
+		return statement.Summary{}, statement.ErrSystemWrite
 	}
 	if err := e.charge(ctx, request, r.Query.BilledAsWrite()); err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	if err := r.StageFiles(ctx, false); err != nil {
-		r.Count(&Summary{}, err)
-		return Summary{}, err
+		r.Count(&statement.Summary{}, err)
+		return statement.Summary{}, err
 	}
-	var summary Summary
+	var summary statement.Summary
 	if r.Query.Writes() {
 		summary, err = e.write(ctx, r, sink)
 	} else {
 		summary, err = e.read(ctx, r, sink)
-		if enough, ok := errors.AsType[*EnoughError](err); ok { // the leader served the read, and its summary was not received
-			summary, err = Summary{Consistency: r.Consistency(), Node: e.node.Self().Name, Leader: e.leader.Name(), Rows: enough.Rows}, nil
+		if enough, ok := errors.AsType[*statement.EnoughError](err); ok { // the leader served the read, and its summary was not received
+			summary, err = statement.Summary{Consistency: r.Consistency(), Node: e.node.Self().Name, Leader: e.leader.Name(), Rows: enough.Rows}, nil
 		}
 	}
 	if r.Count(&summary, err); err != nil {
-		return Summary{}, r.EndCause(ctx, err)
+		return statement.Summary{}, r.EndCause(ctx, err)
 	}
 	e.gate.CountWork(request.Principal, summary.Rows, summary.Compute)
 	summary.Notifications = append(summary.Notifications, r.Notifications...)
@@ -65,7 +65,7 @@ func (e *Engine) cypher(outer context.Context, in statement.Input, sink Sink) (S
 }
 
 // charge bills a request as a read or a write, unless it is already paid.
-func (e *Engine) charge(ctx context.Context, request Request, writes bool) error {
+func (e *Engine) charge(ctx context.Context, request statement.Request, writes bool) error {
 	if request.Paid {
 		return nil
 	}

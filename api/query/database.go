@@ -7,7 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/internal/databases"
-	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph"
@@ -19,7 +19,7 @@ import (
 func (e *Engine) HasDatabase(ctx context.Context, p tenancy.Principal, name string) error {
 	err := e.preparer.CheckAnyQuery(p)
 	if err == nil {
-		_, err = e.preparer.FindDatabase(ctx, Request{Principal: p, Database: name})
+		_, err = e.preparer.FindDatabase(ctx, statement.Request{Principal: p, Database: name})
 	}
 	if err != nil && !statement.IsSystem(name, err) {
 		return e.Explain(err)
@@ -33,16 +33,16 @@ var errResentReplacement = &refusal.Error{
 }
 
 // changeDatabase runs CREATE DATABASE or DROP DATABASE.
-func (e *Engine) changeDatabase(ctx context.Context, r *statement.Run, sink Sink) (Summary, error) {
+func (e *Engine) changeDatabase(ctx context.Context, r *statement.Run, sink statement.Sink) (statement.Summary, error) {
 	command, err := r.Query.DatabaseCommand(r.Input.Parameters)
 	if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	if command.CopyOf != "" { // for the audit log
 		statement.NoteDatabase(&r.Input.Request, command.Name)
 	}
 	if command.Replace && r.Input.Resent {
-		return Summary{}, errResentReplacement
+		return statement.Summary{}, errResentReplacement
 	}
 	var outcome databases.Outcome
 	if key := e.idempotencyKey(r); key == nil && command.CopyOf == "" && command.Capture == graph.CaptureOff {
@@ -55,9 +55,9 @@ func (e *Engine) changeDatabase(ctx context.Context, r *statement.Run, sink Sink
 		}, r.Input.Charge)
 	}
 	if err != nil {
-		return Summary{}, r.EndCause(ctx, err)
+		return statement.Summary{}, r.EndCause(ctx, err)
 	}
-	summary := Summary{Effect: r.Query.Effect(), Node: e.node.Self().Name, Leader: e.leader.Name(), Consistency: Strong, Replayed: outcome.Replayed}
+	summary := statement.Summary{Effect: r.Query.Effect(), Node: e.node.Self().Name, Leader: e.leader.Name(), Consistency: statement.Strong, Replayed: outcome.Replayed}
 	if outcome.Changed {
 		summary.Databases = 1
 	}
@@ -69,10 +69,10 @@ func (e *Engine) changeDatabase(ctx context.Context, r *statement.Run, sink Sink
 }
 
 // alterDatabase runs ALTER DATABASE as a write to its database.
-func (e *Engine) alterDatabase(ctx context.Context, in statement.Input, query *cypher.Query, sink Sink) (Summary, error) {
+func (e *Engine) alterDatabase(ctx context.Context, in statement.Input, query *cypher.Query, sink statement.Sink) (statement.Summary, error) {
 	command, err := query.DatabaseCommand(in.Parameters)
 	if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	in.Database, in.Function = command.Name, tenancy.FunctionDatabaseWrite
 	in.Query, in.Parameters = "CALL "+cypher.SetCaptureProcedure+"('"+command.Capture.String()+"')", nil
@@ -81,7 +81,7 @@ func (e *Engine) alterDatabase(ctx context.Context, in statement.Input, query *c
 	case err == nil:
 		summary.Databases = 1
 	case command.Lenient && admission.IsNotFound(err):
-		summary, err = Summary{Node: e.node.Self().Name, Leader: e.leader.Name(), Consistency: Strong}, sink.Columns(nil)
+		summary, err = statement.Summary{Node: e.node.Self().Name, Leader: e.leader.Name(), Consistency: statement.Strong}, sink.Columns(nil)
 	}
 	summary.Effect = query.Effect()
 	return summary, err

@@ -6,7 +6,7 @@
 //	 ├ batches.go   CALL { … } IN TRANSACTIONS: the query runs on the leader, and each batch is one write in the lane
 //	 └ forward.go   sends a write, or a read that this node cannot serve, to the leader; serve.go receives it
 //
-// It also creates the components in internal/, none of which imports this package:
+// It also creates the components in its subdirectories, none of which imports this package:
 //
 //	transaction   explicit transactions (Engine.Transactions)
 //	bulk          imports and exports (Engine.Transfers)

@@ -12,13 +12,14 @@ import (
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/query/internal/activity"
-	"github.com/hivellm/nexus/api/query/internal/bulk"
+	"github.com/hivellm/nexus/api/query/activity"
+	"github.com/hivellm/nexus/api/query/bulk"
 	"github.com/hivellm/nexus/api/query/internal/consistency"
-	"github.com/hivellm/nexus/api/query/internal/loadcsv"
 	"github.com/hivellm/nexus/api/query/internal/migrate"
-	"github.com/hivellm/nexus/api/query/internal/statement"
-	"github.com/hivellm/nexus/api/query/internal/transaction"
+	"github.com/hivellm/nexus/api/query/loadcsv"
+	"github.com/hivellm/nexus/api/query/staging"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
@@ -49,7 +50,7 @@ type Config struct {
 	// Commands runs copies, and the database commands that have an idempotency key.
 	Commands *databases.Admin
 	// Files says what LOAD CSV may read; the zero value is valid.
-	Files FileSettings
+	Files staging.Settings
 	// Stopping is the node's stop; nil if nothing stops it in order.
 	Stopping *stopping.Stages
 }
@@ -80,9 +81,9 @@ type Engine struct {
 	consistency  *consistency.Resolver
 	files        *loadcsv.Store
 	steps        *bulk.StepWriter
-	activity     *Activity
-	transactions *Transactions
-	transfers    *Transfers
+	activity     *activity.Monitor
+	transactions *transaction.Coordinator
+	transfers    *bulk.Transfers
 	migrations   *Migrations
 }
 
@@ -125,13 +126,13 @@ func New(c Config) (*Engine, error) {
 }
 
 // Transactions returns the component that runs explicit transactions.
-func (e *Engine) Transactions() *Transactions { return e.transactions }
+func (e *Engine) Transactions() *transaction.Coordinator { return e.transactions }
 
 // Transfers returns the component that runs imports and exports.
-func (e *Engine) Transfers() *Transfers { return e.transfers }
+func (e *Engine) Transfers() *bulk.Transfers { return e.transfers }
 
 // Activity returns the component that lists and kills the queries in progress.
-func (e *Engine) Activity() *Activity { return e.activity }
+func (e *Engine) Activity() *activity.Monitor { return e.activity }
 
 // Plans returns the number of prepared queries in the cache.
 func (e *Engine) Plans() int { return e.preparer.CachedPlans() }

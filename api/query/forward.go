@@ -12,11 +12,13 @@ import (
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/relay"
-	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/query/loadcsv"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
@@ -28,7 +30,7 @@ const MethodCypher = "api.cypher"
 // Hop is a forwarded query: the request, the id of its API key, and the leader's term in which it may run.
 type Hop struct {
 	Term        uint64
-	ID          fsm.RequestID
+	ID          command.RequestID
 	KeyID       string
 	AuthVersion uint64
 
@@ -37,7 +39,7 @@ type Hop struct {
 	Query          string
 	Parameters     []byte // canonical
 	Database       string
-	Consistency    Consistency
+	Consistency    statement.Consistency
 	TimeoutMs      int64
 	IdempotencyKey string
 	Route          string
@@ -50,7 +52,7 @@ type Hop struct {
 type HopMore struct {
 	Format   answer.Format
 	Metadata []byte // canonical
-	Files    FileOrigin
+	Files    loadcsv.Origin
 	// RequestID and TraceID are copied from the Request.
 	RequestID, TraceID string
 	// Migration is only sent at a feature level at which all nodes know it.
@@ -72,7 +74,7 @@ func (r *Hop) permission() (tenancy.Function, error) {
 	return function, nil
 }
 
-func encodeHop(r *statement.Run, id fsm.RequestID, term uint64, left time.Duration) ([]byte, error) {
+func encodeHop(r *statement.Run, id command.RequestID, term uint64, left time.Duration) ([]byte, error) {
 	q := r.Input
 	parameters, err := relay.EncodeCounted(q.Parameters, q.Load)
 	if err != nil {
@@ -80,7 +82,7 @@ func encodeHop(r *statement.Run, id fsm.RequestID, term uint64, left time.Durati
 	}
 	return wire.Marshal(&Hop{
 		Term: term, ID: id, KeyID: q.Principal.KeyID(), AuthVersion: q.Principal.AuthVersion(),
-		Function: q.Function.Name(), ReadOnly: q.ReadOnly, Query: q.Query, Parameters: parameters, Database: q.Database, Consistency: Strong,
+		Function: q.Function.Name(), ReadOnly: q.ReadOnly, Query: q.Query, Parameters: parameters, Database: q.Database, Consistency: statement.Strong,
 		TimeoutMs: left.Milliseconds(), IdempotencyKey: q.IdempotencyKey, Route: q.Route, ArrivedMs: q.ArrivedMs,
 		More: HopMore{q.Format, relay.EncodeMetadata(q.Metadata), q.Files.Origin(), q.RequestID, q.TraceID, q.Migration},
 	})
@@ -88,14 +90,14 @@ func encodeHop(r *statement.Run, id fsm.RequestID, term uint64, left time.Durati
 
 // forwardRead has the leader serve a strong read (R4), and passes the response on unchanged. leader.ErrNotTaken means that the
 // leader, or the connection to it, was lost.
-func (e *Engine) forwardRead(ctx context.Context, r *statement.Run, sink Sink) (Summary, error) {
+func (e *Engine) forwardRead(ctx context.Context, r *statement.Run, sink statement.Sink) (statement.Summary, error) {
 	to, known := e.node.Leader()
 	if !known || to.ID == e.node.Self().ID {
-		return Summary{}, leader.ErrNotTaken
+		return statement.Summary{}, leader.ErrNotTaken
 	}
-	request, err := encodeHop(r, fsm.RequestID{}, e.machine.AppliedTerm(), remaining(ctx)) // the leader ignores the term of a read
+	request, err := encodeHop(r, command.RequestID{}, e.machine.AppliedTerm(), remaining(ctx)) // the leader ignores the term of a read
 	if err != nil {
-		return Summary{}, fmt.Errorf("encode a forwarded read: %w", err)
+		return statement.Summary{}, fmt.Errorf("encode a forwarded read: %w", err)
 	}
 	defer r.Running.Set(running.Waiting)
 	r.Running.Set(running.Elsewhere)
@@ -105,13 +107,13 @@ func (e *Engine) forwardRead(ctx context.Context, r *statement.Run, sink Sink) (
 	case err == nil:
 		return decodeSummary(end)
 	case errors.As(err, &failure):
-		return Summary{}, relay.RemoteError(err)
+		return statement.Summary{}, relay.RemoteError(err)
 	case errors.Is(err, peer.ErrTooLarge):
-		return Summary{}, refusal.New(refusal.QueryLimitExceeded, "%s", refusal.Sentence(peer.TextOf(err)))
+		return statement.Summary{}, refusal.New(refusal.QueryLimitExceeded, "%s", refusal.Sentence(peer.TextOf(err)))
 	case ctx.Err() != nil:
-		return Summary{}, context.Cause(ctx)
+		return statement.Summary{}, context.Cause(ctx)
 	}
-	return Summary{}, fmt.Errorf("%w: %w", leader.ErrNotTaken, err)
+	return statement.Summary{}, fmt.Errorf("%w: %w", leader.ErrNotTaken, err)
 }
 
 // lateDeadline ends with its context, but reports a deadline that is relay.ResponseGrace later. On the other node the query then
@@ -126,13 +128,13 @@ func (c lateDeadline) Deadline() (time.Time, bool) {
 
 // forwardWrite sends a write to the leader. Meanwhile this node watches its own state machine for the write, so that it learns the
 // outcome even if the leader or the connection is lost (R10).
-func (e *Engine) forwardWrite(ctx context.Context, r *statement.Run, id fsm.RequestID, node string, term uint64, sink Sink) (Summary, error) {
+func (e *Engine) forwardWrite(ctx context.Context, r *statement.Run, id command.RequestID, node string, term uint64, sink statement.Sink) (statement.Summary, error) {
 	if r.Query.InTransactions() {
 		return e.forwardBatches(ctx, r, id, node, term, sink)
 	}
 	request, err := encodeHop(r, id, term, remaining(ctx))
 	if err != nil {
-		return Summary{}, fmt.Errorf("encode a forwarded write: %w", err)
+		return statement.Summary{}, fmt.Errorf("encode a forwarded write: %w", err)
 	}
 	watch := e.machine.Watches().AddForwarded(id, term)
 	defer watch.Cancel()
@@ -145,16 +147,16 @@ func (e *Engine) forwardWrite(ctx context.Context, r *statement.Run, id fsm.Requ
 		return decodeSummary(end)
 	case errors.As(err, &failure):
 		if err = relay.RemoteError(err); !relay.IsUnknownOutcome(err) {
-			return Summary{}, err
+			return statement.Summary{}, err
 		} // the leader is stopping or was replaced: this node's machine may still learn the outcome
 	case errors.Is(err, peer.ErrNotTaken):
-		return Summary{}, leader.ErrNotTaken
+		return statement.Summary{}, leader.ErrNotTaken
 	case guarded.Started(): // rows were sent, so it was applied; the remaining rows are lost, and the response must be aborted
-		return Summary{}, resultLost(r, nil)
+		return statement.Summary{}, resultLost(r, nil)
 	}
 	outcome, err := leader.Await(ctx, watch)
 	if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	return e.deliverOutcome(r, outcome, sink)
 }
@@ -175,7 +177,7 @@ func awaitLeader(q *running.Query) (answered func()) {
 
 // sendWrite sends a write to the leader and receives the response. It gives up if the leader stays silent although the watch has
 // learned the outcome, so that a hung leader cannot delay the result.
-func (e *Engine) sendWrite(ctx context.Context, node string, id fsm.RequestID, request []byte, watch *fsm.Watch, guarded *relay.GuardedSink) ([]byte, error) {
+func (e *Engine) sendWrite(ctx context.Context, node string, id command.RequestID, request []byte, watch *fsm.Watch, guarded *relay.GuardedSink) ([]byte, error) {
 	ctx, giveUp := e.withResponseGrace(ctx, node, id, guarded)
 	defer giveUp()
 	timer := time.AfterFunc(relay.ResponseGrace/4, func() { // most responses arrive sooner, and need no goroutine
@@ -192,7 +194,7 @@ func (e *Engine) sendWrite(ctx context.Context, node string, id fsm.RequestID, r
 // withResponseGrace returns a context that ends relay.ResponseGrace after the deadline of ctx, or at once if ctx is cancelled.
 // The leader has the same deadline, and its response at that deadline says more than a local timeout. A response that has begun also
 // outlasts the grace period of a stop, since its write is applied.
-func (e *Engine) withResponseGrace(ctx context.Context, node string, id fsm.RequestID, response *relay.GuardedSink) (context.Context, context.CancelFunc) {
+func (e *Engine) withResponseGrace(ctx context.Context, node string, id command.RequestID, response *relay.GuardedSink) (context.Context, context.CancelFunc) {
 	longer, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
 		cancelSoon := func() { time.AfterFunc(relay.ResponseGrace, cancel) } // harmless if the call has returned by then
@@ -215,12 +217,12 @@ func (e *Engine) withResponseGrace(ctx context.Context, node string, id fsm.Requ
 
 // deliverOutcome builds the result of a forwarded write from the outcome that this node's state machine observed. The rows come
 // from the applied command or from the idempotency record.
-func (e *Engine) deliverOutcome(r *statement.Run, outcome fsm.WatchOutcome, sink Sink) (Summary, error) {
+func (e *Engine) deliverOutcome(r *statement.Run, outcome fsm.WatchOutcome, sink statement.Sink) (statement.Summary, error) {
 	key := e.idempotencyKey(r)
 	if outcome.Kind == fsm.OutcomeApplied {
 		result, err := lane.ResultFromApply(e.machine, r.Place(), key, outcome.Result)
 		if err != nil {
-			return Summary{}, err
+			return statement.Summary{}, err
 		}
 		result.Replayed = result.Replayed || result.RowsLost && key != nil // as for a retry under the same key
 		return e.deliver(r, result, sink)
@@ -228,21 +230,21 @@ func (e *Engine) deliverOutcome(r *statement.Run, outcome fsm.WatchOutcome, sink
 	if key != nil {
 		if result, found, err := lane.Replay(e.machine, r.Place(), key); found {
 			if err != nil {
-				return Summary{}, err
+				return statement.Summary{}, err
 			}
 			return e.deliver(r, result, sink)
 		}
 	}
 	if outcome.Kind == fsm.OutcomeLaterTerm {
-		return Summary{}, leader.ErrNotTaken
+		return statement.Summary{}, leader.ErrNotTaken
 	}
-	return Summary{}, leader.ErrUnknownOutcome
+	return statement.Summary{}, leader.ErrUnknownOutcome
 }
 
-func decodeSummary(end []byte) (Summary, error) {
-	var summary Summary
+func decodeSummary(end []byte) (statement.Summary, error) {
+	var summary statement.Summary
 	if err := wire.Unmarshal(end, &summary); err != nil {
-		return Summary{}, fmt.Errorf("decode a peer's summary: %w", err)
+		return statement.Summary{}, fmt.Errorf("decode a peer's summary: %w", err)
 	}
 	return summary, nil
 }

@@ -9,49 +9,49 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/consistency"
 	"github.com/hivellm/nexus/api/query/internal/relay"
-	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/protocol"
 )
 
 // read runs a read-only query. Reads never go through the log.
-func (e *Engine) read(ctx context.Context, r *statement.Run, sink Sink) (Summary, error) {
+func (e *Engine) read(ctx context.Context, r *statement.Run, sink statement.Sink) (statement.Summary, error) {
 	level := r.Consistency()
-	summary := Summary{Consistency: level, Node: e.node.Self().Name}
+	summary := statement.Summary{Consistency: level, Node: e.node.Self().Name}
 	var index uint64
 	var err error
 	if r.NeedsLeader() {
 		return e.readOnLeader(ctx, r, sink)
 	}
 	switch level {
-	case Strong:
+	case statement.Strong:
 		return e.readStrong(ctx, r, summary, sink)
-	case AtBookmark:
+	case statement.AtBookmark:
 		index, err = e.consistency.WaitBookmark(ctx, r.Input.Principal.Tenant(), r.Input.Bookmark)
-	case Local:
+	case statement.Local:
 		summary.Staleness, err = e.localStaleness(r)
 		index = e.machine.Applied()
 	}
 	if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	return e.evaluate(ctx, r, index, summary, sink)
 }
 
 // readStrong reads on this node if its state machine has caught up. A follower that lags, or whose copy of the database is
 // damaged (R18), has the leader serve the read. If the leader is lost before anything was sent to the client, the read is retried.
-func (e *Engine) readStrong(ctx context.Context, r *statement.Run, summary Summary, sink Sink) (Summary, error) {
+func (e *Engine) readStrong(ctx context.Context, r *statement.Run, summary statement.Summary, sink statement.Sink) (statement.Summary, error) {
 	for again := leader.NewAttempts(ctx); ; {
 		index, local, err := e.consistency.StrongIndex(ctx)
 		if err != nil {
-			return Summary{}, err
+			return statement.Summary{}, err
 		}
 		if local {
 			if err := cmp.Or(e.machine.Registry().CheckOwned(r.Input.Principal.Tenant()), e.activity.Recheck(r.Spec())); err != nil {
-				return Summary{}, err
+				return statement.Summary{}, err
 			}
 			served, err := e.evaluate(ctx, r, index, summary, sink)
 			if !consistency.IsLocalFailure(err) || e.leader.Term() != 0 {
@@ -64,22 +64,22 @@ func (e *Engine) readStrong(ctx context.Context, r *statement.Run, summary Summa
 			return served, err
 		}
 		if !again.Pause() {
-			return Summary{}, leader.ErrNone
+			return statement.Summary{}, leader.ErrNone
 		}
 	}
 }
 
 // readOnLeader is a strong read on the leader, whatever level was asked for.
-func (e *Engine) readOnLeader(ctx context.Context, r *statement.Run, sink Sink) (Summary, error) {
+func (e *Engine) readOnLeader(ctx context.Context, r *statement.Run, sink statement.Sink) (statement.Summary, error) {
 	if r.Input.Bookmark != "" {
 		if _, err := e.consistency.OpenBookmark(r.Input.Principal.Tenant(), r.Input.Bookmark); err != nil {
-			return Summary{}, err
+			return statement.Summary{}, err
 		}
 	}
 	guarded := &relay.GuardedSink{Sink: sink}
-	return leader.Do(ctx, e.leader, func(uint64) (Summary, error) {
+	return leader.Do(ctx, e.leader, func(uint64) (statement.Summary, error) {
 		return e.readHere(ctx, r, sink)
-	}, func(string, uint64) (Summary, error) {
+	}, func(string, uint64) (statement.Summary, error) {
 		served, err := e.forwardRead(ctx, r, guarded)
 		if errors.Is(err, leader.ErrNotTaken) && guarded.Started() { // it must not be repeated
 			err = refusal.New(refusal.NotReady, "The leader was lost during the response, and its projections with it: project the graph again")
@@ -89,25 +89,25 @@ func (e *Engine) readOnLeader(ctx context.Context, r *statement.Run, sink Sink) 
 }
 
 // readHere is a strong read on this node, which was the leader a moment ago.
-func (e *Engine) readHere(ctx context.Context, r *statement.Run, sink Sink) (Summary, error) {
+func (e *Engine) readHere(ctx context.Context, r *statement.Run, sink statement.Sink) (statement.Summary, error) {
 	index, err := e.node.ReadIndex(ctx)
 	if err == nil {
 		err = e.node.WaitApplied(ctx, index)
 	}
 	switch {
-	case errors.Is(err, raft.ErrNoLeader): // this node no longer leads and nothing was sent: another node may be asked
-		return Summary{}, leader.ErrNotTaken
+	case errors.Is(err, protocol.ErrNoLeader): // this node no longer leads and nothing was sent: another node may be asked
+		return statement.Summary{}, leader.ErrNotTaken
 	case err != nil:
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
-	return e.evaluate(ctx, r, index, Summary{Consistency: Strong, Node: e.node.Self().Name}, sink)
+	return e.evaluate(ctx, r, index, statement.Summary{Consistency: statement.Strong, Node: e.node.Self().Name}, sink)
 }
 
 // evaluate runs the query on this node's applied version, which is at least as new as index.
-func (e *Engine) evaluate(ctx context.Context, r *statement.Run, index uint64, summary Summary, sink Sink) (Summary, error) {
+func (e *Engine) evaluate(ctx context.Context, r *statement.Run, index uint64, summary statement.Summary, sink statement.Sink) (statement.Summary, error) {
 	pinned, err := e.pin(ctx, r)
 	if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	defer func() { pinned.Release() }()
 	rows := statement.NewRowSink(sink, r)
@@ -116,14 +116,14 @@ func (e *Engine) evaluate(ctx context.Context, r *statement.Run, index uint64, s
 	if errors.Is(err, graph.ErrBuilding) && !rows.Started() { // the query needs an index that this node is still building
 		pinned.Release()
 		if pinned, err = e.machine.Writable(ctx, r.Input.Principal.Tenant(), r.Database.Number, graph.NeedAll); err != nil {
-			return Summary{}, err
+			return statement.Summary{}, err
 		}
 		done, err = cypher.Read(ctx, r.Query, pinned.Graph, r.Options, rows)
 	}
-	if enough, ok := errors.AsType[*EnoughError](err); ok {
+	if enough, ok := errors.AsType[*statement.EnoughError](err); ok {
 		done.Rows = enough.Rows
 	} else if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	summary.Rows, summary.Compute = done.Rows, r.Running.Ran()
 	summary.Stats, summary.Notifications, summary.Plan = done.Stats, done.Notifications, done.Plan

@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/relay"
-	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
@@ -41,25 +41,25 @@ func (e *Engine) serveCypher(ctx context.Context, from string, stream *peer.Serv
 }
 
 // runRemote authorizes, prepares and runs a forwarded query. held says that a stop of this node waits for it.
-func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bool, sink Sink) (Summary, error) {
+func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bool, sink statement.Sink) (statement.Summary, error) {
 	principal, err := e.gate.Forwarded(ctx, remote.KeyID, remote.AuthVersion)
 	if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	load, since := e.running.Load(ctx, principal.Tenant()), time.Now()
 	defer load.Release()
 	forward.MarkSends(sink, load.AwaitClient)
 	parameters, err := relay.DecodeParameters(remote.Parameters, load)
 	if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	function, err := remote.permission()
 	if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	if remote.More.Migration != nil {
 		if err := e.gate.Check(principal, tenancy.FunctionSchemaWrite); err != nil {
-			return Summary{}, err
+			return statement.Summary{}, err
 		}
 	}
 	files := e.files.Remote(principal, remote.More.Files)
@@ -68,7 +68,7 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 		ctx = e.remoteWrites.add(ctx, remote.ID)
 		defer e.remoteWrites.remove(remote.ID, nil)
 	}
-	ctx, r, err := e.preparer.Prepare(ctx, statement.Input{Forwarded: true, From: from, Files: files, Migration: remote.More.Migration, Request: Request{
+	ctx, r, err := e.preparer.Prepare(ctx, statement.Input{Forwarded: true, From: from, Files: files, Migration: remote.More.Migration, Request: statement.Request{
 		Principal: principal, Function: function, ReadOnly: remote.ReadOnly, Query: remote.Query, Parameters: parameters, Database: remote.Database,
 		Consistency: remote.Consistency, Timeout: time.Duration(remote.TimeoutMs) * time.Millisecond,
 		IdempotencyKey: remote.IdempotencyKey, Route: remote.Route, ArrivedMs: remote.ArrivedMs, Format: remote.More.Format,
@@ -76,27 +76,27 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 		Since:    since, Load: load, RequestID: remote.More.RequestID, TraceID: remote.More.TraceID,
 	}})
 	if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	defer r.End()
 	if !held && r.Query.InTransactions() { // the change of leader would leave it half done
-		return Summary{}, leader.ErrNotTaken
+		return statement.Summary{}, leader.ErrNotTaken
 	}
 	r.Notifications = nil // the forwarding node adds these notifications
 	if err := r.StageFiles(ctx, false); err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
 	summary, err := e.runForwarded(ctx, r, remote, sink)
 	if err != nil {
 		r.BillFailure(err)
-		return Summary{}, r.EndCause(ctx, err)
+		return statement.Summary{}, r.EndCause(ctx, err)
 	}
 	summary.Notifications = append(summary.Notifications, r.Notifications...)
 	return summary, nil
 }
 
 // runForwarded runs a write in the lane of the term for which it was sent, or a strong read.
-func (e *Engine) runForwarded(ctx context.Context, r *statement.Run, remote Hop, sink Sink) (Summary, error) {
+func (e *Engine) runForwarded(ctx context.Context, r *statement.Run, remote Hop, sink statement.Sink) (statement.Summary, error) {
 	if r.Query.Writes() {
 		term := remote.Term
 		return e.writeHere(ctx, r, remote.ID, term, sink)

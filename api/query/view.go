@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/graph"
 )
 
@@ -17,7 +17,7 @@ const viewText = "RETURN 'view'"
 
 // View runs a frontend's own code on this node in place of a read-only query, with the same permission, limits, scheduling and
 // cost. A request that is not ReadOnly is charged as a write, which covers the writes that follow it. Errors are *refusal.Error.
-func (e *Engine) View(ctx context.Context, request Request, view Viewer) error {
+func (e *Engine) View(ctx context.Context, request statement.Request, view Viewer) error {
 	request.Query = viewText
 	ctx, r, err := e.preparer.Prepare(ctx, statement.Input{Request: request})
 	if err != nil {
@@ -40,7 +40,7 @@ func (e *Engine) View(ctx context.Context, request Request, view Viewer) error {
 
 // catchUp waits until this node has applied the run's bookmark or, without one, everything that is committed.
 func (e *Engine) catchUp(ctx context.Context, r *statement.Run) error {
-	if r.Consistency() == AtBookmark {
+	if r.Consistency() == statement.AtBookmark {
 		_, err := e.consistency.WaitBookmark(ctx, r.Input.Principal.Tenant(), r.Input.Bookmark)
 		return err
 	}

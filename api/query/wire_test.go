@@ -4,15 +4,17 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/wire"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 )
 
 // The messages as the previous release has them.
 type (
 	hopBefore struct {
 		Term                  uint64
-		ID                    fsm.RequestID
+		ID                    command.RequestID
 		KeyID                 string
 		AuthVersion           uint64
 		Function              string
@@ -20,18 +22,18 @@ type (
 		Query                 string
 		Parameters            []byte
 		Database              string
-		Consistency           Consistency
+		Consistency           statement.Consistency
 		TimeoutMs             int64
 		IdempotencyKey, Route string
 		ArrivedMs             int64
 	}
 	txHopBefore struct {
-		Step        Step
+		Step        transaction.Step
 		Term        uint64
 		KeyID       string
 		AuthVersion uint64
 		ID          string
-		Spec        TxSpec
+		Spec        transaction.TxSpec
 		ArrivedMs   int64
 		Query       string
 		Parameters  []byte
@@ -42,12 +44,12 @@ type (
 
 // TestWire_ThePreviousReleaseUnderstands: during an upgrade, nodes of both releases forward to each other.
 func TestWire_ThePreviousReleaseUnderstands(t *testing.T) {
-	hop, step := &Hop{Query: "q", ArrivedMs: 7}, &TxHop{Query: "q", TimeoutMs: 7}
+	hop, step := &Hop{Query: "q", ArrivedMs: 7}, &transaction.TxHop{Query: "q", TimeoutMs: 7}
 	hop.More.Format, step.More.Format = answer.Bolt5, answer.Bolt5
 	var oldHop hopBefore
 	var oldStep txHopBefore
 	var newHop Hop
-	var newStep TxHop
+	var newStep transaction.TxHop
 	for _, one := range []struct {
 		name           string
 		sent, received any

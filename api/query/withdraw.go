@@ -6,7 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/wire"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -18,23 +18,23 @@ const methodWithdraw = "api.withdraw"
 // remoteWrites are the writes that this node runs for others.
 type remoteWrites struct {
 	mu      sync.Mutex // guards cancels
-	cancels map[fsm.RequestID]context.CancelCauseFunc
+	cancels map[command.RequestID]context.CancelCauseFunc
 }
 
 // add returns the context of a write. The caller must call remove.
-func (w *remoteWrites) add(ctx context.Context, id fsm.RequestID) context.Context {
+func (w *remoteWrites) add(ctx context.Context, id command.RequestID) context.Context {
 	ctx, cancel := context.WithCancelCause(ctx)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.cancels == nil {
-		w.cancels = map[fsm.RequestID]context.CancelCauseFunc{}
+		w.cancels = map[command.RequestID]context.CancelCauseFunc{}
 	}
 	w.cancels[id] = cancel
 	return ctx
 }
 
 // remove ends the context of a write, if it is still there.
-func (w *remoteWrites) remove(id fsm.RequestID, cause error) {
+func (w *remoteWrites) remove(id command.RequestID, cause error) {
 	w.mu.Lock()
 	cancel := w.cancels[id]
 	delete(w.cancels, id)
@@ -46,7 +46,7 @@ func (w *remoteWrites) remove(id fsm.RequestID, cause error) {
 
 // serveWithdraw handles methodWithdraw.
 func (w *remoteWrites) serveWithdraw(_ context.Context, _ string, request []byte) ([]byte, error) {
-	var id fsm.RequestID
+	var id command.RequestID
 	if err := wire.Unmarshal(request, &id); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed request: %v", err)
 	}
@@ -55,7 +55,7 @@ func (w *remoteWrites) serveWithdraw(_ context.Context, _ string, request []byte
 }
 
 // withdraw reports whether a node has heard that it should cancel a write. Releases up to 0.22.0 do not know the call.
-func (e *Engine) withdraw(node string, id fsm.RequestID) bool {
+func (e *Engine) withdraw(node string, id command.RequestID) bool {
 	request, err := wire.Marshal(&id)
 	if err == nil {
 		_, err = e.node.Call(e.stopping.Patience(), node, methodWithdraw, request)

@@ -9,37 +9,38 @@ import (
 
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/query/internal/bulk"
-	"github.com/hivellm/nexus/api/query/internal/loadcsv"
+	"github.com/hivellm/nexus/api/query/bulk"
 	"github.com/hivellm/nexus/api/query/internal/relay"
-	"github.com/hivellm/nexus/api/query/internal/statement"
+	"github.com/hivellm/nexus/api/query/loadcsv"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/cypher"
 )
 
 // write runs a query that can write: in a lane of this node if it leads, and otherwise by forwarding it to the leader.
-func (e *Engine) write(ctx context.Context, r *statement.Run, sink Sink) (Summary, error) {
+func (e *Engine) write(ctx context.Context, r *statement.Run, sink statement.Sink) (statement.Summary, error) {
 	if r.Input.Bookmark != "" { // a write always sees the latest state, so the bookmark is only validated
 		if _, err := e.consistency.OpenBookmark(r.Input.Principal.Tenant(), r.Input.Bookmark); err != nil {
-			return Summary{}, err
+			return statement.Summary{}, err
 		}
 	}
 	id := leader.NewRequestID()
-	return leader.Do(ctx, e.leader, func(term uint64) (Summary, error) {
+	return leader.Do(ctx, e.leader, func(term uint64) (statement.Summary, error) {
 		return e.writeHere(ctx, r, id, term, sink)
-	}, func(node string, term uint64) (Summary, error) {
+	}, func(node string, term uint64) (statement.Summary, error) {
 		return e.forwardWrite(ctx, r, id, node, term, sink)
 	})
 }
 
 // writeHere runs a write in this node's lane for the given term.
-func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id fsm.RequestID, term uint64, sink Sink) (Summary, error) {
+func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id command.RequestID, term uint64, sink statement.Sink) (statement.Summary, error) {
 	if r.Input.IsImportStep() {
 		result, err := e.steps.Write(ctx, r, id, term, e.transactions.WaiterOf(r))
 		if err != nil {
-			return Summary{}, err
+			return statement.Summary{}, err
 		}
 		return e.deliver(r, result, sink)
 	}
@@ -48,7 +49,7 @@ func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id fsm.Request
 	}
 	for { // a write whose database a restore has replaced had no effect, and runs again on the new one
 		if err := r.ResolveAgain(); err != nil {
-			return Summary{}, err
+			return statement.Summary{}, err
 		}
 		job := &lane.Job{
 			Query: r.Query, Options: r.Options, Request: id, Idempotency: e.idempotencyKey(r), Forwarded: r.Input.Forwarded,
@@ -59,7 +60,7 @@ func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id fsm.Request
 			return e.deliver(r, result, sink)
 		}
 		if !errors.Is(lane.ExplainGone(e.machine, r.Place(), r.Database.Name, err), lane.ErrReplaced) || ctx.Err() != nil {
-			return Summary{}, err
+			return statement.Summary{}, err
 		}
 	}
 }
@@ -87,7 +88,7 @@ func (e *Engine) runInLane(ctx context.Context, r *statement.Run, term uint64, j
 
 // deliver passes the rows of a finished write to the sink. Lost rows are reported as such, because the client would take an empty
 // result to mean that nothing matched.
-func (e *Engine) deliver(r *statement.Run, result lane.Result, sink Sink) (Summary, error) {
+func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Sink) (statement.Summary, error) {
 	columns := result.Columns
 	if columns == nil {
 		columns = r.Query.Columns()
@@ -95,7 +96,7 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink Sink) (Summa
 	position := e.consistency.Bookmark(r.Input.Principal.Tenant(), result.Index)
 	if result.RowsLost && len(columns) > 0 {
 		if !result.Replayed {
-			return Summary{}, resultLost(r, &refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
+			return statement.Summary{}, resultLost(r, &refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
 		}
 		result.Summary.Notifications = append(result.Summary.Notifications, rowsNotCached)
 	}
@@ -109,17 +110,17 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink Sink) (Summa
 	if errors.Is(err, running.ErrMemory) { // that error is retryable, but the write must not be repeated
 		lost := resultLost(r, &refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
 		lost.Detail = "The write was applied exactly once, but this node does not have enough memory to return its rows"
-		return Summary{}, lost
+		return statement.Summary{}, lost
 	}
 	if err != nil {
-		return Summary{}, err
+		return statement.Summary{}, err
 	}
-	return Summary{
+	return statement.Summary{
 		Stats: result.Summary.Stats, Notifications: result.Summary.Notifications, Plan: result.Summary.Plan,
 		Bookmark:    position,
 		Node:        e.node.Self().Name,
 		Leader:      e.leader.Name(),
-		Consistency: Strong,
+		Consistency: statement.Strong,
 		Replayed:    result.Replayed,
 		Rows:        uint64(len(result.Rows)),
 		Compute:     r.Running.Ran(),
@@ -166,14 +167,14 @@ var replayedBeforeSwap = cypher.Notification{
 }
 
 // idempotencyKey returns the key under which a write is recorded, or nil if the client sent none.
-func (e *Engine) idempotencyKey(r *statement.Run) *fsm.IdempotencyKey {
+func (e *Engine) idempotencyKey(r *statement.Run) *command.IdempotencyKey {
 	if r.Input.IdempotencyKey == "" {
 		return nil
 	}
 	if r.Input.IsImportStep() {
 		return bulk.IdempotencyKey(r, e.machine.Registry().Origin(r.Place()))
 	}
-	return &fsm.IdempotencyKey{Key: r.Input.IdempotencyKey, Hash: requestHash(r), ArrivedMs: r.Input.ArrivedMs, Last: true}
+	return &command.IdempotencyKey{Key: r.Input.IdempotencyKey, Hash: requestHash(r), ArrivedMs: r.Input.ArrivedMs, Last: true}
 }
 
 // requestHash hashes the route, the database, the query and the canonical parameters, each prefixed by its length (R10).

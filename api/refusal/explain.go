@@ -19,11 +19,13 @@ import (
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/hivehub"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/protocol"
+	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -88,7 +90,7 @@ var sentinels = []struct {
 	{lock.ErrReleased, Conflict},
 	{tx.ErrSchemaAfterData, BadRequest},
 	{tx.ErrDataAfterSchema, BadRequest},
-	{raft.ErrNoLeader, NoLeader},
+	{protocol.ErrNoLeader, NoLeader},
 	{hivehub.ErrEventSignature, InvalidToken},
 	{hivehub.ErrEventBody, BadRequest},
 	{hivehub.ErrEventOverload, Overloaded},
@@ -173,10 +175,10 @@ func explainTyped(err error) *Error {
 		grant    *tenancy.FunctionNameError
 		plan     *tenancy.UnknownPlanError
 		index    *fsm.IndexError
-		disk     *raft.DiskError
+		disk     *survey.DiskError
 		big      *fsm.TooBigError
 		used     *meter.ExhaustedError
-		invalid  *fsm.InvalidError
+		invalid  *command.InvalidError
 		level    *fsm.LevelError
 		misfit   *migration.Error
 	)

@@ -14,7 +14,8 @@ import (
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/replication"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 // clusterHandlers serves the state and the settings of the cluster.
@@ -28,7 +29,7 @@ func (clusterHandlers) From(s *Server) clusterHandlers {
 	return clusterHandlers{s.service, s.cells, s.nodeID}
 }
 
-func progressRowOf(p *raft.Progress) *types.Progress {
+func progressRowOf(p *replication.Progress) *types.Progress {
 	if p == nil {
 		return nil
 	}
@@ -48,7 +49,7 @@ func daysLeft(expiry time.Time) *int64 {
 	return new(int64(math.Floor(health.DaysLeft(expiry))))
 }
 
-func memberRows(members []raft.Member) []types.Member {
+func memberRows(members []survey.Member) []types.Member {
 	rows := make([]types.Member, 0, len(members))
 	for _, m := range members {
 		row := types.Member{

@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/internal/messagesize"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/loadcsv"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/sdk"
@@ -18,7 +19,7 @@ func (s *Server) cypher(c *call) error {
 	if err != nil {
 		return err
 	}
-	request := query.Request{
+	request := statement.Request{
 		Principal:    c.principal,
 		RequestID:    c.requestID,
 		TraceID:      c.traceID,
@@ -27,7 +28,7 @@ func (s *Server) cypher(c *call) error {
 		Query:        input.Query,
 		Parameters:   input.Parameters,
 		Database:     input.Database,
-		Consistency:  query.Consistency(input.Consistency),
+		Consistency:  statement.Consistency(input.Consistency),
 		Bookmark:     input.Bookmark,
 		MaxStaleness: time.Duration(input.MaxStalenessMs) * time.Millisecond,
 		Timeout:      time.Duration(input.TimeoutMs) * time.Millisecond,
@@ -45,7 +46,9 @@ func (s *Server) cypher(c *call) error {
 	if err := sdk.AddFigures(c.context, s.service, &request); err != nil {
 		return err
 	}
-	run := func(sink query.Sink) (query.Summary, error) { return s.service.Cypher(c.context, request, sink) }
+	run := func(sink statement.Sink) (statement.Summary, error) {
+		return s.service.Cypher(c.context, request, sink)
+	}
 	if wantsNDJSON(c.request.Header.Values("Accept")) {
 		return s.answerNDJSON(c, run)
 	}
@@ -72,7 +75,7 @@ func (c *call) idempotencyKey() (string, error) {
 }
 
 // queryBody parses the body of a request that runs a query.
-func (c *call) queryBody(limit messagesize.Limit) (body.Cypher, query.Uploads, error) {
+func (c *call) queryBody(limit messagesize.Limit) (body.Cypher, loadcsv.Uploads, error) {
 	if boundary := formBoundary(c.request); boundary != "" {
 		return c.queryForm(boundary, limit)
 	}
@@ -86,7 +89,7 @@ func (c *call) queryBody(limit messagesize.Limit) (body.Cypher, query.Uploads, e
 }
 
 // answerJSON runs a query and answers with one JSON object.
-func (s *Server) answerJSON(c *call, run func(query.Sink) (query.Summary, error)) error {
+func (s *Server) answerJSON(c *call, run func(statement.Sink) (statement.Summary, error)) error {
 	answer := newJSONAnswer(c.response, c.load)
 	defer answer.release()
 	summary, err := run(answer)
@@ -98,7 +101,7 @@ func (s *Server) answerJSON(c *call, run func(query.Sink) (query.Summary, error)
 }
 
 // answerNDJSON runs a query and answers with NDJSON. An error after the first row is the last line.
-func (s *Server) answerNDJSON(c *call, run func(query.Sink) (query.Summary, error)) error {
+func (s *Server) answerNDJSON(c *call, run func(statement.Sink) (statement.Summary, error)) error {
 	answer := newNDJSONAnswer(c.response, c.load)
 	defer answer.close()
 	summary, err := run(answer)

@@ -9,7 +9,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/internal/messagesize"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 )
@@ -31,7 +31,7 @@ func formBoundary(r *http.Request) string {
 }
 
 // queryForm parses the first part of a form. The service reads the files once it has admitted the query.
-func (c *call) queryForm(boundary string, limit messagesize.Limit) (body.Cypher, query.Uploads, error) {
+func (c *call) queryForm(boundary string, limit messagesize.Limit) (body.Cypher, loadcsv.Uploads, error) {
 	if c.request.Header.Get(echo.HeaderContentEncoding) != "" {
 		return body.Cypher{}, nil, body.ErrEncoding
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
@@ -80,7 +80,7 @@ func (h databaseHandlers) createByStatement(c *call, request types.DatabaseReque
 		return h.service.Explain(err)
 	}
 	lifecycleOf(c.echo).SetDatabase(request.Name)
-	statement := query.Request{Query: "CREATE DATABASE $name", IdempotencyKey: key, ReplacedID: request.Replace}
+	statement := statement.Request{Query: "CREATE DATABASE $name", IdempotencyKey: key, ReplacedID: request.Replace}
 	if request.Replace != "" {
 		statement.Query = "CREATE OR REPLACE DATABASE $name"
 	}
@@ -102,7 +102,7 @@ func (h databaseHandlers) createByStatement(c *call, request types.DatabaseReque
 }
 
 // run runs a database command for a request.
-func (h databaseHandlers) run(c *call, r query.Request) (query.Summary, error) {
+func (h databaseHandlers) run(c *call, r statement.Request) (statement.Summary, error) {
 	r.Principal = c.principal
 	r.Charge = &c.charge
 	r.RequestID = c.requestID
@@ -131,7 +131,7 @@ func (h databaseHandlers) drop(c *call) error {
 	case key == "" || tenancy.CheckDatabaseName(name) != nil:
 		err = h.service.DropDatabase(c.context, c.principal, name, &c.charge)
 	default:
-		_, err = h.run(c, query.Request{Query: "DROP DATABASE $name", Parameters: value.NewMap([]string{"name"}, []value.Value{value.String(name)}), IdempotencyKey: key})
+		_, err = h.run(c, statement.Request{Query: "DROP DATABASE $name", Parameters: value.NewMap([]string{"name"}, []value.Value{value.String(name)}), IdempotencyKey: key})
 	}
 	if err != nil {
 		return err

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -45,7 +45,7 @@ func pieces(t testing.TB, source *graph.Graph, operations int) (bodies []string)
 	t.Helper()
 	c := graph.NewCopy(source, graph.DraftLimits{MaxOperations: operations})
 	for {
-		piece := api.ImportPiece{Before: c.Made().Digest}
+		piece := restores.ImportPiece{Before: c.Made().Digest}
 		var err error
 		if piece.Changes, err = c.Next(); err != nil {
 			t.Fatal(err)
@@ -54,7 +54,7 @@ func pieces(t testing.TB, source *graph.Graph, operations int) (bodies []string)
 			return bodies
 		}
 		piece.After = c.Made().Digest
-		body, err := api.EncodeImportPiece(&piece)
+		body, err := restores.EncodeImportPiece(&piece)
 		if err != nil {
 			t.Fatal(err)
 		}

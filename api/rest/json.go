@@ -11,7 +11,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	encode "github.com/hivellm/nexus/api/answer"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
 )
 
@@ -125,7 +125,7 @@ func clientGone(err error) error {
 }
 
 // finish ends a successful response.
-func (r *jsonAnswer) finish(summary query.Summary) error {
+func (r *jsonAnswer) finish(summary statement.Summary) error {
 	if !r.hasColumns {
 		if err := r.Columns(nil); err != nil {
 			return err

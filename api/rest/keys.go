@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/internal/keys"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"

@@ -10,7 +10,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	encode "github.com/hivellm/nexus/api/answer"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/types"
 )
@@ -133,7 +133,7 @@ func (l *ndjsonAnswer) flush() error {
 }
 
 // finish ends a successful response.
-func (l *ndjsonAnswer) finish(summary query.Summary) error {
+func (l *ndjsonAnswer) finish(summary statement.Summary) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !l.hasColumns {

@@ -3,7 +3,7 @@ package rest
 import (
 	"net/http"
 
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/sdk"
 	"github.com/hivellm/nexus/graph/value"
@@ -49,9 +49,9 @@ func (h databaseHandlers) findNode(c *call) error {
 }
 
 // nodeQuery returns a request for package sdk to complete.
-func (c *call) nodeQuery() (query.Request, error) {
+func (c *call) nodeQuery() (statement.Request, error) {
 	database, err := c.database()
-	return query.Request{
+	return statement.Request{
 		Principal: c.principal, Database: database, ArrivedMs: c.arrivedMs, Since: c.since, Load: c.load, Charge: &c.charge,
 		RequestID: c.requestID, TraceID: c.traceID,
 	}, err

@@ -3,16 +3,16 @@ package rest
 import (
 	"net/http"
 
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/activity"
 	"github.com/hivellm/nexus/api/types"
 )
 
 // queryHandlers serves the list of running queries.
-type queryHandlers struct{ activity *query.Activity }
+type queryHandlers struct{ activity *activity.Monitor }
 
 func (queryHandlers) From(s *Server) queryHandlers { return queryHandlers{s.service.Activity()} }
 
-func rowOfQuery(q query.RunningQuery) types.Query {
+func rowOfQuery(q activity.RunningQuery) types.Query {
 	return types.Query{
 		ID: q.ID, Node: q.Node, TenantID: q.Tenant, KeyID: q.KeyID, Function: q.Function, Database: q.Database,
 		Fingerprint: q.Fingerprint, State: q.State, Forwarded: q.Forwarded, StartedAt: timestamp(q.StartedMs),

@@ -8,11 +8,10 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/restores"
+	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
@@ -81,7 +80,7 @@ func (h restoreHandlers) prepare(c *call) error {
 		}
 		plan.AsOfMs = parseTime(o, "as_of", request.AsOf)
 		for _, d := range request.Databases {
-			plan.Databases = append(plan.Databases, fsm.RestoreDatabase{
+			plan.Databases = append(plan.Databases, command.RestoreDatabase{
 				Name: d.Name, CreatedAtMs: parseTime(o, "created_at", d.CreatedAt),
 				Size: command.Size{Nodes: d.Nodes, Relationships: d.Relationships, Bytes: d.Bytes},
 			})

@@ -5,7 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	encode "github.com/hivellm/nexus/api/answer"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -27,7 +27,7 @@ func appendStats(dst []byte, s cypher.Stats) []byte {
 
 // appendSummary appends the members that follow the rows, without braces. A statement in a transaction has neither
 // bookmark nor consistency.
-func appendSummary(dst []byte, s query.Summary) []byte {
+func appendSummary(dst []byte, s statement.Summary) []byte {
 	dst = appendStats(append(dst, `"stats":`...), s.Stats)
 	if s.Consistency != "" {
 		dst = append(dst, `,"bookmark":`...)
@@ -45,7 +45,7 @@ func appendSummary(dst []byte, s query.Summary) []byte {
 		dst = append(dst, `,"consistency":`...)
 		dst = value.AppendJSONString(dst, string(s.Consistency))
 	}
-	if s.Consistency == query.Local {
+	if s.Consistency == statement.Local {
 		dst = append(dst, `,"staleness_ms":`...)
 		dst = strconv.AppendInt(dst, s.Staleness.Milliseconds(), 10)
 	}

@@ -5,9 +5,9 @@ import (
 	"math"
 	"net/http"
 
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/plans"
-	"github.com/hivellm/nexus/api/internal/tenants"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"

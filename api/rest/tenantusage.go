@@ -3,7 +3,7 @@ package rest
 import (
 	"net/http"
 
-	"github.com/hivellm/nexus/api/internal/tenants"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/bulk"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/openapi"
 	"github.com/hivellm/nexus/api/transfer"
@@ -23,7 +23,7 @@ import (
 
 // transferHandlers serves imports and exports of files.
 type transferHandlers struct {
-	transfers    *query.Transfers
+	transfers    *bulk.Transfers
 	maxBodyBytes int64
 }
 
@@ -56,10 +56,10 @@ func describeExport() openapi.Operation {
 }
 
 // transfer reads what all routes of this file have in common.
-func (c *call) transfer() (query.Transfer, error) {
+func (c *call) transfer() (bulk.Transfer, error) {
 	database, err := c.database()
 	key, keyErr := c.idempotencyKey()
-	return query.Transfer{Principal: c.principal, Database: database, IdempotencyKey: key, Charge: &c.charge}, cmp.Or(err, keyErr)
+	return bulk.Transfer{Principal: c.principal, Database: database, IdempotencyKey: key, Charge: &c.charge}, cmp.Or(err, keyErr)
 }
 
 // parsed reads a query parameter into a variable, which an absent one leaves as it is.
@@ -76,7 +76,7 @@ func parsed[T any](c *call, name string, into *T, parse func(string) (T, error))
 
 // ingest is POST /ingest.
 func (h transferHandlers) ingest(c *call) error {
-	in := query.Ingestion{Load: c.load, Options: source.Given{}}
+	in := bulk.Ingestion{Load: c.load, Options: source.Given{}}
 	t, err := c.transfer()
 	err = cmp.Or(err, parsed(c, "dry_run", &in.DryRun, func(text string) (bool, error) { return strconv.ParseBool(cmp.Or(text, "true")) }),
 		parsed(c, "on_error", &in.Skip, transfer.ParseOnError), parsed(c, "step_size", &in.StepSize, transfer.ParseStepSize))

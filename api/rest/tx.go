@@ -4,7 +4,8 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
@@ -15,7 +16,7 @@ const maxIdleMs = 1 << 40
 
 // beginTx is POST /tx.
 func (s *Server) beginTx(c *call) error {
-	var spec query.TxSpec
+	var spec transaction.TxSpec
 	err := c.optionalFields(func(o *body.Object) {
 		spec.Database, spec.Bookmark = o.Text("database"), o.Text("bookmark")
 		spec.Idle = time.Duration(o.Integer("timeout_ms", 1, maxIdleMs)) * time.Millisecond
@@ -51,7 +52,7 @@ func (s *Server) txStatement(c *call) error {
 	if len(c.request.Header.Values(headerIdempotencyKey)) > 0 {
 		return refusal.New(refusal.BadRequest, "A statement in a transaction does not support Idempotency-Key; a commit can be repeated without one")
 	}
-	request := query.Request{
+	request := statement.Request{
 		Principal:   c.principal,
 		RequestID:   c.requestID,
 		TraceID:     c.traceID,
@@ -60,7 +61,7 @@ func (s *Server) txStatement(c *call) error {
 		Query:       input.Query,
 		Parameters:  input.Parameters,
 		Database:    input.Database,
-		Consistency: query.Consistency(input.Consistency),
+		Consistency: statement.Consistency(input.Consistency),
 		Bookmark:    input.Bookmark,
 		Timeout:     time.Duration(input.TimeoutMs) * time.Millisecond,
 		ArrivedMs:   c.arrivedMs,
@@ -69,7 +70,7 @@ func (s *Server) txStatement(c *call) error {
 		Load:        c.load,
 		Charge:      &c.charge,
 	}
-	run := func(sink query.Sink) (query.Summary, error) {
+	run := func(sink statement.Sink) (statement.Summary, error) {
 		return s.service.Transactions().Cypher(c.context, c.parameter("id"), request, sink)
 	}
 	if wantsNDJSON(c.request.Header.Values("Accept")) {

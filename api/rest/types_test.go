@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
@@ -39,8 +39,8 @@ func TestParseCypher_ReadsTheSharedRequest(t *testing.T) {
 }
 
 func TestAppendSummary_WritesTheSharedSummary(t *testing.T) {
-	summary := query.Summary{
-		Bookmark: "b", Node: "n", Leader: "l", Consistency: query.Local, Staleness: time.Second, Elapsed: time.Minute, Replayed: true,
+	summary := statement.Summary{
+		Bookmark: "b", Node: "n", Leader: "l", Consistency: statement.Local, Staleness: time.Second, Elapsed: time.Minute, Replayed: true,
 		Notifications: []cypher.Notification{{Code: "c", Severity: "s", Title: "t", Description: "d"}},
 	}
 	for field, counter := range reflect.ValueOf(&summary.Stats).Elem().Fields() {

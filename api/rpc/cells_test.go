@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -16,7 +16,7 @@ func TestConnection_FollowsItsTenantBetweenCells(t *testing.T) {
 	cluster := start(t, 1, nil)
 	w := newWorld(t, cluster, cluster.Nodes[0])
 	c, revoked := w.login(w.key), w.keyWith(func(tenancy.Function) bool { return true })
-	must(w.node.Service.RevokeKey(t.Context(), w.operator, revoked.Record.ID))
+	must(w.node.Service.Components().Keys.Revoke(t.Context(), w.operator, revoked.Record.ID))
 	for i, name := range []string{"east", "west"} {
 		owner := cluster.AddCell(t, 1, name).Nodes[0]
 		if r := w.node.Do("POST", "/admin/tenants/"+w.tenant+"/move", cluster.OperatorKey, `{"to":"`+name+`"}`); r.Code != http.StatusAccepted {
@@ -30,7 +30,7 @@ func TestConnection_FollowsItsTenantBetweenCells(t *testing.T) {
 
 func TestRequest_IsAsLargeAsThePlanAllowsInAnyCell(t *testing.T) {
 	cluster := apitest.Start(t, 1)
-	account, key := cluster.TenantWith(t, api.TenantSpec{Name: "ann", Plan: "pro", Limits: tenancy.Limits{MaxQueryMemoryBytes: tenancy.LimitOf(18 << 20)}})
+	account, key := cluster.TenantWith(t, tenants.Spec{Name: "ann", Plan: "pro", Limits: tenancy.Limits{MaxQueryMemoryBytes: tenancy.LimitOf(18 << 20)}})
 	w := newWorld(t, cluster, cluster.Nodes[0])
 	check := func() {
 		for mib, want := range map[int]string{17: fmt.Sprint(17 << 20), 18: "max_query_memory_bytes"} {

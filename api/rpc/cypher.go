@@ -5,7 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/answer"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/sdk"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -17,8 +17,8 @@ import (
 const maxResultBytes = 256 << 20
 
 // request returns a request that lacks only its query.
-func (c *call) request() query.Request {
-	return query.Request{
+func (c *call) request() statement.Request {
+	return statement.Request{
 		Principal: c.lifecycle.Principal, Database: c.database, ArrivedMs: c.lifecycle.Started.UnixMilli(), Load: c.load, Charge: &c.charge,
 		OnPlan: c.lifecycle.OnPlan, Target: &c.lifecycle.Database, RequestID: c.lifecycle.ID,
 	}

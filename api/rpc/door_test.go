@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/rpc"
@@ -70,8 +70,8 @@ func testMatrix(t *testing.T, w *world) {
 	service, victim := w.node.Service, w.keyWith(func(tenancy.Function) bool { return true })
 	other, otherKey := w.cluster.Tenant(t, "suspended")
 	stranger, wrong, revoked, suspended, operator := w.dial(), w.login("nx_live_x"), w.login(victim.Text), w.login(otherKey), w.login(w.cluster.OperatorKey)
-	must(service.RevokeKey(t.Context(), w.operator, victim.Record.ID))
-	must(service.UpdateTenant(t.Context(), w.operator, api.TenantChange{ID: other.ID.String(), Status: new(tenancy.StatusSuspended)}))
+	must(service.Components().Keys.Revoke(t.Context(), w.operator, victim.Record.ID))
+	must(service.Components().Tenants.Update(t.Context(), w.operator, tenants.Change{ID: other.ID.String(), Status: new(tenancy.StatusSuspended)}))
 	unrecorded := map[string]string{} // functions by key
 	for _, s := range samples {
 		stranger.send(s.verb, s.arguments)
@@ -239,7 +239,7 @@ func testQuotas(t *testing.T, w *world) {
 		"QUOTA_EXCEEDED":         {WritesPerMonth: tenancy.LimitOf(0)},
 		"RATE_LIMIT_EXCEEDED":    {RequestsPerSecond: tenancy.LimitOf(0), Burst: tenancy.LimitOf(0)},
 	} {
-		w.tenant = must(w.node.Service.CreateTenant(t.Context(), w.operator, api.TenantSpec{Name: code, Limits: limits})).ID.String()
+		w.tenant = must(w.node.Service.Components().Tenants.Create(t.Context(), w.operator, tenants.Spec{Name: code, Limits: limits})).ID.String()
 		w.login(w.keyWith(func(tenancy.Function) bool { return true }).Text).ask("CYPHER", `"UNWIND [1, 2] AS i CREATE () RETURN i"`, code)
 	}
 }

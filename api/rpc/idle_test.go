@@ -45,6 +45,6 @@ func TestConnections_CloseWhenIdleUnlessTheyHaveSwitchedTheirDatabase(t *testing
 		w.login(w.key).expect("closed")
 	}
 	switched.ask("PING", "", "PONG")
-	must(w.node.Service.RevokeKey(t.Context(), w.operator, key.Record.ID))
+	must(w.node.Service.Components().Keys.Revoke(t.Context(), w.operator, key.Record.ID))
 	switched.expect("closed")
 }

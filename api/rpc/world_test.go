@@ -12,7 +12,7 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 	"go.uber.org/goleak"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/rpc"
 	"github.com/hivellm/nexus/api/tagged"
@@ -61,14 +61,14 @@ func (w *world) restart() {
 }
 
 // keyWith creates a key of the tenant with the functions that keep accepts.
-func (w *world) keyWith(keep func(tenancy.Function) bool) api.NewKey {
+func (w *world) keyWith(keep func(tenancy.Function) bool) keys.Issued {
 	var names []string
 	for _, f := range tenancy.Functions() {
 		if f.Grantable() && !f.Administrative() && keep(f) {
 			names = append(names, f.Name())
 		}
 	}
-	return must(w.node.Service.CreateKey(w.t.Context(), w.operator, api.KeySpec{Tenant: w.tenant, Name: "k", Functions: must(tenancy.OnlyFunctions(names...))}))
+	return must(w.node.Service.Components().Keys.Create(w.t.Context(), w.operator, keys.Spec{Tenant: w.tenant, Name: "k", Functions: must(tenancy.OnlyFunctions(names...))}))
 }
 
 // client speaks the protocol; arguments and answers are written as JSON.

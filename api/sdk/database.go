@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -27,7 +27,7 @@ func Database(d api.DatabaseInfo) value.Value {
 
 // AddFigures adds the columns of Database to the query of getDatabase, if the key may read them. It leaves any other request
 // as it is.
-func AddFigures(ctx context.Context, service *api.Service, request *query.Request) error {
+func AddFigures(ctx context.Context, service *api.Service, request *statement.Request) error {
 	if request.Query != showDatabase || !request.Principal.Allows(tenancy.FunctionDatabaseRead) {
 		return nil
 	}

@@ -8,7 +8,7 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -82,7 +82,7 @@ type CreatedNode struct {
 }
 
 // CreateNode creates a node, unless one has its external id. The request has all but the query and its parameters.
-func CreateNode(ctx context.Context, service *api.Service, request query.Request, object value.Value) (made CreatedNode, err error) {
+func CreateNode(ctx context.Context, service *api.Service, request statement.Request, object value.Value) (made CreatedNode, err error) {
 	n, err := readNode(object)
 	if err != nil {
 		return made, err
@@ -126,7 +126,7 @@ type FoundNode struct {
 }
 
 // FindNode returns the node with an external id. The request has all but the query and its parameters.
-func FindNode(ctx context.Context, service *api.Service, request query.Request, externalID string) (FoundNode, error) {
+func FindNode(ctx context.Context, service *api.Service, request statement.Request, externalID string) (FoundNode, error) {
 	id, err := canonicalID(externalID)
 	if err != nil {
 		return FoundNode{Outcome: failed(refusal.BadRequest, err)}, nil

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/internal/seal"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -21,7 +21,7 @@ const (
 	maxNodeID  = 100 // so that the text fits an idempotency key (fsm.MaxIdempotencyKey)
 )
 
-var idFormat = seal.Format{Prefix: idPrefix, Purpose: "nexus transaction v1", MinPayload: idFixed + 1, MaxToken: fsm.MaxIdempotencyKey}
+var idFormat = seal.Format{Prefix: idPrefix, Purpose: "nexus transaction v1", MinPayload: idFixed + 1, MaxToken: command.MaxIdempotencyKey}
 
 // ErrUnknown means that a string is not the id of a transaction of this tenant on this cluster.
 var ErrUnknown = errors.New("there is no such transaction")
@@ -31,7 +31,7 @@ var ErrMoved = errors.New("the tenant has moved to another cell, which ended the
 
 // IsID reports whether a string has the form of an id, of whichever cluster.
 func IsID(text string) bool {
-	return strings.HasPrefix(text, idPrefix) && len(text) <= fsm.MaxIdempotencyKey
+	return strings.HasPrefix(text, idPrefix) && len(text) <= command.MaxIdempotencyKey
 }
 
 // ID identifies a transaction and where it is held. The text is opaque, cannot be guessed, and works only for its tenant. It
@@ -57,18 +57,18 @@ func Here(number uint64) ID {
 const HereTerm = 1
 
 // Request returns the id by which watches find the commit.
-func (id ID) Request() fsm.RequestID {
+func (id ID) Request() command.RequestID {
 	sum := sha256.Sum256([]byte(id.Text))
-	return fsm.RequestID(sum[:16])
+	return command.RequestID(sum[:16])
 }
 
 // IdempotencyKey returns the key under which the machine records the commit, or nil if it records nothing. arrivedMs is when
 // the first attempt arrived.
-func (id ID) IdempotencyKey(arrivedMs int64) *fsm.IdempotencyKey {
+func (id ID) IdempotencyKey(arrivedMs int64) *command.IdempotencyKey {
 	if id.Held {
 		return nil
 	}
-	return &fsm.IdempotencyKey{Key: id.Text, Hash: sha256.Sum256([]byte("commit " + id.Text)), ArrivedMs: arrivedMs, Last: true}
+	return &command.IdempotencyKey{Key: id.Text, Hash: sha256.Sum256([]byte("commit " + id.Text)), ArrivedMs: arrivedMs, Last: true}
 }
 
 // Sealer creates and decodes the transaction ids of one cluster. It is safe for concurrent use.

@@ -1,7 +1,6 @@
 package tx
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -62,10 +61,6 @@ type Spec struct {
 	InParts bool
 	// Gates says what its draft may not write at the cluster's feature level. The sizes in it are ignored.
 	Gates graph.DraftLimits
-	// Deprecated: set these in Gates.
-	NoSearch, NoTypedSchema, NoNewAnalyzers, NoThirdAnalyzers, NoLargeSchema, NoPartitions error
-	// Deprecated: set it in Gates.
-	NoPropertyLists bool
 	// Now is when the transaction began, for Cypher's transaction clock.
 	Now time.Time
 	// Locks, if not nil, is the table in which its statements take locks. Newest then returns the applied version of the database,
@@ -146,7 +141,7 @@ func New(s Spec) *Transaction {
 		t.release = func() {}
 	}
 	if !s.ReadOnly {
-		limits := s.gates()
+		limits := s.Gates
 		limits.MaxOperations, limits.MaxBytes = lane.MaxOperations, lane.MaxCommandBytes
 		limits.MaxIndexBytes = MaxTenantBytes
 		if s.InParts { // limited by its memory alone
@@ -325,15 +320,3 @@ func (t *Transaction) copiedBytes() int {
 	return max(0, t.draft.Bytes()+max(t.draft.Bytes(), t.measurePages())+int(t.draft.IndexBytes())-t.draftBytes())
 }
 
-// gates returns Gates with the deprecated fields.
-func (s *Spec) gates() graph.DraftLimits {
-	g := s.Gates
-	g.NoSearch = cmp.Or(g.NoSearch, s.NoSearch)
-	g.NoTypedSchema = cmp.Or(g.NoTypedSchema, s.NoTypedSchema)
-	g.NoNewAnalyzers = cmp.Or(g.NoNewAnalyzers, s.NoNewAnalyzers)
-	g.NoThirdAnalyzers = cmp.Or(g.NoThirdAnalyzers, s.NoThirdAnalyzers)
-	g.NoLargeSchema = cmp.Or(g.NoLargeSchema, s.NoLargeSchema)
-	g.NoPartitions = cmp.Or(g.NoPartitions, s.NoPartitions)
-	g.NoPropertyLists = g.NoPropertyLists || s.NoPropertyLists
-	return g
-}

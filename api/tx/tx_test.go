@@ -11,6 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
@@ -430,7 +431,7 @@ func TestID_IsItsTenants(t *testing.T) {
 		t.Fatal(err)
 	}
 	id, err := b.sealer.Seal(b.tenant, ID{Node: strings.Repeat("n", maxNodeID), Term: 7, BegunMs: 12345})
-	if err != nil || len(id.Text) > fsm.MaxIdempotencyKey {
+	if err != nil || len(id.Text) > command.MaxIdempotencyKey {
 		t.Fatalf("got id %v with %d bytes and error %v, want one that fits an idempotency key", id, len(id.Text), err)
 	}
 	if got, err := b.sealer.Open(b.tenant, id.Text); err != nil || got != id {

@@ -52,16 +52,6 @@ func (o Options) WithFS(fs vfs.FS) Options {
 	return o
 }
 
-// OnDiskFull returns options with which a write that finds the disk full calls await, and is then tried again.
-//
-// Deprecated: use [Options.AwaitRoom].
-func (o Options) OnDiskFull(await func()) Options {
-	return o.AwaitRoom(func() bool {
-		await()
-		return true
-	})
-}
-
 func (o Options) fileSystem() vfs.FS {
 	if o.fs != nil {
 		return o.fs

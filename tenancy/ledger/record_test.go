@@ -55,14 +55,14 @@ func sampleBook() *Book {
 				{Node: 2, Incarnation: 1, Closed: true},
 			}},
 		},
-		Floor:  Floor{Rate{1_666_666, 1}, 800},
+		Floor:  MinShare{Rate{1_666_666, 1}, 800},
 		Shares: []Share{{Node: 1, Rate: Rate{5_000_000, 10}, Held: Rate{6_000_000, 12}, Seq: 850, Fill: 3}},
 	}
 }
 
 func sampleTick() *Tick {
 	return &Tick{
-		Period: 202611, Opens: []Open{{"6d1f", 3}}, Renews: []Renew{{1, 3, 12, 899}}, Expires: []Expire{{2, 700}}, Turns: []Turn{{secondTenant, 202611}},
+		Period: 202611, Opens: []Open{{"6d1f", 3}}, Renews: []Renew{{1, 3, 12, 899}}, Expires: []Expire{{2, 700}}, Turns: []Rollover{{secondTenant, 202611}},
 		Settles: []Settle{
 			{Tenant: sampleTenant, Node: 1, Incarnation: 3, Period: 202611, Returned: Units{1, 2}, Drawn: Units{3, 4}, Spent: sampleTotals()},
 			{Tenant: secondTenant, Node: 2, Incarnation: 1, Period: 202610, Closed: true, Unknown: true},
@@ -118,7 +118,7 @@ func TestTick_CheckRefuses(t *testing.T) {
 		"period":       func(t *Tick) { t.Period = 202613 },
 		"twice":        func(t *Tick) { t.Settles = append(t.Settles, t.Settles[1]) },
 		"nobody":       func(t *Tick) { t.Grants[0].Tenant = tenancy.ID{} },
-		"huge grant":   func(t *Tick) { t.Grants[0].Units.Requests = MaxRoom + 1 },
+		"huge grant":   func(t *Tick) { t.Grants[0].Units.Requests = MaxBalance + 1 },
 		"huge count":   func(t *Tick) { t.Settles[0].Spent.BytesIn = 1 << 63 },
 		"open unknown": func(t *Tick) { t.Settles[1].Closed = false },
 		"fill":         func(t *Tick) { t.Shares[0].Fill = 198 },

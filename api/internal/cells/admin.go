@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -44,7 +45,7 @@ func (a *Admin) Overview(ctx context.Context) Overview {
 		return o
 	}
 	var err error
-	if o.Cells, err = survey.call(ctx, a.links, tenancy.HomeCell, struct{}{}); err != nil {
+	if o.Cells, err = surveyCells.call(ctx, a.links, tenancy.HomeCell, struct{}{}); err != nil {
 		o.Cells, o.HomeError = nil, a.Explainer.Explain(err).Detail
 		for _, cell := range cells.All() {
 			if cell.State != tenancy.CellRemoved {
@@ -160,7 +161,7 @@ func (a *Admin) replace(ctx context.Context, name string, change func(*Status) e
 	if err := change(&s); err != nil {
 		return Status{}, err
 	}
-	result, err := a.propose(ctx, &fsm.SetCells{Cells: []tenancy.Cell{s.Cell}})
+	result, err := a.propose(ctx, &command.SetCells{Cells: []tenancy.Cell{s.Cell}})
 	s.Revision = result.Index
 	return s, err
 }
@@ -180,6 +181,6 @@ func (a *Admin) Leave(ctx context.Context, force bool) (struct{}, error) {
 	if lost, _ := cells.Lost(1); !force && len(lost) > 0 {
 		return struct{}{}, refusal.New(refusal.Conflict, "Cell %s has lost tenants, such as %s: restore them first, or give them up with --force", self.Name, lost[0])
 	}
-	_, err := a.propose(ctx, &fsm.SetCells{Membership: &fsm.Membership{}})
+	_, err := a.propose(ctx, &command.SetCells{Membership: &command.Membership{}})
 	return struct{}{}, err
 }

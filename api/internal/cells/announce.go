@@ -17,7 +17,7 @@ import (
 var announce = method[announcement, struct{}]{name: "announce", remembers: true}
 
 type announcement struct {
-	Command packed[*fsm.PublishTenants]
+	Command packed[*command.PublishTenants]
 	// Restored says that the tenants are as a backup has them, and Complete that the cell publishes all of them to this history.
 	Restored, Complete bool
 	// Claim is a name that the one tenant is about to take. The tenant keeps its route until its next publication.
@@ -97,7 +97,7 @@ func (d *directory) announce(ctx context.Context, from tenancy.CellID, a announc
 }
 
 // claim publishes a tenant with one more name, unless another tenant has that.
-func (d *directory) claim(ctx context.Context, a *announcement, c *fsm.PublishTenants) error {
+func (d *directory) claim(ctx context.Context, a *announcement, c *command.PublishTenants) error {
 	release, err := d.shareNames(ctx)
 	if err != nil {
 		return err
@@ -121,7 +121,7 @@ func (d *directory) claim(ctx context.Context, a *announcement, c *fsm.PublishTe
 }
 
 // record proposes publications, after it has freed the names that they are to get.
-func (d *directory) record(ctx context.Context, a *announcement, c *fsm.PublishTenants) error {
+func (d *directory) record(ctx context.Context, a *announcement, c *command.PublishTenants) error {
 	for i := range c.Publications {
 		news := &c.Publications[i]
 		p, err := d.machine.Directory().Placement(news.Tenant)
@@ -161,7 +161,7 @@ func (d *directory) record(ctx context.Context, a *announcement, c *fsm.PublishT
 }
 
 // freeName takes a name from the tenants that must give way to a publication. before is the record of the publication's tenant.
-func (d *directory) freeName(ctx context.Context, a *announcement, news *fsm.Publication, before *fsm.Placement, name string) error {
+func (d *directory) freeName(ctx context.Context, a *announcement, news *command.Publication, before *fsm.Placement, name string) error {
 	rivals, err := d.rivals(news.Tenant, name)
 	if err != nil {
 		return err
@@ -183,7 +183,7 @@ func (d *directory) freeName(ctx context.Context, a *announcement, news *fsm.Pub
 
 // yields reports whether a publication's right to a name is newer than a rival's. That can only be so after a restore of the home,
 // since a tenant takes a name at the directory.
-func (d *directory) yields(rival tenancy.ID, a *announcement, news *fsm.Publication, before *fsm.Placement, name string) (bool, error) {
+func (d *directory) yields(rival tenancy.ID, a *announcement, news *command.Publication, before *fsm.Placement, name string) (bool, error) {
 	switch {
 	case !a.Complete || d.machine.Epoch() == 0:
 		return false, nil
@@ -208,7 +208,7 @@ func (d *directory) displace(ctx context.Context, id tenancy.ID, name string) er
 	registry := d.machine.Registry()
 	if own, named := registry.AccountNamed(name); named && own.ID == id {
 		if residence, _ := registry.Residence(id); residence.Phase.Serves() {
-			if _, err := d.propose(ctx, &fsm.ChangeTenant{Tenant: id, Name: new(fsm.Unnamed(id, name))}); err != nil {
+			if _, err := d.propose(ctx, &command.ChangeTenant{Tenant: id, Name: new(fsm.Unnamed(id, name))}); err != nil {
 				return err
 			}
 		}
@@ -229,6 +229,6 @@ func (d *directory) withdrawRoute(ctx context.Context, p *fsm.Placement, name st
 	news := p.Publication
 	news.Routes = slices.Clone(p.Routes)
 	news.Routes[at] = tenancy.RouteOfName(fsm.Unnamed(p.Tenant, name))
-	_, err := d.propose(ctx, &fsm.PublishTenants{Publications: []fsm.Publication{news}})
+	_, err := d.propose(ctx, &command.PublishTenants{Publications: []command.Publication{news}})
 	return err
 }

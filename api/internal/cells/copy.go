@@ -59,7 +59,7 @@ func send[In, Out any](ctx context.Context, a *attempt, m method[In, Out], in In
 	}
 }
 
-func sendCommand[C fsm.Command](ctx context.Context, a *attempt, m method[packed[C], struct{}], c C) error {
+func sendCommand[C command.Command](ctx context.Context, a *attempt, m method[packed[C], struct{}], c C) error {
 	request, err := pack(c)
 	if err != nil {
 		return err
@@ -108,9 +108,9 @@ func (a *attempt) begin(ctx context.Context) error {
 	}
 	a.databases = movingDatabases(registry, a.to.Tenant)
 	a.sent = make([]graph.Meta, len(a.databases))
-	c := &fsm.BeginArrival{From: a.from, Epoch: a.to.Epoch, Account: account}
+	c := &command.BeginArrival{From: a.from, Epoch: a.to.Epoch, Account: account}
 	for _, d := range a.databases {
-		c.Databases = append(c.Databases, fsm.ArrivingDatabase{Name: d.Name, CreatedAtMs: d.CreatedAtMs})
+		c.Databases = append(c.Databases, command.ArrivingDatabase{Name: d.Name, CreatedAtMs: d.CreatedAtMs})
 	}
 	if err := sendCommand(ctx, a, arrive, c); err != nil {
 		return err
@@ -211,13 +211,13 @@ func (a *attempt) copyOutcomes(ctx context.Context) error {
 	}
 }
 
-func (a *attempt) sendOutcomes(ctx context.Context, outcomes []fsm.StoredOutcome) error {
+func (a *attempt) sendOutcomes(ctx context.Context, outcomes []command.StoredOutcome) error {
 	for len(outcomes) > 0 {
 		n := 0
 		for size := 0; n < min(len(outcomes), command.MaxArrivingRecords) && size < batchBytes; n++ {
 			size += len(outcomes[n].Name) + len(outcomes[n].Record)
 		}
-		if err := sendCommand(ctx, a, records, &fsm.AddArrivingRecords{Tenant: a.to.Tenant, Epoch: a.to.Epoch, Outcomes: outcomes[:n]}); err != nil {
+		if err := sendCommand(ctx, a, records, &command.AddArrivingRecords{Tenant: a.to.Tenant, Epoch: a.to.Epoch, Outcomes: outcomes[:n]}); err != nil {
 			return err
 		}
 		outcomes = outcomes[n:]

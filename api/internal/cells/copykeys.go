@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -25,7 +24,7 @@ func (a *attempt) copyDerivedKeys(ctx context.Context) error {
 
 func (a *attempt) sendKeys(ctx context.Context, all []tenancy.KeyRecord) error {
 	for keys := range slices.Chunk(all, keysTogether) {
-		if err := sendCommand(ctx, a, records, &fsm.AddArrivingRecords{Tenant: a.to.Tenant, Epoch: a.to.Epoch, Keys: keys}); err != nil {
+		if err := sendCommand(ctx, a, records, &command.AddArrivingRecords{Tenant: a.to.Tenant, Epoch: a.to.Epoch, Keys: keys}); err != nil {
 			return err
 		}
 	}

@@ -67,7 +67,7 @@ func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 	if err != nil {
 		return err
 	}
-	c := &fsm.SealArrival{Epoch: a.to.Epoch, Account: h.Account, User: h.User, Usage: a.usage(&h.Account, finals)}
+	c := &command.SealArrival{Epoch: a.to.Epoch, Account: h.Account, User: h.User, Usage: a.usage(&h.Account, finals)}
 	if err := a.sendHistory(ctx, &h, c.Usage.Period); err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 		} else if meta.Stamp != a.sent[i].Stamp {
 			return refusal.New(refusal.Conflict, "A write to the database %s was not sent", d.Name)
 		}
-		c.Databases = append(c.Databases, fsm.SealedDatabase{Digest: meta.Digest, NextNode: meta.NextNode, NextRelationship: meta.NextRelationship})
+		c.Databases = append(c.Databases, command.SealedDatabase{Digest: meta.Digest, NextNode: meta.NextNode, NextRelationship: meta.NextRelationship})
 		states = append(states, a.stateOf(registry, d.Number, meta.Expiry))
 	}
 	if slices.ContainsFunc(states, func(s command.SealedState) bool { return s != command.SealedState{} }) {
@@ -90,7 +90,7 @@ func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 	}
 	if h.User != nil {
 		for keys := range slices.Chunk(hub.KeysOfUser(h.Account.UserID), keysTogether) {
-			if err := sendCommand(ctx, a, records, &fsm.AddArrivingRecords{Tenant: id, Epoch: a.to.Epoch, HubKeys: keys}); err != nil {
+			if err := sendCommand(ctx, a, records, &command.AddArrivingRecords{Tenant: id, Epoch: a.to.Epoch, HubKeys: keys}); err != nil {
 				return err
 			}
 		}
@@ -130,7 +130,7 @@ func (a *attempt) recordUsage(ctx context.Context, finals []ledger.Final) error 
 	slices.SortFunc(tick.Settles, func(x, y ledger.Settle) int {
 		return cmp.Or(cmp.Compare(x.Period, y.Period), cmp.Compare(x.Node, y.Node))
 	})
-	_, err := a.propose(ctx, &fsm.LedgerTick{Tick: tick})
+	_, err := a.propose(ctx, &command.LedgerTick{Tick: tick})
 	return err
 }
 

@@ -17,7 +17,7 @@ import (
 var (
 	locate     = method[[]Name, []tenancy.Location]{name: "locate", anyNode: true}
 	place      = method[[]Newcomer, []tenancy.Location]{name: "place"}
-	publish    = method[packed[*fsm.PublishTenants], struct{}]{name: "publish"}
+	publish    = method[packed[*command.PublishTenants], struct{}]{name: "publish"}
 	grant      = method[moveRequest, tenancy.Location]{name: "grant"}
 	placements = method[[]tenancy.ID, []placement]{name: "placements"}
 )
@@ -52,7 +52,7 @@ func (p *placement) deleted() bool { return p.RevisionMs != 0 && !p.Named }
 type directory struct {
 	machine *fsm.Machine
 	rooms   *rooms
-	propose func(context.Context, fsm.Command) (fsm.Result, error)
+	propose func(context.Context, command.Command) (fsm.Result, error)
 	// catchUp waits until this node has applied all that was acknowledged.
 	catchUp func(context.Context) error
 	// naming is shared while routes are given out, and held whole while one of the home's first tenants is renamed.
@@ -171,7 +171,7 @@ func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []New
 		return nil, err
 	}
 	defer release()
-	found, chooser, c := make([]tenancy.Location, len(newcomers)), d.rooms.chooser(cells), &fsm.PlaceTenants{}
+	found, chooser, c := make([]tenancy.Location, len(newcomers)), d.rooms.chooser(cells), &command.PlaceTenants{}
 	var positions []int
 	predecessors := make([]tenancy.Location, len(newcomers))
 	for i, n := range newcomers {
@@ -196,7 +196,7 @@ func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []New
 		if err != nil {
 			return nil, err
 		}
-		c.Placements, positions = append(c.Placements, fsm.NewPlacement{Cell: cell, Routes: routes, Tenant: n.Tenant}), append(positions, i)
+		c.Placements, positions = append(c.Placements, command.NewPlacement{Cell: cell, Routes: routes, Tenant: n.Tenant}), append(positions, i)
 	}
 	if len(positions) == 0 {
 		return found, nil
@@ -224,7 +224,7 @@ func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []New
 	return found, nil
 }
 
-func (d *directory) publish(ctx context.Context, _ tenancy.CellID, request packed[*fsm.PublishTenants]) (none struct{}, err error) {
+func (d *directory) publish(ctx context.Context, _ tenancy.CellID, request packed[*command.PublishTenants]) (none struct{}, err error) {
 	c, err := request.unpack()
 	if err != nil {
 		return none, err
@@ -232,7 +232,7 @@ func (d *directory) publish(ctx context.Context, _ tenancy.CellID, request packe
 	return none, d.proposePublications(ctx, c)
 }
 
-func (d *directory) proposePublications(ctx context.Context, c *fsm.PublishTenants) error {
+func (d *directory) proposePublications(ctx context.Context, c *command.PublishTenants) error {
 	for i, news := range c.Publications {
 		if news.RevisionMs == 0 && len(news.Routes) == 1 { // a former owner's one route must not replace all
 			if p, err := d.machine.Directory().Placement(news.Tenant); err != nil {
@@ -257,6 +257,6 @@ func (d *directory) grant(ctx context.Context, from tenancy.CellID, r moveReques
 	if to.Cell, err = d.rooms.chooser(cells).choose(wish{required: r.Label, from: source, only: r.Target}); err != nil {
 		return to, err
 	}
-	to.Epoch, _, err = operation.Made[uint64](d.propose(ctx, &fsm.GrantMove{From: r.From, After: r.After, Target: to.Cell}))
+	to.Epoch, _, err = operation.Made[uint64](d.propose(ctx, &command.GrantMove{From: r.From, After: r.After, Target: to.Cell}))
 	return to, err
 }

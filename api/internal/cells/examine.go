@@ -226,6 +226,6 @@ func (d *directory) reclaim(ctx context.Context, from tenancy.CellID, id tenancy
 	} else if p.Cell != from && !isRemoved(d.machine.Registry().Cells(), p.Cell) {
 		return 0, fsm.ErrNotOwner
 	}
-	epoch, _, err := operation.Made[uint64](d.propose(ctx, &fsm.GrantMove{From: p.Location, Target: from}))
+	epoch, _, err := operation.Made[uint64](d.propose(ctx, &command.GrantMove{From: p.Location, Target: from}))
 	return epoch, err
 }

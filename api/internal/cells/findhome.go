@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -61,7 +61,7 @@ func (m *member) serveReminder(ctx context.Context, from tenancy.CellID, r remin
 	}
 	home := *known
 	home.Addresses, home.Revision = r.Home.Addresses, r.Home.Revision
-	if _, err := m.propose(ctx, &fsm.SetCells{Cells: []tenancy.Cell{home}}); err != nil {
+	if _, err := m.propose(ctx, &command.SetCells{Cells: []tenancy.Cell{home}}); err != nil {
 		return none, err
 	}
 	m.Logger.Info("the home has other nodes, and has called this cell", "addresses", home.Addresses)

@@ -39,7 +39,7 @@ func (c *Config) movable(id tenancy.ID) (fsm.Holding, error) {
 
 // listCells asks the home.
 func (m *mover) listCells(ctx context.Context) ([]Status, error) {
-	return survey.call(ctx, m.links, tenancy.HomeCell, struct{}{})
+	return surveyCells.call(ctx, m.links, tenancy.HomeCell, struct{}{})
 }
 
 // targets returns the open cells that a wish allows, those with the most room first.

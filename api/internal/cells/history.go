@@ -80,7 +80,7 @@ func (s *Service) FormerAudit(ctx context.Context, id tenancy.ID, request Messag
 
 // AuditState is how far the nodes of a drained cell are with handing their audit records over.
 type AuditState struct {
-	Heads   []fsm.AuditHead
+	Heads   []command.AuditHead
 	Pending bool
 }
 
@@ -119,15 +119,15 @@ func (a *Admin) inheritAudit(ctx context.Context, s *Status, force bool) error {
 		return err
 	case err != nil:
 		name := "cell " + s.Name
-		state.Heads = []fsm.AuditHead{{NodeID: name[:min(len(name), command.MaxNodeID)], Seq: 1}}
+		state.Heads = []command.AuditHead{{NodeID: name[:min(len(name), command.MaxNodeID)], Seq: 1}}
 	case state.Pending && !force:
 		return refusal.New(refusal.Conflict, "Cell %s is still handing its audit records over to the home: try again, or give them up with --force", s.Name)
 	}
 	if len(state.Heads) == 0 {
 		return nil
 	}
-	_, err = a.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		return &fsm.AuditHeads{Header: h, Heads: state.Heads[max(0, len(state.Heads)-command.MaxAuditHeads):]}
+	_, err = a.Leader.Command(ctx, func(h command.Header) command.Command {
+		return &command.AuditHeads{Header: h, Heads: state.Heads[max(0, len(state.Heads)-command.MaxAuditHeads):]}
 	})
 	return err
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -64,15 +65,15 @@ type news struct {
 	Unconfirmed  bool
 	Operators    [sha256.Size]byte
 	PlanRevision uint64
-	Level        uint32                // 0 from an earlier release
-	Update       packed[*fsm.SetCells] // nil if the cell has everything
+	Level        uint32                    // 0 from an earlier release
+	Update       packed[*command.SetCells] // nil if the cell has everything
 	// Ended has the positions of the report's own keys that another cell has revoked or rotated.
 	Ended []int `msgpack:",omitempty"`
 }
 
 var (
-	heartbeat = method[Report, news]{name: "heartbeat"}
-	survey    = method[struct{}, []Status]{name: "survey"}
+	heartbeat   = method[Report, news]{name: "heartbeat"}
+	surveyCells = method[struct{}, []Status]{name: "survey"}
 )
 
 // Status is a cell's record with its last report.
@@ -98,7 +99,7 @@ type home struct {
 func newHome(c *Config, l *links) *home {
 	h := &home{Config: c, changing: newGate(), invitations: map[[sha256.Size]byte]invitation{}}
 	heartbeat.serve(l, h.serveHeartbeat)
-	survey.serve(l, func(context.Context, tenancy.CellID, struct{}) ([]Status, error) { return h.statuses(), h.checkHome() })
+	surveyCells.serve(l, func(context.Context, tenancy.CellID, struct{}) ([]Status, error) { return h.statuses(), h.checkHome() })
 	enroll.serve(l, h.enroll)
 	recall.serve(l, h.serveRecall)
 	shareKeys.serve(l, h.serveKeys)
@@ -149,7 +150,7 @@ func (h *home) serveHeartbeat(ctx context.Context, from tenancy.CellID, r Report
 	if r.Generation != n.Generation {
 		revision = 0
 	}
-	update := &fsm.SetCells{Revision: cells.Revision}
+	update := &command.SetCells{Revision: cells.Revision}
 	if revision != cells.Revision {
 		update.Cells = recordsSince(cells, revision)
 	}
@@ -205,7 +206,7 @@ func (h *home) noteNodes(ctx context.Context, from tenancy.CellID, r *Report) er
 	}
 	defer h.changing.leave()
 	cell, _ := changed()
-	_, err := h.propose(ctx, &fsm.SetCells{Cells: []tenancy.Cell{cell}})
+	_, err := h.propose(ctx, &command.SetCells{Cells: []tenancy.Cell{cell}})
 	return err
 }
 

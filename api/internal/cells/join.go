@@ -69,12 +69,12 @@ type application struct {
 	Report    Report
 	Hub       string
 	// Was is the membership of a cluster that is a cell already, and Record its record.
-	Was    fsm.Membership
+	Was    command.Membership
 	Record *tenancy.Cell
 }
 
 // enroll is the call by which a node of the home passes an application to its leader.
-var enroll = method[application, packed[*fsm.SetCells]]{name: "enroll"}
+var enroll = method[application, packed[*command.SetCells]]{name: "enroll"}
 
 func (c *Config) hubIdentity() string {
 	if hub := c.Hub(); hub != nil {
@@ -154,8 +154,8 @@ func (a *Admin) becomeHome(ctx context.Context, r Report) error {
 		return refusal.New(refusal.Conflict, "This cluster has cell.await_join, and cannot be a home: invite it at the cluster that has the tenants")
 	}
 	id := a.Machine.ClusterID()
-	_, err := a.propose(ctx, &fsm.SetCells{
-		Membership: &fsm.Membership{Service: a.Machine.Service(), Self: tenancy.HomeCell, Generation: a.home.generation()},
+	_, err := a.propose(ctx, &command.SetCells{
+		Membership: &command.Membership{Service: a.Machine.Service(), Self: tenancy.HomeCell, Generation: a.home.generation()},
 		Cells: []tenancy.Cell{{
 			ID: tenancy.HomeCell, Name: homeName, State: tenancy.CellOpen, ClusterID: id, Authority: a.Node.Identity().Authority(),
 			Addresses: r.Addresses, RemovedNodes: r.RemovedNodes,
@@ -198,7 +198,7 @@ func (a *Admin) Join(ctx context.Context, text string) (Status, error) {
 	if err != nil {
 		return Status{}, refusal.New(refusal.NotReady, "The home's peer ports (%s) do not answer this cluster: %s", strings.Join(t.Addresses, ", "), err)
 	}
-	var answer packed[*fsm.SetCells]
+	var answer packed[*command.SetCells]
 	if err := decodeAnswer(encoded, &answer); err != nil {
 		return Status{}, err
 	}
@@ -232,7 +232,7 @@ func (a *Admin) serveJoin(ctx context.Context, from peer.Foreigner, request []by
 
 var errNoInvitation = refusal.New(refusal.NotFound, `The token was used or has expired, or the home has another leader: run "nexus cell add" again`)
 
-func (h *home) enroll(ctx context.Context, from tenancy.CellID, app application) (packed[*fsm.SetCells], error) {
+func (h *home) enroll(ctx context.Context, from tenancy.CellID, app application) (packed[*command.SetCells], error) {
 	if err := h.changing.enter(ctx); err != nil {
 		return nil, err
 	}
@@ -264,7 +264,7 @@ func (h *home) enroll(ctx context.Context, from tenancy.CellID, app application)
 		return nil, errNoPlans("This cluster")
 	}
 	cursors := h.Machine.Hub().Cursors() // before the cell can get a user
-	joined := &fsm.SetCells{Cells: []tenancy.Cell{cell}}
+	joined := &command.SetCells{Cells: []tenancy.Cell{cell}}
 	if _, known := h.cells().Cell(cell.ID); !known && !fresh {
 		h.awaitCell(joined, cell.Name)
 	}
@@ -276,8 +276,8 @@ func (h *home) enroll(ctx context.Context, from tenancy.CellID, app application)
 	h.mu.Unlock()
 	registry := h.Machine.Registry()
 	cells := registry.Cells()
-	c := &fsm.SetCells{
-		Membership: &fsm.Membership{Service: cells.Service, Self: cell.ID, Unconfirmed: app.Was.Unconfirmed || app.Was.Self == 0 && !fresh},
+	c := &command.SetCells{
+		Membership: &command.Membership{Service: cells.Service, Self: cell.ID, Unconfirmed: app.Was.Unconfirmed || app.Was.Self == 0 && !fresh},
 		Cells:      recordsSince(cells, 0), Revision: cells.Revision, Operators: registry.KeysOf(tenancy.ID{}),
 	}
 	if fresh {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -101,7 +102,7 @@ func (d *directory) claimKey(ctx context.Context, _ tenancy.CellID, c KeyClaim) 
 		return false, err
 	}
 	// Of two claims, Apply gives the route to the first. The alias lasts until the tenant's cell publishes the key.
-	if _, err := d.propose(ctx, &fsm.PublishTenants{Aliases: []fsm.Alias{{Route: tenancy.RouteOfKey(c.Key), Tenant: c.Tenant}}}); err != nil {
+	if _, err := d.propose(ctx, &command.PublishTenants{Aliases: []command.Alias{{Route: tenancy.RouteOfKey(c.Key), Tenant: c.Tenant}}}); err != nil {
 		return false, err
 	}
 	return d.mayHaveKey(c)

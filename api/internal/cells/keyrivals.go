@@ -123,7 +123,7 @@ func (d *directory) originalIsBack(id tenancy.ID, routes []tenancy.Route) (bool,
 
 // cedeReimportedKeys gives up the keys of a restored home's tenants that another tenant of its backup has got since. That shows only
 // before the publications replace the backup's records.
-func (d *directory) cedeReimportedKeys(ctx context.Context, c *fsm.PublishTenants) error {
+func (d *directory) cedeReimportedKeys(ctx context.Context, c *command.PublishTenants) error {
 	registry := d.machine.Registry()
 	if !registry.Cells().Unconfirmed || d.machine.FeatureLevel() < command.LevelKeyOrigins {
 		return nil
@@ -201,7 +201,7 @@ func (m *member) restoreRoutes(ctx context.Context) error {
 	}
 	directory := m.Machine.Directory()
 	for after, more := uint64(0), true; more; {
-		var page []fsm.Publication
+		var page []command.Publication
 		if err := directory.Scan(after, func(p *fsm.Placement) bool {
 			page, after = append(page, p.Publication), p.Tenant.Number()
 			return len(page) < command.MaxPlacements
@@ -218,7 +218,7 @@ func (m *member) restoreRoutes(ctx context.Context) error {
 	return nil
 }
 
-func (m *member) restoreRoutesOf(ctx context.Context, p fsm.Publication) error {
+func (m *member) restoreRoutesOf(ctx context.Context, p command.Publication) error {
 	for _, route := range p.Routes {
 		holder, err := m.Machine.Directory().Tenant(route)
 		if err != nil {
@@ -229,7 +229,7 @@ func (m *member) restoreRoutesOf(ctx context.Context, p fsm.Publication) error {
 		if held, err := m.Machine.Directory().Placement(holder); err != nil {
 			return err
 		} else if holder.IsZero() || isRemoved(m.cells(), held.Cell) {
-			_, err := m.propose(ctx, &fsm.PublishTenants{Publications: []fsm.Publication{p}})
+			_, err := m.propose(ctx, &command.PublishTenants{Publications: []command.Publication{p}})
 			return err
 		}
 	}

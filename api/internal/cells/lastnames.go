@@ -29,7 +29,7 @@ func (b *batch) lastNames() []string {
 }
 
 // takeLastName gives such a name to a publication, if the home has missed the move. before is the tenant's record.
-func (d *directory) takeLastName(news *fsm.Publication, facts *command.TenantFacts, before *fsm.Placement, name string) error {
+func (d *directory) takeLastName(news *command.Publication, facts *command.TenantFacts, before *fsm.Placement, name string) error {
 	if name == "" || news.Epoch <= max(before.Epoch, d.machine.Registry().Location(news.Tenant).Epoch) || d.machine.FeatureLevel() < command.LevelKeyOrigins {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (d *directory) takeLastName(news *fsm.Publication, facts *command.TenantFac
 
 // yieldLastNames withdraws each last name that another tenant of the same command has now. Apply would give the route to whichever
 // comes first. Between commands, freeName decides.
-func yieldLastNames(lastNames []string, c *fsm.PublishTenants) {
+func yieldLastNames(lastNames []string, c *command.PublishTenants) {
 	lastNames = lastNames[:min(len(lastNames), len(c.Publications))]
 	current := map[string]bool{}
 	for i, lastName := range lastNames {
@@ -68,7 +68,7 @@ func yieldLastNames(lastNames []string, c *fsm.PublishTenants) {
 
 // withdrawContested takes each last name of an announcement from all of the home's tenants, if several have it. The facts keep a
 // withdrawn name, so the result does not depend on the order in which cells publish.
-func (d *directory) withdrawContested(ctx context.Context, a *announcement, c *fsm.PublishTenants) error {
+func (d *directory) withdrawContested(ctx context.Context, a *announcement, c *command.PublishTenants) error {
 	claimants := map[string][]tenancy.ID{}
 	for i, name := range a.LastNames[:min(len(a.LastNames), len(c.Publications))] {
 		p, err := d.machine.Directory().Placement(c.Publications[i].Tenant)

@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -207,12 +207,12 @@ func (l *links) serveRelayed(ctx context.Context, _ string, encoded []byte) ([]b
 }
 
 // packed is an encoded command within a message.
-type packed[C fsm.Command] []byte
+type packed[C command.Command] []byte
 
-func pack[C fsm.Command](c C) (packed[C], error) { return fsm.Encode(c) }
+func pack[C command.Command](c C) (packed[C], error) { return command.Encode(c) }
 
 func (p packed[C]) unpack() (c C, err error) {
-	decoded, err := fsm.Decode(p)
+	decoded, err := command.Decode(p)
 	c, ok := decoded.(C)
 	if !ok {
 		return c, refusal.New(refusal.BadRequest, "Another cell has sent a command that this one cannot read: are their releases too far apart? (%v)", err)

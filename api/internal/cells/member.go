@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -123,7 +123,7 @@ func (m *member) sync(ctx context.Context) (news, error) {
 	}
 	for _, i := range n.Ended {
 		if err == nil {
-			_, err = m.propose(ctx, &fsm.RevokeKey{KeyID: own[i].ID})
+			_, err = m.propose(ctx, &command.RevokeKey{KeyID: own[i].ID})
 		}
 	}
 	if err == nil && !m.cells().Removed() {
@@ -137,7 +137,7 @@ func (m *member) applyNews(ctx context.Context, n news) error {
 	if err != nil {
 		return err
 	}
-	if err := m.applyKeys(ctx, &fsm.SetCells{Cells: m.withoutRevived(update.Cells), Revision: update.Revision, Operators: update.Operators}); err != nil {
+	if err := m.applyKeys(ctx, &command.SetCells{Cells: m.withoutRevived(update.Cells), Revision: update.Revision, Operators: update.Operators}); err != nil {
 		return err
 	}
 	if m.operators = n.Operators; len(update.Operators) > 0 {
@@ -147,7 +147,7 @@ func (m *member) applyNews(ctx context.Context, n news) error {
 }
 
 // describe returns the part of a report that is about the cluster's nodes.
-func (c *Config) describe(members []raft.Member) Report {
+func (c *Config) describe(members []survey.Member) Report {
 	r := Report{
 		RemovedNodes: c.Machine.Members().RemovedMembers(), StoredBytes: c.Machine.DiskUsage() / storedStep * storedStep,
 		Unreported: c.Machine.Hub().Waiting(), Version: c.Version, Level: c.Machine.FeatureLevel(),
@@ -197,7 +197,7 @@ func (m *member) catchUpWith(ctx context.Context, n news, sent *sentRevocations)
 	default:
 		return m.shareKeyOrigins(ctx, n, sent)
 	}
-	_, err := m.propose(ctx, &fsm.SetCells{Membership: &membership})
+	_, err := m.propose(ctx, &command.SetCells{Membership: &membership})
 	signal(m.wakeup)
 	return err
 }

@@ -5,14 +5,14 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // The home's operator keys work in every cell, so their end in any cell must reach all: the earlier end wins.
 
 // shareKeys gives the home operator keys that have ended in a cell, or that succeed one of its own.
-var shareKeys = method[packed[*fsm.SetCells], struct{}]{name: "share_keys"}
+var shareKeys = method[packed[*command.SetCells], struct{}]{name: "share_keys"}
 
 // endsBefore reports whether a record ends its key earlier than another does.
 func endsBefore(record, other *tenancy.KeyRecord) bool {
@@ -20,26 +20,26 @@ func endsBefore(record, other *tenancy.KeyRecord) bool {
 }
 
 // applyKeys proposes a command with operator keys. SetCells leaves a rotated key alone, so one that was also revoked needs more.
-func (c *Config) applyKeys(ctx context.Context, command *fsm.SetCells) error {
-	_, err := c.propose(ctx, command)
-	for _, key := range command.Operators {
+func (c *Config) applyKeys(ctx context.Context, cmd *command.SetCells) error {
+	_, err := c.propose(ctx, cmd)
+	for _, key := range cmd.Operators {
 		if own, known := c.Machine.Registry().Key(key.ID); err == nil && known && own.Tenant.IsZero() && endsBefore(&key, own) {
-			_, err = c.propose(ctx, &fsm.RevokeKey{KeyID: key.ID})
+			_, err = c.propose(ctx, &command.RevokeKey{KeyID: key.ID})
 		}
 	}
 	return err
 }
 
-func (h *home) serveKeys(ctx context.Context, _ tenancy.CellID, request packed[*fsm.SetCells]) (none struct{}, err error) {
+func (h *home) serveKeys(ctx context.Context, _ tenancy.CellID, request packed[*command.SetCells]) (none struct{}, err error) {
 	c, err := request.unpack()
 	if err != nil {
 		return none, err
 	}
-	return none, h.applyKeys(ctx, &fsm.SetCells{Operators: c.Operators})
+	return none, h.applyKeys(ctx, &command.SetCells{Operators: c.Operators})
 }
 
 func (m *member) sendKeys(ctx context.Context, keys ...tenancy.KeyRecord) error {
-	request, err := pack(&fsm.SetCells{Operators: keys})
+	request, err := pack(&command.SetCells{Operators: keys})
 	if err == nil {
 		_, err = shareKeys.call(ctx, m.links, tenancy.HomeCell, request)
 	}

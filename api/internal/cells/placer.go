@@ -89,7 +89,7 @@ func (p *Placer) ReserveImport(ctx context.Context, n Newcomer) (wasLost bool, e
 	if former := registry.TenantOfUser(n.User); former != at.Tenant && registry.CheckOwned(former) != nil {
 		return false, refusal.New(refusal.NotReady, "This cell is still deleting its copy of the user's former tenant %s: try again", former)
 	}
-	_, err = p.propose(ctx, &fsm.NoteDirectory{Reservations: []fsm.Reservation{{Route: n.reservedAs(), Location: at}}})
+	_, err = p.propose(ctx, &command.NoteDirectory{Reservations: []command.Reservation{{Route: n.reservedAs(), Location: at}}})
 	return false, err
 }
 
@@ -118,7 +118,7 @@ func (p *Placer) placeUser(ctx context.Context, userID string, name Name) (tenan
 		}
 	}
 	if name.User == "" {
-		_ = p.links.publish(ctx, &fsm.PublishTenants{Aliases: []fsm.Alias{{Route: name.route(), Tenant: at.Tenant}}}) // other nodes ask the hub then
+		_ = p.links.publish(ctx, &command.PublishTenants{Aliases: []command.Alias{{Route: name.route(), Tenant: at.Tenant}}}) // other nodes ask the hub then
 	}
 	return at, nil
 }
@@ -205,7 +205,7 @@ func (p *Placer) placeAll(ctx context.Context, users []hivehub.UserRow, position
 			found[k] = placed[n]
 		}
 	}
-	note, registry := &fsm.NoteDirectory{}, p.Machine.Registry()
+	note, registry := &command.NoteDirectory{}, p.Machine.Registry()
 	for k, i := range positions {
 		residence, known := registry.Residence(found[k].Tenant)
 		switch {
@@ -217,7 +217,7 @@ func (p *Placer) placeAll(ctx context.Context, users []hivehub.UserRow, position
 			hosts[i] = hivehub.HostUndecided
 		default:
 			hosts[i] = hivehub.HostedHere
-			note.Reservations = append(note.Reservations, fsm.Reservation{Route: names[k].route(), Location: found[k]})
+			note.Reservations = append(note.Reservations, command.Reservation{Route: names[k].route(), Location: found[k]})
 		}
 	}
 	if len(note.Reservations) == 0 {

@@ -62,7 +62,7 @@ func (m *member) publishSome(ctx context.Context) (more bool) {
 		return false
 	}
 	defer m.publishing.leave()
-	b, done := m.newBatch(), &fsm.NoteDirectory{}
+	b, done := m.newBatch(), &command.NoteDirectory{}
 	for mark := range b.registry.Cells().Unpublished() {
 		if more = b.full(); more {
 			break
@@ -110,7 +110,7 @@ func (m *member) publishAll(ctx context.Context) error {
 
 // republish publishes tenants that have no mark, as they are after all that this leader has proposed. The caller holds publishing.
 func (m *member) republish(ctx context.Context, ids ...tenancy.ID) error {
-	if _, err := m.propose(ctx, &fsm.NoteDirectory{}); err != nil { // a rename with an unknown outcome is decided before this
+	if _, err := m.propose(ctx, &command.NoteDirectory{}); err != nil { // a rename with an unknown outcome is decided before this
 		return err
 	}
 	return m.publishEach(ctx, ids, false)
@@ -130,7 +130,7 @@ func (m *member) publishEach(ctx context.Context, ids []tenancy.ID, complete boo
 }
 
 // publish sends the tenants to a home of 0.21.0, and so leaves out their names and revoked keys.
-func (l *links) publish(ctx context.Context, c *fsm.PublishTenants) error {
+func (l *links) publish(ctx context.Context, c *command.PublishTenants) error {
 	request, err := pack(c)
 	if err == nil {
 		_, err = publish.call(ctx, l, tenancy.HomeCell, request)
@@ -140,7 +140,7 @@ func (l *links) publish(ctx context.Context, c *fsm.PublishTenants) error {
 
 // batch collects the publications of one call.
 type batch struct {
-	fsm.PublishTenants
+	command.PublishTenants
 	registry              *fsm.Registry
 	revisionMs, settledMs int64
 	routes                int

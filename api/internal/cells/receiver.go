@@ -19,10 +19,10 @@ import (
 
 // The calls of a source. An attempt is named by the location that the tenant is to have.
 var (
-	arrive   = method[packed[*fsm.BeginArrival], struct{}]{name: "arrive"}
+	arrive   = method[packed[*command.BeginArrival], struct{}]{name: "arrive"}
 	write    = method[piece, struct{}]{name: "write"}
-	records  = method[packed[*fsm.AddArrivingRecords], struct{}]{name: "records"}
-	seal     = method[packed[*fsm.SealArrival], struct{}]{name: "seal"}
+	records  = method[packed[*command.AddArrivingRecords], struct{}]{name: "records"}
+	seal     = method[packed[*command.SealArrival], struct{}]{name: "seal"}
 	activate = method[tenancy.Location, struct{}]{name: "activate"}
 	// discard answers with where the tenant is, as far as the target knows.
 	discard = method[tenancy.Location, tenancy.Location]{name: "discard"}
@@ -55,7 +55,7 @@ type receiver struct {
 func newReceiver(c *Config, l *links, m *member, n *nodes) *receiver {
 	r := &receiver{Config: c, links: l, member: m, intake: newIntake(c, l, n), arrived: make(chan struct{}, 1)}
 	serveCommand(r, arrive, r.checkArrival)
-	serveCommand(r, records, func(from tenancy.CellID, c *fsm.AddArrivingRecords) error {
+	serveCommand(r, records, func(from tenancy.CellID, c *command.AddArrivingRecords) error {
 		return r.checkSource(from, c.Tenant, c.Epoch)
 	})
 	serveCommand(r, addHistory, func(from tenancy.CellID, c *command.AddArrivingHistory) error {
@@ -90,7 +90,7 @@ func newReceiver(c *Config, l *links, m *member, n *nodes) *receiver {
 var errDone = errors.New("done already")
 
 // serveCommand serves a call whose command goes into the log if check lets it.
-func serveCommand[C fsm.Command](r *receiver, m method[packed[C], struct{}], check func(tenancy.CellID, C) error) {
+func serveCommand[C command.Command](r *receiver, m method[packed[C], struct{}], check func(tenancy.CellID, C) error) {
 	m.serve(r.links, func(ctx context.Context, from tenancy.CellID, request packed[C]) (none struct{}, err error) {
 		c, err := request.unpack()
 		if err == nil {
@@ -112,7 +112,7 @@ func (r *receiver) checkSource(from tenancy.CellID, id tenancy.ID, epoch uint64)
 	return nil
 }
 
-func (r *receiver) checkArrival(from tenancy.CellID, c *fsm.BeginArrival) error {
+func (r *receiver) checkArrival(from tenancy.CellID, c *command.BeginArrival) error {
 	cells := r.cells()
 	switch self, _ := cells.Cell(cells.Self); {
 	case c.From.Cell != from:
@@ -172,7 +172,7 @@ func (p *piece) applied(on *graph.Graph) bool {
 }
 
 // verify compares the digests of a seal with those of the copy, and notes the versions that it has looked at.
-func (r *receiver) verify(from tenancy.CellID, c *fsm.SealArrival) error {
+func (r *receiver) verify(from tenancy.CellID, c *command.SealArrival) error {
 	id, registry := c.Account.ID, r.Machine.Registry()
 	if err := r.checkSource(from, id, c.Epoch); err != nil {
 		return err

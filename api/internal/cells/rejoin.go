@@ -8,7 +8,7 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -16,10 +16,10 @@ import (
 // another has replaced learns of that.
 
 // recall gives the home the records of a cell that has published all its tenants.
-var recall = method[packed[*fsm.SetCells], struct{}]{name: "recall"}
+var recall = method[packed[*command.SetCells], struct{}]{name: "recall"}
 
 func (m *member) sendRecords(ctx context.Context) error {
-	request, err := pack(&fsm.SetCells{Cells: recordsSince(m.cells(), 0)})
+	request, err := pack(&command.SetCells{Cells: recordsSince(m.cells(), 0)})
 	if err == nil {
 		_, err = recall.call(ctx, m.links, tenancy.HomeCell, request)
 	}
@@ -30,7 +30,7 @@ func (m *member) sendRecords(ctx context.Context) error {
 	return err
 }
 
-func (h *home) serveRecall(ctx context.Context, from tenancy.CellID, request packed[*fsm.SetCells]) (none struct{}, err error) {
+func (h *home) serveRecall(ctx context.Context, from tenancy.CellID, request packed[*command.SetCells]) (none struct{}, err error) {
 	theirs, err := request.unpack()
 	if err != nil {
 		return none, err
@@ -50,7 +50,7 @@ func (h *home) recall(ctx context.Context, from tenancy.CellID, records []tenanc
 	defer h.changing.leave()
 	cells := h.cells()
 	caller, _ := cells.Cell(from)
-	c, removed := &fsm.SetCells{Cells: []tenancy.Cell{*caller}}, map[tenancy.CellID]bool{}
+	c, removed := &command.SetCells{Cells: []tenancy.Cell{*caller}}, map[tenancy.CellID]bool{}
 	for _, cell := range records { // by number, so a name is freed before it is used again
 		own, known := cells.Cell(cell.ID)
 		if removed[cell.ID] = cell.State == tenancy.CellRemoved; known && (!removed[cell.ID] || own.State == tenancy.CellRemoved) {
@@ -70,7 +70,7 @@ func (h *home) recall(ctx context.Context, from tenancy.CellID, records []tenanc
 
 // awaitCell makes the command that adds a cell which the home's backup lacks also unconfirm the home: that cell may know of later
 // revocations and statuses of the home's own tenants.
-func (h *home) awaitCell(c *fsm.SetCells, name string) {
+func (h *home) awaitCell(c *command.SetCells, name string) {
 	c.Membership = new(h.cells().Membership)
 	c.Membership.Unconfirmed = true
 	h.Logger.Warn("the home has learnt of a cell that its backup lacks, and waits for it", "cell", name)
@@ -111,6 +111,6 @@ func (m *member) fenceIfReplaced(ctx context.Context) error {
 	m.Logger.Error("another cluster has taken the place of this cell, which serves no tenant any more")
 	fenced := cells.Membership
 	fenced.Unconfirmed = true
-	_, err = m.propose(ctx, &fsm.SetCells{Membership: &fenced})
+	_, err = m.propose(ctx, &command.SetCells{Membership: &fenced})
 	return err
 }

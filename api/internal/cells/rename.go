@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -77,7 +78,7 @@ func (m *member) takeNames(ctx context.Context, renames []fsm.Rename) error {
 
 // setName leaves alone the tenant of a deleted user, which no name finds.
 func (m *member) setName(ctx context.Context, id tenancy.ID, name string) error {
-	err := m.amend(ctx, id, &fsm.ChangeTenant{Tenant: id, Name: &name})
+	err := m.amend(ctx, id, &command.ChangeTenant{Tenant: id, Name: &name})
 	if errors.Is(err, fsm.ErrTenantUnknown) {
 		return nil
 	}
@@ -85,7 +86,7 @@ func (m *member) setName(ctx context.Context, id tenancy.ID, name string) error 
 }
 
 // amend changes a restored tenant. If the backup has it fenced for a move, that attempt is rolled back first.
-func (m *member) amend(ctx context.Context, id tenancy.ID, change fsm.Command) error {
+func (m *member) amend(ctx context.Context, id tenancy.ID, change command.Command) error {
 	if residence, _ := m.Machine.Registry().Residence(id); residence.Phase == tenancy.PhaseFenced {
 		if _, err := m.step(ctx, id, tenancy.Step{Kind: tenancy.StepRetry, Epoch: residence.Move, Text: "the cell was restored"}); err != nil {
 			return err

@@ -103,13 +103,13 @@ func (a *Admin) deleteLost(ctx context.Context, id tenancy.ID, exists bool) erro
 		plan, limits, err := tenancy.ResolveLimits("free", tenancy.Limits{})
 		if err == nil {
 			account := tenancy.Account{ID: id, Name: fsm.DeletedName(id, "lost"), Status: tenancy.StatusActive, Plan: plan, Limits: limits}
-			_, err = a.propose(ctx, &fsm.AdoptTenant{Account: account})
+			_, err = a.propose(ctx, &command.AdoptTenant{Account: account})
 		}
 		if err != nil {
 			return err
 		}
 	}
-	_, err := a.propose(ctx, &fsm.DeleteTenant{Tenant: id})
+	_, err := a.propose(ctx, &command.DeleteTenant{Tenant: id})
 	return err
 }
 
@@ -152,7 +152,7 @@ func (a *Admin) recreate(ctx context.Context, r Resolution) error {
 		return refusal.New(refusal.Conflict, "The user of the lost tenant %s has another tenant by now: restore into that one with --into id:%s --replace", r.Tenant, named[0].Tenant)
 	}
 	account.Name = record[0].nameFor(r.Tenant, account.Name)
-	_, err = a.propose(ctx, &fsm.AdoptTenant{Account: *account})
+	_, err = a.propose(ctx, &command.AdoptTenant{Account: *account})
 	return err
 }
 
@@ -162,7 +162,7 @@ func (a *Admin) rereadHub(ctx context.Context, id tenancy.ID) error {
 	if account, ok := a.Machine.Registry().Account(id); !ok || account.UserID == "" || hub == nil {
 		return nil
 	}
-	if _, err := a.propose(ctx, &fsm.SetCells{Cursors: &hivehub.Cursors{}}); err != nil {
+	if _, err := a.propose(ctx, &command.SetCells{Cursors: &hivehub.Cursors{}}); err != nil {
 		return err
 	}
 	if err := hub.PullNow(ctx); err != nil {
@@ -177,5 +177,5 @@ func (a *Admin) publishDeleted(ctx context.Context, at tenancy.Location) error {
 	if err != nil {
 		return err
 	}
-	return a.links.publish(ctx, &fsm.PublishTenants{Publications: []fsm.Publication{{Location: at, RevisionMs: record[0].RevisionMs + 1}}})
+	return a.links.publish(ctx, &command.PublishTenants{Publications: []command.Publication{{Location: at, RevisionMs: record[0].RevisionMs + 1}}})
 }

@@ -78,7 +78,7 @@ func (m *member) repeatRevocations(ctx context.Context) error {
 		return registry.CheckOwned(key.Tenant) != nil
 	}))
 	for _, key := range ended {
-		if err := m.amend(ctx, key.Tenant, &fsm.RevokeKey{KeyID: key.ID}); err != nil {
+		if err := m.amend(ctx, key.Tenant, &command.RevokeKey{KeyID: key.ID}); err != nil {
 			return err
 		}
 	}
@@ -189,7 +189,7 @@ func revocationsOf(keys []tenancy.KeyRecord) (list []command.Revocation) {
 func (m *member) sendRevocations(ctx context.Context, list []command.Revocation) error {
 	for some := range slices.Chunk(list, routesTogether) {
 		facts := &command.Facts{Tenants: []command.TenantFacts{{Revoked: some}}}
-		request, err := pack(&fsm.PublishTenants{Publications: make([]fsm.Publication, 1), Facts: facts})
+		request, err := pack(&command.PublishTenants{Publications: make([]command.Publication, 1), Facts: facts})
 		if err == nil {
 			_, err = announce.call(ctx, m.links, tenancy.HomeCell, announcement{Command: request})
 		}

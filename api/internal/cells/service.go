@@ -15,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -68,16 +69,16 @@ func (c *Config) nameOf(id tenancy.CellID) string {
 }
 
 // propose proposes a command on the leader, and waits for its outcome.
-func (c *Config) propose(ctx context.Context, command fsm.Command) (fsm.Result, error) {
-	return c.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
-		*command.Head() = h
-		return command
+func (c *Config) propose(ctx context.Context, cmd command.Command) (fsm.Result, error) {
+	return c.Leader.Command(ctx, func(h command.Header) command.Command {
+		*cmd.Head() = h
+		return cmd
 	})
 }
 
 // step takes a step of a tenant's move, and returns its log index.
 func (c *Config) step(ctx context.Context, id tenancy.ID, step tenancy.Step) (uint64, error) {
-	result, err := c.propose(ctx, &fsm.MoveTenant{Tenant: id, Step: step})
+	result, err := c.propose(ctx, &command.MoveTenant{Tenant: id, Step: step})
 	return result.Index, err
 }
 

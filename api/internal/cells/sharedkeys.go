@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -26,7 +26,7 @@ func (m *member) serveRevokeShared(ctx context.Context, _ tenancy.CellID, id str
 		return none, nil
 	}
 	m.Logger.Warn("another cell has revoked a key that a tenant of this cell has too", "key", id, "tenant", key.Tenant)
-	return none, m.amend(ctx, key.Tenant, &fsm.RevokeKey{KeyID: id})
+	return none, m.amend(ctx, key.Tenant, &command.RevokeKey{KeyID: id})
 }
 
 // RevokeElsewhere tells the other cells of a tenant's key that this one has revoked. It waits for them for at most publishPatience.

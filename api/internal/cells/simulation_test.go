@@ -35,11 +35,11 @@ func newSimulatedHome(t *testing.T, cells int) *simulatedHome {
 	t.Cleanup(func() { h.check(h.machine.Close()) })
 	_, key, err := tenancy.GenerateKey(tenancy.KeyOperator, rand.Reader)
 	h.check(err)
-	set := &fsm.SetCells{Membership: &fsm.Membership{Service: id, Self: tenancy.HomeCell}}
+	set := &command.SetCells{Membership: &command.Membership{Service: id, Self: tenancy.HomeCell}}
 	for i := 1; i <= cells; i++ { // every other one has more room
 		set.Cells = append(set.Cells, tenancy.Cell{ID: tenancy.CellID(i), Name: fmt.Sprint("c", i), State: tenancy.CellOpen, CapacityBytes: 1<<40 + uint64(i%2)*100*tenantBytes})
 	}
-	for _, c := range []fsm.Command{&fsm.ClusterInit{ClusterID: id, FeatureLevel: fsm.FeatureLevel, OperatorKey: tenancy.KeyRecord{
+	for _, c := range []command.Command{&command.ClusterInit{ClusterID: id, FeatureLevel: command.FeatureLevel, OperatorKey: tenancy.KeyRecord{
 		ID: key.ID, Name: "operator", Kind: tenancy.KeyOperator, Role: tenancy.RoleOperator, SecretSHA256: key.SecretHash, AuthVersion: 1,
 	}}, set} {
 		_, err := h.apply(t.Context(), c)
@@ -62,12 +62,12 @@ func (h *simulatedHome) open() {
 	h.machine = machine
 }
 
-func (h *simulatedHome) apply(_ context.Context, c fsm.Command) (fsm.Result, error) {
-	*c.Head() = fsm.Header{Term: 1, TimeMs: time.Now().UnixMilli()}
-	encoded, err := fsm.Encode(c)
+func (h *simulatedHome) apply(_ context.Context, c command.Command) (fsm.Result, error) {
+	*c.Head() = command.Header{Term: 1, TimeMs: time.Now().UnixMilli()}
+	encoded, err := command.Encode(c)
 	h.check(err)
 	h.entries, h.logBytes = h.entries+1, h.logBytes+len(encoded)
-	result := h.machine.Apply(&fsm.Entry{Index: h.machine.Applied() + 1, Term: 1, Data: fsm.Pack([][]byte{encoded})}).([]any)[0].(fsm.Result)
+	result := h.machine.Apply(&fsm.Entry{Index: h.machine.Applied() + 1, Term: 1, Data: command.Pack([][]byte{encoded})}).([]any)[0].(fsm.Result)
 	return result, result.Err
 }
 
@@ -77,7 +77,7 @@ func simulatedKey(i int) string { return fmt.Sprintf("%016d", i) }
 
 // admit places users, and publishes each with its name and a key, as its cell would.
 func (h *simulatedHome) admit(from, count int) {
-	newcomers, published := make([]Newcomer, count), &fsm.PublishTenants{}
+	newcomers, published := make([]Newcomer, count), &command.PublishTenants{}
 	for i := range newcomers {
 		newcomers[i] = Newcomer{User: simulatedUser(from + i), Plan: "free"}
 	}
@@ -86,7 +86,7 @@ func (h *simulatedHome) admit(from, count int) {
 	for i, at := range placed {
 		user := newcomers[i].User
 		h.reports[at.Cell].Tenants++
-		published.Publications = append(published.Publications, fsm.Publication{Location: at, RevisionMs: 1, Routes: []tenancy.Route{
+		published.Publications = append(published.Publications, command.Publication{Location: at, RevisionMs: 1, Routes: []tenancy.Route{
 			tenancy.RouteOfName(user), tenancy.RouteOfUser(user), tenancy.RouteOfKey(simulatedKey(from + i)),
 		}})
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -75,7 +74,7 @@ func (d *directory) succession(givenUp, successor tenancy.ID) (command.TenantSta
 }
 
 // fetchInherited stores the suspensions that some tenants have inherited, before this cell creates them.
-func (p *Placer) fetchInherited(ctx context.Context, reserved []fsm.Reservation) error {
+func (p *Placer) fetchInherited(ctx context.Context, reserved []command.Reservation) error {
 	if p.cells().Self == tenancy.HomeCell || p.Machine.FeatureLevel() < command.LevelLastingRevocations {
 		return nil
 	}
@@ -188,7 +187,7 @@ func (m *member) takeStatuses(ctx context.Context, latest []command.TenantStatus
 			} else if own.After(&status) || !m.mustTake(&status) { // an operator may have come between
 				continue
 			}
-			if err := m.amend(ctx, status.Tenant, &fsm.ChangeTenant{Tenant: status.Tenant, Status: &status.Status}); err != nil {
+			if err := m.amend(ctx, status.Tenant, &command.ChangeTenant{Tenant: status.Tenant, Status: &status.Status}); err != nil {
 				return err
 			}
 			m.Logger.Warn("a tenant takes the later status that the home knows", "tenant", status.Tenant, "status", status.Status)
@@ -222,7 +221,7 @@ func (m *member) takeLatestStatus(ctx context.Context, backup command.TenantStat
 	switch {
 	case latest.Status == backup.Status || latest.Status != "" && !backup.Supersedes(&latest):
 	case backup.Status == tenancy.StatusSuspended:
-		return m.amend(ctx, backup.Tenant, &fsm.ChangeTenant{Tenant: backup.Tenant, Status: &backup.Status})
+		return m.amend(ctx, backup.Tenant, &command.ChangeTenant{Tenant: backup.Tenant, Status: &backup.Status})
 	case backup.RevisionMs != 0 && !latest.ByHub():
 		backup.Epoch = latest.Epoch
 		latest = backup

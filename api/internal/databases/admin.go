@@ -38,7 +38,7 @@ type Admin struct {
 	change    operation.Operation[change, Outcome]
 	capturing operation.Operation[capturing, Outcome]
 	copy      operation.Operation[copyOrder, Outcome]
-	awaited   operation.Operation[fsm.RequestID, bool]
+	awaited   operation.Operation[command.RequestID, bool]
 }
 
 // New returns an Admin, which needs Register and Watch before it is used.
@@ -68,7 +68,7 @@ type Command struct {
 	// Capture is the mode of a new database that is no copy.
 	Capture graph.CaptureMode
 	// Idempotency is the client's key. It may be nil for a copy, and with a Capture.
-	Idempotency *fsm.IdempotencyKey
+	Idempotency *command.IdempotencyKey
 	// Text is the statement, and Running its entry in this node's list.
 	Text    string
 	Running *running.Query
@@ -208,7 +208,7 @@ func (c *Command) resolveNames(p tenancy.Principal) error {
 	return p.Binding().CheckDatabase(c.CopyOf)
 }
 
-func replayed(record *fsm.IdempotencyRecord, key *fsm.IdempotencyKey) (Outcome, error) {
+func replayed(record *fsm.IdempotencyRecord, key *command.IdempotencyKey) (Outcome, error) {
 	if record.Hash != key.Hash {
 		return Outcome{}, fsm.ErrIdempotencyMismatch
 	}
@@ -230,14 +230,14 @@ type change struct {
 	Name        string
 	Action      command.DatabaseAction
 	Lenient     bool
-	Idempotency fsm.IdempotencyKey
+	Idempotency command.IdempotencyKey
 }
 
 func (a *Admin) changeOnLeader(ctx context.Context, p tenancy.Principal, c change) (Outcome, uint64, error) {
 	if err := p.Binding().CheckDatabase(c.Name); err != nil {
 		return Outcome{}, 0, err
 	}
-	result, err := a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
+	result, err := a.config.Leader.Command(ctx, func(h command.Header) command.Command {
 		return &command.ChangeDatabase{Header: h, Tenant: p.Tenant(), Name: c.Name, Action: c.Action, Lenient: c.Lenient, Idempotency: c.Idempotency}
 	})
 	return outcomeOf(result), result.Index, err

@@ -3,7 +3,6 @@ package databases
 import (
 	"context"
 
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
@@ -14,7 +13,7 @@ type capturing struct {
 	Name        string
 	Mode        graph.CaptureMode
 	Lenient     bool
-	Idempotency *fsm.IdempotencyKey
+	Idempotency *command.IdempotencyKey
 }
 
 func (a *Admin) createCapturing(ctx context.Context, p tenancy.Principal, c capturing) (Outcome, uint64, error) {
@@ -29,7 +28,7 @@ func (a *Admin) createCapturing(ctx context.Context, p tenancy.Principal, c capt
 	if err != nil {
 		return Outcome{}, 0, err
 	}
-	result, err := a.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command {
+	result, err := a.config.Leader.Command(ctx, func(h command.Header) command.Command {
 		return &command.CreateWithWrite{Header: h, Tenant: p.Tenant(), Name: c.Name, Lenient: c.Lenient, Idempotency: c.Idempotency, Changes: draft.Changes()}
 	})
 	return outcomeOf(result), result.Index, err

@@ -127,7 +127,7 @@ func (c *copying) run(ctx context.Context, reauthorize func() error) (result fsm
 	if err != nil {
 		return result, c.withoutEffect(ctx, err)
 	}
-	result, err = c.command(ctx, func(h fsm.Header) fsm.Command {
+	result, err = c.command(ctx, func(h command.Header) command.Command {
 		return &command.SwapCopy{Header: h, Tenant: c.target.Tenant, Set: c.set, Verified: verified, Replaces: c.order.Replaces, Idempotency: c.order.Idempotency}
 	})
 	if errors.Is(err, fsm.ErrSetUnknown) || errors.Is(err, leader.ErrNotTaken) {
@@ -163,7 +163,7 @@ func (c *copying) withoutEffect(ctx context.Context, err error) error {
 }
 
 // command proposes a command, and waits for its outcome even if the caller has left.
-func (c *copying) command(ctx context.Context, build func(fsm.Header) fsm.Command) (fsm.Result, error) {
+func (c *copying) command(ctx context.Context, build func(command.Header) command.Command) (fsm.Result, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), commandTimeout)
 	defer cancel()
 	return c.Leader.Command(ctx, build)
@@ -174,7 +174,7 @@ func (c *copying) prepare(ctx context.Context) error {
 	if err := c.Machine.Residency().CheckRoomForCopy(tenant, c.order.Source); err != nil {
 		return err
 	}
-	set, _, err := operation.Made[fsm.DatabaseSet](c.command(ctx, func(h fsm.Header) fsm.Command {
+	set, _, err := operation.Made[fsm.DatabaseSet](c.command(ctx, func(h command.Header) command.Command {
 		return &command.PrepareCopy{Header: h, Tenant: tenant, Name: c.order.Name, Size: command.Size{Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes}}
 	}))
 	if err == nil {
@@ -187,8 +187,8 @@ func (c *copying) prepare(ctx context.Context) error {
 func (c *copying) discard(ctx context.Context) {
 	for _, set := range c.Machine.Registry().DatabaseSets(c.target.Tenant) {
 		if set.ID == c.set {
-			_, _ = c.command(ctx, func(h fsm.Header) fsm.Command {
-				return &fsm.DiscardRestore{Header: h, Tenant: c.target.Tenant, Set: c.set}
+			_, _ = c.command(ctx, func(h command.Header) command.Command {
+				return &command.DiscardRestore{Header: h, Tenant: c.target.Tenant, Set: c.set}
 			})
 		}
 	}

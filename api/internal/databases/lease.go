@@ -7,7 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -41,13 +41,13 @@ var (
 
 // lease says until when the other side is known to follow a copy.
 type lease struct {
-	call fsm.RequestID
+	call command.RequestID
 
 	mu      sync.Mutex
 	renewed time.Time // guarded by mu
 }
 
-func newLease(call fsm.RequestID) *lease { return &lease{call: call, renewed: time.Now()} }
+func newLease(call command.RequestID) *lease { return &lease{call: call, renewed: time.Now()} }
 
 // check returns errAbandoned once the lease has run out. Otherwise it extends it, if asked to.
 func (l *lease) check(renew bool) error {
@@ -85,7 +85,7 @@ func (a *Admin) await(ctx context.Context, p tenancy.Principal, order copyOrder)
 	return outcome, err
 }
 
-func (a *Admin) renewOnLeader(_ context.Context, p tenancy.Principal, call fsm.RequestID) (runs bool, index uint64, err error) {
+func (a *Admin) renewOnLeader(_ context.Context, p tenancy.Principal, call command.RequestID) (runs bool, index uint64, err error) {
 	l := a.running.leaseOf(p.Tenant())
 	return l != nil && l.call == call && l.check(true) == nil, 0, nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -20,9 +21,9 @@ type copyOrder struct {
 	// Replaces is the database that has the name, or nil. Replace says that the command may replace one.
 	Replaces    *tenancy.DatabaseID
 	Replace     bool
-	Idempotency *fsm.IdempotencyKey
+	Idempotency *command.IdempotencyKey
 	// Call tells this copy from others, Origin is the id of the client's node, and Text the statement.
-	Call         fsm.RequestID
+	Call         command.RequestID
 	Origin, Text string
 	CancelID     string
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -21,11 +22,11 @@ var (
 // slot is the running copy of a tenant.
 type slot struct {
 	lease *lease
-	key   *fsm.IdempotencyKey // may be nil
+	key   *command.IdempotencyKey // may be nil
 }
 
 // refuse returns the error for another copy of the tenant.
-func (s slot) refuse(key *fsm.IdempotencyKey) error {
+func (s slot) refuse(key *command.IdempotencyKey) error {
 	switch {
 	case key == nil || s.key == nil || key.Key != s.key.Key:
 		return errBusy

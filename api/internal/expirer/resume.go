@@ -34,6 +34,6 @@ func (e *Expirer) Resume(ctx context.Context, p tenancy.Principal) (none types.E
 
 func (e *Expirer) resumeOnLeader(ctx context.Context, _ tenancy.Principal, _ struct{}) (wasPaused bool, index uint64, err error) {
 	wasPaused = e.config.Machine.Expiries().ClusterPause() != fsm.ClusterRuns
-	result, err := e.config.Leader.Command(ctx, func(h fsm.Header) fsm.Command { return &command.ResumeExpiry{Header: h} })
+	result, err := e.config.Leader.Command(ctx, func(h command.Header) command.Command { return &command.ResumeExpiry{Header: h} })
 	return wasPaused, result.Index, err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -167,7 +168,7 @@ func (c *Courier) giveUp(chain audit.Chain, cause error) error {
 
 // flushed is a node's answer to methodFlush.
 type flushed struct {
-	Head fsm.AuditHead
+	Head command.AuditHead
 	Done bool
 }
 
@@ -179,7 +180,7 @@ func (c *Courier) flush(ctx context.Context) (flushed, error) {
 	ctx, cancel := context.WithTimeout(ctx, flushPatience)
 	defer cancel()
 	head, reply := c.Log.Head(), make(chan error, 1)
-	f := flushed{Head: fsm.AuditHead{NodeID: c.Node.Self().ID, Seq: head.Seq}}
+	f := flushed{Head: command.AuditHead{NodeID: c.Node.Self().ID, Seq: head.Seq}}
 	_, _ = hex.Decode(f.Head.Hash[:], []byte(head.Hash)) // the log has written it
 	select {
 	case c.flushes <- reply:
@@ -208,7 +209,7 @@ func (c *Courier) flushCell(ctx context.Context) cells.AuditState {
 	state := cells.AuditState{Heads: slices.Clone(c.Machine.AuditHeads())}
 	for _, a := range answers {
 		if state.Pending = state.Pending || !a.Done; a.Head.Seq > 0 {
-			state.Heads = append(slices.DeleteFunc(state.Heads, func(h fsm.AuditHead) bool { return h.NodeID == a.Head.NodeID }), a.Head)
+			state.Heads = append(slices.DeleteFunc(state.Heads, func(h command.AuditHead) bool { return h.NodeID == a.Head.NodeID }), a.Head)
 		}
 	}
 	return state

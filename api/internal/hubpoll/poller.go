@@ -34,7 +34,7 @@ type Config struct {
 	Client  *hivehub.Client
 	Machine *fsm.Machine
 	// Command proposes a system command in the term that this node leads, and waits for its outcome.
-	Command func(ctx context.Context, make func(fsm.Header) fsm.Command) (fsm.Result, error)
+	Command func(ctx context.Context, make func(command.Header) command.Command) (fsm.Result, error)
 	// Placer is nil if all users are this cluster's.
 	Placer hivehub.Placer
 	Logger *slog.Logger

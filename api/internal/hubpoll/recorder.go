@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 )
 
@@ -90,7 +91,7 @@ func (t *term) propose(term context.Context, poll hivehub.Poll) error {
 	ctx, cancel := context.WithTimeout(term, proposeTimeout)
 	defer cancel()
 	poll.ContactMs, poll.ForgetKeysBeforeMs = t.contactMs.Load(), time.Now().Add(-t.KeyLifetime-keyMemory).UnixMilli()
-	result, err := t.Command(ctx, func(h fsm.Header) fsm.Command { return &fsm.HubPoll{Header: h, Poll: poll} })
+	result, err := t.Command(ctx, func(h command.Header) command.Command { return &command.HubPoll{Header: h, Poll: poll} })
 	if err != nil {
 		if term.Err() == nil {
 			t.Logger.Warn("answers of the hub were not recorded: it will be asked again", "error", err)

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -50,7 +50,9 @@ func (t *term) reportBatch(ctx context.Context, after hivehub.OutboxPlace, fault
 	}
 	proposing, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
-	_, err := t.Command(proposing, func(h fsm.Header) fsm.Command { return &fsm.HubChange{Header: h, Change: hivehub.Change{Acks: acks}} })
+	_, err := t.Command(proposing, func(h command.Header) command.Command {
+		return &command.HubChange{Header: h, Change: hivehub.Change{Acks: acks}}
+	})
 	if err != nil && ctx.Err() == nil {
 		t.Logger.Warn("accepted usage reports were not recorded: they will be sent again", "reports", len(acks), "error", err)
 	}

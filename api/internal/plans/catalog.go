@@ -42,7 +42,7 @@ type edition struct {
 }
 
 // Proposer proposes a command, and waits for its outcome.
-type Proposer func(context.Context, func(fsm.Header) fsm.Command) (fsm.Result, error)
+type Proposer func(context.Context, func(command.Header) command.Command) (fsm.Result, error)
 
 // NewCatalog returns the catalog of a machine.
 func NewCatalog(machine *fsm.Machine, propose Proposer, logger *slog.Logger) *Catalog {
@@ -59,7 +59,7 @@ func (c *Catalog) Replace(ctx context.Context, base uint64, table tenancy.PlanTa
 	if err := c.machine.Features().CheckPlans(); err != nil {
 		return err
 	}
-	_, err := c.command(ctx, func(h fsm.Header) fsm.Command { return &command.SetPlans{Header: h, Base: base, Table: table} })
+	_, err := c.command(ctx, func(h command.Header) command.Command { return &command.SetPlans{Header: h, Base: base, Table: table} })
 	if err == nil {
 		brief, cancel := context.WithTimeout(ctx, rolloutPatience)
 		defer cancel()
@@ -110,7 +110,7 @@ func (c *Catalog) rollOut(ctx context.Context) error {
 		return nil
 	}
 	for tenants := range slices.Chunk(slices.Collect(registry.BehindPlans()), command.MaxPlanTenants) {
-		if _, err := c.command(ctx, func(h fsm.Header) fsm.Command { return &command.ApplyPlans{Header: h, Tenants: tenants} }); err != nil {
+		if _, err := c.command(ctx, func(h command.Header) command.Command { return &command.ApplyPlans{Header: h, Tenants: tenants} }); err != nil {
 			return err
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/output"
-	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/reserve"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 // StatusPath is the route that answers with a Status.
@@ -60,7 +60,7 @@ func ParseStatus(answer []byte) (s Status, err error) {
 		return s, fmt.Errorf("unexpected response to GET %s: %w", StatusPath, err)
 	}
 	if s.Condition == "" {
-		plain := raft.Status{Leader: s.Leader, Quorum: s.Quorum, FailuresTolerated: s.FailuresTolerated}
+		plain := survey.Status{Leader: s.Leader, Quorum: s.Quorum, FailuresTolerated: s.FailuresTolerated}
 		for _, n := range s.Nodes {
 			plain.Members = append(plain.Members, n.member())
 		}
@@ -70,8 +70,8 @@ func ParseStatus(answer []byte) (s Status, err error) {
 	return s, nil
 }
 
-func (n Node) member() raft.Member {
-	return raft.Member{ID: n.ID, Name: n.Name, Peer: n.Peer, State: n.State, Voter: n.Role != raft.RoleLearner}
+func (n Node) member() survey.Member {
+	return survey.Member{ID: n.ID, Name: n.Name, Peer: n.Peer, State: n.State, Voter: n.Role != survey.RoleLearner}
 }
 
 // Table has a row for each node.
@@ -81,7 +81,7 @@ func (s Status) Table() (output.Table, error) {
 	for _, n := range s.Nodes {
 		state, contact, certificate := n.State, "never", "-"
 		applied, behind, free, resident := "-", "-", "-", "-"
-		if n.State == raft.StateAlive {
+		if n.State == survey.StateAlive {
 			applied, behind, free, resident = fmt.Sprint(n.Applied), fmt.Sprint(n.Behind), health.Size(n.DiskFree), health.Size(n.Resident)
 			if n.Stalled {
 				state = "stalled"

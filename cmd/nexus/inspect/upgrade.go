@@ -9,7 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 // readyTimeout bounds the wait for one node's /ready.
@@ -62,9 +62,9 @@ func (s Status) checkLevel(level uint32) health.Finding {
 func (n Node) checkSettled() health.Finding {
 	const wait = "nexus upgrade check --wait 5m"
 	switch {
-	case n.State != raft.StateAlive || n.Stalled || n.Disk.Short():
+	case n.State != survey.StateAlive || n.Stalled || n.Disk.Short():
 		return health.Failure.Because("%s", cmp.Or(n.Note, "does not respond")).Next("nexus doctor")
-	case n.Role == raft.RoleLearner || n.Role == raft.RoleDraining:
+	case n.Role == survey.RoleLearner || n.Role == survey.RoleDraining:
 		return health.Failure.Because("is joining or leaving").Next(wait)
 	case n.Behind > health.MaxLag:
 		return health.Failure.Because("is %d entries behind", n.Behind).Next(wait)

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -120,7 +120,7 @@ func Database(ctx context.Context, source *graph.Graph, target Target, progress 
 		return report, err
 	}
 	for {
-		piece := api.ImportPiece{Before: pieces.Made().Digest}
+		piece := restores.ImportPiece{Before: pieces.Made().Digest}
 		if piece.Changes, err = pieces.Next(); err != nil {
 			return report, err
 		}
@@ -136,7 +136,7 @@ func Database(ctx context.Context, source *graph.Graph, target Target, progress 
 		progress(made.Nodes+made.Relationships, report.Source.Nodes+report.Source.Relationships)
 	}
 	if report.Pieces+report.Skipped == 0 { // an empty database is created too
-		if report.Target, err = send(ctx, target, &api.ImportPiece{}); err != nil {
+		if report.Target, err = send(ctx, target, &restores.ImportPiece{}); err != nil {
 			return report, err
 		}
 	}
@@ -165,8 +165,8 @@ func skip(ctx context.Context, source *graph.Copy, has string) (pieces int, err 
 }
 
 // send sends a piece until its outcome is known.
-func send(ctx context.Context, target Target, piece *api.ImportPiece) (State, error) {
-	body, err := api.EncodeImportPiece(piece)
+func send(ctx context.Context, target Target, piece *restores.ImportPiece) (State, error) {
+	body, err := restores.EncodeImportPiece(piece)
 	if err != nil {
 		return State{}, err
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -23,7 +23,7 @@ func WorkDir(dataDir string) (string, error) {
 
 // SeedFirst writes the image to a data directory without state, as the only member of a cluster whose secrets exist already.
 // work is a directory on the same file system. Afterwards the image can only be closed.
-func (i *Image) SeedFirst(dataDir, work, clusterID string, self raft.Contact, operator tenancy.KeyRecord) error {
+func (i *Image) SeedFirst(dataDir, work, clusterID string, self network.Contact, operator tenancy.KeyRecord) error {
 	if clusterID == i.ClusterID() {
 		return fmt.Errorf("the backup is of cluster %s, and so are these secrets: a restored cluster needs new ones, so that no old node can reach it", clusterID)
 	}
@@ -41,7 +41,7 @@ func (i *Image) SeedFirst(dataDir, work, clusterID string, self raft.Contact, op
 		if err != nil {
 			return err
 		}
-		return i.seed(term, []raft.Contact{self}, staged)
+		return i.seed(term, []network.Contact{self}, staged)
 	})
 	if err != nil {
 		return err

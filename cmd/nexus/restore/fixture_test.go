@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/api/backup"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -38,8 +39,8 @@ func newTestClusterAhead(t *testing.T, ahead time.Duration) *testCluster {
 	c := &testCluster{t: t, machine: machine, now: time.UnixMilli(1_800_000_000_000).Add(ahead)}
 	_, key, err := tenancy.GenerateKey(tenancy.KeyOperator, rand.Reader)
 	mustSucceed(t, err)
-	c.apply(&fsm.TermStart{Header: c.header(), NodeID: "n1"}, &fsm.ClusterInit{
-		Header: c.header(), ClusterID: "6f1d8f3e-0000-4000-8000-000000000001", FeatureLevel: fsm.FeatureLevel,
+	c.apply(&command.TermStart{Header: c.header(), NodeID: "n1"}, &command.ClusterInit{
+		Header: c.header(), ClusterID: "6f1d8f3e-0000-4000-8000-000000000001", FeatureLevel: command.FeatureLevel,
 		OperatorKey: tenancy.KeyRecord{ID: key.ID, SecretSHA256: key.SecretHash, Name: "operator", Role: tenancy.RoleOperator,
 			Kind: tenancy.KeyOperator, AllowedFunctions: tenancy.EveryFunction(), AuthVersion: 1},
 	})
@@ -47,16 +48,18 @@ func newTestClusterAhead(t *testing.T, ahead time.Duration) *testCluster {
 	return c
 }
 
-func (c *testCluster) header() fsm.Header { return fsm.Header{Term: 1, TimeMs: c.now.UnixMilli()} }
+func (c *testCluster) header() command.Header {
+	return command.Header{Term: 1, TimeMs: c.now.UnixMilli()}
+}
 
-func (c *testCluster) apply(commands ...fsm.Command) {
+func (c *testCluster) apply(commands ...command.Command) {
 	var encoded [][]byte
-	for _, command := range commands {
-		raw, err := fsm.Encode(command)
+	for _, cmd := range commands {
+		raw, err := command.Encode(cmd)
 		mustSucceed(c.t, err)
 		encoded = append(encoded, raw)
 	}
-	entry := &fsm.Entry{Index: c.machine.Applied() + 1, Term: 1, Data: fsm.Pack(encoded)}
+	entry := &fsm.Entry{Index: c.machine.Applied() + 1, Term: 1, Data: command.Pack(encoded)}
 	c.entries = append(c.entries, entry)
 	mustSucceed(c.t, c.machine.Replay(entry))
 }
@@ -64,9 +67,9 @@ func (c *testCluster) apply(commands ...fsm.Command) {
 func (c *testCluster) addTenants(count int) {
 	plan, limits, err := tenancy.ResolveLimits("free", tenancy.Limits{})
 	mustSucceed(c.t, err)
-	var commands []fsm.Command
+	var commands []command.Command
 	for i := range count {
-		commands = append(commands, &fsm.CreateTenant{Header: c.header(), Name: fmt.Sprint(c.machine.Applied(), "-", i), Plan: plan, Limits: limits})
+		commands = append(commands, &command.CreateTenant{Header: c.header(), Name: fmt.Sprint(c.machine.Applied(), "-", i), Plan: plan, Limits: limits})
 	}
 	c.apply(commands...)
 }

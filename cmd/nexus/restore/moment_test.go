@@ -40,14 +40,14 @@ func newClockedCluster(t *testing.T, ahead time.Duration) *clockedCluster {
 func (c *clockedCluster) clock() time.Time { return c.now.Add(c.ahead) }
 
 // append stamps a command as releases since 0.21.0 do: by cluster time, if that is ahead of the clock.
-func (c *clockedCluster) append(body fsm.Command) {
+func (c *clockedCluster) append(body command.Command) {
 	var commands [][]byte
 	if body != nil {
-		*body.Head() = fsm.Header{Term: c.term, TimeMs: c.clock().UnixMilli()}
-		if _, first := body.(*fsm.TermStart); !first {
+		*body.Head() = command.Header{Term: c.term, TimeMs: c.clock().UnixMilli()}
+		if _, first := body.(*command.TermStart); !first {
 			body.Head().TimeMs = max(body.Head().TimeMs, c.machine.Time().SettledMs)
 		}
-		encoded, err := fsm.Encode(body)
+		encoded, err := command.Encode(body)
 		mustSucceed(c.t, err)
 		commands = append(commands, encoded)
 	}
@@ -70,7 +70,7 @@ func (c *clockedCluster) run(steps string) (moment time.Time, orders int) {
 		case "order":
 			c.now = c.now.Add(500 * time.Millisecond)
 			plan, limits, _ := tenancy.ResolveLimits("free", tenancy.Limits{})
-			c.append(&fsm.CreateTenant{Name: fmt.Sprint("order", c.machine.Applied()), Plan: plan, Limits: limits})
+			c.append(&command.CreateTenant{Name: fmt.Sprint("order", c.machine.Applied()), Plan: plan, Limits: limits})
 			c.now = c.now.Add(500 * time.Millisecond)
 		case "backup":
 			b := catalog.Backup{History: c.log.History, Time: c.clock(), Index: c.machine.Applied()}
@@ -81,7 +81,7 @@ func (c *clockedCluster) run(steps string) (moment time.Time, orders int) {
 			c.ahead = length
 		case "down":
 			c.now, c.booted, c.term = c.now.Add(length), c.now.Add(length), c.term+1
-			c.append(&fsm.TermStart{NodeID: "n1"})
+			c.append(&command.TermStart{NodeID: "n1"})
 		case "disagree":
 			c.agreed = false
 		case "moment":

@@ -16,8 +16,8 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/network"
 )
 
 // A recovery is prepared in preparingName, and has happened once that is called recoveredName: from then on every start moves
@@ -62,7 +62,7 @@ func (s *Survivor) prepare(ctx context.Context, staged string, skip []uint64) (e
 	}
 	defer func() { err = errors.Join(err, image.Close()) }()
 	fork := fsm.Fork{ClusterID: s.ClusterID, AfterTerm: s.Log.CurrentTerm, Nonce: rand.Text(), NowMs: time.Now().UnixMilli()}
-	var voters []raft.Contact
+	var voters []network.Contact
 	for _, member := range s.Log.Members {
 		if member.ID == s.NodeID {
 			voters = append(voters, member)

@@ -17,6 +17,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/network"
 )
 
 // SeedCluster creates the files of a new cluster in dir, as "cluster init" does, whose nodes begin with the image. The cluster has
@@ -30,10 +31,10 @@ func (i *Image) SeedCluster(dir string, nodes []provision.NodeSpec) (made provis
 		if err != nil {
 			return err
 		}
-		var voters []raft.Contact
+		var voters []network.Contact
 		var folders []string
 		for k, n := range made.Nodes {
-			voters, folders = append(voters, raft.Contact{ID: n.ID, Peer: n.Peer()}), append(folders, n.Dir)
+			voters, folders = append(voters, network.Contact{ID: n.ID, Peer: n.Peer()}), append(folders, n.Dir)
 			made.Nodes[k].Dir = filepath.Join(dir, n.Name)
 		}
 		return i.seed(term, voters, folders...)
@@ -59,7 +60,7 @@ func (i *Image) SeedStandalone(dir string) error {
 		if err != nil {
 			return err
 		}
-		return i.seed(term, []raft.Contact{{ID: nodeID}}, staged)
+		return i.seed(term, []network.Contact{{ID: nodeID}}, staged)
 	})
 }
 
@@ -127,7 +128,7 @@ func (i *Image) forkAs(fork fsm.Fork, dir string) (term uint64, err error) {
 }
 
 // seed writes a machine and a log into each data directory, from one reading of the image.
-func (i *Image) seed(term uint64, voters []raft.Contact, dirs ...string) error {
+func (i *Image) seed(term uint64, voters []network.Contact, dirs ...string) error {
 	stream, err := i.Stream()
 	if err != nil {
 		return err

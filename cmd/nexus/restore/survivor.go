@@ -13,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/disk"
 )
@@ -94,7 +95,7 @@ func (s *Survivor) describe() error {
 		commands := fsm.CommandsOf(entry)
 		s.Time = cmp.Or(s.Time, new(wallClock).read(entry, commands).time)
 		for _, c := range commands {
-			if first, ok := c.(*fsm.ClusterInit); ok {
+			if first, ok := c.(*command.ClusterInit); ok {
 				s.ClusterID = first.ClusterID
 			}
 		}

@@ -33,7 +33,7 @@ type wallClock struct {
 }
 
 // read returns the point of the next entry. Its time is zero if it has none.
-func (w *wallClock) read(entry *fsm.Entry, commands []fsm.Command) point {
+func (w *wallClock) read(entry *fsm.Entry, commands []command.Command) point {
 	if slices.ContainsFunc(commands, changesData) {
 		w.changes++
 	}
@@ -59,7 +59,7 @@ func (w *wallClock) read(entry *fsm.Entry, commands []fsm.Command) point {
 }
 
 // timeOf returns when the leader made the last of some commands, zero for none.
-func timeOf(commands []fsm.Command) (latest time.Time) {
+func timeOf(commands []command.Command) (latest time.Time) {
 	for _, c := range commands {
 		if at := time.UnixMilli(c.Head().TimeMs); c.Head().TimeMs > 0 && at.After(latest) {
 			latest = at
@@ -69,15 +69,15 @@ func timeOf(commands []fsm.Command) (latest time.Time) {
 }
 
 // changesData reports whether a command is more than the upkeep of an idle cluster.
-func changesData(c fsm.Command) bool {
+func changesData(c command.Command) bool {
 	switch c := c.(type) {
-	case *fsm.GraphWrite:
+	case *command.GraphWrite:
 		return true
-	case *fsm.HubChange:
+	case *command.HubChange:
 		return len(c.Change.Users)+len(c.Change.Keys)+len(c.Drops) > 0
-	case *fsm.HubPoll:
+	case *command.HubPoll:
 		return len(c.Poll.Users) > 0
-	case *fsm.SetClock:
+	case *command.SetClock:
 		return false
 	}
 	return command.Administrative(c)

@@ -27,8 +27,6 @@ const (
 
 // Page makes a Probe ask whether an ordered start soon finds the rows for Limit.
 type Page struct {
-	// Deprecated: it is nil, since all pages get one plan.
-	Skip  ast.Expr
 	Limit ast.Expr
 	// Candidates is how many the start may take for each row.
 	Candidates float64

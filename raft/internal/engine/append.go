@@ -6,8 +6,8 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/internal/protocol"
 	"github.com/hivellm/nexus/raft/proposer"
+	"github.com/hivellm/nexus/raft/protocol"
 )
 
 // Append implements proposer.Log.

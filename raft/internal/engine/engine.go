@@ -12,9 +12,9 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/disk"
-	"github.com/hivellm/nexus/raft/internal/protocol"
-	"github.com/hivellm/nexus/raft/internal/retention"
 	"github.com/hivellm/nexus/raft/internal/transport"
+	"github.com/hivellm/nexus/raft/protocol"
+	"github.com/hivellm/nexus/raft/retention"
 	"github.com/hivellm/nexus/raft/round"
 )
 

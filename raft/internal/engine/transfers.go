@@ -7,7 +7,7 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/internal/protocol"
+	"github.com/hivellm/nexus/raft/protocol"
 )
 
 // BeginTransfer registers a leadership transfer. ok is false if one is in progress. Otherwise the caller must call ended once the

@@ -15,9 +15,9 @@ import (
 	"github.com/hivellm/nexus/raft/generation"
 	"github.com/hivellm/nexus/raft/internal/engine"
 	"github.com/hivellm/nexus/raft/internal/lifetime"
-	"github.com/hivellm/nexus/raft/internal/network"
-	"github.com/hivellm/nexus/raft/internal/protocol"
+	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/protocol"
 	"github.com/hivellm/nexus/tenancy"
 )
 

@@ -13,9 +13,9 @@ import (
 	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/engine"
 	"github.com/hivellm/nexus/raft/internal/lifetime"
-	"github.com/hivellm/nexus/raft/internal/network"
-	"github.com/hivellm/nexus/raft/internal/protocol"
+	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/protocol"
 )
 
 const (

@@ -7,10 +7,10 @@ import (
 	"github.com/hashicorp/go-hclog"
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/internal/protocol"
-	"github.com/hivellm/nexus/raft/internal/replication"
-	"github.com/hivellm/nexus/raft/internal/retention"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/protocol"
+	"github.com/hivellm/nexus/raft/replication"
+	"github.com/hivellm/nexus/raft/retention"
 )
 
 // Config holds the dependencies of a Transport. All fields are required.

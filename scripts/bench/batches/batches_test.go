@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -18,7 +18,7 @@ import (
 func TestShapes_FindTheirDataUnderAPlan(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}})
-		_, key := c.TenantWith(t, api.TenantSpec{Name: "loader", Plan: "pro"})
+		_, key := c.TenantWith(t, tenants.Spec{Name: "loader", Plan: "pro"})
 		send := func(statements ...load.Statement) (last string) {
 			for _, s := range statements {
 				body, err := json.Marshal(map[string]any{"query": s.Text, "parameters": s.Parameters})

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/budget"
@@ -78,18 +78,18 @@ func (n tenant) load(d *dataset) {
 func TestBudgets_ShapeHits(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}})
-		tenants, hits := map[string]tenant{}, budget.Counts{}
+		byGraph, hits := map[string]tenant{}, budget.Counts{}
 		for _, s := range shapes {
-			if _, loaded := tenants[s.graph]; !loaded {
-				_, key := c.TenantWith(t, api.TenantSpec{Name: s.graph, Plan: "pro"})
-				tenants[s.graph] = tenant{t, c.Nodes[0], key}
-				tenants[s.graph].load(generate(s.graph, budgetScale))
+			if _, loaded := byGraph[s.graph]; !loaded {
+				_, key := c.TenantWith(t, tenants.Spec{Name: s.graph, Plan: "pro"})
+				byGraph[s.graph] = tenant{t, c.Nodes[0], key}
+				byGraph[s.graph].load(generate(s.graph, budgetScale))
 				// Otherwise nobody in so small a graph has the names that shapes ask for.
-				tenants[s.graph].ask("MATCH (m:Member) SET m.name = 'name' + m.id % 20", nil)
+				byGraph[s.graph].ask("MATCH (m:Member) SET m.name = 'name' + m.id % 20", nil)
 			}
 			time.Sleep(time.Second) // for the plan's rate
 			for _, set := range s.parameters(0) {
-				hits[strings.ReplaceAll(s.name, " ", "-")] += tenants[s.graph].ask("PROFILE "+s.textFor(nexusName), set).allHits()
+				hits[strings.ReplaceAll(s.name, " ", "-")] += byGraph[s.graph].ask("PROFILE "+s.textFor(nexusName), set).allHits()
 			}
 		}
 		budget.Check(t, "shape-hits", hits)

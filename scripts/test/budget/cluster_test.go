@@ -17,7 +17,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -45,7 +45,7 @@ type cluster struct {
 
 func start(t *testing.T, tenants int) *cluster { return startOn(t, "pro", tenants) }
 
-func startOn(t *testing.T, plan string, tenants int) *cluster {
+func startOn(t *testing.T, plan string, count int) *cluster {
 	c := &cluster{t: t, network: &apitest.Network{Delay: func() time.Duration { return latency }}}
 	disk := errorfs.Wrap(vfs.Default, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData {
@@ -55,8 +55,8 @@ func startOn(t *testing.T, plan string, tenants int) *cluster {
 	}))
 	c.Cluster = apitest.StartWith(t, 3, apitest.Options{Network: c.network, Syncs: true, Store: fsm.StoreOptions{}.WithFS(disk)})
 	c.leader, c.follower = c.Leader(t), c.Follower(t)
-	for i := range tenants {
-		account, key := c.TenantWith(t, api.TenantSpec{Name: fmt.Sprint("tenant-", i), Plan: plan})
+	for i := range count {
+		account, key := c.TenantWith(t, tenants.Spec{Name: fmt.Sprint("tenant-", i), Plan: plan})
 		c.tenants, c.keys = append(c.tenants, account.ID), append(c.keys, key)
 	}
 	time.Sleep(time.Second)

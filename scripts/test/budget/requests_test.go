@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	tenants = rounds * 32
+	tenantCount = rounds * 32
 	// quiet is longer than the leases of a busy tenant last.
 	quiet = 45 * time.Second
 
@@ -24,7 +24,7 @@ const (
 // quiet since.
 func TestBudgets_Requests(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c := start(t, tenants)
+		c := start(t, tenantCount)
 		inTurn := func(n *apitest.Node, body, want string) func([]string) {
 			return func(keys []string) {
 				for _, key := range keys {

@@ -9,12 +9,12 @@ import (
 	"testing"
 )
 
-// maxMethods is how many methods a type may declare, including forwarders and deprecated names.
+// maxMethods is how many methods a type may declare.
 const maxMethods = 60
 
 // largeTypes has the limits of the types that exceed maxMethods. Lower a limit when its type is divided; never raise one.
 var largeTypes = map[string]int{
-	"api.Service":                    145,
+	"api.Service":                    110,
 	"api/meter.Meter":                70,
 	"api/transfer/source.table":      110,
 	"cmd/nexus/internal/cli.program": 170,

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/scripts/test/neo4j"
 	"github.com/hivellm/nexus/tenancy"
@@ -93,7 +93,7 @@ func buildRust(t *testing.T) []string {
 // movedTenant is a tenant with both settings for programs of Neo4j.
 func movedTenant(t *testing.T, c *apitest.Cluster, name string) (key string) {
 	t.Helper()
-	_, key = c.TenantWith(t, api.TenantSpec{Name: name, Settings: tenancy.Settings{Cypher: new(tenancy.CypherNeo4j), Isolation: new(tenancy.ReadCommitted)}})
+	_, key = c.TenantWith(t, tenants.Spec{Name: name, Settings: tenancy.Settings{Cypher: new(tenancy.CypherNeo4j), Isolation: new(tenancy.ReadCommitted)}})
 	return key
 }
 

@@ -20,7 +20,7 @@ var Table = []Threshold{
 	{"graph/readsetmarks.go", "shortList", 2, "a map finds the duplicates"},
 	{"graph/lockkey.go", "keptRecentWrites", 1, "the list is dropped between statements"},
 	{"api/tx/serializable.go", "cheapReplay", 2, "a transaction stays on its version while its reads hold"},
-	{"api/query/internal/transaction/heldread.go", "maxReads", 2, "a transaction moves to the leader"},
+	{"api/query/transaction/heldread.go", "maxReads", 2, "a transaction moves to the leader"},
 	{"api/internal/lock/strict.go", "maxMissed", 8, "an attempt counts only if it has held its locks"},
 	{"api/internal/lock/table.go", "largeMap", 2, "an emptied map is replaced"},
 
@@ -43,12 +43,12 @@ var Table = []Threshold{
 	{"api/internal/cells/publish.go", "routesTogether", 2, "a cell publishes in another call"},
 	{"api/internal/cells/examine.go", "holdingsScanned", 2, "the home compares in another call"},
 	{"api/query/internal/relay/values.go", "largeParameters", 32, "encoding parameters is scheduled like a query"},
-	{"api/query/internal/statement/prepare.go", "longQueryBytes", 64, "parsing is scheduled like a query"},
+	{"api/query/statement/prepare.go", "longQueryBytes", 64, "parsing is scheduled like a query"},
 
 	// Files and caches.
 	{"raft/disk/segments.go", "segmentBytes", 64 << 10, "the log begins another segment"},
 	{"raft/disk/cache.go", "maxCachedEntries", 4, "entries are read from the disk"},
-	{"api/query/internal/statement/prepare.go", "planCacheBytes", 256 << 10, "prepared queries are evicted"},
+	{"api/query/statement/prepare.go", "planCacheBytes", 256 << 10, "prepared queries are evicted"},
 	{"fsm/cachestep.go", "blocksPerFlush", 2, "journals are flushed while an image is written"},
 	{"graph/image.go", "imageBufferBytes", 256, "an image is written and read in pieces"},
 

@@ -9,7 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
@@ -26,9 +26,9 @@ func (s *service) leaveCopy(name, phase string, owner, holder *cell) (id string,
 	step := map[string]string{"arriving": "copied", "sealed": "sealed", "departed": "activated"}[phase]
 	resume = s.pauseAt(step, func() { s.beginMove(tenant.ID, to) })
 	if phase == "sealed" { // a cancellation that was admitted just before the fence
-		proposeFor(s.t, owner, tenant.ID, func(h fsm.Header, id tenancy.ID) fsm.Command {
+		proposeFor(s.t, owner, tenant.ID, func(h command.Header, id tenancy.ID) command.Command {
 			residence, _ := owner.Leader(s.t).Machine.Registry().Residence(id)
-			return &fsm.MoveTenant{Header: h, Tenant: id, Step: tenancy.Step{Kind: tenancy.StepGiveUp, Epoch: residence.Move}}
+			return &command.MoveTenant{Header: h, Tenant: id, Step: tenancy.Step{Kind: tenancy.StepGiveUp, Epoch: residence.Move}}
 		})
 	}
 	return tenant.ID, resume

@@ -9,7 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -114,18 +114,18 @@ func TestCells_ARenameThatFailsFreesItsName(t *testing.T) {
 
 // renameUnchecked renames a tenant without the directory, as a restore by 0.21.0 could.
 func renameUnchecked(t *testing.T, c *cell, tenant, name string) {
-	proposeFor(t, c, tenant, func(h fsm.Header, id tenancy.ID) fsm.Command {
-		return &fsm.ChangeTenant{Header: h, Tenant: id, Name: &name}
+	proposeFor(t, c, tenant, func(h command.Header, id tenancy.ID) command.Command {
+		return &command.ChangeTenant{Header: h, Tenant: id, Name: &name}
 	})
 }
 
 // proposeFor appends a command about a tenant to a cell's log.
-func proposeFor(t *testing.T, c *cell, tenant string, command func(fsm.Header, tenancy.ID) fsm.Command) {
+func proposeFor(t *testing.T, c *cell, tenant string, cmd func(command.Header, tenancy.ID) command.Command) {
 	id, err := tenancy.ParseID(tenant)
 	check(t, err)
 	node := c.Leader(t)
 	term, _ := node.Raft.Leadership()
-	encoded, err := fsm.Encode(command(fsm.Header{Term: term, TimeMs: time.Now().UnixMilli()}, id))
+	encoded, err := command.Encode(cmd(command.Header{Term: term, TimeMs: time.Now().UnixMilli()}, id))
 	check(t, err)
 	node.Raft.Propose(t.Context(), encoded, term).Wait(t.Context())
 }

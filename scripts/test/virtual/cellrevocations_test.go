@@ -8,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
@@ -223,8 +222,8 @@ func TestCells_ACellFindsAHomeWithOtherNodes(t *testing.T) {
 		self, _ := cells.Cell(cells.Self)
 		outdated := *current
 		outdated.Addresses, outdated.Revision = self.Addresses, current.Revision-1 // no node of the home listens there
-		proposeFor(t, east, shop.ID, func(h fsm.Header, _ tenancy.ID) fsm.Command {
-			return &fsm.SetCells{Header: h, Cells: []tenancy.Cell{outdated}}
+		proposeFor(t, east, shop.ID, func(h command.Header, _ tenancy.ID) command.Command {
+			return &command.SetCells{Header: h, Cells: []tenancy.Cell{outdated}}
 		})
 		east.kill(t, 0)
 		time.Sleep(time.Minute)

@@ -7,10 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/cmd/nexus/migrate"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -29,16 +28,16 @@ var historySteps = []string{
 // pieceTarget sends every piece twice, as after a lost response.
 type pieceTarget struct {
 	level uint32
-	put   func(*api.ImportPiece) (api.ImportState, error)
+	put   func(*restores.ImportPiece) (restores.ImportState, error)
 }
 
 func (p pieceTarget) FeatureLevel(context.Context) (uint32, error) { return p.level, nil }
 
 func (p pieceTarget) Send(_ context.Context, encoded []byte) (_ migrate.State, err error) {
-	var piece *api.ImportPiece
-	var state api.ImportState
+	var piece *restores.ImportPiece
+	var state restores.ImportState
 	if encoded != nil {
-		piece, err = api.DecodeImportPiece(encoded)
+		piece, err = restores.DecodeImportPiece(encoded)
 	}
 	for i := 0; i < 2 && err == nil; i++ {
 		state, err = p.put(piece)
@@ -89,20 +88,20 @@ func TestCopies_HaveTheDigestAndTheNextIDsOfTheirSource(t *testing.T) {
 			}
 			for _, level := range []uint32{command.LevelCells, command.LevelRaiseIDs} {
 				imported, _ := s.tenantIn(home, fmt.Sprint("imported", seed, "-", level), "home")
-				succeeded(migrate.Database(ctx, source, pieceTarget{level, func(piece *api.ImportPiece) (api.ImportState, error) {
-					return n.Service.ImportTenant(ctx, home.Operator(t, n), api.Import{Tenant: imported.ID, Database: "default", Piece: piece})
+				succeeded(migrate.Database(ctx, source, pieceTarget{level, func(piece *restores.ImportPiece) (restores.ImportState, error) {
+					return n.Service.Components().Restores.Import(ctx, home.Operator(t, n), restores.Import{Tenant: imported.ID, Database: "default", Piece: piece})
 				}}, func(_, _ uint64) {}))
 				compare(fmt.Sprint("import for level ", level), n, imported.ID)
 
 				replaced, _ := s.tenantIn(home, fmt.Sprint("replaced", seed, "-", level), "home")
-				prepared := succeeded(n.Service.PrepareRestore(ctx, home.Operator(t, n), api.RestorePlan{Tenant: replaced.ID, Databases: []fsm.RestoreDatabase{
+				prepared := succeeded(n.Service.Components().Restores.Prepare(ctx, home.Operator(t, n), restores.Plan{Tenant: replaced.ID, Databases: []command.RestoreDatabase{
 					{Name: "default", Digest: meta.Digest, Size: command.Size{Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes}},
 				}}))
-				id := api.RestoreID{Tenant: replaced.ID, Set: prepared.Set.ID}
-				succeeded(migrate.Database(ctx, source, pieceTarget{level, func(piece *api.ImportPiece) (api.ImportState, error) {
-					return n.Service.FillRestore(ctx, home.Operator(t, n), api.RestorePiece{Restore: id, Database: "default", Piece: piece})
+				id := restores.ID{Tenant: replaced.ID, Set: prepared.Set.ID}
+				succeeded(migrate.Database(ctx, source, pieceTarget{level, func(piece *restores.ImportPiece) (restores.ImportState, error) {
+					return n.Service.Components().Restores.Fill(ctx, home.Operator(t, n), restores.Piece{Restore: id, Database: "default", Piece: piece})
 				}}, func(_, _ uint64) {}))
-				succeeded(n.Service.SwapRestore(ctx, home.Operator(t, n), api.RestoreSwap{Restore: id, Keep: time.Hour}))
+				succeeded(n.Service.Components().Restores.Swap(ctx, home.Operator(t, n), restores.Swap{Restore: id, Keep: time.Hour}))
 				compare(fmt.Sprint("restore in place for level ", level), n, replaced.ID)
 			}
 			s.move(shop.ID, east)

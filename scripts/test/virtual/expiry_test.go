@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/bulk"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/api/types"
@@ -256,10 +256,10 @@ func (s shopper) setLimit(name string, value int) {
 func TestExpiry_WaitsForTheEndOfAnImport(t *testing.T) {
 	withShopper(t, 1, func(s shopper) {
 		s.run(typeSessions, sessionRule("PT1S"), "CREATE (:Session {seen: datetime()})")
-		transfer := query.Transfer{Principal: apitest.Authenticate(s.T, s.Nodes[0], s.key), IdempotencyKey: "import"}
+		transfer := bulk.Transfer{Principal: apitest.Authenticate(s.T, s.Nodes[0], s.key), IdempotencyKey: "import"}
 		for number, left := range []int64{1, 0} {
 			succeeded(s.Nodes[0].Service.Transfers().ImportStep(s.Context(), transfer, step.Step{Number: uint32(number), More: left > 0, Data: new(step.Builder).Data(nil)}))
-			other := query.Transfer{Principal: transfer.Principal}
+			other := bulk.Transfer{Principal: transfer.Principal}
 			succeeded(s.Nodes[0].Service.Transfers().ImportStep(s.Context(), other, step.Step{Number: 1, Last: true, Data: new(step.Builder).Data(nil)}))
 			time.Sleep(expiryLag)
 			s.wantCount(countSessions, left)

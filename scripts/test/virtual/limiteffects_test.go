@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/fsm/command"
@@ -67,7 +67,7 @@ func (r *limitRig) operate(method, path, format string, args ...any) {
 }
 
 func (r *limitRig) tenant(plan, limits string) (id, key string) {
-	spec := api.TenantSpec{Name: r.name(), Plan: plan}
+	spec := tenants.Spec{Name: r.name(), Plan: plan}
 	check(r.t, json.Unmarshal([]byte("{"+limits+"}"), &spec.Limits))
 	account, key := r.c.TenantWith(r.t, spec)
 	return account.ID.String(), key

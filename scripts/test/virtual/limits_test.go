@@ -8,7 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -88,11 +89,11 @@ func newLimited(t *testing.T, random *rand.Rand) *limited {
 func (w *limited) tenant(name string, limits tenancy.Limits) (tenancy.ID, string) {
 	leader := w.cluster.Leader(w.t)
 	operator := w.cluster.Operator(w.t, leader)
-	account, err := leader.Service.CreateTenant(w.t.Context(), operator, api.TenantSpec{Name: name, Limits: limits})
+	account, err := leader.Service.Components().Tenants.Create(w.t.Context(), operator, tenants.Spec{Name: name, Limits: limits})
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	key, err := leader.Service.CreateKey(w.t.Context(), operator, api.KeySpec{Tenant: account.ID.String(), Name: name, Functions: tenancy.EveryFunction()})
+	key, err := leader.Service.Components().Keys.Create(w.t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: name, Functions: tenancy.EveryFunction()})
 	if err != nil {
 		w.t.Fatal(err)
 	}

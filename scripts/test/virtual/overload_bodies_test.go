@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
@@ -36,7 +36,7 @@ func TestRefusal_DoesNotWaitForTheBody(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		w := &overloaded{t: t, network: &apitest.Network{}}
 		w.cluster = apitest.StartWith(t, 1, apitest.Options{Network: w.network})
-		_, stopped := w.cluster.TenantWith(t, api.TenantSpec{Name: "stopped", Limits: tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(0), Burst: tenancy.LimitOf(1)}})
+		_, stopped := w.cluster.TenantWith(t, tenants.Spec{Name: "stopped", Limits: tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(0), Burst: tenancy.LimitOf(1)}})
 		_, key := w.cluster.Tenant(t, "other")
 		const query = `{"query":"RETURN 1"}`
 		for _, c := range []struct {

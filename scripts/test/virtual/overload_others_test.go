@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 )
 
 const (
@@ -29,13 +29,13 @@ type nuisance struct {
 
 var nuisances = []nuisance{
 	{"leaks connections", func(w *overloaded) func() {
-		_, key := w.cluster.TenantWith(w.t, api.TenantSpec{Name: "leaky", Plan: "free"})
+		_, key := w.cluster.TenantWith(w.t, tenants.Spec{Name: "leaky", Plan: "free"})
 		return func() {
 			w.leaveOpen(httpConnections+200, "GET /databases HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer "+key+"\r\n\r\n")
 		}
 	}},
 	{"sends no bodies", func(w *overloaded) func() {
-		_, key := w.cluster.TenantWith(w.t, api.TenantSpec{Name: "stalling", Plan: "unlimited"})
+		_, key := w.cluster.TenantWith(w.t, tenants.Spec{Name: "stalling", Plan: "unlimited"})
 		return func() { w.leaveOpen(httpConnections+200, post("/cypher", key, 40)+"{") }
 	}},
 	{"has no key, and leaves events unfinished", func(w *overloaded) func() {
@@ -44,7 +44,7 @@ var nuisances = []nuisance{
 	{"uploads slowly", func(w *overloaded) func() {
 		var keys []string
 		for i := range 6 {
-			_, key := w.cluster.TenantWith(w.t, api.TenantSpec{Name: fmt.Sprint("slow", i), Plan: "free"})
+			_, key := w.cluster.TenantWith(w.t, tenants.Spec{Name: fmt.Sprint("slow", i), Plan: "free"})
 			keys = append(keys, key)
 		}
 		return func() {

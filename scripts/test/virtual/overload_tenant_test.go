@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -48,7 +48,7 @@ type busyTenant struct {
 }
 
 func (w *overloaded) newTenant(mixture []program, load int) *busyTenant {
-	account, key := w.cluster.TenantWith(w.t, api.TenantSpec{Name: fmt.Sprint("load", load), Plan: "free"})
+	account, key := w.cluster.TenantWith(w.t, tenants.Spec{Name: fmt.Sprint("load", load), Plan: "free"})
 	return &busyTenant{overloaded: w, id: account.ID, key: key, mixture: mixture, load: load}
 }
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/seed"
@@ -92,23 +92,23 @@ func (s overload) run(t *testing.T) {
 		t.Logf("%+v at a round trip of %v", s.mixture, s.roundTrip)
 		w := &overloaded{t: t, network: &apitest.Network{Delay: func() time.Duration { return s.roundTrip / 2 }}}
 		w.cluster = apitest.StartWith(t, 3, apitest.Options{Network: w.network, MaxFiles: maxFiles, QueryMemoryBytes: queryMemory})
-		var tenants []*busyTenant
+		var busy []*busyTenant
 		for _, load := range s.loads {
-			tenants = append(tenants, w.newTenant(s.mixture, load))
+			busy = append(busy, w.newTenant(s.mixture, load))
 		}
 		others := []func(){w.operator}
 		for _, n := range s.nuisances {
 			t.Log("beside a client that", n.name)
 			others = append(others, n.prepare(w))
 		}
-		_, key := w.cluster.TenantWith(t, api.TenantSpec{Name: "neighbour", Plan: "free"})
+		_, key := w.cluster.TenantWith(t, tenants.Spec{Name: "neighbour", Plan: "free"})
 		for _, over := range frontends {
 			others = append(others, func() { w.neighbour(over, key) })
 		}
 		time.Sleep(10 * time.Second) // until the leader lends, and the buckets are full
 
 		w.began, w.ends = time.Now(), time.Now().Add(sending)
-		for _, one := range tenants {
+		for _, one := range busy {
 			one.start()
 		}
 		for _, other := range others {
@@ -124,7 +124,7 @@ func (s overload) run(t *testing.T) {
 		time.Sleep(5 * time.Second) // until usage and refusals are recorded
 
 		best := 0.0
-		for _, one := range tenants {
+		for _, one := range busy {
 			one.check()
 			got := min(one.usefulPerSecond(), freeRate)
 			if got < 0.9*best || one.load >= 10 && got < 0.9*freeRate {

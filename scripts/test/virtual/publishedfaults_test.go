@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/health"
@@ -115,7 +115,7 @@ func TestPublished_ARevokedKeyEndsWithItsLifetime(t *testing.T) {
 			hub.revoke(who.hubUser)
 			time.Sleep(lifetime)
 			for _, want := range []refusal.Code{refusal.NotReady, refusal.InvalidToken} { // before and after the hub is asked
-				if _, err := n.Service.OwnKeys(t.Context(), earlier); refusal.CodeOf(err) != want {
+				if _, err := n.Service.Components().Keys.ListOwn(t.Context(), earlier); refusal.CodeOf(err) != want {
 					t.Errorf("a principal from before: got %v, want %s", err, want)
 				}
 				c.want(n, who, "RETURN 1", refusal.InvalidToken)
@@ -189,14 +189,14 @@ func TestPublished_TenantsOfUsersNeedTheHubsWord(t *testing.T) {
 		users := hub.newUsers(t, 3)
 		c.callerOf(users[0], byOwnKey)
 		hub.change(users[1], func(u *mockUser) { u.status = "Pending" })
-		for spec, want := range map[api.TenantSpec]refusal.Code{
+		for spec, want := range map[tenants.Spec]refusal.Code{
 			{Name: "again", UserID: users[0].id}:            refusal.AlreadyExists,
 			{Name: "pending", UserID: users[1].id}:          refusal.Conflict,
 			{Name: "pro", UserID: users[2].id, Plan: "pro"}: refusal.Conflict,
 			{Name: "unknown", UserID: "nobody"}:             refusal.NotFound,
 			{Name: "local"}:                                 "",
 		} {
-			if _, err := n.Service.CreateTenant(t.Context(), c.Operator(t, n), spec); refusal.CodeOf(err) != want {
+			if _, err := n.Service.Components().Tenants.Create(t.Context(), c.Operator(t, n), spec); refusal.CodeOf(err) != want {
 				t.Errorf("%s: got %v, want %q", spec.Name, err, want)
 			}
 		}
@@ -226,7 +226,7 @@ func TestPublished_AProxys404IsNoVerdictOnAUser(t *testing.T) {
 		c.want(n, who, "RETURN 1", refusal.TenantSuspended)
 
 		c.line.failWith(func(*http.Request) int { return http.StatusNotFound })
-		_, err := n.Service.CreateTenant(t.Context(), c.Operator(t, n), api.TenantSpec{Name: "new", UserID: newcomer.id})
+		_, err := n.Service.Components().Tenants.Create(t.Context(), c.Operator(t, n), tenants.Spec{Name: "new", UserID: newcomer.id})
 		if refusal.CodeOf(err) != refusal.NotReady {
 			t.Errorf("a new user's tenant: got %v, want %s", err, refusal.NotReady)
 		}

@@ -15,7 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/health"
@@ -245,9 +246,9 @@ func (c *publishedCluster) callerOf(u hubUser, way int) caller {
 	}
 	n := c.Nodes[len(c.Nodes)-1]
 	operator := c.Operator(c.t, n)
-	account, err := n.Service.CreateTenant(c.t.Context(), operator, api.TenantSpec{Name: "of " + u.id, UserID: u.id})
+	account, err := n.Service.Components().Tenants.Create(c.t.Context(), operator, tenants.Spec{Name: "of " + u.id, UserID: u.id})
 	check(c.t, err)
-	key, err := n.Service.CreateKey(c.t.Context(), operator, api.KeySpec{Tenant: account.ID.String(), Name: "k", Functions: tenancy.EveryFunction()})
+	key, err := n.Service.Components().Keys.Create(c.t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "k", Functions: tenancy.EveryFunction()})
 	check(c.t, err)
 	for _, n := range c.Nodes {
 		apitest.Authenticate(c.t, n, key.Text)

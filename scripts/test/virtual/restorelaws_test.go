@@ -24,7 +24,6 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/clitest"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft/tcp"
@@ -222,9 +221,9 @@ func TestDoctor_FindsAKeyOfTwoTenants(t *testing.T) {
 		shop, key := s.tenantIn(home, "shop", "east")
 		copied, _ := s.tenantIn(home, "copy", "home")
 		record := recordOf(east, key)
-		proposeFor(t, home, copied.ID, func(h fsm.Header, id tenancy.ID) fsm.Command {
+		proposeFor(t, home, copied.ID, func(h command.Header, id tenancy.ID) command.Command {
 			record.Tenant = id
-			return &fsm.CreateKey{Header: h, Record: record}
+			return &command.CreateKey{Header: h, Record: record}
 		})
 		want := fmt.Sprintf("key %s belongs to %s in home and %s in east", key.KeyID, copied.ID, shop.ID)
 		if out, _ := (commandLine{s: s, via: east}).run(refusal.ExitFailure, "doctor"); !bytes.Contains(out, []byte(want)) {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -175,9 +174,9 @@ func TestRestore_LeavesAKeyThatRelease22HasSharedWithItsOriginal(t *testing.T) {
 			_, key := s.tenantIn(own, "shop", own.name)
 			copied, _ := s.tenantIn(own, "copy", other.name)
 			record := recordOf(own, key)
-			proposeFor(t, other, copied.ID, func(h fsm.Header, id tenancy.ID) fsm.Command {
+			proposeFor(t, other, copied.ID, func(h command.Header, id tenancy.ID) command.Command {
 				record.Tenant = id
-				return &fsm.CreateKey{Header: h, Record: record}
+				return &command.CreateKey{Header: h, Record: record}
 			})
 			time.Sleep(3 * time.Second)
 			own.recoverFrom(t, own.copyOf(t))
@@ -288,9 +287,9 @@ func TestRestore_AHomeCedesAKeyWithoutOriginThatWasImportedAgain(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		earlier, record := home.copyOf(t), recordOf(home, key)
 		s.deleteTenant(first.ID)
-		proposeFor(t, east, second.ID, func(h fsm.Header, id tenancy.ID) fsm.Command {
+		proposeFor(t, east, second.ID, func(h command.Header, id tenancy.ID) command.Command {
 			record.Tenant = id
-			return &fsm.CreateKey{Header: h, Record: record}
+			return &command.CreateKey{Header: h, Record: record}
 		})
 		time.Sleep(3 * time.Second)
 		home.recoverFrom(t, earlier)
@@ -359,9 +358,9 @@ func TestRevoke_EndsAKeyThatRelease22HasSharedInBothCells(t *testing.T) {
 				_, key := s.tenantIn(home, "shop", "east")
 				copied, _ := s.tenantIn(home, "copy", "home")
 				record := recordOf(east, key)
-				proposeFor(t, home, copied.ID, func(h fsm.Header, id tenancy.ID) fsm.Command {
+				proposeFor(t, home, copied.ID, func(h command.Header, id tenancy.ID) command.Command {
 					record.Tenant = id
-					return &fsm.CreateKey{Header: h, Record: record}
+					return &command.CreateKey{Header: h, Record: record}
 				})
 				time.Sleep(3 * time.Second)
 				if otherIsDown {

@@ -14,7 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/neostatus"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -46,20 +46,20 @@ const (
 // dialect reads the requests and writes the responses of a Protocol. The statements of a request call Columns, Row and
 // endResult in turn, until one fails; finish ends the response in any case.
 type dialect interface {
-	query.Sink
+	statement.Sink
 	read() (input, error)
-	beginResult(statement)
-	endResult(query.Summary) error
+	beginResult(clientStatement)
+	endResult(statement.Summary) error
 	finish(outcome) error
 }
 
 // input is what a request asks for.
 type input struct {
-	statements []statement
+	statements []clientStatement
 	options    options
 }
 
-type statement struct {
+type clientStatement struct {
 	text       string
 	parameters *value.Map
 	format     answer.Format
@@ -101,7 +101,7 @@ type Exchange struct {
 	step    Step
 	dialect dialect
 	out     output
-	tx      transaction
+	tx      requestTx
 	spent   admission.Cost    // by the statements before the current one
 	charge  *admission.Charge // of the current statement; nil before the first
 	since   time.Time         // when the current statement began; zero for the first
@@ -186,14 +186,14 @@ func (x *Exchange) admitNext(ctx context.Context) error {
 }
 
 // run runs a statement and writes its result.
-func (x *Exchange) run(ctx context.Context, s statement) error {
+func (x *Exchange) run(ctx context.Context, s clientStatement) error {
 	timeout, err := x.tx.left()
 	if err != nil {
 		return err
 	}
 	x.spent, x.charge = x.Cost(), new(admission.Charge)
 	x.dialect.beginResult(s)
-	summary, err := x.evaluate(ctx, query.Request{
+	summary, err := x.evaluate(ctx, statement.Request{
 		Principal: x.Lifecycle.Principal, OnPlan: x.Lifecycle.OnPlan, Target: &x.Lifecycle.Database, RequestID: x.Lifecycle.ID,
 		TraceID: x.Lifecycle.TraceID, Query: s.text, Parameters: s.parameters, Format: s.format,
 		Timeout: timeout, Metadata: x.tx.metadata, ArrivedMs: x.Lifecycle.Started.UnixMilli(), Load: x.Load, Charge: x.charge,

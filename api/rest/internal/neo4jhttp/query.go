@@ -12,7 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/internal/neostatus"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -38,7 +38,7 @@ var (
 type queryDialect struct {
 	*Exchange
 	format  answer.Format
-	current statement
+	current clientStatement
 	hasData bool
 	hasRows bool
 	end     queryEnd
@@ -53,7 +53,7 @@ func (d *queryDialect) read() (in input, err error) {
 	default:
 		d.out.mediaType, d.format = accepted, answer.QueryTyped
 	}
-	s, impersonates := statement{format: d.format}, false
+	s, impersonates := clientStatement{format: d.format}, false
 	err = d.fields(func(o *body.Object) {
 		s.text, s.parameters, s.counters = statementText(o), o.Map("parameters"), o.Bool("includeCounters")
 		if s.text == "" && d.step == AutoCommit {
@@ -74,7 +74,7 @@ func (d *queryDialect) read() (in input, err error) {
 		return in, errImpersonation
 	}
 	if s.text != "" {
-		in.statements = []statement{s}
+		in.statements = []clientStatement{s}
 	}
 	return in, err
 }
@@ -111,7 +111,7 @@ func (d *queryDialect) optionsOf(o *body.Object) options {
 	return given
 }
 
-func (d *queryDialect) beginResult(s statement) { d.current = s }
+func (d *queryDialect) beginResult(s clientStatement) { d.current = s }
 
 // Columns implements query.Sink.
 func (d *queryDialect) Columns(names []string) error {
@@ -130,7 +130,7 @@ func (d *queryDialect) Row(encoded []byte) error {
 	return d.out.write(encoded)
 }
 
-func (d *queryDialect) endResult(s query.Summary) error {
+func (d *queryDialect) endResult(s statement.Summary) error {
 	d.end = queryEnd{Notifications: notificationsOf(s.Notifications), QueryType: queryTypes[s.Effect]}
 	if d.current.counters {
 		d.end.Counters = new(countersOf(s))

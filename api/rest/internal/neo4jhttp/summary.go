@@ -5,12 +5,12 @@ import (
 
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/internal/neostatus"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )
 
-func countersOf(summary query.Summary) neo4jCounters {
+func countersOf(summary statement.Summary) neo4jCounters {
 	s := summary.Stats
 	return neo4jCounters{
 		ContainsUpdates: s != cypher.Stats{}, NodesCreated: s.NodesCreated, NodesDeleted: s.NodesDeleted, PropertiesSet: s.PropertiesSet,

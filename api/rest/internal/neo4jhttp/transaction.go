@@ -7,7 +7,8 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/traceparent"
 	"github.com/hivellm/nexus/api/internal/txnumber"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -22,19 +23,19 @@ const (
 	abandonTimeout = 5 * time.Second
 )
 
-// transaction is what a request's statements run in. There are three kinds:
+// requestTx is what a request's statements run in. There are three kinds:
 //
 //   - An explicit one has an id. It is on the leader, and lasts for several requests.
 //   - Several statements that commit with their request are held by it, as a Bolt connection holds its transaction.
 //   - One statement alone needs neither: it runs as /cypher does, and never has a conflict.
-type transaction struct {
+type requestTx struct {
 	options
-	spec query.TxSpec
+	spec transaction.TxSpec
 	ends time.Time // by the client's own limit; zero for none
 
 	id     string
 	number int32
-	held   *query.HeldTx
+	held   *transaction.HeldTx
 
 	bookmark string
 	// applied means that a statement has committed by itself, so that an error leaves changes.
@@ -42,7 +43,7 @@ type transaction struct {
 }
 
 // left returns the time until the client's own limit; 0 if there is none.
-func (t *transaction) left() (time.Duration, error) {
+func (t *requestTx) left() (time.Duration, error) {
 	if t.ends.IsZero() {
 		return 0, nil
 	}
@@ -66,7 +67,7 @@ func (x *Exchange) open(ctx context.Context, in input) error {
 	if err != nil {
 		return err
 	}
-	t.options, t.spec = in.options, query.TxSpec{
+	t.options, t.spec = in.options, transaction.TxSpec{
 		Database: x.Database, ReadOnly: in.options.readOnly, Bookmark: newest, Idle: in.options.idle, Locks: true, Current: true,
 	}
 	if t.timeout > 0 {
@@ -115,7 +116,7 @@ func (x *Exchange) resume(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	x.tx = transaction{id: found.ID, number: int32(number), options: options{idle: found.Idle, hidden: found.Hidden}}
+	x.tx = requestTx{id: found.ID, number: int32(number), options: options{idle: found.Idle, hidden: found.Hidden}}
 	if found.Left != 0 {
 		x.tx.ends = time.Now().Add(found.Left)
 	}
@@ -142,7 +143,7 @@ func (x *Exchange) noteTrace(metadata *value.Map) {
 }
 
 // evaluate runs a statement in the transaction.
-func (x *Exchange) evaluate(ctx context.Context, request query.Request) (summary query.Summary, err error) {
+func (x *Exchange) evaluate(ctx context.Context, request statement.Request) (summary statement.Summary, err error) {
 	t := &x.tx
 	switch {
 	case t.id != "":
@@ -161,7 +162,7 @@ func (x *Exchange) evaluate(ctx context.Context, request query.Request) (summary
 		return summary, err
 	}
 	request.Database, request.ReadOnly, request.Bookmark = x.Database, t.readOnly, t.spec.Bookmark
-	request.Consistency = query.Strong // at least as new as any bookmark
+	request.Consistency = statement.Strong // at least as new as any bookmark
 	summary, err = x.Service.Cypher(ctx, request, x.dialect)
 	t.bookmark = summary.Bookmark
 	return summary, err
@@ -180,7 +181,7 @@ func (x *Exchange) commit(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), commitTimeout) // a client that goes away does not end a commit that has begun
 	defer cancel()
-	var done query.TxCommit
+	var done transaction.TxCommit
 	var err error
 	if t.held != nil {
 		done, err = t.held.Commit(ctx)

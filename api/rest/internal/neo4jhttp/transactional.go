@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/answer"
-	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -38,7 +38,7 @@ var contentNames = map[string]answer.Contents{"row": answer.ContentRow, "graph":
 // transactionalDialect is the transactional HTTP API. Errors are in the body, after the results of the statements before.
 type transactionalDialect struct {
 	*Exchange
-	current       statement
+	current       clientStatement
 	base          []byte // the URL of the database
 	results       int    // that have begun
 	inResult      bool
@@ -66,8 +66,8 @@ func (d *transactionalDialect) read() (in input, err error) {
 	return in, err
 }
 
-func statementOf(o *body.Object) statement {
-	s := statement{text: statementText(o), parameters: o.Map("parameters"), counters: o.Bool("includeStats")}
+func statementOf(o *body.Object) clientStatement {
+	s := clientStatement{text: statementText(o), parameters: o.Map("parameters"), counters: o.Bool("includeStats")}
 	if !o.Has("statement") {
 		o.Refuse("statement", "is required")
 	}
@@ -104,7 +104,7 @@ func optionsOf(header http.Header) (o options, err error) {
 	return o, nil
 }
 
-func (d *transactionalDialect) beginResult(s statement) {
+func (d *transactionalDialect) beginResult(s clientStatement) {
 	d.current = s
 	d.announce()
 }
@@ -152,7 +152,7 @@ func (d *transactionalDialect) Row(encoded []byte) error {
 	}
 }
 
-func (d *transactionalDialect) endResult(s query.Summary) error {
+func (d *transactionalDialect) endResult(s statement.Summary) error {
 	if !d.inResult {
 		if err := d.Columns(nil); err != nil {
 			return err

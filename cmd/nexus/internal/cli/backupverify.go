@@ -7,10 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/cmd/nexus/migrate"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -63,9 +63,9 @@ type decodingTarget struct{}
 
 // Send implements migrate.Target.
 func (decodingTarget) Send(ctx context.Context, encoded []byte) (state migrate.State, err error) {
-	piece := &api.ImportPiece{}
+	piece := &restores.ImportPiece{}
 	if encoded != nil {
-		if piece, err = api.DecodeImportPiece(encoded); err != nil {
+		if piece, err = restores.DecodeImportPiece(encoded); err != nil {
 			return state, err
 		}
 	}
@@ -73,4 +73,4 @@ func (decodingTarget) Send(ctx context.Context, encoded []byte) (state migrate.S
 }
 
 // FeatureLevel is optional for a migrate.Target.
-func (decodingTarget) FeatureLevel(context.Context) (uint32, error) { return fsm.FeatureLevel, nil }
+func (decodingTarget) FeatureLevel(context.Context) (uint32, error) { return command.FeatureLevel, nil }

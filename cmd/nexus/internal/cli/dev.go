@@ -16,9 +16,9 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/console"
+	"github.com/hivellm/nexus/cmd/nexus/internal/node"
 	"github.com/hivellm/nexus/cmd/nexus/launch"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
-	"github.com/hivellm/nexus/cmd/nexus/server"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -333,7 +333,7 @@ func (d *development) start(ctx context.Context) error {
 	for _, n := range d.nodes {
 		n.process, err = launch.Start(launch.Spec{
 			Name: n.Name, Executable: executable, LogFile: filepath.Join(n.dir, "nexus.log"),
-			Arguments: append([]string{"serve", "--config", filepath.Join(n.dir, provision.FileConfig), "--stop-with-input"}, server.MemoryFlags(len(d.nodes))...),
+			Arguments: append([]string{"serve", "--config", filepath.Join(n.dir, provision.FileConfig), "--stop-with-input"}, node.MemoryFlags(len(d.nodes))...),
 		})
 		if err != nil {
 			return err

@@ -10,10 +10,10 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/internal/node"
 	"github.com/hivellm/nexus/cmd/nexus/launch"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
-	"github.com/hivellm/nexus/cmd/nexus/server"
 )
 
 // standaloneSteps returns the steps of a start with --standalone.
@@ -70,7 +70,7 @@ func (d *development) describeStandalone(context.Context) error {
 	if err != nil {
 		return err
 	}
-	tenant := devTenantState{Name: server.StandaloneTenant, Key: key.Reveal()}
+	tenant := devTenantState{Name: node.StandaloneTenant, Key: key.Reveal()}
 	d.described = true
 	if err := writeDevState(d.dir, devState{Nodes: []devNodeState{n.devNodeState}, Tenants: []devTenantState{tenant}}); err != nil {
 		return err

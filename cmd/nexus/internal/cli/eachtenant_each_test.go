@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/cmd/nexus/internal/cli"
 	"github.com/hivellm/nexus/cmd/nexus/internal/eachtenant"
@@ -96,7 +96,7 @@ func (w *world) expectMigrated(key string) {
 }
 
 func (w *world) tenant(name, isolation string) string {
-	account, key := w.TenantWith(w, api.TenantSpec{Name: name, Plan: "pro"})
+	account, key := w.TenantWith(w, tenants.Spec{Name: name, Plan: "pro"})
 	if r := w.Nodes[0].Do("PATCH", "/admin/tenants/"+account.ID.String(), w.OperatorKey, `{"isolation":"`+isolation+`"}`); r.Code != http.StatusOK {
 		w.Fatal(r.Body)
 	}
@@ -190,9 +190,9 @@ func TestOnce_ContinuesACorrectedScriptAndRefusesAChangedOne(t *testing.T) {
 func TestEach_ReportsEveryTenantAndGoesOn(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	_, key := w.TenantWith(t, api.TenantSpec{Name: "slow", Plan: "free", Limits: tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(10), Burst: tenancy.LimitOf(1)}})
-	w.TenantWith(t, api.TenantSpec{Name: "full", Plan: "pro", Limits: tenancy.Limits{MaxNodes: tenancy.LimitOf(0)}})
-	paused, _ := w.TenantWith(t, api.TenantSpec{Name: "paused", Plan: "pro"})
+	_, key := w.TenantWith(t, tenants.Spec{Name: "slow", Plan: "free", Limits: tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(10), Burst: tenancy.LimitOf(1)}})
+	w.TenantWith(t, tenants.Spec{Name: "full", Plan: "pro", Limits: tenancy.Limits{MaxNodes: tenancy.LimitOf(0)}})
+	paused, _ := w.TenantWith(t, tenants.Spec{Name: "paused", Plan: "pro"})
 	w.Nodes[0].Do("POST", "/admin/tenants/"+paused.ID.String()+"/suspend", w.OperatorKey, "")
 	o := w.each(t.Context(), "CREATE (n:A {v: $v}) RETURN n.v, 1.0, [n][0].v;\nUNWIND [1, 2] AS i CALL () { CREATE (:A) } IN TRANSACTIONS OF 1 ROW", "--param", `v="<a>"`)
 	if o.exit != 8 || !strings.Contains(o.out, `"rows":[["<a>",1.0,"<a>"]]`) || !strings.Contains(o.notes, "3 of 3 tenants, 1 done, 2 failed") ||

@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/internal/cli"
 	"github.com/hivellm/nexus/tenancy"
@@ -123,7 +123,7 @@ func TestMigrations_SurviveALostAnswer(t *testing.T) {
 func TestMigrations_CheckEverythingFirstAndNameTheLine(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	account, key := w.TenantWith(t, api.TenantSpec{Name: "slow", Plan: "free", Limits: tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(50), Burst: tenancy.LimitOf(1)}})
+	account, key := w.TenantWith(t, tenants.Spec{Name: "slow", Plan: "free", Limits: tenancy.Limits{RequestsPerSecond: tenancy.LimitOf(50), Burst: tenancy.LimitOf(1)}})
 	with := func(text string) []types.MigrationScript {
 		return append(scripts[:3:3], types.MigrationScript{Name: "11-more", Text: "RETURN 1;\n" + text})
 	}
@@ -148,7 +148,7 @@ func TestMigrations_CheckEverythingFirstAndNameTheLine(t *testing.T) {
 func TestMigrations_ListSuspendedTenants(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	account, _ := w.TenantWith(t, api.TenantSpec{Name: "paused", Plan: "pro"})
+	account, _ := w.TenantWith(t, tenants.Spec{Name: "paused", Plan: "pro"})
 	w.expectOutcome(w.migrations(t.Context(), "apply", scripts[:1]), 0, "1 done")
 	w.Nodes[0].Do("POST", "/admin/tenants/"+account.ID.String()+"/suspend", w.OperatorKey, "")
 	w.expectOutcome(w.migrations(t.Context(), "apply", scripts[:1]), 0, "1 unchanged")

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 )
@@ -131,8 +131,8 @@ func (p *program) keyDeriveCommand() *cobra.Command {
 			switch {
 			case name == "":
 				return usage("--name is required")
-			case lifetime < time.Second || lifetime > api.MaxDerivedLifetime:
-				return usage("--lifetime must be between 1s and %dh", api.MaxDerivedLifetime/time.Hour)
+			case lifetime < time.Second || lifetime > keys.MaxDerivedLifetime:
+				return usage("--lifetime must be between 1s and %dh", keys.MaxDerivedLifetime/time.Hour)
 			}
 			body := types.DerivedKeyRequest{Name: name, LifetimeSeconds: int64(lifetime / time.Second)}
 			body.AllowedFunctions, body.Databases, body.Scope = rights.fields()
@@ -140,7 +140,7 @@ func (p *program) keyDeriveCommand() *cobra.Command {
 		},
 	}
 	command.Flags().StringVar(&name, "name", "", "name that describes the key")
-	command.Flags().DurationVar(&lifetime, "lifetime", api.DefaultDerivedLifetime, "how long the key works")
+	command.Flags().DurationVar(&lifetime, "lifetime", keys.DefaultDerivedLifetime, "how long the key works")
 	rights.register(command.Flags(), "those of the calling key")
 	return command
 }

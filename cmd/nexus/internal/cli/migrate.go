@@ -12,9 +12,9 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/cmd/nexus/internal/node"
 	"github.com/hivellm/nexus/cmd/nexus/migrate"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
-	"github.com/hivellm/nexus/cmd/nexus/server"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -71,7 +71,7 @@ func (p *program) migrate(ctx context.Context, o migrateOptions) error {
 	case id == "":
 		return usage("%s is not the data directory of a standalone node", o.from)
 	}
-	return server.ReadStandalone(ctx, o.from, func(machine *fsm.Machine, tenant tenancy.ID) error {
+	return node.ReadStandalone(ctx, o.from, func(machine *fsm.Machine, tenant tenancy.ID) error {
 		from := sourceOf(machine, tenant)
 		list, err := from.migrate(ctx, p, cluster, target, o.dryRun)
 		if err == nil && !o.dryRun {

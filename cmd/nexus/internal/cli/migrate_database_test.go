@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/cmd/nexus/migrate"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
@@ -27,7 +27,7 @@ func (x *migrationTarget) Send(_ context.Context, body []byte) (migrate.State, e
 		if err := x.fail(false); err != nil {
 			return migrate.State{}, err
 		}
-		piece, err := api.DecodeImportPiece(body)
+		piece, err := restores.DecodeImportPiece(body)
 		if err != nil {
 			x.t.Fatal(err)
 		}

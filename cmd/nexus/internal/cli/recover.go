@@ -14,9 +14,9 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/internal/node"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
-	"github.com/hivellm/nexus/cmd/nexus/server"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -81,7 +81,7 @@ func (p *program) recoverCluster(ctx context.Context, o recoverOptions) (err err
 		return err
 	}
 	from := fmt.Sprintf("index %d term %d", best.Log.EndIndex, best.Log.EndTerm)
-	kept, err := best.Recover(ctx, indexesOf(o.skip), func() error { return server.RecordRecovery(settings, best.NodeID, from) })
+	kept, err := best.Recover(ctx, indexesOf(o.skip), func() error { return node.RecordRecovery(settings, best.NodeID, from) })
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
@@ -37,8 +37,8 @@ type retention time.Duration
 // Set implements pflag.Value.
 func (r *retention) Set(text string) error {
 	keep, err := time.ParseDuration(text)
-	if err != nil || keep < time.Second || keep > api.MaxRestoreRetention {
-		return fmt.Errorf("expected a duration from 1s to %.0fh", api.MaxRestoreRetention.Hours())
+	if err != nil || keep < time.Second || keep > restores.MaxRetention {
+		return fmt.Errorf("expected a duration from 1s to %.0fh", restores.MaxRetention.Hours())
 	}
 	*r = retention(keep)
 	return nil

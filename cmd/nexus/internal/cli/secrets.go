@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/internal/node"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
-	"github.com/hivellm/nexus/cmd/nexus/server"
 )
 
 func (p *program) secretsCommand() *cobra.Command {
@@ -80,7 +80,7 @@ func (p *program) seedCommand() *cobra.Command {
 				return usage("this command is for nodes with cluster.secrets_dir: use \"nexus backup restore\" for others")
 			}
 			logger, _ := newLogger(p.notes, settings.Log)
-			skipped, err := server.Seed(c.Context(), settings, logger, func(first server.FirstNode) error {
+			skipped, err := node.Seed(c.Context(), settings, logger, func(first node.FirstNode) error {
 				return p.seed(c.Context(), &o, settings.DataDir, first)
 			})
 			if err == nil && skipped != "" {
@@ -94,7 +94,7 @@ func (p *program) seedCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) seed(ctx context.Context, o *sourceOptions, dataDir string, first server.FirstNode) error {
+func (p *program) seed(ctx context.Context, o *sourceOptions, dataDir string, first node.FirstNode) error {
 	work, err := restore.WorkDir(dataDir)
 	if err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/cmd/nexus/config"
-	"github.com/hivellm/nexus/cmd/nexus/server"
+	"github.com/hivellm/nexus/cmd/nexus/internal/node"
 )
 
 func (p *program) serveCommand() *cobra.Command {
@@ -28,7 +28,7 @@ func (p *program) serveCommand() *cobra.Command {
 				return err
 			}
 			if settings.Cluster.TokenFile != "" {
-				if err := server.Join(c.Context(), settings); err != nil {
+				if err := node.Join(c.Context(), settings); err != nil {
 					return err
 				}
 				if settings, err = load(); err != nil {
@@ -55,7 +55,7 @@ func (p *program) serveCommand() *cobra.Command {
 				ctx = ended
 			}
 			logger, level := newLogger(p.notes, settings.Log)
-			return server.Reloading{Load: load, Level: level}.Run(ctx, settings, server.Release{Version: version, Revision: revision()}, logger)
+			return node.Reloading{Load: load, Level: level}.Run(ctx, settings, node.Release{Version: version, Revision: revision()}, logger)
 		},
 	}
 	flags := command.Flags()

@@ -18,7 +18,7 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/cmd/nexus/config"
-	"github.com/hivellm/nexus/cmd/nexus/server"
+	"github.com/hivellm/nexus/cmd/nexus/internal/node"
 	"github.com/hivellm/nexus/scripts/test/oidctest"
 )
 
@@ -28,7 +28,7 @@ func runNode(t *testing.T, c *config.Config) func(listener string) *url.URL {
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() {
-		ended <- server.Run(ctx, c, server.Release{Version: "test"}, slog.New(slog.NewTextHandler(&log, nil)))
+		ended <- node.Reloading{}.Run(ctx, c, node.Release{Version: "test"}, slog.New(slog.NewTextHandler(&log, nil)))
 	}()
 	t.Cleanup(func() {
 		stop()
@@ -62,7 +62,7 @@ func serveBehindProxy(t *testing.T, issuer string) (public, direct string) {
 
 // TestOAuth_TheSDKsClientFindsTheIssuerSignsInAndCallsATool: the client is told only the URL of /mcp and its own registration.
 func TestOAuth_TheSDKsClientFindsTheIssuerSignsInAndCallsATool(t *testing.T) {
-	provider := oidctest.Start(t, map[string]any{"org": server.StandaloneTenant})
+	provider := oidctest.Start(t, map[string]any{"org": node.StandaloneTenant})
 	public, direct := serveBehindProxy(t, provider.URL)
 	for query, version := range map[string]string{"": "2025-11-25", "?profile=memory&scope=user%2017": "2026-07-28"} {
 		handler, err := auth.NewAuthorizationCodeHandler(&auth.AuthorizationCodeHandlerConfig{
@@ -107,7 +107,7 @@ func TestOAuth_TheSDKsClientFindsTheIssuerSignsInAndCallsATool(t *testing.T) {
 func TestOAuth_AToolBeyondTheScopeGetsAChallenge(t *testing.T) {
 	provider := oidctest.Start(t, nil)
 	public, _ := serveBehindProxy(t, provider.URL)
-	token := provider.Token(map[string]any{"org": server.StandaloneTenant, "scope": "nexus.read", "aud": public + "/mcp"})
+	token := provider.Token(map[string]any{"org": node.StandaloneTenant, "scope": "nexus.read", "aud": public + "/mcp"})
 	for tool, status := range map[string]int{"read_cypher": 200, "write_cypher": 403, "no_such_tool": 200} {
 		for _, meta := range []string{`{}`, `{"progressToken":1}`} {
 			body := `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"` + tool + `","arguments":{"query":"RETURN 1"},"_meta":` + meta + `}}`

@@ -15,7 +15,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/cmd/nexus/config"
-	"github.com/hivellm/nexus/cmd/nexus/server"
+	"github.com/hivellm/nexus/cmd/nexus/internal/node"
 )
 
 // TestReloading_ChangesARunningNodeOnSIGHUP signals the test's own process, so it must not run beside another node.
@@ -30,7 +30,7 @@ func TestReloading_ChangesARunningNodeOnSIGHUP(t *testing.T) {
 	}
 	write(`log.slow_query = "off"`)
 	var log apitest.Logged
-	r := server.Reloading{Level: new(slog.LevelVar), Load: func() (*config.Config, error) {
+	r := node.Reloading{Level: new(slog.LevelVar), Load: func() (*config.Config, error) {
 		return config.Load(file, func(string) (string, bool) { return "", false }, nil)
 	}}
 	c, err := r.Load()
@@ -40,7 +40,7 @@ func TestReloading_ChangesARunningNodeOnSIGHUP(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() {
-		ended <- r.Run(ctx, c, server.Release{Version: "test"}, slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: r.Level})))
+		ended <- r.Run(ctx, c, node.Release{Version: "test"}, slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: r.Level})))
 	}()
 	defer func() {
 		stop()

@@ -7,12 +7,12 @@ import (
 	"io"
 	"strings"
 
-	"github.com/hivellm/nexus/cmd/nexus/server"
+	"github.com/hivellm/nexus/cmd/nexus/internal/node"
 )
 
 // confirmSkip asks the operator to confirm which log entries to skip, since they will never take effect.
 func (p *program) confirmSkip(ctx context.Context, entries []uint64) error {
-	phrase := "skip entry " + server.JoinEntries(entries)
+	phrase := "skip entry " + node.JoinEntries(entries)
 	fmt.Fprintf(p.notes, "These log entries will have no effect. Start every node of the cluster once with the same --skip-entry,\n"+
 		"or their data will diverge. To continue, type: %s\n", phrase)
 	return p.confirm(ctx, phrase, "--skip-entry was not confirmed; the node was not started")

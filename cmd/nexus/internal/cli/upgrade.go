@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/inspect"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 )
 
 func (p *program) upgradeCommand() *cobra.Command {
@@ -28,7 +28,7 @@ func (p *program) upgradeCheckCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error {
 			var found health.Diagnosis
 			err := p.look(c.Context(), wait, func(cluster *client.Client) (_ bool, err error) {
-				found, err = inspect.CheckUpgrade(c.Context(), cluster, fsm.FeatureLevel)
+				found, err = inspect.CheckUpgrade(c.Context(), cluster, command.FeatureLevel)
 				return found.Result == health.OK, err
 			})
 			if err != nil {
@@ -59,8 +59,8 @@ func (p *program) finalizeCommand() *cobra.Command {
 				return err
 			}
 			p.printer().Note("the cluster is now at feature level %d", done.FeatureLevel)
-			if done.FeatureLevel < fsm.FeatureLevel {
-				p.printer().Note(`this release has level %d, so a node still runs an earlier one: "nexus cluster status" names it. Finalize again after its upgrade`, fsm.FeatureLevel)
+			if done.FeatureLevel < command.FeatureLevel {
+				p.printer().Note(`this release has level %d, so a node still runs an earlier one: "nexus cluster status" names it. Finalize again after its upgrade`, command.FeatureLevel)
 			}
 			return p.printValue(map[string]any{"cluster": []any{done}}, "cluster", []string{"feature_level"})
 		},

@@ -9,12 +9,12 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 )
 
 // A leader of the previous release answers with its own level, since it knows no higher one.
 func TestFinalize_SaysThatItStoppedBelowThisRelease(t *testing.T) {
-	for level, warns := range map[uint32]bool{fsm.FeatureLevel - 1: true, fsm.FeatureLevel: false} {
+	for level, warns := range map[uint32]bool{command.FeatureLevel - 1: true, command.FeatureLevel: false} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			_ = json.NewEncoder(w).Encode(types.Upgrade{FeatureLevel: level})
 		}))

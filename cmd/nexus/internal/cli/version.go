@@ -12,12 +12,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/cmd/nexus/output"
-	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 )
 
 // sourceVersion is the version of a build without a tag. Its minor number is the feature level, so builds that differ in
 // what a cluster can apply never have the same version.
-var sourceVersion = fmt.Sprintf("0.%d.0", fsm.FeatureLevel)
+var sourceVersion = fmt.Sprintf("0.%d.0", command.FeatureLevel)
 
 // linkedVersion and linkedRevision are set by the linker for a release (scripts/dist).
 var linkedVersion, linkedRevision string

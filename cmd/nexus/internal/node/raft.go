@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/protocol"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -32,7 +33,7 @@ func (n *Node) openRaft(ctx context.Context, c *config.Config, settings raft.Con
 	}
 	settings.Bootstrap, settings.SoleBootstrapper = c.Founder(), true
 	settings.Join = append(n.self.others(settings.Peers), settings.Join...)
-	if n.raft, err = raft.Open(ctx, settings, machine); errors.Is(err, raft.ErrRemoved) {
+	if n.raft, err = raft.Open(ctx, settings, machine); errors.Is(err, protocol.ErrRemoved) {
 		return errors.Join(err, n.self.markRemoved())
 	}
 	return err
@@ -57,12 +58,12 @@ func (n *Node) raftConfig(c *config.Config, files nodeFiles) raft.Config {
 		GossipListen: c.Gossip.Listen, GossipKey: files.gossipKey, ClusterSecret: files.secret,
 		Bootstrap: c.Cluster.Bootstrap && files.operator != nil, Peers: c.Cluster.Peers, Join: c.Cluster.Join,
 		TimeoutFactor: c.TimeoutFactor, NoReadLease: !c.ReadLease,
-		ResidentBytes: machine.Residency().ResidentBytes, Snapshots: machine.Snapshots(), BeforeStart: machine.BeforeStart, Pack: fsm.Pack,
+		ResidentBytes: machine.Residency().ResidentBytes, Snapshots: machine.Snapshots(), BeforeStart: machine.BeforeStart, Pack: command.Pack,
 		TermStart: func(term uint64) []byte {
-			return mustEncode(&fsm.TermStart{Header: n.systemHeader(term), NodeID: files.identity.NodeID})
+			return mustEncode(&command.TermStart{Header: n.systemHeader(term), NodeID: files.identity.NodeID})
 		},
 		MaxRequestBytes: maxPeerRequest(c), ReserveRequest: n.reservePeerRequest,
-		Logger: n.logger, Level: fsm.FeatureLevel,
+		Logger: n.logger, Level: command.FeatureLevel,
 		Listen: n.env.Listen, Dial: n.env.Dial, GossipTransport: n.env.Gossip, Clock: n.env.Now, Time: timekeeper{machine},
 		Fatal: n.fatal, Files: n.disk, Watchdog: n.watchdog, Archives: n.archives,
 		DiscardStore: machine.Reclaimer().DiscardStore, DiscardAlone: c.DiscardStore, Damaged: machine.Reclaimer().Damaged,
@@ -74,7 +75,7 @@ func (n *Node) raftConfig(c *config.Config, files nodeFiles) raft.Config {
 			header := n.systemHeader(term)
 			operator := *files.operator
 			operator.CreatedAtMs = header.TimeMs
-			return mustEncode(&fsm.ClusterInit{
+			return mustEncode(&command.ClusterInit{
 				Header: header, ClusterID: files.identity.ClusterID, OperatorKey: operator, FeatureLevel: level,
 			})
 		}
@@ -108,13 +109,13 @@ func (n *Node) reservePeerRequest(ctx context.Context, bytes int64) (release fun
 	return load.Release, nil
 }
 
-func (n *Node) systemHeader(term uint64) fsm.Header {
-	return fsm.Header{Term: term, TimeMs: n.env.Now().UnixMilli()}
+func (n *Node) systemHeader(term uint64) command.Header {
+	return command.Header{Term: term, TimeMs: n.env.Now().UnixMilli()}
 }
 
 // mustEncode encodes a command that the node itself creates. An error is a bug.
-func mustEncode(command fsm.Command) []byte {
-	encoded, err := fsm.Encode(command)
+func mustEncode(cmd command.Command) []byte {
+	encoded, err := command.Encode(cmd)
 	if err != nil {
 		panic(fmt.Sprintf("encode a system command: %v", err))
 	}

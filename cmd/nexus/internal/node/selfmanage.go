@@ -11,7 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 const (
@@ -53,21 +53,21 @@ func (n *Node) manage(ctx context.Context, c *config.Config) {
 		return
 	}
 	s.report("a key of cluster.secrets_dir is not added yet", n.addSecretsKeys(ctx, c))
-	s.report("a member that lost its data is not removed yet", n.dismissWhere(ctx, "a new node has its address", func(m raft.Member) bool {
-		return m.State != raft.StateAlive && n.raft.Superseded(ctx, m)
+	s.report("a member that lost its data is not removed yet", n.dismissWhere(ctx, "a new node has its address", func(m survey.Member) bool {
+		return m.State != survey.StateAlive && n.raft.Superseded(ctx, m)
 	}))
 	if s.set == nil {
 		return
 	}
 	replicas, err := s.set.Replicas(ctx)
 	if err == nil {
-		err = n.dismissWhere(ctx, "the StatefulSet was scaled down", func(m raft.Member) bool { return s.surplus(m.Peer, replicas) })
+		err = n.dismissWhere(ctx, "the StatefulSet was scaled down", func(m survey.Member) bool { return s.surplus(m.Peer, replicas) })
 	}
 	s.report("the members may not match the StatefulSet's replicas", err)
 }
 
 // dismissWhere drains or removes the members that are unwanted.
-func (n *Node) dismissWhere(ctx context.Context, reason string, unwanted func(raft.Member) bool) (failed error) {
+func (n *Node) dismissWhere(ctx context.Context, reason string, unwanted func(survey.Member) bool) (failed error) {
 	for _, m := range n.raft.Surveyed().Members {
 		if member, _ := n.raft.Membership().Suffrage(m.ID); !member || !unwanted(m) {
 			continue
@@ -95,7 +95,7 @@ func (n *Node) addSecretsKeys(ctx context.Context, c *config.Config) error {
 			return err
 		}
 		key.CreatedAtMs = time.Now().UnixMilli()
-		if err := n.service.AddOfflineKey(ctx, *key); err != nil {
+		if err := n.service.Components().Keys.AddOffline(ctx, *key); err != nil {
 			return err
 		}
 		n.logger.Info("an operator key was added from cluster.secrets_dir", "key_id", key.ID, "name", key.Name)

@@ -15,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/internal/statefulset"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -154,7 +155,7 @@ func (s *selfManaged) report(message string, err error) {
 // FirstNode describes the only member of a cluster that begins with restored data.
 type FirstNode struct {
 	ClusterID string
-	Contact   raft.Contact
+	Contact   network.Contact
 	Operator  *tenancy.KeyRecord
 }
 
@@ -188,6 +189,6 @@ func Seed(ctx context.Context, c *config.Config, logger *slog.Logger, restore fu
 	if err != nil || exists {
 		return "the cluster exists already", err
 	}
-	first := FirstNode{files.identity.ClusterID, raft.Contact{ID: files.identity.NodeID, Peer: c.PeerAddress()}, files.operator}
+	first := FirstNode{files.identity.ClusterID, network.Contact{ID: files.identity.NodeID, Peer: c.PeerAddress()}, files.operator}
 	return "", provision.Atomically(c.DataDir, func() error { return restore(first) })
 }

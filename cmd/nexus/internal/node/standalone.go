@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/cmd/nexus/config"
@@ -72,7 +74,7 @@ func prepareStandalone(ctx context.Context, c *config.Config, service *api.Servi
 	}
 	account, err := standaloneAccount(ctx, service, operator)
 	if settings := c.TenantSettings(); err == nil && settings.Apply(account) != account {
-		account, err = service.UpdateTenant(ctx, operator, api.TenantChange{ID: account.ID.String(), Settings: settings})
+		account, err = service.Components().Tenants.Update(ctx, operator, tenants.Change{ID: account.ID.String(), Settings: settings})
 	}
 	if err != nil {
 		return rest.Open{}, err
@@ -88,7 +90,7 @@ func prepareStandalone(ctx context.Context, c *config.Config, service *api.Servi
 	if !errors.Is(err, fs.ErrNotExist) && !(errors.As(err, &refused) && refused.Code == refusal.InvalidToken) {
 		return rest.Open{}, err
 	}
-	made, err := service.CreateKey(ctx, operator, api.KeySpec{Tenant: account.ID.String(), Name: StandaloneTenant, Functions: tenancy.EveryFunction()})
+	made, err := service.Components().Keys.Create(ctx, operator, keys.Spec{Tenant: account.ID.String(), Name: StandaloneTenant, Functions: tenancy.EveryFunction()})
 	if err != nil {
 		return rest.Open{}, err
 	}
@@ -118,7 +120,7 @@ func standaloneOperator(ctx context.Context, c *config.Config, service *api.Serv
 }
 
 func standaloneAccount(ctx context.Context, service *api.Service, operator tenancy.Principal) (tenancy.Account, error) {
-	accounts, err := service.Tenants(ctx, operator)
+	accounts, err := service.Components().Tenants.List(ctx, operator)
 	if err != nil {
 		return tenancy.Account{}, err
 	}
@@ -127,7 +129,7 @@ func standaloneAccount(ctx context.Context, service *api.Service, operator tenan
 			return a, nil
 		}
 	}
-	return service.CreateTenant(ctx, operator, api.TenantSpec{Name: StandaloneTenant})
+	return service.Components().Tenants.Create(ctx, operator, tenants.Spec{Name: StandaloneTenant})
 }
 
 // ReadStandalone opens a standalone node without serving clients, which applies the end of its log, for the time of read.

@@ -154,7 +154,7 @@ func (n *Node) takeOfflineKey(ctx context.Context, dir string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, offlineKeyTimeout)
 	defer cancel()
-	if err := n.service.AddOfflineKey(ctx, *record); err != nil {
+	if err := n.service.Components().Keys.AddOffline(ctx, *record); err != nil {
 		return err
 	}
 	n.logger.Warn("an operator key was added from this node's directory", "key_id", record.ID, "name", record.Name)

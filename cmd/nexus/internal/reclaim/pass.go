@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/survey"
 )
 
 // pass erases what the entries up to an index have deleted.
@@ -101,7 +101,7 @@ func (p *pass) eraseLog(context.Context) (string, error) {
 	}
 	for _, m := range members {
 		joining := m.Progress != nil && m.Progress.BytesPerSecond > 0 // it answers only once it has its snapshot
-		if m.ID != e.node.Self().ID && m.AppliedIndex <= p.cut && (patient || joining || m.State != raft.StateDead) {
+		if m.ID != e.node.Self().ID && m.AppliedIndex <= p.cut && (patient || joining || m.State != survey.StateDead) {
 			return fmt.Sprintf("node %s to catch up", m.Title()), nil
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/scripts/test/interleave"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
@@ -37,7 +37,7 @@ func Start(t *testing.T, random *rand.Rand) interleave.Server {
 	s := &server{t: t, network: &apitest.Network{}, random: random}
 	s.cluster = apitest.StartWith(t, 3, apitest.Options{Network: s.network, Unaudited: true})
 	settings := tenancy.Settings{Isolation: new(tenancy.ReadCommitted), Cypher: new(tenancy.CypherNeo4j)}
-	_, s.key = s.cluster.TenantWith(t, api.TenantSpec{Name: "acme", Settings: settings})
+	_, s.key = s.cluster.TenantWith(t, tenants.Spec{Name: "acme", Settings: settings})
 	for _, n := range s.cluster.Nodes {
 		apitest.Authenticate(t, n, s.key)
 	}

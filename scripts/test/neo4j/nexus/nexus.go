@@ -4,7 +4,7 @@ package nexus
 import (
 	"testing"
 
-	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/scripts/test/neo4j"
 	"github.com/hivellm/nexus/tenancy"
@@ -14,6 +14,6 @@ import (
 func Start(t testing.TB, cypher tenancy.Cypher) *neo4j.Server {
 	t.Helper()
 	cluster := apitest.StartWith(t, 1, apitest.Options{MaxBodyBytes: 1 << 20})
-	_, key := cluster.TenantWith(t, api.TenantSpec{Name: "acme", Settings: tenancy.Settings{Cypher: &cypher}})
+	_, key := cluster.TenantWith(t, tenants.Spec{Name: "acme", Settings: tenancy.Settings{Cypher: &cypher}})
 	return neo4j.Connect(t, "bolt://"+cluster.Nodes[0].BoltAddress, key)
 }

@@ -1,0 +1,137 @@
+package keys
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Spec describes a new key. Tenant is "" for an operator's key.
+type Spec struct {
+	Tenant      string
+	Operator    bool
+	Test        bool
+	Name        string
+	Functions   tenancy.FunctionSet
+	ExpiresAtMs int64
+	// Binding confines a tenant's key.
+	Binding tenancy.Binding `msgpack:"-"`
+}
+
+// Extension implements wire.Extended.
+func (s *Spec) Extension() any { return &s.Binding }
+
+// Issued is a key as it is shown once, to whoever created it. Text cannot be retrieved later.
+type Issued struct {
+	Record tenancy.KeyRecord
+	Text   string
+}
+
+// Extension implements wire.Extended.
+func (k *Issued) Extension() any { return k.Record.Extension() }
+
+// Rotation requests a new key that replaces another one. The old key keeps working for GraceMs.
+type Rotation struct {
+	ID      string
+	GraceMs int64
+}
+
+// Create creates a key for a tenant or an operator.
+func (a *Admin) Create(ctx context.Context, p tenancy.Principal, spec Spec) (Issued, error) {
+	if err := a.config.Machine.Features().CheckNarrowKeys(); err != nil && !spec.Binding.IsZero() { // an older leader would not see the binding
+		return Issued{}, a.config.Gate.Explain(err)
+	}
+	return a.create.Do(ctx, p, spec)
+}
+
+// Revoke revokes a key. It stops working on each node as soon as the node applies the change.
+func (a *Admin) Revoke(ctx context.Context, p tenancy.Principal, id string) (tenancy.KeyRecord, error) {
+	return a.revoke.Do(ctx, p, id)
+}
+
+// Rotate creates a key with the rights of an old one, which keeps working for a grace period.
+func (a *Admin) Rotate(ctx context.Context, p tenancy.Principal, rotation Rotation) (Issued, error) {
+	return a.rotate.Do(ctx, p, rotation)
+}
+
+func (a *Admin) createKey(ctx context.Context, _ tenancy.Principal, spec Spec) (Issued, uint64, error) {
+	record := tenancy.KeyRecord{
+		Name: spec.Name, Role: tenancy.RoleOperator, Kind: tenancy.KeyOperator,
+		AllowedFunctions: spec.Functions, ExpiresAtMs: spec.ExpiresAtMs, AuthVersion: 1, Narrowing: tenancy.Narrowing{Binding: spec.Binding},
+	}
+	if !spec.Operator {
+		account, err := admission.FindTenant(a.config.Machine.Registry(), spec.Tenant)
+		if err != nil {
+			return Issued{}, 0, err
+		}
+		record.Role, record.Kind, record.Tenant = tenancy.RoleTenant, tenancy.KeyLive, account.ID
+		if spec.Test {
+			record.Kind = tenancy.KeyTest
+		}
+	}
+	return a.proposeKey(ctx, record, nil)
+}
+
+func (a *Admin) revokeKey(ctx context.Context, _ tenancy.Principal, id string) (tenancy.KeyRecord, uint64, error) {
+	if _, known := a.config.Machine.Registry().Key(id); !known { // only ids of existing keys go into the log, never arbitrary input
+		lost, err := a.config.Placer.RevokeLostKey(ctx, id)
+		if err != nil || lost.IsZero() {
+			return tenancy.KeyRecord{}, 0, cmp.Or(err, fsm.ErrKeyUnknown)
+		}
+		if _, imported := a.config.Machine.Registry().Key(id); !imported {
+			return tenancy.KeyRecord{ID: id, Tenant: lost, Role: tenancy.RoleTenant, RevokedAtMs: a.config.Node.NowMs()}, 0, nil
+		}
+	}
+	return a.endKey(ctx, id, nil, func(h command.Header) command.Command { return &command.RevokeKey{Header: h, KeyID: id} })
+}
+
+// endKey proposes a command that revokes or rotates a key, if id names one. The end of a key reaches all cells.
+func (a *Admin) endKey(ctx context.Context, id string, successor *tenancy.KeyRecord, command func(command.Header) command.Command) (made tenancy.KeyRecord, index uint64, err error) {
+	propose := func() (err error) {
+		made, index, err = operation.Made[tenancy.KeyRecord](a.config.Leader.Command(ctx, command))
+		return err
+	}
+	if key, known := a.config.Machine.Registry().Key(id); known && key.Tenant.IsZero() {
+		err = a.config.Cells.EndOperatorKey(ctx, id, successor, propose)
+	} else if err = propose(); err == nil {
+		a.config.Placer.RevokeElsewhere(ctx, id)
+	}
+	return made, index, err
+}
+
+func (a *Admin) rotateKey(ctx context.Context, _ tenancy.Principal, rotation Rotation) (Issued, uint64, error) {
+	old, ok := a.config.Machine.Registry().Key(rotation.ID)
+	if !ok {
+		return Issued{}, 0, fsm.ErrKeyUnknown
+	}
+	if !old.Live(a.config.Node.NowMs()) {
+		return Issued{}, 0, refusal.New(refusal.Conflict, "Key %s is revoked or expired: create a new key instead", rotation.ID)
+	}
+	record := *old
+	record.RevokedAtMs, record.GraceUntilMs, record.AuthVersion = 0, 0, 1
+	return a.proposeKey(ctx, record, &command.Rotation{KeyID: rotation.ID, GraceMs: rotation.GraceMs})
+}
+
+// proposeKey gives a record its id and secret and proposes it. With a rotation, the same command ends the old key.
+func (a *Admin) proposeKey(ctx context.Context, record tenancy.KeyRecord, rotation *command.Rotation) (Issued, uint64, error) {
+	key, err := record.Generate(rand.Reader)
+	if err != nil {
+		return Issued{}, 0, fmt.Errorf("generate a key: %w", err)
+	}
+	if err := record.Check(); err != nil {
+		return Issued{}, 0, refusal.New(refusal.BadRequest, "%s", err)
+	}
+	record.CreatedAtMs = a.config.Node.NowMs()
+	kept, index, err := a.endKey(ctx, cmp.Or(rotation, &command.Rotation{}).KeyID, &record, func(h command.Header) command.Command {
+		return &command.CreateKey{Header: h, Record: record, Rotation: rotation}
+	})
+	return Issued{Record: kept, Text: key.Reveal()}, index, err
+}

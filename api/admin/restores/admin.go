@@ -1,0 +1,180 @@
+package restores
+
+import (
+	"context"
+	"time"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// DefaultRetention is how long the databases that a restore in place replaces are kept, unless the swap says
+// otherwise. MaxRetention is the longest that a swap may ask for.
+const (
+	DefaultRetention = 7 * 24 * time.Hour
+	MaxRetention     = fsm.MaxKeepMs * time.Millisecond
+)
+
+// Plan announces the contents of a restore in place.
+type Plan struct {
+	// Tenant is the tenant's id. Only is the name of the one database to replace, or "" for all.
+	Tenant, Only string
+	Databases    []command.RestoreDatabase
+	// AsOfMs is the moment whose data is restored.
+	AsOfMs int64
+	// IgnoreLimits accepts data that exceeds the tenant's limits.
+	IgnoreLimits bool
+}
+
+// ID names a prepared or retained set of a tenant's databases.
+type ID struct {
+	Tenant string
+	Set    uint32
+}
+
+// Piece is a piece of a copy for a prepared database. Piece is nil to ask for the database's state.
+type Piece struct {
+	Restore  ID
+	Database string
+	Piece    *ImportPiece
+}
+
+// Swap asks for a set to become the tenant's live databases.
+type Swap struct {
+	Restore ID
+	// Keep is how long the replaced databases are retained.
+	Keep time.Duration
+	// IgnoreLimits accepts data that exceeds the tenant's limits.
+	IgnoreLimits bool
+	Terms        SwapTerms `msgpack:"-"`
+}
+
+// SwapTerms say what a swap may do to the data that it replaces.
+type SwapTerms struct {
+	// IfDigest, unless it is nil, is the digest that the one database which the set replaces must have; zero if it is empty or missing.
+	IfDigest *graph.Digest
+	// ExactKeep says that the caller means Keep even where it looks like a fill of release 0.22.0 (see isUnguardedFill).
+	ExactKeep bool
+}
+
+// Extension implements wire.Extended.
+func (s *Swap) Extension() any { return &s.Terms }
+
+// Info describes a prepared or retained set, with what its databases hold now.
+type Info struct {
+	Set       fsm.DatabaseSet
+	Databases []DatabaseInfo
+}
+
+// DatabaseInfo describes a database of a set.
+type DatabaseInfo struct {
+	Name  string
+	State ImportState
+	// ExpiryRules is set only by List.
+	ExpiryRules uint32 `msgpack:"-"`
+}
+
+// Config holds what an Admin depends on. All fields are required.
+type Config struct {
+	Machine *fsm.Machine
+	Node    *raft.Node
+	Leader  *leader.Leader
+	Gate    *admission.Gate
+	Lanes   *lane.Lanes
+}
+
+// Admin serves restores and imports on any node. It is safe for concurrent use, and its errors are *refusal.Error.
+type Admin struct {
+	config Config
+
+	importInto operation.Operation[Import, ImportState]
+	prepare    operation.Operation[Plan, Info]
+	fill       operation.Operation[Piece, ImportState]
+	swap       operation.Operation[Swap, Info]
+	discard    operation.Operation[ID, struct{}]
+}
+
+// NewAdmin adds the operations of restores and imports to a table.
+func NewAdmin(c Config, t *operation.Table) *Admin {
+	a := &Admin{config: c}
+	a.importInto = operation.Add(t, "tenant.import", tenancy.FunctionTenantWrite, a.importTenant)
+	a.prepare = operation.Add(t, "restore.prepare", tenancy.FunctionTenantWrite, a.prepareRestore)
+	a.fill = operation.Add(t, "restore.fill", tenancy.FunctionTenantWrite, a.fillRestore)
+	a.swap = operation.Add(t, "restore.swap", tenancy.FunctionTenantWrite, a.swapRestore)
+	a.discard = operation.Add(t, "restore.discard", tenancy.FunctionTenantWrite, a.discardRestore)
+	return a
+}
+
+// doRestore runs an operation of a restore in place. The feature level is checked on this node, because a leader of an
+// earlier release does not know the operation.
+func doRestore[In, Out any](ctx context.Context, a *Admin, o operation.Operation[In, Out], p tenancy.Principal, in In) (out Out, err error) {
+	if a.config.Machine.Features().CheckRestoreInPlace() != nil {
+		if _, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantWrite); err != nil { // the level may just have been raised
+			return out, err
+		}
+		if err := a.config.Machine.Features().CheckRestoreInPlace(); err != nil {
+			return out, a.config.Gate.Explain(err)
+		}
+	}
+	return o.Do(ctx, p, in)
+}
+
+// Prepare creates the empty databases of a restore in place, or returns the databases of an interrupted restore of the same
+// contents. The tenant does not see them.
+func (a *Admin) Prepare(ctx context.Context, p tenancy.Principal, plan Plan) (Info, error) {
+	return doRestore(ctx, a, a.prepare, p, plan)
+}
+
+// Fill is Import for a prepared database. It yields to other requests, and the tenant's quotas do not apply.
+func (a *Admin) Fill(ctx context.Context, p tenancy.Principal, piece Piece) (ImportState, error) {
+	return doRestore(ctx, a, a.fill, p, piece)
+}
+
+// Swap makes a prepared or retained set the tenant's live databases by one log entry, and returns the set that retains
+// the replaced ones. A prepared set must have the announced digests. Repeating a swap has no effect.
+func (a *Admin) Swap(ctx context.Context, p tenancy.Principal, swap Swap) (Info, error) {
+	if swap.Terms.IfDigest != nil && a.FeatureLevel() < command.LevelGuardedSwaps { // an older leader would not see the condition
+		if _, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantWrite); err != nil { // the level may just have been raised
+			return Info{}, err
+		}
+		if level := a.FeatureLevel(); level < command.LevelGuardedSwaps {
+			return Info{}, a.config.Gate.Explain(&fsm.LevelError{What: "a swap with if_digest", Needs: command.LevelGuardedSwaps, Has: level})
+		}
+	}
+	return doRestore(ctx, a, a.swap, p, swap)
+}
+
+// Discard deletes a prepared or retained set.
+func (a *Admin) Discard(ctx context.Context, p tenancy.Principal, id ID) error {
+	_, err := doRestore(ctx, a, a.discard, p, id)
+	return err
+}
+
+// List lists a tenant's prepared and retained sets, oldest first, as a strong read sees them. The sets of its own copies come before all
+// others, because the command of release 0.22.0 undoes the last one in the list.
+func (a *Admin) List(ctx context.Context, p tenancy.Principal, tenant string) ([]Info, error) {
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	if err != nil {
+		return nil, err
+	}
+	id, sets, err := setsOf(registry, tenant)
+	if err != nil {
+		return nil, a.config.Gate.Explain(err)
+	}
+	var list []Info
+	for _, copies := range []bool{true, false} {
+		for _, set := range sets {
+			if set.Copy == copies {
+				list = append(list, a.describeSet(id, set))
+			}
+		}
+	}
+	return list, nil
+}

@@ -1,0 +1,158 @@
+package tenants
+
+import (
+	"context"
+	"iter"
+	"log/slog"
+
+	"golang.org/x/sync/semaphore"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/internal/plans"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/meter"
+	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Config holds what an Admin depends on. All fields but Control are required.
+type Config struct {
+	Machine *fsm.Machine
+	Leader  *leader.Leader
+	Gate    *admission.Gate
+	Meter   *meter.Meter
+	Control *control.Plane // nil if no hub is configured
+	Catalog *plans.Catalog
+	Plans   *plans.Admin
+	Placer  *cells.Placer
+	Router  *cells.Router
+	Logger  *slog.Logger
+	// Settings are those of [compatibility].
+	Settings tenancy.Settings
+}
+
+// Admin serves requests about tenants on any node. It is safe for concurrent use, and its errors are *refusal.Error.
+type Admin struct {
+	config Config
+	// accounts is held while an account is read and replaced, below the feature level that changes accounts in place.
+	accounts *semaphore.Weighted
+
+	create operation.Operation[Spec, tenancy.Account]
+	adopt  operation.Operation[[]byte, tenancy.Account]
+	update operation.Operation[Change, tenancy.Account]
+	remove operation.Operation[string, struct{}]
+}
+
+// NewAdmin adds the operations on tenants to a table.
+func NewAdmin(c Config, t *operation.Table) *Admin {
+	a := &Admin{config: c, accounts: semaphore.NewWeighted(1)}
+	a.create = operation.Add(t, "tenant.create", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.createTenant))
+	a.adopt = operation.Add(t, "tenant.adopt", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.adoptTenant))
+	a.update = operation.Add(t, "tenant.update", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.updateTenant))
+	a.remove = operation.Add(t, "tenant.delete", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.deleteTenant))
+	return a
+}
+
+// List lists the accounts by number, as a strong read sees them.
+func (a *Admin) List(ctx context.Context, p tenancy.Principal) ([]tenancy.Account, error) {
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	if err != nil {
+		return nil, err
+	}
+	return registry.Tenants(), nil
+}
+
+// ListAfter is like List, but lists up to limit accounts after an id, and reports whether there are more. It lacks lost tenants.
+func (a *Admin) ListAfter(ctx context.Context, p tenancy.Principal, after tenancy.ID, limit int) (_ []tenancy.Account, more bool, _ error) {
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	if err != nil {
+		return nil, false, err
+	}
+	limit = min(max(limit, 0), registry.TenantCount())
+	list := registry.TenantsAfter(after, limit+1)
+	return list[:min(len(list), limit)], len(list) > limit, nil
+}
+
+// ListNamed is like List, but lists only the account with a name, if there is one.
+func (a *Admin) ListNamed(ctx context.Context, p tenancy.Principal, name string) ([]tenancy.Account, error) {
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	if err != nil {
+		return nil, err
+	}
+	if account, found := registry.AccountNamed(name); found {
+		return []tenancy.Account{*account}, nil
+	}
+	return nil, nil
+}
+
+// Elsewhere yields the tenants that this cell knows but does not own. Call it after one of the lists, which checks the permission.
+func (a *Admin) Elsewhere() iter.Seq2[tenancy.ID, tenancy.Residence] {
+	return func(yield func(tenancy.ID, tenancy.Residence) bool) {
+		for id, residence := range a.config.Machine.Registry().Residences() {
+			if !residence.Phase.Owns() && !yield(id, residence) {
+				return
+			}
+		}
+	}
+}
+
+// LostCount returns how many tenants this cell has lost. Call it after one of the lists, which checks the permission.
+func (a *Admin) LostCount() (count int) {
+	if cells := a.config.Machine.Registry().Cells(); cells.Member() {
+		_, count = cells.Lost(1)
+	}
+	return count
+}
+
+// Get returns one account, as a strong read sees it.
+func (a *Admin) Get(ctx context.Context, p tenancy.Principal, id string) (tenancy.Account, error) {
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	if err != nil {
+		return tenancy.Account{}, err
+	}
+	account, err := admission.FindTenant(registry, id)
+	if err != nil {
+		return tenancy.Account{}, a.config.Gate.Explain(err)
+	}
+	return *account, nil
+}
+
+// GetFormer is Get, but also returns a deleted tenant, as long as the cluster has its record.
+func (a *Admin) GetFormer(ctx context.Context, p tenancy.Principal, id string) (tenancy.Account, error) {
+	account, err := a.Get(ctx, p, id)
+	if parsed, malformed := tenancy.ParseID(id); malformed == nil && refusal.CodeOf(err) == refusal.NotFound {
+		if former, known := a.config.Machine.Registry().FormerAccount(parsed); known {
+			return *former, nil
+		}
+	}
+	return account, err
+}
+
+// Delete deletes a tenant and all its data. Its keys stop working at once.
+func (a *Admin) Delete(ctx context.Context, p tenancy.Principal, id string) error {
+	_, err := a.remove.Do(ctx, p, id)
+	return err
+}
+
+func (a *Admin) deleteTenant(ctx context.Context, _ tenancy.Principal, id string) (struct{}, uint64, error) {
+	registry := a.config.Machine.Registry()
+	account, err := admission.FindTenant(registry, id)
+	if err != nil {
+		return struct{}{}, 0, err
+	}
+	if registry.Incomplete(account.ID) { // it would stay lost, and keep its name and its keys in the directory
+		return struct{}{}, 0, refusal.New(refusal.Conflict, `Tenant %s is lost, and its import is unfinished: finish that, or give it up with "nexus cell discard"`, account.ID)
+	}
+	if err := a.checkNotHubs(account, "delete it"); err != nil {
+		return struct{}{}, 0, err
+	}
+	result, err := a.config.Leader.Command(ctx, func(h command.Header) command.Command {
+		return &command.DeleteTenant{Header: h, Tenant: account.ID}
+	})
+	return struct{}{}, result.Index, err
+}

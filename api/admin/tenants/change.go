@@ -1,0 +1,136 @@
+package tenants
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Change holds the changes of a tenant; nil fields stay as they are.
+type Change struct {
+	ID     string
+	Name   *string
+	Plan   *string
+	Status *tenancy.AccountStatus
+	Limits *tenancy.Limits
+	// ResetLimits names the limits that go back to the plan.
+	ResetLimits *[]string        `msgpack:"-"`
+	Settings    tenancy.Settings `msgpack:"-"`
+}
+
+// Extension implements wire.Extended.
+func (c *Change) Extension() any { return (*changeExtension)(c) }
+
+type changeExtension struct {
+	ID          string                 `msgpack:"-"`
+	Name        *string                `msgpack:"-"`
+	Plan        *string                `msgpack:"-"`
+	Status      *tenancy.AccountStatus `msgpack:"-"`
+	Limits      *tenancy.Limits        `msgpack:"-"`
+	ResetLimits *[]string
+	Settings    tenancy.Settings `msgpack:",omitempty"`
+}
+
+// Update changes a tenant: its name, plan, limits, status or settings.
+func (a *Admin) Update(ctx context.Context, p tenancy.Principal, change Change) (tenancy.Account, error) {
+	if change.ResetLimits != nil || change.Limits != nil && !change.Limits.MaxDerivedKeys.Absent() {
+		if err := a.config.Plans.CheckLevel(ctx, p); err != nil {
+			return tenancy.Account{}, err
+		}
+	}
+	if !change.Settings.IsZero() {
+		if err := a.checkSettingsLevel(ctx, p); err != nil {
+			return tenancy.Account{}, err
+		}
+	}
+	return a.update.Do(ctx, p, change)
+}
+
+func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Change) (changed tenancy.Account, index uint64, err error) {
+	account, err := admission.FindTenant(a.config.Machine.Registry(), change.ID)
+	if err != nil {
+		return tenancy.Account{}, 0, err
+	}
+	if change.Plan != nil || change.Limits != nil || change.ResetLimits != nil {
+		if err := a.checkLeftOpen(ctx, account, change); err != nil {
+			return tenancy.Account{}, 0, err
+		}
+	}
+	if change.Status != nil && *change.Status == tenancy.StatusActive && !a.hubAllowsActive(account) {
+		return tenancy.Account{}, 0, refusal.New(refusal.Conflict, "Tenant %s is suspended by HiveHub: resume it there", account.ID)
+	}
+	if change.Status != nil && !slices.Contains([]tenancy.AccountStatus{tenancy.StatusActive, tenancy.StatusSuspended}, *change.Status) {
+		return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "status must be active or suspended, not %q", string(*change.Status))
+	}
+	if change.Name != nil {
+		if err := tenancy.CheckAccountName(*change.Name); err != nil {
+			return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "%s", err)
+		}
+	}
+	c, err := change.command(account, a.config.Catalog.Table())
+	if err != nil {
+		return tenancy.Account{}, 0, err
+	}
+	if change.Name == nil {
+		return a.changeTenant(ctx, c)
+	}
+	err = a.config.Placer.Rename(ctx, account.ID, *change.Name, func() (err error) {
+		changed, index, err = a.changeTenant(ctx, c)
+		return err
+	})
+	return changed, index, err
+}
+
+// command resolves the plan that a change needs.
+func (c *Change) command(account *tenancy.Account, table tenancy.PlanTable) (*command.ChangeTenant, error) {
+	change := &command.ChangeTenant{Tenant: account.ID, Name: c.Name, Status: c.Status, Limits: c.Limits, Settings: c.Settings}
+	if c.Plan == nil && c.ResetLimits == nil {
+		return change, nil
+	}
+	plan, err := table.Resolve(*cmp.Or(c.Plan, &account.Plan), tenancy.Limits{})
+	if err != nil {
+		return nil, err
+	}
+	if c.Plan != nil {
+		change.Plan = (*command.PlanLimits)(&plan)
+	}
+	if c.ResetLimits != nil {
+		set := *cmp.Or(c.Limits, &tenancy.Limits{})
+		if rest, err := set.Without(*c.ResetLimits); err != nil {
+			return nil, refusal.New(refusal.BadRequest, "reset_limits: %s", err)
+		} else if rest != set {
+			return nil, refusal.New(refusal.BadRequest, "A limit cannot be both in limits and in reset_limits")
+		}
+		change.Reset = &command.LimitReset{Names: slices.Compact(slices.Sorted(slices.Values(*c.ResetLimits))), Plan: command.PlanLimits(plan)}
+	}
+	return change, nil
+}
+
+// changeTenant proposes the changes of a tenant. Below the feature level of ChangeTenant, it proposes the whole account,
+// one at a time, so that concurrent changes do not undo each other.
+func (a *Admin) changeTenant(ctx context.Context, change *command.ChangeTenant) (tenancy.Account, uint64, error) {
+	if a.config.Machine.Features().Can(change) {
+		return operation.Made[tenancy.Account](a.config.Leader.Command(ctx, func(h command.Header) command.Command {
+			change.Header = h
+			return change
+		}))
+	}
+	if err := a.accounts.Acquire(ctx, 1); err != nil {
+		return tenancy.Account{}, 0, err
+	}
+	defer a.accounts.Release(1)
+	account, err := admission.FindTenant(a.config.Machine.Registry(), change.Tenant.String())
+	if err != nil {
+		return tenancy.Account{}, 0, err
+	}
+	next := change.Apply(*account)
+	return operation.Made[tenancy.Account](a.config.Leader.Command(ctx, func(h command.Header) command.Command {
+		return &command.UpdateTenant{Header: h, Account: next}
+	}))
+}

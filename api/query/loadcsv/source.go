@@ -1,0 +1,47 @@
+package loadcsv
+
+import (
+	"context"
+	"io"
+
+	"github.com/hivellm/nexus/api/query/staging"
+)
+
+// Source implements cypher.Files for one execution of a statement.
+type Source struct {
+	Files *Files
+	// InLane is set if the statement's writes run in a lane. A lane must not block on a file, so opening an unstaged file during
+	// a write fails with *UnstagedError.
+	InLane bool
+	// Pause stops the statement's clock until resume is called. If it is nil, waiting counts against the time limit.
+	Pause func() (resume func())
+}
+
+// UnstagedError aborts a write in a lane that needs a file which is not staged yet. The caller stages it and retries.
+type UnstagedError struct{ URL string }
+
+// Error implements error.
+func (*UnstagedError) Error() string { return "a file of LOAD CSV is not staged" }
+
+// Open implements cypher.Files.
+func (s Source) Open(ctx context.Context, url string, writing bool) (io.Reader, error) {
+	file, found := s.Files.lookup(url)
+	if !found && writing && s.InLane {
+		return nil, &UnstagedError{url}
+	}
+	if !found {
+		s.Wait(func() { file = s.Files.stage(ctx, url) })
+	}
+	if file.err != nil {
+		return nil, file.err
+	}
+	return staging.Text(file.text), nil
+}
+
+// Wait runs work, which waits for files, with the statement's clock paused if Pause is set.
+func (s Source) Wait(work func()) {
+	if s.Pause != nil {
+		defer s.Pause()()
+	}
+	work()
+}

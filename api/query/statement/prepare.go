@@ -1,0 +1,238 @@
+package statement
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/query/activity"
+	"github.com/hivellm/nexus/api/query/internal/projection"
+	"github.com/hivellm/nexus/api/query/loadcsv"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// planCacheBytes bounds the cache of prepared queries, which holds query texts and plans but no data.
+const planCacheBytes = 64 << 20
+
+// Config holds the dependencies of a Preparer. All fields are required.
+type Config struct {
+	Machine  *fsm.Machine
+	Node     *raft.Node
+	Leader   *leader.Leader
+	Gate     *admission.Gate
+	Running  *running.Table
+	Activity *activity.Monitor
+	Files    *loadcsv.Store
+}
+
+// Preparer parses, authorizes and admits statements. It is safe for concurrent use.
+type Preparer struct {
+	machine  *fsm.Machine
+	node     *raft.Node
+	leader   *leader.Leader
+	gate     *admission.Gate
+	running  *running.Table
+	activity *activity.Monitor
+	files    *loadcsv.Store
+	plans    *cypher.Cache
+	catalog  *projection.Catalog
+}
+
+// NewPreparer returns a preparer with an empty plan cache.
+func NewPreparer(c Config) *Preparer {
+	return &Preparer{
+		machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, running: c.Running, activity: c.Activity, files: c.Files,
+		plans: cypher.NewCache(planCacheBytes),
+		catalog: projection.NewCatalog(projection.Config{Term: c.Leader.Term, Running: c.Running, Exists: func(p fsm.Place) bool {
+			registry := c.Machine.Registry()
+			return registry.Has(p.Tenant, p.Database) && !registry.Retained(p)
+		}}),
+	}
+}
+
+// CachedPlans returns the number of prepared queries in the cache.
+func (pr *Preparer) CachedPlans() int { return pr.plans.Len() }
+
+// Parse returns the prepared query of a request in its tenant's dialect, from the cache if possible. It authorizes nothing.
+func (pr *Preparer) Parse(request Request) (*cypher.Query, error) {
+	d := cypher.Nexus
+	if account, ok := pr.machine.Registry().Account(request.Principal.Tenant()); ok && account.Cypher == tenancy.CypherNeo4j {
+		d = cypher.Neo4j
+	}
+	if request.IsImportStep() {
+		return pr.plans.PrepareIn(d, importStepQuery)
+	}
+	return pr.plans.PrepareIn(d, request.Query)
+}
+
+// Prepare parses the query, authorizes its plan, finds the database, sets the limits and waits for an execution slot. The
+// returned context ends at the time limit or when the query is killed. The caller must end the run. The leader repeats all of
+// this for a forwarded request.
+func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context, *Run, error) {
+	r := &Run{Input: request, Started: request.Since}
+	if r.Started.IsZero() {
+		r.Started = time.Now()
+	}
+	if request.IdempotencyKey != "" && !request.Forwarded {
+		r.Input.ArrivedMs = pr.machine.Time().Arrival(request.ArrivedMs, time.Now().UnixMilli())
+	}
+	NoteDatabase(&request.Request, request.Database)
+	query, err := pr.parseRequest(request.Request)
+	if err != nil {
+		return nil, nil, err
+	}
+	if request.Database, err = pr.route(request.Request, query); err != nil {
+		return nil, nil, err
+	}
+	r.Query, r.Input.Database = query, request.Database
+	if err := pr.checkFormat(request.Format); err != nil {
+		return nil, nil, err
+	}
+	if err := checkOptions(request.Request, query); err != nil {
+		return nil, nil, err
+	}
+	registry := pr.machine.Registry()
+	account, ok := registry.Account(request.Principal.Tenant())
+	if !ok { // deleted since the key was checked
+		return nil, nil, fsm.ErrTenantUnknown
+	}
+	r.registry = registry
+	r.Database, err = pr.FindDatabase(ctx, request.Request)
+	// A bound key may create its own first database, and the first try of a request with a key may have dropped it.
+	homeless := (request.Database == "" || request.IdempotencyKey != "") && query.Kind() == cypher.KindDatabase && admission.IsNotFound(err)
+	if r.System = homeless || IsSystem(request.Principal.Binding().Resolve(request.Database), err); err != nil && !r.System {
+		return nil, nil, err
+	}
+	if err := checkZeroLimits(account.Limits); err != nil {
+		return nil, nil, err
+	}
+	ctx, err = pr.begin(ctx, r, r.setLimits(account.Limits))
+	if err != nil {
+		return nil, nil, err
+	}
+	r.server = serverInfo{
+		ctx: ctx, preparer: pr, principal: request.Principal, database: r.Database, system: r.System, inBatches: query.InTransactions(),
+		function: request.Function, metadata: request.Metadata, running: r.Running, notifications: &r.Notifications,
+	}
+	r.Options.Server = &r.server
+	if !r.System && (query.UsesProjections() || query.Writes()) { // both run on the leader; a write may call gds in an inner query
+		r.projections = projection.Session{Catalog: pr.catalog, Place: r.Place(), Limit: int64(r.Options.Limits.MaxMemoryBytes)}
+		r.Options.Projections = &r.projections
+	}
+	return ctx, r, nil
+}
+
+// route authorizes the plan of a query, and returns the name of the database on which the query must run.
+func (pr *Preparer) route(request Request, query *cypher.Query) (database string, err error) {
+	if database, err = query.Database(request.Database, request.Parameters); err != nil {
+		return "", err
+	}
+	NoteDatabase(&request, database)
+	return database, pr.checkPlan(request, query)
+}
+
+// PrepareImported parses, authorizes and routes a statement within the run of an import step. A step is one write to one
+// database, so a statement for another database, or one that commits by itself, is rejected.
+func (pr *Preparer) PrepareImported(step *Run, text string, parameters *value.Map) (*cypher.Query, error) {
+	query, err := step.parseImported(text)
+	if err != nil {
+		return nil, err
+	}
+	principal, own := step.Input.Principal, step.Database.Name
+	database, err := pr.route(Request{Principal: principal, Database: own, Parameters: parameters}, query)
+	if err != nil {
+		return nil, err
+	}
+	switch database = principal.Binding().Resolve(database); {
+	case query.Kind() == cypher.KindDatabase:
+		return nil, refusal.New(refusal.BadRequest, "CREATE DATABASE, ALTER DATABASE and DROP DATABASE cannot run in a step of an import")
+	case query.InTransactions():
+		return nil, refusal.New(refusal.BadRequest, "A statement with CALL { … } IN TRANSACTIONS cannot be imported")
+	case database == own:
+		return query, nil
+	}
+	if err := principal.Binding().CheckDatabase(database); err != nil {
+		return nil, err
+	}
+	return nil, refusal.New(refusal.BadRequest, "USE names the database %.64q, but this import writes to %q", database, own)
+}
+
+// A step keeps up to maxImported statements of up to maxImportedBytes each.
+const maxImported, maxImportedBytes = 8, 1 << 10
+
+// parseImported bypasses the node's plan cache, which a dump would flush. An import that merges repeats a few texts throughout a step.
+func (r *Run) parseImported(text string) (*cypher.Query, error) {
+	if query := r.imported[text]; query != nil {
+		return query, nil
+	}
+	query, err := cypher.PrepareIn(r.Query.Dialect(), text)
+	if err == nil && len(text) <= maxImportedBytes {
+		if r.imported == nil || len(r.imported) == maxImported {
+			r.imported = map[string]*cypher.Query{}
+		}
+		r.imported[text] = query
+	}
+	return query, err
+}
+
+// longQueryBytes is the length from which parsing a query takes so long that it must be scheduled like execution.
+const longQueryBytes = 16 << 10
+
+// importStepQuery is prepared in place of an import step, to give it the plan of a write without rows. It never runs.
+const importStepQuery = "CREATE ()"
+
+func (pr *Preparer) parseRequest(request Request) (query *cypher.Query, err error) {
+	if request.IsImportStep() {
+		return pr.Parse(request)
+	}
+	if len(request.Query) < longQueryBytes {
+		query, err = pr.Parse(request)
+	} else if rejected := request.Load.RunUninterrupted(func() { query, err = pr.Parse(request) }); rejected != nil {
+		return nil, rejected
+	}
+	if err != nil || !request.expectsNeo4j() {
+		return query, err
+	}
+	return query.AsNeo4j()
+}
+
+// begin waits for an execution slot, and registers the run among the running queries of this node.
+func (pr *Preparer) begin(ctx context.Context, r *Run, limit running.TimeLimit) (context.Context, error) {
+	spec := r.Spec()
+	spec.Text = r.Input.Query
+	spec.Limit = limit
+	spec.Shape = r
+	spec.RequestID, spec.TraceID = r.Input.RequestID, r.Input.TraceID
+	spec.Fingerprint = func() string { return pr.activity.Fingerprint(r.Input.Principal.Tenant(), r.Input.Query) }
+	ctx, query, err := pr.running.Begin(ctx, spec)
+	if err != nil {
+		return nil, err
+	}
+	r.Running, r.Options.Pacer = query, query
+	return ctx, nil
+}
+
+// FindDatabase returns the database of a request. A database that this node does not know may just have been created through
+// another node. Unless the read is local, the node therefore catches up with the leader before it reports NOT_FOUND.
+func (pr *Preparer) FindDatabase(ctx context.Context, request Request) (fsm.Database, error) {
+	database, err := admission.FindDatabaseFor(pr.machine.Registry(), request.Principal, request.Database)
+	if !admission.IsNotFound(err) || request.Consistency == Local {
+		return database, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, leader.Patience)
+	defer cancel()
+	if err := pr.leader.CatchUp(ctx); errors.Is(err, leader.ErrNone) {
+		return fsm.Database{}, err
+	} else if err != nil {
+		return fsm.Database{}, refusal.New(refusal.Stale, "This node is behind the leader and cannot determine yet whether the database %q exists", request.Database)
+	}
+	return admission.FindDatabaseFor(pr.machine.Registry(), request.Principal, request.Database)
+}

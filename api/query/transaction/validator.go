@@ -1,0 +1,100 @@
+package transaction
+
+import (
+	"cmp"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/query/internal/consistency"
+	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// validator checks the permissions and arguments of transaction steps. The leader repeats the checks of the entry node.
+type validator struct {
+	machine     *fsm.Machine
+	gate        *admission.Gate
+	ids         *tx.Sealer
+	preparer    *statement.Preparer
+	consistency *consistency.Resolver
+}
+
+func (v *validator) checkBegin(p tenancy.Principal, spec *TxSpec) error {
+	if err := v.gate.Check(p, tenancy.FunctionTx); err != nil {
+		return err
+	}
+	return v.checkSpec(p, spec)
+}
+
+func (v *validator) checkHold(p tenancy.Principal, spec *TxSpec) error {
+	if !v.machine.Features().HasBoltRows() { // a leader of the previous release does not know the steps of held transactions
+		return statement.ErrBoltNotReady
+	}
+	if err := v.preparer.CheckAnyQuery(p); err != nil {
+		return err
+	}
+	if spec.Idle == 0 {
+		spec.Idle = tx.MaxIdle // a lost client is detected by its connection
+	}
+	return v.checkSpec(p, spec)
+}
+
+// checkSpec validates spec, caps its idle timeout, and names the caller's home database if it has none.
+func (v *validator) checkSpec(p tenancy.Principal, spec *TxSpec) error {
+	if spec.Bookmark != "" {
+		if _, err := v.consistency.OpenBookmark(p.Tenant(), spec.Bookmark); err != nil {
+			return err
+		}
+	}
+	spec.Idle = min(spec.Idle, tx.MaxIdle)
+	spec.Database = cmp.Or(spec.Database, p.Binding().Home())
+	return tenancy.CheckDatabaseName(tenancy.CanonicalDatabase(spec.Database))
+}
+
+// checkStatement parses and authorizes a statement. It runs before the transaction is looked up.
+func (v *validator) checkStatement(request statement.Request) (*cypher.Query, error) {
+	query, err := v.preparer.Parse(request)
+	if err != nil {
+		return nil, err
+	}
+	if request.OnPlan != nil {
+		request.OnPlan(statement.Permission(query.Kind()))
+	}
+	if err := v.gate.Check(request.Principal, statement.Permission(query.Kind())); err != nil {
+		return nil, err
+	}
+	switch {
+	case request.Consistency != "" || request.Bookmark != "":
+		return nil, refusal.New(refusal.BadRequest, "A statement in a transaction cannot have a consistency or a bookmark")
+	case request.IdempotencyKey != "":
+		return nil, refusal.New(refusal.BadRequest, "A statement in a transaction cannot have an Idempotency-Key: the commit can be sent again without one")
+	}
+	return query, nil
+}
+
+// openID decodes the id of a transaction that is to be committed or rolled back, and checks the permission for that. A held
+// transaction needs no permission, because its id is known only to nodes.
+func (v *validator) openID(p tenancy.Principal, text string) (tx.ID, error) {
+	id, err := v.ids.OpenFor(p, text)
+	if err == nil && id.Held {
+		return id, nil
+	}
+	if refused := v.gate.Check(p, tenancy.FunctionTx); refused != nil {
+		return tx.ID{}, refused
+	}
+	return id, err
+}
+
+// checkDatabase returns an error if a statement names a database other than its transaction's own.
+func checkDatabase(named, own string) error {
+	if named != "" && tenancy.CanonicalDatabase(named) != own {
+		return refusal.New(refusal.BadRequest, "The transaction belongs to the database %q", own)
+	}
+	return nil
+}
+
+// errReadOnlyTx rejects a write in a read-only transaction.
+var errReadOnlyTx = refusal.ReadOnly("The transaction began with access_mode read and does not accept statements that write")

@@ -1,6 +1,0 @@
-package graph
-
-// Sieve yields the entries of a text or point index.
-//
-// Deprecated: Use [EntryScan].
-type Sieve = EntryScan
