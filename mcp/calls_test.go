@@ -133,7 +133,7 @@ func TestArguments_StringsStayStrings(t *testing.T) {
 	if got := w.works(w.keyA, "read_cypher", `{"query":"UNWIND range(1, $n) AS x RETURN x, $t","limit":"5","parameters":"{\"n\":9,\"t\":\"5\"}"}`); got.structured["row_count"] != json.Number("5") {
 		t.Errorf("got %s, want 5 rows", got.raw)
 	}
-	w.works(w.keyA, "read_cypher", `{"query":"RETURN 1","limit":"","parameters":"","database":"","bookmark":"","timeout_ms":""}`)
+	w.works(w.keyA, "read_cypher", `{"query":"RETURN 1","limit":"","parameters":"","bookmark":"","timeout_ms":""}`)
 	w.works(w.keyA, "create_node", `{"labels":"[\"T\"]","properties":{"n":"5"}}`)
 	if got := firstCell(w.cypher(w.keyA, "MATCH (t:T) RETURN t.n + ''")); got != "5" {
 		t.Errorf("the property \"5\" became %v", got)

@@ -14,6 +14,9 @@ func coerceArguments(v value.Value, fields []field, grow func(int64) error) (val
 	for _, f := range fields {
 		given := member(v, f.name)
 		want, named := kindOf[f.kind.name]
+		if f.selectsPlace() && isEmpty(given) {
+			return value.Null, fmt.Errorf("arguments.%s is empty. Give it a value, or leave it out for the default one. Nothing was changed", f.name)
+		}
 		if f.narrows && isEmpty(given) {
 			return value.Null, emptySelector(f)
 		}
@@ -45,6 +48,9 @@ func coerceArguments(v value.Value, fields []field, grow func(int64) error) (val
 	}
 	return v, nil
 }
+
+// selectsPlace reports whether an argument names a database or a scope. Taken as absent, an empty one would reach other data.
+func (f field) selectsPlace() bool { return f.name == fieldDatabase.name || f.name == fieldScope.name }
 
 // isBlank reports whether an empty string stands for an absent argument, because the field cannot be an empty string.
 func (f field) isBlank(v value.Value) bool {

@@ -51,8 +51,9 @@ func TestArguments_EquivalentForms(t *testing.T) {
 					t.Errorf("%s of %s as %s: got %s, %v, want %s, %v", f.name, table[i].name(), form, value.AppendJSON(nil, got), other, value.AppendJSON(nil, plain), err)
 				}
 			}
-			if open, err := read(`""`); f.kind.min > 0 && (f.required == (err == nil) || !f.required && !open.IsNull()) {
-				t.Errorf("%s of %s as an empty string: got %v, %v, want an error if required (%t), else absent", f.name, table[i].name(), open, err, f.required)
+			refused := f.required || f.name == "database" || f.name == "scope"
+			if open, err := read(`""`); f.kind.min > 0 && (refused == (err == nil) || !refused && !open.IsNull()) {
+				t.Errorf("%s of %s as an empty string: got %v, %v, want an error (%t), or else absent", f.name, table[i].name(), open, err, refused)
 			}
 			for _, form := range forms[f.kind.name].invalid {
 				if _, err := read(form); err == nil {

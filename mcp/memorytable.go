@@ -115,7 +115,7 @@ var memoryTools = []tool{
 			{name: "by", kind: oneOf("said_at", "valid_from"), description: "The time that must be in the span; by default said_at."},
 			{name: "everything", kind: boolean, description: "Erase the whole scope."},
 			{name: "preview", kind: boolean, description: "Only show what would be erased."},
-			fieldLines, narrowing(fieldScope), narrowing(fieldDatabase),
+			fieldLines, fieldScope, fieldDatabase,
 		}, []field{{name: "deleted", kind: anyObject, required: true, description: "Numbers of entities, observations and relations."}}, forget,
 	},
 	{

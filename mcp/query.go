@@ -1,7 +1,9 @@
 package mcp
 
 import (
+	"cmp"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -10,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // route identifies this endpoint in the service's requests.
@@ -25,10 +28,25 @@ var (
 	fieldTimeout  = field{name: "timeout_ms", kind: integer(1, 3_600_000), description: "Time limit in milliseconds; by default the tenant's limit."}
 )
 
-// database returns the argument that names the call's database, and notes that for the audit record.
+// database returns the database that the call or its URL names, and notes that for the audit record.
 func (w *work) database(a arguments) string {
-	w.Told.Database = w.Principal.Binding().Resolve(a.text("database"))
-	return a.text("database")
+	name := cmp.Or(a.text("database"), w.connected)
+	w.Told.Database = w.Principal.Binding().Resolve(name)
+	return name
+}
+
+// checkDatabase refuses a call that would use another database than its URL names. A copy may have it as its source or its target.
+func (c caller) checkDatabase(t *tool, a arguments) error {
+	named := []string{a.text(fieldDatabase.name)}
+	if t.function == tenancy.FunctionDatabaseWrite {
+		named = []string{strings.ToLower(a.text("name")), strings.ToLower(a.text("copy_of"))}
+	}
+	if c.database == "" || slices.ContainsFunc(named, func(name string) bool {
+		return name == "" || tenancy.CanonicalDatabase(name) == tenancy.CanonicalDatabase(c.database)
+	}) {
+		return nil
+	}
+	return refusal.New(refusal.BadRequest, "The URL of this connection names the database %q, but the call names another one", clip(c.database))
 }
 
 // request returns the next request of a call, with the tool's function. Only the first one is charged.

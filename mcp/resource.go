@@ -62,7 +62,7 @@ func (d *Door) runResource(ctx context.Context, f tenancy.Function, run func(*wo
 	}
 	ctx, end := c.withTimeout(ctx)
 	defer end()
-	result, err := run(&work{Door: d, Caller: c.Caller, context: ctx, function: f, reads: true}, arguments{})
+	result, err := run(&work{connected: c.database, Door: d, Caller: c.Caller, context: ctx, function: f, reads: true}, arguments{})
 	if err != nil {
 		c.Told.Refused = asRefusal(err)
 		return nil, protocolError(err)

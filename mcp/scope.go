@@ -1,10 +1,6 @@
 package mcp
 
 import (
-	"errors"
-	"net/url"
-	"strings"
-
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -14,28 +10,14 @@ var fieldScope = field{name: "scope", kind: kind{name: "string", min: 1, max: te
 // CheckScope returns an error for a text that cannot name a scope of the memory.
 func CheckScope(scope string) error { return tenancy.CheckScope(scope) }
 
-// scopeIn returns the scope in the query of a URL, "" for none. Whatever is malformed is an error, since the caller would otherwise
-// get the default memory in place of a user's.
-func scopeIn(rawQuery string) (string, error) {
-	query, err := url.ParseQuery(rawQuery)
-	switch scopes := query["scope"]; {
-	case err != nil && strings.Contains(rawQuery, "scope"):
-		return "", errors.New("the query of the URL is malformed: percent-encode the scope")
-	case len(scopes) == 0:
-		return "", nil
-	case len(scopes) > 1:
-		return "", errors.New("the URL names more than one scope")
-	default:
-		return scopes[0], CheckScope(scopes[0])
-	}
-}
-
 // connectionScope returns the scope of a request: that of its credential, or else of its URL; "" for none.
-func connectionScope(p tenancy.Principal, rawQuery string) (string, error) {
-	named, err := scopeIn(rawQuery)
+func connectionScope(p tenancy.Principal, named string) (string, error) {
+	if err := CheckScope(named); err != nil && named != "" {
+		return "", err
+	}
 	switch bound := p.Binding().Scope(); {
-	case err != nil || bound == "":
-		return named, err
+	case bound == "":
+		return named, nil
 	case named != "" && named != bound:
 		return "", errOtherScope
 	default:

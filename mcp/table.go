@@ -100,7 +100,7 @@ var table = slices.Concat([]tool{
 		removing, []field{
 			fieldID,
 			{name: "detach", kind: boolean, description: "Also delete the node's relationships."},
-			narrowing(fieldDatabase),
+			fieldDatabase,
 		}, answerDeleted, deleteNode,
 	},
 	{
@@ -173,7 +173,7 @@ var table = slices.Concat([]tool{
 	{
 		own(tenancy.FunctionMCPDeleteEntities), "Delete entities",
 		"Delete entities and their relations from the knowledge graph.",
-		removing, []field{{name: "entityNames", kind: listOf(text), required: true, description: "The names of the entities."}, fieldLines, narrowing(fieldScope), narrowing(fieldDatabase)}, answerDone, deleteEntities,
+		removing, []field{{name: "entityNames", kind: listOf(text), required: true, description: "The names of the entities."}, fieldLines, fieldScope, fieldDatabase}, answerDone, deleteEntities,
 	},
 	{
 		own(tenancy.FunctionMCPDeleteObservations), "Delete observations",
@@ -183,13 +183,13 @@ var table = slices.Concat([]tool{
 				field{name: "entityName", kind: memoryName, required: true, description: "The name of the entity."},
 				field{name: "observations", kind: listOf(text), required: true, description: "The observations to delete."},
 			)), required: true, description: "The observations to delete, by entity."},
-			fieldLines, narrowing(fieldScope), narrowing(fieldDatabase),
+			fieldLines, fieldScope, fieldDatabase,
 		}, answerDone, deleteObservations,
 	},
 	{
 		own(tenancy.FunctionMCPDeleteRelations), "Delete relations",
 		"Delete relations from the knowledge graph.",
-		removing, []field{fieldRelations, fieldLines, narrowing(fieldScope), narrowing(fieldDatabase)}, answerDone, deleteRelations,
+		removing, []field{fieldRelations, fieldLines, fieldScope, fieldDatabase}, answerDone, deleteRelations,
 	},
 	{
 		own(tenancy.FunctionMCPReadGraph), "Read the knowledge graph",

@@ -50,7 +50,12 @@ func (c *Client) Stats(ctx context.Context, database string) (types.DatabaseStat
 }
 
 func (c *Client) databaseQuery(database string) string {
-	if database = cmp.Or(database, c.database); database == "" {
+	return databaseParameter(cmp.Or(database, c.database))
+}
+
+// databaseParameter returns the query string that names a database. The default one has none, since nodes refuse an empty name.
+func databaseParameter(database string) string {
+	if database == "" {
 		return ""
 	}
 	return "?database=" + url.QueryEscape(database)

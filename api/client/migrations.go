@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"net/url"
 
 	"github.com/hivellm/nexus/api/types"
 )
@@ -18,5 +17,5 @@ func (c *Client) Migrate(ctx context.Context, request types.MigrationRequest) (t
 
 // Migrations returns the record of migrations in a tenant's database, which is "" for the default one.
 func (a Admin) Migrations(ctx context.Context, tenant, database string) (types.MigrationRecord, error) {
-	return get[types.MigrationRecord](ctx, a.client, tenantPath(tenant)+"/migrations?database="+url.QueryEscape(database))
+	return get[types.MigrationRecord](ctx, a.client, tenantPath(tenant)+"/migrations"+databaseParameter(database))
 }

@@ -57,6 +57,8 @@ type HopMore struct {
 	RequestID, TraceID string
 	// Migration is only sent at a feature level at which all nodes know it.
 	Migration *migration.Step `msgpack:",omitempty"`
+	// DatabaseID is copied from the Request, at a feature level at which all nodes check it.
+	DatabaseID string
 }
 
 // Extension implements wire.Extended.
@@ -84,7 +86,7 @@ func encodeHop(r *statement.Run, id command.RequestID, term uint64, left time.Du
 		Term: term, ID: id, KeyID: q.Principal.KeyID(), AuthVersion: q.Principal.AuthVersion(),
 		Function: q.Function.Name(), ReadOnly: q.ReadOnly, Query: q.Query, Parameters: parameters, Database: q.Database, Consistency: statement.Strong,
 		TimeoutMs: left.Milliseconds(), IdempotencyKey: q.IdempotencyKey, Route: q.Route, ArrivedMs: q.ArrivedMs,
-		More: HopMore{q.Format, relay.EncodeMetadata(q.Metadata), q.Files.Origin(), q.RequestID, q.TraceID, q.Migration},
+		More: HopMore{q.Format, relay.EncodeMetadata(q.Metadata), q.Files.Origin(), q.RequestID, q.TraceID, q.Migration, q.DatabaseID},
 	})
 }
 

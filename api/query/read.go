@@ -129,6 +129,7 @@ func (e *Engine) evaluate(ctx context.Context, r *statement.Run, index uint64, s
 	summary.Stats, summary.Notifications, summary.Plan = done.Stats, done.Notifications, done.Plan
 	summary.Bookmark = e.consistency.Bookmark(r.Input.Principal.Tenant(), max(index, pinned.Index))
 	summary.Leader = e.leader.Name()
+	summary.More.DatabaseID = r.DatabaseID()
 	return summary, nil
 }
 

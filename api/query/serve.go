@@ -72,8 +72,8 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 		Principal: principal, Function: function, ReadOnly: remote.ReadOnly, Query: remote.Query, Parameters: parameters, Database: remote.Database,
 		Consistency: remote.Consistency, Timeout: time.Duration(remote.TimeoutMs) * time.Millisecond,
 		IdempotencyKey: remote.IdempotencyKey, Route: remote.Route, ArrivedMs: remote.ArrivedMs, Format: remote.More.Format,
-		Metadata: relay.DecodeMetadata(remote.More.Metadata),
-		Since:    since, Load: load, RequestID: remote.More.RequestID, TraceID: remote.More.TraceID,
+		Metadata: relay.DecodeMetadata(remote.More.Metadata), DatabaseID: remote.More.DatabaseID,
+		Since: since, Load: load, RequestID: remote.More.RequestID, TraceID: remote.More.TraceID,
 	}})
 	if err != nil {
 		return statement.Summary{}, err

@@ -103,6 +103,10 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Si
 	if result.RecordedAt != 0 && replacedSince(e.machine.Registry(), r, &result) {
 		result.Summary.Notifications = append(result.Summary.Notifications, replayedBeforeSwap)
 	}
+	var more statement.SummaryMore
+	if ranHere := !result.Replayed && e.leader.Term() != 0; ranHere { // otherwise the write may have reached another database of that name
+		more.DatabaseID = r.DatabaseID()
+	}
 	err := sink.Columns(columns)
 	for i := 0; i < len(result.Rows) && err == nil; i++ {
 		err = sink.Row(result.Rows[i])
@@ -124,6 +128,7 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Si
 		Replayed:    result.Replayed,
 		Rows:        uint64(len(result.Rows)),
 		Compute:     r.Running.Ran(),
+		More:        more,
 	}, nil
 }
 

@@ -41,13 +41,14 @@ const (
 
 // call is an admitted request in a handler.
 type call struct {
-	context   context.Context
-	principal tenancy.Principal
-	requestID string
-	traceID   string
-	arrivedMs int64
-	since     time.Time // when the body had been read
-	body      []byte    // valid until the handler returns
+	context    context.Context
+	principal  tenancy.Principal
+	requestID  string
+	traceID    string
+	arrivedMs  int64
+	since      time.Time  // when the body had been read
+	parameters url.Values // of the URL; nil for none
+	body       []byte     // valid until the handler returns
 	// bodyErr and releaseBody are the other results of reading it.
 	bodyErr        error
 	releaseBody    func()
@@ -72,27 +73,6 @@ func (c *call) parameter(name string) string {
 		return raw
 	}
 	return text
-}
-
-// query returns a query parameter, "" if absent. Repeating it is an error.
-func (c *call) query(name string) (string, error) {
-	values := c.request.URL.Query()[name]
-	switch len(values) {
-	case 0:
-		return "", nil
-	case 1:
-		return values[0], nil
-	}
-	return "", refusal.New(refusal.BadRequest, "The query parameter %q is repeated %d times", name, len(values))
-}
-
-// boolQuery returns a query parameter that is true, false or absent.
-func (c *call) boolQuery(name string) (bool, error) {
-	text, err := c.query(name)
-	if err == nil && text != "" && text != "true" && text != "false" {
-		err = refusal.New(refusal.BadRequest, "The query parameter %s must be true or false", name)
-	}
-	return text == "true", err
 }
 
 // admit authenticates every request, whether or not a route matches, and turns errors into responses.
@@ -184,12 +164,13 @@ func (s *Server) recovered(c echo.Context, thrown any) error {
 	return refusal.New(refusal.Internal, "%s", refusal.InternalDetail)
 }
 
-// serve runs a route: it checks the permission, the node's load and the tenant's rate, reads the body, and calls the
-// handler.
+// serve runs a route: it checks the permission, the node's load and the tenant's rate, reads the body, refuses what the
+// route does not take, and calls the handler.
 func (s *Server) serve(r route) echo.HandlerFunc {
 	if r.function.Authenticator() == tenancy.ByHubSignature {
 		return s.serveSigned(r)
 	}
+	inputs := inputsOf(&r, s.routes)
 	return func(c echo.Context) error {
 		record := lifecycleOf(c)
 		principal := record.Principal
@@ -233,6 +214,9 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		defer cancel()
 		request.context = ctx
 		if err := request.reserveMemory(); err != nil {
+			return err
+		}
+		if err := inputs.check(request); err != nil {
 			return err
 		}
 		if principal.Operator() {

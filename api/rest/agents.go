@@ -13,6 +13,9 @@ import (
 // pathAgents is the MCP endpoint. The handler behind it checks the permission of each tool itself.
 const pathAgents = "/mcp"
 
+// mcpParameters are the URL parameters that the handler behind it reads.
+var mcpParameters = []string{"database", "scope", "profile"}
+
 // Agent is an authenticated request to the MCP endpoint. Its body has been read and is within the size limit.
 type Agent struct {
 	Principal tenancy.Principal

@@ -46,12 +46,10 @@ func (h auditHandlers) listOwn(c *call) error {
 // listAll is GET /admin/audit: all records, or those of the tenant in tenant_id.
 func (h auditHandlers) listAll(c *call) error {
 	q, err := c.auditQuery()
-	if err == nil {
-		q.Tenant, err = c.query("tenant_id")
-	}
 	if err != nil {
 		return err
 	}
+	q.Tenant = c.query("tenant_id")
 	page, err := h.service.AuditAll(c.context, c.principal, q)
 	if err != nil {
 		return err
@@ -60,12 +58,7 @@ func (h auditHandlers) listAll(c *call) error {
 }
 
 func (c *call) auditQuery() (q api.AuditQuery, err error) {
-	if err := c.noBody(); err != nil {
-		return q, err
-	}
-	if q.Since, err = c.query("since"); err != nil {
-		return q, err
-	}
+	q.Since = c.query("since")
 	q.Limit, err = c.limit()
 	return q, err
 }
@@ -88,9 +81,6 @@ func (c *call) answerAudit(page api.AuditPage, chained bool) error {
 
 // heads is GET /admin/audit/heads: what "nexus audit verify" compares a node's files with.
 func (h auditHandlers) heads(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	heads, seq, chain, err := h.service.AuditHeads(c.principal)
 	if err != nil {
 		return err

@@ -16,9 +16,6 @@ const backupBufferBytes = 64 << 10
 
 // backup is GET /admin/backup and GET /admin/tenants/{id}/export.
 func (s *Server) backup(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	out := bufio.NewWriterSize(binaryResponse{c}, backupBufferBytes)
 	err := s.service.Backup(c.context, c.principal, c.parameter("id"), out)
 	if err == nil {

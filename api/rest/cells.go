@@ -1,7 +1,6 @@
 package rest
 
 import (
-	"cmp"
 	"encoding/hex"
 	"fmt"
 	"net/http"
@@ -39,9 +38,6 @@ func cellRowOf(s cells.Status, self tenancy.CellID) types.Cell {
 }
 
 func (h cellHandlers) list(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	overview, err := h.cells.List(c.context, c.principal)
 	if err != nil {
 		return err
@@ -86,7 +82,7 @@ func (h cellHandlers) change(c *call) error {
 }
 
 func (h cellHandlers) remove(c *call) error {
-	force, err := c.force()
+	force, err := c.boolQuery("force")
 	if err == nil {
 		err = h.cells.Remove(c.context, c.principal, cells.Removal{Name: c.parameter("name"), Force: force})
 	}
@@ -133,7 +129,7 @@ func (h cellHandlers) resolveTenant(c *call) error {
 }
 
 func (h cellHandlers) leave(c *call) error {
-	force, err := c.force()
+	force, err := c.boolQuery("force")
 	if err == nil {
 		err = h.cells.Leave(c.context, c.principal, force)
 	}
@@ -168,9 +164,6 @@ func (h cellHandlers) moveTenant(c *call) error {
 }
 
 func (h cellHandlers) showMove(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	w, err := h.cells.Whereabouts(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
@@ -179,9 +172,6 @@ func (h cellHandlers) showMove(c *call) error {
 }
 
 func (h cellHandlers) cancelMove(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	w, err := h.cells.CancelMove(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
@@ -190,9 +180,6 @@ func (h cellHandlers) cancelMove(c *call) error {
 }
 
 func (h cellHandlers) listMoves(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	moves, err := h.cells.Moves(c.context, c.principal)
 	if err != nil {
 		return err
@@ -212,20 +199,11 @@ func cellName(router *cells.Router) string {
 	return ""
 }
 
-// force returns the query parameter of that name, for a request without a body.
-func (c *call) force() (bool, error) {
-	force, err := c.boolQuery("force")
-	return force, cmp.Or(err, c.noBody())
-}
-
 // recallTenant is GET /admin/restore/tenants.
 func (h cellHandlers) recallTenant(c *call) error {
-	name, badName := c.query("named")
-	text, badID := c.query("id")
-	key, badKey := c.query("key_id")
-	if err := cmp.Or(c.noBody(), badName, badID, badKey); err != nil {
-		return err
-	}
+	name := c.query("named")
+	text := c.query("id")
+	key := c.query("key_id")
 	id, err := tenancy.ParseID(text)
 	if len(slices.DeleteFunc([]string{name, text, key}, func(s string) bool { return s == "" })) != 1 || text != "" && err != nil {
 		return refusal.New(refusal.BadRequest, `Give one of "named", "key_id", or as "id" that of a tenant, such as t7`)

@@ -1,7 +1,6 @@
 package rest
 
 import (
-	"cmp"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -9,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/changes"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 )
 
@@ -29,17 +27,17 @@ func (changeHandlers) From(s *Server) changeHandlers {
 
 // read is POST /changes.
 func (h changeHandlers) read(c *call) error {
-	if c.request.URL.RawQuery != "" { // ignoring a database there would follow another one
-		return refusal.New(refusal.BadRequest, "The parameters of this request belong in its body, not in its URL")
-	}
 	request := changes.Request{Principal: c.principal, Load: c.load, Charge: &c.charge}
 	var waitMs int64
 	err := c.fields(func(o *body.Object) {
-		request.Database, request.After = o.Text("database"), o.RequiredText("after")
+		request.Database, request.After = o.Name("database"), o.RequiredText("after")
 		o.Each("selectors", func(selector *body.Object) { request.Selectors = append(request.Selectors, selector.Whole()) })
 		request.Limit, waitMs = int(o.Integer("limit", 1, maxChanges)), o.Integer("wait_ms", 0, maxWaitMs)
 	})
 	if err != nil {
+		return err
+	}
+	if request.Database, err = c.databaseWith(request.Database); err != nil {
 		return err
 	}
 	lifecycleOf(c.echo).SetDatabase(request.Database)
@@ -56,18 +54,17 @@ func (h changeHandlers) read(c *call) error {
 // list is GET /admin/changes.
 func (h changeHandlers) list(c *call) error {
 	var waitMs int64
-	after, err := c.query("after")
-	err = cmp.Or(err, c.noBody(), parsed(c, "wait_ms", &waitMs, func(text string) (int64, error) {
+	err := parsed(c, "wait_ms", &waitMs, func(text string) (int64, error) {
 		n, err := strconv.ParseInt(text, 10, 64)
 		if err != nil || n < 0 || n > maxWaitMs {
 			return 0, fmt.Errorf("it must be an integer from 0 to %d", maxWaitMs)
 		}
 		return n, nil
-	}))
+	})
 	if err != nil {
 		return err
 	}
-	changed, err := h.reader.List(c.context, c.principal, after, h.wait(c, waitMs))
+	changed, err := h.reader.List(c.context, c.principal, c.query("after"), h.wait(c, waitMs))
 	c.allowDelivery()
 	if err != nil {
 		return err

@@ -78,9 +78,6 @@ func hubRowOf(s control.Status) types.Hub {
 }
 
 func (h clusterHandlers) status(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	status, err := h.service.ClusterStatus(c.context, c.principal)
 	if err != nil {
 		return err
@@ -109,9 +106,6 @@ func unreadableRowsOf(f members.Features) types.UnreadableRows {
 }
 
 func (h clusterHandlers) repairTime(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	done, err := h.service.RepairTime(c.context, c.principal)
 	if err != nil {
 		return err
@@ -121,9 +115,6 @@ func (h clusterHandlers) repairTime(c *call) error {
 
 // finalizeUpgrade is POST /cluster/upgrade: it raises the cluster's feature level to what all members support.
 func (h clusterHandlers) finalizeUpgrade(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	level, err := h.service.FinalizeUpgrade(c.context, c.principal)
 	if err != nil {
 		return err
@@ -132,9 +123,6 @@ func (h clusterHandlers) finalizeUpgrade(c *call) error {
 }
 
 func (h clusterHandlers) members(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	status, err := h.service.ClusterStatus(c.context, c.principal)
 	if err != nil {
 		return err
@@ -153,9 +141,6 @@ func differenceRows(list []digest.Difference) []types.Difference {
 }
 
 func (h clusterHandlers) digest(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	applied, list, err := h.service.ClusterDigest(c.context, c.principal)
 	if err != nil {
 		return err
@@ -191,9 +176,6 @@ func (h clusterHandlers) transferLeadership(c *call) error {
 
 // doctor is GET /cluster/doctor: all checks, on all nodes.
 func (h clusterHandlers) doctor(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	diagnosis, err := h.service.Health().Diagnose(c.context, c.principal)
 	if err != nil {
 		return err
@@ -202,9 +184,6 @@ func (h clusterHandlers) doctor(c *call) error {
 }
 
 func (h clusterHandlers) limits(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	limit, err := h.service.DatabaseLimit(c.context, c.principal)
 	if err != nil {
 		return err
@@ -225,9 +204,6 @@ func (h clusterHandlers) changeLimits(c *call) error {
 }
 
 func (h clusterHandlers) erasure(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	state, err := h.service.Health().Erasure(c.context, c.principal)
 	if err != nil {
 		return err
@@ -248,9 +224,6 @@ func (h clusterHandlers) erase(c *call) error {
 }
 
 func (h clusterHandlers) resumeExpiry(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	done, err := h.service.Expirer().Resume(c.context, c.principal)
 	if err != nil {
 		return err

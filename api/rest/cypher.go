@@ -8,7 +8,6 @@ import (
 	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/sdk"
 )
@@ -16,32 +15,34 @@ import (
 // cypher is POST /cypher: it runs a query and returns its rows as JSON or NDJSON.
 func (s *Server) cypher(c *call) error {
 	input, uploads, err := c.queryBody(s.bodyLimit(c.echo))
+	if err == nil {
+		input.Database, err = c.databaseWith(input.Database)
+	}
 	if err != nil {
 		return err
 	}
 	request := statement.Request{
-		Principal:    c.principal,
-		RequestID:    c.requestID,
-		TraceID:      c.traceID,
-		OnPlan:       lifecycleOf(c.echo).OnPlan,
-		Target:       &lifecycleOf(c.echo).Database,
-		Query:        input.Query,
-		Parameters:   input.Parameters,
-		Database:     input.Database,
-		Consistency:  statement.Consistency(input.Consistency),
-		Bookmark:     input.Bookmark,
-		MaxStaleness: time.Duration(input.MaxStalenessMs) * time.Millisecond,
-		Timeout:      time.Duration(input.TimeoutMs) * time.Millisecond,
-		Route:        "POST /cypher",
-		ArrivedMs:    c.arrivedMs,
-		Since:        c.since,
-		Uploads:      uploads,
-		Load:         c.load,
-		Charge:       &c.charge,
-		Resent:       mayResend(c.request.Header),
-	}
-	if request.IdempotencyKey, err = c.idempotencyKey(); err != nil {
-		return err
+		Principal:      c.principal,
+		RequestID:      c.requestID,
+		TraceID:        c.traceID,
+		OnPlan:         lifecycleOf(c.echo).OnPlan,
+		Target:         &lifecycleOf(c.echo).Database,
+		Query:          input.Query,
+		Parameters:     input.Parameters,
+		Database:       input.Database,
+		Consistency:    statement.Consistency(input.Consistency),
+		Bookmark:       input.Bookmark,
+		MaxStaleness:   time.Duration(input.MaxStalenessMs) * time.Millisecond,
+		Timeout:        time.Duration(input.TimeoutMs) * time.Millisecond,
+		Route:          "POST /cypher",
+		ArrivedMs:      c.arrivedMs,
+		Since:          c.since,
+		Uploads:        uploads,
+		Load:           c.load,
+		Charge:         &c.charge,
+		Resent:         mayResend(c.request.Header),
+		IdempotencyKey: c.idempotencyKey(),
+		DatabaseID:     input.DatabaseID,
 	}
 	if err := sdk.AddFigures(c.context, s.service, &request); err != nil {
 		return err
@@ -66,13 +67,7 @@ func mayResend(header http.Header) bool {
 }
 
 // idempotencyKey returns the client's key, "" if there is none.
-func (c *call) idempotencyKey() (string, error) {
-	keys := c.request.Header.Values(headerIdempotencyKey)
-	if len(keys) > 1 || len(keys) == 1 && keys[0] == "" {
-		return "", refusal.New(refusal.BadRequest, "Idempotency-Key must be sent only once and must not be empty")
-	}
-	return c.request.Header.Get(headerIdempotencyKey), nil
-}
+func (c *call) idempotencyKey() string { return c.request.Header.Get(headerIdempotencyKey) }
 
 // queryBody parses the body of a request that runs a query.
 func (c *call) queryBody(limit messagesize.Limit) (body.Cypher, loadcsv.Uploads, error) {

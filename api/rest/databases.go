@@ -20,9 +20,6 @@ type databaseHandlers struct{ service *api.Service }
 func (databaseHandlers) From(s *Server) databaseHandlers { return databaseHandlers{s.service} }
 
 func (h databaseHandlers) list(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	tenant, databases, err := h.service.TenantDatabases(c.context, c.principal)
 	if err != nil {
 		return err
@@ -41,6 +38,7 @@ func (h databaseHandlers) create(c *call) error {
 	err := c.fields(func(o *body.Object) {
 		asksForCopy := o.Present("copy_of")
 		o.Decode(&request)
+		request.Replace = o.Name("replace")
 		if asksForCopy && request.CopyOf == "" {
 			o.Refuse("copy_of", "must name a database: leave it out for an empty one")
 		}
@@ -48,10 +46,7 @@ func (h databaseHandlers) create(c *call) error {
 	if err != nil {
 		return err
 	}
-	key, err := h.honouredKey(c)
-	switch {
-	case err != nil:
-		return err
+	switch key := c.idempotencyKey(); {
 	case request.CopyOf == "" && request.Replace != "":
 		return refusal.New(refusal.BadRequest, "replace needs copy_of")
 	case request.CopyOf != "" || key != "":
@@ -64,14 +59,6 @@ func (h databaseHandlers) create(c *call) error {
 		return err
 	}
 	return c.answer(http.StatusCreated, types.NewDatabase{Name: made.Name, CreatedAt: timestamp(made.CreatedAtMs)})
-}
-
-// honouredKey returns the request's idempotency key. Until the cluster can record it, the request runs without, as in release 0.22.0.
-func (h databaseHandlers) honouredKey(c *call) (string, error) {
-	if !h.service.DatabaseAdmin().RecordsKeys() {
-		return "", nil
-	}
-	return c.idempotencyKey()
 }
 
 // createByStatement runs a creation as CREATE DATABASE, so that it is listed and can be terminated like one.
@@ -121,13 +108,9 @@ func (noRows) Columns([]string) error { return nil }
 func (noRows) Row([]byte) error { return nil }
 
 func (h databaseHandlers) drop(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	name := c.parameter("name")
-	key, err := h.honouredKey(c)
-	switch {
-	case err != nil:
+	var err error
+	switch key := c.idempotencyKey(); {
 	case key == "" || tenancy.CheckDatabaseName(name) != nil:
 		err = h.service.DropDatabase(c.context, c.principal, name, &c.charge)
 	default:

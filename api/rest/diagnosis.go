@@ -43,9 +43,6 @@ func (c *call) stale() bool { return c.response.Header().Get(headerStale) != "" 
 
 // debug is GET /cluster/debug: this node's files for a maintainer.
 func (s *Server) debug(c *call) (err error) {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	profiles, err := c.profiles()
 	if err != nil {
 		return err
@@ -65,9 +62,9 @@ const mutexSampling, blockSampling = 10, 10 * time.Millisecond
 
 // profiles profiles the process for as long as the query parameter cpu_seconds says. It returns nil if that is absent.
 func (c *call) profiles() (map[string][]byte, error) {
-	text, err := c.query("cpu_seconds")
-	if err != nil || text == "" {
-		return nil, err
+	text := c.query("cpu_seconds")
+	if text == "" {
+		return nil, nil
 	}
 	seconds, err := strconv.Atoi(text)
 	if err != nil || seconds < 1 || seconds > types.MaxCPUProfileSeconds {

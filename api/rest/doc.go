@@ -7,7 +7,8 @@
 //	referenceOf        /openapi.json, from that table; the tests hold each request and response against it
 //	Server.admit       X-Request-Id → authenticate 401 → freshness 503 → tenant 403, before routing
 //	 (echo's router)   404, 405
-//	Server.serve       function 403 → body size 413 → rate 429 → the handler: body format 400 → the service
+//	Server.serve       function 403 → body size 413 → rate 429 → parameters 400 → the handler: body format 400 → the service
+//	strict.go          refuses the parameters, headers and bodies that a route does not have
 //	…Handlers          a type for each subject, in the file of its name: tenants, keys, restores, cells, plans, cluster, …
 //	lifecycle.go       what api/internal/lifecycle, which admits, counts and audits the request, is told about it
 //	json, ndjson       the result of a query; rows are copied as the service encoded them

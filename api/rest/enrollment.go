@@ -14,9 +14,6 @@ import (
 )
 
 func (h memberHandlers) listCertificates(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	return h.answerCertificates(c, members.Renewal{})
 }
 

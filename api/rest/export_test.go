@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/internal/share"
+	"github.com/hivellm/nexus/api/rest/openapi"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -23,6 +24,7 @@ type Route = route
 func (r route) Method() string             { return r.method }
 func (r route) Path() string               { return r.path }
 func (r route) Function() tenancy.Function { return r.function }
+func (r route) Doc() openapi.Operation     { return r.doc }
 func (r route) HasHandler() bool           { return r.handle != nil }
 
 func (s *Server) Echo() *echo.Echo              { return s.echo }

@@ -9,9 +9,6 @@ import (
 
 // index is GET /: the name and version of the node. Neo4j's clients, which use Basic authentication, also get its endpoints.
 func (s *Server) index(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	identity := types.Identity{Name: "nexus", Version: s.version, Node: s.nodeName}
 	if _, _, basic := c.request.BasicAuth(); basic || discoversWithoutKey(c.request) {
 		identity.Discovery = neo4jhttp.Discover(c.request, s.service.BoltAddress())
@@ -21,17 +18,11 @@ func (s *Server) index(c *call) error {
 
 // health is GET /health: the process is running.
 func (s *Server) health(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	return c.answer(http.StatusOK, types.Health{Status: "ok", Version: s.version, Node: s.nodeName, Stale: c.stale()})
 }
 
 // ready is GET /ready: whether the node should get traffic. Only operators see the Raft index (R6).
 func (s *Server) ready(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	readiness := s.service.Ready()
 	if reason := s.cells.Unready(); readiness.Ready && reason != "" {
 		readiness.Ready, readiness.Reason = false, reason

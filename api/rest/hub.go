@@ -37,6 +37,7 @@ const eventTimeout = 5 * time.Second
 // serveSigned runs a route that HiveHub signs instead of sending a key. The signature covers the body, so that is read first, by
 // anybody's request.
 func (s *Server) serveSigned(r route) echo.HandlerFunc {
+	inputs := inputsOf(&r, s.routes)
 	return func(c echo.Context) error {
 		if err := s.unverified.take(); err != nil {
 			return err
@@ -53,6 +54,10 @@ func (s *Server) serveSigned(r route) echo.HandlerFunc {
 		defer s.inFlight.release()
 		ctx, cancel := s.bound(c.Request().Context(), c, r)
 		defer cancel()
-		return r.handle(s, &call{context: ctx, body: data, request: c.Request(), response: c.Response(), echo: c})
+		request := &call{context: ctx, body: data, request: c.Request(), response: c.Response(), echo: c}
+		if err := inputs.check(request); err != nil {
+			return err
+		}
+		return r.handle(s, request)
 	}
 }

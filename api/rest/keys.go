@@ -60,9 +60,6 @@ func (h keyHandlers) listOfTenant(c *call) error {
 }
 
 func (c *call) answerKeys(list func(context.Context, tenancy.Principal) ([]tenancy.KeyRecord, error), otherCells []string) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	records, err := list(c.context, c.principal)
 	if err != nil {
 		return err
@@ -75,9 +72,6 @@ func (c *call) answerKeys(list func(context.Context, tenancy.Principal) ([]tenan
 }
 
 func (h keyHandlers) show(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	records, err := h.keys.List(c.context, c.principal)
 	if err != nil {
 		return err
@@ -190,13 +184,10 @@ func parseTime(o *body.Object, field, text string) int64 {
 }
 
 func (h keyHandlers) revoke(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	revoke := h.keys.Revoke
-	if force, err := c.query("force"); err != nil {
+	if force, err := c.boolQuery("force"); err != nil {
 		return err
-	} else if force == "true" {
+	} else if force {
 		revoke = h.keys.ForceRevoke
 	}
 	record, err := revoke(c.context, c.principal, c.parameter("id"))
@@ -232,14 +223,8 @@ func (h keyHandlers) adopt(c *call) error {
 	if err != nil {
 		return err
 	}
-	replaces, err := c.query("replaces")
-	if err != nil {
-		return err
-	}
-	from, err := c.query("from")
-	if err != nil {
-		return err
-	}
+	replaces := c.query("replaces")
+	from := c.query("from")
 	made, err := h.keys.Import(c.context, c.principal, keys.Imported{Record: c.body, Returning: returning, Own: own, Replaces: replaces, From: from})
 	if err != nil {
 		return err
@@ -275,9 +260,6 @@ func (h keyHandlers) listDerived(c *call) error { return c.answerKeys(h.keys.Lis
 
 // revokeDerived is DELETE /keys/derived/{id}.
 func (h keyHandlers) revokeDerived(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	record, err := h.keys.RevokeDerived(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err

@@ -31,15 +31,6 @@ func setRoute(c echo.Context, request *lifecycle.Request, r route) {
 	}
 }
 
-// database returns the parameter that names the request's database, and notes that for the audit record.
-func (c *call) database() (string, error) {
-	name, err := c.query("database")
-	if err == nil {
-		lifecycleOf(c.echo).SetDatabase(name)
-	}
-	return name, err
-}
-
 // finish ends a request that has been answered or cut off.
 func finish(c echo.Context, request *lifecycle.Request, credential string) {
 	if request.Principal.IsZero() && request.Err != nil && request.Err.Traits().Status == http.StatusUnauthorized {

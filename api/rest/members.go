@@ -33,9 +33,6 @@ func (h memberHandlers) remove(c *call) error {
 }
 
 func (h memberHandlers) step(c *call, status int, step func(context.Context, tenancy.Principal, string) (members.Drain, error)) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	d, err := step(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err

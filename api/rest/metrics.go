@@ -19,9 +19,6 @@ func newRegistry(service *api.Service) *prometheus.Registry {
 
 // metrics is GET /metrics, in Prometheus's text format.
 func (s *Server) metrics(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	serveMetrics(c, s.registry)
 	return nil
 }

@@ -1,11 +1,9 @@
 package rest
 
 import (
-	"cmp"
 	"net/http"
 
 	"github.com/hivellm/nexus/api/query"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph/cypher/migration"
@@ -20,11 +18,6 @@ func (migrationHandlers) From(s *Server) migrationHandlers {
 
 // apply is POST /migrations.
 func (h migrationHandlers) apply(c *call) error {
-	for _, name := range []string{"database", "dry_run", "baseline"} { // ignoring one would run the scripts where they should not
-		if c.echo.QueryParams().Has(name) {
-			return refusal.New(refusal.BadRequest, "%q belongs in the body of this request, not in its URL", name)
-		}
-	}
 	list := query.MigrationList{
 		Principal: c.principal, Load: c.load, Charge: &c.charge, RequestID: c.requestID, TraceID: c.traceID, Target: &lifecycleOf(c.echo).Database,
 	}
@@ -32,17 +25,16 @@ func (h migrationHandlers) apply(c *call) error {
 		o.Each("scripts", func(script *body.Object) {
 			list.Scripts = append(list.Scripts, types.MigrationScript{Name: script.RequiredText("name"), Text: script.RequiredText("text")})
 		})
-		list.Database = o.Text("database")
+		list.Database = o.Name("database")
 		list.Parameters = o.Map("parameters")
 		list.DryRun = o.Bool("dry_run")
 		list.Unordered = o.Bool("unordered")
-		if o.Has("baseline") { // an empty one, as from a variable that is not set, must not run the scripts
-			if list.Baseline = o.Text("baseline"); list.Baseline == "" {
-				o.Refuse("baseline", "is empty")
-			}
-		}
+		list.Baseline = o.Name("baseline")
 	})
 	if err != nil {
+		return err
+	}
+	if list.Database, err = c.databaseWith(list.Database); err != nil {
 		return err
 	}
 	report, err := h.migrations.Apply(c.context, list)
@@ -68,11 +60,7 @@ func (h migrationHandlers) recordOfTenant(c *call) error {
 }
 
 func (c *call) answerRecord(read func(database string) (record *migration.Record, empty bool, err error)) error {
-	database, err := c.query("database")
-	if err := cmp.Or(err, c.noBody()); err != nil {
-		return err
-	}
-	record, empty, err := read(database)
+	record, empty, err := read(c.query("database"))
 	if err != nil {
 		return err
 	}

@@ -22,6 +22,9 @@ func isNeo4j(c echo.Context) bool { return strings.HasPrefix(c.Request().URL.Pat
 // neo4j returns the handler of a route of Neo4j's HTTP interfaces.
 func neo4j(protocol neo4jhttp.Protocol, step neo4jhttp.Step) func(*Server, *call) error {
 	return func(s *Server, c *call) error {
+		if _, err := c.databaseWith(strings.ToLower(c.parameter("name"))); err != nil {
+			return err
+		}
 		exchange := &neo4jhttp.Exchange{
 			Service: s.service, Lifecycle: lifecycleOf(c.echo), Load: c.load, Request: c.request, Response: c.response,
 			Body: c.body, Database: c.parameter("name"), TxID: c.parameter("id"),

@@ -15,11 +15,7 @@ func (h databaseHandlers) createNode(c *call) error {
 	if err := c.fields(func(o *body.Object) { node = o.Whole() }); err != nil {
 		return err
 	}
-	request, err := c.nodeQuery()
-	if err != nil {
-		return err
-	}
-	made, err := sdk.CreateNode(c.context, h.service, request, node)
+	made, err := sdk.CreateNode(c.context, h.service, c.nodeQuery(), node)
 	if err != nil {
 		return err
 	}
@@ -29,18 +25,8 @@ func (h databaseHandlers) createNode(c *call) error {
 
 // findNode is GET /data/nodes/by-external-id.
 func (h databaseHandlers) findNode(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
-	id, err := c.query("external_id")
-	if err != nil {
-		return err
-	}
-	request, err := c.nodeQuery()
-	if err != nil {
-		return err
-	}
-	found, err := sdk.FindNode(c.context, h.service, request, id)
+	id := c.query("external_id")
+	found, err := sdk.FindNode(c.context, h.service, c.nodeQuery(), id)
 	if err != nil {
 		return err
 	}
@@ -49,10 +35,9 @@ func (h databaseHandlers) findNode(c *call) error {
 }
 
 // nodeQuery returns a request for package sdk to complete.
-func (c *call) nodeQuery() (statement.Request, error) {
-	database, err := c.database()
+func (c *call) nodeQuery() statement.Request {
 	return statement.Request{
-		Principal: c.principal, Database: database, ArrivedMs: c.arrivedMs, Since: c.since, Load: c.load, Charge: &c.charge,
+		Principal: c.principal, Database: c.database(), ArrivedMs: c.arrivedMs, Since: c.since, Load: c.load, Charge: &c.charge,
 		RequestID: c.requestID, TraceID: c.traceID,
-	}, err
+	}
 }

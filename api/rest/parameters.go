@@ -33,7 +33,9 @@ func parameterDescriptions() map[string]string {
 		hivehub.HeaderTimestamp: "When HiveHub sent the event. The signature covers it.",
 		hivehub.HeaderNonce:     "A text that no other event has. The signature covers it.",
 
-		"database":    "The name of one of the tenant's databases; without it, the default one.",
+		"database":    "The name of one of the tenant's databases; without it, the default one. If the body or the path names one too, both must agree.",
+		"scope":       "Binds the connection to one scope of the memory.",
+		"profile":     "Chooses the tools that are listed.",
 		"external_id": "The `external_id` with which the node was created.",
 		"cpu_seconds": fmt.Sprintf("Adds CPU, mutex and block profiles, which take so many seconds, from 1 to %d.", types.MaxCPUProfileSeconds),
 		"wait_ms":     "How long to wait if nothing has changed yet, at most 300000.",

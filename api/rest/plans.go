@@ -17,9 +17,6 @@ func planRowOf(r plans.Row) types.TenantPlan {
 }
 
 func (h planHandlers) list(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	overview, err := h.plans.List(c.context, c.principal)
 	if err != nil {
 		return err
@@ -60,9 +57,6 @@ func (h planHandlers) change(c *call) error {
 }
 
 func (h planHandlers) remove(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	if err := h.plans.Remove(c.context, c.principal, c.parameter("name")); err != nil {
 		return err
 	}

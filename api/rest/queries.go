@@ -22,9 +22,6 @@ func rowOfQuery(q activity.RunningQuery) types.Query {
 
 // list is GET /admin/queries: the running queries of all nodes.
 func (h queryHandlers) list(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	list, missing, err := h.activity.List(c.context, c.principal)
 	if err != nil {
 		return err
@@ -38,9 +35,6 @@ func (h queryHandlers) list(c *call) error {
 
 // show is GET /admin/queries/{id}.
 func (h queryHandlers) show(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	q, err := h.activity.Get(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
@@ -50,9 +44,6 @@ func (h queryHandlers) show(c *call) error {
 
 // kill is DELETE /admin/queries/{id}.
 func (h queryHandlers) kill(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	if err := h.activity.Kill(c.context, c.principal, c.parameter("id")); err != nil {
 		return err
 	}

@@ -13,9 +13,6 @@ import (
 
 // openAPI is GET /openapi.json.
 func (s *Server) openAPI(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	document, err := s.reference()
 	if err != nil {
 		return err

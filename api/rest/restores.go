@@ -56,9 +56,6 @@ func (c *call) restoreID(action string) (restores.ID, error) {
 }
 
 func (h restoreHandlers) list(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	list, err := h.restores.List(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err
@@ -75,9 +72,7 @@ func (h restoreHandlers) prepare(c *call) error {
 	plan := restores.Plan{Tenant: c.parameter("id")}
 	err := c.fields(func(o *body.Object) {
 		o.Decode(&request)
-		if o.Has("database") && request.Database == "" {
-			o.Refuse("database", "is empty: name the one to replace, or leave it out to replace all")
-		}
+		request.Database = o.Name("database")
 		plan.AsOfMs = parseTime(o, "as_of", request.AsOf)
 		for _, d := range request.Databases {
 			plan.Databases = append(plan.Databases, command.RestoreDatabase{
@@ -86,6 +81,9 @@ func (h restoreHandlers) prepare(c *call) error {
 			})
 		}
 	})
+	if err == nil {
+		request.Database, err = c.databaseWith(request.Database)
+	}
 	if err == nil {
 		err = completePlan(&plan, request)
 	}
@@ -179,9 +177,6 @@ func (h restoreHandlers) discard(c *call) error {
 	if err != nil {
 		return err
 	}
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	if err := h.restores.Discard(c.context, c.principal, id); err != nil {
 		return err
 	}
@@ -203,10 +198,10 @@ func (h restoreHandlers) importTenant(c *call) (err error) {
 
 // importPiece returns the database that a request names, and the piece in its body, nil if that is empty.
 func (c *call) importPiece() (database string, piece *restores.ImportPiece, err error) {
-	if database, err = c.database(); err == nil && len(c.body) > 0 {
+	if len(c.body) > 0 {
 		piece, err = restores.DecodeImportPiece(c.body)
 	}
-	return database, piece, err
+	return c.database(), piece, err
 }
 
 func (h restoreHandlers) copyRowOf(state restores.ImportState) types.Copy {

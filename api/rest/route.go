@@ -19,7 +19,7 @@ type route struct {
 	method, path string
 	function     tenancy.Function
 	handle       func(*Server, *call) error
-	// doc describes the route in /openapi.json, by the Go types of its bodies.
+	// doc describes the route in /openapi.json, by the Go types of its bodies. Requests may have only what it describes (strict.go).
 	doc openapi.Operation
 	// streams marks a route whose response may take long. Its handler sets the write deadlines.
 	streams bool
@@ -34,6 +34,8 @@ type route struct {
 	// ownUsage marks the route that shows a tenant its usage. A few such requests are served even when the rate is used
 	// up.
 	ownUsage bool
+	// repeats lists the URL parameters that may have several values.
+	repeats []string
 	// about finds the cell of an operator's request, unless its path names a tenant or a key (route.subjectOf).
 	about subject
 	// places marks a route that creates a tenant. Its subject places that in the cell which a header names.
@@ -55,12 +57,12 @@ type anyObject = map[string]any
 // routes is the table. With FunctionByPlan, the service checks the function that the query's plan needs.
 var routes = []route{
 	{method: http.MethodPost, path: "/cypher", function: tenancy.FunctionByPlan, handle: (*Server).cypher, streams: true, takesFiles: true, timed: true,
-		doc: openapi.Describe("cypher", "Run a query").Header(headerIdempotencyKey).Takes(types.CypherRequest{}).TakesMedia("multipart/form-data").Returns(200, types.QueryResult{}).ReturnsMedia(200, "application/x-ndjson")},
+		doc: openapi.Describe("cypher", "Run a query").Query("database").Header(headerIdempotencyKey).Takes(types.CypherRequest{}).TakesMedia("multipart/form-data").Returns(200, types.QueryResult{}).ReturnsMedia(200, "application/x-ndjson")},
 
 	{method: http.MethodPost, path: "/tx", function: tenancy.FunctionTx, handle: (*Server).beginTx,
-		doc: openapi.Describe("beginTransaction", "Begin a transaction").Takes(types.BeginRequest{}).Returns(201, types.Transaction{})},
+		doc: openapi.Describe("beginTransaction", "Begin a transaction").Query("database").Takes(types.BeginRequest{}).Returns(201, types.Transaction{})},
 	{method: http.MethodPost, path: "/tx/:id", function: tenancy.FunctionByPlan, handle: (*Server).txStatement, streams: true, takesFiles: true, timed: true,
-		doc: openapi.Describe("runStatement", "Run a query in a transaction").Takes(types.StatementRequest{}).TakesMedia("multipart/form-data").Returns(200, types.QueryResult{}).ReturnsMedia(200, "application/x-ndjson")},
+		doc: openapi.Describe("runStatement", "Run a query in a transaction").Query("database").Takes(types.StatementRequest{}).TakesMedia("multipart/form-data").Returns(200, types.QueryResult{}).ReturnsMedia(200, "application/x-ndjson")},
 	{method: http.MethodPost, path: "/tx/:id/commit", function: tenancy.FunctionTx, handle: (*Server).commitTx,
 		doc: openapi.Describe("commitTransaction", "Commit a transaction").Returns(200, types.Commit{})},
 	{method: http.MethodDelete, path: "/tx/:id", function: tenancy.FunctionTx, handle: (*Server).rollbackTx,
@@ -94,13 +96,13 @@ var routes = []route{
 		doc: openapi.Describe("findNode", "Find a node by its external id").RequiredQuery("external_id").Query("database").Returns(200, sdk.FoundNode{})},
 
 	{method: http.MethodPost, path: pathAgents, function: tenancy.FunctionAnyKey, handle: (*Server).agents, streams: true,
-		doc: openapi.Describe("mcp", "Send a message of the Model Context Protocol").Takes(anyObject{}).Returns(200, anyObject{}).Returns(202, nil).Returns(400, anyObject{})},
+		doc: openapi.Describe("mcp", "Send a message of the Model Context Protocol").Query(mcpParameters...).Takes(anyObject{}).Returns(200, anyObject{}).Returns(202, nil).Returns(400, anyObject{})},
 	{method: http.MethodGet, path: pathAgents, function: tenancy.FunctionAnyKey, handle: (*Server).agents,
-		doc: openapi.Describe("mcpStream", "Not supported: MCP is served without streams").Returns(405, nil)},
+		doc: openapi.Describe("mcpStream", "Not supported: MCP is served without streams").Query(mcpParameters...).Returns(405, nil)},
 	{method: http.MethodDelete, path: pathAgents, function: tenancy.FunctionAnyKey, handle: (*Server).agents,
-		doc: openapi.Describe("mcpEndSession", "Not supported: MCP is served without sessions").Returns(405, nil)},
+		doc: openapi.Describe("mcpEndSession", "Not supported: MCP is served without sessions").Query(mcpParameters...).Returns(405, nil)},
 
-	{method: http.MethodPost, path: "/ingest", function: tenancy.FunctionDataImport, handle: on(transferHandlers.ingest), streams: true, uploads: true, doc: describeIngest()},
+	{method: http.MethodPost, path: "/ingest", function: tenancy.FunctionDataImport, handle: on(transferHandlers.ingest), streams: true, uploads: true, repeats: ingestOptions(), doc: describeIngest()},
 	{method: http.MethodPost, path: "/ingest/check", function: tenancy.FunctionDataImport, handle: on(transferHandlers.checkImport),
 		doc: openapi.Describe("checkImport", "Check whether an import fits into the quotas").Query("database", "nodes", "relationships", "bytes").Returns(200, types.ImportTarget{})},
 	{method: http.MethodPost, path: "/ingest/steps", function: tenancy.FunctionDataImport, handle: on(transferHandlers.importStep), streams: true, uploads: true,
@@ -108,12 +110,12 @@ var routes = []route{
 	{method: http.MethodGet, path: "/export", function: tenancy.FunctionDataExport, handle: on(transferHandlers.export), streams: true, doc: describeExport()},
 
 	{method: http.MethodPost, path: "/changes", function: tenancy.FunctionDataExport, handle: on(changeHandlers.read), streams: true, waits: true,
-		doc: openapi.Describe("readChanges", "Read the changes of a database after a cursor, or wait for the next").Takes(types.ChangesRequest{}).Returns(200, types.ChangePage{})},
+		doc: openapi.Describe("readChanges", "Read the changes of a database after a cursor, or wait for the next").Query("database").Takes(types.ChangesRequest{}).Returns(200, types.ChangePage{})},
 	{method: http.MethodGet, path: "/admin/changes", function: tenancy.FunctionTenantRead, handle: on(changeHandlers.list), streams: true, waits: true,
 		doc: openapi.Describe("listChangedDatabases", "List the databases of a cell that have changed after a position, or wait for the next").Query("after", "wait_ms").Returns(200, types.ChangedDatabases{})},
 
 	{method: http.MethodPost, path: "/migrations", function: tenancy.FunctionSchemaWrite, handle: on(migrationHandlers.apply), streams: true,
-		doc: openapi.Describe("migrate", "Apply the scripts of a list that the database lacks").Takes(types.MigrationRequest{}).Returns(200, types.MigrationReport{})},
+		doc: openapi.Describe("migrate", "Apply the scripts of a list that the database lacks").Query("database").Takes(types.MigrationRequest{}).Returns(200, types.MigrationReport{})},
 	{method: http.MethodGet, path: "/migrations", function: tenancy.FunctionSchemaRead, handle: on(migrationHandlers.record),
 		doc: openapi.Describe("getMigrations", "Show the record of migrations").Query("database").Returns(200, types.MigrationRecord{})},
 
@@ -275,7 +277,7 @@ var routes = []route{
 	{method: http.MethodGet, path: "/admin/tenants/:id/restores", function: tenancy.FunctionTenantRead, handle: on(restoreHandlers.list),
 		doc: openapi.Describe("listRestores", "List a tenant's prepared and replaced databases").Returns(200, types.RestoreList{})},
 	{method: http.MethodPost, path: "/admin/tenants/:id/restores", function: tenancy.FunctionTenantWrite, handle: on(restoreHandlers.prepare),
-		doc: openapi.Describe("prepareRestore", "Begin a restore in place").Takes(types.RestoreRequest{}).Returns(201, types.Restore{})},
+		doc: openapi.Describe("prepareRestore", "Begin a restore in place").Query("database").Takes(types.RestoreRequest{}).Returns(201, types.Restore{})},
 	{method: http.MethodPost, path: "/admin/tenants/:id/restores/:restore/import", function: tenancy.FunctionTenantWrite, handle: on(restoreHandlers.fill),
 		doc: openapi.Describe("fillRestore", "Import a chunk into a prepared database").Query("database").TakesMedia(mediaBinary).Returns(200, types.Copy{})},
 	{method: http.MethodPost, path: "/admin/tenants/:id/restores/:restore/swap", function: tenancy.FunctionTenantWrite, handle: on(restoreHandlers.swap),

@@ -10,13 +10,7 @@ import (
 
 // readSchema reads the schema of the database in the query parameter.
 func (h databaseHandlers) readSchema(c *call) (api.Schema, error) {
-	if err := c.noBody(); err != nil {
-		return api.Schema{}, err
-	}
-	database, err := c.database()
-	if err != nil {
-		return api.Schema{}, err
-	}
+	database := c.database()
 	return h.service.Schema(c.context, c.principal, database)
 }
 
@@ -57,13 +51,7 @@ func (h databaseHandlers) schemaIndexes(c *call) error {
 
 // stats is GET /stats. Its objects are sorted by name.
 func (h databaseHandlers) stats(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
-	database, err := c.database()
-	if err != nil {
-		return err
-	}
+	database := c.database()
 	stats, err := h.service.Stats(c.context, c.principal, database)
 	if err != nil {
 		return err

@@ -33,6 +33,10 @@ func appendSummary(dst []byte, s statement.Summary) []byte {
 		dst = append(dst, `,"bookmark":`...)
 		dst = value.AppendJSONString(dst, s.Bookmark)
 	}
+	if s.More.DatabaseID != "" {
+		dst = append(dst, `,"database_id":`...)
+		dst = value.AppendJSONString(dst, s.More.DatabaseID)
+	}
 	dst = append(dst, `,"node":`...)
 	dst = value.AppendJSONString(dst, s.Node)
 	dst = append(dst, `,"leader":`...)

@@ -34,13 +34,7 @@ func (h tenantHandlers) rowOf(a tenancy.Account) types.Tenant {
 }
 
 func (h tenantHandlers) list(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
-	name, err := c.query("name")
-	if err != nil {
-		return err
-	}
+	name := c.query("name")
 	after, limit, err := c.tenantPage()
 	var accounts []tenancy.Account
 	more := false
@@ -80,10 +74,7 @@ func (h tenantHandlers) list(c *call) error {
 
 // tenantPage returns the query parameters after and limit, zero if absent.
 func (c *call) tenantPage() (after tenancy.ID, limit int, err error) {
-	text, err := c.query("after")
-	if err != nil {
-		return after, 0, err
-	}
+	text := c.query("after")
 	if text != "" {
 		if after, err = tenancy.ParseID(text); err != nil {
 			return after, 0, refusal.New(refusal.BadRequest, `"after" must be the id of a tenant, such as "next" of the page before`)
@@ -135,9 +126,6 @@ func (h tenantHandlers) create(c *call) error {
 }
 
 func (h tenantHandlers) show(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	get := h.tenants.Get
 	if deleted, err := c.boolQuery("deleted"); err != nil {
 		return err
@@ -182,16 +170,10 @@ func (h tenantHandlers) suspend(c *call) error { return h.setStatus(c, tenancy.S
 func (h tenantHandlers) resume(c *call) error { return h.setStatus(c, tenancy.StatusActive) }
 
 func (h tenantHandlers) setStatus(c *call, status tenancy.AccountStatus) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	return h.change(c, tenants.Change{ID: c.parameter("id"), Status: &status})
 }
 
 func (h tenantHandlers) remove(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	if err := h.tenants.Delete(c.context, c.principal, c.parameter("id")); err != nil {
 		return err
 	}

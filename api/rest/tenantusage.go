@@ -56,9 +56,6 @@ func usageRowOf(found tenants.Usage) types.Usage {
 
 // ownUsage is GET /cluster/stats/self.
 func (h tenantHandlers) ownUsage(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	found, err := h.tenants.OwnUsage(c.context, c.principal)
 	if err != nil {
 		return err
@@ -68,9 +65,6 @@ func (h tenantHandlers) ownUsage(c *call) error {
 
 // usage is GET /admin/tenants/{id}/usage: any tenant's usage, with earlier months, for operators.
 func (h tenantHandlers) usage(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	found, err := h.tenants.Usage(c.context, c.principal, c.parameter("id"))
 	if err != nil {
 		return err

@@ -18,19 +18,10 @@ func (topHandlers) From(s *Server) topHandlers { return topHandlers{s.service.To
 
 // page is GET /admin/top.
 func (h topHandlers) page(c *call) (err error) {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	var request types.TopRequest
-	if request.Sort, err = c.query("sort"); err != nil {
-		return err
-	}
-	if request.After, err = c.query("after"); err != nil {
-		return err
-	}
-	if request.Search, err = c.query("search"); err != nil {
-		return err
-	}
+	request.Sort = c.query("sort")
+	request.After = c.query("after")
+	request.Search = c.query("search")
 	if request.Limit, err = c.limit(); err != nil {
 		return err
 	}
@@ -43,9 +34,6 @@ func (h topHandlers) page(c *call) (err error) {
 
 // rank is GET /admin/top/queries.
 func (h queryHandlers) rank(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	limit, err := c.limit()
 	if err != nil {
 		return err
@@ -59,9 +47,6 @@ func (h queryHandlers) rank(c *call) error {
 
 // metrics is GET /metrics/tenants, in Prometheus's text format.
 func (h topHandlers) metrics(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	count, err := c.limit()
 	switch {
 	case err != nil:
@@ -85,9 +70,9 @@ func (uncheckedCollector) Describe(chan<- *prometheus.Desc) {}
 
 // limit returns the query parameter limit, 0 if absent.
 func (c *call) limit() (int, error) {
-	text, err := c.query("limit")
-	if err != nil || text == "" {
-		return 0, err
+	text := c.query("limit")
+	if text == "" {
+		return 0, nil
 	}
 	limit, err := strconv.Atoi(text)
 	if err != nil || limit < 1 {

@@ -3,7 +3,6 @@ package rest
 import (
 	"cmp"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -31,16 +30,16 @@ func (transferHandlers) From(s *Server) transferHandlers {
 	return transferHandlers{s.service.Transfers(), s.maxBodyBytes}
 }
 
-// ingestParameters are those of POST /ingest beside source.Options.
-var ingestParameters = []string{"database", "dry_run", "on_error", "step_size"}
-
-var exportParameters = []string{"database", "format", "only"}
+// ingestOptions returns the parameters of POST /ingest that package source checks.
+func ingestOptions() (names []string) {
+	for _, option := range source.Options {
+		names = append(names, strings.ReplaceAll(option.Name, "-", "_"))
+	}
+	return names
+}
 
 func describeIngest() openapi.Operation {
-	o := openapi.Describe("ingest", "Import CSV, JSON Lines, a Cypher script or GraphML").Header(headerIdempotencyKey).Query(ingestParameters...)
-	for _, option := range source.Options {
-		o = o.Query(strings.ReplaceAll(option.Name, "-", "_"))
-	}
+	o := openapi.Describe("ingest", "Import CSV, JSON Lines, a Cypher script or GraphML").Header(headerIdempotencyKey).Query("database", "dry_run", "on_error", "step_size").Query(ingestOptions()...)
 	for _, format := range export.Formats {
 		o = o.TakesMedia(format.MediaType)
 	}
@@ -48,7 +47,7 @@ func describeIngest() openapi.Operation {
 }
 
 func describeExport() openapi.Operation {
-	o := openapi.Describe("exportDatabase", "Export a database").Query(exportParameters...)
+	o := openapi.Describe("exportDatabase", "Export a database").Query("database", "format", "only")
 	for _, format := range export.Formats {
 		o = o.ReturnsMedia(http.StatusOK, format.MediaType)
 	}
@@ -56,19 +55,16 @@ func describeExport() openapi.Operation {
 }
 
 // transfer reads what all routes of this file have in common.
-func (c *call) transfer() (bulk.Transfer, error) {
-	database, err := c.database()
-	key, keyErr := c.idempotencyKey()
-	return bulk.Transfer{Principal: c.principal, Database: database, IdempotencyKey: key, Charge: &c.charge}, cmp.Or(err, keyErr)
+func (c *call) transfer() bulk.Transfer {
+	return bulk.Transfer{Principal: c.principal, Database: c.database(), IdempotencyKey: c.idempotencyKey(), Charge: &c.charge}
 }
 
 // parsed reads a query parameter into a variable, which an absent one leaves as it is.
-func parsed[T any](c *call, name string, into *T, parse func(string) (T, error)) error {
-	text, err := c.query(name)
-	if err != nil || !c.request.URL.Query().Has(name) {
-		return err
+func parsed[T any](c *call, name string, into *T, parse func(string) (T, error)) (err error) {
+	if !c.parameters.Has(name) {
+		return nil
 	}
-	if *into, err = parse(text); err != nil {
+	if *into, err = parse(c.query(name)); err != nil {
 		return refusal.New(refusal.BadRequest, "The query parameter %s is invalid: %v", name, err)
 	}
 	return nil
@@ -77,17 +73,14 @@ func parsed[T any](c *call, name string, into *T, parse func(string) (T, error))
 // ingest is POST /ingest.
 func (h transferHandlers) ingest(c *call) error {
 	in := bulk.Ingestion{Load: c.load, Options: source.Given{}}
-	t, err := c.transfer()
-	err = cmp.Or(err, parsed(c, "dry_run", &in.DryRun, func(text string) (bool, error) { return strconv.ParseBool(cmp.Or(text, "true")) }),
+	t := c.transfer()
+	err := cmp.Or(parsed(c, "dry_run", &in.DryRun, func(text string) (bool, error) { return strconv.ParseBool(cmp.Or(text, "true")) }),
 		parsed(c, "on_error", &in.Skip, transfer.ParseOnError), parsed(c, "step_size", &in.StepSize, transfer.ParseStepSize))
 	if err != nil {
 		return err
 	}
-	if strings.Contains(c.request.URL.RawQuery, ";") { // net/url would drop the parameter
-		return refusal.New(refusal.BadRequest, "A semicolon in a query parameter must be written %%3B")
-	}
-	for name, values := range c.request.URL.Query() {
-		if !slices.Contains(ingestParameters, name) {
+	for _, name := range ingestOptions() {
+		if values := c.parameters[name]; values != nil {
 			in.Options[strings.ReplaceAll(name, "_", "-")] = values
 		}
 	}
@@ -126,8 +119,8 @@ func (c *call) allowDelivery() {
 func (h transferHandlers) checkImport(c *call) error {
 	var growth tenancy.Usage
 	count := func(text string) (uint64, error) { return strconv.ParseUint(text, 10, 60) }
-	t, err := c.transfer()
-	err = cmp.Or(err, c.noBody(), parsed(c, "nodes", &growth.Nodes, count), parsed(c, "relationships", &growth.Relationships, count), parsed(c, "bytes", &growth.Bytes, count))
+	t := c.transfer()
+	err := cmp.Or(parsed(c, "nodes", &growth.Nodes, count), parsed(c, "relationships", &growth.Relationships, count), parsed(c, "bytes", &growth.Bytes, count))
 	if err != nil {
 		return err
 	}
@@ -141,8 +134,8 @@ func (h transferHandlers) checkImport(c *call) error {
 // importStep is POST /ingest/steps.
 func (h transferHandlers) importStep(c *call) error {
 	var one step.Step
-	t, err := c.transfer()
-	err = cmp.Or(err, parsed(c, "on_error", &one.Skip, transfer.ParseOnError), parsed(c, "more", &one.More, strconv.ParseBool), parsed(c, "number", &one.Number, func(text string) (uint32, error) {
+	t := c.transfer()
+	err := cmp.Or(parsed(c, "on_error", &one.Skip, transfer.ParseOnError), parsed(c, "more", &one.More, strconv.ParseBool), parsed(c, "number", &one.Number, func(text string) (uint32, error) {
 		n, err := strconv.ParseUint(text, 10, 32)
 		return uint32(n), err
 	}))
@@ -164,19 +157,11 @@ func (h transferHandlers) importStep(c *call) error {
 
 // export is GET /export. An error after the first bytes closes the connection.
 func (h transferHandlers) export(c *call) error {
-	t, err := c.transfer()
-	format, formatErr := c.query("format")
-	only, onlyErr := c.query("only")
-	what, whatErr := export.New(format, only)
-	if err := cmp.Or(err, formatErr, onlyErr, whatErr); err != nil {
+	what, err := export.New(c.query("format"), c.query("only"))
+	if err != nil {
 		return err
 	}
-	for name := range c.request.URL.Query() {
-		if !slices.Contains(exportParameters, name) {
-			return refusal.New(refusal.BadRequest, "An export has the query parameters %s, not %.40q", strings.Join(exportParameters, ", "), name)
-		}
-	}
-	items, err := h.transfers.Export(c.context, t, what, download{c, what.Format})
+	items, err := h.transfers.Export(c.context, c.transfer(), what, download{c, what.Format})
 	lifecycleOf(c.echo).Rows = int64(items)
 	return err
 }

@@ -18,7 +18,7 @@ const maxIdleMs = 1 << 40
 func (s *Server) beginTx(c *call) error {
 	var spec transaction.TxSpec
 	err := c.optionalFields(func(o *body.Object) {
-		spec.Database, spec.Bookmark = o.Text("database"), o.Text("bookmark")
+		spec.Database, spec.Bookmark = o.Name("database"), o.Text("bookmark")
 		spec.Idle = time.Duration(o.Integer("timeout_ms", 1, maxIdleMs)) * time.Millisecond
 		spec.Locks = o.Bool("locks")
 		switch mode := o.Text("access_mode"); mode {
@@ -29,6 +29,9 @@ func (s *Server) beginTx(c *call) error {
 			o.Refuse("access_mode", "must be \"read\" or \"write\"")
 		}
 	})
+	if err == nil {
+		spec.Database, err = c.databaseWith(spec.Database)
+	}
 	if err != nil {
 		return err
 	}
@@ -43,11 +46,14 @@ func (s *Server) beginTx(c *call) error {
 // txStatement is POST /tx/{id}: it runs a statement and returns its rows as JSON or NDJSON.
 func (s *Server) txStatement(c *call) error {
 	input, uploads, err := c.queryBody(s.bodyLimit(c.echo))
+	if err == nil {
+		input.Database, err = c.databaseWith(input.Database)
+	}
 	if err != nil {
 		return err
 	}
-	if input.MaxStalenessMs != 0 {
-		return refusal.New(refusal.BadRequest, "A statement in a transaction does not support max_staleness_ms")
+	if input.MaxStalenessMs != 0 || input.DatabaseID != "" {
+		return refusal.New(refusal.BadRequest, "A statement in a transaction does not support max_staleness_ms or database_id")
 	}
 	if len(c.request.Header.Values(headerIdempotencyKey)) > 0 {
 		return refusal.New(refusal.BadRequest, "A statement in a transaction does not support Idempotency-Key; a commit can be repeated without one")
@@ -81,9 +87,6 @@ func (s *Server) txStatement(c *call) error {
 
 // commitTx is POST /tx/{id}/commit.
 func (s *Server) commitTx(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	done, err := s.service.Transactions().Commit(c.context, c.principal, c.parameter("id"), c.arrivedMs)
 	if err != nil {
 		return err
@@ -93,9 +96,6 @@ func (s *Server) commitTx(c *call) error {
 
 // rollbackTx is DELETE /tx/{id}.
 func (s *Server) rollbackTx(c *call) error {
-	if err := c.noBody(); err != nil {
-		return err
-	}
 	if err := s.service.Transactions().Rollback(c.context, c.principal, c.parameter("id")); err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ type CypherRequest struct {
 	StatementRequest
 	Consistency    Consistency `json:"consistency,omitempty" enum:"strong,bookmark,local" doc:"By default bookmark if one is given, else strong."`
 	Bookmark       string      `json:"bookmark,omitempty" doc:"The bookmark of an earlier result."`
+	DatabaseID     string      `json:"database_id,omitempty" doc:"The database_id of an earlier result. The query fails with CONFLICT unless the database still has this id."`
 	MaxStalenessMs int64       `json:"max_staleness_ms,omitempty" doc:"The greatest age that a local read accepts."`
 }
 
@@ -43,6 +44,7 @@ type QueryResult struct {
 type QuerySummary struct {
 	Stats           QueryStats     `json:"stats" doc:"What the query changed."`
 	Bookmark        string         `json:"bookmark,omitempty" doc:"Marks the state that the query saw or made. Absent in a transaction."`
+	DatabaseID      string         `json:"database_id,omitempty" doc:"The id of the database on which the query ran. It changes when that is replaced, or dropped and created again. Absent in a transaction, and before feature level 24."`
 	Node            string         `json:"node" doc:"The name of the node that ran the query."`
 	Leader          *string        `json:"leader" doc:"The leader's name; null if none is known."`
 	Consistency     Consistency    `json:"consistency,omitempty" enum:"strong,bookmark,local" doc:"The level at which the query read."`

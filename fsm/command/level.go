@@ -100,6 +100,8 @@ const (
 	LevelOutdatedValidations = 23
 	// LevelIncompleteImports lets a cell that leaves its service delete the lost tenants whose import has not ended.
 	LevelIncompleteImports = 23
+	// LevelDatabaseIDs says that every node checks the id that a query expects of its database. Apply decides as before.
+	LevelDatabaseIDs = 24
 
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 24

@@ -35,9 +35,6 @@ func (a *Admin) List(registry *fsm.Registry, p tenancy.Principal) ([]Info, error
 	return list, nil
 }
 
-// RecordsKeys reports whether the cluster's feature level has idempotency keys for creating and dropping databases.
-func (a *Admin) RecordsKeys() bool { return a.config.Machine.Features().CheckCopies() == nil }
-
 // CreatedAtMs returns when one of the principal's databases was created, as far as this node knows; 0 if it has none.
 func (a *Admin) CreatedAtMs(p tenancy.Principal, name string) int64 {
 	database, _ := admission.FindDatabaseFor(a.config.Machine.Registry(), p, name)

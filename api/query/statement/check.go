@@ -67,6 +67,17 @@ func (pr *Preparer) checkFormat(format answer.Format) error {
 // ErrBoltNotReady rejects a request that a node of the previous release could not serve.
 var ErrBoltNotReady = refusal.New(refusal.NotReady, "Bolt is unavailable until an operator completes the cluster's upgrade with nexus upgrade finalize")
 
+// checkDatabaseID refuses an expected id that Run.ResolveAgain would not check.
+func (pr *Preparer) checkDatabaseID(r *Run) error {
+	switch {
+	case r.Input.DatabaseID == "":
+		return nil
+	case r.System || r.Query.Kind() == cypher.KindDatabase:
+		return refusal.New(refusal.BadRequest, "database_id is for a query on a database's data or schema, not for the system database or a command on databases")
+	}
+	return pr.machine.Features().CheckDatabaseIDs()
+}
+
 // checkOptions validates the consistency level and the idempotency key of a request.
 func checkOptions(request Request, query *cypher.Query) error {
 	switch request.Consistency {

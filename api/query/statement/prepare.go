@@ -111,6 +111,9 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	if r.System = homeless || IsSystem(request.Principal.Binding().Resolve(request.Database), err); err != nil && !r.System {
 		return nil, nil, err
 	}
+	if err := pr.checkDatabaseID(r); err != nil {
+		return nil, nil, err
+	}
 	if err := checkZeroLimits(account.Limits); err != nil {
 		return nil, nil, err
 	}

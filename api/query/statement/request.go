@@ -35,7 +35,9 @@ type Request struct {
 	// Parameters maps names to values; nil = none.
 	Parameters *value.Map
 	// Database is the name that the client gave; "" = default.
-	Database    string
+	Database string
+	// DatabaseID, unless it is "", is the id that the database must have when the query runs.
+	DatabaseID  string
 	Consistency Consistency
 	Bookmark    string
 	// MaxStaleness bounds the age of a local read; 0 = the node's auth.max_staleness, which is also the maximum.
@@ -144,4 +146,15 @@ type Summary struct {
 	Databases int `msgpack:"-"`
 	// Effect is what the query does. The node that received the request sets it.
 	Effect cypher.Effect `msgpack:"-"`
+
+	More SummaryMore `msgpack:"-"`
 }
+
+// SummaryMore holds the fields that the previous release does not know.
+type SummaryMore struct {
+	// DatabaseID is the id of the database on which a query outside of a transaction ran; "" if there is none to send back.
+	DatabaseID string
+}
+
+// Extension implements wire.Extended.
+func (s *Summary) Extension() any { return &s.More }

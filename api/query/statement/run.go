@@ -3,9 +3,11 @@ package statement
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/internal/querystats"
 	"github.com/hivellm/nexus/api/lane"
@@ -67,8 +69,31 @@ func (r *Run) Place() fsm.Place {
 }
 
 // ResolveAgain looks up the run's database by its name again, since a restore may have replaced it while the run waited. It
-// returns fsm.ErrDatabaseUnknown if the database is gone.
+// returns fsm.ErrDatabaseUnknown if the database is gone, and a conflict if it lacks the id that the request expects. The run then reads
+// or writes that very database, or fails, so the check holds for its effect.
 func (r *Run) ResolveAgain() error {
+	if err := r.followName(); err != nil {
+		return err
+	}
+	if expected := r.Input.DatabaseID; expected != "" && expected != r.DatabaseID() {
+		return &refusal.Error{
+			Code: refusal.Conflict, Hint: "read the data again",
+			Detail: fmt.Sprintf("The database %q does not have the id %.32q: it was replaced, or dropped and created again. Nothing was changed", r.Database.Name, expected),
+		}
+	}
+	return nil
+}
+
+// DatabaseID returns the id of the run's database. It is "" for the system database, and while a node may be unable to check ids.
+func (r *Run) DatabaseID() string {
+	machine := r.server.preparer.machine
+	if r.System || machine.Features().CheckDatabaseIDs() != nil {
+		return ""
+	}
+	return databases.ID(machine.Registry(), r.Place())
+}
+
+func (r *Run) followName() error {
 	registry := r.server.preparer.machine.Registry()
 	if registry == r.registry || r.System {
 		return nil

@@ -14,6 +14,7 @@ type Cypher struct {
 	Query          string
 	Parameters     *value.Map
 	Database       string
+	DatabaseID     string
 	Consistency    string
 	Bookmark       string
 	MaxStalenessMs int64
@@ -31,7 +32,8 @@ func ParseCypher(data []byte, interrupt func() error) (Cypher, error) {
 	}
 	c := Cypher{
 		Query:          o.RequiredText("query"),
-		Database:       o.Text("database"),
+		Database:       o.Name("database"),
+		DatabaseID:     o.Name("database_id"),
 		Consistency:    o.Text("consistency"),
 		Bookmark:       o.Text("bookmark"),
 		MaxStalenessMs: o.Integer("max_staleness_ms", 1, maxMs),

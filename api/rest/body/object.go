@@ -133,6 +133,15 @@ func (o *Object) RequiredText(field string) string {
 	return text
 }
 
+// Name reads a string that may be absent, but not empty. An empty one, as from a variable that is not set, must not select a default.
+func (o *Object) Name(field string) string {
+	text := o.Text(field)
+	if text == "" && o.Has(field) {
+		o.Refuse(field, "is empty: give it a value, or leave it out")
+	}
+	return text
+}
+
 // OptionalText reads a string, nil if absent.
 func (o *Object) OptionalText(field string) *string {
 	if !o.Has(field) {

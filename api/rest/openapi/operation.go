@@ -4,6 +4,12 @@ import "slices"
 
 const mediaJSON = "application/json"
 
+// The places of parameters.
+const (
+	InQuery  = "query"
+	InHeader = "header"
+)
+
 // Operation describes what a route takes and returns. Its methods return a changed copy.
 type Operation struct {
 	id, summary string
@@ -34,13 +40,13 @@ type content struct {
 func Describe(id, summary string) Operation { return Operation{id: id, summary: summary} }
 
 // Query adds optional query parameters.
-func (o Operation) Query(names ...string) Operation { return o.with("query", false, names) }
+func (o Operation) Query(names ...string) Operation { return o.with(InQuery, false, names) }
 
 // RequiredQuery adds query parameters that must be given.
-func (o Operation) RequiredQuery(names ...string) Operation { return o.with("query", true, names) }
+func (o Operation) RequiredQuery(names ...string) Operation { return o.with(InQuery, true, names) }
 
 // Header adds optional request headers.
-func (o Operation) Header(names ...string) Operation { return o.with("header", false, names) }
+func (o Operation) Header(names ...string) Operation { return o.with(InHeader, false, names) }
 
 func (o Operation) with(in string, required bool, names []string) Operation {
 	for _, name := range names {
@@ -90,3 +96,16 @@ func (o Operation) FailsWith(sample any, statuses ...int) Operation {
 	}
 	return o
 }
+
+// Parameters returns the names of the parameters in a place.
+func (o Operation) Parameters(in string) (names []string) {
+	for _, p := range o.parameters {
+		if p.In == in {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
+
+// TakesBody reports whether the operation has a request body.
+func (o Operation) TakesBody() bool { return len(o.requests) > 0 }

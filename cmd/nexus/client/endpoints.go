@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"crypto/tls"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -52,4 +53,14 @@ func (c *Client) reconnect(bases ...string) *Client {
 		panic(err)
 	}
 	return copied
+}
+
+// Path returns a path with the query parameters that have a value. Nodes refuse an empty one.
+func Path(path string, parameters url.Values) string {
+	given := maps.Clone(parameters)
+	maps.DeleteFunc(given, func(name string, _ []string) bool { return parameters.Get(name) == "" })
+	if len(given) == 0 {
+		return path
+	}
+	return path + "?" + given.Encode()
 }

@@ -51,7 +51,9 @@ func (r *Remote) HasMigrations(ctx context.Context) (bool, error) {
 
 func (r *Remote) check(ctx context.Context, growth tenancy.Usage) (types.ImportTarget, error) {
 	var answer types.ImportTarget
-	path := fmt.Sprintf("/ingest/check?database=%s&nodes=%d&relationships=%d&bytes=%d", url.QueryEscape(r.Database), growth.Nodes, growth.Relationships, growth.Bytes)
+	path := client.Path("/ingest/check", url.Values{
+		"database": {r.Database}, "nodes": {fmt.Sprint(growth.Nodes)}, "relationships": {fmt.Sprint(growth.Relationships)}, "bytes": {fmt.Sprint(growth.Bytes)},
+	})
 	err := r.post(ctx, path, nil, &answer, tooFast)
 	return answer, err
 }
@@ -67,7 +69,7 @@ func (r *Remote) Query(ctx context.Context, text string) ([]byte, error) {
 
 // Write implements transfer.Target.
 func (r *Remote) Write(ctx context.Context, s step.Step) (receipt step.Receipt, err error) {
-	path := fmt.Sprintf("/ingest/steps?database=%s&number=%d", url.QueryEscape(r.Database), s.Number)
+	path := client.Path("/ingest/steps", url.Values{"database": {r.Database}, "number": {fmt.Sprint(s.Number)}})
 	if s.More {
 		path += "&more=true"
 	}

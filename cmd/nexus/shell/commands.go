@@ -85,7 +85,7 @@ func (s *Session) findDatabase(ctx context.Context, name string) error {
 	if name == "system" {
 		return nil
 	}
-	_, err := s.Cluster.Do(ctx, http.MethodGet, "/schema/labels?database="+url.QueryEscape(name), nil)
+	_, err := s.Cluster.Do(ctx, http.MethodGet, client.Path("/schema/labels", url.Values{"database": {name}}), nil)
 	if notAllowed(err) {
 		_, err = s.Cluster.Do(ctx, http.MethodPost, "/cypher", Query{Text: "EXPLAIN RETURN 1", Database: name})
 	}

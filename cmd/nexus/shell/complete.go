@@ -14,6 +14,7 @@ import (
 	"github.com/reeflective/readline"
 
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 )
 
@@ -21,7 +22,7 @@ import (
 const completionTimeout = 2 * time.Second
 
 func (s *Session) schema(ctx context.Context) (found types.Schema, err error) {
-	err = s.Cluster.Into(ctx, http.MethodGet, "/schema?database="+url.QueryEscape(s.Database), nil, &found)
+	err = s.Cluster.Into(ctx, http.MethodGet, client.Path("/schema", url.Values{"database": {s.Database}}), nil, &found)
 	return found, err
 }
 

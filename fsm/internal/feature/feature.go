@@ -243,3 +243,11 @@ func (l Level) Gates() graph.DraftLimits {
 		NoPropertyLists:   !l.SetsPropertyLists(),
 	}
 }
+
+// CheckDatabaseIDs returns a *LevelError unless all nodes check the id that a query expects of its database.
+func (l Level) CheckDatabaseIDs() error {
+	if has := uint32(l); has < command.LevelDatabaseIDs {
+		return &LevelError{What: "queries with a database_id", Needs: command.LevelDatabaseIDs, Has: has}
+	}
+	return nil
+}

@@ -9,13 +9,13 @@ import (
 // Describe describes a route in /openapi.json.
 func (p Protocol) Describe(step Step, id, summary string) openapi.Operation {
 	if p == Query {
-		o := openapi.Describe(id, summary+" (Neo4j's Query API)").FailsWith(neo4jErrors{}, http.StatusNotAcceptable)
+		o := openapi.Describe(id, summary+" (Neo4j's Query API)").Query("database").FailsWith(neo4jErrors{}, http.StatusNotAcceptable)
 		if step == Rollback {
 			return o.Returns(http.StatusOK, nil)
 		}
 		return o.Takes(neo4jQueryRequest{}).TakesMedia(typedMedia...).Returns(http.StatusAccepted, neo4jQueryResult{}).ReturnsMedia(http.StatusAccepted, typedMedia...)
 	}
-	o := openapi.Describe(id, summary+" (Neo4j's transactional HTTP API)").FailsWith(neo4jResults{}, http.StatusNotAcceptable).Returns(http.StatusOK, neo4jResults{})
+	o := openapi.Describe(id, summary+" (Neo4j's transactional HTTP API)").Query("database").FailsWith(neo4jResults{}, http.StatusNotAcceptable).Returns(http.StatusOK, neo4jResults{})
 	if step != Rollback {
 		o = o.Takes(neo4jStatements{})
 	}

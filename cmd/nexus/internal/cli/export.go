@@ -43,7 +43,7 @@ func (p *program) exportCommand() *cobra.Command {
 				return err
 			}
 			query := url.Values{"database": {database}, "format": {what.Name}, "only": {only}}
-			err = cluster.DownloadResponse(c.Context(), "/export?"+query.Encode(), func(response *http.Response) error {
+			err = cluster.DownloadResponse(c.Context(), client.Path("/export", query), func(response *http.Response) error {
 				if err := p.saveExport(path, response.Body); err != nil {
 					return fmt.Errorf("the export is not complete: %w", err)
 				}

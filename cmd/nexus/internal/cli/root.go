@@ -109,6 +109,9 @@ func (p *program) root() *cobra.Command {
 			if p.cell != "" && c.Parent() == c.Root() && slices.Contains([]string{"query", "shell", "mcp", "import", "export", "changes"}, c.Name()) {
 				return usage("--cell is for operators' commands: a tenant's key finds its own cell")
 			}
+			if flag := c.Flags().Lookup("database"); flag != nil && flag.Changed && strings.TrimSpace(flag.Value.String()) == "" {
+				return usage("--database is empty: give it a value, or leave it out")
+			}
 			p.began = true
 			return checkPaths(c, arguments)
 		},
