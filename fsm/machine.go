@@ -12,7 +12,6 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/notify"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/fsm/snapshot"
@@ -142,12 +141,6 @@ func (m *Machine) Epoch() uint32 { return m.published.Load().cluster.epoch }
 
 // FeatureLevel returns the cluster's feature level, which determines the commands that the leader may propose (R17).
 func (m *Machine) FeatureLevel() uint32 { return m.published.Load().cluster.featureLevel }
-
-// AllowsSegments reports whether the Raft log may be stored in segment files, which older releases cannot read.
-func (m *Machine) AllowsSegments() bool { return m.FeatureLevel() >= command.LevelSegments }
-
-// AllowsLeases reports whether the leader may use read leases, which older releases do not honour.
-func (m *Machine) AllowsLeases() bool { return m.FeatureLevel() >= command.LevelSegments }
 
 // MaxDatabaseBytes returns the cluster-wide limit on a database's stored size. tenancy.MaxLimit means no limit.
 func (m *Machine) MaxDatabaseBytes() uint64 { return m.published.Load().cluster.maxDatabaseBytes }

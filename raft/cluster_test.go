@@ -19,7 +19,12 @@ import (
 
 // TestCluster runs the tests that do no harm to their cluster on a shared one.
 func TestCluster(t *testing.T) {
-	c := startAll(t, 3)
+	c := newCluster(t, 3)
+	for _, node := range c.nodes {
+		node.config.NoReadLease = true // so that reads need rounds
+		c.start(node)
+	}
+	c.leader()
 	t.Run("Write_ReachesEveryMachine", func(t *testing.T) { c.replicates(t) })
 	t.Run("Read_OnFollowerSeesTheLastWrite", func(t *testing.T) { c.followerReads(t) })
 	t.Run("Read_SharesRounds", func(t *testing.T) { c.sharesRounds(t) })

@@ -33,10 +33,6 @@ type Machine interface {
 	RemovedMember(nodeID string) bool
 	// DrainingMember reports whether a node is being drained: it must not lead, and votes only as long as needed.
 	DrainingMember(nodeID string) bool
-	// AllowsSegments reports whether the log may be moved into segments, which earlier releases cannot open.
-	AllowsSegments() bool
-	// AllowsLeases reports whether every voter honours its lease promises, even across a restart (R3).
-	AllowsLeases() bool
 }
 
 // Config holds the settings for [Open]. Raft's timeouts are multiplied by TimeoutFactor.
@@ -89,10 +85,6 @@ type Config struct {
 	// Unfit is called once a second while this node leads. If it returns a reason, leadership is transferred. May be
 	// nil.
 	Unfit func() string
-
-	// AllowsStableConversion reports whether raft.db may be converted to the format that releases below feature level 9
-	// cannot open. It is called once the entries are in segments. Nil: never.
-	AllowsStableConversion func() bool
 
 	// Clock is this host's clock. Nil: time.Now.
 	Clock func() time.Time

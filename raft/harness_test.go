@@ -12,7 +12,6 @@ import (
 	"net"
 	"os"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -40,8 +39,6 @@ const testCluster = "0b0e7a52-4d0e-4d0b-9f5e-000000000001"
 
 // listMachine is a real, small machine: it keeps every command in order.
 type listMachine struct {
-	leases atomic.Bool
-
 	mu       sync.Mutex
 	state    listState
 	progress chan struct{}
@@ -180,10 +177,6 @@ func (m *listMachine) RemovedMember(id string) bool {
 	defer m.mu.Unlock()
 	return m.removed[id]
 }
-
-func (m *listMachine) AllowsSegments() bool { return true }
-
-func (m *listMachine) AllowsLeases() bool { return m.leases.Load() }
 
 func (m *listMachine) DrainingMember(id string) bool {
 	m.mu.Lock()
@@ -375,7 +368,6 @@ func (c *harness) add(id string) *testNode {
 		ClusterInit: func(uint64, uint32) []byte { return []byte("I" + testCluster) },
 		Dial:        c.links.dial(id), Version: "test",
 
-		AllowsStableConversion: func() bool { return true },
 		Fatal: func(reason string) {
 			c.t.Errorf("node %s: fatal: %s", id, reason)
 		},

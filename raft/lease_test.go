@@ -12,9 +12,6 @@ import (
 func TestLease_ATransferWaitsForThePromises(t *testing.T) {
 	t.Parallel()
 	c := startAll(t, 3)
-	for _, node := range c.nodes {
-		node.machine.leases.Store(true)
-	}
 	for range 5 {
 		var leader, next *testNode
 		var asked time.Time
@@ -31,7 +28,7 @@ func TestLease_ATransferWaitsForThePromises(t *testing.T) {
 	}
 }
 
-func TestLease_NeedsTheLevelAndBothNodesConsent(t *testing.T) {
+func TestLease_NeedsBothNodesConsent(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)
 	c.nodes[2].config.NoReadLease = true
@@ -39,9 +36,7 @@ func TestLease_NeedsTheLevelAndBothNodesConsent(t *testing.T) {
 		c.start(node)
 	}
 	c.leader()
-	c.nodes[0].machine.leases.Store(true)
-	c.nodes[2].machine.leases.Store(true)
-	for _, pair := range [][2]int{{1, 0}, {0, 2}, {2, 0}} {
+	for _, pair := range [][2]int{{0, 2}, {2, 0}} {
 		wait(t, "an answer", func() bool {
 			answer, err := c.nodes[pair[0]].reads.AskTerm(testContext(t), c.nodes[pair[1]].config.NodeID)
 			if answer.Promised {

@@ -74,9 +74,9 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 		NodeID: c.NodeID, DataDir: c.DataDir, Peers: c.Peers, Join: c.Join, Factor: factor, Snapshots: c.Snapshots, Logger: c.Logger,
 	}, n.life, machine, store, n.engine, n.peers)
 	n.compactor = compaction.New(compaction.Config{
-		Space: c.measuredDisk, Disk: c.Disk, AllowsStableConversion: c.AllowsStableConversion, SnapshotEntries: c.Knobs.SnapshotEntries, Logger: c.Logger,
+		Space: c.measuredDisk, Disk: c.Disk, SnapshotEntries: c.Knobs.SnapshotEntries, Logger: c.Logger,
 		SlowestApplied: n.monitor.SlowestApplied, Holds: n.holds,
-	}, n.life, machine, store, n.engine)
+	}, n.life, store, n.engine)
 	return n
 }
 

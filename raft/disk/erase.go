@@ -7,11 +7,9 @@ import (
 
 	"github.com/hashicorp/raft-wal/segment"
 	"github.com/hashicorp/raft-wal/types"
-
-	"github.com/hivellm/nexus/raft/files"
 )
 
-// Deleting entries only stops listing them: their bytes stay in the first segment, or in the free pages of raft.db.
+// Deleting entries only stops listing them: their bytes stay in the first segment.
 
 // Erase deletes the entries up to an index, and removes from the files all that was deleted at the log's beginning. A snapshot
 // must cover the index, and an entry must follow it. Appends wait meanwhile.
@@ -28,25 +26,13 @@ func (l *Log) Erase(through uint64) error {
 		return fmt.Errorf("erase the raft log up to entry %d: it ends at %d", through, last)
 	}
 	return l.once("Erase", func() error {
-		if err := f.eraseEntries(first, through); err != nil {
-			return err
+		if first <= through {
+			if err := f.segments.DeleteRange(first, through); err != nil {
+				return err
+			}
 		}
-		return f.clearFreePages()
+		return f.rewriteFirst()
 	})
-}
-
-func (f *folder) eraseEntries(first, through uint64) error {
-	f.mu.RLock()
-	defer f.mu.RUnlock()
-	if first <= through {
-		if err := f.entries().DeleteRange(first, through); err != nil {
-			return err
-		}
-	}
-	if f.segments == nil {
-		return nil
-	}
-	return f.segments.rewriteFirst()
 }
 
 // rewriteFirst replaces the first segment by one without its deleted entries. One change of the list decides, and the library
@@ -109,47 +95,4 @@ func (s *segments) copyListed(old types.SegmentInfo, id uint64) (copied types.Se
 		copied.IndexStart, err = writer.ForceSeal()
 	}
 	return copied, errors.Join(err, writer.Close())
-}
-
-// clearPages is how many pages of raft.db are cleared while its users wait.
-const clearPages = 1024
-
-// clearFreePages overwrites the free pages of a raft.db that has held entries.
-func (f *folder) clearFreePages() error {
-	for from, more := 0, true; more; from += clearPages {
-		var err error
-		if more, err = f.clearFrom(from); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (f *folder) clearFrom(from int) (more bool, err error) {
-	f.mu.Lock() // a page that a reader still uses counts as free
-	defer f.mu.Unlock()
-	f.converting.RLock()
-	defer f.converting.RUnlock()
-	if _, converted := f.stable.(*stableStore); converted {
-		return false, nil
-	}
-	tx, err := f.bolt.db.Begin(true) // keeps the pages free
-	if err != nil {
-		return false, err
-	}
-	defer func() { err = errors.Join(err, tx.Rollback()) }()
-	pageBytes := f.bolt.db.Info().PageSize
-	pages := int(tx.Size()) / pageBytes
-	return from+clearPages < pages, changeFile(f.options.system, f.path, func(file *files.File) error {
-		for id := from; id < min(pages, from+clearPages); id++ {
-			page, err := tx.Page(id)
-			if err == nil && page.Type == "free" {
-				_, err = file.WriteAt(zeros[:pageBytes], int64(id)*int64(pageBytes))
-			}
-			if err != nil {
-				return err
-			}
-		}
-		return nil
-	})
 }

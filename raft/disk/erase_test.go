@@ -11,14 +11,15 @@ import (
 func TestErase_LeavesNoByteOfTheEntries(t *testing.T) {
 	t.Parallel()
 	all := entries(1, 8, 1, 150)
-	for format := range 3 {
+	for _, converted := range []bool{false, true} {
 		for through := uint64(1); through < 8; through += 2 {
 			directory := t.TempDir()
-			log, err := openSmall(t, directory, plainFiles)
-			must(t, err)
-			must(t, log.SetUint64([]byte(TermKey), 1), log.StoreLogs(all[:2]))
-			for _, upgrade := range []func() error{log.MoveToSegments, log.ConvertStable}[:format] {
-				must(t, upgrade())
+			if converted {
+				writeOldLog(t, directory, sealedEntries, all[:2])
+			}
+			log := newSmall(t, directory, plainFiles)
+			if !converted {
+				must(t, log.StoreLogs(all[:2]))
 			}
 			must(t, log.StoreLogs(all[2:6]), log.StoreLogs(all[6:]), log.Erase(through))
 			var content []byte
@@ -32,7 +33,7 @@ func TestErase_LeavesNoByteOfTheEntries(t *testing.T) {
 			}))
 			for _, entry := range all {
 				if found := bytes.Contains(content, entry.Data[:30]); found != (entry.Index > through) {
-					t.Errorf("format %d, erased up to %d: entry %d is in the files: %v", format, through, entry.Index, found)
+					t.Errorf("converted: %v, erased up to %d: entry %d is in the files: %v", converted, through, entry.Index, found)
 				}
 			}
 			if log.Erase(8) == nil {

@@ -14,22 +14,14 @@ import (
 // boltFiles opens the files of bbolt. The library makes its own calls, so the file layer sees each opening as one.
 type boltFiles struct {
 	system files.System
-	// opened, if set, gets each new *bbolt.DB or *raftboltdb.BoltStore. With it, a test can fail their single writes.
-	opened func(library any, path string)
-}
-
-func (b boltFiles) open(path string) (*bbolt.DB, error) {
-	return openBolt(b, path, func() (*bbolt.DB, error) { return bbolt.Open(path, 0o600, boltOptions()) })
+	// opened, if set, gets each new store. With it, a test can fail its single writes.
+	opened func(library *raftboltdb.BoltStore, path string)
 }
 
 func (b boltFiles) openStore(path string, noSync bool) (*raftboltdb.BoltStore, error) {
-	return openBolt(b, path, func() (*raftboltdb.BoltStore, error) {
+	library, err := files.Get(b.system, files.Call{Op: files.Update, Path: path}, func() (*raftboltdb.BoltStore, error) {
 		return raftboltdb.New(raftboltdb.Options{Path: path, BoltOptions: boltOptions(), NoSync: noSync})
 	})
-}
-
-func openBolt[T any](b boltFiles, path string, open func() (T, error)) (T, error) {
-	library, err := files.Get(b.system, files.Call{Op: files.Update, Path: path}, open)
 	if err == nil && b.opened != nil {
 		b.opened(library, path)
 	}

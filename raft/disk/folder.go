@@ -10,40 +10,23 @@ import (
 	"sync"
 
 	hraft "github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	"github.com/hivellm/nexus/raft/files"
 )
 
-// entryStore holds the entries: raft.db or segments.
-type entryStore interface {
-	entrySource
-	StoreLogs(entries []*hraft.Log) error
-	DeleteRange(low, high uint64) error
-	replace(entry *hraft.Log) error
-}
+// TermKey is the key under which Raft stores its term.
+const TermKey = "CurrentTerm"
 
-// valueStore holds the stable values: raft.db in either format. Raft compares the text of Get's error for a missing key with
-// that of raftboltdb.ErrKeyNotFound.
-type valueStore interface {
-	Set(key, value []byte) error
-	Get(key []byte) ([]byte, error)
-	Close() error
-}
-
-// folder is the log in a data directory. The stable values are in raft.db; so are the entries, until they are moved into
-// segments.
+// folder is the log in a data directory: the stable values in raft.db, and the entries in segments.
 type folder struct {
-	path    string  // of raft.db
-	bolt    *sealed // raft.db in the old format; not open once that is converted
+	*segments
+	path    string // of raft.db
 	options segmentOptions
+	stable  *stableStore
 	damages []Damage // found by openFolder, in order
 
-	deleting sync.Mutex   // held to delete entries, and while they are moved
-	mu       sync.RWMutex // held for writing only to change where the entries are
-	segments *segments    // guarded by mu; nil before the move
-
-	converting sync.RWMutex // held for writing only to replace raft.db; taken after mu
-	stable     valueStore   // guarded by converting
+	deleting sync.Mutex // held to delete entries
 }
 
 func openFolder(directory string, options segmentOptions) (*folder, error) {
@@ -58,33 +41,35 @@ func openFolder(directory string, options segmentOptions) (*folder, error) {
 	return f, nil
 }
 
-// openFile checks the pages of raft.db, and opens it in the format that it has.
+// openFile checks the pages of raft.db, creates or converts the file if necessary, and opens it.
 func (f *folder) openFile() (err error) {
-	f.bolt = &sealed{stable: map[string][]byte{}}
-	if err := inspect(f.path, f.bolt.load); err != nil {
+	var found contents
+	if err := inspect(f.path, found.load); err != nil {
 		return err
 	}
-	if hasCheckedValues(f.bolt.stable) {
-		f.stable, err = openStable(f.options.boltFiles, f.path)
-		return err
+	if _, err := os.Stat(f.options.directory); err == nil && len(found.values) == 0 { // raft.db is created before the segments
+		return damaged("it was lost, and only its segments in %s are left", SegmentsName)
 	}
-	if _, listed := f.bolt.stable[segmentsKey]; !listed && f.bolt.last.index == signpostIndex {
-		return damaged("the list of segments is missing")
+	if !hasCheckedValues(found.values) {
+		if err := f.convert(&found); err != nil {
+			return err
+		}
 	}
-	f.stable, f.damages = f.bolt, f.bolt.damages
-	return f.bolt.open(f.options.boltFiles, f.path)
+	f.stable, err = openStable(f.options.boltFiles, f.path)
+	return err
 }
 
-// openSegments opens the segments that raft.db lists.
+// openSegments opens the segments that raft.db lists. A new log gets its first one.
 func (f *folder) openSegments() error {
 	encoded, err := f.Get([]byte(segmentsKey))
-	if err != nil {
-		// Segments may be left by a move that did not end. But a node that has never seen a term has begun none.
-		_, missing := os.Stat(f.options.directory)
-		if _, err := f.Get([]byte(TermKey)); err != nil && missing == nil {
-			return damaged("%s, which belongs to it, was lost", FileName)
+	if errors.Is(err, raftboltdb.ErrKeyNotFound) {
+		encoded, err = createSegments(f.options, func(*segments) error { return nil })
+		if err == nil {
+			err = f.Set([]byte(segmentsKey), encoded)
 		}
-		return nil
+	}
+	if err != nil {
+		return err
 	}
 	list := &segmentList{stable: f}
 	if err := json.Unmarshal(encoded, &list.state); err != nil {
@@ -94,84 +79,24 @@ func (f *folder) openSegments() error {
 	return err
 }
 
-// TermKey is the key under which Raft stores its term.
-const TermKey = "CurrentTerm"
-
-// entries returns where the entries are. The caller holds mu.
-func (f *folder) entries() entryStore {
-	if f.segments != nil {
-		return f.segments
-	}
-	return f.bolt
-}
-
-// FirstIndex implements hraft.LogStore.
-func (f *folder) FirstIndex() (uint64, error) {
-	f.mu.RLock()
-	defer f.mu.RUnlock()
-	return f.entries().FirstIndex()
-}
-
-// LastIndex implements hraft.LogStore.
-func (f *folder) LastIndex() (uint64, error) {
-	f.mu.RLock()
-	defer f.mu.RUnlock()
-	return f.entries().LastIndex()
-}
-
-// GetLog implements hraft.LogStore.
-func (f *folder) GetLog(index uint64, into *hraft.Log) error {
-	f.mu.RLock()
-	defer f.mu.RUnlock()
-	return f.entries().GetLog(index, into)
-}
-
 // StoreLog implements hraft.LogStore.
 func (f *folder) StoreLog(entry *hraft.Log) error { return f.StoreLogs([]*hraft.Log{entry}) }
-
-// StoreLogs implements hraft.LogStore.
-func (f *folder) StoreLogs(entries []*hraft.Log) error {
-	f.mu.RLock()
-	defer f.mu.RUnlock()
-	if f.segments == nil {
-		return f.update(sizeOf(entries), func() error { return f.bolt.StoreLogs(entries) })
-	}
-	return f.segments.StoreLogs(entries)
-}
 
 // DeleteRange implements hraft.LogStore.
 func (f *folder) DeleteRange(low, high uint64) error {
 	f.deleting.Lock()
 	defer f.deleting.Unlock()
-	f.mu.RLock()
-	defer f.mu.RUnlock()
-	return f.entries().DeleteRange(low, high)
-}
-
-func (f *folder) replace(entry *hraft.Log) error {
-	f.mu.RLock()
-	defer f.mu.RUnlock()
-	return f.entries().replace(entry)
+	return f.segments.DeleteRange(low, high)
 }
 
 // Set implements hraft.StableStore.
 func (f *folder) Set(key, value []byte) error {
-	f.converting.RLock()
-	defer f.converting.RUnlock()
-	return f.update(len(value), func() error { return f.stable.Set(key, value) })
+	call := files.Call{Op: files.Update, Path: f.path, SizeBytes: int64(len(value))}
+	return f.options.system.Do(call, func() error { return f.stable.Set(key, value) })
 }
 
-// update runs a transaction of raft.db.
-func (f *folder) update(sizeBytes int, run func() error) error {
-	return f.options.system.Do(files.Call{Op: files.Update, Path: f.path, SizeBytes: int64(sizeBytes)}, run)
-}
-
-// Get implements hraft.StableStore.
-func (f *folder) Get(key []byte) ([]byte, error) {
-	f.converting.RLock()
-	defer f.converting.RUnlock()
-	return f.stable.Get(key)
-}
+// Get implements hraft.StableStore. Raft compares the text of the error for a missing key with that of raftboltdb.ErrKeyNotFound.
+func (f *folder) Get(key []byte) ([]byte, error) { return f.stable.Get(key) }
 
 // SetUint64 implements hraft.StableStore.
 func (f *folder) SetUint64(key []byte, value uint64) error {
@@ -191,13 +116,4 @@ func (f *folder) GetUint64(key []byte) (uint64, error) {
 }
 
 // Close closes all files.
-func (f *folder) Close() (err error) {
-	f.mu.RLock()
-	defer f.mu.RUnlock()
-	if f.segments != nil {
-		err = f.segments.Close()
-	}
-	f.converting.RLock()
-	defer f.converting.RUnlock()
-	return errors.Join(err, f.stable.Close())
-}
+func (f *folder) Close() error { return errors.Join(f.segments.Close(), f.stable.Close()) }

@@ -50,12 +50,10 @@ func unchanging(name string, run func(*Log) error) operation {
 	return operation{name, run, func(*logState) {}}
 }
 
-// history has every kind of write, in each format of the log. An entry of 700 bytes fills a segment.
+// history has every kind of write. An entry of 700 bytes fills a segment.
 var history = []operation{
 	setting(TermKey, "1"), appending(1, 6, 1, 10), deleting(6, 6), deleting(1, 1), erasing(1),
-	unchanging("move", (*Log).MoveToSegments),
 	setting(TermKey, "2"), appending(6, 7, 2, 10), deleting(7, 7), appending(7, 7, 3, 700),
-	unchanging("convert", (*Log).ConvertStable),
 	setting(TermKey, "4"), setting("LastVoteCand", "node-2"),
 	appending(8, 9, 4, 10), deleting(9, 9), // within the last segment
 	appending(9, 9, 5, 700), deleting(2, 3), // the head, just after a rotation
@@ -88,9 +86,7 @@ func (r *fullDiskRun) open() (err error) {
 // attempt runs an operation, and waits for the rotation that it may have begun.
 func (r *fullDiskRun) attempt(op operation) error {
 	err := op.run(r.log)
-	if s := r.log.folder.segments; s != nil {
-		must(r.t, s.library.DeleteRange(math.MaxUint64, math.MaxUint64))
-	}
+	must(r.t, r.log.folder.library.DeleteRange(math.MaxUint64, math.MaxUint64))
 	return err
 }
 
@@ -191,7 +187,7 @@ func TestLog_SurvivesAFullDiskAtEveryCall(t *testing.T) {
 				calls[call+" "+strings.TrimLeft(file, "0123456789abcdef-")]++
 			}
 			t.Log(calls)
-			for _, want := range []string{"create raft.db", "write raft.db", "mkdir wal", "write END", "create .wal", "write .wal", "write raft.db.new", "rename raft.db.new"} {
+			for _, want := range []string{"create raft.db.new", "write raft.db", "mkdir wal", "write END", "create .wal", "write .wal", "write raft.db.new", "rename raft.db.new"} {
 				if calls[want] == 0 {
 					t.Errorf("the disk was never full at: %s", want)
 				}
@@ -206,7 +202,7 @@ func TestLog_ATruncationAndTheNextAppendWaitForRoom(t *testing.T) {
 	must(t, run.open())
 	defer run.log.Close()
 	run.log.AwaitRoomWith(func() bool { return len(run.disk.makeRoom()) > 0 })
-	must(t, run.log.MoveToSegments(), run.log.StoreLogs(entries(1, 3, 1, 10)))
+	must(t, run.log.StoreLogs(entries(1, 3, 1, 10)))
 	for _, c := range []struct {
 		op    operation
 		waits bool

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"unsafe"
 
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
 
 	"github.com/hivellm/nexus/raft/files"
@@ -107,11 +108,8 @@ func (d *fullDisk) createBolt(path string) error {
 }
 
 // intercept counts the writes of bbolt, which has no exported hook for them. A failed sync is one that follows a write.
-func (d *fullDisk) intercept(library any, path string) {
-	db, ok := library.(*bbolt.DB)
-	if !ok {
-		db = *privateField[*bbolt.DB](library, "conn")
-	}
+func (d *fullDisk) intercept(library *raftboltdb.BoltStore, path string) {
+	db := *privateField[*bbolt.DB](library, "conn")
 	db.NoSync, db.NoGrowSync = true, true
 	hook := privateField[func([]byte, int64) (int, error)](db, "ops", "writeAt")
 	write := *hook

@@ -159,30 +159,3 @@ func TestFree_ReturnsSpaceOrAnError(t *testing.T) {
 		t.Error("no error for a directory that does not exist")
 	}
 }
-
-// TestSealed_DeletesAWholeLog: of many pages, from the beginning and from the middle; the log then goes on.
-func TestSealed_DeletesAWholeLog(t *testing.T) {
-	store, err := openSealed(filepath.Join(t.TempDir(), FileName))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer store.Close()
-	next := uint64(1)
-	for _, kept := range []uint64{0, 0, 700} {
-		first := next
-		if err := store.StoreLogs(entries(first, first+1999, 3, 200)); err != nil {
-			t.Fatal(err)
-		}
-		if err := store.DeleteRange(first+kept, first+1999); err != nil {
-			t.Fatal(err)
-		}
-		want := first + kept - 1
-		if kept == 0 {
-			want = 0
-		}
-		if last, err := store.LastIndex(); err != nil || last != want {
-			t.Errorf("last index %d, %v; want %d", last, err, want)
-		}
-		next = first + kept
-	}
-}

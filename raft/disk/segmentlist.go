@@ -15,14 +15,14 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// segmentsKey is the key, among the stable values, of the list of segments. The entries are in segments if it is there.
+// segmentsKey is the key, among the stable values, of the list of segments.
 const segmentsKey = "nexus/segments"
 
 // segmentList is raft-wal's list of its segments. It is kept in raft.db as a stable value.
 type segmentList struct {
 	mu     sync.Mutex // guards all below
 	state  types.PersistentState
-	stable hraft.StableStore // nil until the segments are the log
+	stable hraft.StableStore // nil while the segments are being created
 	broken error             // of a write that the library may have only logged
 }
 
@@ -60,20 +60,6 @@ func (l *segmentList) CommitState(state types.PersistentState) error {
 	}
 	l.state = state
 	return nil
-}
-
-// takeOver makes the segments the log, in one transaction of raft.db.
-func (l *segmentList) takeOver(f *folder) error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	encoded, err := json.Marshal(l.state)
-	if err == nil {
-		err = f.bolt.giveUpEntries(encoded)
-	}
-	if err == nil {
-		l.stable = f
-	}
-	return err
 }
 
 // GetStable implements types.MetaStore. Stable values never pass through the library.

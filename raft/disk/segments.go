@@ -133,6 +133,11 @@ func (s *segments) StoreLogs(entries []*hraft.Log) error {
 		room = room[min(len(room), max(len(value), storedBytes(entry))):]
 		last, carriers[i] = position{entry.Index, entry.Term}, &hraft.Log{Index: entry.Index, Data: value}
 	}
+	return s.appendSealed(carriers, last)
+}
+
+// appendSealed appends stored values, which are the Data of the carriers. The caller holds writing, or is the only user.
+func (s *segments) appendSealed(carriers []*hraft.Log, last position) error {
 	err := s.library.StoreLogs(carriers)
 	if errors.Is(err, wal.ErrSealed) { // it could not begin the next segment, as on a full disk, and never tries again
 		s.stale.Store(true)

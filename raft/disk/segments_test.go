@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	hraft "github.com/hashicorp/raft"
-	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"github.com/hashicorp/raft-wal/types"
 
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -68,7 +67,7 @@ func newSmall(t *testing.T, directory string, files types.VFS) *Log {
 	t.Helper()
 	log, err := openSmall(t, directory, files)
 	must(t, err)
-	must(t, log.SetUint64([]byte(TermKey), 1), log.MoveToSegments())
+	must(t, log.SetUint64([]byte(TermKey), 1))
 	return log
 }
 
@@ -112,14 +111,14 @@ func goesOn(t *testing.T, directory string, wanted ...[]*hraft.Log) {
 	}
 	last, err := log.LastIndex()
 	next := entryOf(last+1, 999, 10)
-	must(t, err, log.MoveToSegments(), log.StoreLog(next), log.Close())
+	must(t, err, log.StoreLog(next), log.Close())
 	log, err = openSmall(t, directory, plainFiles)
 	must(t, err)
 	defer log.Close()
 	holds(t, log, append(got, next), 1)
 }
 
-// TestSegments_AKillAtAnyStepLosesNothing copies the folder at each step of a history, the move included: that is what
+// TestSegments_AKillAtAnyStepLosesNothing copies the folder at each step of a history: that is what
 // a killed process leaves. Each copy holds what the log held before the operation, or after it.
 func TestSegments_AKillAtAnyStepLosesNothing(t *testing.T) {
 	t.Parallel()
@@ -133,12 +132,11 @@ func TestSegments_AKillAtAnyStepLosesNothing(t *testing.T) {
 	defer log.Close()
 	want, next, kills := entries(5, 6, 1, 50), uint64(7), 0
 	must(t, log.SetUint64([]byte(TermKey), 1), log.StoreLogs(want))
+	left = nil
 	random := rand.New(rand.NewPCG(1, 2))
 	for step := range uint64(40) {
 		before := slices.Clone(want)
 		switch kind := random.IntN(8); {
-		case step == 0:
-			must(t, log.MoveToSegments())
 		case kind < 5 || len(want) == 0:
 			added := entries(next, next+random.Uint64N(3), step, random.IntN(200))
 			must(t, log.StoreLogs(added))
@@ -294,37 +292,5 @@ func TestSegments_GoOnAfterAFullDisk(t *testing.T) {
 		room.Store(1000)
 		must(t, log.StoreLogs(want[failed:]), log.Close())
 		goesOn(t, directory, want)
-	}
-}
-
-// TestMove_TakesALogOfTheFirstRelease has entries without seals, a gap, a first attempt on a full disk, and appends
-// meanwhile.
-func TestMove_TakesALogOfTheFirstRelease(t *testing.T) {
-	directory := t.TempDir()
-	options := raftboltdb.Options{Path: filepath.Join(directory, FileName), BoltOptions: boltOptions()}
-	old, err := raftboltdb.New(options)
-	must(t, err)
-	want := entries(50, 200, 1, 100)
-	must(t, old.SetUint64([]byte(TermKey), 1), old.StoreLogs(entries(1, 3, 1, moveBatchBytes/2)), old.StoreLogs(want[:50]), old.Close())
-	var full error = &fs.PathError{Op: "write", Err: syscall.ENOSPC}
-	log, err := openSmall(t, directory, watchedFiles{step: func() error { return full }})
-	must(t, err)
-	if err := log.MoveToSegments(); !errors.Is(err, full) || log.InSegments() || len(segmentsIn(t, directory)) > 0 {
-		t.Fatalf("a move on a full disk: error %v; want that it fails and leaves nothing", err)
-	}
-	full = nil
-	moved := make(chan error)
-	go func() { moved <- log.MoveToSegments() }()
-	for _, entry := range want[50:] {
-		must(t, log.StoreLog(entry))
-	}
-	must(t, <-moved, log.Close())
-	goesOn(t, directory, want)
-
-	old, err = raftboltdb.New(options)
-	must(t, err)
-	defer old.Close()
-	if first, err := old.FirstIndex(); err != nil || first != signpostIndex {
-		t.Errorf("the first release finds a log from %d on (%v), want one that it refuses", first, err)
 	}
 }

@@ -20,7 +20,7 @@ const (
 	keysKey = "nexus/keys"
 )
 
-// stableStore is raft.db from feature level 9 on: raft-boltdb, with a checksum at the end of each value. The values are read
+// stableStore is raft.db: raft-boltdb, with a checksum at the end of each value. The values are read
 // and checked once, so that a page that is damaged later cannot make a running node forget its vote.
 type stableStore struct {
 	library *raftboltdb.BoltStore

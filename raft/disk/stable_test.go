@@ -12,69 +12,36 @@ import (
 	hraft "github.com/hashicorp/raft"
 )
 
-// newConverted returns a closed log at feature level 9, with its stable values.
-func newConverted(t *testing.T, content []*hraft.Log) (directory string, values map[string][]byte) {
+// newClosed returns a closed log, with its stable values.
+func newClosed(t *testing.T, content []*hraft.Log) (directory string, values map[string][]byte) {
 	directory = t.TempDir()
 	log := newSmall(t, directory, plainFiles)
-	must(t, log.StoreLogs(content), log.Set([]byte("nexus/owner"), []byte("node-1")), log.ConvertStable(),
+	must(t, log.StoreLogs(content), log.Set([]byte("nexus/owner"), []byte("node-1")),
 		log.SetUint64([]byte("LastVoteTerm"), 1), log.Set([]byte("LastVoteCand"), []byte("node-2")), log.Close())
-	return directory, maps.Clone(log.folder.stable.(*stableStore).values)
+	return directory, maps.Clone(log.folder.stable.values)
 }
 
-func TestConvertStable_KeepsWhatIsWrittenMeanwhile(t *testing.T) {
-	directory, want := t.TempDir(), entries(1, 30, 1, 300)
-	log := newSmall(t, directory, plainFiles)
-	converted := make(chan error)
-	go func() { converted <- log.ConvertStable() }()
-	for _, entry := range want {
-		must(t, log.StoreLog(entry), log.SetUint64([]byte(TermKey), entry.Index))
+func TestStable_KeepsItsFormat(t *testing.T) {
+	directory, _ := newClosed(t, entries(1, 5, 1, 10))
+	var found contents
+	must(t, inspect(filepath.Join(directory, FileName), found.load))
+	if _, hasTerm := found.values[TermKey]; !hasTerm || found.first != signpostIndex {
+		t.Errorf("a release without segments finds a log from %d on (with a term: %v), want one that it refuses", found.first, hasTerm)
 	}
-	must(t, <-converted)
-	if _, err := Open(directory, nil); err == nil {
-		t.Error("a second process opens the converted file")
-	}
-	must(t, log.Close())
-	log = open(t, directory)
-	defer log.Close()
-	if holds(t, log, want, 30); !log.StableConverted() {
-		t.Error("the file has the old format after a restart")
-	}
-	if _, err := log.Get([]byte("LastVoteCand")); err == nil || err.Error() != "not found" {
-		t.Errorf("a missing key: error %v, want the one that Raft knows", err)
-	}
-}
-
-func TestConvertStable_NeedsSegments(t *testing.T) {
-	log := open(t, t.TempDir())
-	defer log.Close()
-	if err := log.ConvertStable(); err == nil || log.StableConverted() {
-		t.Fatalf("a file with entries: error %v, want that it is not converted", err)
-	}
-}
-
-// TestStable_AnEarlierReleaseFindsTheSignpostAndHarmsNothing opens the file as releases below level 9 do, which write to it
-// before they refuse to start.
-func TestStable_AnEarlierReleaseFindsTheSignpostAndHarmsNothing(t *testing.T) {
-	want := entries(1, 5, 1, 10)
-	directory, _ := newConverted(t, want)
-	path, earlier := filepath.Join(directory, FileName), &sealed{stable: map[string][]byte{}}
-	must(t, inspect(path, earlier.load), earlier.open(boltFiles{}, path))
-	_, noTerm := earlier.Get([]byte(TermKey))
-	first, err := earlier.FirstIndex()
-	must(t, noTerm, err, earlier.Set([]byte("nexus/owner"), []byte("node-1")), earlier.Close())
-	if first != signpostIndex {
-		t.Errorf("an earlier release finds a log from %d on, want one that it refuses", first)
-	}
-	if got, golden := hex.EncodeToString(earlier.stable["checked/CurrentTerm"]), "0000000000000001e4258aa4"; got != golden {
+	if got, golden := hex.EncodeToString(found.values["checked/CurrentTerm"]), "0000000000000001e4258aa4"; got != golden {
 		t.Errorf("term 1 is stored as %s, want %s", got, golden)
 	}
-	goesOn(t, directory, want)
+	log := open(t, directory)
+	defer log.Close()
+	if _, err := log.Get([]byte("absent")); err == nil || err.Error() != "not found" {
+		t.Errorf("a missing key: error %v, want the one that Raft knows", err)
+	}
 }
 
 // TestStable_AFlippedByteIsDetectedOrHarmless: no value is ever wrong or missing.
 func TestStable_AFlippedByteIsDetectedOrHarmless(t *testing.T) {
 	t.Parallel()
-	directory, want := newConverted(t, entries(1, 20, 1, 300))
+	directory, want := newClosed(t, entries(1, 20, 1, 300))
 	path := filepath.Join(directory, FileName)
 	intact, err := os.ReadFile(path)
 	must(t, err)
@@ -96,11 +63,11 @@ func TestStable_AFlippedByteIsDetectedOrHarmless(t *testing.T) {
 			continue
 		}
 		must(t, err)
-		if opened, converted := f.stable.(*stableStore); !converted || !reflect.DeepEqual(opened.values, want) {
+		if !reflect.DeepEqual(f.stable.values, want) {
 			t.Fatalf("byte %d: the file opens with other values", at)
 		}
 		outcomes["right"]++
-		must(t, f.Close())
+		must(t, f.stable.Close())
 	}
 	if t.Log(outcomes); len(outcomes) != 2 {
 		t.Error("the test does not reach both outcomes")

@@ -15,7 +15,7 @@ func TestFinishRecovery_FromAnyPoint(t *testing.T) {
 	const staged, kept = "recovered-20270131T120000.000Z/", "before-recovery-20270131T120000.000Z/"
 	moves := [][2]string{
 		{"machine", kept + "machine"}, {"spending", kept + "spending"}, {"wal", kept + "wal"}, {"raft.db", kept + "raft.db"},
-		{staged + "machine", "machine"}, {staged + "raft.db", "raft.db"},
+		{staged + "machine", "machine"}, {staged + "wal", "wal"}, {staged + "raft.db", "raft.db"},
 	}
 	for done := range len(moves) + 1 {
 		dir, files := t.TempDir(), fstest.MapFS{path.Clean(staged): {Mode: fs.ModeDir}}

@@ -40,35 +40,28 @@ const (
 
 // Config holds the settings of a Compactor. The fields are documented in raft.Config.
 type Config struct {
-	Space                  func() (freeBytes, totalBytes uint64) // as last measured
-	Disk                   interface{ State() reserve.State }
-	AllowsStableConversion func() bool
-	SnapshotEntries        uint64
-	Logger                 *slog.Logger
-	Holds                  *retention.Holds
+	Space           func() (freeBytes, totalBytes uint64) // as last measured
+	Disk            interface{ State() reserve.State }
+	SnapshotEntries uint64
+	Logger          *slog.Logger
+	Holds           *retention.Holds
 	// SlowestApplied returns the lowest applied index of the other members that replicate the log.
 	SlowestApplied func() uint64
 }
 
-// Machine reports whether the cluster's feature level allows the segmented log format.
-type Machine interface {
-	AllowsSegments() bool
-}
-
 // Compactor takes snapshots and truncates the log. It is safe for concurrent use.
 type Compactor struct {
-	config  Config
-	life    *lifetime.Group
-	machine Machine
-	store   *disk.Log
-	engine  *engine.Engine
+	config Config
+	life   *lifetime.Group
+	store  *disk.Log
+	engine *engine.Engine
 
 	requested atomic.Bool // take a snapshot regardless of the size of the log
 }
 
 // New returns a compactor. Only a Schedule makes it work by itself.
-func New(config Config, life *lifetime.Group, machine Machine, store *disk.Log, engine *engine.Engine) *Compactor {
-	return &Compactor{config: config, life: life, machine: machine, store: store, engine: engine}
+func New(config Config, life *lifetime.Group, store *disk.Log, engine *engine.Engine) *Compactor {
+	return &Compactor{config: config, life: life, store: store, engine: engine}
 }
 
 // Compact takes a snapshot now and deletes all but about 64 MiB of the log behind it, and what readers hold.

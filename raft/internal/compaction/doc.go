@@ -1,7 +1,5 @@
 // Package compaction bounds the size of the Raft log. It takes a snapshot when enough entries or bytes have been appended (R26),
-// when one is requested, and periodically while the disk is low. It also erases entries, and
-// converts the log to newer formats.
+// when one is requested, and periodically while the disk is low. It also erases entries.
 //
-// Invariants: Raft's own snapshot trigger is off. A request for a snapshot stays pending until one succeeds. The log is converted
-// only after the cluster has ruled out a return to a release that cannot read the new format.
+// Invariants: Raft's own snapshot trigger is off. A request for a snapshot stays pending until one succeeds.
 package compaction

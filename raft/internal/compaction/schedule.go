@@ -19,7 +19,7 @@ func NewSchedule(compactor *Compactor) *Schedule {
 	return &Schedule{compactor: compactor, reclaimed: time.Now()}
 }
 
-// Tick compacts and converts the log if that is due. It must be called periodically, and blocks while a snapshot is taken.
+// Tick compacts the log if that is due. It must be called periodically, and blocks while a snapshot is taken.
 func (s *Schedule) Tick() {
 	s.compactor.config.Holds.Update()
 	s.reclaimed = s.compactor.reclaim(s.reclaimed)
@@ -27,22 +27,16 @@ func (s *Schedule) Tick() {
 		return
 	}
 	if err := s.compactor.maintainLog(); err != nil {
-		s.compactor.config.Logger.Warn("could not compact, move or convert the raft log", "error", err.Error())
+		s.compactor.config.Logger.Warn("could not compact the raft log", "error", err.Error())
 		s.notBefore = time.Now().Add(compactRetry)
 	}
 }
 
-// maintainLog compacts the log if that is due, and converts it to each newer format once the cluster allows that.
+// maintainLog compacts the log if that is due.
 func (c *Compactor) maintainLog() (err error) {
 	err = c.engine.TruncateReleased() // first, because a snapshot may need the room
 	if c.due() {
 		err = errors.Join(err, c.Compact())
-	}
-	if c.machine.AllowsSegments() {
-		err = errors.Join(err, c.store.MoveToSegments())
-	}
-	if allows := c.config.AllowsStableConversion; allows != nil && c.store.InSegments() && allows() {
-		err = errors.Join(err, c.store.ConvertStable())
 	}
 	return err
 }

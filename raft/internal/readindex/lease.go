@@ -23,7 +23,7 @@ func (r *Reader) AskTerm(ctx context.Context, voter string) (round.Answer, error
 		counter.Add(1)
 	}
 	var request []byte
-	if !r.config.NoReadLease && r.machine.AllowsLeases() {
+	if !r.config.NoReadLease {
 		request = []byte(promiseMark)
 	}
 	answer, err := r.peers.Control(ctx, voter, protocol.MethodTerm, request)

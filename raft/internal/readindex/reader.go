@@ -33,7 +33,6 @@ type Config struct {
 // Machine is the part of the replicated state that reads depend on.
 type Machine interface {
 	Applied() uint64
-	AllowsLeases() bool
 }
 
 // Leadership reports the current term, and whether this node leads and has opened it (R1).

@@ -46,7 +46,7 @@ func TestLaws_CapturedLevelsAreFound(t *testing.T) {
 
 var (
 	constructorName = regexp.MustCompile(`^([Nn]ew|[Oo]pen|Connect)([A-Z]|$)`)
-	levelReaderName = regexp.MustCompile(`^(Features|FeatureLevel|AllowsSegments|AllowsLeases)$`)
+	levelReaderName = regexp.MustCompile(`^(Features|FeatureLevel)$`)
 )
 
 // capturedLevels returns where a constructor reads the feature level, and where the result of Features is used for anything but

@@ -67,8 +67,7 @@ func (n *Node) raftConfig(c *config.Config, files nodeFiles) raft.Config {
 		Listen: n.env.Listen, Dial: n.env.Dial, GossipTransport: n.env.Gossip, Clock: n.env.Now, Time: timekeeper{machine},
 		Fatal: n.fatal, Files: n.disk, Watchdog: n.watchdog, Archives: n.archives,
 		DiscardStore: machine.Reclaimer().DiscardStore, DiscardAlone: c.DiscardStore, Damaged: machine.Reclaimer().Damaged,
-		Watched:                machine.Feed().Watched,
-		AllowsStableConversion: func() bool { return machine.FeatureLevel() >= command.LevelBounds },
+		Watched: machine.Feed().Watched,
 	}
 	if files.operator != nil {
 		made.ClusterInit = func(term uint64, level uint32) []byte {
