@@ -34,19 +34,14 @@ func TestDatabaseLimit_IsReplicatedAndLosesNothing(t *testing.T) {
 			}
 		}
 
-		if err := set(tenancy.NoLimit()); code(err) != refusal.Conflict || !strings.Contains(err.Error(), "nexus upgrade finalize") {
-			t.Errorf("before the upgrade is finalized: got %v, want a CONFLICT that says what to do", err)
-		}
-		wantEverywhere(nil, tenancy.LimitOf(2<<30))
-		_, err := follower.Service.FinalizeUpgrade(t.Context(), operator)
-		wantEverywhere(err, tenancy.NoLimit())
+		wantEverywhere(nil, tenancy.NoLimit()) // the raise has lifted the limit of the first releases
 		if err := set(tenancy.LimitOf(0)); code(err) != refusal.BadRequest {
 			t.Errorf("a limit of 0: got %v, want BAD_REQUEST", err)
 		}
 
 		must(t, follower, key, "UNWIND range(1, 100) AS i CREATE (:P {i: i})")
 		wantEverywhere(set(tenancy.LimitOf(100)), tenancy.LimitOf(100))
-		_, err = ask(follower, key, statement.Request{Query: "CREATE (:P)"})
+		_, err := ask(follower, key, statement.Request{Query: "CREATE (:P)"})
 		var refused *refusal.Error
 		if !errors.As(err, &refused) || refused.Code != refusal.StorageQuotaExceeded || refused.Quota != "resident_bytes" || !strings.Contains(refused.Hint, "max_database_bytes") {
 			t.Errorf("growth above the limit: got %+v, want the quota resident_bytes and a hint", err)

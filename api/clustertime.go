@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -15,13 +14,10 @@ import (
 type timeChange struct{ FromMs, ToMs int64 }
 
 // RepairTime settles cluster time at what the clocks of a majority show (docs/specs/time.md). Errors are *refusal.Error: CONFLICT
-// without such a majority, and until the upgrade to this release is finalized.
+// without such a majority.
 func (s *Service) RepairTime(ctx context.Context, p tenancy.Principal) (none types.TimeRepair, err error) {
 	if _, err := s.gate.Registry(ctx, p, tenancy.FunctionClusterWrite); err != nil {
 		return none, err
-	}
-	if level := s.machine.FeatureLevel(); level < command.LevelClusterTime { // the leader may not know the operation
-		return none, s.Explain(&fsm.LevelError{What: "repairs of the time", Needs: command.LevelClusterTime, Has: level})
 	}
 	change, err := s.operations.repairTime.Do(ctx, p, struct{}{})
 	if err != nil {

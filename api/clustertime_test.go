@@ -11,7 +11,6 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -27,9 +26,9 @@ type clocked struct {
 	writes int
 }
 
-func withClocks(t *testing.T, nodes int, born uint32, test func(*clocked)) {
+func withClocks(t *testing.T, nodes int, test func(*clocked)) {
 	bubble.Test(t, func(t *testing.T) {
-		c := &clocked{t: t, Cluster: apitest.StartWith(t, nodes, apitest.Options{Network: &apitest.Network{}, Born: born, Unaudited: true})}
+		c := &clocked{t: t, Cluster: apitest.StartWith(t, nodes, apitest.Options{Network: &apitest.Network{}, Unaudited: true})}
 		for _, n := range c.Nodes {
 			apitest.WaitFor(t, "a comparison of clocks", func() bool { return n.Raft.Clocks().Agreed })
 		}
@@ -123,7 +122,7 @@ const timeAgrees = "ok: cluster time agrees"
 func TestClusterTime_StepsDoNoLastingHarm(t *testing.T) {
 	for _, which := range []string{"single", "leader", "follower", "all"} {
 		t.Run(which, func(t *testing.T) {
-			withClocks(t, map[bool]int{true: 1, false: 3}[which == "single"], 0, func(c *clocked) {
+			withClocks(t, map[bool]int{true: 1, false: 3}[which == "single"], func(c *clocked) {
 				c.prepareRestore()
 				lasting, ended := c.rotated(time.Hour), c.rotated(time.Second)
 				time.Sleep(5 * time.Second)
@@ -168,7 +167,7 @@ func TestClusterTime_AfterTwoMonthsOff(t *testing.T) {
 		1: func(*clocked) { time.Sleep(time.Hour) },
 		3: func(c *clocked) { c.operate("POST /cluster/time", ""); c.wantService() },
 	} {
-		withClocks(t, nodes, 0, func(c *clocked) {
+		withClocks(t, nodes, func(c *clocked) {
 			c.prepareRestore()
 			ended := c.rotated(time.Hour)
 			for _, n := range c.Nodes {
@@ -194,7 +193,7 @@ func TestClusterTime_AfterTwoMonthsOff(t *testing.T) {
 }
 
 func TestRepairTime_RevivesAndReopensNothing(t *testing.T) {
-	withClocks(t, 3, 0, func(c *clocked) {
+	withClocks(t, 3, func(c *clocked) {
 		ended := c.rotated(time.Hour)
 		c.setClocks(40*oneDay, c.Nodes...)
 		c.operate("POST /cluster/time", "")
@@ -214,7 +213,7 @@ func TestRepairTime_RevivesAndReopensNothing(t *testing.T) {
 }
 
 func TestRepairTime_NeedsAMajorityOfClocks(t *testing.T) {
-	withClocks(t, 2, 0, func(c *clocked) {
+	withClocks(t, 2, func(c *clocked) {
 		c.prepareRestore()
 		c.setClocks(40*oneDay, c.Leader(c.t))
 		if got := c.Nodes[0].Do("POST", "/cluster/time", c.OperatorKey, ""); got.Code != http.StatusConflict {
@@ -222,30 +221,5 @@ func TestRepairTime_NeedsAMajorityOfClocks(t *testing.T) {
 		}
 		c.wantService()
 		c.want("2000-01", 1, "warning: no majority")
-	})
-}
-
-func TestRepairTime_AfterLogTimeRanAhead(t *testing.T) {
-	withClocks(t, 1, command.LevelCells, func(c *clocked) {
-		lasting := c.rotated(10 * time.Minute)
-		c.setClocks(oneDay, c.Nodes...)
-		for range 90 {
-			c.ask(c.Nodes[0], c.key, "POST /cypher", `{"query":"CREATE ()"}`)
-		}
-		c.setClocks(0, c.Nodes...)
-		brief := c.rotated(10 * time.Second)
-		c.want("2000-01", 0, "failure: log time is 15m")
-		if got := c.Nodes[0].Do("POST", "/cluster/time", c.OperatorKey, ""); !strings.Contains(got.Body.String(), "upgrade finalize") {
-			c.t.Errorf("a repair below its feature level: %d %s", got.Code, got.Body)
-		}
-		c.operate("POST /cluster/upgrade", "")
-		c.wantService()
-		c.want("2000-01", 0, "failure: log time was 15m")
-		c.operate("POST /cluster/time", "")
-		c.wantService()
-		c.want("2000-01", 0, timeAgrees)
-		time.Sleep(10 * time.Second)
-		c.wantKey(brief, http.StatusUnauthorized)
-		c.wantKey(lasting, http.StatusOK)
 	})
 }

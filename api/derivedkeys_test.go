@@ -1,7 +1,6 @@
 package api_test
 
 import (
-	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -11,7 +10,6 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -142,22 +140,4 @@ func TestDerivedKey_ARunningQueryEndsWithIt(t *testing.T) {
 	if _, err := ask(c.Nodes[0], child.Text, statement.Request{Query: endless}); code(err) != refusal.InvalidToken {
 		t.Errorf("got %v, want INVALID_TOKEN", err)
 	}
-}
-
-// TestNarrowKeys_WaitForTheirFeatureLevel: a node of an earlier release would take a bound key for one that is not.
-func TestNarrowKeys_WaitForTheirFeatureLevel(t *testing.T) {
-	c := apitest.StartWith(t, 1, apitest.Options{Born: command.LevelNarrowKeys - 1})
-	n := c.Nodes[0]
-	account, key := c.Tenant(t, "acme")
-	_, created := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: "k", Binding: boundTo(t, "sales")})
-	_, derived := n.Service.Components().Keys.Derive(t.Context(), apitest.Authenticate(t, n, key), keys.DerivedSpec{Name: "k"}, nil)
-	for _, err := range []error{created, derived} {
-		if err == nil || !strings.Contains(err.Error(), "level 13") {
-			t.Errorf("got %v, want an error that names feature level 13", err)
-		}
-	}
-	if _, err := n.Service.FinalizeUpgrade(t.Context(), c.Operator(t, n)); err != nil {
-		t.Fatal(err)
-	}
-	derive(t, n, key, keys.DerivedSpec{})
 }

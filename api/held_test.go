@@ -12,7 +12,6 @@ import (
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
@@ -484,12 +483,4 @@ func TestHeld_UnknownIsNotRetried(t *testing.T) {
 			wantCode(t, "a commit at the "+name, err, refusal.UnknownOutcome)
 		}
 	})
-}
-
-// TestHeld_WaitsForTheUpgrade: a leader of the previous release does not know the steps of held transactions.
-func TestHeld_WaitsForTheUpgrade(t *testing.T) {
-	c := apitest.StartWith(t, 1, apitest.Options{Born: command.LevelLargeWrites})
-	_, key := c.Tenant(t, "ann")
-	_, err := c.Nodes[0].Service.Transactions().Hold(t.Context(), apitest.Authenticate(t, c.Nodes[0], key), transaction.TxSpec{})
-	wantSaid(t, "a held transaction before the upgrade is finished", err, refusal.NotReady, "upgrade finalize")
 }

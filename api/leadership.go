@@ -87,7 +87,11 @@ func (s *Service) followLeadership() {
 	s.owned.Go(func() { s.ledger.Follow(ctx) })
 	s.owned.Go(func() { s.keepRefusals(ctx) })
 	s.owned.Go(func() { s.cells.Follow(ctx) })
-	s.owned.Go(func() { s.courier.Run(ctx) })
+	s.owned.Go(func() {
+		if s.machine.WaitRaised(ctx) == nil {
+			s.courier.Run(ctx)
+		}
+	})
 	s.owned.Go(func() {
 		for awaitNoLeader(ctx, s.node, outcomeTimeout) {
 			s.machine.Watches().Abandon()
@@ -112,20 +116,28 @@ func (s *Service) followLeadership() {
 			s.txs.Open(change.Term)
 			term, end := context.WithCancel(ctx)
 			endTerm = end
-			s.owned.Go(func() { s.digests.Lead(term) })
 			s.owned.Go(func() { s.Group.Steer(ctx, change.Term) })
-			s.owned.Go(func() { s.Group.WatchSettings(term) })
-			s.owned.Go(func() { s.noteHeads(term) })
-			s.owned.Go(func() { s.cells.Lead(term) })
-			s.owned.Go(func() { s.catalog.Lead(term) })
-			s.owned.Go(func() { s.expirer.Lead(term, change.Term) })
-			s.owned.Go(func() { s.health.RememberBackups(term, s.leader.Command) })
-			if s.control != nil {
-				s.owned.Go(func() { s.control.Lead(term) })
-			}
-			s.owned.Go(func() { s.ledger.Ledger.Lead(term, change.Term) })
+			s.owned.Go(func() { s.lead(term, change.Term) })
 		}
 	})
+}
+
+// lead raises the cluster if its data is of an earlier release, and then starts the jobs of a term. They end with its context.
+func (s *Service) lead(term context.Context, number uint64) {
+	if err := s.Group.Raise(term); err != nil {
+		return
+	}
+	s.owned.Go(func() { s.digests.Lead(term) })
+	s.owned.Go(func() { s.Group.WatchSettings(term) })
+	s.owned.Go(func() { s.noteHeads(term) })
+	s.owned.Go(func() { s.cells.Lead(term) })
+	s.owned.Go(func() { s.catalog.Lead(term) })
+	s.owned.Go(func() { s.expirer.Lead(term, number) })
+	s.owned.Go(func() { s.health.RememberBackups(term, s.leader.Command) })
+	if s.control != nil {
+		s.owned.Go(func() { s.control.Lead(term) })
+	}
+	s.owned.Go(func() { s.ledger.Ledger.Lead(term, number) })
 }
 
 // mark proposes one mark of this leader's digests. It returns the mark's log index, and where the next one starts.

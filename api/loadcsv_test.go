@@ -22,7 +22,6 @@ import (
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -180,14 +179,4 @@ func TestLoadCSV_TimeAndPriceFollowTheFiles(t *testing.T) {
 			}
 		}
 	})
-}
-
-func TestLoadCSV_WaitsForTheEndOfAnUpgrade(t *testing.T) {
-	t.Parallel()
-	c := apitest.StartWith(t, 1, apitest.Options{Born: command.LevelOperations})
-	_, key := c.Tenant(t, "ann")
-	_, err := askAs(c.Nodes[0], apitest.Authenticate(t, c.Nodes[0], key), statement.Request{Query: "LOAD CSV FROM 'file:///a' AS r CREATE ()"})
-	if code(err) != refusal.NotReady || !strings.Contains(err.Error(), "upgrade finalize") {
-		t.Errorf("got %v", err)
-	}
 }

@@ -7,24 +7,17 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/fsm/command"
 )
 
-func TestIndexes_BeyondTheEarlierLimitNeedTheirLevel(t *testing.T) {
-	c := apitest.StartWith(t, 1, apitest.Options{Born: command.LevelOneService})
+func TestIndexes_MoreThanAThousandWork(t *testing.T) {
+	c := apitest.Start(t, 1)
 	at := c.Leader(t)
 	_, key := c.Tenant(t, "ann")
-	for i := range 999 {
+	for i := range 1000 {
 		must(t, at, key, fmt.Sprintf("CREATE INDEX FOR (n:A) ON (n.p%d)", i))
 	}
 	must(t, at, key, "CREATE INDEX IF NOT EXISTS FOR (n:A) ON (n.p1)")
 	const another = "CREATE CONSTRAINT FOR (n:A) REQUIRE n.id IS UNIQUE"
-	if _, err := ask(at, key, statement.Request{Query: another}); !strings.Contains(fmt.Sprint(err), "nexus upgrade finalize") {
-		t.Fatalf("got %v, although an earlier release could not apply it", err)
-	}
-	if _, err := at.Service.FinalizeUpgrade(t.Context(), c.Operator(t, at)); err != nil {
-		t.Fatal(err)
-	}
 	must(t, at, key, another)
 	must(t, at, key, "CREATE (:A {id: 1, p900: 2})")
 	at.Stop(t)

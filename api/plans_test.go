@@ -10,7 +10,6 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -59,15 +58,9 @@ func decoded[T any](t testing.TB, body []byte) (v T) {
 
 func TestPlans_BindTheirTenants(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}, Born: command.LevelCells})
+		c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}})
 		operator := httpCaller{t, c.Follower(t), c.OperatorKey}
 		old, _ := operator.tenant(`{"name":"old","plan":"pro","limits":{"burst":7}}`)
-		operator.want("GET "+old, "", 200, `"max_derived_keys":1000,`)
-		operator.want("POST /admin/plans", `{"name":"team"}`, 409, "upgrade finalize")
-		operator.want("PATCH "+old, `{"reset_limits":["burst"]}`, 409, "upgrade finalize")
-		operator.want("PATCH "+old, `{"limits":{"max_derived_keys":5}}`, 409, "upgrade finalize")
-		operator.want("POST /admin/tenants", `{"name":"x","limits":{"max_derived_keys":5}}`, 409, "upgrade finalize")
-		operator.want("POST /cluster/upgrade", "", 200)
 		operator.want("PATCH "+old, `{"reset_limits":["burst"]}`, 200, `"burst":200`, `"max_derived_keys":10000,`)
 
 		const team, create = "/admin/plans/Team%20%C3%A9", `{"query":"CREATE (), ()"}`
@@ -143,26 +136,6 @@ func TestPlans_AreEqualInAllCells(t *testing.T) {
 		home.want("DELETE /admin/plans/after", "", 503, "east")
 		east.node.Restart(t)
 		east.await(path, `"max_nodes":9,`)
-	})
-}
-
-func TestPlans_WaitForEveryCellsFeatureLevel(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		c := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}, Born: command.LevelPlans - 1})
-		home := httpCaller{t, c.Nodes[0], c.OperatorKey}
-		east := httpCaller{t, c.AddCell(t, 1, "east").Nodes[0], c.OperatorKey}
-		home.want("POST /cluster/upgrade", "", 200)
-		home.want("POST /admin/plans", `{"name":"team"}`, 409, "Cell east needs feature level")
-
-		east.node.Stop(t) // the home's next leader has no report of its level
-		home.node.Stop(t)
-		home.node.Restart(t)
-		c.Leader(t)
-		home.want("POST /admin/plans", `{"name":"team"}`, 409, "Cell east")
-		east.node.Restart(t)
-		apitest.WaitFor(t, "the cell upgraded", func() bool { return east.node.Do("POST", "/cluster/upgrade", east.key, "").Code == 200 })
-		apitest.WaitFor(t, "the plan created", func() bool { return home.node.Do("POST", "/admin/plans", home.key, `{"name":"team"}`).Code == 201 })
-		home.tenant(`{"name":"ann","plan":"team","cell":"east"}`)
 	})
 }
 

@@ -274,10 +274,3 @@ func TestRestoreInPlace_RespectsTheDiskReserve(t *testing.T) {
 	r.swap(replaced)
 	r.want(r.via, countP, "[2]")
 }
-
-func TestRestoreInPlace_NeedsItsFeatureLevel(t *testing.T) {
-	t.Parallel()
-	r := newRestorer(t, apitest.StartWith(t, 1, apitest.Options{Born: command.LevelRestoreInPlace - 1}))
-	_, err := r.prepare(graph.Empty(), "default")
-	wantSaid(t, "a restore", err, refusal.Conflict, "in place need feature level 12")
-}

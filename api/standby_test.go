@@ -12,24 +12,16 @@ import (
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
-// TestStandby_ComesOnWithItsLevel: no node has to restart before quiet tenants stop waiting for the log.
-func TestStandby_ComesOnWithItsLevel(t *testing.T) {
+// TestStandby_ComesOnWithoutARestart: no node has to restart before quiet tenants stop waiting for the log.
+func TestStandby_ComesOnWithoutARestart(t *testing.T) {
 	for name, options := range map[string]apitest.Options{
-		"new cluster": {}, "joined node": {Joining: 1}, "finalize": {Born: command.LevelStandby - 1},
+		"new cluster": {}, "joined node": {Joining: 1}, "raised cluster": {Born: command.LevelFirst},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				options.Network = &apitest.Network{}
 				c := apitest.StartWith(t, 3, options)
 				keys := proTenants(t, c, 20)
-				if options.Born != 0 {
-					if got := entriesPerQuietRequest(t, c, keys); got < 0.5 {
-						t.Errorf("below the level: %.2f log entries for each request, want about 1", got)
-					}
-					if _, err := c.Nodes[0].Service.FinalizeUpgrade(t.Context(), c.Operator(t, c.Nodes[0])); err != nil {
-						t.Fatal(err)
-					}
-				}
 				if got := entriesPerQuietRequest(t, c, keys); got > 0.1 {
 					t.Errorf("%.2f log entries for each request, want at most 0.1", got)
 				}

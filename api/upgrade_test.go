@@ -18,7 +18,7 @@ import (
 func TestUpgrade_TheLevelRisesWhenAllMembersKnowIt(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		for _, earlier := range []string{"n3", ""} {
-			c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}, Born: command.LevelFirst, Earlier: earlier})
+			c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}, Born: command.MinServedLevel, Earlier: earlier})
 			asked := c.Nodes[1]
 			operator := c.Operator(t, asked)
 			account, _ := c.Tenant(t, "ann")
@@ -32,7 +32,7 @@ func TestUpgrade_TheLevelRisesWhenAllMembersKnowIt(t *testing.T) {
 			rename("before")
 			level, err := asked.Service.FinalizeUpgrade(t.Context(), operator)
 			if earlier != "" {
-				if code(err) != refusal.Conflict || !strings.Contains(err.Error(), earlier) || asked.Machine.FeatureLevel() != command.LevelFirst {
+				if code(err) != refusal.Conflict || !strings.Contains(err.Error(), earlier) || asked.Machine.FeatureLevel() != command.MinServedLevel {
 					t.Errorf("while %s runs an earlier release: got level %d and error %v, want a CONFLICT that names it", earlier, level, err)
 				}
 				continue
@@ -49,48 +49,46 @@ func TestUpgrade_TheLevelRisesWhenAllMembersKnowIt(t *testing.T) {
 }
 
 // TestTenant_ConcurrentChangesAreAllKept: one operator suspends a tenant while another renames it and a third raises a
-// limit, at every feature level.
+// limit.
 func TestTenant_ConcurrentChangesAreAllKept(t *testing.T) {
-	for _, born := range []uint32{command.LevelFirst, command.FeatureLevel} {
-		c := apitest.StartWith(t, 1, apitest.Options{Born: born})
-		node := c.Nodes[0]
-		operator := c.Operator(t, node)
-		account, key := c.Tenant(t, "ann")
-		name, suspended, most := "renamed", tenancy.StatusSuspended, tenancy.LimitOf(77)
-		changes := []tenants.Change{{Status: &suspended}, {Name: &name}, {Limits: &tenancy.Limits{MaxNodes: most}}, {Limits: &tenancy.Limits{MaxDatabases: most}}}
-		answers := make(chan error, len(changes))
-		release := node.Gate.Hold()
-		defer release()
-		for _, change := range changes {
-			change.ID = account.ID.String()
-			go func() {
-				_, err := node.Service.Components().Tenants.Update(t.Context(), operator, change)
-				answers <- err
-			}()
+	c := apitest.StartWith(t, 1, apitest.Options{})
+	node := c.Nodes[0]
+	operator := c.Operator(t, node)
+	account, key := c.Tenant(t, "ann")
+	name, suspended, most := "renamed", tenancy.StatusSuspended, tenancy.LimitOf(77)
+	changes := []tenants.Change{{Status: &suspended}, {Name: &name}, {Limits: &tenancy.Limits{MaxNodes: most}}, {Limits: &tenancy.Limits{MaxDatabases: most}}}
+	answers := make(chan error, len(changes))
+	release := node.Gate.Hold()
+	defer release()
+	for _, change := range changes {
+		change.ID = account.ID.String()
+		go func() {
+			_, err := node.Service.Components().Tenants.Update(t.Context(), operator, change)
+			answers <- err
+		}()
+	}
+	apitest.WaitFor(t, "a change in the log", node.Gate.Waiting)
+	release()
+	for range changes {
+		if err := <-answers; err != nil {
+			t.Errorf("a change was refused: %v", err)
 		}
-		apitest.WaitFor(t, "a change in the log", node.Gate.Waiting)
-		release()
-		for range changes {
-			if err := <-answers; err != nil {
-				t.Errorf("a change was refused: %v", err)
-			}
-		}
-		now, err := node.Service.Components().Tenants.Get(t.Context(), operator, account.ID.String())
-		if err != nil {
-			t.Fatal(err)
-		}
-		if now.Status != suspended || now.Name != name || now.Limits.MaxNodes != most || now.Limits.MaxDatabases != most {
-			t.Errorf("feature level %d: all changes were acknowledged, but the tenant is %+v", born, now)
-		}
-		if _, err := node.Service.Authenticate(key); err == nil {
-			t.Errorf("feature level %d: a suspended tenant's key was accepted", born)
-		}
+	}
+	now, err := node.Service.Components().Tenants.Get(t.Context(), operator, account.ID.String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if now.Status != suspended || now.Name != name || now.Limits.MaxNodes != most || now.Limits.MaxDatabases != most {
+		t.Errorf("all changes were acknowledged, but the tenant is %+v", now)
+	}
+	if _, err := node.Service.Authenticate(key); err == nil {
+		t.Error("a suspended tenant's key was accepted")
 	}
 }
 
 func TestTenant_AChangeThatWaitsForAnotherEndsAtItsDeadline(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c := apitest.StartWith(t, 1, apitest.Options{Born: command.LevelFirst, Network: &apitest.Network{}})
+		c := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}})
 		node := c.Nodes[0]
 		operator := c.Operator(t, node)
 		account, _ := c.Tenant(t, "ann")

@@ -89,13 +89,14 @@ func (b *clusterBatch) fork(f Fork) {
 	b.beginHistory(f.NowMs)
 	b.pauseAfterFork()
 	b.cells.unconfirm()
-	if b.atLevel(command.LevelBounds) {
-		series := f.ClusterID
-		if series == b.state.cluster.id {
-			series = seriesID(fmt.Sprint(series, " ", b.state.cluster.epoch, " ", b.entry, " ", f.Nonce))
-		}
-		b.billing.beginSeries(series)
+	// All nodes of the new history begin with this state, so it can be raised outside the log. That follows unconfirm, so that the
+	// statuses of an old backup are dated by the backup, and precedes the series, which replaces any that the raise begins.
+	b.raiseFeatureLevel(&command.RaiseFeatureLevel{Level: command.MinServedLevel})
+	series := f.ClusterID
+	if series == b.state.cluster.id {
+		series = seriesID(fmt.Sprint(series, " ", b.state.cluster.epoch, " ", b.entry, " ", f.Nonce))
 	}
+	b.billing.beginSeries(series)
 	b.audit.noteLoss(f)
 	if f.ClusterID != b.state.cluster.id {
 		b.changeID(f.ClusterID)

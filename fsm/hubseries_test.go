@@ -126,17 +126,29 @@ func TestSeries_EachRequestIsBilledOnce(t *testing.T) {
 	})
 }
 
-// TestSeries_BeginsWhenTheLevelIsRaised: an earlier release must be able to run what was restored below LevelBounds.
+// TestSeries_BeginsAtTheRestoreOfAnOldBackup: below LevelBounds a fork kept its series, whose lower totals the hub refused.
+func TestSeries_BeginsAtTheRestoreOfAnOldBackup(t *testing.T) {
+	for _, earlierForks := range []uint32{0, 1} {
+		b := newBilling(t, command.LevelOperations)
+		b.m.state.cluster.epoch = earlierForks
+		b.spend(5)
+		b.lose(20)
+		b.fork("restored")
+		b.spend(2)
+		if got := b.billed(); got != 27 || b.m.Hub().Waiting() != 0 {
+			t.Errorf("after %d forks: billed %d with %d reports waiting, want 27 and none", earlierForks, got, b.m.Hub().Waiting())
+		}
+	}
+}
+
+// TestSeries_BeginsWhenTheLevelIsRaised covers a cluster that an earlier release has restored below LevelBounds.
 func TestSeries_BeginsWhenTheLevelIsRaised(t *testing.T) {
 	b := newBilling(t, command.LevelOperations)
 	b.spend(5)
+	b.report()
 	b.lose(20)
-	b.fork("restored")
-	b.spend(2)
-	if got := b.billed(); got != 25 || b.m.Hub().Waiting() != 1 || b.m.state.hub.closed.Len() != 0 {
-		t.Fatalf("billed %d with %d reports waiting, want 25, one refused report, and no new records", got, b.m.Hub().Waiting())
-	}
-	b.must(&command.RaiseFeatureLevel{Header: b.header(), Level: command.LevelBounds})
+	b.m.state.cluster.epoch++
+	b.must(&command.RaiseFeatureLevel{Header: b.header(), Level: command.MinServedLevel})
 	b.spend(3)
 	if got := b.billed(); got != 28 || b.m.Hub().Waiting() != 0 {
 		t.Errorf("billed %d with %d reports waiting, want 28 and none", got, b.m.Hub().Waiting())

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"context"
+	"errors"
 	"fmt"
 
 	"github.com/hivellm/nexus/fsm/command"
@@ -10,6 +12,9 @@ import (
 // Encode encodes a command for proposing; all proposals must use it. It ensures that every member can apply the
 // command, by checking the cluster's feature level and decoding the result again.
 func (m *Machine) Encode(c command.Command) ([]byte, error) {
+	if !m.Raised() && !precedesRaise(c) {
+		return nil, ErrNotRaised
+	}
 	if !m.Features().Can(c) {
 		return nil, &LevelError{Needs: command.Level(c), Has: m.FeatureLevel()}
 	}
@@ -21,6 +26,32 @@ func (m *Machine) Encode(c command.Command) ([]byte, error) {
 		return nil, fmt.Errorf("a command of kind %d cannot be decoded after encoding: %w", command.KindOf(encoded), err)
 	}
 	return encoded, nil
+}
+
+// ErrNotRaised means that the cluster's data is of an earlier release, and has not been raised to command.MinServedLevel yet.
+var ErrNotRaised = errors.New("the cluster serves no requests until its feature level has been raised")
+
+// precedesRaise reports whether a command may be proposed below command.MinServedLevel. Every level can apply these.
+func precedesRaise(c command.Command) bool {
+	switch c.(type) {
+	case *command.ClusterInit, *command.TermStart, *command.RemoveMember, *command.RaiseFeatureLevel:
+		return true
+	}
+	return false
+}
+
+// Raised reports whether the cluster has reached command.MinServedLevel, as far as this node has applied the log.
+func (m *Machine) Raised() bool { return m.FeatureLevel() >= command.MinServedLevel }
+
+// WaitRaised blocks until Raised is true.
+func (m *Machine) WaitRaised(ctx context.Context) error { return m.progress.Wait(ctx, m.Raised) }
+
+// PackEntry packs commands into a log entry, with the leader's clocks. Entries before the raise have the format of the cluster's level.
+func (m *Machine) PackEntry(commands [][]byte, clocks command.Reading) []byte {
+	if m.FeatureLevel() < command.LevelClusterTime {
+		return command.Pack(commands)
+	}
+	return command.PackTimed(clocks, commands)
 }
 
 // LevelError says that a command or value needs a feature level that the cluster has not reached.

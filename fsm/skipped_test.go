@@ -3,7 +3,6 @@ package fsm
 import (
 	"errors"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -77,51 +76,5 @@ func TestApply_AnOperatorSkipsAnEntry(t *testing.T) {
 	}
 	if len(m.Registry().Tenants()) != 1 {
 		t.Error("what came before it is not there")
-	}
-}
-
-// TestEncode_KeepsToTheClustersLevel: at the first feature level, only commands that the first release can apply are
-// encoded.
-func TestEncode_KeepsToTheClustersLevel(t *testing.T) {
-	r := &rig{t: t, m: openMachine(t, vfs.NewMem()), term: 1, timeMs: testTimeMs}
-	defer r.m.Close()
-	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
-	r.must(&command.ClusterInit{Header: r.header(), ClusterID: testCluster, OperatorKey: operatorKey(), FeatureLevel: 1})
-	id := r.tenant("acme")
-	name := "other"
-	change := &command.ChangeTenant{Header: r.header(), Tenant: id, Name: &name}
-	var level *LevelError
-	if _, err := r.m.Encode(change); !errors.As(err, &level) || level.Needs != 2 || level.Has != 1 {
-		t.Errorf("below its level: %v", err)
-	}
-	base, err := r.m.Graph(id, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	write, built := r.writeOn(base, id, 0, create(1, 0))
-	write.Size = nil
-	if _, err := r.m.DryRun(write, base, built); err != nil || write.Size != nil {
-		t.Errorf("a write says its size below the level that has words for it: %v", err)
-	}
-	r.must(&command.RaiseFeatureLevel{Header: r.header(), Level: 2})
-	if _, err := r.m.Encode(change); err != nil {
-		t.Errorf("at its level: %v", err)
-	}
-	if _, err := r.m.DryRun(write, base, built); err != nil || write.Size == nil || write.Size.Nodes != 1 {
-		t.Errorf("a write does not say its size: %v", err)
-	}
-}
-
-// TestMachine_SearchNeedsItsLevel: search indexes are rejected below their feature level, with an error that says how
-// to raise it.
-func TestMachine_SearchNeedsItsLevel(t *testing.T) {
-	r := newRigAt(t, vfs.NewMem(), command.LevelBoltRows)
-	var level *LevelError
-	if err := r.m.Features().CheckSearch(); !errors.As(err, &level) || level.Needs != command.LevelSearch || !strings.Contains(err.Error(), "nexus upgrade finalize") {
-		t.Errorf("below its level: %v", err)
-	}
-	r.must(&command.RaiseFeatureLevel{Header: r.header(), Level: command.LevelSearch})
-	if err := r.m.Features().CheckSearch(); err != nil {
-		t.Errorf("at its level: %v", err)
 	}
 }

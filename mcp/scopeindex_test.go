@@ -7,23 +7,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/size"
 )
 
-// A cluster below the level of the indexes reads the whole memory, and is the reference for one that has them.
+// Without its indexes of scopes and sources a recall reads the whole memory, and is the reference for one that has them.
 func TestRecall_IndexesAgreeWithAScan(t *testing.T) {
 	t.Parallel()
-	indexed, scanned := newWorld(t), newWorldWith(t, apitest.Options{Born: command.LevelPlans - 1})
-	for tool, arguments := range map[string]string{
-		"limit_scopes":   `{"max_facts":1}`,
-		"execute_cypher": "{\"query\":\"CREATE FULLTEXT INDEX x FOR (n:A) ON EACH [n.a, n.b] OPTIONS {indexConfig: {`fulltext.partitioned`: true}}\"}",
-	} {
-		if got := scanned.call(scanned.keyA, tool, arguments); !got.failed || !strings.Contains(got.text, "level") {
-			t.Errorf("%s below its level: got %s", tool, got.text)
-		}
-	}
+	indexed, scanned := newWorld(t), newWorld(t)
 	random := rand.New(rand.NewPCG(7, 7))
 	pick := func(among ...any) any { return among[random.IntN(len(among))] }
 	month := func() string { return fmt.Sprintf("202%d-%02d", random.IntN(3), pick(1, 2, 12)) }
@@ -52,6 +42,9 @@ func TestRecall_IndexesAgreeWithAScan(t *testing.T) {
 		if both("remember", lesson); i%20 == 19 {
 			both("forget", object{"scope": scope, "episode": "a"})
 			both("create_entities", object{"scope": scope, "entities": []object{{"name": "A", "entityType": "t", "observations": []string{"listed"}}}})
+		}
+		for _, name := range []string{"nexus_memory_words_scoped", "nexus_memory_sources", "nexus_memory_sources_scoped"} {
+			scanned.cypher(scanned.keyA, "DROP INDEX "+name+" IF EXISTS")
 		}
 		for _, query := range []any{nil, pick("green tea", "tea in January", "28 December", month(), "chess in 2021")} {
 			both("recall", object{

@@ -67,10 +67,12 @@ type Options struct {
 	Network *Network
 	// TimeoutFactor is raft.timeout_factor; 0 = 1.
 	TimeoutFactor float64
-	// Born is the feature level at which the cluster is created; 0 = the newest. Earlier names a node that claims to support
-	// only the first one; "" = none.
+	// Born is the feature level at which the cluster is created; 0 = the newest. A cluster below command.MinServedLevel is raised
+	// as it starts. Earlier names a node that claims to support only that level; "" = none.
 	Born    uint32
 	Earlier string
+	// Unready returns the cluster without waiting until it is ready.
+	Unready bool
 	// Joining is how many of the nodes, the last ones, join the cluster that the others create.
 	Joining int
 	// Beside is the Links of another cluster, which this one shares, so that its nodes are numbered after those.
@@ -116,6 +118,9 @@ func StartWith(t testing.TB, n int, options Options) *Cluster {
 	for _, node := range c.Nodes {
 		node.Reopen()
 		t.Cleanup(func() { node.Stop(t) })
+	}
+	if options.Unready {
+		return c
 	}
 	for _, node := range c.Nodes {
 		node.awaitReady(t)

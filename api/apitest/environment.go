@@ -86,7 +86,7 @@ func (n *Node) overrideRaft(c *raft.Config) {
 		c.CommitTimeout = commitTimeout
 	}
 	if n.Name == o.Earlier {
-		c.Level = command.LevelFirst
+		c.Level = command.MinServedLevel
 	}
 	if encode := c.ClusterInit; o.Born != 0 {
 		c.ClusterInit = func(term uint64, _ uint32) []byte { return encode(term, o.Born) }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -44,14 +43,9 @@ func (w *world) sendMiB(at *apitest.Node, mib int, refusal string) {
 	}
 }
 
-func TestRequests_FollowThePlanFromTheirLevel(t *testing.T) {
-	w := smallPlanWorld(t, 2, apitest.Options{Born: command.LevelOneService})
-	leader, follower := w.cluster.Leader(t), w.cluster.Follower(t)
-	w.sendMiB(follower, 17, "nexus upgrade finalize")
-	if _, err := leader.Service.FinalizeUpgrade(t.Context(), w.cluster.Operator(t, leader)); err != nil {
-		t.Fatal(err)
-	}
-	apitest.WaitFor(t, "the new level", func() bool { return follower.Machine.FeatureLevel() >= command.LevelLargeBatches })
+func TestRequests_FollowThePlanThroughAFollower(t *testing.T) {
+	w := smallPlanWorld(t, 2, apitest.Options{})
+	follower := w.cluster.Follower(t)
 	w.sendMiB(follower, 17, "")
 	w.sendMiB(follower, 18, "max_query_memory_bytes")
 }

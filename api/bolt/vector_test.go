@@ -3,8 +3,6 @@ package bolt_test
 import (
 	"testing"
 
-	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -53,29 +51,4 @@ func TestVector_TravelsAsItself(t *testing.T) {
 		old.send(tagRun, value.String("CREATE (n:V {v: $v})"), parameter("v", vectorOf(t, 1)), options())
 		old.expect("FAILURE Bolt 6.0")
 	}
-}
-
-// TestVector_NeedsItsLevel: until an upgrade is finished no vector is stored or accepted, and the refusal says what to do.
-func TestVector_NeedsItsLevel(t *testing.T) {
-	w := newWorldWith(t, 1, apitest.Options{Born: command.LevelBoltRows})
-	if _, got := w.dial(0, 0, 0, 6); got[3] != 0 {
-		t.Errorf("Bolt 6.0 is spoken: %v", got)
-	}
-	write := value.String("CREATE (n:V {v: vector([1], 1, INT8)}) RETURN size(n.v) AS size")
-	c := w.loginWith(version{5, 8})
-	c.send(tagRun, write, options(), options())
-	c.expect("FAILURE nexus upgrade finalize")
-	c.send(tagReset)
-	c.send(tagBegin, options())
-	c.send(tagRun, write, options(), options())
-	c.send(tagPull, options("n", -1))
-	c.expect("SUCCESS", "SUCCESS", "FAILURE nexus upgrade finalize", "IGNORED")
-	node := w.cluster.Nodes[0]
-	if _, err := node.Service.FinalizeUpgrade(t.Context(), w.cluster.Operator(t, node)); err != nil {
-		t.Fatal(err)
-	}
-	c = w.loginWith(version{6, 0})
-	c.send(tagRun, write, options(), options())
-	c.send(tagPull, options("n", -1))
-	c.expect("SUCCESS", "RECORD [1]", "SUCCESS")
 }

@@ -82,7 +82,7 @@ type Readiness struct {
 const readyStaleness = 3 * time.Second
 
 // Ready reports whether this node should get traffic: it knows a leader or leads with open lanes, its state is at most 3 s
-// old, and it is not being drained.
+// old, it is not being drained, and its cluster has been raised.
 func (g *Group) Ready() Readiness {
 	r := Readiness{AppliedIndex: g.config.Machine.Applied(), Leader: g.config.Leader.Term() != 0}
 	age, known := g.config.Node.Freshness()
@@ -96,6 +96,8 @@ func (g *Group) Ready() Readiness {
 		r.Reason = "this node has not caught up with the leader yet"
 	case age > readyStaleness:
 		r.Reason = "this node is behind the leader"
+	case !g.config.Machine.Raised():
+		r.Reason = g.awaitedRaise()
 	default:
 		r.Ready = true
 	}

@@ -43,21 +43,28 @@ func (g *Group) FinalizeUpgrade(ctx context.Context, p tenancy.Principal) (level
 // raiseLevel runs on the leader.
 func (g *Group) raiseLevel(ctx context.Context, _ tenancy.Principal, _ struct{}) (uint32, uint64, error) {
 	now := g.config.Machine.FeatureLevel()
-	oldest := slices.MinFunc(g.config.Node.Status(ctx).Members, func(a, b survey.Member) int { return cmp.Compare(a.Level, b.Level) })
+	oldest := oldestMember(g.config.Node.Status(ctx).Members)
 	switch {
 	case oldest.Level == 0:
 		return 0, 0, &refusal.Error{Code: refusal.Conflict, Detail: oldest.Title() + " does not answer. It may run an earlier release, which could not start after the upgrade",
 			Hint: "start it with this release, or remove it: nexus cluster remove " + oldest.Title()}
-	case oldest.Level > now:
+	case oldest.Level > now && oldest.Level >= command.MinServedLevel:
 		level := min(oldest.Level, command.FeatureLevel)
-		result, err := g.config.Leader.Command(ctx, func(h command.Header) command.Command { return &command.RaiseFeatureLevel{Header: h, Level: level} })
-		if err == nil && now < command.LevelClusterTime && level >= command.LevelClusterTime { // cluster time begins with the next entry
-			result, err = g.config.Leader.Command(ctx, func(h command.Header) command.Command { return &command.DigestMark{Header: h} })
-		}
-		return level, result.Index, err
+		index, err := g.proposeLevel(ctx, level)
+		return level, index, err
 	case now < command.FeatureLevel:
 		return 0, 0, &refusal.Error{Code: refusal.Conflict, Detail: fmt.Sprintf("%s runs release %s, which supports only feature level %d", oldest.Title(), oldest.Version, oldest.Level),
 			Hint: "start every node with the new release first"}
 	}
 	return now, g.config.Machine.Applied(), nil
+}
+
+// oldestMember returns the member that supports the lowest level. One that does not answer comes first. members must not be empty.
+func oldestMember(members []survey.Member) survey.Member {
+	return slices.MinFunc(members, func(a, b survey.Member) int { return cmp.Compare(a.Level, b.Level) })
+}
+
+func (g *Group) proposeLevel(ctx context.Context, level uint32) (index uint64, err error) {
+	result, err := g.config.Leader.Command(ctx, func(h command.Header) command.Command { return &command.RaiseFeatureLevel{Header: h, Level: level} })
+	return result.Index, err
 }

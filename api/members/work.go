@@ -41,8 +41,8 @@ func (w Work) idle() bool {
 	return w.Draining && w.Requests == 0 && w.Transactions == 0 && w.Unsettled == 0 && !w.more.AuditPending
 }
 
-// servedWhileDraining lists the functions that a node still serves while it is drained: to look at it and to steer the
-// cluster.
+// servedWhileDraining lists the functions that a node still serves while it is drained, or waits for the raise: to look at it
+// and to steer the cluster.
 var servedWhileDraining = map[tenancy.Function]bool{
 	tenancy.FunctionClusterRead: true, tenancy.FunctionClusterWrite: true,
 	tenancy.FunctionHealthRead: true, tenancy.FunctionMetricsRead: true, tenancy.FunctionQueryAdmin: true,
@@ -52,10 +52,13 @@ var servedWhileDraining = map[tenancy.Function]bool{
 func Steers(f tenancy.Function) bool { return servedWhileDraining[f] }
 
 // Enter counts a client's request as in progress until leave is called. A node that is being drained refuses it with
-// DRAINING; another node may accept it. Errors are *refusal.Error.
+// DRAINING; another node may accept it. Until the cluster has been raised, the error is NOT_READY. Errors are *refusal.Error.
 func (g *Group) Enter(f tenancy.Function) (leave func(), err error) {
 	if Steers(f) {
 		return func() {}, nil
+	}
+	if !g.config.Machine.Raised() {
+		return nil, g.config.Gate.Explain(fsm.ErrNotRaised)
 	}
 	leave = g.Begin() // before the check, so that a count of zero after the mark is final
 	if g.Draining() {

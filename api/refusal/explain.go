@@ -235,6 +235,8 @@ func explainTyped(err error) *Error {
 		return New(BadRequest, "%s", plan.Error())
 	case errors.As(err, &invalid):
 		return New(BadRequest, "%s", Sentence(invalid.Err.Error()))
+	case errors.Is(err, fsm.ErrNotRaised):
+		return &Error{Code: NotReady, Detail: Sentence(fsm.ErrNotRaised.Error()), Hint: "GET /ready says what the cluster waits for"}
 	case errors.As(err, &level):
 		return New(Conflict, "%s", Sentence(level.Error()))
 	case errors.Is(err, fsm.ErrIdempotencyFull):

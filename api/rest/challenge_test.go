@@ -13,15 +13,14 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/rest"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/oidctest"
 )
 
 const metadataURL = "https://example.com/nexus.json"
 
-func newOAuthWorld(t *testing.T, level uint32) (*world, *oidctest.Provider) {
+func newOAuthWorld(t *testing.T) (*world, *oidctest.Provider) {
 	provider := oidctest.Start(t, nil)
-	cluster := apitest.StartWith(t, 1, apitest.Options{Born: level, Configure: func(_ string, c *api.Config) {
+	cluster := apitest.StartWith(t, 1, apitest.Options{Configure: func(_ string, c *api.Config) {
 		c.OAuth = &api.OAuthSettings{Issuer: provider.URL, Resource: oidctest.Resource, MetadataURL: metadataURL, TenantClaim: "tenant"}
 	}})
 	server := cluster.Nodes[0].HTTP
@@ -29,7 +28,7 @@ func newOAuthWorld(t *testing.T, level uint32) (*world, *oidctest.Provider) {
 }
 
 func TestOAuth_ChallengesLeadToTheIssuer(t *testing.T) {
-	w, provider := newOAuthWorld(t, 0)
+	w, provider := newOAuthWorld(t)
 	token := func(tenant, scope string) string {
 		return provider.Token(map[string]any{"tenant": tenant, "scope": scope})
 	}
@@ -66,13 +65,6 @@ func TestOAuth_ChallengesLeadToTheIssuer(t *testing.T) {
 	provider.AddKey(jose.ES256)
 	w.refused(w.do("GET", "/stats", token(w.tenantA, "nexus.read"), ""), 503, "NOT_READY")
 	w.cypher(w.keyA, "RETURN 1")
-}
-
-func TestOAuth_TokensWaitForTheirFeatureLevel(t *testing.T) {
-	w, provider := newOAuthWorld(t, command.LevelNarrowKeys-1)
-	if r := w.do("GET", "/stats", provider.Token(map[string]any{"tenant": w.tenantA, "scope": "nexus.read"}), ""); !strings.Contains(r.Body.String(), "level 13") {
-		t.Errorf("got %d %s, want an error that names feature level 13", r.Code, r.Body)
-	}
 }
 
 // testOAuthIsOff: a node without the settings takes a token for an invalid key, and names no issuer.

@@ -15,7 +15,6 @@ import (
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/rpc"
 	"github.com/hivellm/nexus/api/socket"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -242,12 +241,6 @@ func testQuotas(t *testing.T, w *world) {
 		w.tenant = must(w.node.Service.Components().Tenants.Create(t.Context(), w.operator, tenants.Spec{Name: code, Limits: limits})).ID.String()
 		w.login(w.keyWith(func(tenancy.Function) bool { return true }).Text).ask("CYPHER", `"UNWIND [1, 2] AS i CREATE () RETURN i"`, code)
 	}
-}
-
-func TestCypher_WaitsForTheEndOfAnUpgrade(t *testing.T) {
-	cluster := apitest.StartWith(t, 1, apitest.Options{Born: command.LevelOperations - 1})
-	w := newWorld(t, cluster, cluster.Nodes[0])
-	w.login(w.key).ask("CYPHER", `"RETURN 1"`, "nexus upgrade finalize")
 }
 
 // Whatever a client sends, it gets well-formed responses and no internal error, and its connection ends.

@@ -103,6 +103,9 @@ const (
 	// LevelDatabaseIDs says that every node checks the id that a query expects of its database. Apply decides as before.
 	LevelDatabaseIDs = 24
 
+	// MinServedLevel is the lowest level at which a node serves. Only Apply knows the levels below it: a cluster that opens at one
+	// replays its log, and is raised to this level through the log before it accepts a request.
+	MinServedLevel = 23
 	// FeatureLevel is the highest level that this program can apply. All changes of one release share a level.
 	FeatureLevel = 24
 )

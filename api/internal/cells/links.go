@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
@@ -149,6 +150,9 @@ func (l *links) serveCell(ctx context.Context, from tenancy.CellID, name string,
 	if !known {
 		return l.encodeAnswer(nil, errUnknownCall(name))
 	}
+	if !l.Machine.Raised() {
+		return l.encodeAnswer(nil, fsm.ErrNotRaised)
+	}
 	if cell, known := l.cells().Cell(from); known && cell.State == tenancy.CellRemoved && name != heartbeat.name {
 		return l.encodeAnswer(nil, refusal.New(refusal.Conflict, "Cell %s was removed from the service", cell.Name))
 	}
@@ -197,7 +201,7 @@ func (l *links) serveRelayed(ctx context.Context, _ string, encoded []byte) ([]b
 		return nil, peer.Refuse(peer.CodeRefused, "malformed or unknown call of another cell")
 	}
 	term := l.Leader.Term()
-	if term == 0 {
+	if term == 0 || !l.Machine.Raised() {
 		return nil, leader.NotHere("this node is not the leader")
 	}
 	if encoded, err = l.runAsLeader(ctx, term, h, call.From, call.Body); err != nil {

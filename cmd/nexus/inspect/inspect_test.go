@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -32,14 +33,21 @@ func TestCheckUpgrade_OfThePreviousRelease(t *testing.T) {
 		binary uint32
 		want   health.Result
 	}{
-		{`"feature_level":6`, 7, health.OK}, {`"feature_level":7`, 7, health.OK}, {`"feature_level":7`, 6, health.OK},
-		{`"feature_level":7`, 8, health.Failure}, {`"feature_level":6`, 5, health.Failure},
-		{`"behind":5000`, 7, health.Failure}, {`"role":"draining"`, 7, health.Failure}, {`"state":"dead"`, 7, health.Failure},
+		{`"feature_level":23`, 24, health.OK}, {`"feature_level":24`, 24, health.OK}, {`"feature_level":24`, 23, health.OK},
+		{`"feature_level":24`, 25, health.Failure}, {`"feature_level":23`, 22, health.Failure},
+		{`"behind":5000`, 24, health.Failure}, {`"role":"draining"`, 24, health.Failure}, {`"state":"dead"`, 24, health.Failure},
 	} {
-		status, err := ParseStatus([]byte(`{"leader":"a","quorum":true,"failures_tolerated":1,"feature_level":6,
+		status, err := ParseStatus([]byte(`{"leader":"a","quorum":true,"failures_tolerated":1,"feature_level":23,
 			"nodes":[{"state":"alive"},{"state":"alive"},{"state":"alive",` + c.third + `}]}`))
 		if got := status.checkUpgrade(c.binary); err != nil || got.Result != c.want {
 			t.Errorf("%+v: got %+v, %v", c, got, err)
 		}
+	}
+}
+
+func TestCheckUpgrade_RefusesARollingUpgradeFromAnOlderLevel(t *testing.T) {
+	got := Status{Level: command.MinServedLevel - 1}.checkLevel(command.FeatureLevel)
+	if got.Result != health.Failure || !strings.Contains(fmt.Sprint(got), "stop all nodes") {
+		t.Errorf("got %+v, want a failure that says to stop all nodes", got)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/cmd/nexus/client"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/survey"
 )
 
@@ -50,6 +51,10 @@ func (s Status) checkLevel(level uint32) health.Finding {
 	why := fmt.Sprintf("the cluster is at feature level %d, this binary supports %d", s.Level, level)
 	if level < s.Level {
 		return health.Failure.Because("%s and would not start", why).Next("use a release that is at least as new as the cluster's")
+	}
+	if s.Level < command.MinServedLevel {
+		return health.Failure.Because("%s, and serves only from level %d", why, command.MinServedLevel).
+			Next("stop all nodes, copy their directories, and start all of them with this release")
 	}
 	for _, n := range s.Nodes {
 		if s.Level < n.Level && n.Level < level {

@@ -64,7 +64,7 @@ func TestUpgrade_PageHasEveryFeatureLevel(t *testing.T) {
 	for _, row := range descendants[*gfm.TableRow](page.table(t, "feature-levels")) {
 		got = append(got, page.cells(row)[0])
 	}
-	for level := command.LevelFirst; level <= command.FeatureLevel; level++ {
+	for level := command.MinServedLevel; level <= command.FeatureLevel; level++ {
 		want = append(want, fmt.Sprint(level))
 	}
 	if !slices.Equal(got, want) {

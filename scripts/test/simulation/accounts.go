@@ -9,7 +9,6 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
@@ -166,7 +165,6 @@ func changePlan(s step) {
 		plan = choose(s, "plan", model.Free, model.Pro, model.Pro)
 	}
 	plan.Nodes = choose(s, "nodes", 10, 50, 5000)
-	s.omit(uncappedLoss, t.lostUnits && plan.Rate < t.Plan.Rate && s.level < command.LevelHubLimits)
 	t.slowed = t.slowed || plan.Rate < t.Plan.Rate
 	if t.user != "" {
 		t.Plan = plan

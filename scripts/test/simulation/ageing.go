@@ -79,7 +79,7 @@ func checkAgeing(s step, c *cell) {
 	charged := func(t *tenant) uint64 {
 		return decode[types.Usage](s.world, s.must("tenant", "usage", t.argument())).Storage.Used
 	}
-	for _, t := range b.copyable(s.world) {
+	for _, t := range b.active(s.world) {
 		if aged, copied := charged(t), charged(copyTenant(s, b, t, s.unique("copy"))); s.exceedsAged(int(aged), int(copied), quotaSlack) {
 			s.fail("ageing", "the quota of %s counts %d bytes, and that of a fresh copy %d", t, aged, copied)
 		}

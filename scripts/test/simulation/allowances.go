@@ -65,11 +65,8 @@ var unknownRevocation = granted("CELLS.md", "A revoked key stays revoked, an ope
 // A step is left out, or does something first.
 var (
 	laterSuspension = granted("BACKUP.md", "the operator's last suspension or resumption in the archive holds, also one after `--to`")
-	earlyLevelClock = granted("UPGRADE.md", "below it, a wrong clock can push the time ahead for good")
-	uncappedLoss    = granted("specs/ledger.md", "from level 22 lost units count for at most 1 % of a limit that has been lowered")
 	smallClockStep  = granted("specs/backup.md", "Nor can an unmeasured step that is smaller than the pause in which it happened.")
 	onlyUser        = granted("HIVEHUB_INTEGRATION.md", "A cluster's only active user is therefore never suspended by a 404.")
-	oldClusterID    = granted("UPGRADE.md", "Below level 9 it reports usage to HiveHub under the old cluster id.")
 	lentTokens      = granted("specs/ledger.md", "Tokens that were lent in advance stay valid for their lease when the tenant's rate or burst is lowered.")
 	constraintWaits = granted("TRANSACTIONS.md", "| creates a constraint | has written under its label or type, and the other way round |")
 	idleLocks       = granted("TRANSACTIONS.md", "An idle transaction delays writers of the same data until its idle limit")
@@ -81,7 +78,6 @@ var (
 // A check accepts another result.
 var (
 	forgottenCommit  = granted("TRANSACTIONS.md", "transaction began more than ten minutes ago, the response stays `UNKNOWN_OUTCOME`.")
-	fastLogTime      = granted("specs/time.md", "While it catches up, transactions and idempotency records age that much faster.")
 	ambiguousMoment  = granted("specs/backup.md", "the moments that the clock has passed twice, the pauses next to them")
 	setAside         = granted("SECURITY.md", "has moved aside | everything | you delete them |")
 	agedCosts        = granted("BENCHMARKS.md", "aged databases, which can take almost twice the memory and scan time of a fresh copy")
@@ -89,7 +85,6 @@ var (
 	settledInSteps   = granted("specs/time.md", "while it is ahead, a derived key can work up to 10 s longer than its lifetime")
 	timeOfBackup     = granted("EXPIRY.md", "After the restore of a backup that is older than a day, run `nexus cluster repair-time` first")
 	ageOfBackup      = granted("EXPIRY.md", "deletion can be late by its length for an hour. After the restore of a cluster, the backup's age counts as an outage.")
-	withdrawnJump    = granted("specs/time.md", "If the jump was right and the clocks that withdrew it are wrong, such a key ends early once they are corrected.")
 	noRoomForRecords = granted("CLUSTER.md", "A node keeps inherited records up to the size of its allowance, beside its own; beyond that the oldest go.")
 	clocksAhead      = granted("EXPIRY.md", "So it is never deleted early, unless most clocks are ahead for over an hour, and then by at most a day for each jump of theirs.")
 	pausedExpiry     = granted("HEALTH.md", "is paused in a database or in the cluster, or data has been due for two hours")
@@ -117,7 +112,6 @@ func (o outcome) excused(w *world) bool {
 func (w *world) loseUsage(a Allowance, tenants ...*tenant) {
 	for _, t := range tenants {
 		t.unmetered = w.allow(a, true)
-		t.lostUnits = t.lostUnits || a == unitsOfLostNode || a == unitsAtMove
 	}
 }
 
@@ -142,7 +136,7 @@ func (w *world) endsEarly(key model.Key, o outcome) bool {
 func (w *world) expected(c *cell, f types.Finding) bool {
 	if f.Check == "time" && w.wrongClock {
 		// A clock that was behind at a start seems to jump when it is corrected.
-		return w.allow(clocksJumped, strings.Contains(f.Why, "have jumped")) || w.allow(earlyLevelClock, strings.HasPrefix(f.Why, "log time"))
+		return w.allow(clocksJumped, strings.Contains(f.Why, "have jumped"))
 	}
 	if f.Check == "expiry" {
 		return w.allow(pausedExpiry, w.expiring && strings.HasPrefix(f.Why, "nothing expires in"))

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
@@ -153,21 +152,12 @@ func (b *backup) active(w *world) []*tenant {
 	})
 }
 
-// copyable returns those of them that the cluster's feature level can copy.
-func (b *backup) copyable(w *world) []*tenant {
-	return filter(b.active(w), func(t *tenant) bool {
-		a := b.accounts[t]
-		withinLimits := a.Content.Nodes() <= w.current(a.Plan).Nodes && len(a.Content) <= a.Plan.Databases
-		return w.level >= command.LevelRestoreInPlace || w.level >= command.LevelOperations && withinLimits
-	})
-}
-
 // checkBackup restores a backup as a cluster, and one of its tenants.
 func checkBackup(s step, b *backup) {
 	if b.checked = true; b.kind != "export" {
 		openBeside(s, b, false).destroy()
 	}
-	if tenants := b.copyable(s.world); len(tenants) > 0 {
+	if tenants := b.active(s.world); len(tenants) > 0 {
 		copyTenant(s, b, tenants[s.serial%len(tenants)], s.unique("copy"))
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
@@ -76,7 +75,7 @@ func rollBackOperatorKeys(w *world, r restoration) {
 		return
 	}
 	known := r.home.operatorKeys
-	if !w.allow(unknownRevocation, len(w.cells) == len(r.backups()) || r.home.level < command.LevelLastingRevocations) {
+	if !w.allow(unknownRevocation, len(w.cells) == len(r.backups())) {
 		known = slices.Concat(known, filter(w.operatorKeys, func(k model.Key) bool { return k.Ended(time.Now()) }))
 	}
 	w.operatorKeys = unchanged(w.operatorKeys, known)

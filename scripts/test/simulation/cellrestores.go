@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
@@ -38,7 +37,7 @@ const now = math.MaxInt
 // newestFacts returns the newest that the home or the tenant's cell knows after the restore, and the number of the backup that has them.
 func (r restoration) newestFacts(t *tenant) (newest facts, since int) {
 	if r.home == nil || t.cell != r.home.cell && (r.other == nil || t.cell != r.other.cell) {
-		if newest = factsOf(t); r.home == nil && r.other.level >= command.LevelLastingRevocations {
+		if newest = factsOf(t); r.home == nil {
 			newest.status = t.Status
 		}
 		return newest, now
@@ -161,7 +160,7 @@ func reconcile(s step, r restoration) {
 // rejoinHome connects the cells with a restored home, and removes those that have gone since its backup.
 func rejoinHome(w *world, b *backup) {
 	home := w.at(w.cells[0].hosts...)
-	if w.allow(oldClusterID, w.level < newest && (len(w.cells) > 1 || w.hub != nil)) {
+	if w.level < newest && len(w.cells) > 1 { // no tenant moves to a cell of a lower level
 		home.must("upgrade", "finalize")
 		w.level = newest
 	}

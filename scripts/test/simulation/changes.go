@@ -124,7 +124,7 @@ func followChanges(w *world, t *tenant, at *site.Host) {
 func (f *follower) readUpTo(w *world, t *tenant, database, last string) bool {
 	for limit := 7; f.Cursor != last; limit = min(limit*8, 10_000) {
 		o := w.send(t, request{route: "POST /changes", body: types.ChangesRequest{Database: database, After: f.Cursor, Limit: int64(limit)}, repeatable: true})
-		if w.allow(endedStream, o.is(types.CodeCursorInvalid) && (f.mayHaveEnded(w) || time.Since(f.readAt) > eventLife || w.wrongClock || w.timeLagged)) {
+		if w.allow(endedStream, o.is(types.CodeCursorInvalid) && (f.mayHaveEnded(w) || time.Since(f.readAt) > eventLife || w.wrongClock)) {
 			return false
 		}
 		var events []model.Change

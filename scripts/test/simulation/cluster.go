@@ -27,19 +27,17 @@ func start(s step) {
 	s.began, s.faults, s.bearers = time.Now(), map[string]bool{}, map[string][]*tenant{}
 	s.latency = choose(s, "latency", time.Millisecond, 4*time.Millisecond)
 	s.site.SetLatency(s.latency)
-	levels := []uint32{0, 0, 0, 0, command.LevelRestores, command.LevelPlans, command.LevelCells, command.LevelOperations, command.LevelFirst}
+	levels := []uint32{0, 0, 0, 0, 0, command.MinServedLevel, command.MinServedLevel, command.LevelOperations, command.LevelFirst} // the last two are raised
 	if contract := choose(s, "hub", "none", hivehub.ContractExtended, hivehub.ContractExtended, hivehub.ContractPublished); contract != "none" {
-		if s.hub = startHub(s, contract); s.hub.published {
-			levels = levels[:7]
-		}
+		s.hub = startHub(s, contract)
 	}
 	s.scale = site.Scale{
 		Level: choose(s, "level", levels...), SnapshotEntries: choose[uint64](s, "snapshots", 0, 16, 128),
 		BudgetBytes: choose[uint64](s, "budget", 0, 0, 0, smallBudget),
 	}
-	s.level, s.scheduled = cmp.Or(s.scale.Level, newest), s.flag("scheduled")
+	s.level, s.scheduled = max(cmp.Or(s.scale.Level, newest), command.MinServedLevel), s.flag("scheduled")
 	s.pruning = s.scheduled && s.flag("pruning")
-	s.neo4j = s.level >= command.LevelCypher && s.flag("neo4j")
+	s.neo4j = s.flag("neo4j")
 	home := createCluster(s, "home", choose(s, "nodes", 1, 1, 3), "cluster", "init")
 	startCluster(s.world, home)
 	s.lastFounding = time.Now()
@@ -88,6 +86,8 @@ func startCluster(w *world, c *cell) {
 		w.eventually("progress", time.Minute, func() string {
 			if r := w.call(h, c.ownKey, "GET /cluster/status", nil); !r.OK() || decode[types.Cluster](w, r.Body).Condition != "healthy" {
 				return fmt.Sprintf("the new cluster is not healthy at %s: %s", h, r)
+			} else if level := decode[types.Cluster](w, r.Body).FeatureLevel; level < command.MinServedLevel {
+				return fmt.Sprintf("the new cluster is still at feature level %d at %s", level, h)
 			}
 			return ""
 		})
@@ -103,7 +103,7 @@ func (c *cell) destroy() {
 func finalize(s step) {
 	s.need(s.level < newest)
 	s.must("upgrade", "finalize")
-	s.level, s.wrongStart = newest, s.wrongStart || s.faults["clock"] && s.level < command.LevelClusterTime
+	s.level = newest
 	time.Sleep(time.Second)
 }
 
@@ -192,10 +192,6 @@ func recoverCell(s step) {
 	c.hosts = []*site.Host{survivor}
 	s.offline(id+"\n", "cluster", "recover", "--data", survivor.Dir)
 	s.loseUsage(unitsOfLostNode, s.tenantsIn(c)...)
-	if s.allow(oldClusterID, s.hub != nil && s.level < command.LevelBounds) {
-		startCluster(s.world, c)
-		finalize(s)
-	}
 	s.faults["crash"] = true
 	s.repair()
 }

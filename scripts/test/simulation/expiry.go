@@ -43,7 +43,7 @@ func resumeExpiry(s step) {
 	t := s.working(func(t *tenant) bool { return hasRules(t.Content) })
 	database := choose(s, "database", filter(t.Content.Databases(), func(name string) bool { return t.Content[name].HasRule() })...)
 	compare(s.world, "data", t, s.next(s.hosts()))
-	if s.wrongClock || s.timeLagged || s.allow(timeOfBackup, s.oldRestore) || s.allow(ageOfBackup, s.restoredAges > expiryTime/2) {
+	if s.wrongClock || s.allow(timeOfBackup, s.oldRestore) || s.allow(ageOfBackup, s.restoredAges > expiryTime/2) {
 		repairTime(s)
 	}
 	for _, c := range s.cells {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 )
@@ -76,15 +75,8 @@ const slightlyAhead = 3 * time.Second
 func stepClock(s step) {
 	const decade = 3650 * 24 * time.Hour
 	hosts, ahead := victims(s), choose(s, "by", -decade, -24*time.Hour, -time.Minute, slightlyAhead, time.Minute, time.Hour, 24*time.Hour, decade)
-	s.omit(earlyLevelClock, ahead.Abs() >= time.Hour && s.level < command.LevelClusterTime)
 	for _, h := range hosts {
 		h.SetClock(ahead)
-	}
-	if s.allow(withdrawnJump, s.timeLagged && ahead <= -24*time.Hour) {
-		s.operatorKeys = s.operatorKeys.EndingFrom(time.Now())
-		for _, t := range s.tenants {
-			t.Keys = t.Keys.EndingFrom(time.Now())
-		}
 	}
 	if s.allow(firstAgreement, ahead > 0 && time.Since(s.lastFounding) < 2*time.Second) {
 		s.wrongStart = true
@@ -95,9 +87,9 @@ func stepClock(s step) {
 	s.unmeasuredStep = s.unmeasuredStep || !whole || s.stepIsUnmeasured()
 }
 
-// stepIsUnmeasured reports whether a clock is wrong while entries have no readings, or while another fault may end a term.
+// stepIsUnmeasured reports whether a clock is wrong while another fault may end a term.
 func (w *world) stepIsUnmeasured() bool {
-	return w.faults["clock"] && (len(w.faults) > 1 || w.level < command.LevelClusterTime || w.unmeasuredStep)
+	return w.faults["clock"] && (len(w.faults) > 1 || w.unmeasuredStep)
 }
 
 // correctClock lets a cell believe fast clocks, as after an hour or from its first start on, and then corrects them. Cluster time
@@ -140,7 +132,6 @@ func passDays(s step) {
 	}
 	time.Sleep(days)
 	s.report.Stopped += days
-	s.timeLagged = s.timeLagged || s.level < command.LevelClusterTime
 	for _, t := range s.tenants {
 		t.announced = true
 		if t.importing != nil && time.Since(t.importing.began) > 6*24*time.Hour {
@@ -152,10 +143,8 @@ func passDays(s step) {
 	}
 	s.faults["crash"] = true
 	s.repair()
-	if s.level >= command.LevelClusterTime { // below it, log time lags
-		setClusterTime(s) // an hour of running nodes would take minutes
-		checkMonth(s.world)
-	}
+	setClusterTime(s) // an hour of running nodes would take minutes
+	checkMonth(s.world)
 	checkErasure(s.world)
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 	"github.com/hivellm/nexus/tenancy"
@@ -67,8 +66,8 @@ func useTemporaryKey(s step) {
 		began := time.Now()
 		s.must("key", "revoke", key.ID)
 		t.Keys = t.Keys.Ending(key.Name, began, time.Now().Add(spreadTime))
-		if listed := strings.Contains(string(s.must("key", "ls")), key.ID); listed != (s.level < command.LevelTemporaryKeys) {
-			s.fail("credential", "at level %d, the revoked key %s of %s is listed: %v", s.level, key, t, listed)
+		if strings.Contains(string(s.must("key", "ls")), key.ID) {
+			s.fail("credential", "the revoked key %s of %s is listed", key, t)
 		}
 	}
 	time.Sleep(spreadTime)
@@ -124,7 +123,6 @@ func endKey(s step) {
 }
 
 func rotate(s step, operator terminal, keys model.Keys, old model.Key) model.Keys {
-	s.omit(earlyLevelClock, (s.wrongClock || s.report.Stopped > 0) && s.level < command.LevelClusterTime)
 	s.repair()
 	grace, began := choose(s, "grace", 0, 20*time.Second), time.Now()
 	next := issuedKey(s.world, s.name("k"), operator.must("key", "rotate", old.ID, "--grace-seconds", fmt.Sprint(grace.Seconds())))
@@ -156,7 +154,6 @@ func endOperatorKey(s step) {
 
 // probeEndedKey tries a key that has ended at every node, also under faults.
 func probeEndedKey(s step) {
-	s.omit(earlyLevelClock, s.faults["clock"] && s.level < command.LevelClusterTime)
 	ended := func(k model.Key) bool { return k.Ended(time.Now()) }
 	t := s.working(func(t *tenant) bool { return slices.ContainsFunc(t.Keys, ended) })
 	key, r := choose(s, "key", filter(t.Keys, ended)...), query(model.DefaultDatabase, "RETURN 1")

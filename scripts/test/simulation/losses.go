@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
@@ -116,7 +115,7 @@ func importLost(s step, t *tenant, arguments []string) {
 			return // it had ended, so the tenant must be whole
 		}
 		checkWithheld(s.world, t)
-		if s.level == newest && s.flag("replace") {
+		if s.flag("replace") {
 			arguments = append(arguments, "--replace")
 		}
 	}
@@ -128,7 +127,7 @@ func restoreLost(s step, r restoration, t *tenant, newest facts) bool {
 	checkWithheld(w, t)
 	at := slices.IndexFunc(w.backups, func(b *backup) bool {
 		then := b.accounts[t]
-		return b.kind == "full" && slices.Contains(b.copyable(w), t) && then.ID == t.ID && then.Status == model.Active && len(then.Possible) == 0
+		return b.kind == "full" && slices.Contains(b.active(w), t) && then.ID == t.ID && then.Status == model.Active && len(then.Possible) == 0
 	})
 	if at >= 0 {
 		newest.ended = slices.Concat(newest.ended, revokeLostKey(w, r, t, w.backups[at].accounts[t].Keys))
@@ -146,7 +145,7 @@ func restoreLost(s step, r restoration, t *tenant, newest facts) bool {
 // import must leave out.
 func revokeLostKey(w *world, r restoration, t *tenant, backedUp model.Keys) model.Keys {
 	spare := filter(lasting(t.Keys), func(k model.Key) bool { return !k.FromHub && k.Parent == "" && slices.Contains(backedUp, k) })
-	if r.home != nil || len(spare) < 2 || w.level < command.LevelLastingRevocations {
+	if r.home != nil || len(spare) < 2 {
 		return nil
 	}
 	w.must("key", "revoke", spare[1].ID)

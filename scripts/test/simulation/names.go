@@ -9,7 +9,6 @@ import (
 	"sync"
 
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 )
@@ -46,13 +45,11 @@ func canBeRenamed(t *tenant) bool { return t.hasName() && t.movingTo == nil }
 func rename(s step) {
 	t, name := s.working(canBeRenamed), choose(s, "to", append(s.freedNames(), s.name("r"))...)
 	arguments := []string{"tenant", "set", t.argument(), "--name", name}
-	if s.level >= command.LevelCypher { // the model holds with either value
-		cypher, isolation := choose(s, "cypher", "neo4j", "neo4j", "nexus"), "serializable"
-		if cypher == "neo4j" {
-			isolation, t.readCommitted = "read-committed", true
-		}
-		arguments = append(arguments, "--cypher", cypher, "--isolation", isolation)
+	cypher, isolation := choose(s, "cypher", "neo4j", "neo4j", "nexus"), "serializable" // the model holds with either value
+	if cypher == "neo4j" {
+		isolation, t.readCommitted = "read-committed", true
 	}
+	arguments = append(arguments, "--cypher", cypher, "--isolation", isolation)
 	s.must(arguments...)
 	s.setName(t, name)
 }

@@ -31,7 +31,7 @@ func copyTenant(s step, b *backup, t *tenant, name string) *tenant {
 
 func restoreCopy(s step) {
 	b := choose(s, "backup", s.backups...)
-	t := choose(s, "tenant", b.copyable(s.world)...)
+	t := choose(s, "tenant", b.active(s.world)...)
 	s.need(len(s.tenants) < maxTenants && b.advertised(s.world))
 	copied := copyTenant(s, b, t, s.name("o"))
 	s.tenants = append(s.tenants, copied)

@@ -104,7 +104,6 @@ func (w *world) runStep(s history.Step) {
 		}
 	}()
 	running := step{w, s}
-	running.need(w.level >= actions[at].level)
 	actions[at].run(running)
 }
 

@@ -10,7 +10,6 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 )
@@ -100,7 +99,7 @@ func (r *tenantRestore) chooseInto() string {
 	kind := choose(r.step, "into", "empty", "small", "small", "existing")
 	if kind == "existing" {
 		r.target = choose(r.step, "target", filter(r.tenants, func(t *tenant) bool {
-			unchanged := r.level >= command.LevelGuardedSwaps && slices.Equal(t.Content.Lines(), r.then.Content.Lines()) && !hasRules(t.Content)
+			unchanged := slices.Equal(t.Content.Lines(), r.then.Content.Lines()) && !hasRules(t.Content)
 			return t.works() && t.restores < 7 && (r.flags.has("replace") || r.holdsOtherData(t) || unchanged)
 		})...)
 		return r.target.argument()

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 )
@@ -16,8 +15,6 @@ type openTransaction struct {
 	path, database string
 	changes        []func(model.Database)
 	began          time.Time
-	// agesFast says that it began while log time was catching up with an outage.
-	agesFast bool
 }
 
 // mayAbort reports whether something has happened that ends transactions.
@@ -43,7 +40,7 @@ func noteIfNodeLost(w *world, t *tenant) {
 
 // runStatements begins a transaction, with each request at another node. It returns nil if that has failed with an excuse.
 func runStatements(w *world, t *tenant, database string, statements ...model.Statement) *openTransaction {
-	tx := &openTransaction{database: database, began: time.Now(), agesFast: w.timeLagged && w.level < command.LevelClusterTime}
+	tx := &openTransaction{database: database, began: time.Now()}
 	o := w.send(t, request{route: "POST /tx", body: object{"database": database}})
 	if o.OK() {
 		tx.path = "/tx/" + decode[types.Transaction](w, o.Body).ID
@@ -66,8 +63,7 @@ func runStatements(w *world, t *tenant, database string, statements ...model.Sta
 func (tx *openTransaction) commit(w *world, t *tenant, mayHaveEnded bool) {
 	o := w.send(t, request{route: "POST " + tx.path + "/commit", repeatable: true})
 	noteIfLeftOpen(w, t, o.OK())
-	forgotten := o.is(types.CodeUnknownOutcome) &&
-		(w.allow(forgottenCommit, time.Since(tx.began) > 10*time.Minute) || w.allow(fastLogTime, tx.agesFast && mayHaveEnded && !w.disturbed()))
+	forgotten := o.is(types.CodeUnknownOutcome) && w.allow(forgottenCommit, time.Since(tx.began) > 10*time.Minute)
 	if forgotten || mayHaveEnded && o.is(types.CodeConflict, types.CodeNotFound) {
 		return
 	}
@@ -80,7 +76,7 @@ func transaction(s step) {
 	t, database := inDatabase(s)
 	first, second, commits := model.Update(2), chooseStatement(s), choose(s, "commits", true, true, false)
 	if api, ok := neo4jAPIs[choose(s, "via", "native", "native", "tx", "query")]; ok {
-		s.need(s.level >= command.LevelBoltRows && t.movingTo == nil)
+		s.need(t.movingTo == nil)
 		api.transaction(s.world, t, database, first, second, commits)
 		return
 	}

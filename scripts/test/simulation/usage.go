@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 )
@@ -80,7 +79,7 @@ func exhaustQuota(s step) {
 	s.must("tenant", "set", t.argument(), "--writes-per-month", strconv.Itoa(limit))
 	time.Sleep(spreadTime)
 	before := usage()
-	if lost := int(before.Totals.UnknownWrites); s.level >= command.LevelHubLimits && lost > limit/100 {
+	if lost := int(before.Totals.UnknownWrites); lost > limit/100 {
 		s.fail("limits", "the limit of %s was lowered to %d writes, and %d lost ones count against it", t, limit, lost)
 	}
 	left = max(0, limit-int(before.Period.WritesUsed))

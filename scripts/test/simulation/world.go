@@ -59,7 +59,6 @@ type world struct {
 	crashes sync.WaitGroup  // those that are about to happen
 	// lockedUntil is when the transactions that faults may have left open have ended.
 	lockedUntil time.Time
-	timeLagged  bool // days passed at a level without cluster time, so that finalizing begins a provisional jump
 	oldRestore  bool // a cell was restored after days had passed, so its time may be that of its backup
 	wrongClock  bool // a clock was stepped at some time
 	// restoredAges is the sum of the ages at which backups of cells were restored. Settled time may lag by that much.
@@ -108,8 +107,6 @@ type tenant struct {
 	suspendedAt time.Time
 	// slowed says that its rate was lowered since its last burst.
 	slowed bool
-	// lostUnits says that units which a node held may count against its monthly limit.
-	lostUnits bool
 
 	// meter bounds its usage so far. If unmetered, a documented loss has made the lower bound invalid.
 	meter     model.Meter

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
@@ -52,7 +51,6 @@ func write(s step) {
 	case "mcp":
 		conclude(s.world, t, callTool(s.world, t, "write_cypher", object{"query": st.Query, "parameters": st.Parameters, "database": database}), next)
 	case "tx", "query":
-		s.need(s.level >= command.LevelBoltRows)
 		api := neo4jAPIs[via]
 		conclude(s.world, t, api.send(s.world, t, "POST /db/"+database+api.single, st), next)
 	default:
@@ -144,7 +142,7 @@ func toggleDatabase(s step) {
 	if _, exists := t.Content[name]; exists {
 		r, next = request{route: "DELETE /databases/" + name, cost: oneWrite}, t.Content.Without(name)
 	}
-	if s.level >= command.LevelCopies && s.flag("keyed") {
+	if s.flag("keyed") {
 		r.headers, r.repeatable = []string{"Idempotency-Key", s.unique("database")}, true
 	}
 	conclude(s.world, t, s.send(t, r), next)
@@ -171,7 +169,7 @@ func churn(s step) {
 	const messages = 400
 	s.need(s.scale.BudgetBytes == 0)
 	t, database := inDatabase(s, hasRoom(messages))
-	text, ownKeys := model.Text(s.Number, 800), s.flag("own_keys") && s.level >= command.LevelFreeNames
+	text, ownKeys := model.Text(s.Number, 800), s.flag("own_keys")
 	s.churned = true
 	for turn := range choose(s, "turns", 2, 8) {
 		create, fields := model.Create(s.firstKey(), messages, text), object{}

@@ -64,7 +64,7 @@ func TestCells_AMoveChecksTheLevelAndTheMemoryOfItsTarget(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var budget atomic.Int64
 		s := newService(t, 1, func(o *apitest.Options) {
-			o.Born, o.Settings = command.LevelCells, func(_ string, c *config.Config) { c.MemoryBudget = budget.Load() }
+			o.Born, o.Settings = command.MinServedLevel, func(_ string, c *config.Config) { c.MemoryBudget = budget.Load() }
 		})
 		home := s.cells[0]
 		shop, key := s.tenantIn(home, "shop", "")
@@ -73,11 +73,10 @@ func TestCells_AMoveChecksTheLevelAndTheMemoryOfItsTarget(t *testing.T) {
 		s.hub.Change(gone.id, `{"status":"deleted"}`)
 		budget.Store(512 << 10)
 		east := s.addCell("east")
-		s.says(home, "POST"+movePath(gone.tenant), `{}`, `^400.*deleted user.*upgrade finalize`)
 		s.says(home, "POST /cluster/upgrade", "", `^200`)
 		time.Sleep(2 * time.Second)
-		s.says(home, "POST"+movePath(shop.ID), `{}`, `^409.*feature level 14`)
-		s.says(home, "PATCH /admin/cells/home", `{"draining":true}`, `^409.*feature level 14`)
+		s.says(home, "POST"+movePath(shop.ID), `{}`, `^409.*feature level 23`)
+		s.says(home, "PATCH /admin/cells/home", `{"draining":true}`, `^409.*feature level 23`)
 
 		s.says(east, "POST /cluster/upgrade", "", `^200`)
 		s.says(home, "PATCH /admin/cells/home", `{"draining":true}`, `^200`)

@@ -131,37 +131,27 @@ func TestCells_TheLaterOfASuspensionAndAResumptionHolds(t *testing.T) {
 	}
 }
 
-// A home whose backup is older than the upgrade can store statuses only after it has been finalized again.
 func TestCells_ALostTenantComesBackWithItsLatestStatus(t *testing.T) {
-	for _, level := range []uint32{command.LevelLastingRevocations - 1, command.LevelLastingRevocations} {
-		bubble.Test(t, func(t *testing.T) {
-			s := newService(t, 1, bornAt(level))
-			home, east := s.cells[0], s.addCell("east", "eu")
-			finalize := func(c *cell) {
-				s.post(c, "/cluster/upgrade", nil)
-				time.Sleep(untilSilent)
-			}
-			s.says(home, "PATCH /admin/cells/east", `{"labels":["plan:pro"]}`, `^200`)
-			oldHome, ann := home.copyOf(t), s.register("ann", "pro")
-			finalize(home)
-			finalize(east)
-			id, err := tenancy.ParseID(ann.tenant)
-			check(t, err)
-			account, _ := east.Leader(t).Machine.Registry().Account(id)
-			encoded, err := tenancy.EncodeAccount(account)
-			check(t, err)
-			s.post(east, "/admin/tenants/"+ann.tenant+"/suspend", nil)
-			s.move(ann.tenant, home)
-			time.Sleep(untilSilent)
-			home.recoverFrom(t, oldHome)
-			time.Sleep(untilSilent)
-			finalize(home)
-			s.post(home, "/admin/tenants/"+ann.tenant+"/resolve", types.Resolution{Action: types.ResolveRecreate, Account: hex.EncodeToString(encoded)})
-			s.post(home, "/admin/tenants/"+ann.tenant+"/resolve", types.Resolution{Action: types.ResolveServe})
-			time.Sleep(untilSilent)
-			expect(t, "the imported tenant", home.query(0, ann.key, "RETURN 1"), refusal.TenantSuspended)
-		})
-	}
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		home, east := s.cells[0], s.addCell("east", "eu")
+		s.says(home, "PATCH /admin/cells/east", `{"labels":["plan:pro"]}`, `^200`)
+		oldHome, ann := home.copyOf(t), s.register("ann", "pro")
+		id, err := tenancy.ParseID(ann.tenant)
+		check(t, err)
+		account, _ := east.Leader(t).Machine.Registry().Account(id)
+		encoded, err := tenancy.EncodeAccount(account)
+		check(t, err)
+		s.post(east, "/admin/tenants/"+ann.tenant+"/suspend", nil)
+		s.move(ann.tenant, home)
+		time.Sleep(untilSilent)
+		home.recoverFrom(t, oldHome)
+		time.Sleep(untilSilent)
+		s.post(home, "/admin/tenants/"+ann.tenant+"/resolve", types.Resolution{Action: types.ResolveRecreate, Account: hex.EncodeToString(encoded)})
+		s.post(home, "/admin/tenants/"+ann.tenant+"/resolve", types.Resolution{Action: types.ResolveServe})
+		time.Sleep(untilSilent)
+		expect(t, "the imported tenant", home.query(0, ann.key, "RETURN 1"), refusal.TenantSuspended)
+	})
 }
 
 // The restored cell reads the hub's resumption again, which is older than the operator's suspension.

@@ -3,7 +3,6 @@ package virtual
 import (
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"reflect"
 	"strings"
 	"testing"
@@ -12,7 +11,6 @@ import (
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -167,25 +165,6 @@ func TestLimits_TheHighestValuesRefuseNothing(t *testing.T) {
 					t.Errorf("with %s at %d, %d of 30 pass: %s", name, value, passed, last)
 				}
 			}
-		}
-	})
-}
-
-func TestLimits_ARateGetsItsBurstWithTheFeatureLevel(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		r := &limitRig{t: t, c: apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}, Born: command.LevelPlans})}
-		n, effect := r.c.Nodes[0], limitEffects["requests_per_second"]
-		_, key := r.tenant("", effect.limits)
-		listed := func() bool {
-			return strings.Contains(n.Do("GET", "/cluster/doctor", r.c.OperatorKey, "").Body.String(), "its burst: x1")
-		}
-		if passed, _ := effect.passing(n, key); passed != 30 || !listed() {
-			t.Errorf("below the level, %d of 30 pass, and the doctor lists the tenant: %v", passed, listed())
-		}
-		r.operate(http.MethodPost, "/cluster/upgrade", "")
-		time.Sleep(10 * time.Second)
-		if passed, _ := effect.passing(n, key); passed > effect.most || listed() {
-			t.Errorf("at the level, %d of 30 pass, and the doctor lists the tenant: %v", passed, listed())
 		}
 	})
 }

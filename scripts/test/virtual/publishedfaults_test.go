@@ -14,7 +14,6 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
@@ -235,19 +234,4 @@ func TestPublished_AProxys404IsNoVerdictOnAUser(t *testing.T) {
 			t.Error("the suspended user's last report was dropped")
 		}
 	})
-}
-
-func TestPublished_BelowItsLevelSaysWhatToDo(t *testing.T) {
-	onMock(t, func(_ *control.Settings, o *apitest.Options) { o.Born = command.LevelPublishedHub - 1 },
-		func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
-			who := c.callerOf(hub.newUsers(t, 1)[0], byGateway)
-			if _, body := c.send(n, who, "/cypher", `{"query":"RETURN 1"}`); !strings.Contains(body, "nexus upgrade finalize") || !c.log.has("nexus upgrade finalize") {
-				t.Errorf("got %s, want the remedy in it and in the log", body)
-			}
-			c.wantDoctor(health.Failure, "feature level 10")
-			_, err := n.Service.FinalizeUpgrade(t.Context(), c.Operator(t, n))
-			check(t, err)
-			time.Sleep(2 * time.Second)
-			c.want(n, who, createNode, "")
-		})
 }

@@ -2,7 +2,6 @@ package virtual
 
 import (
 	"bytes"
-	"net/http"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,7 +10,6 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/clitest"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
@@ -209,38 +207,4 @@ func TestRestore_OfADeletedTenantKeepsWhatWasRevokedAndSuspended(t *testing.T) {
 			expect(t, "the one new key", home.query(0, cli.importKey(export).Key, "RETURN 1"), refusal.TenantSuspended)
 		})
 	}
-}
-
-func TestRestore_KeepsAStatusFromBeforeLevel23(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		s := newService(t, 1, bornAt(command.LevelLastingRevocations-1))
-		home, east := s.cells[0], s.addCell("east")
-		cli := commandLine{s: s, via: home}
-		_, suspended := s.tenantIn(home, "suspended", "east")
-		_, resumed := s.tenantIn(home, "resumed", "east")
-		cli.run(0, "tenant", "suspend", "resumed")
-		earlier := east.copyOf(t)
-		cli.run(0, "tenant", "suspend", "suspended")
-		cli.run(0, "tenant", "resume", "resumed")
-		for _, c := range []*cell{east, home} {
-			expect(t, "finalizing", s.operate(c, http.MethodPost, "/cluster/upgrade", nil), "")
-		}
-		time.Sleep(5 * time.Second)
-		east.recoverFrom(t, earlier)
-		expect(t, "the suspended tenant", east.query(0, suspended.Key, "RETURN 1"), refusal.TenantSuspended)
-		expect(t, "the resumed tenant", east.query(0, resumed.Key, "RETURN 1"), "")
-
-		// The cell is below the level again. Its changes hold against the home's records, before and after it is finalized.
-		cli.run(0, "tenant", "resume", "suspended")
-		cli.run(0, "tenant", "suspend", "resumed")
-		for _, finalized := range []bool{false, true} {
-			if finalized {
-				expect(t, "finalizing", s.operate(east, http.MethodPost, "/cluster/upgrade", nil), "")
-			}
-			time.Sleep(5 * time.Second)
-			east.recoverFrom(t, east.copyOf(t))
-			expect(t, "resumed since", east.query(0, suspended.Key, "RETURN 1"), "")
-			expect(t, "suspended since", east.query(0, resumed.Key, "RETURN 1"), refusal.TenantSuspended)
-		}
-	})
 }

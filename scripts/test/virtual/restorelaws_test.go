@@ -200,22 +200,6 @@ func TestRestore_AnExportOfAnotherServiceKeepsItsKeys(t *testing.T) {
 	})
 }
 
-func bornAt(level uint32) func(*apitest.Options) {
-	return func(o *apitest.Options) { o.Born = level }
-}
-
-func TestRestore_ACopyGetsNewKeysBelowLevel23(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		s := newService(t, 1, bornAt(command.LevelKeyOrigins-1))
-		home, east := s.cells[0], s.addCell("east")
-		_, key := s.tenantIn(home, "shop", "east")
-		empty, _ := s.tenantIn(home, "empty", "home")
-		if got, status := s.adopt(home, recordOf(east, key), empty.ID); got.KeyID == key.KeyID || got.Key == "" {
-			t.Errorf("got %d and %+v, want a new key", status, got)
-		}
-	})
-}
-
 func TestDoctor_FindsAKeyOfTwoTenants(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		shop, key := s.tenantIn(home, "shop", "east")
@@ -245,40 +229,34 @@ func (s *service) restoresOf(tenant string) []types.Restore {
 }
 
 func TestRestore_AboveTheLimitsErasesNoWrite(t *testing.T) {
-	for _, level := range []uint32{command.LevelGuardedSwaps - 1, command.LevelGuardedSwaps} {
-		t.Run(fmt.Sprint(level), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
-				s := newService(t, 1, bornAt(level))
-				home := s.cells[0]
-				cli := commandLine{s: s, via: home}
-				_, old := s.tenantIn(home, "old", "")
-				home.must(t, old.Key, "UNWIND range(1, 20) AS i CREATE (:Old)")
-				backup := cli.save("backup", "create")
-				small, key := s.tenantIn(home, "small", "")
-				quiet, quietKey := s.tenantIn(home, "quiet", "")
-				for _, name := range []string{"small", "quiet"} {
-					cli.run(0, "tenant", "set", name, "--max-nodes", "5")
-				}
-				cli.run(0, "tenant", "import", backup, "--tenant", "old", "--into", "quiet", "--ignore-limits")
-				if s.wantNodes(quietKey.Key, 20); len(s.restoresOf(quiet.ID)) > 0 {
-					t.Error("a fill without a writer has left a restore")
-				}
-				writing := cli
-				writing.before = func(r *http.Request) {
-					if strings.HasSuffix(r.URL.Path, "/swap") {
-						expect(t, "the write", home.query(0, key.Key, "CREATE (:Order)"), "")
-					}
-				}
-				_, notes := writing.run(refusal.ExitConflict, "tenant", "import", backup, "--tenant", "old", "--into", "small", "--ignore-limits")
-				if level < command.LevelGuardedSwaps && strings.Contains(notes, "restores undo") {
-					cli.run(0, "tenant", "restores", "undo", "small")
-				} else if left := s.restoresOf(small.ID); len(left) > 0 {
-					t.Errorf("the failed fill has left %+v: %s", left, notes)
-				}
-				s.wantNodes(key.Key, 1)
-			})
-		})
-	}
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		home := s.cells[0]
+		cli := commandLine{s: s, via: home}
+		_, old := s.tenantIn(home, "old", "")
+		home.must(t, old.Key, "UNWIND range(1, 20) AS i CREATE (:Old)")
+		backup := cli.save("backup", "create")
+		small, key := s.tenantIn(home, "small", "")
+		quiet, quietKey := s.tenantIn(home, "quiet", "")
+		for _, name := range []string{"small", "quiet"} {
+			cli.run(0, "tenant", "set", name, "--max-nodes", "5")
+		}
+		cli.run(0, "tenant", "import", backup, "--tenant", "old", "--into", "quiet", "--ignore-limits")
+		if s.wantNodes(quietKey.Key, 20); len(s.restoresOf(quiet.ID)) > 0 {
+			t.Error("a fill without a writer has left a restore")
+		}
+		writing := cli
+		writing.before = func(r *http.Request) {
+			if strings.HasSuffix(r.URL.Path, "/swap") {
+				expect(t, "the write", home.query(0, key.Key, "CREATE (:Order)"), "")
+			}
+		}
+		_, notes := writing.run(refusal.ExitConflict, "tenant", "import", backup, "--tenant", "old", "--into", "small", "--ignore-limits")
+		if left := s.restoresOf(small.ID); len(left) > 0 {
+			t.Errorf("the failed fill has left %+v: %s", left, notes)
+		}
+		s.wantNodes(key.Key, 1)
+	})
 }
 
 // The requests are those of release 0.22.0.

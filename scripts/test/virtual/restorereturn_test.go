@@ -325,29 +325,6 @@ func TestRestore_ATenantComesBackOnlyOnce(t *testing.T) {
 	}
 }
 
-func TestRestore_AnExportThatWasImportedBelowLevel23KeepsItsKeysAgain(t *testing.T) {
-	for _, place := range []string{"home", "east"} {
-		bubble.Test(t, func(t *testing.T) {
-			s, abroad := newService(t, 1, bornAt(command.LevelKeyOrigins-1)), newService(t, 1)
-			home, east := s.cells[0], s.addCell("east")
-			_, key := abroad.tenantIn(abroad.cells[0], "shop", "")
-			export := asOfRelease22(t, commandLine{s: abroad, via: abroad.cells[0]}.save("tenant", "export", "shop"))
-			time.Sleep(time.Second)
-			cli := commandLine{s: s, via: home}
-			cli.importKey(export, "--cell", place)
-			for _, c := range []*cell{east, home} {
-				expect(t, "finalizing", s.operate(c, http.MethodPost, "/cluster/upgrade", nil), "")
-			}
-			time.Sleep(5 * time.Second)
-			cli.run(0, "tenant", "delete", "shop", "--yes")
-			time.Sleep(5 * time.Second)
-			if got := cli.importKey(export, "--cell", place); got.KeyID != key.KeyID {
-				t.Errorf("in %s, key %s became %s", place, key.KeyID, got.KeyID)
-			}
-		})
-	}
-}
-
 func TestRevoke_EndsAKeyThatRelease22HasSharedInBothCells(t *testing.T) {
 	for _, asked := range []string{"home", "east"} {
 		for _, otherIsDown := range []bool{false, true} {

@@ -10,12 +10,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 )
 
@@ -122,35 +120,6 @@ func TestTenants_AJobOfNamedTenantsNeedsOnlyTheirCells(t *testing.T) {
 		east.Links.Isolate(east.Nodes[0].Name)
 		for name, exit := range map[string]int{"up": 0, "down": refusal.ExitUnavailable} {
 			commandLine{s: s, via: home}.run(exit, "tenant", "migrations", "apply", migrationsWith(t, "CREATE ()"), "--tenant", name)
-		}
-	})
-}
-
-func TestRestore_NeedsTheFeatureLevelOfTheCellThatItFills(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		s := newService(t, 1, bornAt(command.LevelExpiry-1))
-		home, east := s.cells[0], s.addCell("east")
-		cli := commandLine{s: s, via: home}
-		cli.run(0, "upgrade", "finalize", "--cell", "east")
-		_, key := s.tenantIn(home, "shop", "east")
-		s.tenantIn(home, "low", "home")
-		cli.run(0, "tenant", "migrations", "apply", migrationsWith(t, "CREATE ()"), "--tenant", "shop")
-		east.must(t, key.Key, "CREATE DATABASE plain")
-		export := cli.save("tenant", "export", "shop")
-		cli.run(0, "tenant", "import", export, "--into", "low", "--replace", "--database", "plain")
-		time.Sleep(5 * time.Second)
-		for _, via := range []*cell{home, east} {
-			cli := commandLine{s: s, via: via}
-			cli.run(0, "tenant", "import", export, "--replace")
-			cli.run(0, "tenant", "import", export, "--name", "copy-"+via.name, "--cell", "east")
-			for _, flags := range [][]string{{"--into", "low"}, {"--into", "low", "--replace"}, {"--name", "new", "--cell", "home"}} {
-				if _, notes := cli.run(refusal.Conflict.Traits().Exit, append([]string{"tenant", "import", export}, flags...)...); !strings.Contains(notes, "cell home") {
-					t.Errorf("%v through %s: %s", flags, via.name, notes)
-				}
-			}
-		}
-		if out, _ := cli.run(0, "tenant", "ls"); strings.Contains(string(out), `"new"`) {
-			t.Errorf("a refused import has left a tenant: %s", out)
 		}
 	})
 }

@@ -20,7 +20,6 @@ import (
 	"github.com/hivellm/nexus/api/backup"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/config"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -147,15 +146,6 @@ func TestEraser_KeepsTheDeadlineInAnIdleCluster(t *testing.T) {
 				t.Fatalf("%d passes after %d deletions", s.passes(), i+1)
 			}
 		}
-	})
-}
-
-func TestEraser_WorksAtTheFirstFeatureLevel(t *testing.T) {
-	inVirtualTime(t, 1, apitest.Options{Born: command.LevelFirst}, func(_ *testing.T, s service) {
-		text := s.secret()
-		s.run(deletePersons)
-		time.Sleep(deadline)
-		s.wantGone(text, s.Nodes...)
 	})
 }
 

@@ -125,10 +125,7 @@ func mustEncode(cmd command.Command) []byte {
 type timekeeper struct{ machine *fsm.Machine }
 
 func (t timekeeper) Pack(commands [][]byte, monotonicMs, clockMs int64) []byte {
-	if t.machine.FeatureLevel() < command.LevelClusterTime {
-		return command.Pack(commands)
-	}
-	return command.PackTimed(command.Reading{MonotonicMs: monotonicMs, ClockMs: clockMs}, commands)
+	return t.machine.PackEntry(commands, command.Reading{MonotonicMs: monotonicMs, ClockMs: clockMs})
 }
 
 func (t timekeeper) EarliestMs() int64 {

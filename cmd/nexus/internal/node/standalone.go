@@ -97,7 +97,7 @@ func prepareStandalone(ctx context.Context, c *config.Config, service *api.Servi
 	return rest.Open{Key: tenancy.NewSecret(made.Text), Everywhere: !c.AuthRequired}, provision.WriteKey(path, made.Text)
 }
 
-// standaloneOperator authenticates the operator once the node leads.
+// standaloneOperator authenticates the operator once the node leads and is ready.
 func standaloneOperator(ctx context.Context, c *config.Config, service *api.Service) (tenancy.Principal, error) {
 	key, err := provision.ReadKey(filepath.Join(c.DataDir, provision.FileOperatorKey))
 	if err != nil {
@@ -106,7 +106,7 @@ func standaloneOperator(ctx context.Context, c *config.Config, service *api.Serv
 	ticker := time.NewTicker(10 * time.Millisecond)
 	defer ticker.Stop()
 	for {
-		if service.Ready().Leader {
+		if readiness := service.Ready(); readiness.Leader && readiness.Ready {
 			if operator, err := service.Authenticate(key.Reveal()); err == nil {
 				return operator, nil
 			}
