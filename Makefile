@@ -119,17 +119,12 @@ import: ## an import of IMPORT_SIZE relationships is killed and resumed twice; t
 	NEXUS_IMPORT_SIZE=$(IMPORT_SIZE) $(GO) test -tags system -count=1 -timeout 40m -v ./scripts/test/chaos -run '^TestImport$$'
 
 .PHONY: compat
-compat: ## records the data of the release COMMIT into ../shared/compat, for TestCompat
-	$(if $(COMMIT),,$(error name a release, as in make compat COMMIT=3b0cca88))
-	NEXUS_RECORD=1 NEXUS_NEIGHBOUR=$(COMMIT) $(GO) test -tags system -count=1 -timeout 60m -v -run '^TestRecordRelease$$' ./scripts/test/upgrade
+compat: ## records the data of the release COMMIT into ../shared/compat, and its log archive into the repository
+	$(if $(COMMIT),,$(error name a release, as in make compat COMMIT=cf3d58e7))
+	NEXUS_RECORD=1 NEXUS_NEIGHBOUR=$(COMMIT) $(GO) test -tags system -count=1 -timeout 60m -v -run '^TestRecord' ./scripts/test/upgrade
 
-upgrade: ## a cluster goes from the release before to this one and back, under load, in full size; then from each older release
+upgrade: ## a cluster goes from the release before to this one and back, under load, in full size; and opens the data of every release
 	NEXUS_FULL=1 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
-	NEXUS_FULL=1 NEXUS_NEIGHBOUR=3b0cca886f35 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
-	NEXUS_FULL=1 NEXUS_NEIGHBOUR=85245b78afee $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
-	NEXUS_FULL=1 NEXUS_NEIGHBOUR=c4860037e585 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
-	NEXUS_FULL=1 NEXUS_NEIGHBOUR=6e0b9c8bf14b $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
-	NEXUS_NEIGHBOUR=a90bc24b8ea8 $(GO) test -tags system -count=1 -timeout 60m -v ./scripts/test/upgrade
 
 audit: ## authorization, isolation, canaries, vulnerabilities, static analysis and a minute of each fuzz target, in one table
 	$(GO) run ./scripts/test/audit

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -178,6 +179,19 @@ type readiness struct {
 	Ready  bool   `json:"ready"`
 	Leader bool   `json:"leader"`
 	Reason string `json:"reason"`
+}
+
+// Unready returns why a node is not ready; "" if it is.
+func (c *Cluster) Unready(ctx context.Context, n *Node) (reason string, err error) {
+	reply, err := c.Client(c.Operator).send(ctx, http.MethodGet, n, "/ready", http.Header{}, nil)
+	if err != nil {
+		return "", err
+	}
+	var r readiness
+	if err := json.Unmarshal(reply.content, &r); err != nil || !r.Ready && r.Reason == "" {
+		return "", fmt.Errorf("%s: GET /ready: %d %s", n.Name, reply.status, reply.content)
+	}
+	return r.Reason, nil
 }
 
 func (c *Cluster) ready(ctx context.Context, n *Node) (readiness, error) {

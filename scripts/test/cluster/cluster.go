@@ -29,6 +29,10 @@ type Options struct {
 	Env []string
 	// Hub also runs a development hub, which the nodes use and which pushes events to them.
 	Hub bool
+	// Published gives that hub and the nodes the published contract, with the validation of keys.
+	Published bool
+	// Restore has the source and the flags of "nexus backup restore", which then creates the cluster.
+	Restore []string
 
 	onHosts   bool // see OnHosts
 	firstNode int  // the number before that of the first node
@@ -124,6 +128,9 @@ func (c *Cluster) provision(ctx context.Context) error {
 		}
 	}
 	args := []string{"cluster", "init", "--data", c.Dir}
+	if c.options.Restore != nil {
+		args = append([]string{"backup", "restore", "--data", c.Dir}, c.options.Restore...)
+	}
 	for i := range c.options.Nodes {
 		name, port := fmt.Sprintf("n%d", c.options.firstNode+i+1), base+i*portsPerNode
 		c.Nodes = append(c.Nodes, newNode(c, name, port))

@@ -82,6 +82,24 @@ func Develop(ctx context.Context, dir, binary string) (*Development, error) {
 	return d, nil
 }
 
+// Reopen returns the nodes in a folder of dev, on ports of their own, without starting them or the hub. Develop may follow its Close.
+func Reopen(dir, binary string) (*Cluster, error) {
+	base, release, err := reserve(maxDeveloped + 1)
+	if err != nil {
+		return nil, err
+	}
+	c := &Cluster{Dir: dir, binary: binary, web: newWeb(), release: release}
+	key, err := os.ReadFile(filepath.Join(dir, "operator.key"))
+	if err := errors.Join(err, moveDeveloped(dir, base+portsPerNode)); err != nil {
+		return nil, errors.Join(err, c.Close())
+	}
+	c.Operator = strings.TrimSpace(string(key))
+	for number := 1; number <= maxDeveloped; number++ {
+		c.Nodes = append(c.Nodes, newNode(c, fmt.Sprint("n", number), base+number*portsPerNode))
+	}
+	return c, nil
+}
+
 // End stops dev and everything that it started, and releases the ports.
 func (d *Development) End(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*stopTimeout) // nodes, and then the hub

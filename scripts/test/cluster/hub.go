@@ -34,13 +34,16 @@ func (c *Cluster) addHub() error {
 	for i := range c.options.Nodes {
 		push = append(push, fmt.Sprintf("http://127.0.0.1:%d", c.base+i*portsPerNode))
 	}
-	h.arguments = []string{
-		"hub", "--data", h.Dir, "--listen", h.HTTP, "--service-key-file", keyFile,
-		"--push", strings.Join(push, ","), "--events-secret-file", secretFile,
+	h.arguments = []string{"hub", "--data", h.Dir, "--listen", h.HTTP, "--service-key-file", keyFile}
+	env := []string{"NEXUS_HIVEHUB_URL=http://" + h.HTTP, "NEXUS_HIVEHUB_SERVICE_KEY_FILE=" + keyFile}
+	if c.options.Published {
+		h.arguments = append(h.arguments, "--contract", "published")
+		env = append(env, "NEXUS_HIVEHUB_CONTRACT=published", "NEXUS_HIVEHUB_VALIDATE_KEYS=true", "NEXUS_HIVEHUB_PLAN=pro")
+	} else {
+		h.arguments = append(h.arguments, "--push", strings.Join(push, ","), "--events-secret-file", secretFile)
+		env = append(env, "NEXUS_HIVEHUB_EVENTS_SECRET_FILE="+secretFile)
 	}
-	c.options.Env = append([]string{
-		"NEXUS_HIVEHUB_URL=http://" + h.HTTP, "NEXUS_HIVEHUB_SERVICE_KEY_FILE=" + keyFile, "NEXUS_HIVEHUB_EVENTS_SECRET_FILE=" + secretFile,
-	}, c.options.Env...)
+	c.options.Env = append(env, c.options.Env...)
 	c.Hub, h.operator = h, c.Client(serviceKey)
 	return nil
 }

@@ -16,7 +16,7 @@ import (
 // Update it with each release.
 const Neighbour = "cf3d58e783d5"
 
-// EnvNeighbour is the commit of another earlier release to test with.
+// EnvNeighbour is the commit of another earlier release, to record its data or to compare with it.
 const EnvNeighbour = "NEXUS_NEIGHBOUR"
 
 // NeighbourCommit returns the commit of the release that BuildNeighbour builds.
@@ -26,7 +26,10 @@ func NeighbourCommit() string { return cmp.Or(os.Getenv(EnvNeighbour), Neighbour
 var ErrNoNeighbour = errors.New("the previous release (" + NeighbourCommit() + ") is not in the history; if this is a shallow clone, run git fetch --unshallow")
 
 // BuildNeighbour builds the previous release from the repository's history, once, and returns the binary's path.
-func BuildNeighbour(ctx context.Context) (string, error) {
+func BuildNeighbour(ctx context.Context) (string, error) { return BuildRelease(ctx, NeighbourCommit()) }
+
+// BuildRelease is BuildNeighbour for the commit of any release.
+func BuildRelease(ctx context.Context, commit string) (string, error) {
 	root, err := Root()
 	if err != nil {
 		return "", err
@@ -40,21 +43,21 @@ func BuildNeighbour(ctx context.Context) (string, error) {
 		return "", err
 	}
 	defer unlock()
-	path := filepath.Join(dir, "nexus-"+NeighbourCommit())
+	path := filepath.Join(dir, "nexus-"+commit)
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 		return path, err
 	}
-	return path, buildNeighbour(ctx, root, path)
+	return path, buildRelease(ctx, root, commit, path)
 }
 
-// buildNeighbour builds to a temporary path and then renames the binary, so that an interrupted build is never used.
-func buildNeighbour(ctx context.Context, root, path string) error {
+// buildRelease builds to a temporary path and then renames the binary, so that an interrupted build is never used.
+func buildRelease(ctx context.Context, root, commit, path string) error {
 	source := path + ".source"
 	if err := os.RemoveAll(source); err != nil { // left by an interrupted build
 		return fmt.Errorf("remove an interrupted build of the previous release: %w", err)
 	}
 	defer os.RemoveAll(source)
-	archive := exec.CommandContext(ctx, "git", "archive", "--format=tar", NeighbourCommit())
+	archive := exec.CommandContext(ctx, "git", "archive", "--format=tar", commit)
 	var content, trouble bytes.Buffer
 	archive.Dir, archive.Stdout, archive.Stderr = root, &content, &trouble
 	if err := archive.Run(); err != nil {

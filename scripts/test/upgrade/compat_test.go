@@ -26,49 +26,112 @@ type expected struct {
 	// Digest has for each reading rows of tenant, database, digest and bytes.
 	Digest [][][4]any `json:"digest"`
 	// FourthKey is the key of the tenant t4, which archives have from 3b0cca88 on.
-	FourthKey string `json:"fourth_key"`
+	FourthKey string `json:"fourth_key,omitempty"`
+	// Key is the key of the only tenant of a recorded log archive.
+	Key string `json:"key,omitempty"`
 }
 
-// TestCompat opens the data folder of killed nodes of each earlier release and finds all data. After changes, stopped
-// or killed, the previous release opens its own again.
+// formerReleases has the commit of each release, oldest first.
+var formerReleases = []string{"a90bc24", "6e0b9c8", "c4860037", "85245b78", "3b0cca88", "cf3d58e7"}
+
+// servedLevel is the feature level to which older data is raised when it opens.
+const servedLevel = 23
+
+// TestCompat opens what each earlier release has stored, and finds all data.
 func TestCompat(t *testing.T) {
-	for _, commit := range []string{"a90bc24", "6e0b9c8", "c4860037", "85245b78", "3b0cca88"} {
-		t.Run(commit, func(t *testing.T) { checkCompat(t, commit) })
+	for _, commit := range formerReleases {
+		t.Run(commit, func(t *testing.T) {
+			current := thisRelease(t)
+			archive, there := cluster.Shared("compat", commit+".tar.gz")
+			if !there {
+				t.Skipf("SKIPPED: there is no %s, a data folder of an earlier release", archive)
+			}
+			if commit != formerReleases[0] { // the first release has no backups
+				t.Run("backup and export", func(t *testing.T) { checkBackupAndExport(t, archive, current) })
+			}
+			alone, err := cluster.Alone(cluster.Within(t, 10*time.Minute))
+			must(t, err)
+			t.Cleanup(alone)
+			if strings.HasPrefix(cluster.Neighbour, commit) {
+				previous := release(t, cluster.Neighbour)
+				t.Run("stopped and rolled back", func(t *testing.T) { checkFolder(t, archive, current, "stopped", previous) })
+				t.Run("killed and rolled back", func(t *testing.T) { checkFolder(t, archive, current, "killed", previous) })
+				return
+			}
+			t.Run("killed", func(t *testing.T) { checkFolder(t, archive, current, "killed", current) })
+			t.Run("killed during the raise", func(t *testing.T) { checkKilledRaise(t, archive, current) })
+			t.Run("with a dead member", func(t *testing.T) { checkDeadMember(t, archive, current) })
+		})
 	}
 }
 
-func checkCompat(t *testing.T, commit string) {
-	previous, current := releases(t)
-	archive, there := cluster.Shared("compat", commit+".tar.gz")
-	if !there {
-		t.Skipf("SKIPPED: there is no %s, a data folder of an earlier release", archive)
+// checkFolder opens the folder of killed nodes and changes its data. After the nodes have ended, the next binary finds the changes.
+func checkFolder(t *testing.T, archive, current, ending, next string) {
+	ctx := cluster.Within(t, 3*time.Minute)
+	dir, want := unpack(t, archive)
+	d := develop(t, ctx, dir, current)
+	checkServedLevel(t, ctx, d.Cluster)
+	checkExpected(t, ctx, d, want)
+	checkOnce(t, ctx, d)
+	left := makeChanges(t, ctx, d, want)
+	must(t, end(ctx, d, ending))
+	d = develop(t, ctx, dir, next)
+	left.check(t, ctx, d)
+	must(t, end(ctx, d, "stopped"))
+}
+
+// checkServedLevel checks that opening old data has raised it, but has not finalized an upgrade from the previous release.
+func checkServedLevel(t *testing.T, ctx context.Context, c *cluster.Cluster) {
+	t.Helper()
+	status, err := c.Status(ctx, c.Nodes[0])
+	if err != nil || status.FeatureLevel != servedLevel {
+		t.Fatalf("got feature level %d and error %v, want level %d", status.FeatureLevel, err, servedLevel)
 	}
-	endings := []string{"stopped", "killed"}
-	if !strings.HasPrefix(cluster.NeighbourCommit(), commit) {
-		previous, endings = current, endings[1:]
+}
+
+// checkBackupAndExport restores the folder's backup as a new cluster, and imports its export of the second tenant into that.
+func checkBackupAndExport(t *testing.T, archive, current string) {
+	dir, want := unpack(t, archive)
+	c := cluster.New(t, cluster.Options{Nodes: 1, Binary: current, Restore: []string{filepath.Join(dir, "backup.nxb")}})
+	ctx := cluster.Within(t, 3*time.Minute)
+	checkServedLevel(t, ctx, c)
+	checkExpected(t, ctx, &cluster.Development{Cluster: c, Tenants: tenantsOf(t, c, dir)}, want)
+	checkImport(t, ctx, c, current, want.Digest[0], "t2", "tenant", "import", filepath.Join(dir, "tenant.nxb"))
+}
+
+// tenantsOf returns the tenants that dev has created in a folder, as clients of a cluster.
+func tenantsOf(t *testing.T, c *cluster.Cluster, dir string) (tenants []*cluster.Tenant) {
+	t.Helper()
+	var state struct {
+		Tenants []struct{ ID, Name, Key string }
 	}
-	release, err := cluster.Alone(cluster.Within(t, 10*time.Minute))
-	if err != nil {
-		t.Fatal(err)
+	text, err := os.ReadFile(filepath.Join(dir, "dev.last.json"))
+	must(t, err, json.Unmarshal(text, &state))
+	for _, k := range state.Tenants {
+		tenants = append(tenants, &cluster.Tenant{ID: k.ID, Name: k.Name, Client: c.Client(k.Key)})
 	}
-	t.Cleanup(release)
-	for _, how := range endings {
-		t.Run(how, func(t *testing.T) {
-			ctx := cluster.Within(t, 3*time.Minute)
-			dir, want := unpack(t, archive)
-			d := develop(t, ctx, dir, current)
-			checkExpected(t, ctx, d, want)
-			checkOnce(t, ctx, d)
-			left := makeChanges(t, ctx, d, want)
-			if err := end(ctx, d, how); err != nil {
-				t.Fatal(err)
+	return tenants
+}
+
+// checkImport runs a command that copies a tenant into a new one, which must then have the digests of that tenant's live databases.
+func checkImport(t *testing.T, ctx context.Context, c *cluster.Cluster, binary string, digests [][4]any, original string, command ...string) {
+	t.Helper()
+	nexus(t, ctx, c, binary, append(command, "--name", "imported")...)
+	var imported struct{ ID string }
+	must(t, json.Unmarshal([]byte(nexus(t, ctx, c, binary, "tenant", "show", "imported")), &imported))
+	now, err := c.Agree(ctx)
+	must(t, err)
+	databasesOf := func(rows [][4]any, tenant string) (lines []string) {
+		for _, row := range rows {
+			if line := fmt.Sprint(row[1], " ", row[2]); row[0] == tenant && !strings.Contains(line, " (restore ") {
+				lines = append(lines, line)
 			}
-			d = develop(t, ctx, dir, previous)
-			left.check(t, ctx, d)
-			if err := end(ctx, d, "stopped"); err != nil {
-				t.Fatal(err)
-			}
-		})
+		}
+		slices.Sort(lines)
+		return lines
+	}
+	if got, want := databasesOf(rowsOf(now), imported.ID), databasesOf(digests, original); len(want) == 0 || !slices.Equal(got, want) {
+		t.Errorf("the imported tenant has %v, want %v", got, want)
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/hivellm/nexus/scripts/test/cluster"
@@ -15,18 +14,11 @@ import (
 // exitConflict is the command line's exit code for conflicts with the current state.
 const exitConflict = 7
 
-// canFinalize reports whether this release has a command to finalize an upgrade. For an unknown command, help is that
-// of the program.
-func (u *upgrade) canFinalize(ctx context.Context) bool {
-	help, err := u.c.NexusOf(ctx, u.current, "upgrade", "finalize", "--help")
-	return err == nil && strings.Contains(help, "nexus upgrade finalize")
-}
-
 // checkFinalizeRefused checks that a leader of this release refuses to finalize the upgrade while a node runs the
-// previous one, which does not know the request.
+// previous one, whose leader has nothing to finalize.
 func (u *upgrade) checkFinalizeRefused(t *testing.T, ctx context.Context, leader *cluster.Node) {
 	t.Helper()
-	if u.runs[leader] == u.previous || !u.canFinalize(ctx) {
+	if u.runs[leader] == u.previous {
 		return
 	}
 	output, err := u.c.NexusOf(ctx, u.current, "upgrade", "finalize", "--addr", leader.HTTP)
@@ -40,10 +32,6 @@ func (u *upgrade) checkFinalizeRefused(t *testing.T, ctx context.Context, leader
 // restarts.
 func (u *upgrade) finalize(t *testing.T, ctx context.Context) {
 	t.Helper()
-	if !u.canFinalize(ctx) {
-		t.Log("not checked: this release has no command to finalize an upgrade")
-		return
-	}
 	l := startLoad(t, ctx, u.c, "finalized")
 	l.awaitProgress(t, ctx)
 	before, err := u.c.Status(ctx, u.c.Nodes[0])

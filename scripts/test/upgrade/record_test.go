@@ -62,11 +62,7 @@ func TestRecordRelease(t *testing.T) {
 		t.Fatalf("%s exists", archive)
 	}
 	ctx, dir := cluster.Within(t, buildLimit+5*time.Minute), t.TempDir()
-	release, err := cluster.BuildNeighbour(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
-	d := develop(t, ctx, dir, release)
+	d := develop(t, ctx, dir, release(t, cluster.NeighbourCommit()))
 	var status struct {
 		Level uint32 `json:"feature_level"`
 	}

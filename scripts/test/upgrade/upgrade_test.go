@@ -22,7 +22,7 @@ type upgrade struct {
 }
 
 // TestUpgrade upgrades a cluster node by node under load, with the leader last; downgrades it, as nothing is finalized;
-// and upgrades it again with the leader first. Then it finalizes the upgrade if this release can.
+// and upgrades it again with the leader first. Then it finalizes the upgrade.
 func TestUpgrade(t *testing.T) {
 	previous, current := releases(t)
 	u := &upgrade{previous: previous, current: current, runs: map[*cluster.Node]string{}}
@@ -32,10 +32,7 @@ func TestUpgrade(t *testing.T) {
 		u.runs[n] = previous
 	}
 	u.data = createFixture(t, ctx, u.c)
-	checkMemory := func() {}
-	if !fromFirstRelease() { // the first release has no memory for agents
-		checkMemory = u.rememberBefore(t, ctx)
-	}
+	checkMemory := u.rememberBefore(t, ctx)
 	rounds := cluster.Size(1, 2)
 	for round := range rounds {
 		u.roll(t, ctx, fmt.Sprint("up, leader last ", round), current, false)
@@ -112,11 +109,7 @@ func (u *upgrade) checkMixed(t *testing.T, ctx context.Context, l *load, sides .
 			}
 		}
 		u.data.check(t, ctx, u.c)
-		// Alone among nodes of the first release, a new leader refuses tenants with a rate limit (docs/UPGRADE.md).
-		alone := !slices.ContainsFunc(u.c.Nodes, func(n *cluster.Node) bool { return (n == leader) != (u.runs[n] == u.current) })
-		if !alone || !fromFirstRelease() {
-			newQuota(t, ctx, u.c, fmt.Sprint("quota ", u.mixtures)).exhaust(t, ctx, u.c.Nodes)
-		}
+		newQuota(t, ctx, u.c, fmt.Sprint("quota ", u.mixtures)).exhaust(t, ctx, u.c.Nodes)
 		u.checkFinalizeRefused(t, ctx, leader)
 	}
 }
