@@ -92,26 +92,33 @@ func (s *Service) Record(r audit.Record) {
 	case r.Function == actAuthenticate && !s.authFailures.ownRecord(r.Time):
 		return
 	}
-	if err := s.audit.Append(r); err != nil {
+	if err := s.appendRecord(r); err != nil {
 		s.logger.Error("request not recorded, the audit log is closed", "function", r.Function, "request_id", r.RequestID)
 	}
 }
 
-// keepRefusals calls recordRefusals every second, until ctx ends.
-func (s *Service) keepRefusals(ctx context.Context) {
-	if s.audit == nil {
-		return
+// appendRecord adds the tenant's name to an administrative record, by which it is found after a renaming or a deletion.
+func (s *Service) appendRecord(r audit.Record) error {
+	if r.Action != "" {
+		r.TenantName = s.tenantName(r.TenantID)
 	}
+	return s.audit.Append(r)
+}
+
+// keepRefusals records refusals and the changes of abandoned commands every second, until ctx ends.
+func (s *Service) keepRefusals(ctx context.Context) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	for {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
-			s.recordRefusals()
-			return
 		}
 		s.recordRefusals()
+		s.leader.Changes().Sweep()
+		if ctx.Err() != nil {
+			return
+		}
 	}
 }
 
@@ -131,7 +138,7 @@ func (s *Service) recordEvent(r audit.Record) {
 		return
 	}
 	r.Time = time.Now()
-	if err := s.audit.Append(r); err != nil {
+	if err := s.appendRecord(r); err != nil {
 		s.logger.Error("event not recorded, the audit log is closed", "function", r.Function)
 	}
 }

@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/hex"
 	"errors"
@@ -26,7 +27,7 @@ import (
 func TestAudit_OwnRecordsOfAllNodes(t *testing.T) {
 	c := apitest.StartWith(t, 3, apitest.Options{})
 	account, key := c.Tenant(t, "ann")
-	at := time.Now().Truncate(time.Millisecond)
+	at := time.Now().Add(time.Second).Truncate(time.Millisecond) // after the records of the tenant's creation
 	want := map[string]bool{}
 	for i := range 30 {
 		n := c.Nodes[i%3]
@@ -40,6 +41,7 @@ func TestAudit_OwnRecordsOfAllNodes(t *testing.T) {
 	principal := apitest.Authenticate(t, asked, key)
 	read := func(q api.AuditQuery) api.AuditPage {
 		t.Helper()
+		q.Since = cmp.Or(q.Since, at.UTC().Format(time.RFC3339Nano))
 		page, err := asked.Service.Audit(t.Context(), principal, q)
 		if err != nil {
 			t.Fatal(err)

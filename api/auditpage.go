@@ -34,6 +34,11 @@ type AuditQuery struct {
 	Limit int
 	// Tenant selects one tenant's records. Audit always sets it to the caller's own tenant.
 	Tenant string
+	// TenantName selects, in the place of Tenant, the records of the tenants that have this name, or had it at the time of an
+	// administrative record.
+	TenantName string
+	// Action selects the administrative records of one action.
+	Action string
 }
 
 // AuditPage is a page of the records of all nodes, ordered by time.
@@ -41,6 +46,8 @@ type AuditPage struct {
 	Entries []audit.Entry
 	// Next is the cursor of the next page.
 	Next string
+	// More reports whether a node that replied has records after the cursor, which the query may or may not select.
+	More bool
 	// Missing names the nodes that did not reply. Their records come with a later page.
 	Missing []string
 	// Gaps names the records that no page will have.
@@ -52,7 +59,7 @@ func (s *Service) Audit(ctx context.Context, p tenancy.Principal, q AuditQuery) 
 	if err := s.Allow(p, tenancy.FunctionAuditRead); err != nil {
 		return AuditPage{}, err
 	}
-	q.Tenant = p.Tenant().String()
+	q.Tenant, q.TenantName = p.Tenant().String(), ""
 	return s.auditPage(ctx, q)
 }
 
@@ -60,6 +67,12 @@ func (s *Service) Audit(ctx context.Context, p tenancy.Principal, q AuditQuery) 
 func (s *Service) AuditAll(ctx context.Context, p tenancy.Principal, q AuditQuery) (AuditPage, error) {
 	if err := s.Allow(p, tenancy.FunctionAuditAdmin); err != nil {
 		return AuditPage{}, err
+	}
+	if q.Tenant != "" && q.TenantName != "" {
+		return AuditPage{}, refusal.New(refusal.BadRequest, "tenant_id and tenant_name cannot be combined")
+	}
+	if account, found := s.machine.Registry().AccountNamed(q.TenantName); found { // its former cells are asked by its id
+		q.Tenant = account.ID.String()
 	}
 	return s.auditPage(ctx, q)
 }
@@ -70,10 +83,38 @@ type auditRequest struct {
 	From    map[string]uint64
 	SinceMs int64
 	Limit   int
+
+	search auditSearch
+}
+
+// auditSearch is unknown to nodes of 0.23.0, so the node that asks applies it again to their answers.
+type auditSearch struct{ Action, TenantName string }
+
+// Extension implements wire.Extended.
+func (r *auditRequest) Extension() any { return &r.search }
+
+// sinceInCursor is the entry of a cursor that keeps the time from which the first page selected. No node has this id.
+const sinceInCursor = ""
+
+func (s *Service) auditFilter(q auditRequest) audit.Filter {
+	filter := audit.Filter{TenantID: q.Tenant, TenantName: q.search.TenantName, NameOf: s.tenantName, Action: q.search.Action}
+	if q.SinceMs > 0 {
+		filter.Since = time.UnixMilli(q.SinceMs)
+	}
+	return filter
+}
+
+// tenantName returns the last name that this cluster knows of a tenant, also of a deleted one; "" if it knows none.
+func (s *Service) tenantName(tenantID string) string {
+	id, _ := tenancy.ParseID(tenantID) // zero if it is none
+	if account, known := s.machine.Registry().FormerAccount(id); known {
+		return account.Name
+	}
+	return ""
 }
 
 func (s *Service) auditPage(ctx context.Context, q AuditQuery) (AuditPage, error) {
-	request := auditRequest{Tenant: q.Tenant, Limit: cmp.Or(q.Limit, defaultAuditPage)}
+	request := auditRequest{Tenant: q.Tenant, Limit: cmp.Or(q.Limit, defaultAuditPage), search: auditSearch{Action: q.Action, TenantName: q.TenantName}}
 	if request.Limit < 0 || request.Limit > maxAuditPage {
 		return AuditPage{}, refusal.New(refusal.BadRequest, "limit must be between 1 and %d", maxAuditPage)
 	}
@@ -81,6 +122,8 @@ func (s *Service) auditPage(ctx context.Context, q AuditQuery) (AuditPage, error
 		request.SinceMs = at.UnixMilli()
 	} else if request.From, err = openCursor(q.Since); err != nil {
 		return AuditPage{}, refusal.New(refusal.BadRequest, "since must be an RFC 3339 time, or the \"next\" cursor of an earlier page")
+	} else {
+		request.SinceMs = int64(request.From[sinceInCursor])
 	}
 	encoded, err := wire.Marshal(&request)
 	if err != nil {
@@ -98,16 +141,25 @@ func (s *Service) auditPage(ctx context.Context, q AuditQuery) (AuditPage, error
 	for node, from := range request.From {
 		next[node] = from
 	}
+	if request.SinceMs > 0 { // a page can end before it reaches that time
+		next[sinceInCursor] = uint64(request.SinceMs)
+	}
+	filter := s.auditFilter(request)
 	for _, a := range collected.Answers {
 		next[a.NodeID] = a.Page.Next
+		page.More = page.More || a.Page.More
 		for _, e := range a.Page.Entries {
-			all = append(all, placed{e, a.NodeID})
+			if filter.Takes(&e) {
+				e.TenantName = cmp.Or(e.TenantName, s.tenantName(e.TenantID))
+				all = append(all, placed{e, a.NodeID})
+			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b placed) int {
 		return cmp.Or(a.entry.Time.Compare(b.entry.Time), strings.Compare(a.node, b.node), cmp.Compare(a.entry.Seq, b.entry.Seq))
 	})
 	taken := min(len(all), request.Limit)
+	page.More = page.More || taken < len(all)
 	for _, one := range all[:taken] {
 		page.Entries = append(page.Entries, one.entry)
 	}
@@ -126,10 +178,7 @@ func (s *Service) readAudit(q auditRequest) (auditAnswer, error) {
 	if s.audit == nil {
 		return auditAnswer{NodeID: s.node.Self().ID}, nil
 	}
-	filter := audit.Filter{TenantID: q.Tenant}
-	if q.SinceMs > 0 {
-		filter.Since = time.UnixMilli(q.SinceMs)
-	}
+	filter := s.auditFilter(q)
 	inherited := s.audit.Inherited()
 	read := func(id string, c audit.Chain) (auditAnswer, error) {
 		page, err := c.Read(q.From[id], filter, q.Limit, 1+len(inherited))

@@ -1,6 +1,8 @@
 package api
 
 import (
+	"errors"
+
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/api/audit"
@@ -60,14 +62,26 @@ type auditExtension struct {
 	Lost      []AuditGap
 	// TraceIDs has an item for each entry.
 	TraceIDs []string
+	// Acts has an item for each entry with an action.
+	Acts []auditAct
+}
+
+// auditAct has the fields of an administrative record, and its place among the entries of an answer.
+type auditAct struct {
+	Answer, Entry      int
+	Action, TenantName string
+	Changes            []audit.Change
 }
 
 // EncodeMsgpack implements msgpack.CustomEncoder.
 func (e *auditExtender) EncodeMsgpack(encoder *msgpack.Encoder) error {
 	var more auditExtension
-	for _, answer := range e.answers {
+	for at, answer := range e.answers {
 		more.Kept = append(more.Kept, answer.kept)
-		for _, entry := range answer.Page.Entries {
+		for i, entry := range answer.Page.Entries {
+			if entry.Action != "" {
+				more.Acts = append(more.Acts, auditAct{Answer: at, Entry: i, Action: entry.Action, TenantName: entry.TenantName, Changes: entry.Changes})
+			}
 			more.Databases, more.TraceIDs = append(more.Databases, entry.Database), append(more.TraceIDs, entry.TraceID)
 		}
 		for _, inherited := range answer.inherited {
@@ -107,6 +121,13 @@ func (e *auditExtender) DecodeMsgpack(decoder *msgpack.Decoder) error {
 			}
 			answer.inherited = append(answer.inherited, inherited)
 		}
+	}
+	for _, act := range more.Acts {
+		if uint(act.Answer) >= uint(len(e.answers)) || uint(act.Entry) >= uint(len(e.answers[act.Answer].Page.Entries)) {
+			return errors.New("an action belongs to no record of the answer")
+		}
+		entry := &e.answers[act.Answer].Page.Entries[act.Entry]
+		entry.Action, entry.TenantName, entry.Changes = act.Action, act.TenantName, act.Changes
 	}
 	if e.lost != nil {
 		*e.lost = more.Lost

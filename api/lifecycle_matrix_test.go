@@ -99,7 +99,7 @@ var matrix = []row{
 	{"unknown key", unknownKey, writing, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, stranger, stranger}},
 	{"revoked key", revoked, writing, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, unplanned, stranger}},
 	{"revoked parent", orphaned, writing, audit.Denied, "INVALID_TOKEN", free, records{stranger, stranger, unplanned, stranger}},
-	{"suspended tenant", suspended, writing, audit.Denied, "TENANT_SUSPENDED", free, records{"unknown path", "unknown path", "(by plan)", stranger}},
+	{"suspended tenant", suspended, writing, audit.Denied, "TENANT_SUSPENDED", free, records{unplanned, "(any key), key, tenant", unplanned, "authenticate, key, tenant"}},
 
 	{"no rate", withoutRate, writing, audit.Denied, "RATE_LIMIT_EXCEEDED", free, records{unplanned, "(any key), key, tenant", unplanned, unplanned}},
 	{"no quota", withoutMonthly, writing, audit.Denied, "QUOTA_EXCEEDED", free, records{}},

@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/digest"
 	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/api/internal/attribution"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/expirer"
@@ -157,7 +158,7 @@ func New(c Config) (*Service, error) {
 	s.reads.ChargeTo(s.running, replaced)
 	s.reads.Open(tx.HereTerm)
 	s.lanes = lane.New(lane.Config{Machine: c.Machine, Node: c.Node, Logger: c.Logger, NowMs: c.Node.NowMs, LockWait: c.LockWait})
-	s.leader = leader.New(c.Node, c.Machine, s.lanes.Term)
+	s.leader = leader.New(c.Node, c.Machine, s.lanes.Term, attribution.NewRecorder(s.recordEvent))
 	if err := s.openParts(c); err != nil {
 		return nil, err
 	}

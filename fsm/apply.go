@@ -107,7 +107,7 @@ func (b *batch) addEvents(c command.Command, result Result) {
 
 // applyCommand applies one command, with its checks in the order that R8 prescribes. A rejected command only advances log
 // time.
-func (b *batch) applyCommand(c command.Command) Result {
+func (b *batch) applyCommand(c command.Command) (result Result) {
 	h := c.Head()
 	b.clock.advance(h.TimeMs)
 	b.idempotency.expire()
@@ -122,6 +122,7 @@ func (b *batch) applyCommand(c command.Command) Result {
 	if b.moves.fenced(c) {
 		return Result{Err: ErrTenantMoving}
 	}
+	defer b.state.observe(c).finish(&result)
 	switch c := c.(type) {
 	case *command.TermStart:
 		b.restores.cancelCopies()

@@ -108,7 +108,16 @@ func (Gate) CheckFreshness(staleness Staleness, maxMs int64) error {
 	return nil
 }
 
-// CheckTenant returns ErrTenantSuspended or, for a deleted tenant, ErrInvalidToken. Operators have no tenant and pass; the
+// SuspendedError is ErrTenantSuspended with the caller whom it refuses, for the audit log.
+type SuspendedError struct{ Principal Principal }
+
+// Error implements error.
+func (e *SuspendedError) Error() string { return ErrTenantSuspended.Error() }
+
+// Unwrap returns ErrTenantSuspended.
+func (e *SuspendedError) Unwrap() error { return ErrTenantSuspended }
+
+// CheckTenant returns a [*SuspendedError] or, for a deleted tenant, ErrInvalidToken. Operators have no tenant and pass; the
 // zero principal does not.
 func (Gate) CheckTenant(directory Directory, principal Principal) error {
 	if principal.IsZero() {
@@ -122,7 +131,7 @@ func (Gate) CheckTenant(directory Directory, principal Principal) error {
 		return ErrInvalidToken
 	}
 	if account.Status != StatusActive {
-		return ErrTenantSuspended
+		return &SuspendedError{Principal: principal}
 	}
 	return nil
 }

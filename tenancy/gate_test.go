@@ -219,7 +219,7 @@ func TestGate_SeesWhatHappenedToTheTenantSince(t *testing.T) {
 		want    error
 	}{{&Account{ID: IDFromNumber(1), Status: StatusSuspended}, ErrTenantSuspended}, {&Account{ID: IDFromNumber(1), Status: StatusDeleted}, ErrInvalidToken}, {&Account{ID: IDFromNumber(1)}, ErrTenantSuspended}} {
 		h.accounts[IDFromNumber(1)] = c.account
-		if err := (Gate{}).Admit(h, principal, FunctionCypherRead); err != c.want {
+		if err := (Gate{}).Admit(h, principal, FunctionCypherRead); !errors.Is(err, c.want) {
 			t.Errorf("status %q: got %v, want %v", c.account.Status, err, c.want)
 		}
 	}

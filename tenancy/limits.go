@@ -2,6 +2,7 @@ package tenancy
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -117,12 +118,21 @@ func (l Limits) QueryTime() (time.Duration, bool) {
 	return time.Duration(min(ms, centuryMs)) * time.Millisecond, limited
 }
 
+// All yields the limits that are not absent, with their names.
+func (l Limits) All() iter.Seq2[string, Limit] {
+	return func(yield func(string, Limit) bool) {
+		for _, field := range limitFields {
+			if limit := *field.of(&l); !limit.Absent() && !yield(field.name, limit) {
+				return
+			}
+		}
+	}
+}
+
 // Names returns the names of the limits that are not absent.
 func (l Limits) Names() (names []string) {
-	for _, field := range limitFields {
-		if !field.of(&l).Absent() {
-			names = append(names, field.name)
-		}
+	for name := range l.All() {
+		names = append(names, name)
 	}
 	return names
 }

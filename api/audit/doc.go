@@ -14,5 +14,6 @@
 // the disk refuses writes, Check returns an error, requests in progress are recorded in space reserved for them, and no
 // record is silently dropped. Lines, files and the number of files are bounded.
 //
-// It knows nothing of secrets, parameters, property values or query texts: a [Record] has no field for them.
+// It knows nothing of secrets, parameters, property values or query texts: a [Record] has no field for them, and the
+// values of a [Change] are those that api/internal/attribution lists.
 package audit

@@ -30,6 +30,10 @@ type stored struct {
 	RequestID  string  `json:"request_id"`
 	TraceID    string  `json:"trace_id"`
 	Hash       string  `json:"hash"`
+
+	Action     string   `json:"action"`
+	TenantName string   `json:"tenant_name"`
+	Changes    []Change `json:"changes"`
 }
 
 // parseLine parses a line without its newline and checks its hash.
@@ -51,7 +55,7 @@ func parseLine(line []byte) (Entry, error) {
 		Record: Record{
 			Time: at, TenantID: s.TenantID, KeyID: s.KeyID, Function: s.Function, Outcome: s.Outcome, Code: s.Code,
 			Object: s.Object, Database: s.Database, Rows: -1, Duration: time.Duration(s.DurationMs) * time.Millisecond, RequestID: s.RequestID,
-			TraceID: s.TraceID,
+			TraceID: s.TraceID, Action: s.Action, TenantName: s.TenantName, Changes: s.Changes,
 		},
 		Seq: s.Seq, Node: s.Node, Prev: s.Prev, Hash: s.Hash,
 	}

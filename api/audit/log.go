@@ -100,12 +100,23 @@ func Open(c Config) (*Log, error) {
 }
 
 // Append adds a record. Once it returns, the record survives the end of the process. It blocks while the disk has no space
-// left, the reserve included. The only error is ErrUnavailable, after Close.
+// left, the reserve included. The only error is ErrUnavailable, after Close. Changes that do not fit into one line continue
+// in copies of the record.
 func (l *Log) Append(r Record) error {
+	for rest := r.Changes; ; {
+		count := fitting(rest)
+		r.Changes, rest = rest[:count], rest[count:]
+		if err := l.appendLine(&r); err != nil || len(rest) == 0 {
+			return err
+		}
+	}
+}
+
+func (l *Log) appendLine(r *Record) error {
 	p := idleLines.Get().(*pendingLine)
 	defer idleLines.Put(p)
 	linksLast := l.linksLast.Load()
-	p.prepare(&r, l.config.Node, linksLast != nil && (*linksLast)())
+	p.prepare(r, l.config.Node, linksLast != nil && (*linksLast)())
 	l.mu.Lock()
 	next, err := l.write(p)
 	l.mu.Unlock()

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"bytes"
 	"errors"
 	"io/fs"
 	"time"
@@ -12,18 +13,47 @@ const (
 	MaxPage = 1000
 	// maxScanned is how many lines are read for one page, whether they match or not.
 	maxScanned = 100_000
+	// maxPageBytes bounds the lines of a page, which must fit into a message between nodes.
+	maxPageBytes = 2 << 20
+	// glancesPerScan is how many lines can be passed over without parsing in the time that one takes to parse.
+	glancesPerScan = 32
 )
 
 // Filter selects records.
 type Filter struct {
 	// TenantID selects one tenant's records; "" selects all.
 	TenantID string
+	// TenantName adds to those the records of the tenants that had this name when a record was written, or have it by NameOf.
+	TenantName string
+	NameOf     func(tenantID string) string
+	// Action selects the records of one action; "" selects all.
+	Action string
 	// Since selects records from this time on; zero selects all.
 	Since time.Time
 }
 
-func (f Filter) takes(e *Entry) bool {
-	return (f.TenantID == "" || f.TenantID == e.TenantID) && !e.Time.Before(f.Since)
+// Takes reports whether the filter selects an entry.
+func (f Filter) Takes(e *Entry) bool {
+	return (f.Action == "" || f.Action == e.Action) && !e.Time.Before(f.Since) && f.takesTenant(e)
+}
+
+func (f Filter) takesTenant(e *Entry) bool {
+	switch {
+	case f.TenantID != "" && f.TenantID == e.TenantID:
+		return true
+	case f.TenantName != "":
+		return f.TenantName == e.TenantName || f.TenantName == f.NameOf(e.TenantID)
+	}
+	return f.TenantID == ""
+}
+
+// mark returns a text that each selected line contains, or nil. Administrative records are rare, so a search for them passes
+// over most lines without parsing them.
+func (f Filter) mark() []byte {
+	if f.Action == "" {
+		return nil
+	}
+	return appendText(nil, "action", f.Action)
 }
 
 // Page is one page of a log.
@@ -46,7 +76,8 @@ func (l *Log) Read(from uint64, filter Filter, limit int) (Page, error) {
 
 // Read is Log.Read for one of so many chains that are read for the same page.
 func (c Chain) Read(from uint64, filter Filter, limit, chains int) (Page, error) {
-	page, list, scanned := Page{Next: max(from, 1)}, c.files, 0
+	page, list, mark := Page{Next: max(from, 1)}, c.files, filter.mark()
+	var scanned, glanced, size int
 	limit = min(max(limit, 1), MaxPage)
 	if page.Next > c.Last {
 		return page, nil
@@ -58,11 +89,16 @@ func (c Chain) Read(from uint64, filter Filter, limit, chains int) (Page, error)
 		page.Next = max(page.Next, s.first)
 		skip := page.Next - s.first
 		_, _, err := s.lines(func(line []byte) error {
-			if len(page.Entries) == limit || scanned >= maxScanned/chains || page.Next > c.Last {
+			if len(page.Entries) == limit || scanned+glanced/glancesPerScan >= maxScanned/chains || size >= maxPageBytes/chains || page.Next > c.Last {
 				return errPageFull
 			}
 			if skip > 0 {
 				skip--
+				return nil
+			}
+			if !bytes.Contains(line, mark) {
+				glanced++
+				page.Next++
 				return nil
 			}
 			entry, err := parseLine(line)
@@ -74,7 +110,8 @@ func (c Chain) Read(from uint64, filter Filter, limit, chains int) (Page, error)
 			}
 			scanned++
 			page.Next = entry.Seq + 1
-			if filter.takes(&entry) {
+			if filter.Takes(&entry) {
+				size += len(line)
 				page.Entries = append(page.Entries, entry)
 			}
 			return nil

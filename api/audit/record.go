@@ -43,6 +43,11 @@ type Record struct {
 	Database string `msgpack:"-"`
 	// TraceID is the trace id in the request's W3C traceparent; "" for none. It travels in an extension too.
 	TraceID string `msgpack:"-"`
+	// Action names an administrative act, TenantName is its tenant's name at that time, and Changes are its effects. They travel
+	// in the extension too.
+	Action     string   `msgpack:"-"`
+	TenantName string   `msgpack:"-"`
+	Changes    []Change `msgpack:"-"`
 }
 
 // Entry is a record with its place in the chain.
@@ -90,6 +95,12 @@ func appendFields(dst []byte, r *Record, node string) []byte {
 	dst = appendText(dst, "tenant_id", r.TenantID)
 	dst = appendText(dst, "key_id", r.KeyID)
 	dst = appendText(dst, "function", r.Function)
+	if r.Action != "" {
+		dst = appendText(dst, "action", r.Action)
+	}
+	if r.TenantName != "" {
+		dst = appendText(dst, "tenant_name", r.TenantName)
+	}
 	dst = appendText(dst, "outcome", string(r.Outcome))
 	if r.Code != "" {
 		dst = appendText(dst, "code", r.Code)
@@ -109,6 +120,9 @@ func appendFields(dst []byte, r *Record, node string) []byte {
 	dst = appendText(dst, "request_id", r.RequestID)
 	if r.TraceID != "" {
 		dst = appendText(dst, "trace_id", r.TraceID)
+	}
+	if len(r.Changes) > 0 {
+		dst = appendChanges(dst, r.Changes)
 	}
 	return dst
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/attribution"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/proposer"
@@ -21,34 +22,37 @@ func NewRequestID() (id command.RequestID) {
 }
 
 // Command proposes one system command in the term that this node leads, and waits for its outcome as a lane does (R8, R10).
+// What the command changes goes into the audit log, for the request of ctx if there is one.
 func (l *Leader) Command(ctx context.Context, make func(command.Header) command.Command) (fsm.Result, error) {
 	term := l.term()
 	if term == 0 {
 		return fsm.Result{}, ErrNotTaken
 	}
 	header := command.Header{Term: term, TimeMs: l.node.NowMs(), Request: NewRequestID()}
-	encoded, err := l.machine.Encode(make(header))
+	c := make(header)
+	encoded, err := l.machine.Encode(c)
 	if err != nil {
 		return fsm.Result{}, err
 	}
 	watch := l.machine.Watches().Add(header.Request, term)
-	defer watch.Cancel()
 	proposal := l.node.Propose(ctx, encoded, term)
 	select {
 	case <-watch.Done():
 	case <-proposal.Done():
 		if proposal.Wait(ctx).Kind == proposer.NotAppended {
+			watch.Cancel()
 			return fsm.Result{}, ErrNotTaken
 		}
 	case <-ctx.Done():
-		return fsm.Result{}, ErrUnknownOutcome
 	}
 	outcome, err := Await(ctx, watch)
 	if err != nil {
+		l.changes.Follow(attribution.Of(ctx), c, watch)
 		return fsm.Result{}, err
 	}
 	// A watch is told before the registry is published, in which the caller's next request looks things up.
 	_ = l.machine.WaitApplied(ctx, outcome.Result.Index) // the outcome stands if the wait is cut short
+	l.changes.Applied(attribution.Of(ctx), c, outcome.Result)
 	return resultOf(outcome)
 }
 

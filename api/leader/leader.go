@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/internal/attribution"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
@@ -26,12 +27,16 @@ type Leader struct {
 	node    *raft.Node
 	machine *fsm.Machine
 	term    func() uint64
+	changes *attribution.Recorder
 }
 
 // New returns a Leader. term returns the term that this node leads, once it may act as the leader; 0 while it does not lead.
-func New(node *raft.Node, machine *fsm.Machine, term func() uint64) *Leader {
-	return &Leader{node: node, machine: machine, term: term}
+func New(node *raft.Node, machine *fsm.Machine, term func() uint64, changes *attribution.Recorder) *Leader {
+	return &Leader{node: node, machine: machine, term: term, changes: changes}
 }
+
+// Changes returns what records the changes of commands in the audit log.
+func (l *Leader) Changes() *attribution.Recorder { return l.changes }
 
 // Term returns the term that this node leads, 0 if it does not lead.
 func (l *Leader) Term() uint64 { return l.term() }

@@ -4,8 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/internal/attribution"
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
@@ -49,14 +52,33 @@ type Request struct {
 	KeyID       string
 	AuthVersion uint64
 	Body        []byte
+
+	audit requestAudit
 }
+
+// requestAudit says for whom an operation runs. The changes are recorded by the leader, unless the sender collects them.
+type requestAudit struct {
+	Action, RequestID string
+	Collects          bool
+}
+
+// Extension implements wire.Extended.
+func (r *Request) Extension() any { return &r.audit }
 
 // Result is the answer of an operation, and the log index of its effect.
 type Result struct {
 	Index   uint64
 	Body    []byte
 	Refusal *refusal.Error
+
+	audit resultAudit
 }
+
+// resultAudit has what an operation changed, also one that failed later.
+type resultAudit struct{ Changes []attribution.Change }
+
+// Extension implements wire.Extended.
+func (r *Result) Extension() any { return &r.audit }
 
 // NewTable returns an empty table and registers the call for it.
 func NewTable(c Config) *Table {
@@ -113,13 +135,24 @@ func (t *Table) do(ctx context.Context, p tenancy.Principal, name string, in, ou
 	if err := t.config.Gate.Check(p, r.function); err != nil {
 		return err
 	}
+	cause := attribution.Of(ctx)
+	if cause == nil {
+		ctx, cause = attribution.With(ctx, attribution.Origin{Function: r.function.Name(), KeyID: oauth.ShortKeyID(p.KeyID())}, false)
+	}
 	result, err := leader.Do(ctx, t.config.Leader, func(term uint64) (Result, error) {
 		if err := t.catchUp(ctx, term, r); err != nil {
 			return Result{}, err
 		}
 		return r.run(ctx, p, body)
 	}, func(node string, _ uint64) (Result, error) {
-		return t.ask(ctx, node, &Request{Name: name, KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Body: body})
+		ctx := ctx
+		if r.function != tenancy.FunctionDatabaseWrite { // a client cancels a copy by hanging up
+			var release func()
+			ctx, release = outlasting(ctx)
+			defer release()
+		}
+		audit := requestAudit{Action: cause.Action, RequestID: cause.RequestID, Collects: true}
+		return t.ask(ctx, node, &Request{Name: name, KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Body: body, audit: audit})
 	})
 	if err != nil {
 		return err
@@ -131,6 +164,28 @@ func (t *Table) do(ctx context.Context, p tenancy.Principal, name string, in, ou
 		return fmt.Errorf("decode the answer of %s: %w", name, err)
 	}
 	return nil
+}
+
+// answerGrace is how long a node still waits for the leader's answer when the client has gone. The answer has the changes for the
+// audit log, and the leader cannot tell that one which it has sent was not read.
+const answerGrace = time.Second
+
+// outlasting returns a context with the deadline of ctx, which is cancelled answerGrace after ctx is.
+func outlasting(ctx context.Context) (_ context.Context, release func()) {
+	if ctx.Err() != nil {
+		return ctx, func() {}
+	}
+	longer, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, func() { time.AfterFunc(answerGrace, cancel) })
+	expire := func() {}
+	if deadline, bounded := ctx.Deadline(); bounded {
+		longer, expire = context.WithDeadline(longer, deadline)
+	}
+	return longer, func() {
+		stop()
+		expire()
+		cancel()
+	}
 }
 
 // catchUp prepares this node to run an operation in the term that it leads. The state on which the operation decides must be
@@ -148,6 +203,7 @@ func (t *Table) catchUp(ctx context.Context, term uint64, r row) error {
 func (t *Table) ask(ctx context.Context, node string, request *Request) (Result, error) {
 	var result Result
 	err := t.config.Leader.Ask(ctx, node, Method, request, &result)
+	t.config.Leader.Changes().Add(attribution.Of(ctx), result.audit.Changes)
 	switch {
 	case errors.Is(err, peer.ErrTooLarge):
 		return Result{}, refusal.New(refusal.PayloadTooLarge, "%s", refusal.Sentence(peer.TextOf(err)))
@@ -178,13 +234,21 @@ func (t *Table) serve(ctx context.Context, _ string, encoded []byte) ([]byte, er
 	if !t.config.Steers(r.function) {
 		defer t.config.Begin()()
 	}
+	origin := attribution.Origin{Function: r.function.Name(), Action: request.audit.Action, KeyID: oauth.ShortKeyID(request.KeyID), RequestID: request.audit.RequestID}
+	ctx, cause := attribution.With(ctx, origin, request.audit.Collects)
 	result, err := t.runFor(ctx, term, r, &request)
+	changes := cause.Take()
+	if ctx.Err() != nil || errors.Is(err, leader.ErrNotTaken) { // the sender gets no result
+		t.config.Leader.Changes().Add(cause, changes)
+		changes = nil
+	}
 	switch {
 	case errors.Is(err, leader.ErrNotTaken):
 		return nil, leader.NotHere("leadership ended")
 	case err != nil:
 		result = Result{Refusal: t.config.Gate.Explain(err)}
 	}
+	result.audit.Changes = changes
 	return wire.Marshal(&result)
 }
 

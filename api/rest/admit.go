@@ -85,7 +85,7 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		request, credential := s.service.Pipeline().Begin(lifecycle.HTTP, requestID), ""
 		request.TraceID = traceparent.FromHeader(c.Request().Header)
 		c.Set(keyLifecycle, &request)
-		defer func() { finish(c, &request, credential) }()
+		defer func() { s.finish(c, &request, credential) }()
 		defer func() {
 			if thrown := recover(); thrown != nil {
 				err = s.recovered(c, thrown)
@@ -186,7 +186,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		if err := s.takeSlot(principal); err != nil {
 			return err
 		}
-		request := &call{context: c.Request().Context(), principal: principal, request: c.Request(), response: c.Response(), echo: c}
+		request := &call{context: record.CollectChanges(c.Request().Context()), principal: principal, request: c.Request(), response: c.Response(), echo: c}
 		defer s.releaseSlotOf(request)
 		request.requestID = record.ID
 		request.traceID = record.TraceID

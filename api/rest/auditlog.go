@@ -7,7 +7,9 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // auditHandlers serves the audit log.
@@ -19,7 +21,10 @@ func auditRowOf(e *audit.Entry, chained bool) types.Audit {
 	row := types.Audit{
 		Time: e.Time.UTC().Format("2006-01-02T15:04:05.000Z"), Node: e.Node, TenantID: orNull(e.TenantID), KeyID: orNull(e.KeyID),
 		Function: e.Function, Outcome: string(e.Outcome), Code: e.Code, Object: e.Object, Database: e.Database,
-		DurationMs: e.Duration.Milliseconds(), RequestID: orNull(e.RequestID), TraceID: e.TraceID,
+		DurationMs: e.Duration.Milliseconds(), RequestID: orNull(e.RequestID), TraceID: e.TraceID, Action: e.Action, TenantName: e.TenantName,
+	}
+	for _, change := range e.Changes {
+		row.Changes = append(row.Changes, types.AuditChange(change))
 	}
 	if e.Rows >= 0 {
 		row.Rows = &e.Rows
@@ -43,13 +48,14 @@ func (h auditHandlers) listOwn(c *call) error {
 	return c.answerAudit(page, false)
 }
 
-// listAll is GET /admin/audit: all records, or those of the tenant in tenant_id.
+// listAll is GET /admin/audit: all records, or those of the tenant in tenant_id or tenant_name.
 func (h auditHandlers) listAll(c *call) error {
 	q, err := c.auditQuery()
 	if err != nil {
 		return err
 	}
 	q.Tenant = c.query("tenant_id")
+	q.TenantName = c.query("tenant_name")
 	page, err := h.service.AuditAll(c.context, c.principal, q)
 	if err != nil {
 		return err
@@ -57,8 +63,18 @@ func (h auditHandlers) listAll(c *call) error {
 	return c.answerAudit(page, true)
 }
 
+// aboutAudited finds the cell of the tenant whose records are asked for.
+func aboutAudited(_ *Server, c *call) (cells.Name, tenancy.Location, error) {
+	query := c.request.URL.Query()
+	if query.Has("tenant_id") {
+		return tenantNamed(query.Get("tenant_id"))
+	}
+	return cells.Name{Account: query.Get("tenant_name")}, tenancy.Location{}, nil
+}
+
 func (c *call) auditQuery() (q api.AuditQuery, err error) {
 	q.Since = c.query("since")
+	q.Action = c.query("action")
 	q.Limit, err = c.limit()
 	return q, err
 }
@@ -76,7 +92,7 @@ func (c *call) answerAudit(page api.AuditPage, chained bool) error {
 		}
 		gaps = append(gaps, row)
 	}
-	return c.answer(http.StatusOK, types.AuditPage{Records: rows, Next: page.Next, Missing: orEmpty(page.Missing), Gaps: gaps, Stale: c.stale()})
+	return c.answer(http.StatusOK, types.AuditPage{Records: rows, Next: page.Next, More: page.More, Missing: orEmpty(page.Missing), Gaps: gaps, Stale: c.stale()})
 }
 
 // heads is GET /admin/audit/heads: what "nexus audit verify" compares a node's files with.

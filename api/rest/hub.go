@@ -39,6 +39,7 @@ const eventTimeout = 5 * time.Second
 func (s *Server) serveSigned(r route) echo.HandlerFunc {
 	inputs := inputsOf(&r, s.routes)
 	return func(c echo.Context) error {
+		setRoute(c, lifecycleOf(c), r)
 		if err := s.unverified.take(); err != nil {
 			return err
 		}

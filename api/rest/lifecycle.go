@@ -2,11 +2,14 @@ package rest
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // keyLifecycle is the key of the request's lifecycle in echo's context.
@@ -20,9 +23,17 @@ func lifecycleOf(c echo.Context) *lifecycle.Request {
 	return &lifecycle.Request{}
 }
 
-// setRoute notes the permission that a route needs, and the object that its path names.
+// action returns the name of an administrative route in the audit log, which is its id in /openapi.json; "" for other routes.
+func (r *route) action() string {
+	if r.function.Administrative() || r.function == tenancy.FunctionKeyDerive || r.function == tenancy.FunctionDatabaseWrite {
+		return r.doc.ID()
+	}
+	return ""
+}
+
+// setRoute notes the permission that a route needs, its action, and the object that its path names.
 func setRoute(c echo.Context, request *lifecycle.Request, r route) {
-	request.Permission = r.function
+	request.Permission, request.Action = r.function, r.action()
 	if names := c.ParamValues(); len(names) > 0 && !strings.HasPrefix(r.path, "/tx") {
 		request.Object = names[0]
 		if strings.HasPrefix(r.path, "/admin/tenants/") {
@@ -32,9 +43,14 @@ func setRoute(c echo.Context, request *lifecycle.Request, r route) {
 }
 
 // finish ends a request that has been answered or cut off.
-func finish(c echo.Context, request *lifecycle.Request, credential string) {
+func (s *Server) finish(c echo.Context, request *lifecycle.Request, credential string) {
 	if request.Principal.IsZero() && request.Err != nil && request.Err.Traits().Status == http.StatusUnauthorized {
 		request.RejectCredential(credential)
+	}
+	if request.Permission.IsZero() && request.Err != nil && request.Err.Code == refusal.TenantSuspended { // it was refused before its route ran
+		if at := slices.IndexFunc(s.routes, func(r route) bool { return r.path == c.Path() && r.method == c.Request().Method }); at >= 0 {
+			setRoute(c, request, s.routes[at])
+		}
 	}
 	request.Status = c.Response().Status
 	request.Finish()

@@ -42,6 +42,8 @@ func parameterDescriptions() map[string]string {
 		"after":       "The `next` of the previous page.",
 		"since":       "An RFC 3339 time, or the `next` of the previous page.",
 		"tenant_id":   "Lists only the records of this tenant.",
+		"tenant_name": "Lists only the records of the tenant with this name, and the administrative records of those that had it.",
+		"action":      "Lists only the administrative records of this action, such as `suspendTenant`.",
 		"more":        "`true` if steps with data follow. Nothing expires in the database until a step without it.",
 		"on_error":    "What a bad line does: `stop` (the default) ends the import, and `skip` leaves the line out.",
 

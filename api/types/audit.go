@@ -1,5 +1,7 @@
 package types
 
+import "encoding/json"
+
 // Audit is an audit record. Only operators get the hash chain (Seq, Prev, Hash), because its sequence numbers would show a
 // tenant how active others are.
 type Audit struct {
@@ -19,6 +21,18 @@ type Audit struct {
 	Seq        uint64  `json:"seq,omitempty" doc:"The record's number in its node's log. Only operators get it."`
 	Prev       string  `json:"prev,omitempty" doc:"The hash of that node's previous record. Only operators get it."`
 	Hash       string  `json:"hash,omitempty" doc:"The SHA-256 of the record, with prev. Only operators get it."`
+
+	Action     string        `json:"action,omitempty" doc:"What an administrative request asked for: its route's operationId, such as suspendTenant."`
+	TenantName string        `json:"tenant_name,omitempty" doc:"The tenant's name: with an action the one that it had then, otherwise its latest."`
+	Changes    []AuditChange `json:"changes,omitempty" doc:"The fields that the action changed."`
+}
+
+// AuditChange is a field that an administrative request, HiveHub or the cluster itself has changed.
+type AuditChange struct {
+	Object string          `json:"object" doc:"The kind and the id of what has the field, such as tenant t3."`
+	Field  string          `json:"field" doc:"The field's name, such as status or limits.max_nodes."`
+	Old    json.RawMessage `json:"old,omitempty" doc:"The value before. Absent if there was none; null is no limit, or all permissions."`
+	New    json.RawMessage `json:"new,omitempty" doc:"The value afterwards. Absent if there is none."`
 }
 
 // AuditPage is the response to GET /audit and GET /admin/audit. Next is the cursor of the next page, and Missing names
@@ -26,6 +40,7 @@ type Audit struct {
 type AuditPage struct {
 	Records []Audit    `json:"records" doc:"The records of all nodes, the oldest first."`
 	Next    string     `json:"next" doc:"The value of since for the next page."`
+	More    bool       `json:"more" doc:"The log goes on after this page, which can be short or empty if a search found little."`
 	Missing []string   `json:"missing" doc:"The nodes that did not answer. Their records come with a later page."`
 	Gaps    []AuditGap `json:"gaps,omitempty" doc:"Records that are gone for good, whichever tenants they concerned."`
 	Stale   bool       `json:"stale,omitempty" doc:"The node has lost its leader, and has checked the key against data that may be out of date."`

@@ -13,7 +13,7 @@
 // To add a frontend: a constant in pipeline.go, its metrics in metrics.go and docs/HEALTH.md, and a client in
 // frontends_test.go, which runs the permission matrix over all of them.
 //
-// Invariants: a request is finished at most once, and has at most one audit record. No label of a metric identifies a tenant.
+// Invariants: a request is finished at most once, and has one audit record at most, unless its changes need more. No label of a metric identifies a tenant.
 // Beginning and admitting a request allocate nothing here.
 //
 // It knows no wire format, and nothing of what a request does.

@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"errors"
 	"net/http"
 	"time"
 
@@ -35,21 +36,37 @@ func (r *Request) name() string {
 func (r *Request) audit(took time.Duration) {
 	record := audit.Record{
 		Time: r.Started, Duration: took, RequestID: r.ID, TraceID: r.TraceID, KeyID: r.KeyID, TenantID: r.TenantID,
-		Function: r.name(), Object: r.Object, Database: r.Database, Rows: r.Rows,
+		Function: r.name(), Action: r.Action, Object: r.Object, Database: r.Database, Rows: r.Rows,
 	}
 	if record.Function == "" {
 		return
 	}
-	if !r.Principal.IsZero() {
-		record.KeyID = oauth.ShortKeyID(r.Principal.KeyID())
+	caller := r.caller()
+	if !caller.IsZero() {
+		record.KeyID = oauth.ShortKeyID(caller.KeyID())
 	}
-	if tenant := r.Principal.Tenant(); !tenant.IsZero() {
+	if tenant := caller.Tenant(); !tenant.IsZero() {
 		record.TenantID = tenant.String()
 	}
 	record.Outcome, record.Code = OutcomeOf(r.Err)
-	if r.Err == nil || r.hasToken || r.rejected || r.Principal.Operator() || r.pipeline.refusals.ownRecord(record, r.Started.Add(took)) {
+	switch {
+	case r.cause != nil && (r.Err == nil || r.hasToken || caller.Operator()):
+		for _, record := range r.cause.Records(record) {
+			r.pipeline.log.Record(record)
+		}
+	case r.Err == nil || r.hasToken || r.rejected || caller.Operator() || r.pipeline.refusals.ownRecord(record, r.Started.Add(took)):
 		r.pipeline.log.Record(record)
 	}
+}
+
+// caller returns the principal, or the one whose key is valid but whose tenant is suspended.
+func (r *Request) caller() tenancy.Principal {
+	if r.Principal.IsZero() && r.Err != nil {
+		if suspended, ok := errors.AsType[*tenancy.SuspendedError](r.Err); ok {
+			return suspended.Principal
+		}
+	}
+	return r.Principal
 }
 
 // OutcomeOf returns the outcome and the code of a request that ended with err.

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/internal/attribution"
+	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
@@ -27,6 +29,8 @@ type Request struct {
 	// KeyID and TenantID are recorded if the principal has none: the key that a credential names, and the tenant that an
 	// operator's request is about.
 	KeyID, TenantID string
+	// Action names an administrative request.
+	Action string
 	// Object is what an administrative request is about.
 	Object string
 	// Database is the canonical name of the database that the request asks for, if any.
@@ -39,6 +43,7 @@ type Request struct {
 	Status int
 
 	pipeline *Pipeline
+	cause    *attribution.Cause // nil unless CollectChanges was called
 	frontend Frontend
 	rejected bool // it is recorded as a failed authentication
 	hasToken bool // it has passed its tenant's rate
@@ -47,6 +52,16 @@ type Request struct {
 // RejectCredential makes the request a failed authentication. Of the credential, only the key's id is kept.
 func (r *Request) RejectCredential(credential string) {
 	r.rejected, r.KeyID = true, cmp.Or(KeyIDOf(credential), r.KeyID)
+}
+
+// CollectChanges returns the context in which the request must run, so that its record has what it changes. Without an Action, that
+// is ctx, and changes get records of their own.
+func (r *Request) CollectChanges(ctx context.Context) context.Context {
+	if r.Action != "" {
+		origin := attribution.Origin{Function: r.Permission.Name(), Action: r.Action, KeyID: oauth.ShortKeyID(r.Principal.KeyID()), RequestID: r.ID}
+		ctx, r.cause = attribution.With(ctx, origin, true)
+	}
+	return ctx
 }
 
 // OnPlan sets the permission that the request's query plan needs.

@@ -36,6 +36,9 @@ type content struct {
 	sample any
 }
 
+// ID returns the operation's id.
+func (o Operation) ID() string { return o.id }
+
 // Describe begins an Operation. Generated clients name their methods after id, so it must never change.
 func Describe(id, summary string) Operation { return Operation{id: id, summary: summary} }
 

@@ -24,6 +24,8 @@ type Result struct {
 	Value any
 	// Replay is set if the write's idempotency key already had a record. The write was then not applied again.
 	Replay *IdempotencyRecord
+	// Changes has the administrative records that the command wrote, or is nil.
+	Changes *Changes
 }
 
 // IdempotencyRecord is the stored outcome of a write that had an idempotency key. It must not be modified.
