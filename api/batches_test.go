@@ -59,8 +59,10 @@ func TestBatches_CommitOneByOne(t *testing.T) {
 			if want := "[4,1,3,1]"; got.text() != want {
 				t.Errorf("apoc.periodic.iterate: got %s, want %s", got.text(), want)
 			}
-			_, err = ask(n, s.key, statement.Request{Query: "CALL { CREATE (:N) } IN TRANSACTIONS", IdempotencyKey: "k"})
-			afterBatches(t, err, refusal.BadRequest, 0)
+			for range 2 { // the repetition would fail before its first batch
+				_, err = ask(n, s.key, statement.Request{Query: "UNWIND [70, 70] AS x CALL (x) { CREATE (:Unique {x: x}) } IN TRANSACTIONS OF 1 ROWS", IdempotencyKey: n.Name})
+				afterBatches(t, err, refusal.ConstraintViolation, 1)
+			}
 			must(t, n, s.key, "MATCH (n) DETACH DELETE n")
 		})
 	}
@@ -99,7 +101,7 @@ func TestBatches_ALostAnswerIsNotRepeated(t *testing.T) {
 	}
 }
 
-// TestBatches_InATransaction: such a query commits by itself, so it can only be the single one of a connection's transaction.
+// TestBatches_InATransaction: such a query commits by itself, so no transaction that can be rolled back accepts it.
 func TestBatches_InATransaction(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const batches = "UNWIND [1, 2] AS x CALL (x) { CREATE (:N) } IN TRANSACTIONS OF 1 ROWS RETURN count(*)"
@@ -108,14 +110,14 @@ func TestBatches_InATransaction(t *testing.T) {
 		wantCode(t, "in a transaction over HTTP", err, refusal.BadRequest)
 		for _, n := range []*apitest.Node{s.leader, s.follower} {
 			c := connection{t, n, s.key}
-			alone := c.hold(transaction.TxSpec{})
-			alone.mustRun(batches, "[2]")
-			_, err := alone.run("RETURN 1")
-			wantCode(t, "a query after it", err, refusal.BadRequest)
-			if done := alone.mustCommit(); done.Bookmark == "" {
+			_, err := c.hold(transaction.TxSpec{}).run(batches)
+			wantCode(t, "in a connection's transaction", err, refusal.BadRequest)
+			first := c.hold(transaction.TxSpec{Implicit: true})
+			first.mustRun(batches, "[2]")
+			if done := first.mustCommit(); done.Bookmark == "" {
 				t.Error("the commit has no bookmark")
 			}
-			second := c.hold(transaction.TxSpec{})
+			second := c.hold(transaction.TxSpec{Implicit: true})
 			second.mustRun("RETURN 1", "[1]")
 			_, err = second.run(batches)
 			wantCode(t, "after another query", err, refusal.BadRequest)

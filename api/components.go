@@ -40,6 +40,7 @@ func (s *Service) addOperations() {
 	})
 	s.Group.Register(t)
 	s.databases.Register(t)
+	s.records.Register(t)
 	s.expirer.Register(t)
 	planAdmin := plans.NewAdmin(s.catalog, s.cells.Admin, s.gate, t, s.node.NowMs)
 	s.components = Components{

@@ -416,21 +416,21 @@ func heldRevoked(c connection, cluster *apitest.Cluster) {
 }
 
 func heldApart(c connection, cluster *apitest.Cluster) {
-	const batches = "UNWIND [1, 2, 3] AS i CALL (i) { CREATE (:Page {n: 0}) } IN TRANSACTIONS OF 1 ROW"
+	const batches = "CALL apoc.periodic.iterate('UNWIND [1, 2, 3] AS i RETURN i', 'CREATE (:Page {n: 0})', {batchSize: 1}) YIELD batches RETURN batches"
 	h := c.hold(transaction.TxSpec{})
-	h.mustRun(batches, "")
+	h.mustRun(batches, "[3]")
 	if got := must(c.T, c.at, c.key, pages).text(); got != "[5,3]" {
 		c.Errorf("before the commit: got %s, want [5,3]", got)
 	}
-	_, err := h.run(pages)
-	wantSaid(c.T, "another statement", err, refusal.BadRequest, "begin a new one")
-	if done := h.mustCommit(); done.Bookmark == "" {
-		c.Error("the commit has no bookmark")
+	h.mustRun(pages, "[5,3]")
+	h.mustRun("CREATE (:Page {n: 0})", "")
+	if err := h.held.Rollback(c.Context()); err != nil {
+		c.Fatal(err)
 	}
 	h = c.hold(transaction.TxSpec{})
 	h.mustRun(pages, "[5,3]")
-	_, err = h.run(batches)
-	wantSaid(c.T, "batches after another statement", err, refusal.BadRequest, "must be the only statement")
+	_, err := h.run(batches)
+	wantSaid(c.T, "batches after another statement", err, refusal.BadRequest, "must come before")
 }
 
 // TestHeld_OutcomeAfterItsLeaderFell: the commit is on a majority when the leader fails without an answer. The node that the

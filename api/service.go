@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/digest"
 	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/internal/attribution"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/databases"
@@ -122,6 +123,7 @@ type Service struct {
 
 	cells           *cells.Service
 	databases       *databases.Admin
+	records         *idempotency.Records
 	expirer         *expirer.Expirer
 	catalog         *plans.Catalog
 	components      Components
@@ -227,18 +229,22 @@ func (s *Service) openParts(c Config) (err error) {
 		Machine: c.Machine, Node: c.Node, Gate: s.gate, Digests: s.digests, Control: s.control, Audit: c.Audit, Host: c.Host, Logger: c.Logger,
 		Group: s.Group, Cells: s.cells.Admin.Overview, Tokens: s.tokens,
 	})
+	s.records = idempotency.New(c.Machine, s.leader, s.Explainer)
 	s.databases = databases.New(databases.Config{Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Lanes: s.lanes, Running: s.running})
 	s.expirer = expirer.New(expirer.Config{Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Lanes: s.lanes, Record: s.recordEvent, Logger: c.Logger})
 	s.Engine, err = query.New(query.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Group: s.Group, Lanes: s.lanes, Txs: s.txs, Reads: s.reads, Running: s.running,
 		Sealer: sealer, Secret: c.Secret, ClusterID: c.ClusterID, MaxStaleness: c.MaxStaleness, Explainer: s.Explainer, Databases: s, Files: c.Files,
-		Commands: s.databases, Stopping: s.pipeline.Stopping(),
+		Commands: s.databases, Records: s.records, Stopping: s.pipeline.Stopping(),
 	})
 	return err
 }
 
 // Health returns what tells operators how the cluster is.
 func (s *Service) Health() *health.Monitor { return s.health }
+
+// Idempotency returns what runs a request at most once under its key.
+func (s *Service) Idempotency() *idempotency.Records { return s.records }
 
 // Top returns the rankings of tenants for operators.
 func (s *Service) Top() *top.View { return s.top }

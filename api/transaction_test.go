@@ -245,12 +245,8 @@ func txRefusals(t *testing.T, c *apitest.Cluster, key string) {
 		_, err := s.run(query)
 		wantCode(t, query, err, want)
 	}
-	n := s.node()
-	request := statement.Request{Principal: apitest.Authenticate(t, n, key), Query: "CREATE (:N)", IdempotencyKey: "once"}
-	_, err := n.Service.Transactions().Cypher(t.Context(), s.id, request, &answer{})
-	wantSaid(t, "a key of a statement", err, refusal.BadRequest, "the commit can be sent again")
 	s.mustRun(t, "CREATE (:N)", "")
-	_, err = s.run("CREATE INDEX FOR (n:N) ON (n.x)")
+	_, err := s.run("CREATE INDEX FOR (n:N) ON (n.x)")
 	wantSaid(t, "a change of the schema after one of data", err, refusal.BadRequest, "has changed data")
 	s.mustCommit(t)
 	_, err = begin(c, key, 1, transaction.TxSpec{Database: "nowhere"})

@@ -161,6 +161,8 @@ func (b *batch) applyCommand(c command.Command) (result Result) {
 		return b.restores.prepareCopy(c)
 	case *command.SwapCopy:
 		return b.restores.swapCopy(c)
+	case *command.RecordRequest:
+		return b.idempotency.recordRequest(c, &b.tenants)
 	case *command.ResumeExpiry:
 		b.setExpiryPause(ClusterRuns)
 		return Result{}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
+	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -124,4 +125,5 @@ func (b *clusterBatch) changeID(id string) {
 	b.state.cluster.id = id
 	sys.DropPrefix(store.IdempotencyRecords, nil)
 	sys.DropPrefix(store.IdempotencyExpiry, nil)
+	b.state.operatorRecords = idempotency.Totals{}
 }

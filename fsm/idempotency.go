@@ -53,14 +53,14 @@ func (b *idempotencyBatch) resumable(c *command.GraphWrite) bool {
 	return !c.Idempotency.Last && b.atLevel(command.LevelOperations)
 }
 
-// IdempotencyRecord returns the record of a tenant's idempotency key, as far as this node has applied the log.
+// IdempotencyRecord returns the record of a tenant's idempotency key, as far as this node has applied the log. Operators have the zero tenant.
 func (m *Machine) IdempotencyRecord(t tenancy.ID, key string) (*IdempotencyRecord, bool) {
 	return m.PartRecord(t, &command.IdempotencyKey{Key: key, Last: true})
 }
 
 // PartRecord is like IdempotencyRecord, but looks up one step of a multi-step request.
 func (m *Machine) PartRecord(t tenancy.ID, key *command.IdempotencyKey) (*IdempotencyRecord, bool) {
-	if idempotency.CheckKey(key.Key) != nil || t.IsZero() {
+	if idempotency.CheckKey(key.Key) != nil {
 		return nil, false
 	}
 	m.handles.RLock()
@@ -102,6 +102,9 @@ func (b *idempotencyBatch) expire() {
 
 // totalsOf returns the idempotency totals of a tenant, or nil if it does not exist or was dropped, and whether it has moved.
 func (st *state) totalsOf(number uint64) (totals *idempotency.Totals, moved bool) {
+	if number == 0 {
+		return &st.operatorRecords, false
+	}
 	if t, ok := st.tenants.Get(number); ok && !t.dropped() {
 		return t.idempotency, t.residenceOrZero().Move > 1
 	}

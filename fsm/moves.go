@@ -48,6 +48,8 @@ func (b *moveBatch) fenced(c command.Command) bool {
 		id = c.Tenant
 	case *command.DropDatabase:
 		id = c.Tenant
+	case *command.RecordRequest:
+		id = c.Tenant
 	case *command.ChangeDatabase:
 		id = c.Tenant
 	case *command.CreateWithWrite:

@@ -81,6 +81,8 @@ type state struct {
 	lost bool
 	// expiry tracks when the next idempotency record expires.
 	expiry idempotency.Expiry
+	// operatorRecords counts the idempotency records of operators' requests, which are stored under the tenant number 0.
+	operatorRecords idempotency.Totals
 	// setExpiry orders the tenants that have database sets by the log times at which those expire.
 	setExpiry ordered.Set[indexEntry[int64, uint64]]
 	// streamTrims has the streams with events.
@@ -134,7 +136,7 @@ func (st *state) load(s *store.Store) error {
 	applied, _ := s.Applied()
 	var parts errgroup.Group // independent parts are read concurrently
 	parts.Go(func() error {
-		return loadSystem(s.System(), st.loadKeys, st.loadPlans, st.loadLedger, st.loadAudit, st.loadUnreadable, st.expiry.Load)
+		return loadSystem(s.System(), st.loadKeys, st.loadPlans, st.loadLedger, st.loadAudit, st.loadUnreadable, st.expiry.Load, st.loadOperatorRecords)
 	})
 	parts.Go(func() error {
 		if err := st.loadTenants(s, applied); err != nil {

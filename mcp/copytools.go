@@ -20,14 +20,14 @@ var copyTools = []tool{
 	{
 		access{"copy_database", tenancy.FunctionDatabaseWrite, []tenancy.Function{tenancy.FunctionDataExport}}, "Copy a database",
 		"Create a new database as a copy of another, for example as a checkpoint before risky changes. The copy counts against the quotas.",
-		adding, copyFields, answerCopy, copyWith("CREATE DATABASE $name AS COPY OF $source"),
+		adding.inOneStatement(), copyFields, answerCopy, copyWith("CREATE DATABASE $name AS COPY OF $source"),
 	},
 	{
 		access{"replace_database", tenancy.FunctionDatabaseWrite, []tenancy.Function{tenancy.FunctionDataExport, tenancy.FunctionCypherWrite, tenancy.FunctionSchemaWrite}},
 		"Replace a database",
 		"Replace all data of a database with a copy of another, to go back to a checkpoint or to renew one. Everything in the database `name` is discarded. " +
 			"If the outcome is unknown, wait while SHOW TRANSACTIONS lists it, and look at the data before you write or call this again.",
-		changing, copyFields, answerCopy, replaceDatabase,
+		changing.inOneStatement(), copyFields, answerCopy, replaceDatabase,
 	},
 }
 
@@ -46,7 +46,7 @@ func copyWith(statement string) func(*work, arguments) (*result, error) {
 		w.context, release = w.service.Pipeline().Stopping().WithGrace(w.context) // a stop may refuse the one statement
 		defer release()
 		names := value.NewMap([]string{"name", "source"}, []value.Value{value.String(a.text("name")), value.String(a.text("copy_of"))})
-		out, err := w.execute(a, statement, names, 0)
+		out, err := w.executeOnce(a, w.idempotencyKey, statement, names, 0)
 		if err != nil {
 			return nil, err
 		}

@@ -128,12 +128,13 @@ func (c Caller) grow(bytes int64) error {
 // caller carries a Caller through the SDK in the context, which is all that the SDK passes to handlers.
 type caller struct {
 	Caller
-	request  context.Context // ends when the client disconnects
-	profile  *profile        // nil for none
-	scope    string          // of the credential or the URL; "" for none
-	database string          // of the URL; "" for none
-	answer   *errorWriter
-	body     []byte
+	request        context.Context // ends when the client disconnects
+	profile        *profile        // nil for none
+	scope          string          // of the credential or the URL; "" for none
+	database       string          // of the URL; "" for none
+	idempotencyKey string          // "" for none
+	answer         *errorWriter
+	body           []byte
 }
 
 type callerKey struct{}
@@ -177,7 +178,7 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 	acceptsJSON, acceptsEvents := accepted(r.Header)
 	streamed := acceptsEvents && d.wantsStream(body)
 	answer := &errorWriter{ResponseWriter: w}
-	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx, chosen, scope, r.URL.Query().Get("database"), answer, body}))
+	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx, chosen, scope, r.URL.Query().Get("database"), r.Header.Get("Idempotency-Key"), answer, body}))
 	inside.Body = io.NopCloser(bytes.NewReader(body))
 	if acceptsJSON {
 		inside.Header = maps.Clone(r.Header)
@@ -202,15 +203,16 @@ const callTimeout = 5 * time.Minute
 type work struct {
 	*Door
 	Caller
-	context   context.Context
-	body      []byte // of its request
-	function  tenancy.Function
-	scope     string   // of the memory; "" for the default one
-	connected string   // the database of the URL; "" for none
-	reads     bool     // only reading is allowed
-	requests  int      // made so far
-	notes     []string // about the arguments, for the result of its query
-	bookmark  string   // of its query
+	context        context.Context
+	body           []byte // of its request
+	function       tenancy.Function
+	scope          string   // of the memory; "" for the default one
+	connected      string   // the database of the URL; "" for none
+	reads          bool     // only reading is allowed
+	requests       int      // made so far
+	notes          []string // about the arguments, for the result of its query
+	idempotencyKey string   // of its query; "" for none
+	bookmark       string   // of its query
 }
 
 // withTimeout returns a context that ends after callTimeout, or when the client disconnects.
@@ -255,7 +257,7 @@ func (d *Door) run(ctx context.Context, c caller, t *tool, a arguments, invalid 
 	ctx, end := c.withTimeout(ctx)
 	defer end()
 	w := &work{scope: scope, connected: c.database, Door: d, Caller: c.Caller, context: ctx, body: c.body, function: t.function, reads: t.hints.reads}
-	done, err := t.run(w, a)
+	done, err := w.once(t, a, c.idempotencyKey)
 	if err != nil {
 		return c.errorResult(err)
 	}

@@ -3,14 +3,20 @@ package mcp
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/hivellm/nexus/api/idempotency"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 )
 
 // entityResult returns the first cell under a name, with the query's summary, or missing if there is no row.
 func entityResult(out *queryResult, name string, missing *refusal.Error) (*result, error) {
+	if slices.Contains(out.summary.Notifications, statement.RowsNotKept) {
+		return nil, idempotency.ErrResponseLost
+	}
 	cells, err := out.first()
 	if err != nil {
 		return nil, err

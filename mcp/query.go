@@ -62,10 +62,16 @@ func (w *work) request(a arguments) statement.Request {
 
 // execute runs a query and keeps at most limit rows.
 func (w *work) execute(a arguments, text string, parameters *value.Map, limit int) (*queryResult, error) {
+	return w.executeOnce(a, "", text, parameters, limit)
+}
+
+// executeOnce is execute under an idempotency key, which may be "".
+func (w *work) executeOnce(a arguments, key, text string, parameters *value.Map, limit int) (*queryResult, error) {
 	out := &queryResult{rowSink: rowSink{limit: limit, stopsEarly: w.reads}, notes: w.notes}
 	w.Told.Rows = 0 // none yet
 	request := w.request(a)
 	request.Query, request.Parameters = text, parameters
+	request.IdempotencyKey = key
 	request.CancelID = w.cancelID(text)
 	summary, err := w.service.Cypher(w.context, request, &out.rowSink)
 	if err != nil {
@@ -78,7 +84,7 @@ func (w *work) execute(a arguments, text string, parameters *value.Map, limit in
 
 // query is execute for a query whose rows the caller gets.
 func (w *work) query(a arguments, text string, parameters *value.Map, limit int) (*queryResult, error) {
-	out, err := w.execute(a, text, parameters, limit)
+	out, err := w.executeOnce(a, w.idempotencyKey, text, parameters, limit)
 	if err != nil {
 		return nil, err
 	}

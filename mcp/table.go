@@ -43,12 +43,12 @@ var table = slices.Concat([]tool{
 	{
 		own(tenancy.FunctionMCPWriteCypher), "Write with Cypher",
 		"Run a Cypher query that may create, change or delete data, indexes and constraints. The query is atomic.",
-		changing, cypherFields, answerRows, runCypher,
+		changing.inOneStatement(), cypherFields, answerRows, runCypher,
 	},
 	{
 		own(tenancy.FunctionMCPExecuteCypher), "Run Cypher",
 		"Run any Cypher query, and return its rows. Prefer read_cypher for queries that only read.",
-		changing, cypherFields, answerRows, runCypher,
+		changing.inOneStatement(), cypherFields, answerRows, runCypher,
 	},
 	{
 		own(tenancy.FunctionMCPGetSchema), "Schema",
@@ -68,7 +68,7 @@ var table = slices.Concat([]tool{
 	{
 		own(tenancy.FunctionMCPCreateNode), "Create a node",
 		"Create a node with labels and properties, and return it with its id. Use upsert_graph for nodes that may already exist.",
-		adding, []field{
+		adding.inOneStatement(), []field{
 			{name: "labels", kind: names, description: "The labels of the node."},
 			fieldProperties, fieldDatabase,
 		}, answerNode, createNode,
@@ -76,7 +76,7 @@ var table = slices.Concat([]tool{
 	{
 		own(tenancy.FunctionMCPCreateRelationship), "Create a relationship",
 		"Create a relationship between two existing nodes.",
-		adding, []field{
+		adding.inOneStatement(), []field{
 			fieldFrom, fieldTo,
 			{name: "type", kind: name, required: true, description: "The type of the relationship, such as KNOWS."},
 			fieldProperties, fieldDatabase,
@@ -85,7 +85,7 @@ var table = slices.Concat([]tool{
 	{
 		own(tenancy.FunctionMCPUpdateNode), "Change a node",
 		"Set or remove properties and labels of a node. Other properties stay unchanged.",
-		replacing, []field{
+		replacing.inOneStatement(), []field{
 			fieldID,
 			{name: "set", kind: anyObject, description: "Properties to set by name; null removes a property."},
 			{name: "remove", kind: names, description: "Names of properties to remove."},
@@ -97,7 +97,7 @@ var table = slices.Concat([]tool{
 	{
 		own(tenancy.FunctionMCPDeleteNode), "Delete a node",
 		"Delete a node. A node with relationships is deleted only with detach, which deletes them too.",
-		removing, []field{
+		removing.inOneStatement(), []field{
 			fieldID,
 			{name: "detach", kind: boolean, description: "Also delete the node's relationships."},
 			fieldDatabase,
@@ -133,7 +133,7 @@ var table = slices.Concat([]tool{
 	{
 		own(tenancy.FunctionMCPUpsertGraph), "Upsert a graph",
 		"Create or update nodes by natural key, and relationships between them, in one transaction. Missing end nodes of relationships are created. Repeating the call changes nothing.",
-		replacing, []field{
+		replacing.inOneStatement(), []field{
 			{name: "nodes", kind: listUpTo(maxUpsert, object(append([]field{}, nodeKey[0], nodeKey[1],
 				field{name: "labels", kind: names, description: "Additional labels of the node."}, fieldProperties)...)), description: "The nodes: at most 5000."},
 			{name: "relationships", kind: listUpTo(maxUpsert, object(

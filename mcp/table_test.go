@@ -2,9 +2,12 @@ package mcp_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/mcp"
@@ -170,16 +173,7 @@ func (w *world) walk(tool string, f tenancy.Function) (cells int) {
 	if f.Administrative() {
 		owner, other = `"role":"operator"`, w.keyA
 	}
-	w.cypher(w.keyA, "MATCH (n) DETACH DELETE n")
-	if e.prepare != "" {
-		w.cypher(w.keyA, e.prepare)
-	}
-	arguments := e.arguments(func(name string) string {
-		if name == "" {
-			return w.tenantA
-		}
-		return fmt.Sprint(firstCell(w.cypher(w.keyA, "MATCH (n {name: '"+name+"'}) RETURN id(n)")))
-	})
+	arguments := w.prepare(e)
 	var others []string
 	for _, o := range tenancy.Functions() {
 		if o != f && o.Grantable() && o.Administrative() == f.Administrative() {
@@ -228,4 +222,50 @@ func firstCell(answer map[string]any) any {
 		return nil
 	}
 	return rows[0].([]any)[0]
+}
+
+// prepare gives the default database the data of an exercise, and returns its arguments.
+func (w *world) prepare(e exercise) string {
+	w.cypher(w.keyA, "MATCH (n) DETACH DELETE n")
+	if e.prepare != "" {
+		w.cypher(w.keyA, e.prepare)
+	}
+	return e.arguments(func(name string) string {
+		if name == "" {
+			return w.tenantA
+		}
+		return fmt.Sprint(firstCell(w.cypher(w.keyA, "MATCH (n {name: '"+name+"'}) RETURN id(n)")))
+	})
+}
+
+// TestTools_WriteOnceUnderAKey calls every tool that writes twice with one Idempotency-Key. In between, the data is put back, so that
+// a second run would change it again.
+func TestTools_WriteOnceUnderAKey(t *testing.T) {
+	w := newWorld(t)
+	tools, err := w.session(w.keyA, "2025-11-25").ListTools(t.Context(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.cypher(w.keyA, "CREATE DATABASE by_replace_database")
+	bookmarks := regexp.MustCompile(`nxb_[\w-]+`) // each is sealed anew
+	writers := slices.DeleteFunc(tools.Tools, func(tool *sdk.Tool) bool { return tool.Annotations.ReadOnlyHint })
+	for _, tool := range writers {
+		e, found := exercises[tool.Name]
+		if !found {
+			e.arguments = fixed(`{"name":"by_` + tool.Name + `","copy_of":"default"}`)
+		}
+		body := `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"` + tool.Name + `","arguments":` + w.prepare(e) + `}}`
+		headers := slices.Concat(agentHeaders, []string{"Idempotency-Key", tool.Name})
+		before := w.digests()
+		_, first, _ := w.do("POST", "/mcp", w.keyA, body, headers...)
+		if strings.Contains(first, `"isError":true`) || w.digests() == before {
+			t.Errorf("%s has not written: %s", tool.Name, first)
+		}
+		w.prepare(e)
+		before = w.digests()
+		if _, again, _ := w.do("POST", "/mcp", w.keyA, body, headers...); bookmarks.ReplaceAllString(again, "") != bookmarks.ReplaceAllString(first, "") || w.digests() != before {
+			t.Errorf("%s: got %s, and then %s. The repetition has written: %t", tool.Name, first, again, w.digests() != before)
+		}
+	}
+	t.Logf("%d tools were repeated", len(writers))
 }

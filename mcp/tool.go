@@ -33,7 +33,16 @@ type access struct {
 func own(f tenancy.Function) access { return access{called: f.Tool(), function: f} }
 
 // hints tell clients what a call may do, for example to ask the user first.
-type hints struct{ reads, destroys, idempotent bool }
+type hints struct {
+	reads, destroys, idempotent bool
+	// oneStatement says that the tool has its effect in one statement, which carries the request's Idempotency-Key. Clients do not see it.
+	oneStatement bool
+}
+
+func (h hints) inOneStatement() hints {
+	h.oneStatement = true
+	return h
+}
 
 var (
 	reading   = hints{reads: true, idempotent: true}

@@ -69,7 +69,7 @@ func TestRelay_KeepsAHealthyTransaction(t *testing.T) {
 	})
 }
 
-const incrementInBatches = "UNWIND [1] AS one CALL () { " + increment + " } IN TRANSACTIONS RETURN 1"
+const incrementInBatches = "CALL apoc.periodic.iterate('RETURN 1 AS one', '" + increment + "', {}) YIELD batches RETURN batches"
 
 func TestRelay_CommittedBatchesAreNotRetryable(t *testing.T) {
 	onRoutes(t, []route{atRelay}, func(w *routed, _ route) {

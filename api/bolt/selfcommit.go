@@ -9,12 +9,12 @@ import (
 )
 
 // A relayed transaction that is lost before its COMMIT had no effect, and drivers may repeat it. The exception is one whose query commits
-// by itself, as CALL { … } IN TRANSACTIONS does. The owner may not get to say so, so the relay keeps the text, and parses it if it must know.
+// by itself, as apoc.periodic.iterate does. The owner may not get to say so, so the relay keeps the text, and parses it if it must know.
 
 // maxKeptQuery bounds that text. A longer one counts as committing by itself.
 const maxKeptQuery = 64 << 10
 
-// firstQuery is the first query of a relayed transaction, which is the only one that may commit by itself.
+// firstQuery is the first query of a relayed transaction, which commits by itself if any does.
 type firstQuery struct {
 	sent bool
 	text string // "" if it is too long or malformed

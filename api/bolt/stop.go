@@ -69,7 +69,7 @@ func (p *stopper) windDown() {
 	s := p.session
 	u := s.upstream
 	if s.tx != nil && s.tx.held.Committed() || u != nil && u.first.mayCommit() {
-		return // it has no locks, and a driver would repeat its batches after a lost connection
+		return // a driver would repeat its batches after a lost connection
 	}
 	s.endTx()                                                           // the stage stays, and COMMIT fails
 	if len(s.results.all) > 0 || u != nil && u.results > 0 && !u.inTx { // a relay can only roll back by closing

@@ -79,20 +79,18 @@ func TestNotifications_AFilterEndsWithItsQueryOrTransaction(t *testing.T) {
 func TestTransaction_SaysThatItsQueryHasCommittedByItself(t *testing.T) {
 	w := newWorld(t, 1)
 	c := w.login()
-	const batches = "UNWIND [1, 2] AS i CALL () { CREATE (:Page) } IN TRANSACTIONS"
-	for _, text := range []string{batches, "CALL apoc.periodic.iterate('RETURN 1 AS i', 'CREATE (:Page)', {})"} {
-		if got := c.summary(text); strings.Contains(got, "CommittedOutsideTransaction") {
-			t.Errorf("%s, by itself: got %s", text, got)
-		}
-		c.send(tagBegin, options())
-		c.expect("SUCCESS")
-		if got := c.summary(text); !strings.Contains(got, "CommittedOutsideTransaction") || !strings.Contains(got, "WARNING") {
-			t.Errorf("%s: got %s, want a warning", text, got)
-		}
-		c.run("RETURN 1")
-		c.send(tagReset)
-		c.expect("FAILURE those changes are not rolled back", "SUCCESS")
+	const batches = "CALL apoc.periodic.iterate('RETURN 1 AS i', 'CREATE (:Page)', {})"
+	if got := c.summary(batches); strings.Contains(got, "CommittedOutsideTransaction") {
+		t.Errorf("by itself: got %s", got)
 	}
+	c.send(tagBegin, options())
+	c.expect("SUCCESS")
+	if got := c.summary(batches); !strings.Contains(got, "CommittedOutsideTransaction") || !strings.Contains(got, "WARNING") {
+		t.Errorf("got %s, want a warning", got)
+	}
+	c.run("RETURN missing")
+	c.send(tagReset)
+	c.expect("FAILURE those changes are not rolled back", "SUCCESS")
 
 	// A driver would repeat the transaction after a refusal by the rate.
 	p, n := w.useTenant("slow", tenancy.Limits{}), w.cluster.Nodes[0]

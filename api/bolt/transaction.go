@@ -51,7 +51,7 @@ func (t *explicitTx) left() time.Duration {
 var errTimedOut = &failure{codeTimedOut, "The transaction took longer than its tx_timeout and was rolled back"}
 
 func (t *explicitTx) timedOut() bool {
-	return !t.ends.IsZero() && time.Now().After(t.ends) && !t.held.Committed()
+	return !t.ends.IsZero() && time.Now().After(t.ends) && (!t.held.Committed() || t.held.Writes())
 }
 
 func (s *session) begin(f []value.Value) error {
@@ -125,6 +125,7 @@ func (s *session) commit([]value.Value) error {
 	if s.usage.active = true; err != nil && s.patience.Err() != nil {
 		return errCommitAbandoned
 	} else if err != nil {
+		s.tx = ending // so that fail sees whether it has committed batches
 		return err
 	}
 	answer := &fields{}

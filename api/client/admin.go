@@ -10,7 +10,7 @@ import (
 	"github.com/hivellm/nexus/api/types"
 )
 
-// Admin manages tenants, API keys and backups, and needs an operator key. These routes have no idempotency keys, so a
+// Admin manages tenants, API keys and backups, and needs an operator key. Its methods send no idempotency keys, so a
 // change whose response is lost returns an [*UnknownOutcomeError] instead of being retried.
 type Admin struct{ client *Client }
 

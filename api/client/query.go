@@ -58,8 +58,8 @@ func WithIdempotencyKey(key string) QueryOption {
 	}
 }
 
-// WithoutIdempotencyKey sends no key, so the query is not retried once it may have been executed. CALL { … } IN
-// TRANSACTIONS requires it. It also saves a round trip for each write while the tenant has no room for more keys.
+// WithoutIdempotencyKey sends no key, so the query is not retried once it may have been executed. It
+// saves a round trip for each write while the tenant has no room for more keys.
 func WithoutIdempotencyKey() QueryOption {
 	return func(o *queryOptions) { o.idempotencyKey, o.ownKey = "", true }
 }
@@ -83,7 +83,6 @@ func milliseconds(d time.Duration) int64 {
 //
 // A tenant can have 100 000 keys at a time. Beyond that the write is sent without a key: it is still applied at most once,
 // but a lost response is an [UnknownOutcomeError] instead of being retried. [WithIdempotencyKey] prevents that.
-// CREATE OR REPLACE DATABASE always runs without a key, and is never retried once it may have been executed.
 func (c *Client) Query(ctx context.Context, cypher string, params Params, options ...QueryOption) (*Result, error) {
 	request, err := c.queryRequest(cypher, params, options)
 	if err != nil {

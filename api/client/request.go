@@ -32,7 +32,7 @@ type Request struct {
 	Body []byte
 	// OpenBody replaces Body for a body of any size. It is called for each attempt.
 	OpenBody func() io.Reader
-	// IdempotencyKey allows retries after a lost response. Set it only for routes that support the header of that name.
+	// IdempotencyKey allows retries after a lost response. Routes that return a secret refuse it.
 	IdempotencyKey string
 	// Safe declares that repeating the request is harmless and that its outcome need not be known. GET and HEAD are
 	// always safe.
@@ -46,7 +46,7 @@ type Request struct {
 }
 
 // mayDropKey reports whether err rejected the request, without any effect, only because of its optional idempotency key: the tenant
-// has no room for it, or the query replaces a database.
+// has no room for it, or a node of release 0.23.0 refuses it for the replacement of a database.
 func (r *Request) mayDropKey(err error) bool {
 	response, ok := errors.AsType[*Error](err)
 	if !ok || !r.optionalKey || ErrorCode(err) != types.CodeOverloaded && ErrorCode(err) != types.CodeBadRequest {

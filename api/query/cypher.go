@@ -18,6 +18,15 @@ func (e *Engine) Cypher(ctx context.Context, request statement.Request, sink sta
 	return summary, nil
 }
 
+// CheckCommand returns what Cypher would now return for a command on a database, and changes nothing. Errors are *refusal.Error.
+func (e *Engine) CheckCommand(ctx context.Context, request statement.Request, sink statement.Sink) (statement.Summary, error) {
+	summary, err := e.cypher(ctx, statement.Input{Request: request, CheckOnly: true}, sink)
+	if err != nil {
+		return statement.Summary{}, e.Explain(err)
+	}
+	return summary, nil
+}
+
 func (e *Engine) cypher(outer context.Context, in statement.Input, sink statement.Sink) (statement.Summary, error) {
 	request := in.Request
 	ctx, r, err := e.preparer.Prepare(outer, in)
@@ -27,6 +36,14 @@ func (e *Engine) cypher(outer context.Context, in statement.Input, sink statemen
 	if r.Query.AltersDatabase() {
 		r.End() // its write needs the slot
 		return e.alterDatabase(outer, in, r.Query, sink)
+	}
+	if in.IdempotencyKey != "" && r.Query.Writes() && r.Query.Kind() != cypher.KindDatabase && (r.Query.InTransactions() || in.Uploads != nil) {
+		r.End()
+		summary, err := statement.Once(outer, e.records, request, sink, func(request statement.Request, sink statement.Sink) (statement.Summary, error) {
+			return e.Cypher(outer, request, sink)
+		})
+		summary.Effect = r.Query.Effect()
+		return summary, err
 	}
 	defer r.End()
 	if err := e.preparer.AttachFiles(&r.Input, r.Query); err != nil {

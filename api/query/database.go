@@ -28,8 +28,8 @@ func (e *Engine) HasDatabase(ctx context.Context, p tenancy.Principal, name stri
 }
 
 var errResentReplacement = &refusal.Error{
-	Code: refusal.BadRequest, Detail: "CREATE OR REPLACE DATABASE is refused from the npm SDK's HTTP mode, and from the command and the Go client up to 0.22.0: such a client repeats requests, and a repetition would erase newer writes",
-	Hint: `use the SDK's binary mode or a newer command, or POST /databases with the target's id in "replace". Another program on axios or net/http can send a User-Agent of its own`,
+	Code: refusal.BadRequest, Detail: "CREATE OR REPLACE DATABASE is refused from the npm SDK's HTTP mode: it repeats requests, and a repetition would erase newer writes",
+	Hint: `send an Idempotency-Key, use the SDK's binary mode, or POST /databases with the target's id in "replace"`,
 }
 
 // changeDatabase runs CREATE DATABASE or DROP DATABASE.
@@ -41,18 +41,22 @@ func (e *Engine) changeDatabase(ctx context.Context, r *statement.Run, sink stat
 	if command.CopyOf != "" { // for the audit log
 		statement.NoteDatabase(&r.Input.Request, command.Name)
 	}
-	if command.Replace && r.Input.Resent {
+	if command.Replace && r.Input.Resent && r.Input.IdempotencyKey == "" {
 		return statement.Summary{}, errResentReplacement
 	}
+	order := databases.Command{
+		Name: command.Name, Drop: command.Drop, Lenient: command.Lenient, Idempotency: e.idempotencyKey(r), Capture: command.Capture,
+		CopyOf: command.CopyOf, Replace: command.Replace, ReplacedID: r.Input.ReplacedID, CancelID: r.Input.CancelID,
+		Text: r.Input.Query, Running: r.Running,
+	}
 	var outcome databases.Outcome
-	if key := e.idempotencyKey(r); key == nil && command.CopyOf == "" && command.Capture == graph.CaptureOff {
+	switch {
+	case r.Input.CheckOnly:
+		outcome, err = e.commands.Check(ctx, r.Input.Principal, order)
+	case order.Idempotency == nil && command.CopyOf == "" && command.Capture == graph.CaptureOff:
 		outcome.Changed, err = e.changePlainly(ctx, r, command)
-	} else {
-		outcome, err = e.commands.Run(ctx, r.Input.Principal, databases.Command{
-			Name: command.Name, Drop: command.Drop, Lenient: command.Lenient, Idempotency: key, Capture: command.Capture,
-			CopyOf: command.CopyOf, Replace: command.Replace, ReplacedID: r.Input.ReplacedID, CancelID: r.Input.CancelID,
-			Text: r.Input.Query, Running: r.Running,
-		}, r.Input.Charge)
+	default:
+		outcome, err = e.commands.Run(ctx, r.Input.Principal, order, r.Input.Charge)
 	}
 	if err != nil {
 		return statement.Summary{}, r.EndCause(ctx, err)
@@ -76,7 +80,12 @@ func (e *Engine) alterDatabase(ctx context.Context, in statement.Input, query *c
 	}
 	in.Database, in.Function = command.Name, tenancy.FunctionDatabaseWrite
 	in.Query, in.Parameters = "CALL "+cypher.SetCaptureProcedure+"('"+command.Capture.String()+"')", nil
-	summary, err := e.cypher(ctx, in, sink)
+	summary := statement.Summary{Node: e.node.Self().Name, Leader: e.leader.Name(), Consistency: statement.Strong}
+	if !in.CheckOnly {
+		summary, err = e.cypher(ctx, in, sink)
+	} else if _, err = e.preparer.FindDatabase(ctx, in.Request); err == nil {
+		err = sink.Columns(nil)
+	}
 	switch {
 	case err == nil:
 		summary.Databases = 1

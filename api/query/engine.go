@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/bookmark"
+	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/lane"
@@ -49,6 +50,8 @@ type Config struct {
 	Databases    Databases
 	// Commands runs copies, and the database commands that have an idempotency key.
 	Commands *databases.Admin
+	// Records keeps the idempotency keys of writes whose commands cannot carry them.
+	Records *idempotency.Records
 	// Files says what LOAD CSV may read; the zero value is valid.
 	Files staging.Settings
 	// Stopping is the node's stop; nil if nothing stops it in order.
@@ -73,6 +76,7 @@ type Engine struct {
 	running      *running.Table
 	databases    Databases
 	commands     *databases.Admin
+	records      *idempotency.Records
 	maxStaleness time.Duration
 	stopping     *stopping.Stages
 	remoteWrites *remoteWrites
@@ -99,7 +103,7 @@ func New(c Config) (*Engine, error) {
 	}
 	e := &Engine{
 		Explainer: c.Explainer, machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, group: c.Group, lanes: c.Lanes,
-		running: c.Running, databases: c.Databases, commands: c.Commands, maxStaleness: c.MaxStaleness, files: files, stopping: cmp.Or(c.Stopping, stopping.New()),
+		running: c.Running, databases: c.Databases, commands: c.Commands, records: c.Records, maxStaleness: c.MaxStaleness, files: files, stopping: cmp.Or(c.Stopping, stopping.New()),
 		consistency: consistency.New(c.Machine, c.Node, c.Leader, c.Sealer),
 	}
 	e.activity = activity.New(activity.Config{
@@ -117,7 +121,7 @@ func New(c Config) (*Engine, error) {
 	e.transactions = transaction.New(transaction.Config{
 		Machine: c.Machine, Node: c.Node, Leader: c.Leader, Gate: c.Gate, Group: c.Group, Lanes: c.Lanes, Txs: c.Txs, Reads: c.Reads,
 		IDs: ids, Running: c.Running, Preparer: e.preparer, Consistency: e.consistency, Activity: e.activity, Files: files,
-		Explainer: c.Explainer, AutoCommit: e,
+		Explainer: c.Explainer, AutoCommit: e, Records: c.Records,
 	})
 	e.remoteWrites = &remoteWrites{}
 	c.Node.HandleStream(MethodCypher, tenancy.FunctionPeerForward, e.serveCypher)

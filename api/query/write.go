@@ -2,11 +2,10 @@ package query
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/binary"
 	"errors"
 	"slices"
 
+	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/bulk"
@@ -98,7 +97,7 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Si
 		if !result.Replayed {
 			return statement.Summary{}, resultLost(r, &refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
 		}
-		result.Summary.Notifications = append(result.Summary.Notifications, rowsNotCached)
+		result.Summary.Notifications = append(result.Summary.Notifications, statement.RowsNotKept)
 	}
 	if result.RecordedAt != 0 && replacedSince(e.machine.Registry(), r, &result) {
 		result.Summary.Notifications = append(result.Summary.Notifications, replayedBeforeSwap)
@@ -146,13 +145,6 @@ func resultLost(r *statement.Run, applied *refusal.Applied) *refusal.Error {
 	return lost
 }
 
-// rowsNotCached accompanies the replay of a result that was too large for its idempotency record.
-var rowsNotCached = cypher.Notification{
-	Code: "ROWS_NOT_KEPT", Severity: "WARNING", Title: "The rows of this result were not cached",
-	Description: "The write was applied exactly once under this Idempotency-Key. The result was too large to cache, " +
-		"so its rows are omitted. Query the written data if you need them",
-}
-
 // replacedSince reports whether a run's database was replaced after the write that it replays. After a move, only the state that a
 // copy has replaced tells that.
 func replacedSince(registry *fsm.Registry, r *statement.Run, replay *lane.Result) bool {
@@ -182,19 +174,11 @@ func (e *Engine) idempotencyKey(r *statement.Run) *command.IdempotencyKey {
 	return &command.IdempotencyKey{Key: r.Input.IdempotencyKey, Hash: requestHash(r), ArrivedMs: r.Input.ArrivedMs, Last: true}
 }
 
-// requestHash hashes the route, the database, the query and the canonical parameters, each prefixed by its length (R10).
+// requestHash hashes the route, the database, the query and the canonical parameters (R10).
 func requestHash(r *statement.Run) [32]byte {
-	h, database := sha256.New(), r.Database.Name
+	database := r.Database.Name
 	if r.Query != nil && r.Query.Kind() == cypher.KindDatabase { // it may create or drop the request's own
-		database = ""
+		database = r.Input.ReplacedID
 	}
-	for _, part := range [][]byte{
-		[]byte(r.Input.Route), []byte(database), []byte(r.Input.Query), relay.EncodeParameters(r.Input.Parameters),
-	} {
-		var length [8]byte
-		binary.BigEndian.PutUint64(length[:], uint64(len(part)))
-		h.Write(length[:])
-		h.Write(part)
-	}
-	return [32]byte(h.Sum(nil))
+	return idempotency.Hash([]byte(r.Input.Route), []byte(database), []byte(r.Input.Query), relay.EncodeParameters(r.Input.Parameters))
 }

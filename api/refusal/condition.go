@@ -22,6 +22,9 @@ const (
 	ConditionLockWait = "LockWait"
 )
 
+// ConditionExplicitTransaction is that of CALL { … } IN TRANSACTIONS in an explicit transaction.
+const ConditionExplicitTransaction = "ExplicitTransaction"
+
 // whileWaiting returns an error that ended a wait for a lock, if it is a time limit or a kill.
 func whileWaiting(e *Error) *Error {
 	if e.Code != QueryLimitExceeded && e.Code != QueryKilled {

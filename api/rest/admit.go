@@ -56,7 +56,8 @@ type call struct {
 	uploaded       uint64 // the bytes of a body that the handler has read
 	load           *running.Load
 	charge         admission.Charge
-	grace          stopping.Grace // of a tenant's request
+	grace          stopping.Grace    // of a tenant's request
+	recorder       *responseRecorder // nil unless the request has claimed its Idempotency-Key
 	request        *http.Request
 	response       *echo.Response
 	echo           echo.Context
@@ -219,15 +220,20 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		if err := inputs.check(request); err != nil {
 			return err
 		}
-		if principal.Operator() {
-			pass, err := s.routeOperator(r, request)
-			if err != nil || pass.Elsewhere {
-				return err
-			}
-			defer pass.Leave()
-		}
-		return request.blameStop(r.handle(s, request))
+		return request.blameStop(request.once(s.service.Idempotency(), &r, func() error { return s.handle(request, r) }))
 	}
+}
+
+// handle calls the route's handler, unless an operator's request belongs to another cell.
+func (s *Server) handle(c *call, r route) error {
+	if c.principal.Operator() {
+		pass, err := s.routeOperator(r, c)
+		if err != nil || pass.Elsewhere {
+			return err
+		}
+		defer pass.Leave()
+	}
+	return r.handle(s, c)
 }
 
 // bound sets the deadlines after the body has been read. The server's read deadline would end a long query.

@@ -56,18 +56,11 @@ func (s *Server) cypher(c *call) error {
 	return s.answerJSON(c, run)
 }
 
-// mayResend reports whether a request has the headers of a released client whose retries look like new requests: the npm SDK's HTTP
-// mode, or the command or the Go client up to 0.22.0, which had no User-Agent of their own.
+// mayResend reports whether a request has the headers of the npm SDK's HTTP mode, whose retries look like new requests.
 func mayResend(header http.Header) bool {
-	agent := header.Get("User-Agent")
 	scheme, _, _ := strings.Cut(header.Get("Authorization"), " ")
-	sdk := strings.HasPrefix(agent, "axios/") && !strings.EqualFold(scheme, "Bearer")
-	earlierGoClient := strings.HasPrefix(agent, "Go-http-client/") && header.Get("Accept") != ""
-	return sdk || earlierGoClient
+	return strings.HasPrefix(header.Get("User-Agent"), "axios/") && !strings.EqualFold(scheme, "Bearer")
 }
-
-// idempotencyKey returns the client's key, "" if there is none.
-func (c *call) idempotencyKey() string { return c.request.Header.Get(headerIdempotencyKey) }
 
 // queryBody parses the body of a request that runs a query.
 func (c *call) queryBody(limit messagesize.Limit) (body.Cypher, loadcsv.Uploads, error) {

@@ -95,17 +95,8 @@ func (h databaseHandlers) run(c *call, r statement.Request) (statement.Summary, 
 	r.RequestID = c.requestID
 	r.TraceID = c.traceID
 	r.Route, r.ArrivedMs = c.request.Method+" /databases", c.arrivedMs
-	return h.service.Cypher(c.context, r, noRows{})
+	return h.service.Cypher(c.context, r, statement.NoRows{})
 }
-
-// noRows is the sink of a statement that returns none.
-type noRows struct{}
-
-// Columns implements query.Sink.
-func (noRows) Columns([]string) error { return nil }
-
-// Row implements query.Sink.
-func (noRows) Row([]byte) error { return nil }
 
 func (h databaseHandlers) drop(c *call) error {
 	name := c.parameter("name")

@@ -9,6 +9,7 @@
 //	 (echo's router)   404, 405
 //	Server.serve       function 403 → body size 413 → rate 429 → parameters 400 → the handler: body format 400 → the service
 //	strict.go          refuses the parameters, headers and bodies that a route does not have
+//	retry.go           honours Idempotency-Key on every route
 //	…Handlers          a type for each subject, in the file of its name: tenants, keys, restores, cells, plans, cluster, …
 //	lifecycle.go       what api/internal/lifecycle, which admits, counts and audits the request, is told about it
 //	json, ndjson       the result of a query; rows are copied as the service encoded them

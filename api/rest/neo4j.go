@@ -28,12 +28,20 @@ func neo4j(protocol neo4jhttp.Protocol, step neo4jhttp.Step) func(*Server, *call
 		exchange := &neo4jhttp.Exchange{
 			Service: s.service, Lifecycle: lifecycleOf(c.echo), Load: c.load, Request: c.request, Response: c.response,
 			Body: c.body, Database: c.parameter("name"), TxID: c.parameter("id"),
+			IdempotencyKey: c.idempotencyKey(), Claim: func() error { return c.claim(s.service.Idempotency()) },
 		}
 		c.response.Before(func() { // after setCost, which knows of one query only
 			cost := exchange.Cost()
 			c.response.Header().Set(headerCost, fmt.Sprintf("requests=%d, writes=%d", cost.Requests, cost.Writes))
 		})
-		return exchange.Serve(c.context, protocol, step)
+		err := exchange.Serve(c.context, protocol, step)
+		if c.recorder != nil {
+			c.recorder.effect = effectNone
+			if exchange.MayHaveEffect() {
+				c.recorder.effect = effectSome
+			}
+		}
+		return err
 	}
 }
 

@@ -38,6 +38,6 @@ func (h databaseHandlers) findNode(c *call) error {
 func (c *call) nodeQuery() statement.Request {
 	return statement.Request{
 		Principal: c.principal, Database: c.database(), ArrivedMs: c.arrivedMs, Since: c.since, Load: c.load, Charge: &c.charge,
-		RequestID: c.requestID, TraceID: c.traceID,
+		RequestID: c.requestID, TraceID: c.traceID, IdempotencyKey: c.idempotencyKey(), Route: "POST /data/nodes",
 	}
 }

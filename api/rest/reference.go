@@ -35,6 +35,9 @@ func referenceOf(table []route, version string) openapi.API {
 	}
 	for _, r := range table {
 		described := openapi.Route{Method: r.method, Path: r.path, Operation: r.doc, Schemes: []string{"bearer", "apiKey", "basic"}}
+		if how := r.retries(); how == storedResponse || how == byHandler {
+			described.Operation = r.doc.Header(headerIdempotencyKey)
+		}
 		switch {
 		case r.function == tenancy.FunctionByPlan:
 			described.Description = "The API key needs the permission that matches the query: `cypher.read`, `cypher.write`, `schema.read` or `schema.write`."

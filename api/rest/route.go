@@ -34,6 +34,8 @@ type route struct {
 	// ownUsage marks the route that shows a tenant its usage. A few such requests are served even when the rate is used
 	// up.
 	ownUsage bool
+	// retry says how a route other than a GET honours Idempotency-Key.
+	retry retry
 	// repeats lists the URL parameters that may have several values.
 	repeats []string
 	// about finds the cell of an operator's request, unless its path names a tenant or a key (route.subjectOf).
@@ -56,60 +58,60 @@ type anyObject = map[string]any
 
 // routes is the table. With FunctionByPlan, the service checks the function that the query's plan needs.
 var routes = []route{
-	{method: http.MethodPost, path: "/cypher", function: tenancy.FunctionByPlan, handle: (*Server).cypher, streams: true, takesFiles: true, timed: true,
-		doc: openapi.Describe("cypher", "Run a query").Query("database").Header(headerIdempotencyKey).Takes(types.CypherRequest{}).TakesMedia("multipart/form-data").Returns(200, types.QueryResult{}).ReturnsMedia(200, "application/x-ndjson")},
+	{method: http.MethodPost, path: "/cypher", function: tenancy.FunctionByPlan, retry: byHandler, handle: (*Server).cypher, streams: true, takesFiles: true, timed: true,
+		doc: openapi.Describe("cypher", "Run a query").Query("database").Takes(types.CypherRequest{}).TakesMedia("multipart/form-data").Returns(200, types.QueryResult{}).ReturnsMedia(200, "application/x-ndjson")},
 
 	{method: http.MethodPost, path: "/tx", function: tenancy.FunctionTx, handle: (*Server).beginTx,
 		doc: openapi.Describe("beginTransaction", "Begin a transaction").Query("database").Takes(types.BeginRequest{}).Returns(201, types.Transaction{})},
-	{method: http.MethodPost, path: "/tx/:id", function: tenancy.FunctionByPlan, handle: (*Server).txStatement, streams: true, takesFiles: true, timed: true,
+	{method: http.MethodPost, path: "/tx/:id", function: tenancy.FunctionByPlan, retry: byHandler, handle: (*Server).txStatement, streams: true, takesFiles: true, timed: true,
 		doc: openapi.Describe("runStatement", "Run a query in a transaction").Query("database").Takes(types.StatementRequest{}).TakesMedia("multipart/form-data").Returns(200, types.QueryResult{}).ReturnsMedia(200, "application/x-ndjson")},
-	{method: http.MethodPost, path: "/tx/:id/commit", function: tenancy.FunctionTx, handle: (*Server).commitTx,
+	{method: http.MethodPost, path: "/tx/:id/commit", function: tenancy.FunctionTx, retry: repeatable, handle: (*Server).commitTx,
 		doc: openapi.Describe("commitTransaction", "Commit a transaction").Returns(200, types.Commit{})},
-	{method: http.MethodDelete, path: "/tx/:id", function: tenancy.FunctionTx, handle: (*Server).rollbackTx,
+	{method: http.MethodDelete, path: "/tx/:id", function: tenancy.FunctionTx, retry: repeatable, handle: (*Server).rollbackTx,
 		doc: openapi.Describe("rollbackTransaction", "Roll a transaction back").Returns(204, nil)},
 
-	{method: http.MethodPost, path: "/db/:name/tx/commit", function: tenancy.FunctionByPlan, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.AutoCommit), streams: true,
+	{method: http.MethodPost, path: "/db/:name/tx/commit", function: tenancy.FunctionByPlan, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.AutoCommit), streams: true,
 		doc: neo4jhttp.Transactional.Describe(neo4jhttp.AutoCommit, "neo4jRunStatements", "Run statements and commit them")},
-	{method: http.MethodPost, path: "/db/:name/tx", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Begin), streams: true,
+	{method: http.MethodPost, path: "/db/:name/tx", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Begin), streams: true,
 		doc: neo4jhttp.Transactional.Describe(neo4jhttp.Begin, "neo4jBegin", "Begin a transaction")},
-	{method: http.MethodPost, path: "/db/:name/tx/:id", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Continue), streams: true,
+	{method: http.MethodPost, path: "/db/:name/tx/:id", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Continue), streams: true,
 		doc: neo4jhttp.Transactional.Describe(neo4jhttp.Continue, "neo4jContinue", "Run statements in a transaction")},
-	{method: http.MethodPost, path: "/db/:name/tx/:id/commit", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Commit), streams: true,
+	{method: http.MethodPost, path: "/db/:name/tx/:id/commit", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Commit), streams: true,
 		doc: neo4jhttp.Transactional.Describe(neo4jhttp.Commit, "neo4jCommit", "Commit a transaction")},
-	{method: http.MethodDelete, path: "/db/:name/tx/:id", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Rollback), streams: true,
+	{method: http.MethodDelete, path: "/db/:name/tx/:id", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Rollback), streams: true,
 		doc: neo4jhttp.Transactional.Describe(neo4jhttp.Rollback, "neo4jRollback", "Roll a transaction back")},
 
-	{method: http.MethodPost, path: "/db/:name/query/v2", function: tenancy.FunctionByPlan, handle: neo4j(neo4jhttp.Query, neo4jhttp.AutoCommit), streams: true,
+	{method: http.MethodPost, path: "/db/:name/query/v2", function: tenancy.FunctionByPlan, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.AutoCommit), streams: true,
 		doc: neo4jhttp.Query.Describe(neo4jhttp.AutoCommit, "neo4jQuery", "Run a query")},
-	{method: http.MethodPost, path: "/db/:name/query/v2/tx", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Query, neo4jhttp.Begin), streams: true,
+	{method: http.MethodPost, path: "/db/:name/query/v2/tx", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.Begin), streams: true,
 		doc: neo4jhttp.Query.Describe(neo4jhttp.Begin, "neo4jQueryBegin", "Begin a transaction")},
-	{method: http.MethodPost, path: "/db/:name/query/v2/tx/:id", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Query, neo4jhttp.Continue), streams: true,
+	{method: http.MethodPost, path: "/db/:name/query/v2/tx/:id", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.Continue), streams: true,
 		doc: neo4jhttp.Query.Describe(neo4jhttp.Continue, "neo4jQueryContinue", "Run a query in a transaction")},
-	{method: http.MethodPost, path: "/db/:name/query/v2/tx/:id/commit", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Query, neo4jhttp.Commit), streams: true,
+	{method: http.MethodPost, path: "/db/:name/query/v2/tx/:id/commit", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.Commit), streams: true,
 		doc: neo4jhttp.Query.Describe(neo4jhttp.Commit, "neo4jQueryCommit", "Commit a transaction")},
-	{method: http.MethodDelete, path: "/db/:name/query/v2/tx/:id", function: tenancy.FunctionTx, handle: neo4j(neo4jhttp.Query, neo4jhttp.Rollback), streams: true,
+	{method: http.MethodDelete, path: "/db/:name/query/v2/tx/:id", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.Rollback), streams: true,
 		doc: neo4jhttp.Query.Describe(neo4jhttp.Rollback, "neo4jQueryRollback", "Roll a transaction back")},
 
-	{method: http.MethodPost, path: "/data/nodes", function: tenancy.FunctionCypherWrite, handle: on(databaseHandlers.createNode),
+	{method: http.MethodPost, path: "/data/nodes", function: tenancy.FunctionCypherWrite, retry: byHandler, handle: on(databaseHandlers.createNode),
 		doc: openapi.Describe("createNode", "Create a node, unless one has its external id").Query("database").Takes(types.NodeRequest{}).Returns(200, sdk.CreatedNode{})},
 	{method: http.MethodGet, path: "/data/nodes/by-external-id", function: tenancy.FunctionCypherRead, handle: on(databaseHandlers.findNode),
 		doc: openapi.Describe("findNode", "Find a node by its external id").RequiredQuery("external_id").Query("database").Returns(200, sdk.FoundNode{})},
 
-	{method: http.MethodPost, path: pathAgents, function: tenancy.FunctionAnyKey, handle: (*Server).agents, streams: true,
+	{method: http.MethodPost, path: pathAgents, function: tenancy.FunctionAnyKey, retry: byHandler, handle: (*Server).agents, streams: true,
 		doc: openapi.Describe("mcp", "Send a message of the Model Context Protocol").Query(mcpParameters...).Takes(anyObject{}).Returns(200, anyObject{}).Returns(202, nil).Returns(400, anyObject{})},
 	{method: http.MethodGet, path: pathAgents, function: tenancy.FunctionAnyKey, handle: (*Server).agents,
 		doc: openapi.Describe("mcpStream", "Not supported: MCP is served without streams").Query(mcpParameters...).Returns(405, nil)},
-	{method: http.MethodDelete, path: pathAgents, function: tenancy.FunctionAnyKey, handle: (*Server).agents,
+	{method: http.MethodDelete, path: pathAgents, function: tenancy.FunctionAnyKey, retry: repeatable, handle: (*Server).agents,
 		doc: openapi.Describe("mcpEndSession", "Not supported: MCP is served without sessions").Query(mcpParameters...).Returns(405, nil)},
 
-	{method: http.MethodPost, path: "/ingest", function: tenancy.FunctionDataImport, handle: on(transferHandlers.ingest), streams: true, uploads: true, repeats: ingestOptions(), doc: describeIngest()},
-	{method: http.MethodPost, path: "/ingest/check", function: tenancy.FunctionDataImport, handle: on(transferHandlers.checkImport),
+	{method: http.MethodPost, path: "/ingest", function: tenancy.FunctionDataImport, retry: byHandler, handle: on(transferHandlers.ingest), streams: true, uploads: true, repeats: ingestOptions(), doc: describeIngest()},
+	{method: http.MethodPost, path: "/ingest/check", function: tenancy.FunctionDataImport, retry: repeatable, handle: on(transferHandlers.checkImport),
 		doc: openapi.Describe("checkImport", "Check whether an import fits into the quotas").Query("database", "nodes", "relationships", "bytes").Returns(200, types.ImportTarget{})},
-	{method: http.MethodPost, path: "/ingest/steps", function: tenancy.FunctionDataImport, handle: on(transferHandlers.importStep), streams: true, uploads: true,
-		doc: openapi.Describe("importStep", "Write a step of nexus import").Query("database", "number", "more", "on_error").Header(headerIdempotencyKey).TakesMedia(step.MediaType).Returns(200, step.Receipt{})},
+	{method: http.MethodPost, path: "/ingest/steps", function: tenancy.FunctionDataImport, retry: byHandler, handle: on(transferHandlers.importStep), streams: true, uploads: true,
+		doc: openapi.Describe("importStep", "Write a step of nexus import").Query("database", "number", "more", "on_error").TakesMedia(step.MediaType).Returns(200, step.Receipt{})},
 	{method: http.MethodGet, path: "/export", function: tenancy.FunctionDataExport, handle: on(transferHandlers.export), streams: true, doc: describeExport()},
 
-	{method: http.MethodPost, path: "/changes", function: tenancy.FunctionDataExport, handle: on(changeHandlers.read), streams: true, waits: true,
+	{method: http.MethodPost, path: "/changes", function: tenancy.FunctionDataExport, retry: repeatable, handle: on(changeHandlers.read), streams: true, waits: true,
 		doc: openapi.Describe("readChanges", "Read the changes of a database after a cursor, or wait for the next").Query("database").Takes(types.ChangesRequest{}).Returns(200, types.ChangePage{})},
 	{method: http.MethodGet, path: "/admin/changes", function: tenancy.FunctionTenantRead, handle: on(changeHandlers.list), streams: true, waits: true,
 		doc: openapi.Describe("listChangedDatabases", "List the databases of a cell that have changed after a position, or wait for the next").Query("after", "wait_ms").Returns(200, types.ChangedDatabases{})},
@@ -121,10 +123,10 @@ var routes = []route{
 
 	{method: http.MethodGet, path: "/databases", function: tenancy.FunctionDatabaseRead, handle: on(databaseHandlers.list),
 		doc: openapi.Describe("listDatabases", "List the tenant's databases").Returns(200, types.DatabaseList{})},
-	{method: http.MethodPost, path: "/databases", function: tenancy.FunctionDatabaseWrite, handle: on(databaseHandlers.create), streams: true,
-		doc: openapi.Describe("createDatabase", "Create a database, or a copy of one").Header(headerIdempotencyKey).Takes(types.DatabaseRequest{}).Returns(201, types.NewDatabase{})},
-	{method: http.MethodDelete, path: "/databases/:name", function: tenancy.FunctionDatabaseWrite, handle: on(databaseHandlers.drop),
-		doc: openapi.Describe("dropDatabase", "Delete a database with its data").Header(headerIdempotencyKey).Returns(204, nil)},
+	{method: http.MethodPost, path: "/databases", function: tenancy.FunctionDatabaseWrite, retry: byHandler, handle: on(databaseHandlers.create), streams: true,
+		doc: openapi.Describe("createDatabase", "Create a database, or a copy of one").Takes(types.DatabaseRequest{}).Returns(201, types.NewDatabase{})},
+	{method: http.MethodDelete, path: "/databases/:name", function: tenancy.FunctionDatabaseWrite, retry: byHandler, handle: on(databaseHandlers.drop),
+		doc: openapi.Describe("dropDatabase", "Delete a database with its data").Returns(204, nil)},
 
 	{method: http.MethodGet, path: "/schema", function: tenancy.FunctionSchemaRead, handle: on(databaseHandlers.schema),
 		doc: openapi.Describe("getSchema", "Show the schema of a database").Query("database").Returns(200, types.Schema{})},
@@ -148,7 +150,7 @@ var routes = []route{
 	{method: http.MethodGet, path: "/openapi.json", function: tenancy.FunctionHealthRead, handle: (*Server).openAPI,
 		doc: openapi.Describe("getOpenAPI", "Return this document").Returns(200, anyObject{})},
 
-	{method: http.MethodPost, path: "/hivehub/events", function: tenancy.FunctionHiveHubEvents, handle: (*Server).hubEvent,
+	{method: http.MethodPost, path: "/hivehub/events", function: tenancy.FunctionHiveHubEvents, retry: repeatable, handle: (*Server).hubEvent,
 		doc: openapi.Describe("sendHubEvent", "Announce a change at HiveHub").Header(hivehub.HeaderTimestamp, hivehub.HeaderNonce).Takes(anyObject{}).Returns(204, nil)},
 
 	{method: http.MethodGet, path: "/cluster/status", function: tenancy.FunctionClusterRead, handle: on(clusterHandlers.status),
@@ -169,7 +171,7 @@ var routes = []route{
 		doc: openapi.Describe("invite", "Store a new node's files until it fetches them with its join token").Takes(types.InvitationRequest{}).Returns(201, types.Invitation{})},
 	{method: http.MethodGet, path: "/cluster/invitations/settings", function: tenancy.FunctionClusterWrite, handle: on(memberHandlers.invitationSettings),
 		doc: openapi.Describe("getInvitationSettings", "Get the encrypted settings for a new node").Returns(200, types.InvitationSettings{})},
-	{method: http.MethodPost, path: "/cluster/upgrade", function: tenancy.FunctionClusterWrite, handle: on(clusterHandlers.finalizeUpgrade),
+	{method: http.MethodPost, path: "/cluster/upgrade", function: tenancy.FunctionClusterWrite, retry: repeatable, handle: on(clusterHandlers.finalizeUpgrade),
 		doc: openapi.Describe("finalizeUpgrade", "Raise the feature level to what all members support").Returns(200, types.Upgrade{})},
 	{method: http.MethodGet, path: "/cluster/limits", function: tenancy.FunctionClusterRead, handle: on(clusterHandlers.limits),
 		doc: openapi.Describe("getClusterLimits", "Show the limits that apply to all tenants").Returns(200, types.ClusterLimits{})},
@@ -238,7 +240,7 @@ var routes = []route{
 
 	{method: http.MethodGet, path: "/admin/cells", function: tenancy.FunctionClusterRead, handle: on(cellHandlers.list),
 		doc: openapi.Describe("listCells", "List the cells").Returns(200, types.CellList{})},
-	{method: http.MethodPost, path: "/admin/cells", function: tenancy.FunctionClusterWrite, handle: on(cellHandlers.invite), about: aboutCells,
+	{method: http.MethodPost, path: "/admin/cells", function: tenancy.FunctionClusterWrite, retry: returnsSecret, handle: on(cellHandlers.invite), about: aboutCells,
 		doc: openapi.Describe("inviteCell", "Get the token with which a cluster joins as a cell").Takes(types.CellRequest{}).Returns(201, types.CellToken{})},
 	{method: http.MethodPatch, path: "/admin/cells/:name", function: tenancy.FunctionClusterWrite, handle: on(cellHandlers.change), about: aboutCells,
 		doc: openapi.Describe("changeCell", "Change or drain a cell").Takes(types.CellChange{}).Returns(200, types.Cell{})},
@@ -253,13 +255,13 @@ var routes = []route{
 		doc: openapi.Describe("resolveTenant", "Restore or give up a lost tenant, or delete a diverged copy").Takes(types.Resolution{}).Returns(204, nil)},
 	{method: http.MethodGet, path: "/admin/keys", function: tenancy.FunctionKeyRead, handle: on(keyHandlers.list),
 		doc: openapi.Describe("listKeys", "List the keys, without secrets").Returns(200, types.KeyList{})},
-	{method: http.MethodPost, path: "/admin/keys", function: tenancy.FunctionKeyWrite, handle: on(keyHandlers.create), about: aboutNewKey,
+	{method: http.MethodPost, path: "/admin/keys", function: tenancy.FunctionKeyWrite, retry: returnsSecret, handle: on(keyHandlers.create), about: aboutNewKey,
 		doc: openapi.Describe("createKey", "Create a key").Takes(types.KeyRequest{}).Returns(201, types.Key{})},
 	{method: http.MethodGet, path: "/admin/keys/:id", function: tenancy.FunctionKeyRead, handle: on(keyHandlers.show),
 		doc: openapi.Describe("getKey", "Show a key").Returns(200, types.Key{})},
 	{method: http.MethodPost, path: "/admin/keys/:id/revoke", function: tenancy.FunctionKeyWrite, handle: on(keyHandlers.revoke),
 		doc: openapi.Describe("revokeKey", "Revoke a key").Query("force").Returns(200, types.Key{})},
-	{method: http.MethodPost, path: "/admin/keys/:id/rotate", function: tenancy.FunctionKeyWrite, handle: on(keyHandlers.rotate),
+	{method: http.MethodPost, path: "/admin/keys/:id/rotate", function: tenancy.FunctionKeyWrite, retry: returnsSecret, handle: on(keyHandlers.rotate),
 		doc: openapi.Describe("rotateKey", "Replace a key with one that has the same permissions").Takes(types.RotateRequest{}).Returns(201, types.Key{})},
 
 	{method: http.MethodGet, path: "/admin/backup", function: tenancy.FunctionBackup, handle: (*Server).backup, streams: true,
@@ -270,7 +272,7 @@ var routes = []route{
 		doc: openapi.Describe("adoptTenant", "Create a tenant from its account in a backup").TakesMedia(mediaBinary).Returns(201, types.Tenant{})},
 	{method: http.MethodGet, path: "/admin/restore/tenants", function: tenancy.FunctionTenantRead, handle: on(cellHandlers.recallTenant),
 		doc: openapi.Describe("recallTenant", "Find who has a name or a key, or a tenant's last status, without asking its cell").Query("named", "key_id", "id").Returns(200, types.KnownTenant{})},
-	{method: http.MethodPost, path: "/admin/restore/keys", function: tenancy.FunctionKeyWrite, handle: on(keyHandlers.adopt), about: aboutAdoptedKey,
+	{method: http.MethodPost, path: "/admin/restore/keys", function: tenancy.FunctionKeyWrite, retry: returnsSecret, handle: on(keyHandlers.adopt), about: aboutAdoptedKey,
 		doc: openapi.Describe("adoptKey", "Add a tenant's key from its record in a backup, or a new one if another tenant has had it").Query("returning", "own", "replaces", "from").TakesMedia(mediaBinary).Returns(201, types.Key{})},
 	{method: http.MethodGet, path: "/admin/tenants/:id/migrations", function: tenancy.FunctionTenantRead, handle: on(migrationHandlers.recordOfTenant),
 		doc: openapi.Describe("getTenantMigrations", "Show a tenant's record of migrations").Query("database").Returns(200, types.MigrationRecord{})},
@@ -287,7 +289,7 @@ var routes = []route{
 
 	{method: http.MethodGet, path: "/keys", function: tenancy.FunctionAuditRead, handle: on(keyHandlers.listOwn),
 		doc: openapi.Describe("listOwnKeys", "List the tenant's keys, without secrets").Returns(200, types.KeyList{})},
-	{method: http.MethodPost, path: "/keys/derived", function: tenancy.FunctionKeyDerive, handle: on(keyHandlers.derive),
+	{method: http.MethodPost, path: "/keys/derived", function: tenancy.FunctionKeyDerive, retry: returnsSecret, handle: on(keyHandlers.derive),
 		doc: openapi.Describe("deriveKey", "Derive a narrower, expiring key").Takes(types.DerivedKeyRequest{}).Returns(201, types.Key{})},
 	{method: http.MethodGet, path: "/keys/derived", function: tenancy.FunctionKeyDerive, handle: on(keyHandlers.listDerived),
 		doc: openapi.Describe("listDerivedKeys", "List the keys that this key has derived").Returns(200, types.KeyList{})},

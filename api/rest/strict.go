@@ -46,7 +46,7 @@ func inputsOf(r *route, table []route) inputs {
 	for _, name := range in.parameters {
 		delete(parameters, name)
 	}
-	for _, name := range append(r.doc.Parameters(openapi.InHeader), headerIdempotencyKey) {
+	for _, name := range r.doc.Parameters(openapi.InHeader) {
 		delete(headers, name)
 	}
 	in.otherParameters = slices.Sorted(maps.Keys(parameters))

@@ -90,7 +90,7 @@ func TestRoutes_IgnoreNothing(t *testing.T) {
 		}
 		for _, name := range allInputs(openapi.InHeader) {
 			ofNeo4j := slices.Contains([]string{"Access-Mode", "Bookmarks", "Max-Execution-Time"}, name)
-			if !slices.Contains(p.route.Doc().Parameters(openapi.InHeader), name) && name != headerIdempotencyKey && !(neo4j && ofNeo4j) {
+			if !slices.Contains(p.route.Doc().Parameters(openapi.InHeader), name) && !(neo4j && ofNeo4j) {
 				refuses(name, p, name, "1")
 				refuses(name, p, name, "")
 			}

@@ -39,7 +39,7 @@ func ingestOptions() (names []string) {
 }
 
 func describeIngest() openapi.Operation {
-	o := openapi.Describe("ingest", "Import CSV, JSON Lines, a Cypher script or GraphML").Header(headerIdempotencyKey).Query("database", "dry_run", "on_error", "step_size").Query(ingestOptions()...)
+	o := openapi.Describe("ingest", "Import CSV, JSON Lines, a Cypher script or GraphML").Query("database", "dry_run", "on_error", "step_size").Query(ingestOptions()...)
 	for _, format := range export.Formats {
 		o = o.TakesMedia(format.MediaType)
 	}

@@ -55,26 +55,24 @@ func (s *Server) txStatement(c *call) error {
 	if input.MaxStalenessMs != 0 || input.DatabaseID != "" {
 		return refusal.New(refusal.BadRequest, "A statement in a transaction does not support max_staleness_ms or database_id")
 	}
-	if len(c.request.Header.Values(headerIdempotencyKey)) > 0 {
-		return refusal.New(refusal.BadRequest, "A statement in a transaction does not support Idempotency-Key; a commit can be repeated without one")
-	}
 	request := statement.Request{
-		Principal:   c.principal,
-		RequestID:   c.requestID,
-		TraceID:     c.traceID,
-		OnPlan:      lifecycleOf(c.echo).OnPlan,
-		Target:      &lifecycleOf(c.echo).Database,
-		Query:       input.Query,
-		Parameters:  input.Parameters,
-		Database:    input.Database,
-		Consistency: statement.Consistency(input.Consistency),
-		Bookmark:    input.Bookmark,
-		Timeout:     time.Duration(input.TimeoutMs) * time.Millisecond,
-		ArrivedMs:   c.arrivedMs,
-		Since:       c.since,
-		Uploads:     uploads,
-		Load:        c.load,
-		Charge:      &c.charge,
+		Principal:      c.principal,
+		RequestID:      c.requestID,
+		TraceID:        c.traceID,
+		OnPlan:         lifecycleOf(c.echo).OnPlan,
+		Target:         &lifecycleOf(c.echo).Database,
+		Query:          input.Query,
+		Parameters:     input.Parameters,
+		Database:       input.Database,
+		Consistency:    statement.Consistency(input.Consistency),
+		Bookmark:       input.Bookmark,
+		Timeout:        time.Duration(input.TimeoutMs) * time.Millisecond,
+		ArrivedMs:      c.arrivedMs,
+		Since:          c.since,
+		Uploads:        uploads,
+		Load:           c.load,
+		Charge:         &c.charge,
+		IdempotencyKey: c.idempotencyKey(),
 	}
 	run := func(sink statement.Sink) (statement.Summary, error) {
 		return s.service.Transactions().Cypher(c.context, c.parameter("id"), request, sink)

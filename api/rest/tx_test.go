@@ -78,7 +78,6 @@ func testTxRefusals(t *testing.T, w *world) {
 	} {
 		w.refused(w.do("POST", tx, w.keyA, body), 400, "BAD_REQUEST")
 	}
-	w.refused(w.do("POST", tx, w.keyA, `{"query":"RETURN 1 AS x"}`, headerIdempotencyKey, "k"), 400, "BAD_REQUEST")
 	w.refused(w.do("POST", tx+"/commit", w.keyA, `{"x":1}`), 400, "BAD_REQUEST")
 	w.refused(w.do("POST", tx, w.keyB, `{"query":"RETURN 1 AS x"}`), 404, "NOT_FOUND")
 	w.refused(w.do("DELETE", tx, w.keyB, ""), 404, "NOT_FOUND")

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
@@ -106,6 +107,8 @@ func CreateNode(ctx context.Context, service *api.Service, request statement.Req
 	switch {
 	case err != nil:
 		return made, err
+	case result.json == nil: // of a replay
+		return made, idempotency.ErrResponseLost
 	case summary.Stats.NodesCreated > 0:
 		made.Message = "Node created"
 	case n.policy.Str() == "error":

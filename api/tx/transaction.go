@@ -319,4 +319,3 @@ func (t *Transaction) measurePages() int {
 func (t *Transaction) copiedBytes() int {
 	return max(0, t.draft.Bytes()+max(t.draft.Bytes(), t.measurePages())+int(t.draft.IndexBytes())-t.draftBytes())
 }
-

@@ -102,6 +102,8 @@ const (
 	LevelIncompleteImports = 23
 	// LevelDatabaseIDs says that every node checks the id that a query expects of its database. Apply decides as before.
 	LevelDatabaseIDs = 24
+	// LevelRequestRecords adds RecordRequest, and the idempotency records of operators.
+	LevelRequestRecords = 24
 
 	// MinServedLevel is the lowest level at which a node serves. Only Apply knows the levels below it: a cluster that opens at one
 	// replays its log, and is raised to this level through the log before it accepts a request.

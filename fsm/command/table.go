@@ -65,6 +65,7 @@ const (
 	kindCopyDirectory         kind = 57
 	kindCreateWithWrite       kind = 58
 	kindNoteKeyOrigins        kind = 59
+	kindRecordRequest         kind = 60
 )
 
 // row holds the properties of one kind of command.
@@ -137,6 +138,7 @@ var table = [...]row{
 	kindCreateWithWrite:       {make: func() Command { return &CreateWithWrite{} }, level: LevelCapture, administrative: true},
 	kindResumeExpiry:          {make: func() Command { return &ResumeExpiry{} }, level: LevelExpiry, administrative: true},
 	kindExtendedSeal:          {make: func() Command { return &SealArrival{More: &SealExtension{}} }, level: LevelCopies, administrative: true},
+	kindRecordRequest:         {make: func() Command { return &RecordRequest{} }, level: LevelRequestRecords},
 }
 
 // known returns the row of a kind.

@@ -123,6 +123,12 @@ func (q *Query) BilledAsWrite() bool { return q.bound.Writes && !q.bound.Unbille
 // query cannot be a part of a transaction.
 func (q *Query) InTransactions() bool { return q.bound.InTransactions || q.changesDatabases() }
 
+// NeedsImplicitTransaction reports whether the query runs CALL { … } IN TRANSACTIONS, which Neo4j refuses in an explicit transaction. It
+// accepts a procedure that commits by itself there.
+func (q *Query) NeedsImplicitTransaction() bool {
+	return q.bound.InTransactions && q.bound.BatchedSubquery
+}
+
 // Volatile reports whether the query may return other rows if it runs again on the same data, with the same parameters and
 // at the same time of the statement.
 func (q *Query) Volatile() bool { return q.bound.Volatile || q.bound.LoadsFiles }

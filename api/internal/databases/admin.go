@@ -2,7 +2,6 @@ package databases
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -88,25 +87,56 @@ type Outcome struct {
 // ID returns what identifies a database to its tenant. It stays through moves, and a replacement has another one.
 func ID(registry *fsm.Registry, at fsm.Place) string { return fmt.Sprint(registry.Origin(at)) }
 
-// errKeyedReplacement has a beginning on which the Go client drops the key that it has made up. Clients of release 0.22.0 and earlier
-// must not do so: they repeat a request without a key after a proxy's 503.
-var errKeyedReplacement = &refusal.Error{
-	Code: refusal.BadRequest, Detail: "A replacement cannot have an Idempotency-Key, since a retry after the key has expired would erase newer writes",
-	Hint: "send it without one. The nexus command and the Go client always send one before release 0.23.0: upgrade them",
+// admit authorizes a command, resolves its names, and waits until this node knows the tenant's databases as a strong read does.
+func (a *Admin) admit(ctx context.Context, p tenancy.Principal, c *Command) error {
+	if err := a.authorize(p, c); err != nil {
+		return err
+	}
+	if err := c.resolveNames(p); err != nil {
+		return err
+	}
+	if err := a.config.Leader.CatchUp(ctx); err != nil { // in any case, nothing was done
+		return fmt.Errorf("%w: %w", leader.ErrNone, err)
+	}
+	return nil
+}
+
+// Check returns what Run would now return for a command that replaces nothing and has no key, without an effect or a charge.
+func (a *Admin) Check(ctx context.Context, p tenancy.Principal, c Command) (Outcome, error) {
+	if err := a.admit(ctx, p, &c); err != nil {
+		return Outcome{}, err
+	}
+	if _, exists := a.config.Machine.Registry().Database(p.Tenant(), c.Name); exists != c.Drop {
+		return Outcome{}, c.nothingToDo()
+	}
+	if c.CopyOf == "" {
+		return Outcome{Changed: true}, nil
+	}
+	order, err := a.resolve(p.Tenant(), &c)
+	if err != nil {
+		return Outcome{}, err
+	}
+	source, err := a.config.Machine.Meta(p.Tenant(), order.Source)
+	if err != nil {
+		return Outcome{}, err
+	}
+	return Outcome{Changed: true, ExpiryPaused: source.Expiry.Rules > 0}, a.checkRoom(p.Tenant(), &order)
+}
+
+// nothingToDo returns the error of a command whose database exists already, or is gone already; nil if it is lenient.
+func (c *Command) nothingToDo() error {
+	switch {
+	case c.Lenient:
+		return nil
+	case c.Drop:
+		return refusal.NoDatabase(c.Name)
+	}
+	return fsm.ErrDatabaseExists
 }
 
 // Run runs a command, and stores its cost in charged, which may be nil.
 func (a *Admin) Run(ctx context.Context, p tenancy.Principal, c Command, charged *admission.Charge) (Outcome, error) {
-	if err := a.authorize(p, &c); err != nil {
-		return Outcome{}, err
-	}
-	if err := c.resolveNames(p); err != nil {
-		return Outcome{}, err
-	}
-	if err := a.config.Leader.CatchUp(ctx); err != nil { // in any case, nothing was done
-		return Outcome{}, fmt.Errorf("%w: %w", leader.ErrNone, err)
-	}
-	if err := a.checkLevel(&c); err != nil {
+	if err := a.admit(ctx, p, &c); err != nil {
 		return Outcome{}, err
 	}
 	if c.Idempotency != nil {
@@ -124,10 +154,8 @@ func (a *Admin) Run(ctx context.Context, p tenancy.Principal, c Command, charged
 		if err := a.config.Gate.Charge(ctx, p, true, charged); err != nil {
 			return Outcome{}, err
 		}
-	case !c.Lenient && exists:
-		return Outcome{}, fsm.ErrDatabaseExists
 	case !c.Lenient:
-		return Outcome{}, refusal.NoDatabase(c.Name)
+		return Outcome{}, c.nothingToDo()
 	default:
 		return a.recordNothing(ctx, p, &c, charged)
 	}
@@ -139,17 +167,6 @@ func (a *Admin) Run(ctx context.Context, p tenancy.Principal, c Command, charged
 		action = command.ActionDrop
 	}
 	return a.change.Do(ctx, p, change{c.Name, action, c.Lenient, *c.Idempotency})
-}
-
-func (a *Admin) checkLevel(c *Command) error {
-	if c.Capture != graph.CaptureOff {
-		return a.config.Machine.Features().CheckCapture()
-	}
-	err := a.config.Machine.Features().CheckCopies()
-	if low, ok := errors.AsType[*fsm.LevelError](err); ok && c.CopyOf == "" {
-		low.What = "commands on databases with an Idempotency-Key"
-	}
-	return err
 }
 
 // recordNothing ends a lenient command that has nothing to do. Its key is recorded, or a late retry could find something to do.
@@ -199,10 +216,7 @@ func (c *Command) resolveNames(p tenancy.Principal) error {
 	if err := p.Binding().CheckDatabase(c.Name); err != nil || c.CopyOf == "" {
 		return err
 	}
-	switch c.CopyOf = tenancy.CanonicalDatabase(c.CopyOf); {
-	case c.Replace && c.Idempotency != nil:
-		return errKeyedReplacement
-	case c.CopyOf == c.Name:
+	if c.CopyOf = tenancy.CanonicalDatabase(c.CopyOf); c.CopyOf == c.Name {
 		return refusal.New(refusal.BadRequest, "The database %q cannot be a copy of itself", c.Name)
 	}
 	return p.Binding().CheckDatabase(c.CopyOf)

@@ -98,6 +98,11 @@ var statuses = map[subject]status{
 	condition(ast.ConditionDatabaseExists): {"Neo.ClientError.Database.ExistingDatabaseFound", "Database name or alias already exists. {message}"},
 	condition(ast.ConditionNoDatabase):     {"", "Database does not exist. Database name: '{0}'."},
 
+	condition(refusal.ConditionExplicitTransaction): { // on this code and these words, libraries send the query again by itself
+		"Neo.DatabaseError.Transaction.TransactionStartFailed",
+		"A query with 'CALL { ... } IN TRANSACTIONS' can only be executed in an implicit transaction, but tried to execute in an explicit transaction.",
+	},
+
 	condition(refusal.ConditionDeadlock): {"Neo.TransientError.Transaction.DeadlockDetected", ""},
 	condition(refusal.ConditionLockWait): {"Neo.ClientError.Transaction.LockClientStopped", "The transaction has been terminated. {message}"},
 

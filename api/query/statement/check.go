@@ -2,6 +2,7 @@ package statement
 
 import (
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
@@ -90,24 +91,8 @@ func checkOptions(request Request, query *cypher.Query) error {
 		return refusal.New(refusal.BadRequest, "A query that writes cannot have consistency local: writes always go through the leader")
 	case request.Consistency == AtBookmark && request.Bookmark == "":
 		return refusal.New(refusal.BadRequest, "consistency bookmark needs a bookmark")
-	case request.IdempotencyKey != "" && query.InTransactions() && query.Kind() != cypher.KindDatabase:
-		return refusal.New(refusal.BadRequest, "A query with CALL { … } IN TRANSACTIONS cannot have an Idempotency-Key: it commits in batches, and would repeat them")
-	case request.IdempotencyKey != "" && !validIdempotencyKey(request.IdempotencyKey):
-		return refusal.New(refusal.BadRequest, "Idempotency-Key must be 1 to %d visible ASCII characters", maxIdempotencyKey)
+	case request.IdempotencyKey != "":
+		return idempotency.CheckKey(request.IdempotencyKey)
 	}
 	return nil
-}
-
-const maxIdempotencyKey = 255
-
-func validIdempotencyKey(key string) bool {
-	if len(key) > maxIdempotencyKey {
-		return false
-	}
-	for _, c := range []byte(key) {
-		if c < 0x21 || c > 0x7e {
-			return false
-		}
-	}
-	return true
 }

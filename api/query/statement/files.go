@@ -22,8 +22,6 @@ func (pr *Preparer) AttachFiles(request *Input, query *cypher.Query) error {
 		return nil
 	case pr.machine.FeatureLevel() < command.LevelAnalyzers: // the leader may be of a release without LOAD CSV
 		return errFilesNotReady
-	case request.Uploads != nil && request.IdempotencyKey != "":
-		return refusal.New(refusal.BadRequest, "A query that is sent with files cannot have an Idempotency-Key")
 	}
 	request.Files = pr.files.Offer(request.Principal, query.Writes(), request.Charge)
 	return nil

@@ -52,7 +52,7 @@ type Request struct {
 	ReplacedID string
 	// CancelID is the id by which an MCP client may cancel a replacement; "" for none.
 	CancelID string
-	// Resent says that the client sends the request again by itself if the response is lost, and has no IdempotencyKey.
+	// Resent says that the client sends the request again by itself if the response is lost.
 	Resent bool
 	// Metadata is the client's annotation of the request. Queries of the same API key can read it.
 	Metadata *value.Map
@@ -100,6 +100,8 @@ type Input struct {
 	Forwarded bool
 	// From is the id of that node, for a single query.
 	From string
+	// CheckOnly makes a command on a database report its outcome without an effect.
+	CheckOnly bool
 	// Repeated is set if the leader runs a transaction's read again, which another node has answered.
 	Repeated bool
 	// Now is the statement's time for Cypher's temporal functions; zero = when it started.

@@ -132,3 +132,12 @@ func (d *RowDigest) Add(row []byte) {
 
 // Sum returns the SHA-256 hash of the rows so far.
 func (d *RowDigest) Sum() []byte { return d.hash.Sum(nil) }
+
+// NoRows is the sink of a statement that returns none.
+type NoRows struct{}
+
+// Columns implements Sink.
+func (NoRows) Columns([]string) error { return nil }
+
+// Row implements Sink.
+func (NoRows) Row([]byte) error { return nil }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
@@ -26,6 +27,8 @@ import (
 // AutoCommitter runs a query outside of any explicit transaction. Errors are *refusal.Error.
 type AutoCommitter interface {
 	Cypher(ctx context.Context, request statement.Request, sink statement.Sink) (statement.Summary, error)
+	// CheckCommand returns what Cypher would now return for a command on a database, and changes nothing.
+	CheckCommand(ctx context.Context, request statement.Request, sink statement.Sink) (statement.Summary, error)
 }
 
 // Config holds the dependencies of a Coordinator. All fields are required.
@@ -48,6 +51,7 @@ type Config struct {
 	Explainer   *refusal.Explainer
 	// AutoCommit runs those statements of a held transaction that commit by themselves or address the system database.
 	AutoCommit AutoCommitter
+	Records    *idempotency.Records
 }
 
 // Coordinator accepts the steps of explicit transactions from clients, and runs each on the node where its transaction lives. It
@@ -61,6 +65,7 @@ type Coordinator struct {
 	preparer   *statement.Preparer
 	explainer  *refusal.Explainer
 	autoCommit AutoCommitter
+	records    *idempotency.Records
 
 	validator *validator
 	host      *host
@@ -89,7 +94,7 @@ func New(c Config) *Coordinator {
 	return &Coordinator{
 		node: c.Node, leader: c.Leader, gate: c.Gate, ids: c.IDs, preparer: c.Preparer, explainer: c.Explainer, autoCommit: c.AutoCommit,
 		validator: checks, host: local, client: &client{machine: c.Machine, node: c.Node, outcomes: outcomes}, outcomes: outcomes,
-		running: c.Running, claims: own, abandoned: make(chan abandoned, maxAbandoned),
+		records: c.Records, running: c.Running, claims: own, abandoned: make(chan abandoned, maxAbandoned),
 	}
 }
 
@@ -110,12 +115,14 @@ func (c *Coordinator) Begin(ctx context.Context, p tenancy.Principal, spec TxSpe
 	return info, nil
 }
 
-// Cypher runs one statement in a transaction. The request must have no consistency, bookmark or idempotency key. A
+// Cypher runs one statement in a transaction. The request must have no consistency or bookmark. A
 // statement that fails leaves the transaction unchanged. Errors are *refusal.Error.
 func (c *Coordinator) Cypher(ctx context.Context, id string, request statement.Request, sink statement.Sink) (statement.Summary, error) {
 	query, err := c.validator.checkStatement(request)
-	if err == nil && query.InTransactions() {
-		err = refusal.New(refusal.BadRequest, "A query that commits by itself, such as CALL { … } IN TRANSACTIONS or CREATE DATABASE, cannot run in an explicit transaction: send it to /cypher")
+	if err == nil && query.NeedsImplicitTransaction() {
+		err = errNeedsImplicit
+	} else if err == nil && query.InTransactions() {
+		err = refusal.New(refusal.BadRequest, "A query that commits by itself, such as apoc.periodic.iterate or CREATE DATABASE, cannot run in an explicit transaction over HTTP: send it to /cypher")
 	}
 	if err != nil {
 		return statement.Summary{}, c.explainer.Explain(err)
@@ -127,9 +134,20 @@ func (c *Coordinator) Cypher(ctx context.Context, id string, request statement.R
 	if err != nil {
 		return statement.Summary{}, c.explainer.Explain(err)
 	}
-	return c.runCharged(ctx, request, query, func(request statement.Input) (statement.Summary, error) {
-		return c.route(ctx, opened, query, request, sink)
-	})
+	run := func(request statement.Request, sink statement.Sink) (statement.Summary, error) {
+		return c.runCharged(ctx, request, query, func(request statement.Input) (statement.Summary, error) {
+			return c.route(ctx, opened, query, request, sink)
+		})
+	}
+	if request.IdempotencyKey == "" || !query.Writes() {
+		return run(request, sink)
+	}
+	request.Route = "transaction " + id
+	summary, err := statement.Once(ctx, c.records, request, sink, run)
+	if err != nil {
+		return statement.Summary{}, c.explainer.Explain(err)
+	}
+	return summary, nil
 }
 
 // runCharged charges a statement, receives its uploads, calls run, and records the usage. Errors are *refusal.Error.

@@ -38,8 +38,11 @@ type HeldTx struct {
 	leaderID tx.ID      // set while it lives on the leader
 	claim    claim      // under which it lives there
 	writes   bool       // a statement that writes has been submitted
-	// autoCommit is set once a self-committing query has run, and committed if that query succeeded.
-	autoCommit, committed bool
+	joined   bool       // a statement has been submitted that is part of its isolation
+	// committed is set once a self-committing query has succeeded.
+	committed bool
+	// command is the command on a database that the commit runs; nil for none.
+	command *statement.Request
 	// bookmark identifies the version on which the transaction began, or the result of the self-committing query.
 	bookmark string
 	// metadata is the map with which a statement on this node has replaced the client's, or null. It outlasts reading.
@@ -47,7 +50,7 @@ type HeldTx struct {
 }
 
 // Hold begins a transaction for a connection. It needs only the permissions of its statements, and is charged only for them. A
-// transaction that ends without a statement is charged as one request.
+// transaction that ends without having run a statement is charged as one request.
 func (c *Coordinator) Hold(_ context.Context, p tenancy.Principal, spec TxSpec) (*HeldTx, error) {
 	if err := c.validator.checkHold(p, &spec); err != nil {
 		return nil, c.explainer.Explain(err)
@@ -63,35 +66,31 @@ func (t *HeldTx) Cypher(ctx context.Context, request statement.Request, sink sta
 	if err != nil {
 		return statement.Summary{}, t.coordinator.explainer.Explain(err)
 	}
+	switch {
+	case query.Kind() == cypher.KindDatabase:
+		return t.deferCommand(ctx, request, sink)
+	case query.InTransactions():
+		return t.runOutside(ctx, request, sink)
+	}
+	t.joined = true
 	// Projections are on the leader, where a read-only transaction cannot move: it has recorded no reads to replay.
 	outside := query.UsesProjections() && t.spec.ReadOnly && !t.onLeader()
-	if outside || query.InTransactions() || t.coordinator.preparer.IsSystemDatabase(t.principal, t.spec.Database) {
-		t.autoCommit = query.InTransactions()
+	if outside || t.coordinator.preparer.IsSystemDatabase(t.principal, t.spec.Database) {
 		summary, err := t.coordinator.autoCommit.Cypher(ctx, request, sink)
-		if t.bookmark, t.committed = summary.Bookmark, t.autoCommit && err == nil; t.committed {
-			summary.Notifications = append(summary.Notifications, committedOutside)
-		}
+		t.bookmark = summary.Bookmark
 		return summary, err
 	}
 	return t.coordinator.runCharged(ctx, request, query, func(request statement.Input) (statement.Summary, error) { return t.run(ctx, query, request, sink) })
 }
 
-// committedOutside warns the client that a self-committing query is not part of its transaction.
-var committedOutside = cypher.Notification{
-	Code: "COMMITTED_OUTSIDE_TRANSACTION", Severity: "WARNING", Title: "The query was committed outside of its transaction",
-	Description: "A rollback does not undo it, and a driver that repeats the transaction applies it again. " +
-		"Send it as an auto-commit query, with session.run(), and not in a transaction function or with executeQuery()",
-}
-
-// Committed reports whether a self-committing query has succeeded in the transaction. Its changes persist however the
-// transaction ends.
-func (t *HeldTx) Committed() bool { return t.committed }
-
 // Writes reports whether a statement that writes has been submitted, so that the transaction may hold locks.
 func (t *HeldTx) Writes() bool { return t.writes }
 
-// Bytes estimates the memory of the reads that the transaction has recorded for replay on the leader.
+// Bytes estimates the memory of what the transaction keeps: its reads for a replay on the leader, or its command.
 func (t *HeldTx) Bytes() int64 {
+	if t.command != nil {
+		return int64(len(t.command.Query)) + value.MapOf(t.command.Parameters).Spread()
+	}
 	if t.reading == nil {
 		return 0
 	}
@@ -145,28 +144,6 @@ func (t *HeldTx) use(query *cypher.Query, request *statement.Request) error {
 func (t *HeldTx) authorize() (err error) {
 	t.principal, err = t.coordinator.gate.Reauthorize(t.principal.KeyID(), t.principal.AuthVersion())
 	return err
-}
-
-var errReplacement = &refusal.Error{
-	Code: refusal.BadRequest, Detail: "CREATE OR REPLACE DATABASE cannot run in a transaction: drivers repeat those, and a repetition would erase newer writes",
-	Hint: "send it as an auto-commit query, with session.run()",
-}
-
-// accepts returns an error if the query is not allowed in the transaction's current state.
-func (t *HeldTx) accepts(query *cypher.Query) error {
-	switch _, replaces := query.CopiesDatabase(); {
-	case replaces:
-		return errReplacement
-	case t.ended:
-		return tx.ErrEnded
-	case t.autoCommit:
-		return refusal.New(refusal.BadRequest, "This transaction has run a self-committing query, such as CALL { … } IN TRANSACTIONS: end it and begin a new one")
-	case query.InTransactions() && !t.began.IsZero():
-		return refusal.New(refusal.BadRequest, "A self-committing query, such as CALL { … } IN TRANSACTIONS, must be the only statement of its transaction")
-	case query.Writes() && t.spec.ReadOnly:
-		return errReadOnlyTx
-	}
-	return nil
 }
 
 // run executes a statement where the transaction lives, and moves the transaction to the leader first if necessary.
@@ -223,6 +200,9 @@ func (t *HeldTx) Commit(ctx context.Context) (TxCommit, error) {
 		return TxCommit{}, t.coordinator.explainer.Explain(tx.ErrEnded)
 	}
 	defer t.end(ctx)
+	if t.command != nil {
+		return t.runCommand(ctx)
+	}
 	if !t.onLeader() || !t.writes { // it has read one version, which was the newest
 		t.abandon()
 		return TxCommit{Bookmark: t.lastBookmark()}, nil
@@ -272,7 +252,7 @@ func (t *HeldTx) abandon() {
 func (t *HeldTx) end(ctx context.Context) {
 	t.ended = true
 	t.coordinator.claims.release(t.claim)
-	if !t.used { // an exhausted quota is ignored: the transaction is over anyway
+	if !t.used || t.command != nil { // an exhausted quota is ignored: the transaction is over anyway
 		_ = t.coordinator.gate.Charge(ctx, t.principal, false, nil)
 	}
 	t.endReading()

@@ -21,6 +21,8 @@ type TxSpec struct {
 	Locks bool `msgpack:"-"`
 	// Current makes a statement that writes run on the newest data, or else have a conflict. Held transactions always do.
 	Current bool `msgpack:"-"`
+	// Implicit marks a held transaction that no client can roll back, since it consists of the statements of one request.
+	Implicit bool `msgpack:"-"`
 }
 
 // TxInfo identifies an open transaction.

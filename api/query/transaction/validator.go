@@ -66,11 +66,8 @@ func (v *validator) checkStatement(request statement.Request) (*cypher.Query, er
 	if err := v.gate.Check(request.Principal, statement.Permission(query.Kind())); err != nil {
 		return nil, err
 	}
-	switch {
-	case request.Consistency != "" || request.Bookmark != "":
+	if request.Consistency != "" || request.Bookmark != "" {
 		return nil, refusal.New(refusal.BadRequest, "A statement in a transaction cannot have a consistency or a bookmark")
-	case request.IdempotencyKey != "":
-		return nil, refusal.New(refusal.BadRequest, "A statement in a transaction cannot have an Idempotency-Key: the commit can be sent again without one")
 	}
 	return query, nil
 }

@@ -251,3 +251,11 @@ func (l Level) CheckDatabaseIDs() error {
 	}
 	return nil
 }
+
+// CheckRequestRecords returns a *LevelError unless all nodes can apply command.RecordRequest.
+func (l Level) CheckRequestRecords() error {
+	if has := uint32(l); has < command.LevelRequestRecords {
+		return &LevelError{What: "such requests with an Idempotency-Key", Needs: command.LevelRequestRecords, Has: has}
+	}
+	return nil
+}

@@ -177,6 +177,20 @@ func (x *Expiry) Put(sys store.BatchSystem, t tenancy.ID, totals *Totals, key *c
 	x.nextMs = min(x.nextMs, expiresMs)
 }
 
+// DeleteClaim deletes a record without rows that expires at expiresMs, and reports whether it did. It keeps a record that has another
+// expiry time, which it got when its tenant moved.
+func DeleteClaim(sys store.BatchSystem, t tenancy.ID, totals *Totals, key *command.IdempotencyKey, expiresMs int64) (bool, error) {
+	name := Name(key)
+	if _, found, err := sys.Read(store.IdempotencyExpiry, orderSuffix(expiresMs, t, name)); err != nil || !found {
+		return false, err
+	}
+	sys.Delete(store.IdempotencyExpiry, orderSuffix(expiresMs, t, name))
+	sys.Delete(store.IdempotencyRecords, idempotencySuffix(t, name))
+	totals.Count--
+	sys.Set(store.IdempotencyRecords, sysrecord.TenantSuffix(t), encodeIdempotencyTotals(*totals))
+	return true, nil
+}
+
 // Due reports whether Expire has records to delete at a time.
 func (x *Expiry) Due(nowMs int64) bool { return nowMs >= x.nextMs && nowMs-x.nextMs >= ExpireSlackMs }
 

@@ -57,6 +57,8 @@ type Query struct {
 	FewerColumns bool
 	// InTransactions reports whether the query has a CALL { … } IN TRANSACTIONS.
 	InTransactions bool
+	// BatchedSubquery is set if that is such a subquery, and not only a procedure that commits by itself.
+	BatchedSubquery bool
 	// LoadsFiles reports whether it may run LOAD CSV: its own, or that of a query in InnerLoads, which a procedure is given.
 	LoadsFiles bool
 	InnerLoads []string

@@ -102,6 +102,8 @@ func (b *binder) checkTransactions(union *Union) error {
 		for _, clause := range part.Clauses {
 			if at := commits(clause); at != nil {
 				call = at
+				_, subquery := clause.(*CallSubquery)
+				b.query.BatchedSubquery = b.query.BatchedSubquery || subquery
 			}
 			if c, ok := clause.(*Call); ok && c.Commits {
 				name = c.Name

@@ -30,7 +30,6 @@ func copyDatabase(s step) {
 	t, source, target := chooseCopy(s)
 	old, replaces := t.Content[target]
 	via := choose(s, "via", "cypher", "keyed", "route", "mcp")
-	s.need(!replaces || via != "keyed")
 	if replaces && (old.HasRule() || t.importing != nil) { // Lines may not tell whether it has happened
 		s.repair()
 	}
@@ -41,7 +40,6 @@ func copyDatabase(s step) {
 	}
 	switch via {
 	case "keyed":
-		r = statement(model.DefaultDatabase, model.Statement{Query: fmt.Sprintf("CREATE DATABASE %s AS COPY OF %s", target, source)})
 		r.headers, r.repeatable = []string{"Idempotency-Key", s.unique("copy")}, true
 	case "route":
 		o := s.send(t, request{route: "GET /databases", repeatable: true})

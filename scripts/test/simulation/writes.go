@@ -129,7 +129,15 @@ func writeBatches(s step) {
 	st.Query = strings.Replace(st.Query, "CREATE", "CALL (k) { CREATE", 1) + fmt.Sprintf(" } IN TRANSACTIONS OF %d ROWS", size)
 	r := statement(database, st)
 	r.opaque = true
-	if o := s.send(t, r); !conclude(s.world, t, o, t.Content.With(database, st.Apply)) && o.unknown {
+	if s.level >= command.LevelRequestRecords && s.flag("keyed") {
+		r.headers, r.repeatable = []string{"Idempotency-Key", s.unique("batches")}, true
+	}
+	o := s.send(t, r)
+	if o.OK() && r.repeatable { // as if the response had been lost. A replay costs nothing
+		r.cost = model.Usage{}
+		s.send(t, r)
+	}
+	if !conclude(s.world, t, o, t.Content.With(database, st.Apply)) && o.unknown {
 		for done := 1; done < batches; done++ {
 			t.Possible = append(t.Possible, t.Content.With(database, after(done).Apply))
 		}

@@ -67,11 +67,11 @@ func TestCheckpoint_KeepsTheLastReplacedStateForADay(t *testing.T) {
 func TestCheckpoint_AReplacementIsNeverRepeated(t *testing.T) {
 	withShopper(t, 3, func(s shopper) {
 		s.run(setCheckpoint)
-		s.wantSaid(goBack, "cannot have an Idempotency-Key", "Idempotency-Key", "k")
+		s.wantSaid(goBack, `"rows":[]`, "Idempotency-Key", "k")
+		s.run("CREATE ()")
+		s.wantSaid(goBack, `"replayed":true`, "Idempotency-Key", "k")
+		s.wantCount(countNodes, 1)
 		s.wantSaid(goBack, "repeats requests", "User-Agent", "axios/1.13.2", "Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte("app:"+s.key)))
-		for _, accept := range []string{"application/json", "application/x-ndjson"} { // the command of 0.22.0
-			s.wantSaid(goBack, "repeats requests", "User-Agent", "Go-http-client/1.1", "Accept", accept)
-		}
 		var tx types.Transaction
 		s.call(http.MethodPost, "/tx", nil).into(s.T, &tx)
 		if r := s.call(http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": goBack}); r.ok() {

@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/neostatus"
 	"github.com/hivellm/nexus/api/query/statement"
@@ -97,11 +98,16 @@ type Exchange struct {
 	Body      []byte
 	// Database and TxID are the parameters of the path.
 	Database, TxID string
+	// IdempotencyKey is the client's key, "" for none. A single statement takes it to the service. Any other request calls Claim first,
+	// which returns idempotency.ErrReplayed if it has sent the response of an earlier attempt.
+	IdempotencyKey string
+	Claim          func() error
 
 	step    Step
 	dialect dialect
 	out     output
 	tx      requestTx
+	effect  bool              // a statement has written, or the request has begun or ended an explicit transaction
 	spent   admission.Cost    // by the statements before the current one
 	charge  *admission.Charge // of the current statement; nil before the first
 	since   time.Time         // when the current statement began; zero for the first
@@ -116,6 +122,14 @@ func (x *Exchange) Cost() admission.Cost {
 	return admission.Cost{Requests: x.spent.Requests + current.Requests, Writes: x.spent.Writes + current.Writes}
 }
 
+// MayHaveEffect reports whether a request that has been served may have changed something.
+func (x *Exchange) MayHaveEffect() bool {
+	if failed := x.Lifecycle.Err; failed != nil {
+		return x.tx.applied || idempotency.MayHaveEffect(failed)
+	}
+	return x.effect
+}
+
 // Serve answers the request. Its errors are in the response; it returns one only if the response could not be completed.
 func (x *Exchange) Serve(ctx context.Context, protocol Protocol, step Step) error {
 	x.step, x.Database = step, strings.ToLower(x.Database)
@@ -126,7 +140,9 @@ func (x *Exchange) Serve(ctx context.Context, protocol Protocol, step Step) erro
 		x.dialect = &transactionalDialect{Exchange: x}
 	}
 	var result outcome
-	if err := x.execute(ctx); err != nil {
+	if err := x.execute(ctx); errors.Is(err, idempotency.ErrReplayed) {
+		return err
+	} else if err != nil {
 		result.failure = x.failureOf(err)
 		x.Lifecycle.Err = result.failure.recorded
 		x.abandon(ctx)
@@ -147,6 +163,12 @@ func (x *Exchange) execute(ctx context.Context) error {
 	if invalid != nil {
 		return invalid
 	}
+	if x.IdempotencyKey != "" && (x.step != AutoCommit || len(in.statements) > 1) {
+		if err := x.Claim(); err != nil {
+			return err
+		}
+	}
+	x.effect = x.step != AutoCommit && x.step != Continue
 	if err := x.open(ctx, in); err != nil {
 		return err
 	}
@@ -202,6 +224,7 @@ func (x *Exchange) run(ctx context.Context, s clientStatement) error {
 	if err != nil {
 		return err
 	}
+	x.effect = x.effect || summary.Effect != cypher.EffectRead
 	summary.Notifications = slices.DeleteFunc(slices.Clone(summary.Notifications), func(n cypher.Notification) bool {
 		return slices.Contains(x.tx.hidden, n.Severity) || slices.Contains(x.tx.hidden, neostatus.KindOf(n).Category)
 	})

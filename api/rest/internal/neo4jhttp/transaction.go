@@ -2,6 +2,7 @@ package neo4jhttp
 
 import (
 	"context"
+	"fmt"
 	"strconv"
 	"time"
 
@@ -79,6 +80,7 @@ func (x *Exchange) open(ctx context.Context, in input) error {
 	case len(in.statements) == 0:
 		return x.Service.HasDatabase(ctx, p, x.Database)
 	case len(in.statements) > 1:
+		t.spec.Implicit = true
 		t.held, err = x.Service.Transactions().Hold(ctx, p, t.spec)
 	}
 	return err
@@ -149,20 +151,13 @@ func (x *Exchange) evaluate(ctx context.Context, request statement.Request) (sum
 	case t.id != "":
 		return x.Service.Transactions().Cypher(ctx, t.id, request, x.dialect)
 	case t.held != nil:
-		if t.held.Committed() { // by CALL { … } IN TRANSACTIONS; the statements after it are a transaction of their own
-			if err := x.commit(ctx); err != nil {
-				return summary, err
-			}
-			if t.held, err = x.Service.Transactions().Hold(ctx, request.Principal, t.spec); err != nil {
-				return summary, err
-			}
-		}
 		summary, err = t.held.Cypher(ctx, request, x.dialect)
 		t.applied = t.applied || t.held.Committed()
 		return summary, err
 	}
 	request.Database, request.ReadOnly, request.Bookmark = x.Database, t.readOnly, t.spec.Bookmark
-	request.Consistency = statement.Strong // at least as new as any bookmark
+	request.Consistency = statement.Strong                                                            // at least as new as any bookmark
+	request.IdempotencyKey, request.Route = x.IdempotencyKey, fmt.Sprint("POST /db ", request.Format) // the record has rows in that format
 	summary, err = x.Service.Cypher(ctx, request, x.dialect)
 	t.bookmark = summary.Bookmark
 	return summary, err

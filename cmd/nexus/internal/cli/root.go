@@ -106,7 +106,7 @@ func (p *program) root() *cobra.Command {
 					return usage("%s", err)
 				}
 			}
-			if p.cell != "" && c.Parent() == c.Root() && slices.Contains([]string{"query", "shell", "mcp", "import", "export", "changes"}, c.Name()) {
+			if p.cell != "" && c.Parent() == c.Root() && slices.Contains([]string{"query", "shell", "mcp", "import", "export", "changes", "console"}, c.Name()) {
 				return usage("--cell is for operators' commands: a tenant's key finds its own cell")
 			}
 			if flag := c.Flags().Lookup("database"); flag != nil && flag.Changed && strings.TrimSpace(flag.Value.String()) == "" {
