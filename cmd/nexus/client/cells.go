@@ -18,11 +18,13 @@ type inCell struct {
 // RoundTrip implements http.RoundTripper.
 func (t inCell) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
-	r.Header.Set(types.HeaderCell, t.name)
+	if t.name != "" {
+		r.Header.Set(types.HeaderCell, t.name)
+	}
 	return t.next.RoundTrip(r)
 }
 
-// InCell returns a client whose operator's requests run in a cell, through the same nodes.
+// InCell returns a client whose operator's requests run in a cell, through the same nodes. "" names no cell.
 func (c *Client) InCell(name string) *Client {
 	routed := *c
 	routed.cell, routed.http = name, &http.Client{Transport: inCell{name, c.transport}, Timeout: c.http.Timeout}
