@@ -136,6 +136,11 @@ func ParseOnError(text string) (skip bool, err error) {
 
 // Check finds the bad lines and counts the others. Of a stream it reads the head, unless this is a dry run, which no Write follows.
 func (im *Import) Check(ctx context.Context, dryRun bool) (Report, error) {
+	return im.check(ctx, dryRun, func(*record.Record) {})
+}
+
+// check shows each good record to see.
+func (im *Import) check(ctx context.Context, dryRun bool, see func(*record.Record)) (Report, error) {
 	report, read := Report{DryRun: dryRun, merges: im.plan.Merge}, source.Part.Look
 	var kept *spool
 	if dryRun {
@@ -150,6 +155,7 @@ func (im *Import) Check(ctx context.Context, dryRun bool) (Report, error) {
 	err := im.read(ctx, read, func(e entry) error {
 		*counts[cmp.Or(e.merges, e.Record).Kind]++
 		report.Records++
+		see(e.Record)
 		if kept != nil && !kept.add(e, im.config.StepSize) {
 			kept = nil
 		}

@@ -63,7 +63,7 @@ type Record struct {
 	Row int
 	// Implied marks a node that a relationship only refers to. It is left out if an earlier node has its key.
 	Implied bool
-	// MergeKey is the property by which an import that merges finds the entity in the database.
+	// MergeKey is the property by which the entity is found in the database, to merge it or to tell that it is there already.
 	MergeKey string
 	// Replaces is set in a row's last link of a type and label, if a merge looks for the links that the node had before.
 	Replaces *OldLinks

@@ -118,8 +118,8 @@ func (s *shaper) Record(r *record.Record) error {
 			return s.Fault(record.Faultf(r.Line, 0, `the relationship has no type: give it a "label", or say --type TYPE`))
 		}
 	}
-	if s.file.plan.Merge && r.Kind <= record.Relationship {
-		if r.MergeKey = s.mergeKey; slices.Contains(r.Keys, s.mergeKey) {
+	if r.Kind <= record.Relationship {
+		if r.MergeKey = s.mergeKey; s.file.plan.Merge && slices.Contains(r.Keys, s.mergeKey) {
 			s.file.use("merge")
 		} else if r.Kind == record.Node {
 			r.MergeKey = cmp.Or(s.mergeKey, s.file.defaultKey)

@@ -240,6 +240,9 @@ func (t *table) useOptions() {
 // settleMerge finds the property by which --merge finds what the rows become.
 func (t *table) settleMerge() error {
 	if !t.plan.Merge {
+		if t.key != nil {
+			t.mergeProperty = t.key.property
+		}
 		return nil
 	}
 	if len(t.links) > 0 {

@@ -24,10 +24,16 @@ const maxImports = 4
 // importParameters are those of POST /import beside source.Options.
 var importParameters = []string{"database", "dry_run", "on_error", "step_size"}
 
+// importReport is the response to an import. That of a dry run names the nodes that are there already.
+type importReport struct {
+	transfer.Report
+	Present []transfer.Present `json:"present,omitempty"`
+}
+
 // importProblem is the response to an import that failed. Its report has the plan as far as it was decided.
 type importProblem struct {
 	types.Problem
-	Report transfer.Report `json:"report"`
+	Report importReport `json:"report"`
 }
 
 // importFiles is POST /import, which takes the query of a node's POST /ingest. Like nexus import, it reads the files in this
@@ -45,7 +51,7 @@ func (s *Server) importFiles(w http.ResponseWriter, r *http.Request, current *se
 	}
 	var files upload
 	defer files.remove()
-	var report transfer.Report
+	var report importReport
 	r.Body = http.MaxBytesReader(w, r.Body, maxUploadBytes)
 	query, queryErr := url.ParseQuery(r.URL.RawQuery)
 	cluster, clientErr := s.options.Cluster.WithKey(secret)
@@ -64,10 +70,10 @@ func (s *Server) importFiles(w http.ResponseWriter, r *http.Request, current *se
 }
 
 // runImport checks the quotas only in a dry run, which the page makes first: in a second attempt, the written steps would count twice.
-func runImport(ctx context.Context, remote *importer.Remote, files []source.File, query url.Values) (transfer.Report, error) {
+func runImport(ctx context.Context, remote *importer.Remote, files []source.File, query url.Values) (importReport, error) {
 	dryRun, options := query.Has("dry_run"), source.Given{}
 	if !dryRun && remote.Key == "" {
-		return transfer.Report{}, errors.New("an import needs an Idempotency-Key")
+		return importReport{}, errors.New("an import needs an Idempotency-Key")
 	}
 	for name, values := range query {
 		if !slices.Contains(importParameters, name) {
@@ -88,7 +94,12 @@ func runImport(ctx context.Context, remote *importer.Remote, files []source.File
 	if err != nil {
 		return reportOf(plan), err
 	}
-	report, err := job.Check(ctx, dryRun)
+	var report importReport
+	if dryRun {
+		report.Report, report.Present, err = job.CheckPresent(ctx)
+	} else {
+		report.Report, err = job.Check(ctx, false)
+	}
 	switch {
 	case err != nil:
 	case dryRun:
@@ -96,13 +107,13 @@ func runImport(ctx context.Context, remote *importer.Remote, files []source.File
 	case report.BadLines > 0 && !skip:
 		err = fmt.Errorf("%w (bad lines: %d)", report.Faults[0], report.BadLines)
 	default:
-		return job.Write(ctx)
+		report.Report, err = job.Write(ctx)
 	}
 	return report, err
 }
 
-func reportOf(plan *source.Plan) transfer.Report {
-	return transfer.Report{Tables: plan.Tables, Notes: plan.Notes}
+func reportOf(plan *source.Plan) importReport {
+	return importReport{Report: transfer.Report{Tables: plan.Tables, Notes: plan.Notes}}
 }
 
 // problemOf attributes any error that does not come from the cluster, or from the way to it, to the files.

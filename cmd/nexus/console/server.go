@@ -103,6 +103,7 @@ func (s *Server) routes() http.Handler {
 	mux.Handle("GET /session", s.inSession(s.showSession))
 	mux.Handle("DELETE /session", s.inSession(s.endSession))
 	mux.Handle("POST /session/keys", s.inSession(s.addKey))
+	mux.Handle("DELETE /session/keys/{id}", s.inSession(s.removeKey))
 	mux.Handle("POST /import", s.inSession(s.importFiles))
 	mux.Handle("/api/", http.StripPrefix("/api", s.inSession(s.proxy)))
 	return mux

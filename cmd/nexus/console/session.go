@@ -189,3 +189,10 @@ func (s *Server) addKey(w http.ResponseWriter, r *http.Request, current *session
 		respond(w, http.StatusCreated, key)
 	}
 }
+
+func (s *Server) removeKey(w http.ResponseWriter, r *http.Request, current *session) {
+	current.mu.Lock()
+	defer current.mu.Unlock()
+	current.keys = slices.DeleteFunc(current.keys, func(k Key) bool { return k.ID == r.PathValue("id") })
+	w.WriteHeader(http.StatusNoContent)
+}

@@ -1,12 +1,13 @@
 // The frame around the pages: navigation, and the choice of key and database.
-import { Building2, Database, FileUp, Gauge, KeyRound, LogOut, Server, Shapes, SunMoon, Waypoints } from "lucide-preact";
+import { Building2, Database, FileUp, Gauge, KeyRound, LogOut, Server, Shapes, SunMoon, Waypoints, X } from "lucide-preact";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { get, type Key, send, type Session, signOut } from "./api/http";
 import { useTenantNames } from "./api/names";
 import type { Schema } from "./api/shapes";
 import { BrowsePage } from "./browse/BrowsePage";
 import { ClusterPage } from "./cluster/ClusterPage";
-import { GraphPage } from "./graph/GraphPage";
+import { GraphPages } from "./graph/GraphPages";
+import { forgetKey } from "./graph/library";
 import { ImportPage } from "./import/ImportPage";
 import { assignColors } from "./picture/appearance";
 import { TenantPage } from "./tenant/TenantPage";
@@ -16,15 +17,18 @@ import { Dialog } from "./ui/Dialog";
 import { clip, sentence } from "./ui/format";
 import { useGet, useLoad, useWindowEvent } from "./ui/hooks";
 import { askForKey, Failure, State } from "./ui/states";
+import { TaskList } from "./ui/TaskList";
 
 const PAGES = { graph: Waypoints, browse: Shapes, import: FileUp, tenant: Gauge, cluster: Server };
 
 /** A standalone node serves its own machine without a key. */
 const NO_KEY: Key = { id: "", name: "no key", operator: false };
 
-export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded(): void }) {
+export function Shell({ session, onKeysChanged }: { session: Session; onKeysChanged(): void }) {
   const [place, setPlace] = useState(route);
   const [dialog, setDialog] = useState<"key" | "sign out">();
+  const [removing, setRemoving] = useState<Key>();
+  const [lastDatabases] = useState(() => new Map<string, string>()); // by key
   const tenants = useTenantNames(session.keys).filter((key) => !key.operator);
   const operator = session.keys.findLast((key) => key.operator);
   const keyOf = (wanted: string) => tenants.find(({ id }) => id === wanted) ?? tenants[0] ?? NO_KEY;
@@ -36,7 +40,7 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
   const key = keyOf(chosen.key);
   const database = key.id === chosen.key ? chosen.database : "default";
   const target = useMemo(() => ({ key, database }), [key.id, key.name, database]);
-  const choose = (id: string, database = "default") => setChosen({ key: id, database });
+  const choose = (id: string, database = lastDatabases.get(id) ?? "default") => setChosen({ key: id, database });
   const setDatabase = (name: string) => choose(key.id, name);
   const page = Object.hasOwn(PAGES, place.page) ? place.page : operator && !tenants.length ? "cluster" : "graph";
   const schema = useLoad(
@@ -53,12 +57,17 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
   useWindowEvent("graphchange", schema.reload);
   useWindowEvent("focus", schema.reload);
   useWindowEvent("hashchange", () => {
-    setPlace(route());
-    const linked = route().parameters.get("database");
-    if (linked) setDatabase(linked);
+    const next = route();
+    const [linked, owner] = [next.parameters.get("database"), next.parameters.get("key") ?? key.id];
+    const known = keyOf(owner).id === owner;
+    setPlace(known ? next : { ...next, parameters: new URLSearchParams() }); // its query is not for another tenant
+    if (linked && known) choose(owner, linked);
     schema.reload();
   });
-  useLayoutEffect(() => rememberInTab("target", { key: key.id, database }), [target]);
+  useLayoutEffect(() => {
+    rememberInTab("target", { key: key.id, database });
+    lastDatabases.set(key.id, database);
+  }, [target]);
   // A link is used once: else a reload would bring back its query and database, in place of what the user has made of them.
   useLayoutEffect(() => {
     if (place.parameters.size) history.replaceState(null, "", "#/" + place.page);
@@ -71,14 +80,20 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
     const added: Key = await (await send("/session/keys", { method: "POST", body: Object.fromEntries(form) })).json();
     if (added.operator) location.hash = "/cluster";
     else choose(added.id);
-    onKeyAdded();
+    onKeysChanged();
+  }
+
+  async function removeKey(removed: Key) {
+    await send("/session/keys/" + encodeURIComponent(removed.id), { method: "DELETE" });
+    forgetKey(removed);
+    onKeysChanged();
   }
 
   function content() {
     if (page === "cluster") return operator ? <ClusterPage operator={operator} /> : <KeyNeeded whose="an operator’s" />;
     if (refused) return key.id ? <Failure problem={schema.problem!} retry={schema.reload} /> : <KeyNeeded whose="a tenant’s" />;
     if (page === "browse") return <BrowsePage key={key.id + database} target={target} schema={schema} />;
-    return page === "tenant" && <TenantPage key={key.id} target={target} />;
+    return page === "tenant" && <TenantPage key={key.id} target={target} onUse={setDatabase} />;
   }
 
   return (
@@ -107,23 +122,28 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
             </select>
           </label>
         )}
-        {(page === "graph" || page === "browse" || page === "import") && !refused && (
-          <Databases key={key.id} tenant={key} value={database} onChange={setDatabase} />
-        )}
+        {page !== "cluster" && key.id && <Button icon={X} label="Remove this key" onClick={() => setRemoving(key)} />}
+        {page !== "cluster" && !refused && <Databases key={key.id} tenant={key} value={database} onChange={setDatabase} />}
         <Button icon={KeyRound} label="Add a key" onClick={askForKey} />
         <Button icon={SunMoon} label="Switch between light and dark" onClick={toggleTheme} />
         <Button icon={LogOut} label="Sign out" onClick={() => setDialog("sign out")} />
       </header>
+      <TaskList />
       <main>
         {/* It stays alive behind the other pages, with its picture and its running query. */}
-        <GraphPage
+        <GraphPages
           hidden={page !== "graph" || refused}
           target={target}
           keys={tenants}
           onTarget={(next) => choose(next.key.id, next.database)}
+          onTargetBehind={(next) => lastDatabases.set(next.key.id, next.database)}
+          onShow={({ id }) => {
+            choose(id);
+            location.hash = "/graph";
+          }}
           schema={schema}
           link={place.parameters}
-          preview={session.preview}
+          preview={session.preview && [...lastDatabases.keys()].every((id) => id === key.id)}
         />
         <ImportPage hidden={page !== "import" || refused} target={target} />
         {content()}
@@ -142,6 +162,19 @@ export function Shell({ session, onKeyAdded }: { session: Session; onKeyAdded():
             Name to show
             <input name="name" maxLength={60} autocomplete="off" placeholder="the tenant’s name" />
           </label>
+        </Dialog>
+      )}
+      {removing && (
+        <Dialog
+          title={`Remove the key ${clip(removing.name)}?`}
+          action="Remove"
+          onSubmit={() => removeKey(removing)}
+          onClose={() => setRemoving(undefined)}
+        >
+          <p>
+            This session forgets the key with its draft, parameters and history, and stops its running script. The key itself
+            stays valid, and its saved queries come back with it.
+          </p>
         </Dialog>
       )}
       {dialog === "sign out" && (

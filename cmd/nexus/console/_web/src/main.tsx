@@ -12,7 +12,7 @@ function App() {
     return openSession();
   }, []);
   useWindowEvent("hashchange", () => location.hash.startsWith("#ticket=") && location.reload());
-  return <Await of={session}>{(data) => <Shell session={data} onKeyAdded={session.reload} />}</Await>;
+  return <Await of={session}>{(data) => <Shell session={data} onKeysChanged={session.reload} />}</Await>;
 }
 
 followTheme();

@@ -12,7 +12,6 @@ import {
   scenario,
   screenshot,
   see,
-  select,
   step,
   submit,
   useDatabase,
@@ -79,13 +78,13 @@ step("a reload keeps the database, the draft and the colours, in each tab", asyn
   assert.equal(await count("shop", "Draft"), 0);
 });
 
-step("the history takes a query back to its key and database", async (page) => {
+step("the history takes a query back to its database", async (page) => {
   await world.run("CREATE (:Sale)");
   await result("nodes created: 1");
-  await select("Tenant’s key", "globex");
+  await useDatabase("default");
   await click("History");
   await fitsNarrowWindow("history");
-  await click(/CREATE \(:Sale\) acme \/ shop/, region("History"));
+  await click(/CREATE \(:Sale\) shop/, region("History"));
   await isAt("shop", "CREATE (:Sale)");
   await click("Run");
   await result("nodes created: 1");

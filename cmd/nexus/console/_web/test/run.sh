@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the named files of this directory, two at a time, each with a cluster and a browser of its own. It uses the ports from
-# CONSOLE_PORT - 2 to CONSOLE_PORT + 79. Node 20 cannot read TypeScript, so esbuild translates the files first, to a place from
+# CONSOLE_PORT - 2 to CONSOLE_PORT + 159. Node 20 cannot read TypeScript, so esbuild translates the files first, to a place from
 # which the packages are found.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -23,7 +23,7 @@ work() {
 
 port=${CONSOLE_PORT:-26100}
 status=0
-work $((port + 50)) &
+work $((port + 100)) &
 work "$port" || status=1
 wait $! || status=1
 exit $status

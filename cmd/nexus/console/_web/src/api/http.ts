@@ -122,7 +122,7 @@ export async function openSession(): Promise<Session> {
 }
 
 export async function signOut() {
-  for (const name of ["history", "draft"]) localStorage.removeItem(name);
+  for (const name of Object.keys(localStorage)) if (/^(history|draft)\b/.test(name)) localStorage.removeItem(name);
   sessionStorage.clear();
   await send("/session", { method: "DELETE" }).finally(() => location.replace("/"));
 }

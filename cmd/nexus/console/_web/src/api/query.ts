@@ -6,6 +6,8 @@ import { parseExact, type Properties, Subgraph } from "./values";
 export interface Target {
   key: Key;
   database: string;
+  /** The id that the database had when something was read from it. Queries are refused if it has another one now. */
+  id?: string;
 }
 
 export interface Operator {
@@ -24,17 +26,24 @@ interface Summary {
   execution_time_ms: number;
   notifications: { code: string; title: string; description: string }[];
   plan?: Operator;
+  database_id?: string;
 }
 
-export async function rowsOf<Row = unknown[]>(
-  { key, database }: Target,
+/** Returns the rows of a query, and the target for changes to what they show. */
+export async function resultOf<Row = unknown[]>(
+  target: Target,
   query: string,
   parameters: Properties = {},
   signal?: AbortSignal,
 ) {
-  const response = await send("/api/cypher", { key, method: "POST", body: { query, parameters, database }, signal });
-  return (parseExact(await response.text()) as { rows: Row[] }).rows;
+  const { key, database, id } = target;
+  const body = { query, parameters, database, database_id: id };
+  const response = await send("/api/cypher", { key, method: "POST", body, signal });
+  const { rows, database_id } = parseExact(await response.text()) as { rows: Row[]; database_id?: string };
+  return { rows, source: { ...target, id: database_id } };
 }
+
+export const rowsOf = async <Row = unknown[]>(...request: Parameters<typeof resultOf>) => (await resultOf<Row>(...request)).rows;
 
 const MAX_ROWS = 2_000_000;
 /** Of the rows of all results on the page. */
@@ -70,6 +79,11 @@ export class Run {
 
   row(index: number) {
     return parseExact(this.lines[index]) as unknown[];
+  }
+
+  /** The target for changes to what the result shows. It has no id unless the query has run to its end. */
+  get source(): Target {
+    return { ...this.target, id: this.summary?.database_id };
   }
 
   /** What the query changed, as pairs of a name and a count. */

@@ -22,6 +22,16 @@ export interface Schema {
   constraints: Definition[];
 }
 
+export interface Database {
+  name: string;
+  id?: string;
+  created_at: string | null;
+  nodes: number;
+  relationships: number;
+  bytes: number;
+  expiry_paused?: boolean;
+}
+
 export type Limit = number | null;
 
 export interface Quota {
@@ -65,6 +75,16 @@ export interface AuditRecord {
   rows?: number;
   duration_ms: number;
   request_id: string | null;
+  action?: string;
+  tenant_name?: string;
+  changes?: AuditChange[];
+}
+
+export interface AuditChange {
+  object: string;
+  field: string;
+  old?: unknown;
+  new?: unknown;
 }
 
 export interface Member {

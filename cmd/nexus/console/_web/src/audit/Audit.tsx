@@ -2,7 +2,7 @@ import { useMemo, useState } from "preact/hooks";
 import type { Key } from "../api/http";
 import type { AuditRecord } from "../api/shapes";
 import { Badge, Card, Search, Segments, Text } from "../ui/controls";
-import { duration, moment, number } from "../ui/format";
+import { count, duration, moment, number } from "../ui/format";
 import { useLoad, useSettled } from "../ui/hooks";
 import { Await, Missing, Notice } from "../ui/states";
 import { Table } from "../ui/Table";
@@ -11,15 +11,47 @@ import { MAX_RECORDS, Scan } from "./scan";
 
 const SPANS: Record<string, number> = { "5 min": 300_000, "1 h": 3_600_000, "24 h": 86_400_000, "7 d": 604_800_000 };
 
+/** A record with more changes shows them on request. */
+const OPEN_CHANGES = 4;
+
+const shown = (value: unknown) => (value === undefined ? "–" : JSON.stringify(value));
+
+function Action({ record: { action, changes = [] } }: { record: AuditRecord }) {
+  if (!changes.length) return <code>{action}</code>;
+  return (
+    <details open={changes.length <= OPEN_CHANGES}>
+      <summary>
+        <code>{action}</code> <small>{count(changes.length, "change")}</small>
+      </summary>
+      {changes.map((change) => (
+        <div>
+          <small>
+            <Text of={`${change.object} ${change.field}:`} length={120} /> <Text of={shown(change.old)} length={200} /> →{" "}
+            <Text of={shown(change.new)} length={200} />
+          </small>
+        </div>
+      ))}
+    </details>
+  );
+}
+
 /** Requests as a chart and as records: a tenant's own, or for an operator everybody's. */
 export function Audit({ reader }: { reader: Key }) {
   const [span, setSpan] = useState("5 min");
   const [typed, setTyped] = useState("");
   const [monitoring, setMonitoring] = useState(false);
   const search = useSettled(typed);
+  const [typedAction, setAction] = useState("");
+  const [typedTenant, setTenant] = useState("");
+  const action = useSettled(typedAction).trim();
+  const tenant = useSettled(typedTenant);
   const scan = useMemo(
-    () => new Scan(reader, SPANS[span], search.toLowerCase().match(/\S+/g) ?? [], monitoring),
-    [reader.id, span, search, monitoring],
+    () =>
+      new Scan(reader, SPANS[span], search.toLowerCase().match(/\S+/g) ?? [], monitoring, {
+        ...(action && { action }),
+        ...(tenant && { tenant_name: tenant }),
+      }),
+    [reader.id, span, search, monitoring, action, tenant],
   );
   const loaded = useLoad((signal) => scan.advance(signal), [scan], 2000);
   const tools = (
@@ -29,6 +61,8 @@ export function Audit({ reader }: { reader: Key }) {
         With monitoring
       </label>
       <Search label="Search the audit log" value={typed} onChange={setTyped} />
+      <Search label="Exact action" value={typedAction} onChange={setAction} />
+      {reader.operator && <Search label="Exact tenant name" value={typedTenant} onChange={setTenant} />}
       <Segments label="Time span" options={Object.keys(SPANS)} value={span} onChange={setSpan} />
     </>
   );
@@ -38,7 +72,9 @@ export function Audit({ reader }: { reader: Key }) {
         {() => (
           <>
             <Missing nodes={scan.missing} />
-            {scan.reached && <Notice tone="accent">Still reading: the log is covered up to {moment(scan.reached)}.</Notice>}
+            {scan.reading && (
+              <Notice tone="accent">Still reading{scan.reached && `: the log is covered up to ${moment(scan.reached)}`}.</Notice>
+            )}
             <Chart scan={scan} />
             <Table<AuditRecord>
               rows={scan.records}
@@ -51,9 +87,12 @@ export function Audit({ reader }: { reader: Key }) {
                     <Text of={`${r.function} ${r.object ?? ""}`} />
                   </code>
                 ),
+                Action: (r) => r.action && <Action key={r} record={r} />,
                 Database: (r) => r.database && <Text of={r.database} />,
                 Outcome: (r) => <Badge tone={r.outcome === "ok" ? "good" : "bad"}>{r.code ?? r.outcome}</Badge>,
-                ...(reader.operator && { Tenant: (r: AuditRecord) => r.tenant_id }),
+                ...(reader.operator && {
+                  Tenant: (r: AuditRecord) => r.tenant_id && <Text of={`${r.tenant_name ?? ""} ${r.tenant_id}`} />,
+                }),
                 Key: (r) => <code>{r.key_id}</code>,
                 Node: (r) => <Text of={r.node} />,
                 Rows: (r) => r.rows !== undefined && number(r.rows),

@@ -6,6 +6,13 @@ const PAGES_PER_TURN = 5;
 export const MAX_RECORDS = 2000;
 const BUCKETS = 60;
 
+interface Page {
+  records: AuditRecord[];
+  next: string;
+  missing: string[];
+  more?: boolean;
+}
+
 /** What monitors ask again and again, as this console does. */
 const MONITORING = /^((stats|audit|health|schema|database|cluster|tenant|metrics)\.read|audit\.admin|query\.admin)$/;
 
@@ -13,7 +20,8 @@ const MONITORING = /^((stats|audit|health|schema|database|cluster|tenant|metrics
 export class Scan {
   records: AuditRecord[] = [];
   missing: string[] = [];
-  /** The time up to which the log has been read, while that is not its end. */
+  /** Whether the end of the log has yet to be reached, and the time of the last record so far. */
+  reading = false;
   reached?: string;
   readonly bucketMs: number;
   private since: string;
@@ -24,6 +32,8 @@ export class Scan {
     spanMs: number,
     private words: string[],
     private monitoring: boolean,
+    /** The parameters by which the server selects records. */
+    private selection: Record<string, string>,
   ) {
     this.since = new Date(Date.now() - spanMs).toISOString();
     this.bucketMs = spanMs / BUCKETS;
@@ -31,17 +41,18 @@ export class Scan {
 
   async advance(signal: AbortSignal) {
     for (let i = 0; i < PAGES_PER_TURN; i++) {
-      const path = `${this.key.operator ? "/admin" : ""}/audit?limit=${PAGE}&since=${encodeURIComponent(this.since)}`;
-      const { records, next, missing } = await get<{ records: AuditRecord[]; next: string; missing: string[] }>(
+      const query = new URLSearchParams({ limit: String(PAGE), since: this.since, ...this.selection });
+      const { records, next, missing, more } = await get<Page>(
         this.key,
-        path,
+        `${this.key.operator ? "/admin" : ""}/audit?${query}`,
         signal,
       );
       this.take(records.filter((record) => this.matches(record)));
       this.since = next || this.since;
       this.missing = missing;
-      this.reached = records[PAGE - 1]?.time;
-      if (!this.reached) break;
+      this.reading = more ?? records.length === PAGE;
+      this.reached = records.at(-1)?.time ?? this.reached;
+      if (!this.reading) break;
     }
     return this;
   }
@@ -57,9 +68,27 @@ export class Scan {
   private matches(r: AuditRecord) {
     if (!this.words.length)
       return (
-        this.monitoring || r.outcome !== "ok" || !MONITORING.test(r.function) || (r.function === "query.admin" && !!r.object)
+        this.monitoring ||
+        !!this.selection.action ||
+        r.outcome !== "ok" ||
+        !MONITORING.test(r.function) ||
+        (r.function === "query.admin" && !!r.object)
       );
-    const text = [r.node, r.tenant_id, r.key_id, r.function, r.outcome, r.code, r.object, r.database, r.request_id]
+    const changed = r.changes?.map(({ object, field }) => `${object} ${field}`) ?? [];
+    const text = [
+      r.node,
+      r.tenant_id,
+      r.tenant_name,
+      r.key_id,
+      r.function,
+      r.action,
+      r.outcome,
+      r.code,
+      r.object,
+      r.database,
+      r.request_id,
+      ...changed,
+    ]
       .join(" ")
       .toLowerCase();
     return this.words.every((word) => text.includes(word));

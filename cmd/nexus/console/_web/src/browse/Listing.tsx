@@ -1,7 +1,7 @@
 // The nodes or relationships that have a label, a type or a property key.
 import { ChevronLeft, ChevronRight, SearchX } from "lucide-preact";
 import { useMemo, useState } from "preact/hooks";
-import { rowsOf, type Target } from "../api/query";
+import { resultOf, type Target } from "../api/query";
 import { type Entity, type GraphNode, isNode, quoted, Subgraph } from "../api/values";
 import { Inspector } from "../entity/Inspector";
 import { Cell, Name } from "../graph/Cell";
@@ -43,7 +43,7 @@ export function Listing({ target, subject }: { target: Target; subject: Subject 
   const search = useSettled(typed).toLowerCase();
   const loaded = useLoad(
     (signal) =>
-      rowsOf<Row>(
+      resultOf<Row>(
         target,
         queryOf(subject, !!search, order),
         { name: subject.name, key: order?.by ?? null, search, skip: page * PAGE },
@@ -51,14 +51,15 @@ export function Listing({ target, subject }: { target: Target; subject: Subject 
       ),
     [page, search, view, order],
   );
-  const graph = useMemo(() => new Subgraph().collect(loaded.data?.slice(0, PAGE)), [loaded.data]);
+  const graph = useMemo(() => new Subgraph().collect(loaded.data?.rows.slice(0, PAGE)), [loaded.data]);
 
-  function content(rows: Row[]) {
+  function content({ rows, source }: { rows: Row[]; source: Target }) {
     if (!rows.length) return <State icon={SearchX} title="Nothing found" tone="plain" />;
     return view === "Table" ? (
       <Entities
         rows={rows.slice(0, PAGE)}
-        target={target}
+        key={source.id}
+        target={source}
         order={order}
         onChange={loaded.reload}
         onOrder={(key) => {
@@ -67,7 +68,7 @@ export function Listing({ target, subject }: { target: Target; subject: Subject 
         }}
       />
     ) : (
-      <Picture key={graph} graph={graph} target={target} />
+      <Picture key={graph} graph={graph} target={source} />
     );
   }
 
@@ -91,7 +92,7 @@ export function Listing({ target, subject }: { target: Target; subject: Subject 
         <Button
           icon={ChevronRight}
           label="Next page"
-          disabled={loaded.data && loaded.data.length <= PAGE}
+          disabled={loaded.data && loaded.data.rows.length <= PAGE}
           onClick={() => setPage(page + 1)}
         />
       </header>

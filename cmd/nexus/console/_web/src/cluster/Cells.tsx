@@ -1,14 +1,39 @@
 // The cells of a service, and the choice of the one that the rest of the page is about.
-import type { Cell, CellList } from "../api/shapes";
+import type { Key } from "../api/http";
+import type { Cell, CellList, Status } from "../api/shapes";
 import { Badge, Button, Card, Meter, Text, type Tone } from "../ui/controls";
 import { bytes, clip, number } from "../ui/format";
-import type { Loaded } from "../ui/hooks";
+import { type Loaded, useGet } from "../ui/hooks";
 import { Await, Notice } from "../ui/states";
 import { Table } from "../ui/Table";
 
-const TONES: Record<string, Tone> = { ready: "good", unconfirmed: "warn", silent: "bad" };
+const TONES: Record<string, Tone> = { unconfirmed: "warn", silent: "bad" };
 
-export function Cells({ loaded, shown, onShow }: { loaded: Loaded<CellList>; shown?: string; onShow(cell: Cell): void }) {
+const STATUS_MS = 3000;
+
+/** The home knows only that a cell reports, so the cell itself is asked about its nodes. */
+function Condition({ operator, cell: { name, self, condition } }: { operator: Key; cell: Cell }) {
+  const { data, problem } = useGet<Status>({ ...operator, cell: self ? undefined : name }, "/cluster/status", STATUS_MS);
+  const lost = data?.nodes.filter(({ state }) => state !== "alive").map((node) => node.name) ?? [];
+  if (condition !== "ready") return <Badge tone={TONES[condition]}>{condition}</Badge>;
+  if (problem) return <Badge tone="bad">no answer</Badge>;
+  if (!data) return <Badge>asking</Badge>;
+  if (data.condition === "healthy") return <Badge tone="good">ready</Badge>;
+  return (
+    <Badge tone={data.condition === "down" ? "bad" : "warn"}>
+      <Text of={data.condition + (lost.length ? `: ${lost.join(", ")} lost` : "")} />
+    </Badge>
+  );
+}
+
+interface Props {
+  operator: Key;
+  loaded: Loaded<CellList>;
+  shown?: string;
+  onShow(cell: Cell): void;
+}
+
+export function Cells({ operator, loaded, shown, onShow }: Props) {
   return (
     <Card title="Cells">
       <Await of={loaded}>
@@ -33,15 +58,15 @@ export function Cells({ loaded, shown, onShow }: { loaded: Loaded<CellList>; sho
                       {self && <Badge tone="accent">connected</Badge>}
                     </span>
                   ),
-                  State: ({ state, condition, next }) => (
+                  State: (cell) => (
                     <>
                       <span class="line">
-                        <Badge tone={TONES[condition]}>{condition}</Badge>
-                        <Badge tone={state === "open" ? "plain" : "warn"}>{state}</Badge>
+                        <Condition key={cell.name} operator={operator} cell={cell} />
+                        <Badge tone={cell.state === "open" ? "plain" : "warn"}>{cell.state}</Badge>
                       </span>
-                      {next && !unreported && (
+                      {cell.next && !unreported && (
                         <small class="wrap">
-                          <Text of={next} length={300} />
+                          <Text of={cell.next} length={300} />
                         </small>
                       )}
                     </>

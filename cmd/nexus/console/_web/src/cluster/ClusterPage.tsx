@@ -38,7 +38,7 @@ export function ClusterPage({ operator }: { operator: Key }) {
     <div class="page">
       <OutageReported.Provider value={leaderless || isOutage(status.problem)}>
         {cells.data?.cells.length ? (
-          <Cells loaded={cells} shown={shown} onShow={({ name }) => choose(name)} />
+          <Cells operator={operator} loaded={cells} shown={shown} onShow={({ name }) => choose(name)} />
         ) : (
           status.data?.cell &&
           !isOutage(cells.problem) && <ProblemNotice problem={cells.problem}>The cells are not listed.</ProblemNotice>

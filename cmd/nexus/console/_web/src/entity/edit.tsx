@@ -1,9 +1,10 @@
 // Changing and deleting one node or relationship. Names and values travel as parameters, never as query text.
+import { useState } from "preact/hooks";
 import { rowsOf, type Target } from "../api/query";
 import { type Entity, isNode, parseExact, plain, type Properties } from "../api/values";
 import { captionOf } from "../picture/captions";
 import { Text } from "../ui/controls";
-import { Dialog } from "../ui/Dialog";
+import { Dialog, KEEP_OPEN } from "../ui/Dialog";
 import { clip, count, number } from "../ui/format";
 import { useLoad } from "../ui/hooks";
 import { Await, Notice } from "../ui/states";
@@ -44,8 +45,12 @@ const KINDS: Record<string, Kind> = {
 /** A longer value would stall the text field. */
 const MAX_EDITED_CHARACTERS = 100_000;
 
-/** Runs clauses on the entity as `e`. */
+/** Runs clauses on the entity as `e`, and only in the database from which it was read. */
 async function about<Row>({ entity, target }: Props, clauses: string, parameters: Properties = {}) {
+  if (!target.id)
+    throw new Error(
+      "This result does not say which database it is from, so it cannot be edited. Run its query again, to its end. During an upgrade of the cluster, edit by a query.",
+    );
   const match = isNode(entity) ? "MATCH (e)" : "MATCH (a) WHERE id(a) = $start MATCH (a)-[e]->()";
   const start = isNode(entity) ? null : entity.startNodeId;
   const rows = await rowsOf<Row>(target, `${match} WHERE id(e) = $id ${clauses}`, { id: entity.id, start, ...parameters });
@@ -60,6 +65,8 @@ function announce({ onDone }: Props) {
 
 export function PropertyDialog(props: Props & { name?: string }) {
   const { name } = props;
+  /** The value that adding a property would overwrite, once the user has been asked. */
+  const [taken, setTaken] = useState<{ name: string; text: string }>();
   const stored = useLoad(async () => {
     const [[value, described]] =
       name === undefined
@@ -76,11 +83,18 @@ export function PropertyDialog(props: Props & { name?: string }) {
 
   async function save(form: FormData) {
     const { expression, json } = KINDS[form.get("kind") as string];
-    const text = form.get("value") as string;
-    const [[properties]] = await about<[Properties]>(props, `SET e[$name] = ${expression} RETURN properties(e)`, {
-      name: name ?? form.get("name"),
-      value: json ? parseExact(text) : text,
-    });
+    const text = withLineEndsOf(stored.data!.text, form.get("value") as string);
+    const key = name ?? (form.get("name") as string);
+    const overwrites = name !== undefined || taken?.name === key;
+    const [[existing, properties]] = await about<[unknown, Properties]>(
+      props,
+      `WITH e, e[$name] AS old FOREACH (_ IN CASE WHEN $overwrites OR old IS NULL THEN [1] ELSE [] END | SET e[$name] = ${expression}) RETURN old, properties(e)`,
+      { name: key, overwrites, value: json ? parseExact(text) : text },
+    );
+    if (existing !== null && !overwrites) {
+      setTaken({ name: key, text: plain(existing) });
+      return KEEP_OPEN;
+    }
     props.entity.properties = properties;
     announce(props);
   }
@@ -88,7 +102,8 @@ export function PropertyDialog(props: Props & { name?: string }) {
   return (
     <Dialog
       title={name === undefined ? "Add a property" : `Edit ${clip(name)}`}
-      action="Save"
+      action={taken ? "Overwrite" : "Save"}
+      danger={!!taken}
       disabled={!stored.data}
       onSubmit={save}
       onClose={props.onClose}
@@ -96,8 +111,13 @@ export function PropertyDialog(props: Props & { name?: string }) {
       {name === undefined && (
         <label class="field">
           Name
-          <input name="name" required autocomplete="off" />
+          <input name="name" required autocomplete="off" onInput={() => setTaken(undefined)} />
         </label>
+      )}
+      {taken && (
+        <Notice>
+          <Text of={taken.name} /> exists already, with the value <Text of={taken.text} length={200} />. Overwrite it?
+        </Notice>
       )}
       <Await of={stored}>
         {({ type, text, long, kind }) => (
@@ -126,6 +146,13 @@ export function PropertyDialog(props: Props & { name?: string }) {
       </Await>
     </Dialog>
   );
+}
+
+/** A text field turns every line end into \n. An unchanged text keeps its own, and an edited one keeps \r\n if it had no other. */
+function withLineEndsOf(stored: string, typed: string) {
+  const [before, after] = [stored, typed].map((text) => text.replace(/\r\n?/g, "\n"));
+  if (before === after) return stored;
+  return before !== stored && before.replaceAll("\n", "\r\n") === stored ? after.replaceAll("\n", "\r\n") : after;
 }
 
 const focus = (element: HTMLElement | null) => element?.focus();

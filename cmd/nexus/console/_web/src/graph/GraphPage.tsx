@@ -1,44 +1,51 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Key } from "../api/http";
 import type { Target } from "../api/query";
 import type { Schema } from "../api/shapes";
-import { recallInTab, rememberInTab } from "../ui/browser";
-import { clip } from "../ui/format";
 import { type Loaded, useAction, useCounter, useWindowEvent } from "../ui/hooks";
 import { Notice, ProblemNotice } from "../ui/states";
 import { Editor, type EditorOwner } from "./editor";
 import { Frames } from "./Frames";
 import { History } from "./History";
-import { type Entry, entryOf, record, Trail } from "./library";
+import { draftOf, type Entry, entryOf, keepDraft, record, Trail } from "./library";
 import { SavedQueries } from "./Saved";
 import { type Drawer, Toolbar } from "./Toolbar";
 import { Vocabulary } from "./vocabulary";
 import { FromLink, OVERVIEW, Welcome } from "./Welcome";
-import { type Mode, Workbench } from "./workbench";
+import { type Frame, type Mode, Workbench } from "./workbench";
+
+export type ScriptState = "running" | "done" | "failed" | "stopped";
 
 interface Props {
   hidden: boolean;
+  /** Whether its key is the chosen one. */
+  current: boolean;
   target: Target;
-  /** The tenants' keys of the session. */
-  keys: Key[];
   schema: Loaded<Schema>;
   link: URLSearchParams;
   preview: boolean;
   onTarget(target: Target): void;
+  /** Tells of a script that runs, or whose end the user has not seen. */
+  onScript(state?: ScriptState): void;
 }
 
 const SCHEMA_AGE_MS = 5000;
-/** A longer draft is not kept over a reload. */
-const MAX_DRAFT = 200_000;
+/** A link is used once, by the page of the key that is chosen then. */
+const usedLinks = new WeakSet<URLSearchParams>();
 
-export function GraphPage({ hidden, target, keys, schema, link, preview, onTarget }: Props) {
+function endOf(frame?: Frame): ScriptState {
+  const unfinished = frame?.steps.find(({ state }) => state !== "done");
+  return !unfinished ? "done" : unfinished.state === "failed" ? "failed" : "stopped";
+}
+
+/** The editor and the results of one key. */
+export function GraphPage({ hidden, current, target, schema, link, preview, onTarget, onScript }: Props) {
   const host = useRef<HTMLDivElement>(null);
   const editor = useRef<Editor>(null!);
   const owner = useRef<EditorOwner & { used(target: Target): void }>(null!);
   const refreshed = useRef(0);
   const untouched = useRef(true);
   const [, changed] = useCounter();
-  const [bench] = useState(() => new Workbench({ changed, used: (used) => owner.current.used(used) }));
+  const [bench] = useState(() => new Workbench(target.key, { changed, used: (used) => owner.current.used(used) }));
   const [trail] = useState(() => new Trail());
   const [drawer, setDrawer] = useState<Drawer>();
   const [linked, setLinked] = useState(false);
@@ -75,20 +82,13 @@ export function GraphPage({ hidden, target, keys, schema, link, preview, onTarge
     start();
   };
 
-  /** Puts a query into the editor, and goes to where it belongs, so that running it again does not write elsewhere. */
-  function open({ query, database, key: wanted }: Entry) {
-    const key = wanted ? keys.find(({ id }) => id === wanted.id) : target.key;
+  /** Puts a query into the editor, and goes to its database, so that running it again does not write elsewhere. */
+  function open({ query, database }: Entry) {
     write(query);
     setDrawer(undefined);
     setWarning(undefined);
     if (database === undefined) setWarning("This query has no database recorded. Check the chosen one before you run it.");
-    else if (key || wanted?.id === target.key.id) onTarget({ key: key ?? target.key, database });
-    else {
-      use(database);
-      setWarning(
-        `This query belongs to the key ${clip(wanted!.name)}, which this session lacks. Check the chosen one before you run it.`,
-      );
-    }
+    else use(database);
   }
 
   owner.current = {
@@ -113,7 +113,7 @@ export function GraphPage({ hidden, target, keys, schema, link, preview, onTarge
       return true;
     },
     changed(edited) {
-      if (edited) rememberInTab("draft", editor.current.text.length > MAX_DRAFT ? "" : editor.current.text);
+      if (edited) keepDraft(target.key, editor.current.text);
       changed();
     },
     // Keeps completion up with what other clients write.
@@ -126,18 +126,23 @@ export function GraphPage({ hidden, target, keys, schema, link, preview, onTarge
   };
 
   useLayoutEffect(() => {
-    editor.current = new Editor(host.current!, recallInTab("draft", ""), () => owner.current);
+    editor.current = new Editor(host.current!, draftOf(target.key), () => owner.current);
     editor.current.focus();
-    return () => editor.current.close();
+    return () => {
+      bench.stop(); // only if its key was removed
+      editor.current.close();
+    };
   }, []);
   useLayoutEffect(() => vocabulary.learn(schema.data), [vocabulary, schema.data]);
   useWindowEvent("graphchange", () => vocabulary.forgetKeys());
   useLayoutEffect(() => editor.current.forget(), [target]);
-  useLayoutEffect(() => bench.remove((frame) => frame.target.key.id !== target.key.id), [target.key.id]);
+  const script = bench.running ? "running" : current ? undefined : endOf(bench.frames[0]);
+  useLayoutEffect(() => onScript(script), [script]);
   // Anybody can make a link, so its query is only shown.
   useLayoutEffect(() => {
     const query = link.get("query");
-    if (query === null) return;
+    if (query === null || !current || usedLinks.has(link)) return;
+    usedLinks.add(link);
     untouched.current = false;
     write(query);
     bench.setParameters(link.get("parameters") ?? "");
@@ -175,8 +180,10 @@ export function GraphPage({ hidden, target, keys, schema, link, preview, onTarge
             />
           </label>
         )}
-        {drawer === "Saved" && <SavedQueries current={() => entryOf(editor.current.text, target)} onPick={open} />}
-        {drawer === "History" && <History onPick={open} />}
+        {drawer === "Saved" && (
+          <SavedQueries owner={target.key} current={() => entryOf(editor.current.text, target)} onPick={open} />
+        )}
+        {drawer === "History" && <History owner={target.key} onPick={open} />}
         {warning && <Notice>{warning}</Notice>}
         <ProblemNotice problem={problem} />
       </section>

@@ -1,24 +1,26 @@
 import { Trash2 } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { remember } from "../ui/browser";
+import type { Key } from "../api/http";
 import { Badge, Button, Search, Text } from "../ui/controls";
 import { moment } from "../ui/format";
 import { useCounter } from "../ui/hooks";
-import { type Entry, history } from "./library";
+import { clearHistory, type Entry, history } from "./library";
 
-/** The key and the database of a query. */
-export const Place = ({ entry: { key, database } }: { entry: Entry }) => (
+/** The database of a query. */
+export const Place = ({ entry: { database } }: { entry: Entry }) => (
   <Badge>
-    <Text of={(key?.id ? `${key.name} / ` : "") + (database ?? "no database recorded")} length={50} />
+    <Text of={database ?? "no database recorded"} length={50} />
   </Badge>
 );
 
-export function History({ onPick }: { onPick(entry: Entry): void }) {
+export function History({ owner, onPick }: { owner: Key; onPick(entry: Entry): void }) {
   const [search, setSearch] = useState("");
   const [, changed] = useCounter();
-  const found = history().filter(({ query, database }) => `${query} ${database}`.toLowerCase().includes(search.toLowerCase()));
+  const found = history(owner).filter(({ query, database }) =>
+    `${query} ${database}`.toLowerCase().includes(search.toLowerCase()),
+  );
   function clear() {
-    remember("history", []);
+    clearHistory(owner);
     changed();
   }
   return (

@@ -111,7 +111,7 @@ function Hints({ run, schema }: { run: Run; schema?: Schema }) {
 
 function RunPicture({ run }: { run: Run }) {
   const columns = useMemo(() => columnSources(run), [run]);
-  return <Picture graph={run.graph} target={run.target} columns={columns} />;
+  return <Picture graph={run.graph} target={run.source} columns={columns} />;
 }
 
 const Changes = ({ run }: { run: Run }) => (

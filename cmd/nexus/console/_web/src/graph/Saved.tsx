@@ -1,5 +1,6 @@
 import { Download, Plus, Trash2, Upload } from "lucide-preact";
 import { useState } from "preact/hooks";
+import type { Key } from "../api/http";
 import { download } from "../ui/browser";
 import { Button, FileButton, Search, Text } from "../ui/controls";
 import { Dialog } from "../ui/Dialog";
@@ -9,30 +10,29 @@ import { Notice, ProblemNotice } from "../ui/states";
 import { Place } from "./History";
 import { type Entry, exportSaved, importSaved, MAX_NAME, MAX_SAVED_CHARACTERS, savedQueries, storeSaved } from "./library";
 
-const without = (name: string) => savedQueries().filter((other) => other.name !== name);
-
-/** The saved queries. `current` returns the one in the editor. */
-export function SavedQueries({ current, onPick }: { current(): Entry; onPick(entry: Entry): void }) {
+/** The saved queries of a key. `current` returns the one in the editor. */
+export function SavedQueries({ owner, current, onPick }: { owner: Key; current(): Entry; onPick(entry: Entry): void }) {
+  const without = (unwanted: string) => savedQueries(owner).filter((other) => other.name !== unwanted);
   const [search, setSearch] = useState("");
   const [name, setName] = useState<string>();
   const [doomed, setDoomed] = useState<string>();
   const [added, setAdded] = useState<number>();
   const [, changed] = useCounter();
   const { problem, perform } = useAction();
-  const all = savedQueries();
+  const all = savedQueries(owner);
   const found = all.filter((entry) => `${entry.name} ${entry.query}`.toLowerCase().includes(search.toLowerCase()));
   const taken = all.some((entry) => entry.name === name?.trim());
 
   function save() {
     if (!current().query.trim()) throw new Error("The editor is empty.");
-    storeSaved([...without(name!.trim()), { ...current(), name: name!.trim() }]);
+    storeSaved(owner, [...without(name!.trim()), { ...current(), name: name!.trim() }]);
     changed();
   }
 
   async function read([file]: File[]) {
     setAdded(undefined);
     if (file.size > 8 * MAX_SAVED_CHARACTERS) throw new Error("The file is too large for saved queries.");
-    setAdded(importSaved(await file.text()));
+    setAdded(importSaved(owner, await file.text()));
   }
 
   return (
@@ -43,7 +43,7 @@ export function SavedQueries({ current, onPick }: { current(): Entry; onPick(ent
         </Button>
         <Search label="Search the saved queries" value={search} onChange={setSearch} />
         <span class="grow" />
-        <Button icon={Download} kind="quiet" disabled={!all.length} onClick={() => download("queries.json", exportSaved())}>
+        <Button icon={Download} kind="quiet" disabled={!all.length} onClick={() => download("queries.json", exportSaved(owner))}>
           Export
         </Button>
         <FileButton icon={Upload} kind="quiet" accept=".json" onFiles={(files) => perform(() => read(files))}>
@@ -81,7 +81,7 @@ export function SavedQueries({ current, onPick }: { current(): Entry; onPick(ent
             Name
             <input maxLength={MAX_NAME} autocomplete="off" value={name} onInput={(event) => setName(event.currentTarget.value)} />
           </label>
-          <p class="muted">This browser keeps the text and its database, without parameters.</p>
+          <p class="muted">This browser keeps the text and its database for this key, without parameters.</p>
         </Dialog>
       )}
       {doomed !== undefined && (
@@ -89,7 +89,7 @@ export function SavedQueries({ current, onPick }: { current(): Entry; onPick(ent
           title={`Delete ${clip(doomed)}?`}
           action="Delete"
           danger
-          onSubmit={() => storeSaved(without(doomed))}
+          onSubmit={() => storeSaved(owner, without(doomed))}
           onClose={() => setDoomed(undefined)}
         />
       )}

@@ -1,10 +1,10 @@
 // Runs scripts one statement after another, and keeps their results.
-import { type Problem, problemOf } from "../api/http";
+import { type Key, type Problem, problemOf } from "../api/http";
 import { MAX_CHARACTERS, Run, type Target } from "../api/query";
 import { parseExact, type Properties } from "../api/values";
-import { recall, remember } from "../ui/browser";
 import { number } from "../ui/format";
 import { checkCommand, COMMANDS, databaseOutcome, exists, type Outcome } from "./commands";
+import { keepParameters, parametersOf } from "./library";
 import { databaseCommand, type Statement, statementsOf, usedDatabase, withoutMode } from "./script";
 
 const MAX_FRAMES = 20;
@@ -42,15 +42,19 @@ export class Workbench {
   /** The newest first. */
   frames: Frame[] = [];
   running?: Frame;
-  /** As JSON, the way the user wrote them. Only this tab keeps them. */
-  parameters = recall("parameters", "", sessionStorage);
+  parameters: string;
   private lastId = 0;
 
-  constructor(private listener: Listener) {}
+  constructor(
+    private key: Key,
+    private listener: Listener,
+  ) {
+    this.parameters = parametersOf(key);
+  }
 
   setParameters(text: string) {
     this.parameters = text;
-    remember("parameters", text, sessionStorage);
+    keepParameters(this.key, text);
     this.listener.changed();
   }
 

@@ -72,6 +72,7 @@ export function ImportPage({ hidden, target }: { hidden: boolean; target: Target
                           show(
                             "graph?" +
                               new URLSearchParams({
+                                key: finished.target.key.id,
                                 database: finished.target.database,
                                 query: finished.report.relationships ? CONNECTED : OVERVIEW,
                               }),
@@ -138,6 +139,22 @@ function Summary({ job, target }: { job: Job; target: Target }) {
           </Button>
         </div>
       </header>
+      {!checked?.attempted &&
+        checked?.report.present?.map(({ label, property, nodes, unknown }) => (
+          <Notice key={label + property}>
+            {unknown ? (
+              <Text of={`Whether the database has these ${label} nodes already is unknown: ${unknown}`} length={400} />
+            ) : (
+              <>
+                <Text
+                  of={`${count(nodes, label + " node")} would be added again: the database has their ${property} already.`}
+                  length={400}
+                />{" "}
+                To update them instead, see Options.
+              </>
+            )}
+          </Notice>
+        ))}
       <ProblemNotice problem={problem && problemInPageWords(problem)}>
         {!!problem?.committed_batches &&
           `${count(problem.committed_batches, "step")} had been written, and a new check forgets that.`}

@@ -53,6 +53,8 @@ export interface Report {
   errors?: { file?: string; line: number; column?: number; message: string }[];
   notes?: string[];
   tables?: Table[];
+  /** The nodes whose ids the database has already, by label, or why that is unknown. Only a dry run that does not merge has it. */
+  present?: { label: string; property: string; nodes: number; unknown?: string }[];
 }
 
 /** The options that say how one file is read. */

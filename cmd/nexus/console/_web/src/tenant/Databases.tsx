@@ -1,23 +1,16 @@
-// A tenant's databases, and the form that copies one.
-import { Copy } from "lucide-preact";
+// A tenant's databases, and the forms that create, copy and drop one.
+import { Copy, Plus, Trash2 } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { change, type Key } from "../api/http";
+import type { Target } from "../api/query";
+import type { Database } from "../api/shapes";
 import { Badge, Button, Card, Text } from "../ui/controls";
 import { Dialog } from "../ui/Dialog";
-import { bytes, clip, moment, number } from "../ui/format";
-import { useGet } from "../ui/hooks";
+import { bytes, clip, count, moment, number } from "../ui/format";
+import { useGet, useWindowEvent } from "../ui/hooks";
 import { Await, Notice } from "../ui/states";
 import { Table } from "../ui/Table";
-
-interface Database {
-  name: string;
-  id?: string;
-  created_at: string | null;
-  nodes: number;
-  relationships: number;
-  bytes: number;
-  expiry_paused?: boolean;
-}
+import { databaseNamed, startCopy } from "./copy";
 
 /** The databases as the user saw them when the form was opened, so that it replaces no newer one. */
 interface Copying {
@@ -25,15 +18,39 @@ interface Copying {
   all: Database[];
 }
 
-export function Databases({ tenant }: { tenant: Key }) {
+export function Databases({ target, onUse }: { target: Target; onUse(database: string): void }) {
+  const tenant = target.key;
   const loaded = useGet<{ databases: Database[] }>(tenant, "/databases", 10_000);
   const [copying, setCopying] = useState<Copying>();
-  function close() {
-    setCopying(undefined);
-    loaded.reload();
+  const [creating, setCreating] = useState(false);
+  const [dropping, setDropping] = useState<Database>();
+  useWindowEvent("graphchange", loaded.reload);
+
+  async function create(form: FormData) {
+    await change(tenant, "POST", "/databases", { name: String(form.get("name")).trim() });
+    dispatchEvent(new Event("graphchange"));
   }
+
+  async function drop({ name, id }: Database) {
+    try {
+      if ((await databaseNamed(tenant, name))?.id !== id)
+        throw new Error(`${name} was replaced or dropped in the meantime. Nothing was changed.`);
+      await change(tenant, "DELETE", "/databases/" + encodeURIComponent(name));
+      if (name === target.database) onUse("default");
+    } finally {
+      dispatchEvent(new Event("graphchange"));
+    }
+  }
+
   return (
-    <Card title="Databases">
+    <Card
+      title="Databases"
+      tools={
+        <Button icon={Plus} onClick={() => setCreating(true)}>
+          New database…
+        </Button>
+      }
+    >
       <Await of={loaded}>
         {({ databases }) => (
           <>
@@ -49,6 +66,7 @@ export function Databases({ tenant }: { tenant: Key }) {
                 Name: (d) => (
                   <span class="line">
                     <Text of={d.name} />
+                    {d.name === target.database && <Badge tone="accent">chosen</Badge>}
                     {d.expiry_paused && <Badge tone="warn">expiry paused</Badge>}
                   </span>
                 ),
@@ -57,16 +75,48 @@ export function Databases({ tenant }: { tenant: Key }) {
                 Storage: (d) => bytes(d.bytes),
                 Created: (d) => d.created_at && moment(d.created_at),
                 "": (source) => (
-                  <Button icon={Copy} onClick={() => setCopying({ source, all: databases })}>
-                    Copy…
-                  </Button>
+                  <span class="line">
+                    <Button disabled={source.name === target.database} onClick={() => onUse(source.name)}>
+                      Choose
+                    </Button>
+                    <Button icon={Copy} onClick={() => setCopying({ source, all: databases })}>
+                      Copy…
+                    </Button>
+                    {source.name !== "default" && (
+                      <Button icon={Trash2} onClick={() => setDropping(source)}>
+                        Drop…
+                      </Button>
+                    )}
+                  </span>
                 ),
               }}
             />
           </>
         )}
       </Await>
-      {copying && <CopyDialog tenant={tenant} {...copying} onClose={close} />}
+      {copying && <CopyDialog tenant={tenant} {...copying} onClose={() => setCopying(undefined)} />}
+      {creating && (
+        <Dialog title="New database" action="Create" onSubmit={create} onClose={() => setCreating(false)}>
+          <label class="field">
+            Name
+            <input name="name" required maxLength={63} autocomplete="off" />
+          </label>
+        </Dialog>
+      )}
+      {dropping && (
+        <Dialog
+          title={`Drop ${clip(dropping.name)}?`}
+          action="Drop"
+          danger
+          onSubmit={() => drop(dropping)}
+          onClose={() => setDropping(undefined)}
+        >
+          <Notice>
+            Its {count(dropping.nodes, "node")} and {count(dropping.relationships, "relationship")} are deleted. This cannot be
+            undone.
+          </Notice>
+        </Dialog>
+      )}
     </Card>
   );
 }
@@ -78,18 +128,13 @@ function CopyDialog({ tenant, source, all, onClose }: Copying & { tenant: Key; o
   const name = lower === "neo4j" ? "default" : lower;
   const replaced = all.find((d) => d.name === name && d !== source);
 
-  async function copy() {
-    await change(tenant, "POST", "/databases", { name, copy_of: source.name, replace: replaced?.id });
-    dispatchEvent(new Event("graphchange"));
-  }
-
   return (
     <Dialog
       title={`Copy ${clip(source.name)}`}
       action={replaced ? "Replace" : "Copy"}
       danger={!!replaced}
       disabled={replaced && agreedTo !== replaced}
-      onSubmit={copy}
+      onSubmit={() => void startCopy(tenant, source.name, name, replaced)}
       onClose={onClose}
     >
       <label class="field">

@@ -2,7 +2,7 @@ import { RefreshCw } from "lucide-preact";
 import type { Key } from "../api/http";
 import { Badge, Button, Card, Text } from "../ui/controls";
 import { moment, number } from "../ui/format";
-import { useGet } from "../ui/hooks";
+import { useGet, useWindowEvent } from "../ui/hooks";
 import { Await, Notice } from "../ui/states";
 import { Table } from "../ui/Table";
 
@@ -14,6 +14,7 @@ interface MigrationRecord {
 /** The record of migrations that a path returns, with the newest script first. */
 export function Migrations({ reader, path, database }: { reader: Key; path: string; database: string }) {
   const loaded = useGet<MigrationRecord>(reader, `${path}?database=${encodeURIComponent(database)}`);
+  useWindowEvent("graphchange", loaded.reload);
   return (
     <Card
       title={`Migrations of ${database}`}

@@ -2,7 +2,7 @@ import { RefreshCw } from "lucide-preact";
 import { rowsOf, type Target } from "../api/query";
 import { Button, Card, Text } from "../ui/controls";
 import { duration, number } from "../ui/format";
-import { useLoad } from "../ui/hooks";
+import { useLoad, useWindowEvent } from "../ui/hooks";
 import { Await } from "../ui/states";
 import { Table } from "../ui/Table";
 
@@ -21,6 +21,7 @@ const RETRIEVE = "CALL db.stats.retrieve('QUERIES') YIELD data RETURN data";
 /** The costliest queries of a database. Loading them is a query too, so they are not polled. */
 export function QueryShapes({ target }: { target: Target }) {
   const loaded = useLoad((signal) => rowsOf<[Shape]>(target, RETRIEVE, {}, signal), [target.key.id, target.database]);
+  useWindowEvent("graphchange", loaded.reload);
   return (
     <Card
       title={`Costliest queries in ${target.database}`}

@@ -27,7 +27,7 @@ function allowances({ storage, nodes, relationships, databases, period }: Usage)
   };
 }
 
-export function TenantPage({ target }: { target: Target }) {
+export function TenantPage({ target, onUse }: { target: Target; onUse(database: string): void }) {
   const tenant = target.key;
   const usage = useGet<Usage>(tenant, "/cluster/stats/self", 1500);
   return (
@@ -60,7 +60,7 @@ export function TenantPage({ target }: { target: Target }) {
           </>
         )}
       </Await>
-      <Databases tenant={tenant} />
+      <Databases target={target} onUse={onUse} />
       <QueryShapes target={target} />
       <Migrations reader={tenant} path="/migrations" database={target.database} />
       <Audit reader={tenant} />

@@ -2,6 +2,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { Button, type Children } from "./controls";
 import { useAction } from "./hooks";
 import { ProblemNotice, Progress } from "./states";
+import { follow } from "./tasks";
 
 interface Props extends Children {
   title: string;
@@ -14,20 +15,40 @@ interface Props extends Children {
   onClose(): void;
 }
 
-/** A modal form. It stays open while its action runs, and if that fails. */
+/** An action returns this if it has changed nothing, and has a question for the user. */
+export const KEEP_OPEN = Symbol();
+
+/** A modal form. It stays open while its action runs, and if that fails. Once it is closed, the action goes on as a task. */
 export function Dialog({ title, action, danger, disabled, wide, onSubmit, onClose, children }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   const { busy, problem, perform } = useAction();
   const close = () => dialog.current?.close();
-  useLayoutEffect(() => dialog.current!.showModal(), []);
+  const running = useRef<{ title: string; work: Promise<unknown> }>();
+  useLayoutEffect(() => {
+    const element = dialog.current!;
+    element.showModal();
+    // A dialog that is hidden with its page, as by Back, would go on blocking all input.
+    const observer = new ResizeObserver(() => element.offsetWidth || element.close());
+    observer.observe(element);
+    return () => {
+      observer.disconnect();
+      const left = running.current;
+      if (left)
+        follow(
+          { title: left.title },
+          left.work.then((end) => (end === KEEP_OPEN ? "Nothing was changed." : "Done.")),
+        );
+    };
+  }, []);
 
   function submit(event: SubmitEvent) {
     event.preventDefault();
     event.stopPropagation(); // to a dialog around this one
     if (!action) return;
     perform(async () => {
-      await onSubmit?.(new FormData(event.target as HTMLFormElement));
-      close();
+      const work = Promise.resolve(onSubmit?.(new FormData(event.target as HTMLFormElement)));
+      running.current = { title: title.replace(/\??$/, "."), work };
+      if ((await work.finally(() => (running.current = undefined))) !== KEEP_OPEN) close();
     });
   }
 

@@ -1,0 +1,90 @@
+package transfer
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/api/transfer/source"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// maxPresentLabels bounds the labels whose stored ids are read, each by a query.
+const maxPresentLabels = 64
+
+// Present counts the nodes of a label whose ids the database has already.
+type Present struct {
+	Label    string `json:"label"`
+	Property string `json:"property"`
+	Nodes    uint64 `json:"nodes"`
+	// Unknown says why the stored ids were not read, as with a key that may only import.
+	Unknown string `json:"unknown,omitempty"`
+}
+
+// presence compares the nodes of a dry run with the database.
+type presence struct {
+	im     *Import
+	labels []*labelPresence
+	byKey  map[mergeKey]*labelPresence
+}
+
+type labelPresence struct {
+	Present
+	stored *space // nil if Unknown is set
+}
+
+// CheckPresent is Check for a dry run, which also finds the nodes that the import would add a second time. An import that merges
+// has none.
+func (im *Import) CheckPresent(ctx context.Context) (Report, []Present, error) {
+	p := &presence{im: im, byKey: map[mergeKey]*labelPresence{}}
+	report, err := im.check(ctx, true, func(r *record.Record) { p.count(ctx, r) })
+	var present []Present
+	for _, l := range p.labels {
+		if l.Nodes > 0 || l.Unknown != "" {
+			present = append(present, l.Present)
+		}
+	}
+	return report, present, err
+}
+
+func (p *presence) count(ctx context.Context, r *record.Record) {
+	if r.Kind != record.Node || len(r.Names) == 0 {
+		return
+	}
+	id := keyOf(r)
+	if id.IsNull() {
+		return
+	}
+	l := p.byKey[mergeKey{r.Names[0], r.MergeKey}]
+	if l == nil && len(p.labels) <= maxPresentLabels {
+		l = p.add(ctx, mergeKey{strings.Clone(r.Names[0]), r.MergeKey})
+	}
+	if l == nil || l.stored == nil {
+		return
+	}
+	if _, found := l.stored.find(textOf(id)); found {
+		l.Nodes++
+	}
+}
+
+// add reads the stored ids of a label. If that fails, the import is still possible.
+func (p *presence) add(ctx context.Context, key mergeKey) *labelPresence {
+	l := &labelPresence{Present: Present{Label: key.label, Property: key.property}}
+	if len(p.labels) == maxPresentLabels {
+		l.Unknown = fmt.Sprintf("only the first %d labels are compared", maxPresentLabels)
+	} else if stored, err := p.im.lookUp(ctx, source.Lookup{Space: key.label, Label: key.label, Property: key.property}); err != nil {
+		l.Unknown = err.Error()
+	} else {
+		l.stored = stored
+	}
+	p.labels, p.byKey[key] = append(p.labels, l), l
+	return l
+}
+
+func textOf(id value.Value) string {
+	if id.Kind() == value.KindString {
+		return id.Str()
+	}
+	return spellingOf(id)
+}
