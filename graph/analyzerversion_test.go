@@ -1,20 +1,17 @@
 package graph_test
 
 import (
-	"errors"
 	"testing"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
 
-var errEarly = errors.New("not yet")
-
 // foldingDraft returns a draft with a full-text index in which only the legacy analyser finds "the".
-func foldingDraft(t *testing.T, limits graph.DraftLimits) *graph.Draft {
+func foldingDraft(t *testing.T, version int64) *graph.Draft {
 	t.Helper()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, limits)
-	x, err := d.CreateIndex(graph.IndexDefinition{
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	x, err := d.CreateIndexOfVersion(version, graph.IndexDefinition{
 		Name: "f", Kind: graph.FulltextIndex, LabelsOrTypes: []string{"D"}, Properties: []string{"t"},
 		Settings: value.NewMap([]string{"fulltext.analyzer"}, []value.Value{value.String("standard-folding")}),
 	})
@@ -26,27 +23,27 @@ func foldingDraft(t *testing.T, limits graph.DraftLimits) *graph.Draft {
 }
 
 // copyOf copies a graph as an import does.
-func copyOf(t *testing.T, source *graph.Graph, limits graph.DraftLimits) (*graph.Graph, error) {
+func copyOf(t *testing.T, source *graph.Graph) (*graph.Graph, error) {
 	t.Helper()
 	changes, err := graph.NewCopy(source, graph.DraftLimits{}).Next()
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 2, Sequence: 1}, limits)
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 2, Sequence: 1}, graph.DraftLimits{})
 	err = d.Replay(changes)
 	return d.Graph(), err
 }
 
 func TestFulltextIndex_KeepsItsAnalyzerVersion(t *testing.T) {
-	for wantHits, limits := range []graph.DraftLimits{{}, {NoNewAnalyzers: errEarly}} {
-		d := foldingDraft(t, limits)
+	for wantHits, version := range []int64{3, 0} {
+		d := foldingDraft(t, version)
 		stored := openDisk(t).database()
 		applied := everyWay(t, stored, graph.Empty(), d)
 		loaded, err := graph.Load(stored.space())
 		if err != nil {
 			t.Fatal(err)
 		}
-		copied, err := copyOf(t, loaded, graph.DraftLimits{})
+		copied, err := copyOf(t, loaded)
 		if err != nil || copied.Meta().Digest != loaded.Meta().Digest {
 			t.Fatalf("the copy differs; error %v", err)
 		}
@@ -66,28 +63,17 @@ func TestFulltextIndex_KeepsItsAnalyzerVersion(t *testing.T) {
 	}
 }
 
-func TestFulltextIndex_IsNotCopiedBelowItsLevel(t *testing.T) {
-	source := foldingDraft(t, graph.DraftLimits{}).Graph()
-	if _, err := copyOf(t, source, graph.DraftLimits{NoNewAnalyzers: errEarly}); !errors.Is(err, errEarly) {
-		t.Errorf("got the error %v, want %v", err, errEarly)
-	}
-}
-
 func TestFulltextIndex_HasTheDutchStemsOfItsVersion(t *testing.T) {
-	early := graph.DraftLimits{NoFourthAnalyzers: errEarly}
-	for wantHits, limits := range []graph.DraftLimits{early, {}} {
-		d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, limits)
-		if _, err := d.CreateIndex(graph.IndexDefinition{
+	for wantHits, version := range []int64{3, 4} {
+		d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+		if _, err := d.CreateIndexOfVersion(version, graph.IndexDefinition{
 			Name: "f", Kind: graph.FulltextIndex, LabelsOrTypes: []string{"D"}, Properties: []string{"t"},
 			Settings: value.NewMap([]string{"fulltext.analyzer"}, []value.Value{value.String("dutch")}),
 		}); err != nil {
 			t.Fatal(err)
 		}
 		mustNode(t, d, []string{"D"}, "t", "De kinderen fietsen naar huizen")
-		if _, err := copyOf(t, d.Graph(), early); errors.Is(err, errEarly) != (wantHits == 1) {
-			t.Errorf("a copy below the level, of an index with %d hits: got the error %v", wantHits, err)
-		}
-		copied, err := copyOf(t, everyWay(t, openDisk(t).database(), graph.Empty(), d), graph.DraftLimits{})
+		copied, err := copyOf(t, everyWay(t, openDisk(t).database(), graph.Empty(), d))
 		if err == nil {
 			copied, err = graph.BuildAll(copied)
 		}
@@ -102,6 +88,18 @@ func TestFulltextIndex_HasTheDutchStemsOfItsVersion(t *testing.T) {
 			if hits, err := s.Words(graph.Words{Query: query}); err != nil || len(hits) != want {
 				t.Errorf("%s: got %d hits and the error %v, want %d", query, len(hits), err, want)
 			}
+		}
+	}
+}
+
+func TestFulltextIndex_GetsTheNewestVersionThatChangesItsAnalyzer(t *testing.T) {
+	for analyzer, want := range map[string]int64{"english": 3, "dutch": 4} {
+		x, err := newDraft(t).CreateIndex(graph.IndexDefinition{
+			Kind: graph.FulltextIndex, LabelsOrTypes: []string{"D"}, Properties: []string{"t"},
+			Settings: value.NewMap([]string{"fulltext.analyzer"}, []value.Value{value.String(analyzer)}),
+		})
+		if err != nil || x.AnalyzerVersion() != want {
+			t.Errorf("%s: got version %d and the error %v, want version %d", analyzer, x.AnalyzerVersion(), err, want)
 		}
 	}
 }

@@ -80,7 +80,7 @@ func (c *Copy) copyNext(d *Draft) (more bool, err error) {
 // and index entries were checked there, and would refuse some entities here: a copy gives names other ids, which may be longer,
 // and creates an entity under indexes that came after it.
 func (d *Draft) ReplayCopy(c Changes) error {
-	d.m.copies, d.m.noCopySlack = true, d.limits.NoCopySlack
+	d.m.copies = true
 	d.copied = true
 	defer func() { d.m.copies = false }()
 	return d.Replay(c)
@@ -96,7 +96,7 @@ func (c *Copy) schema() copyPhase {
 		case len(indexes) > 0 && (len(constraints) == 0 || indexes[0].ID < constraints[0].ID):
 			x := indexes[0]
 			if next < x.ID {
-				return true, skipSchemaIDs(d, x.ID, x)
+				return true, d.raiseIDs(0, 0, x.ID)
 			}
 			if x.isRule() && d.m.g.meta.Expiry.Pause == ExpiryRuns {
 				return true, SetExpiryPause(d, PausedByCopy)
@@ -112,7 +112,7 @@ func (c *Copy) schema() copyPhase {
 				first-- // its index was created before it
 			}
 			if next < first {
-				return true, skipSchemaIDs(d, first, x.index())
+				return true, d.raiseIDs(0, 0, first)
 			}
 			if _, err := d.CreateConstraint(x); err != nil {
 				return true, err
@@ -134,7 +134,7 @@ func (c *Copy) nodes() copyPhase {
 		case !ok:
 			return false, nil
 		case uint64(id) > d.m.g.meta.NextNode+maxIDGap:
-			return true, c.skipNodeIDs(d, uint64(id))
+			return true, d.raiseIDs(uint64(id), 0, 0)
 		}
 		d.UseIDs(uint64(id), 0)
 		_, err := d.CreateNode(c.source.LabelStrings(id), c.source.NodeProperties(id))
@@ -158,7 +158,7 @@ func (c *Copy) relationships() copyPhase {
 		case !ok:
 			return false, nil
 		case uint64(id) > d.m.g.meta.NextRelationship+maxIDGap:
-			return true, c.skipRelationshipIDs(d, uint64(id))
+			return true, d.raiseIDs(0, uint64(id), 0)
 		}
 		r, _ := c.source.Relationship(id)
 		d.UseIDs(0, uint64(id))

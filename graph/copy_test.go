@@ -13,7 +13,7 @@ import (
 func TestCopy_IsEqual(t *testing.T) {
 	for seed := range uint64(60) {
 		source := randomGraph(t, seed)
-		limits := graph.DraftLimits{MaxOperations: 4 + int(seed%9), RaisesIDs: seed%3 == 0}
+		limits := graph.DraftLimits{MaxOperations: 4 + int(seed%9)}
 		target := graph.Empty()
 		c := graph.NewCopy(source, limits)
 		for piece := uint64(1); ; piece++ {
@@ -102,19 +102,17 @@ func TestCopy_FarIDs(t *testing.T) {
 		}
 	}
 	source := draft.Graph()
-	for _, raises := range []bool{false, true} {
-		c := graph.NewCopy(source, graph.DraftLimits{MaxOperations: 2, RaisesIDs: raises})
-		for {
-			changes, err := c.Next()
-			if err != nil {
-				t.Fatal(err)
-			}
-			if changes.Count == 0 {
-				break
-			}
+	c := graph.NewCopy(source, graph.DraftLimits{MaxOperations: 2})
+	for {
+		changes, err := c.Next()
+		if err != nil {
+			t.Fatal(err)
 		}
-		wantCopied(t, 0, source.Meta(), c.Made())
+		if changes.Count == 0 {
+			break
+		}
 	}
+	wantCopied(t, 0, source.Meta(), c.Made())
 }
 
 // TestCopy_TooLarge copies a node that fits into no piece.

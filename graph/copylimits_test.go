@@ -131,26 +131,17 @@ func TestCopy_TakesWhateverWasAccepted(t *testing.T) {
 	for name := range sourcesAtTheLimits {
 		t.Run(name, func(t *testing.T) {
 			source := sourceAtTheLimits(t, name)
-			for _, noLists := range []bool{false, true} {
-				if noLists && len(source.PropertyKeyNames()) > 1000 { // one by one, this takes minutes
-					continue
-				}
-				target, err := copyAll(source, graph.DraftLimits{MaxBytes: commandBytes, RaisesIDs: true, NoPropertyLists: noLists})
-				if err != nil {
-					t.Fatal(err)
-				}
-				wantCopied(t, 0, source.Meta(), target.Meta())
+			target, err := copyAll(source, graph.DraftLimits{MaxBytes: commandBytes})
+			if err != nil {
+				t.Fatal(err)
 			}
+			wantCopied(t, 0, source.Meta(), target.Meta())
 		})
 	}
 }
 
 func TestReplayCopy_AloneMayExceedARecord(t *testing.T) {
 	source := sourceAtTheLimits(t, "full records whose keys get longer ids")
-	tooOld := errors.New("the level is too low")
-	if _, err := copyAll(source, graph.DraftLimits{MaxBytes: commandBytes, NoCopySlack: tooOld}); !errors.Is(err, tooOld) {
-		t.Errorf("a copy to a cluster of earlier releases: %v", err)
-	}
 	target, err := copyAll(source, graph.DraftLimits{MaxBytes: commandBytes})
 	if err != nil {
 		t.Fatal(err)

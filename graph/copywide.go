@@ -44,14 +44,9 @@ func (c *Copy) splitProperties(entity EntityKind, id uint64, all *value.Map, req
 		}
 	}
 	for i, share := range c.splitNames(append(keys, optional...)) {
-		switch {
-		case i == 0:
+		if i == 0 {
 			first = pick(all, share)
-		case c.limits.NoPropertyLists:
-			for _, key := range share {
-				rest = append(rest, setProperties(opSetNodeProperty+byte(entity), id, pick(all, []string{key})))
-			}
-		default:
+		} else {
 			rest = append(rest, setProperties(opSetNodeProperties+byte(entity), id, pick(all, share)))
 		}
 	}

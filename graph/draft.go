@@ -26,33 +26,6 @@ type DraftLimits struct {
 	// BoundIndexWork limits the index entries that the operations change to a multiple of MaxBytes, so that they are quick
 	// to apply as one command.
 	BoundIndexWork bool
-	// NoSearch is the error for writing a vector, or creating a vector or full-text index; nil if that is possible.
-	NoSearch error
-	// NoTypedSchema is the same for creating a text, point or lookup index, or a property type constraint.
-	NoTypedSchema error
-	// NoNewAnalyzers is the same for copying a full-text index with version 2 of the analysers. While it is set, new indexes
-	// get the legacy ones.
-	NoNewAnalyzers error
-	// NoThirdAnalyzers is the same for version 3, and for the analysers that only it has. While it is set, new indexes get version 2.
-	NoThirdAnalyzers error
-	// NoFourthAnalyzers is the same for copying an index with version 4. While it is set, no new index gets that version.
-	NoFourthAnalyzers error
-	// NoLargeSchema is the same for exceeding MaxSchema.
-	NoLargeSchema error
-	// NoPartitions is the same for creating a full-text index with the setting for partitions or terms.
-	NoPartitions error
-	// NoVectorTuning is the same for creating a vector index with a type of quantization or an expansion factor.
-	NoVectorTuning error
-	// NoCopySlack is the same for a record that ReplayCopy makes larger than MaxRecordBytes.
-	NoCopySlack error
-	// NoState is the same for setting a state record.
-	NoState error
-	// NoExpiry is the same for creating an expiry rule, and for pausing expiry.
-	NoExpiry error
-	// RaisesIDs allows the operation with which a Copy skips the ids of what was deleted.
-	RaisesIDs bool
-	// NoPropertyLists forbids the operations that set several properties.
-	NoPropertyLists bool
 }
 
 // Draft is a private version on top of a base, with the operations that lead to it. Only one goroutine may use it, but
@@ -122,9 +95,6 @@ func NewDraft(base *Graph, stamp Stamp, limits DraftLimits) *Draft {
 	d.values, d.ops = r.values[:0], r.ops[:0]
 	return d
 }
-
-// CheckSearch returns an error if the draft cannot write vectors, nor create vector or full-text indexes.
-func (d *Draft) CheckSearch() error { return d.limits.NoSearch }
 
 // View returns the current version for reading. Before the first operation that is the base itself, with its stamp, at
 // no cost; afterwards it is the same as Graph.
@@ -248,8 +218,6 @@ func (d *Draft) replay(o *op, strings []string) error {
 		return d.raiseIDs(o.start, o.end, o.id)
 	case o.code == opSetExpiry:
 		return setExpiry(d, o.id, int64(o.bytes))
-	case d.limits.NoPropertyLists && (o.code == opSetNodeProperties || o.code == opSetRelationshipProperties):
-		return errNoPropertyLists
 	case o.defines():
 		return d.redefine(o, strings)
 	}
@@ -266,14 +234,6 @@ func (d *Draft) replay(o *op, strings []string) error {
 // run records and applies one operation. One that fails or changes nothing leaves no trace. strings is the number of
 // strings before the operation used any.
 func (d *Draft) run(o *op, strings int) (changed int, err error) {
-	if d.limits.NoSearch != nil && slices.ContainsFunc(o.properties, opProperty.isVector) {
-		d.table.truncate(strings)
-		return 0, d.limits.NoSearch
-	}
-	if o.code == opSetState && d.limits.NoState != nil {
-		d.table.truncate(strings)
-		return 0, d.limits.NoState
-	}
 	ops := len(d.ops)
 	d.m.interned = d.m.interned[:0]
 	d.ops = appendOp(withRoomFor(d.ops, o), o)

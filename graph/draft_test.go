@@ -173,21 +173,6 @@ func TestDraft_RefusesVectors(t *testing.T) {
 	if got, _ := free.Graph().NodeProperties(id).Lookup("v"); !value.Equivalent(got, value.VectorOf(v)) {
 		t.Errorf("the property is %s, want the vector", value.AppendJSON(nil, got))
 	}
-	early := errors.New("too early")
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{NoSearch: early})
-	id = mustNode(t, d, nil, "a", 1)
-	before := d.Bytes()
-	for name, write := range map[string]func() error{
-		"create": func() error { _, err := d.CreateNode([]string{"L"}, properties("v", value.VectorOf(v))); return err },
-		"set":    func() error { _, err := d.SetNodeProperty(id, "v", value.VectorOf(v)); return err },
-	} {
-		if err := write(); !errors.Is(err, early) || d.Bytes() != before {
-			t.Errorf("%s: error %v and %d bytes, want the draft's error and %d bytes", name, err, d.Bytes(), before)
-		}
-	}
-	if err := d.Replay(free.Changes()); !errors.Is(err, early) {
-		t.Errorf("a replay of changes with a vector: error %v, want the draft's", err)
-	}
 }
 
 // TestDraft_RefusesInvalidUTF8: names and values with invalid UTF-8 are refused and leave nothing behind.

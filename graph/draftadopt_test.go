@@ -66,13 +66,6 @@ func TestContinue_KeepsTheLimitsOfTheCommit(t *testing.T) {
 	}
 }
 
-func TestReplay_RefusesPropertyListsBelowTheirLevel(t *testing.T) {
-	limited := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1}, graph.DraftLimits{NoPropertyLists: true})
-	if limited.Replay(propertyListsDraft(t).Changes()) == nil {
-		t.Error("the operation was replayed")
-	}
-}
-
 func TestTrySetProperties_ReadsWhatItWrites(t *testing.T) {
 	base := propertyListsDraft(t).Graph()
 	transaction := graph.NewDraft(base, base.Stamp(), graph.DraftLimits{})

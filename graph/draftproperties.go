@@ -3,7 +3,6 @@ package graph
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"slices"
 	"strings"
 
@@ -16,16 +15,13 @@ type PropertyWrite struct {
 	Value value.Value
 }
 
-// errNoPropertyLists is the error for replaying an operation that DraftLimits.NoPropertyLists forbids.
-var errNoPropertyLists = errors.New("setting several properties at once needs a higher feature level: run `nexus upgrade finalize` on the target")
-
 // TrySetProperties does several writes to a node or relationship, in their order, with one operation. count is the number of writes
 // that have set a value or removed one.
 //
 // If the entity, a value, a constraint or a limit does not allow that, done is false and nothing was written. The caller then sets
 // the properties one by one, which also tells it the write that fails. The only error is that of handing out a part.
 func (d *Draft) TrySetProperties(entity EntityKind, id uint64, writes []PropertyWrite) (count int, done bool, err error) {
-	if d.limits.NoPropertyLists || !d.m.g.hasEntity(entity, id) {
+	if !d.m.g.hasEntity(entity, id) {
 		return 0, false, nil
 	}
 	strings := len(d.table.strings)

@@ -1,7 +1,6 @@
 package graph
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/hivellm/nexus/graph/fulltext"
@@ -11,10 +10,9 @@ import (
 // name and state. The storage size of the entries is computed now; the entries themselves are built later (Build).
 func (d *Draft) CreateIndex(definition IndexDefinition) (IndexDefinition, error) {
 	definition.analyzerVersion = 0
-	if definition.Kind == FulltextIndex && d.limits.NoNewAnalyzers == nil {
-		if definition.analyzerVersion = analyzerVersion; d.limits.NoThirdAnalyzers != nil {
-			definition.analyzerVersion = 2
-		} else if d.limits.NoFourthAnalyzers == nil && fulltext.ChangesInVersion4(wordOf(definition.Settings, settingAnalyzer)) {
+	if definition.Kind == FulltextIndex {
+		definition.analyzerVersion = analyzerVersion
+		if fulltext.ChangesInVersion4(wordOf(definition.Settings, settingAnalyzer)) {
 			definition.analyzerVersion = 4
 		}
 	}
@@ -23,27 +21,8 @@ func (d *Draft) CreateIndex(definition IndexDefinition) (IndexDefinition, error)
 
 // copyIndex is CreateIndex with the version of the analysers that the definition has.
 func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
-	if definition.analyzerVersion > 0 && d.limits.NoNewAnalyzers != nil {
-		return IndexDefinition{}, d.limits.NoNewAnalyzers
-	}
 	if err := definition.settle(); err != nil {
 		return IndexDefinition{}, err
-	}
-	if definition.Kind == FulltextIndex && d.limits.NoThirdAnalyzers != nil &&
-		(definition.analyzerVersion > 2 || fulltext.NeedsVersion3(wordOf(definition.Settings, settingAnalyzer))) {
-		return IndexDefinition{}, d.limits.NoThirdAnalyzers
-	}
-	if definition.analyzerVersion > 3 && d.limits.NoFourthAnalyzers != nil {
-		return IndexDefinition{}, d.limits.NoFourthAnalyzers
-	}
-	if d.limits.NoPartitions != nil && (definition.enables(settingPartitioned) || definition.enables(settingTerms)) {
-		return IndexDefinition{}, d.limits.NoPartitions
-	}
-	if d.limits.NoVectorTuning != nil && definition.hasVectorTuning() {
-		return IndexDefinition{}, d.limits.NoVectorTuning
-	}
-	if d.limits.NoExpiry != nil && definition.isRule() {
-		return IndexDefinition{}, d.limits.NoExpiry
 	}
 	if definition.Name == "" {
 		definition.Name = generatedName(indexWords[definition.Kind], definition.Entity, definition.LabelsOrTypes, definition.Properties)
@@ -51,7 +30,7 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 	if err := checkNameBytes(definition.Name, definition.LabelsOrTypes, definition.Properties); err != nil {
 		return IndexDefinition{}, err
 	}
-	if err := cmp.Or(d.m.g.readExisting(d.m.g.checkIndex(&definition)), d.checkSchemaLevel()); err != nil {
+	if err := d.m.g.readExisting(d.m.g.checkIndex(&definition)); err != nil {
 		return IndexDefinition{}, err
 	}
 	create := createUnbuilt
@@ -87,16 +66,13 @@ func createUnbuilt(d *Draft, definition *IndexDefinition) error {
 // constraint, the error is a *UniqueViolation that names the first pair, or a *MissingPropertyError that names the
 // first entity without a property.
 func (d *Draft) CreateConstraint(definition ConstraintDefinition) (ConstraintDefinition, error) {
-	if definition.Kind == Typed && d.limits.NoTypedSchema != nil {
-		return ConstraintDefinition{}, d.limits.NoTypedSchema
-	}
 	if definition.Name == "" {
 		definition.Name = generatedName(constraintWords[definition.Kind], definition.Entity, []string{definition.LabelOrType}, definition.Properties)
 	}
 	if err := checkNameBytes(definition.Name, []string{definition.LabelOrType}, definition.Properties); err != nil {
 		return ConstraintDefinition{}, err
 	}
-	if err := cmp.Or(d.m.g.readExisting(d.m.g.checkConstraint(&definition)), d.checkSchemaLevel()); err != nil {
+	if err := d.m.g.readExisting(d.m.g.checkConstraint(&definition)); err != nil {
 		return ConstraintDefinition{}, err
 	}
 	d.m.locking.lockConstrained(definition.Entity, definition.LabelOrType) // before the check, which a holder may be about to satisfy
@@ -121,14 +97,6 @@ func (d *Draft) CreateConstraint(definition ConstraintDefinition) (ConstraintDef
 		d.m.cost.built(built.builtBytes())
 	}
 	return *s.constraint(definition.Name), nil
-}
-
-// checkSchemaLevel refuses another index or constraint if an earlier release could not apply it.
-func (d *Draft) checkSchemaLevel() error {
-	if s := &d.m.g.schema; s.len()+len(s.defined().constraints) >= MaxSchema-1 {
-		return d.limits.NoLargeSchema
-	}
-	return nil
 }
 
 // checkNameBytes checks the length of the names in a definition. Apply does not check it, because everything in the log
@@ -170,12 +138,6 @@ func (x *Index) storageBytes() uint64 {
 func (d *Draft) defineIndex(x *IndexDefinition, bytes uint64) error {
 	if x.Kind == RangeIndex && !x.isRule() {
 		return d.define(opCreateIndex, &ConstraintDefinition{}, x, bytes)
-	}
-	if x.Kind > FulltextIndex && d.limits.NoTypedSchema != nil {
-		return d.limits.NoTypedSchema
-	}
-	if err := d.CheckSearch(); err != nil {
-		return err
 	}
 	strings := len(d.table.strings)
 	o := d.begin(opCreateSearch, 0)

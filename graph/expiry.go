@@ -172,9 +172,6 @@ func NoteExpiry(d *Draft) error {
 }
 
 func setExpiry(d *Draft, pauseNumber uint64, dueMs int64) error {
-	if d.limits.NoExpiry != nil {
-		return d.limits.NoExpiry
-	}
 	o := d.begin(opSetExpiry, pauseNumber)
 	o.bytes = uint64(dueMs)
 	_, err := d.run(o, len(d.table.strings))

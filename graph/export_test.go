@@ -76,3 +76,12 @@ func EmptyFrom(first uint64) *Graph {
 }
 
 func (d *Draft) CanAdopt(f *Frozen) bool { return d.canAdopt(f) }
+
+// CreateIndexOfVersion creates a full-text index with a version of the analysers that stored data may have.
+func (d *Draft) CreateIndexOfVersion(version int64, x IndexDefinition) (IndexDefinition, error) {
+	x.analyzerVersion = version
+	return d.copyIndex(x)
+}
+
+// AnalyzerVersion returns the version of a full-text index's analyser.
+func (d *IndexDefinition) AnalyzerVersion() int64 { return d.analyzerVersion }

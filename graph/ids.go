@@ -94,5 +94,4 @@ const (
 	MaxRecordBytes   = 2 << 20
 	MaxNames         = 65_536
 	MaxNameBytes     = 16 << 10
-	MaxSchema        = 1_000 // indexes and constraints together, with DraftLimits.NoLargeSchema
 )

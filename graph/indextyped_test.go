@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 )
 
-// createTyped creates what needs feature level 7, and returns the error of each.
+// createTyped creates a text, a point and a lookup index and a type constraint, and returns the error of each.
 func createTyped(d *graph.Draft) (errs []error) {
 	for _, x := range []graph.IndexDefinition{
 		{Name: "texts", Kind: graph.TextIndex, LabelsOrTypes: []string{"P"}, Properties: []string{"x"}},
@@ -22,16 +22,6 @@ func createTyped(d *graph.Draft) (errs []error) {
 		Kind: graph.Typed, LabelOrType: "P", Properties: []string{"x"}, PropertyType: graph.ParsePropertyType("STRING | INTEGER | LIST<POINT NOT NULL>"),
 	})
 	return append(errs, err)
-}
-
-func TestTypedSchema_WaitsForItsLevel(t *testing.T) {
-	early := errors.New("not yet")
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{NoTypedSchema: early})
-	for i, err := range createTyped(d) {
-		if !errors.Is(err, early) || d.Changes().Count > 0 {
-			t.Errorf("definition %d: got the error %v and %d operations", i, err, d.Changes().Count)
-		}
-	}
 }
 
 func TestTypedSchema_IsAppliedAndLoaded(t *testing.T) {

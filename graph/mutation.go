@@ -1,7 +1,6 @@
 package graph
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -16,24 +15,23 @@ import (
 // changed ten times is hashed only twice.
 type mutation struct {
 	entities
-	digests     digester
-	touched     touchedIDs
-	log         *touchedLog  // everything touched, for Output; nil in drafts
-	decides     bool         // a draft, which decides about constraints; for the log they are already decided
-	copies      bool         // a draft that repeats what another database has accepted
-	noCopySlack error        // DraftLimits.NoCopySlack, while it copies
-	pause       func() error // called regularly while many entities are visited; may be nil
-	progress    *progress    // counts the entities visited for an index; may be nil
-	incomplete  incomplete   // entities that may lack a required property
-	cost        indexCost    // of a draft
-	replay      replayWork   // of a journal
-	locking     locking      // of a draft
-	suspects    suspects     // of a draft
-	interned    []nameID     // by the current operation
-	written     []property   // by the current operation, if it only sets properties
-	unlinked    []nodeEnd    // wait for link
-	linker      *linker      // lends unlinked its memory, once it has more than one relationship
-	peeked      bool         // the version has been handed out as it is, so nothing may wait
+	digests    digester
+	touched    touchedIDs
+	log        *touchedLog  // everything touched, for Output; nil in drafts
+	decides    bool         // a draft, which decides about constraints; for the log they are already decided
+	copies     bool         // a draft that repeats what another database has accepted
+	pause      func() error // called regularly while many entities are visited; may be nil
+	progress   *progress    // counts the entities visited for an index; may be nil
+	incomplete incomplete   // entities that may lack a required property
+	cost       indexCost    // of a draft
+	replay     replayWork   // of a journal
+	locking    locking      // of a draft
+	suspects   suspects     // of a draft
+	interned   []nameID     // by the current operation
+	written    []property   // by the current operation, if it only sets properties
+	unlinked   []nodeEnd    // wait for link
+	linker     *linker      // lends unlinked its memory, once it has more than one relationship
+	peeked     bool         // the version has been handed out as it is, so nothing may wait
 
 	labels             []Label    // scratch
 	resolved           []Label    // scratch of apply
@@ -359,7 +357,7 @@ func (m *mutation) checkRecordSize(n int) error {
 	if n <= MaxRecordBytes || m.decides && !m.copies {
 		return checkRecordSize(n, MaxRecordBytes)
 	}
-	return cmp.Or(checkRecordSize(n, maxStoredRecordBytes), m.noCopySlack)
+	return checkRecordSize(n, maxStoredRecordBytes)
 }
 
 // checkNewID checks whether an id may be used for a new entity.

@@ -79,8 +79,6 @@ type opProperty struct {
 	value []byte
 }
 
-func (p opProperty) isVector() bool { return value.IsEncodedVector(p.value) }
-
 // opReader decodes untrusted operations.
 type opReader struct {
 	frame   frameReader

@@ -180,11 +180,6 @@ func (d *IndexDefinition) settle() error {
 // noQuantizer is the type of quantization that switches it off.
 const noQuantizer = "NONE"
 
-// hasVectorTuning reports whether an index has a setting that DraftLimits.NoVectorTuning forbids.
-func (d *IndexDefinition) hasVectorTuning() bool {
-	return !settingOf(d.Settings, settingQuantizer).IsNull() || !settingOf(d.Settings, settingExpansion).IsNull()
-}
-
 // The version of a full-text index's analyser is stored after its settings. Users neither see nor give it. Only the analysers that
 // version 4 changes get that version.
 const (

@@ -1,7 +1,6 @@
 package graph_test
 
 import (
-	"errors"
 	"strings"
 	"testing"
 
@@ -10,13 +9,13 @@ import (
 )
 
 // vectorIndexWith creates a vector index with settings in JSON, whose names lack "vector.".
-func vectorIndexWith(t *testing.T, limits graph.DraftLimits, settings string) (*graph.Draft, graph.IndexDefinition, error) {
+func vectorIndexWith(t *testing.T, settings string) (*graph.Draft, graph.IndexDefinition, error) {
 	t.Helper()
 	given, err := value.FromJSON([]byte(strings.NewReplacer(`{"`, `{"vector.`, `,"`, `,"vector.`).Replace(settings)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, limits)
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	x, err := d.CreateIndex(graph.IndexDefinition{Kind: graph.VectorIndex, LabelsOrTypes: []string{"D"}, Properties: []string{"v"}, Settings: given.Map()})
 	return d, x, err
 }
@@ -33,7 +32,7 @@ func TestVectorIndex_ChecksItsTuning(t *testing.T) {
 		`{"default_search_expansion_factor":0.5}`:                     "a number from 1 to 10000",
 		`{"default_search_expansion_factor":"2"}`:                     "a number from 1 to 10000",
 	} {
-		_, x, err := vectorIndexWith(t, graph.DraftLimits{}, settings)
+		_, x, err := vectorIndexWith(t, settings)
 		got := string(value.AppendJSON(nil, value.MapOf(x.Settings)))
 		if err != nil {
 			got = err.Error()
@@ -44,22 +43,15 @@ func TestVectorIndex_ChecksItsTuning(t *testing.T) {
 	}
 }
 
-func TestVectorIndex_HasNoTuningBelowItsLevel(t *testing.T) {
-	early := graph.DraftLimits{NoVectorTuning: errEarly}
-	if _, _, err := vectorIndexWith(t, early, `{"quantization.enabled":false,"quantization.type":null}`); err != nil {
-		t.Error(err)
-	}
+func TestVectorIndex_KeepsItsTuning(t *testing.T) {
 	for _, settings := range []string{`{"quantization.type":"none"}`, `{"default_search_expansion_factor":2}`} {
-		if _, _, err := vectorIndexWith(t, early, settings); !errors.Is(err, errEarly) {
-			t.Errorf("%s: got the error %v, want %v", settings, err, errEarly)
-		}
-		d, _, err := vectorIndexWith(t, graph.DraftLimits{}, settings)
+		d, _, err := vectorIndexWith(t, settings)
 		if err != nil {
 			t.Fatal(err)
 		}
 		everyWay(t, openDisk(t).database(), graph.Empty(), d)
-		if _, err := copyOf(t, d.Graph(), early); !errors.Is(err, errEarly) {
-			t.Errorf("a copy with %s: got the error %v, want %v", settings, err, errEarly)
+		if copied, err := copyOf(t, d.Graph()); err != nil || copied.Meta().Digest != d.Graph().Meta().Digest {
+			t.Errorf("a copy with %s differs; error %v", settings, err)
 		}
 	}
 }

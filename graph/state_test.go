@@ -72,16 +72,12 @@ func TestState_IsTheSameInMemoryOnDiskAndInACopy(t *testing.T) {
 	}
 }
 
-func TestState_HasAFrozenDigestABoundAndALevel(t *testing.T) {
+func TestState_HasAFrozenDigestAndABound(t *testing.T) {
 	if got := (State{}).With("name", "text").Digest().String(); got != "97a0a815353cd62ad99e92f6832daf15" {
 		t.Errorf("got the digest %s", got)
 	}
 	d := NewDraft(Empty(), Stamp{Sequence: 1}, DraftLimits{})
 	if err := SetState(d, "a", strings.Repeat("x", MaxStateBytes)); !errors.As(err, new(*LimitError)) || !d.Empty() {
 		t.Errorf("beyond the bound: got %v", err)
-	}
-	tooLow := errors.New("too low")
-	if err := errors.Join(SetState(d, "a", "1"), NewDraft(Empty(), Stamp{Sequence: 1}, DraftLimits{NoState: tooLow}).Replay(d.Changes())); !errors.Is(err, tooLow) {
-		t.Errorf("below the level: got %v", err)
 	}
 }

@@ -116,8 +116,7 @@ func (l *lane) base() (fsm.Pinned, error) {
 // parts.
 func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *largeWrite) {
 	stamp := l.nextStamp(on.Stamp())
-	limits := l.set.config.Machine.Features().Gates()
-	limits.MaxOperations, limits.MaxBytes = MaxOperations, MaxCommandBytes
+	limits := graph.DraftLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes}
 	if inParts := l.set.config.Machine.Features().Can(anyPart); !first || !inParts {
 		limits.BoundIndexWork = inParts // a job that hits this bound is executed again as the first job of a batch
 		limits.MaxIndexBytes = graph.MaxEntityIndexBytes

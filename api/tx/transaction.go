@@ -59,8 +59,6 @@ type Spec struct {
 	GiveBack func(unused [2]graph.Block)
 	// InParts means that a commit may be larger than one command.
 	InParts bool
-	// Gates says what its draft may not write at the cluster's feature level. The sizes in it are ignored.
-	Gates graph.DraftLimits
 	// Now is when the transaction began, for Cypher's transaction clock.
 	Now time.Time
 	// Locks, if not nil, is the table in which its statements take locks. Newest then returns the applied version of the database,
@@ -141,9 +139,7 @@ func New(s Spec) *Transaction {
 		t.release = func() {}
 	}
 	if !s.ReadOnly {
-		limits := s.Gates
-		limits.MaxOperations, limits.MaxBytes = lane.MaxOperations, lane.MaxCommandBytes
-		limits.MaxIndexBytes = MaxTenantBytes
+		limits := graph.DraftLimits{MaxOperations: lane.MaxOperations, MaxBytes: lane.MaxCommandBytes, MaxIndexBytes: MaxTenantBytes}
 		if s.InParts { // limited by its memory alone
 			limits.MaxOperations, limits.MaxBytes = math.MaxInt, MaxTenantBytes
 			limits.MaxOperationBytes = lane.MaxCommandBytes

@@ -61,9 +61,8 @@ func TestSeek_PrefersAUniqueIndex(t *testing.T) {
 	g := write(t, graph.Empty(), nil, "CREATE INDEX FOR (n:K) ON (n.batch)", "CREATE CONSTRAINT FOR (n:K) REQUIRE n.uid IS UNIQUE",
 		"UNWIND range(1, 4200) AS i CREATE (:K {uid: i, batch: CASE WHEN i < 100 THEN 0 ELSE i END})")
 	const text = "MATCH (n:K {batch: 0, uid: 7}) RETURN n"
-	now, before := profiledHits(t, g, text, nil), profiledHits(t, g, text, &plan.Basis{Rules: plan.AllRules, Level19: true})
-	if now > 10 || before < 100 {
-		t.Errorf("%d hits, and %d at level 19, whose plans must stay", now, before)
+	if hits := profiledHits(t, g, text, nil); hits > 10 {
+		t.Errorf("%d hits, want at most 10", hits)
 	}
 }
 
@@ -87,9 +86,6 @@ func TestSearch_BeginsWithTheCheaperOfFilterAndIndex(t *testing.T) {
 		if hits := profiledHits(t, g, text+" RETURN count(*)", nil); hits > most {
 			t.Errorf("%s: %d hits, want at most %d", text, hits, most)
 		}
-	}
-	if hits := profiledHits(t, g, call+"node.owner = 290 RETURN 1", &plan.Basis{Rules: plan.AllRules, Level19: true}); hits < 2000 {
-		t.Errorf("%d hits at level 19, which must search as earlier releases do", hits)
 	}
 }
 

@@ -48,7 +48,7 @@ func hitsOf(root *plan.Node) (hits uint64) {
 	return hits + root.Hits
 }
 
-// The plans of level 20 must stay as they are, so they still take more hits.
+// The plans of the written order, without index ranges, give the same rows, and take more hits.
 func TestSpellings_CostWhatTheyMust(t *testing.T) {
 	g := shop(t)
 	const placed, newest = "MATCH (c:Customer)-[r:PLACED]->(s:Sale) ", " ORDER BY s.day DESC, s.id LIMIT 10"
@@ -109,9 +109,9 @@ func TestSpellings_CostWhatTheyMust(t *testing.T) {
 		for _, text := range texts {
 			q := mustPrepare(t, "PROFILE "+text)
 			got, now := readFor(t, g, q, value.Int(7), nil)
-			want, before := readFor(t, g, q, value.Int(7), &plan.Basis{Rules: plan.AllRules, Level20: true})
+			want, before := readFor(t, g, q, value.Int(7), &plan.Basis{Rules: plan.WrittenOrderRules &^ plan.RuleIndexRange})
 			if !slices.Equal(got, want) || hitsOf(now.Plan) > most || hitsOf(before.Plan) <= most {
-				t.Errorf("%s\ngives %v after %d hits, want %v after at most %d; level 20 takes %d\n%s", text, got, hitsOf(now.Plan), want, most, hitsOf(before.Plan), now.Profile)
+				t.Errorf("%s\ngives %v after %d hits, want %v after at most %d; the written order takes %d\n%s", text, got, hitsOf(now.Plan), want, most, hitsOf(before.Plan), now.Profile)
 			}
 		}
 	}

@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
-	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/graph/cypher/internal/literals"
 	"github.com/hivellm/nexus/graph/cypher/parse"
@@ -21,8 +19,6 @@ type instance struct {
 	values   *literals.Taken
 	// parameters are those of the text.
 	parameters []string
-	// written binds the text itself.
-	written func() (*bind.Query, error)
 }
 
 // prepareNew prepares a text that is not cached, as an instance of a cached template if it can be one.
@@ -47,13 +43,6 @@ func (c *Cache) prepareNew(d Dialect, text string) (*Query, error) {
 	}
 	return &Query{bound: template.bound, steps: template.steps, instance: &instance{
 		text: text, template: template, values: values, parameters: slices.DeleteFunc(slices.Clone(template.Parameters()), literals.IsName),
-		written: sync.OnceValues(func() (*bind.Query, error) {
-			q, err := PrepareIn(d, text)
-			if err != nil {
-				return nil, err
-			}
-			return q.bound, nil
-		}),
 	}}, nil
 }
 
@@ -62,16 +51,9 @@ func (q *Query) showsText() bool {
 	return q.bound.Projections || q.bound.LoadsFiles || q.bound.InTransactions || q.bound.Defines || q.bound.ReadsSchema
 }
 
-// runInstance runs the template with the query's values. The plans of earlier releases are those of the text itself.
+// runInstance runs the template with the query's values.
 func runInstance(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, in exec.Inputs, sink Sink) (Summary, error) {
 	i := q.instance
-	if in.Basis != nil && in.Basis.Earlier() {
-		written, err := i.written()
-		if err != nil {
-			return Summary{}, err
-		}
-		return runBound(ctx, q, written, g, d, in, sink)
-	}
 	in.Parameters = i.values.Beside(in.Parameters, i.parameters)
 	summary, err := runBound(ctx, i.template, i.template.bound, g, d, in, sink)
 	if failed, ok := errors.AsType[*Error](err); ok && failed.Line > 0 {

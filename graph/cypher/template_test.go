@@ -8,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -46,19 +45,17 @@ func TestCache_SharesPlansAmongLiterals(t *testing.T) {
 			cache := cypher.NewCache(1 << 30)
 			for _, v := range values {
 				text := strings.ReplaceAll(text, "#", v)
-				for _, basis := range []*plan.Basis{nil, {Rules: plan.AllRules, Level21: true}} {
-					answer := func(q *cypher.Query, err error) []any {
-						var rows printedRows
-						var summary cypher.Summary
-						if err == nil {
-							draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
-							summary, err = cypher.Write(t.Context(), q, draft, cypher.Options{Parameters: parameters, WarnOfUnknownNames: true, Basis: basis}, &rows)
-						}
-						return []any{rows.String(), summary, err}
+				answer := func(q *cypher.Query, err error) []any {
+					var rows printedRows
+					var summary cypher.Summary
+					if err == nil {
+						draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+						summary, err = cypher.Write(t.Context(), q, draft, cypher.Options{Parameters: parameters, WarnOfUnknownNames: true}, &rows)
 					}
-					if got, want := answer(cache.PrepareIn(dialect, text)), answer(cypher.PrepareIn(dialect, text)); !reflect.DeepEqual(got, want) {
-						t.Errorf("%s: got %v, want %v", text, got, want)
-					}
+					return []any{rows.String(), summary, err}
+				}
+				if got, want := answer(cache.PrepareIn(dialect, text)), answer(cypher.PrepareIn(dialect, text)); !reflect.DeepEqual(got, want) {
+					t.Errorf("%s: got %v, want %v", text, got, want)
 				}
 			}
 			if (cache.Len() == len(values)+1) != shared || cache.Len() > len(values)+1 {

@@ -35,11 +35,6 @@ var newLanguages = []analyzerEntry{
 	stemmed("irish", "Irish", ga.StopName, stemmer(irish.Stem)),
 }
 
-// NeedsVersion3 reports whether earlier versions lack an analyser.
-func NeedsVersion3(name string) bool {
-	return slices.ContainsFunc(newLanguages, func(e analyzerEntry) bool { return e.name == name })
-}
-
 // stemmed returns the analyser of a language for which the library has stop words and a stemmer.
 func stemmed(name, title, stopWords string, stem analysis.TokenFilter) analyzerEntry {
 	return analyzerEntry{name, sync.OnceValue(func() *analyzer {

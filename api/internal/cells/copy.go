@@ -144,10 +144,7 @@ func (a *attempt) copyDatabase(ctx context.Context, i int) error {
 	}
 	defer pinned.Release()
 	a.sent[i] = pinned.Graph.Meta()
-	pieces := graph.NewCopy(pinned.Graph, graph.DraftLimits{
-		MaxOperations: pieceOperations, MaxBytes: pieceBytes,
-		RaisesIDs: a.Machine.Features().RaisesIDs(), NoPropertyLists: !a.Machine.Features().SetsPropertyLists(),
-	})
+	pieces := graph.NewCopy(pinned.Graph, graph.DraftLimits{MaxOperations: pieceOperations, MaxBytes: pieceBytes})
 	for {
 		began, before := time.Now(), pieces.Made()
 		changes, err := pieces.Next()

@@ -16,7 +16,7 @@ func Applied(on *graph.Graph, before, after graph.Digest, changes ...graph.Chang
 	if meta.Digest != after || before != after {
 		return meta.Digest == after
 	}
-	trial := graph.NewDraft(on, meta.Stamp, graph.DraftLimits{MaxOperations: math.MaxInt, MaxBytes: math.MaxInt, RaisesIDs: true})
+	trial := graph.NewDraft(on, meta.Stamp, graph.DraftLimits{MaxOperations: math.MaxInt, MaxBytes: math.MaxInt})
 	for _, c := range changes {
 		if trial.ReplayCopy(c) != nil {
 			return false // the caller gets the error when it applies the piece

@@ -197,7 +197,7 @@ func (c *copying) discard(ctx context.Context) {
 // fill writes all pieces, and returns the version of the target that has the source's digest. It waits for the target's indexes, so that
 // the first queries after the swap do not have to.
 func (c *copying) fill(ctx context.Context) (graph.Stamp, error) {
-	pieces := graph.NewCopy(c.source, graph.DraftLimits{MaxOperations: pieceOperations, MaxBytes: lane.MaxCommandBytes, RaisesIDs: true})
+	pieces := graph.NewCopy(c.source, graph.DraftLimits{MaxOperations: pieceOperations, MaxBytes: lane.MaxCommandBytes})
 	for more := true; more; {
 		err := c.lease.check(false)
 		if err != nil {

@@ -152,7 +152,7 @@ func (h *host) replayReads(ctx context.Context, transaction *tx.Transaction, fir
 				Principal: first.request.Principal, Query: read.Query, Parameters: parameters, Format: read.Format,
 				Load: first.request.Load, RequestID: first.request.RequestID, TraceID: first.request.TraceID,
 			},
-			Forwarded: first.request.Forwarded, Repeated: true, Now: time.Unix(0, read.AtNs), Basis: h.commonBasis(*cmp.Or(read.Basis, writtenOrder)),
+			Forwarded: first.request.Forwarded, Repeated: true, Now: time.Unix(0, read.AtNs), Basis: cmp.Or(read.Basis, allRules),
 		}, replayed)
 		if errors.As(err, new(*cypher.Error)) || err == nil && !replayed.same() {
 			err = errReadChanged

@@ -12,7 +12,6 @@ import (
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/tx"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
@@ -46,18 +45,8 @@ type Read struct {
 	Basis *cypher.PlanBasis `msgpack:"-"`
 }
 
-// writtenOrder reproduces the plans of releases before command.LevelAnalyzers, which neither send nor accept a basis.
-var writtenOrder = &cypher.PlanBasis{Rules: plan.WrittenOrderRules, Level14: true}
-
-// commonBasis returns a basis from which every node of the cluster makes the same plan.
-func (h *host) commonBasis(basis cypher.PlanBasis) *cypher.PlanBasis {
-	basis.Level14 = basis.Level14 || h.machine.FeatureLevel() < command.LevelProbes
-	basis.Level19 = h.machine.FeatureLevel() < command.LevelLargeBatches
-	basis.Level20 = h.machine.FeatureLevel() < command.LevelPlans
-	basis.Level21 = h.machine.FeatureLevel() < command.LevelDegrees
-	basis.Level22 = h.machine.FeatureLevel() < command.LevelGuardedSeeks
-	return &basis
-}
+// allRules is the basis of a read that has no plan yet, or needs none.
+var allRules = &cypher.PlanBasis{Rules: plan.AllRules}
 
 // errMoveToLeader means that this node cannot serve a read now, and has sent nothing to the client.
 var errMoveToLeader = errors.New("this node cannot serve the read")
@@ -83,12 +72,8 @@ func (t *HeldTx) read(ctx context.Context, request statement.Input, sink stateme
 		defer t.endReading()
 	}
 	recorded := !t.spec.ReadOnly && !t.readCommitted && t.outdated == nil
-	switch {
-	case !recorded:
-	case h.machine.FeatureLevel() < command.LevelAnalyzers:
-		request.Basis = writtenOrder
-	default:
-		request.Basis = h.commonBasis(cypher.PlanBasis{Rules: plan.AllRules})
+	if recorded {
+		request.Basis = allRules
 	}
 	ctx, r, err := h.preparer.Prepare(ctx, request)
 	if err != nil {
@@ -138,7 +123,7 @@ func (h *readPhase) record(r *statement.Run, result *readResult) {
 	h.bytes += readBytes(r.Input)
 	h.reads = append(h.reads, Read{
 		Query: r.Input.Query, Parameters: relay.EncodeParameters(r.Input.Parameters), Format: r.Input.Format,
-		AtNs: r.Options.Now.UnixNano(), Rows: result.Rows, Hash: result.Sum(), Cut: result.Truncated, Basis: cmp.Or(result.basis, writtenOrder),
+		AtNs: r.Options.Now.UnixNano(), Rows: result.Rows, Hash: result.Sum(), Cut: result.Truncated, Basis: cmp.Or(result.basis, allRules),
 	})
 }
 

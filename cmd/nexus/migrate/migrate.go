@@ -8,8 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/api/lane"
-	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 )
 
@@ -21,8 +19,7 @@ type State struct {
 	Bytes         uint64 `json:"bytes"`
 }
 
-// Target is the database to fill. If it has a method FeatureLevel(context.Context) (uint32, error), pieces may use what a cluster of
-// that level can apply.
+// Target is the database to fill.
 type Target interface {
 	// Send applies a piece and returns the state after it; nil only returns the state. Sending an applied piece again
 	// has no effect.
@@ -75,21 +72,14 @@ func Check(ctx context.Context, source *graph.Graph, digest string, usedSchemaID
 		}
 		return nil
 	}
-	_, _, err := remainder(ctx, source, digest, command.FeatureLevel)
+	_, _, err := remainder(ctx, source, digest)
 	return err
 }
 
-// remainder returns a copy without the pieces that lead to a digest, and their number, for a target of a feature level. A copy that
-// began without raising ids, and so has other pieces, is continued that way.
-func remainder(ctx context.Context, source *graph.Graph, digest string, level uint32) (*graph.Copy, int, error) {
-	raisesIDs := level >= command.LevelRaiseIDs
-	pieces := graph.NewCopy(source, graph.DraftLimits{
-		MaxOperations: lane.MaxOperations, MaxBytes: lane.MaxCommandBytes, RaisesIDs: raisesIDs, NoPropertyLists: level < command.LevelLargeBatches,
-	})
+// remainder returns a copy without the pieces that lead to a digest, and their number.
+func remainder(ctx context.Context, source *graph.Graph, digest string) (*graph.Copy, int, error) {
+	pieces := graph.NewCopy(source, graph.DraftLimits{MaxOperations: lane.MaxOperations, MaxBytes: lane.MaxCommandBytes})
 	skipped, err := skip(ctx, pieces, digest)
-	if raisesIDs && errors.Is(err, ErrDiffers) {
-		return remainder(ctx, source, digest, command.LevelFirst)
-	}
 	return pieces, skipped, err
 }
 
@@ -97,26 +87,15 @@ func remainder(ctx context.Context, source *graph.Graph, digest string, level ui
 // Errors: [ErrDiffers], the target's own, the context's.
 func Database(ctx context.Context, source *graph.Graph, target Target, progress Progress) (Report, error) {
 	report := Report{Source: source.Meta()}
-	var level uint32
 	err := Retry(ctx, func() (err error) {
-		if cluster, ok := target.(interface {
-			FeatureLevel(context.Context) (uint32, error)
-		}); ok {
-			if level, err = cluster.FeatureLevel(ctx); err != nil {
-				return err
-			}
-		}
 		report.Target, err = target.Send(ctx, nil)
 		return err
 	})
 	if err != nil {
 		return report, err
 	}
-	if err := fsm.Features(level).CheckContent(source.Meta(), graph.StateOf(source)); level != 0 && err != nil {
-		return report, err
-	}
 	var pieces *graph.Copy
-	if pieces, report.Skipped, err = remainder(ctx, source, report.Target.Digest, level); err != nil {
+	if pieces, report.Skipped, err = remainder(ctx, source, report.Target.Digest); err != nil {
 		return report, err
 	}
 	for {

@@ -33,8 +33,7 @@ func (l Level) HasBoltRows() bool { return uint32(l) >= command.LevelBoltRows }
 // HasRPCRows reports whether all nodes support result rows in the RPC encoding.
 func (l Level) HasRPCRows() bool { return uint32(l) >= command.LevelOperations }
 
-// CheckSearch returns a *LevelError unless all nodes support vector values, vector indexes and full-text indexes. Pass
-// the result as graph.DraftLimits.NoSearch.
+// CheckSearch returns a *LevelError unless all nodes support vector values, vector indexes and full-text indexes.
 func (l Level) CheckSearch() error {
 	if has := uint32(l); has < command.LevelSearch {
 		return &LevelError{What: "vectors and search indexes", Needs: command.LevelSearch, Has: has}
@@ -42,51 +41,7 @@ func (l Level) CheckSearch() error {
 	return nil
 }
 
-// CheckTypedSchema returns a *LevelError unless all nodes support text, point and lookup indexes and property type
-// constraints. Pass the result as graph.DraftLimits.NoTypedSchema.
-func (l Level) CheckTypedSchema() error {
-	if has := uint32(l); has < command.LevelOperations {
-		return &LevelError{What: "text, point and lookup indexes and property type constraints", Needs: command.LevelOperations, Has: has}
-	}
-	return nil
-}
-
-// CheckAnalyzers returns a *LevelError unless all nodes support version 2 of the full-text analysers. Pass the result
-// as graph.DraftLimits.NoNewAnalyzers.
-func (l Level) CheckAnalyzers() error {
-	if has := uint32(l); has < command.LevelAnalyzers {
-		return &LevelError{What: "full-text indexes with version 2 of the analysers", Needs: command.LevelAnalyzers, Has: has}
-	}
-	return nil
-}
-
-// CheckThirdAnalyzers is CheckAnalyzers for version 3, and graph.DraftLimits.NoThirdAnalyzers.
-func (l Level) CheckThirdAnalyzers() error {
-	if has := uint32(l); has < command.LevelCypher {
-		return &LevelError{What: "full-text indexes with version 3 of the analysers", Needs: command.LevelCypher, Has: has}
-	}
-	return nil
-}
-
-// CheckFourthAnalyzers is CheckAnalyzers for version 4, and graph.DraftLimits.NoFourthAnalyzers.
-func (l Level) CheckFourthAnalyzers() error {
-	if has := uint32(l); has < command.LevelIndexOptions {
-		return &LevelError{What: "full-text indexes with version 4 of the analysers", Needs: command.LevelIndexOptions, Has: has}
-	}
-	return nil
-}
-
-// CheckLargeSchema returns a *LevelError unless all nodes accept more than graph.MaxSchema indexes and constraints. Pass the
-// result as graph.DraftLimits.NoLargeSchema.
-func (l Level) CheckLargeSchema() error {
-	if has := uint32(l); has < command.LevelLargeBatches {
-		return &LevelError{What: "more than 999 indexes and constraints in a database", Needs: command.LevelLargeBatches, Has: has}
-	}
-	return nil
-}
-
-// CheckPartitions returns a *LevelError unless all nodes support what the scopes of the agents' memory need. Pass the result as
-// graph.DraftLimits.NoPartitions.
+// CheckPartitions returns a *LevelError unless all nodes support what the scopes of the agents' memory need.
 func (l Level) CheckPartitions() error {
 	if has := uint32(l); has < command.LevelPlans {
 		return &LevelError{What: "limits of scopes, and full-text indexes with partitions or terms", Needs: command.LevelPlans, Has: has}
@@ -94,25 +49,7 @@ func (l Level) CheckPartitions() error {
 	return nil
 }
 
-// CheckVectorTuning returns a *LevelError unless all nodes know the newest settings of vector indexes. Pass the result as
-// graph.DraftLimits.NoVectorTuning.
-func (l Level) CheckVectorTuning() error {
-	if has := uint32(l); has < command.LevelIndexOptions {
-		return &LevelError{What: "the settings vector.quantization.type and vector.default_search_expansion_factor", Needs: command.LevelIndexOptions, Has: has}
-	}
-	return nil
-}
-
-// CheckCopySlack returns a *LevelError unless all nodes accept the records of any copy. Pass the result as
-// graph.DraftLimits.NoCopySlack.
-func (l Level) CheckCopySlack() error {
-	if has := uint32(l); has < command.LevelRestores {
-		return &LevelError{What: "copies of nodes and relationships at the limit of their size", Needs: command.LevelRestores, Has: has}
-	}
-	return nil
-}
-
-// CheckState returns a *LevelError unless all nodes store state records. Pass the result as graph.DraftLimits.NoState.
+// CheckState returns a *LevelError unless all nodes store state records.
 func (l Level) CheckState() error {
 	if has := uint32(l); has < command.LevelState {
 		return &LevelError{What: "records of migrations", Needs: command.LevelState, Has: has}
@@ -120,7 +57,7 @@ func (l Level) CheckState() error {
 	return nil
 }
 
-// CheckExpiry returns a *LevelError unless all nodes know expiry rules. Pass the result as graph.DraftLimits.NoExpiry.
+// CheckExpiry returns a *LevelError unless all nodes know expiry rules.
 func (l Level) CheckExpiry() error {
 	if has := uint32(l); has < command.LevelExpiry {
 		return &LevelError{What: "expiry rules", Needs: command.LevelExpiry, Has: has}
@@ -160,12 +97,6 @@ func (l Level) CheckCopies() error {
 
 // FreesNames reports whether all nodes can apply the operations of graph.Draft.FreeUnusedNames.
 func (l Level) FreesNames() bool { return uint32(l) >= command.LevelFreeNames }
-
-// RaisesIDs reports whether all nodes can apply what graph.DraftLimits.RaisesIDs allows.
-func (l Level) RaisesIDs() bool { return uint32(l) >= command.LevelRaiseIDs }
-
-// SetsPropertyLists reports whether all nodes can apply what graph.DraftLimits.NoPropertyLists forbids.
-func (l Level) SetsPropertyLists() bool { return uint32(l) >= command.LevelLargeBatches }
 
 // Can reports whether the cluster's feature level allows a command.
 func (l Level) Can(c command.Command) bool {
@@ -223,25 +154,6 @@ func (l Level) Limits(plan string, limits tenancy.Limits) tenancy.Limits {
 	}
 	limits.MaxDerivedKeys = tenancy.Plan{Name: plan, Limits: limits}.DerivedKeys()
 	return limits
-}
-
-// Gates returns the limits of a draft that say what it may not write at this level. The caller adds the sizes.
-func (l Level) Gates() graph.DraftLimits {
-	return graph.DraftLimits{
-		NoSearch:          l.CheckSearch(),
-		NoTypedSchema:     l.CheckTypedSchema(),
-		NoNewAnalyzers:    l.CheckAnalyzers(),
-		NoThirdAnalyzers:  l.CheckThirdAnalyzers(),
-		NoFourthAnalyzers: l.CheckFourthAnalyzers(),
-		NoLargeSchema:     l.CheckLargeSchema(),
-		NoPartitions:      l.CheckPartitions(),
-		NoVectorTuning:    l.CheckVectorTuning(),
-		NoCopySlack:       l.CheckCopySlack(),
-		NoState:           l.CheckState(),
-		NoExpiry:          l.CheckExpiry(),
-		RaisesIDs:         l.RaisesIDs(),
-		NoPropertyLists:   !l.SetsPropertyLists(),
-	}
 }
 
 // CheckDatabaseIDs returns a *LevelError unless all nodes check the id that a query expects of its database.

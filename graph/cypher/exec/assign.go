@@ -73,7 +73,7 @@ func (r *run) writeAssigned() error {
 
 // writeTogether returns false if the properties must be written one by one, for example to find the item that fails.
 func (a *assignment) writeTogether(r *run) (bool, error) {
-	if len(a.writes) < 2 {
+	if len(a.writes) < 2 || a.items[0].oneByOne {
 		return false, nil
 	}
 	if err := r.steps(setSteps + len(a.writes)); err != nil {

@@ -79,20 +79,6 @@ func TestCounts_FailOnlyIfTheResultOverflows(t *testing.T) {
 	}
 }
 
-func TestCounts_HaveNoNewRuleAtLevel22(t *testing.T) {
-	g := rings(t)
-	for _, query := range []string{
-		"MATCH (a)--(b:N)--(c) WHERE a <> c RETURN count(*)", "MATCH (n:N) RETURN COUNT { (n)-->(:N) }", "MATCH (n) RETURN labels(n), count(*)",
-	} {
-		q := prepare(t, query)
-		then := plan.MakeFrom(q, g, plan.Basis{Rules: plan.AllRules, Level22: true})
-		without, now := plan.MakeFrom(q, g, plan.Basis{Rules: plan.AllRules, Without: ^plan.Refinements(0)}), plan.Make(q, g, plan.AllRules)
-		if then.String() != without.String() || then.String() == now.String() {
-			t.Errorf("%s: level 22 has\n%s\nand level 23\n%s", query, then, now)
-		}
-	}
-}
-
 func TestPairs_CostLittleMoreThanListing(t *testing.T) {
 	g := write(t, graph.Empty(), "CREATE (h:H) WITH h UNWIND range(0, 1999) AS i CREATE (h)-[:K]->(:P {v: i % 3})")
 	const match = "MATCH (a)<-[:K]-(h:H)-[:K]->(c) WHERE a <> c "

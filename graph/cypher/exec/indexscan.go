@@ -22,10 +22,8 @@ type indexing struct {
 	nulls                  bool
 	// looseOrder is true if the order only serves a cutoff, so that a scan without the index need not sort.
 	looseOrder bool
-	// temporal is false in the plans of earlier feature levels, which scan everything for a range of dates or times.
-	temporal  bool
-	narrowers []*indexing
-	reaching  pipeline
+	narrowers  []*indexing
+	reaching   pipeline
 	// repeated is the result of repeatsScan.
 	repeated bool
 }
@@ -45,8 +43,6 @@ func (c *compiler) indexScan(o *plan.IndexScan) stage {
 
 func (c *compiler) indexing(o *plan.IndexScan) *indexing {
 	x := &indexing{relationship: o.Relationship != nil, order: o.Order, nulls: o.Nulls, from: c.bound(o.From, 1), to: c.bound(o.To, -1)}
-	basis := c.plan.Basis()
-	x.temporal = !basis.Level14 && !basis.Level19 && !basis.Level20
 	if x.relationship {
 		x.slot, x.over = o.Relationship.Symbol.Slot, c.typ(o.Over)
 	} else {
@@ -241,10 +237,9 @@ func (x *indexing) ranged(b *graph.Bound) bool {
 		return true
 	}
 	switch b.Value.Kind() {
-	case value.KindInt, value.KindFloat, value.KindString, value.KindBool:
+	case value.KindInt, value.KindFloat, value.KindString, value.KindBool,
+		value.KindDate, value.KindLocalTime, value.KindTime, value.KindLocalDateTime, value.KindDateTime:
 		return true
-	case value.KindDate, value.KindLocalTime, value.KindTime, value.KindLocalDateTime, value.KindDateTime:
-		return x.temporal
 	}
 	return false
 }

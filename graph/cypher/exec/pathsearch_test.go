@@ -57,7 +57,10 @@ func TestPathSearch_SharesTreesWithinAnyMemory(t *testing.T) {
 		var want rows
 		for i, limit := range []uint64{0, 0, 7000, 10_000, 20_000, 100_000} {
 			var got rows
-			in := exec.Inputs{Basis: &plan.Basis{Rules: plan.AllRules, Level20: i == 0}, MaxMemoryBytes: limit}
+			in := exec.Inputs{MaxMemoryBytes: limit}
+			if i == 0 {
+				in.Basis = &plan.Basis{Rules: plan.WrittenOrderRules}
+			}
 			_, err := exec.Run(t.Context(), prepare(t, query), &exec.Plans{}, g, nil, in, &got)
 			if i == 0 {
 				want = got

@@ -27,6 +27,8 @@ type write struct {
 	names  writtenLabels
 	value  eval
 	alone  bool // the only item of its group
+	// oneByOne writes each property with an operation of its own, as the reference plans of tests do.
+	oneByOne bool
 }
 
 // written is the target, the key and the value of an item. All of them are evaluated before the first one is written.
@@ -45,7 +47,7 @@ func (c *compiler) updaters(items []bind.Write) (groups updaters) {
 			groups = append(groups, updater{})
 		}
 		u, alone := &groups[len(groups)-1], begins && (i == len(items)-1 || items[i+1].Order != bind.Together)
-		u.writes = append(u.writes, write{item, c.expr(item.Target), c.optionalExpr(item.KeyValue), c.writtenLabels(item.Labels), c.optionalExpr(item.Value), alone})
+		u.writes = append(u.writes, write{item, c.expr(item.Target), c.optionalExpr(item.KeyValue), c.writtenLabels(item.Labels), c.optionalExpr(item.Value), alone, !c.inPlace()})
 		u.searches = u.searches || searches(item.Target) || searches(item.Value) || searches(item.KeyValue) || labelsSearch(item.Labels)
 	}
 	return groups

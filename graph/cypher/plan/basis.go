@@ -12,17 +12,7 @@ type Basis struct {
 	Rules Rules
 	// Facts replace those of the graph.
 	Facts []Fact
-	// Level14 asks for the join orders of feature levels 11 to 14. It is not sent: each node knows the cluster's level.
-	Level14 bool `msgpack:"-"`
-	// Level19 asks for the plans of the levels up to 19, likewise. Level14 implies it.
-	Level19 bool `msgpack:"-"`
-	// Level20 asks for the plans of level 20, likewise. The other two imply it.
-	Level20 bool `msgpack:"-"`
-	// Level21 asks for the plans of level 21, likewise. The other three imply it.
-	Level21 bool `msgpack:"-"`
-	// Level22 asks for the plans of level 22, likewise. The other four imply it.
-	Level22 bool `msgpack:"-"`
-	// Without turns refinements off. It is not sent: nodes use all that their level has.
+	// Without turns refinements off, for tests that compare plans. It is not sent.
 	Without Refinements `msgpack:"-"`
 	// Settings make a plan that is only correct for parameters that give them, so each run replaces them with its own.
 	Settings []Setting `msgpack:"-"`
@@ -30,15 +20,11 @@ type Basis struct {
 
 // SameButForFacts reports whether two bases differ at most in their facts.
 func (b *Basis) SameButForFacts(other *Basis) bool {
-	return b.Rules == other.Rules && b.Without == other.Without && b.Level14 == other.Level14 && b.Level19 == other.Level19 && b.Level20 == other.Level20 &&
-		b.Level21 == other.Level21 && b.Level22 == other.Level22 && slices.EqualFunc(b.Settings, other.Settings, sameSetting)
+	return b.Rules == other.Rules && b.Without == other.Without && slices.EqualFunc(b.Settings, other.Settings, sameSetting)
 }
 
-// Earlier reports whether the basis asks for the plans of level 21 or below.
-func (b *Basis) Earlier() bool { return b.Level14 || b.Level19 || b.Level20 || b.Level21 }
-
 func (b *Basis) refinements() Refinements {
-	if b.Earlier() || b.Level22 || !b.Rules.has(RulePushAggregates) {
+	if !b.Rules.has(RulePushAggregates) {
 		return 0
 	}
 	return ^b.Without

@@ -22,7 +22,7 @@ const maxChoices = 8
 
 // guardedSeeks returns the scan of a node, inside a Choose for each such condition that has an index. The best seek is outermost.
 func (o *ordering) guardedSeeks(node *bind.Node, scan Op) Op {
-	if !o.since21(RuleUnionSeek) || !isScan(scan) || hinted(scan) || len(o.filters) > maxWeighed {
+	if !o.rules.has(RuleUnionSeek) || !isScan(scan) || hinted(scan) || len(o.filters) > maxWeighed {
 		return scan
 	}
 	var choices []*Choose

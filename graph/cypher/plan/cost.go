@@ -136,9 +136,6 @@ func (m *costModel) elementsOf(symbols []*bind.Symbol) (set elements) {
 }
 
 func (m *costModel) elementsOfPath(symbol *bind.Symbol) elements {
-	if m.level14 {
-		return m.all
-	}
 	at := slices.IndexFunc(m.pattern.Paths, func(path *bind.PathUse) bool { return path.Symbol == symbol })
 	return m.elementsOf(symbolsOf(m.pattern.Paths[at]))
 }
@@ -182,7 +179,6 @@ func (m *costModel) pathsCost(e ast.Expr) (cost float64) {
 		x, _ := n.(ast.Expr)
 		subquery, _ := n.(*ast.Subquery)
 		switch use, u := m.query.Patterns[x], m.query.Subqueries[subquery]; {
-		case m.level14:
 		case use != nil:
 			add(use.Pattern)
 		case u != nil:

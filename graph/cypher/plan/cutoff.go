@@ -33,7 +33,7 @@ func (o *Cutoff) line() string {
 
 // mayOmitWork reports whether a rule may spare rows some work, or do it later.
 func (p *planner) mayOmitWork(rule Rules) bool {
-	return p.since21(rule) && !p.query.Volatile && !p.query.Projections && !p.query.InTransactions && !p.query.LoadsFiles
+	return p.rules.has(rule) && p.refinements.has(RuleOmitWork) && !p.query.Volatile && !p.query.Projections && !p.query.InTransactions && !p.query.LoadsFiles
 }
 
 // streams reports whether an operator passes on all that it makes of a row before it takes the next, and has no effects. It so

@@ -46,7 +46,7 @@ func DegreeFacts(measured []Fact) []Fact {
 
 // measureDegrees gives the links the degrees that the basis has for their nodes, or adds the probes that find them.
 func (m *costModel) measureDegrees() {
-	if m.level21 || !m.rules.has(RuleJoinOrder) || len(m.links) < 2 || m.isSmall() {
+	if !m.rules.has(RuleJoinOrder) || len(m.links) < 2 || m.isSmall() {
 		return
 	}
 	keyed := map[*bind.Node][]int{} // with their conditions

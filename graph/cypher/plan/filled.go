@@ -96,9 +96,6 @@ const maxRivals = 7
 // safestSeek reconsiders the access that the estimates have chosen among some labels or types. A unique index finds at most one
 // entity whatever they say. Otherwise, if the statement fills one of those labels, the run chooses among the seeks.
 func (o *ordering) safestSeek(chosen Op, x indexed, over ...string) Op {
-	if o.level19 {
-		return chosen
-	}
 	seek, _ := chosen.(*IndexScan)
 	open := seek.seeksAllKeys() && slices.ContainsFunc(over, o.stats.filled[x.entity()].has)
 	var rivals []*IndexScan

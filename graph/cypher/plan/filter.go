@@ -106,7 +106,7 @@ func (o *ordering) ownedBefore(index int) []*bind.Symbol {
 	owned := earlier.owned()
 	for _, path := range o.pattern.Paths {
 		filtered := slices.ContainsFunc(o.filters, func(c *condition) bool { return c.part < index && slices.Contains(c.needs, path.Symbol) })
-		if !filtered && !o.level14 {
+		if !filtered {
 			delete(owned, path.Symbol) // it need not be built yet
 		}
 	}

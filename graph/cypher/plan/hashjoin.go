@@ -61,7 +61,7 @@ func (o *ordering) hashJoin(node *bind.Node, scan Op) (best *HashJoin) {
 		for _, sides := range [2][2]ast.Expr{{b.Left, b.Right}, {b.Right, b.Left}} {
 			if of, key := o.propertyOf(sides[0]); of == node.Symbol {
 				try(HashJoin{Property: key, Probe: sides[1]})
-			} else if o.readsOnly(sides[0], node.Symbol) && !o.readsAliasOf(sides[0], node.Symbol) && !searches(sides[0]) {
+			} else if o.readsOnly(sides[0], node.Symbol) && !searches(sides[0]) {
 				try(HashJoin{Key: sides[0], Probe: sides[1]})
 			}
 		}
@@ -86,7 +86,7 @@ const minEagerRows = 3
 // followsWholeScan reports whether the next operator gets a row for each of several nodes, and no LIMIT ends that.
 func (o *ordering) followsWholeScan() bool {
 	c := o.consumer
-	if o.level22 || len(o.ops) == 0 || c == nil || c.Limit != nil && !c.Aggregating {
+	if len(o.ops) == 0 || c == nil || c.Limit != nil && !c.Aggregating {
 		return false
 	}
 	scan, ok := o.ops[len(o.ops)-1].(*LabelScan)

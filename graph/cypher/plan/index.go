@@ -205,7 +205,7 @@ func (o *ordering) indexUse(x indexed, d graph.IndexDefinition) (*IndexScan, flo
 		}
 	}
 	oneValue := o.seeksOneID(op) || len(op.Equal) > 0 && !o.draws(op.Equal[0])
-	if op.IfComplete && (x.node == nil || !oneValue || o.level20 || !o.stats.isComplete(d)) {
+	if op.IfComplete && (x.node == nil || !oneValue || !o.stats.isComplete(d)) {
 		return nil, 0
 	}
 	return op, o.found(op, d)

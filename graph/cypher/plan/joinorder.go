@@ -82,9 +82,7 @@ func (p *planner) planEstimated(q *queryGraph, always bool) planned {
 		return result
 	}
 	reordered := p.orderingOf(q)
-	if !p.level21 {
-		reordered.writtenChecks = reordered.checksOf(written)
-	}
+	reordered.writtenChecks = reordered.checksOf(written)
 	return planned{reordered.inOrder(m, best), best.rows, best.cost, best.first().tried}
 }
 
@@ -200,7 +198,7 @@ func (m *costModel) choices(p, written *partial, semis []step) (steps []step) {
 	follows := slices.ContainsFunc(steps, func(s step) bool { return s.relationship != nil })
 	reachable := m.reachableFrom(p.known)
 	start := func(s step) {
-		if follows && !m.level14 && !reachable.has(m.bits[s.symbol()]) { // it would repeat an unrelated pattern for each row so far
+		if follows && !reachable.has(m.bits[s.symbol()]) { // it would repeat an unrelated pattern for each row so far
 			return
 		}
 		if a := m.accessOf(s, p.known); !math.IsInf(a.each, 1) && (!follows || !a.scans && a.rows <= maxSecondStart) {

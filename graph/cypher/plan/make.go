@@ -14,9 +14,8 @@ type planner struct {
 	stats *statistics
 	rules Rules
 	plan  *Plan
-	// The levels and settings are those of the Basis.
-	level14, level19, level20, level21, level22 bool
-	settings                                    []Setting
+	// settings are those of the Basis.
+	settings []Setting
 	// present holds the properties that every match has because of the pattern's own conditions.
 	present   map[property]bool
 	estimates cardinality
@@ -41,8 +40,7 @@ func Make(q *bind.Query, g *graph.Graph, rules Rules) *Plan {
 func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
 	stats, rules := &statistics{graph: g, given: basis.Facts}, basis.Rules
 	p := &planner{
-		query: q, stats: stats, rules: rules, level14: basis.Level14, level19: basis.Level14 || basis.Level19,
-		level20: basis.Level14 || basis.Level19 || basis.Level20, level21: basis.Earlier(), level22: basis.Earlier() || basis.Level22, settings: basis.Settings,
+		query: q, stats: stats, rules: rules, settings: basis.Settings,
 		nested: nestedCounts{on: basis.refinements().has(RuleCountNested) && !q.Writes}, refinements: basis.refinements(),
 		present: map[property]bool{}, weights: map[*bind.Project][]Weight{}, estimates: cardinality{query: q, stats: stats},
 		plan: &Plan{Query: q, Rules: rules, Patterns: map[ast.Expr]Pipeline{}, Subqueries: map[*ast.Subquery]*Union{}},

@@ -11,7 +11,7 @@ import (
 // form, so whatever changes is copied.
 
 // normalizes reports whether conditions get their normal form.
-func (p *planner) normalizes() bool { return p.since21(RuleMergeClauses) }
+func (p *planner) normalizes() bool { return p.rules.has(RuleMergeClauses) }
 
 func (p *planner) normalClauses(clauses []bind.Clause) []bind.Clause {
 	if !p.normalizes() {
@@ -123,16 +123,13 @@ func (p *planner) normalConjuncts(where ast.Expr) (list []ast.Expr) {
 // condition, so they may choose an index beside it.
 func (p *planner) beforeGuard(simple ast.Expr) []ast.Expr {
 	terms := p.comparisons(simple)
-	if p.level22 {
-		return nil
-	}
 	return terms[:slices.IndexFunc(terms, not(p.isTotalCondition))]
 }
 
 // detachesGuard reports whether simplifying a condition leaves a guard without a variable that the condition reads. placeGuards might
 // then run it before the pattern, and fail a query that passes as it is written.
 func (p *planner) detachesGuard(written, simple ast.Expr) bool {
-	if p.level21 || !bind.HasGuard(written) {
+	if !bind.HasGuard(written) {
 		return false
 	}
 	all := p.used(written, nil)

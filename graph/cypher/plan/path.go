@@ -28,7 +28,7 @@ func (o *ordering) buildPath(path *bind.PathUse) {
 // buildFilteredPaths builds each path that a condition waits for, as soon as it has matched. The others are built at the end.
 func (o *ordering) buildFilteredPaths() {
 	for _, path := range o.pattern.Paths {
-		if !o.lacksPath(path) || o.level14 || slices.ContainsFunc(symbolsOf(path), func(s *bind.Symbol) bool { return !o.known[s] }) {
+		if !o.lacksPath(path) || slices.ContainsFunc(symbolsOf(path), func(s *bind.Symbol) bool { return !o.known[s] }) {
 			continue
 		}
 		if slices.ContainsFunc(o.filters, func(c *condition) bool { return slices.Contains(c.needs, path.Symbol) }) {

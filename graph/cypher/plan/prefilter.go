@@ -39,7 +39,7 @@ func (p *planner) prefilter(call *Call) *Prefilter {
 	c := call.Clause
 	kind, searchesVectors := vectorSearches[c.Name]
 	at := slices.Index(c.Fields, entityField)
-	if !searchesVectors || at < 0 || len(c.Exprs) == 0 || p.level19 || !p.rules.has(RulePushFilters) {
+	if !searchesVectors || at < 0 || len(c.Exprs) == 0 || !p.rules.has(RulePushFilters) {
 		return nil
 	}
 	f := &Prefilter{Symbol: c.Out[at], EachCost: scanCost}

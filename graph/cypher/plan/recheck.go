@@ -139,7 +139,7 @@ func (p *planner) isReadable(e ast.Expr, types fn.Types) bool {
 // mayLackNode reports whether a pattern takes a variable for a node that may hold something else. That error cannot wait, since
 // the row cannot go on, so the pattern stays behind the clauses before it. They have checked the nodes of matched.
 func (p *planner) mayLackNode(pattern, matched *bind.Pattern) bool {
-	return !p.level14 && slices.ContainsFunc(pattern.Nodes, func(n *bind.Node) bool {
+	return slices.ContainsFunc(pattern.Nodes, func(n *bind.Node) bool {
 		same := func(other *bind.Node) bool { return other.Symbol.Slot == n.Symbol.Slot }
 		return n.Bound && n.Symbol.Type.Kinds&^fn.Node != 0 && !slices.ContainsFunc(matched.Nodes, same)
 	})
@@ -147,5 +147,5 @@ func (p *planner) mayLackNode(pattern, matched *bind.Pattern) bool {
 
 // mayFailToExpand reports whether the properties of a variable-length relationship may raise an error, which cannot wait either.
 func (p *planner) mayFailToExpand(r *bind.Relationship) bool {
-	return !p.level14 && r.Variable && slices.ContainsFunc(r.Properties, func(t bind.PropertyTest) bool { return !p.isTotal(t.Value) })
+	return r.Variable && slices.ContainsFunc(r.Properties, func(t bind.PropertyTest) bool { return !p.isTotal(t.Value) })
 }

@@ -61,9 +61,6 @@ func (m *costModel) priceIn(s scenario, c candidate, k *counting) candidate {
 // choose returns the cheapest order that is bearable if the estimates are wrong.
 func (m *costModel) choose(written *partial) candidate {
 	k, semis := new(m.counting()), m.semiJoins()
-	if m.level14 {
-		return m.search(written, k, semis, func(candidate) bool { return true })
-	}
 	start, base := written.first(), m.complete(written, k)
 	probed := m.probedConditions(start)
 	bearable := m.bearable(base, k, probed)
@@ -195,7 +192,7 @@ func (m *costModel) probe(start step, conditions []int) Probe {
 // upTo returns an ordering without the conditions of the parts after one; o itself if there are none.
 func (o *ordering) upTo(part int) *ordering {
 	later := func(c *condition) bool { return c.part > part }
-	if o.level14 || !slices.ContainsFunc(o.filters, later) {
+	if !slices.ContainsFunc(o.filters, later) {
 		return o
 	}
 	own := *o

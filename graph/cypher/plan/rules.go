@@ -72,8 +72,7 @@ const (
 // AllRules is the set of all rules.
 const AllRules = RulePushAggregates | (RulePushAggregates - 1)
 
-// WrittenOrderRules are the rules of the releases before feature level 11, which plan each clause alone. They give the same rows in
-// the same order as those releases.
+// WrittenOrderRules plan each clause alone. Tests compare the other plans with theirs.
 const WrittenOrderRules = RuleMergeClauses - 1
 
 // RuleNames are the names of the rules, in the order of their bits.
@@ -86,10 +85,7 @@ var RuleNames = []string{
 
 func (r Rules) has(rule Rules) bool { return r&rule != 0 }
 
-// since21 reports whether the rewrites are on that feature level 21 has added to a rule.
-func (p *planner) since21(rule Rules) bool { return !p.level20 && p.rules.has(rule) }
-
-// Refinements is a set of the rules of feature level 23, for which Rules has no bits left. They need RulePushAggregates.
+// Refinements is a set of the rules for which Rules has no bits left. They need RulePushAggregates.
 type Refinements uint64
 
 // The refinements.
@@ -100,9 +96,11 @@ const (
 	RuleCountNested
 	// RuleScanGroups groups a whole scan by the ids of labels and types, and by a relationship's property.
 	RuleScanGroups
+	// RuleOmitWork spares rows the work that cannot change the result, or does it later.
+	RuleOmitWork
 )
 
 // RefinementNames are the names of the refinements, in the order of their bits.
-var RefinementNames = []string{"count-pairs", "count-nested", "scan-groups"}
+var RefinementNames = []string{"count-pairs", "count-nested", "scan-groups", "omit-work"}
 
 func (r Refinements) has(rule Refinements) bool { return r&rule != 0 }

@@ -33,7 +33,7 @@ type Step struct {
 
 // searchesInside reports whether conditions may move into searches for paths.
 func (p *planner) searchesInside() bool {
-	return p.since21(RulePrune) && p.rules.has(RulePushFilters)
+	return p.rules.has(RulePrune) && p.rules.has(RulePushFilters)
 }
 
 // isStep reports whether the body of a relationship pattern can be a Step.

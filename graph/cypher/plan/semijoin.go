@@ -47,7 +47,7 @@ func (m *costModel) semiJoins() (steps []step) {
 			continue
 		}
 		at := slices.IndexFunc(m.pattern.Nodes, func(n *bind.Node) bool { return n.Symbol == c.needs[0] })
-		if at < 0 || m.mayLackNode(inner.Pattern, m.pattern) || m.readsAliasOf(c.expr, c.needs[0]) {
+		if at < 0 || m.mayLackNode(inner.Pattern, m.pattern) {
 			continue
 		}
 		node := m.pattern.Nodes[at]
@@ -61,12 +61,6 @@ func (m *costModel) semiJoins() (steps []step) {
 		}
 	}
 	return steps
-}
-
-// readsAliasOf reports whether an expression knows a symbol under a later name, which rules out a join at feature level 14.
-func (p *planner) readsAliasOf(e ast.Expr, of *bind.Symbol) (found bool) {
-	p.visitWritten(e, func(symbol *bind.Symbol) { found = found || symbol != of && p.original(symbol) == of })
-	return found && p.level14
 }
 
 // unbound returns the query graph of an inner MATCH that finds an outer node itself; nil if its pattern lacks the node, or if it

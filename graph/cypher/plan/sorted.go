@@ -188,7 +188,7 @@ func (p *planner) scanInOrder(ops Pipeline, keys []property, how orderedScan) bo
 
 // firstScan returns the place of the first operator that may make several rows of one, or -1.
 func (p *planner) firstScan(ops Pipeline) int {
-	return slices.IndexFunc(ops, func(op Op) bool { return !is[*Filter](op) && (p.level20 || !is[*Project](op)) })
+	return slices.IndexFunc(ops, func(op Op) bool { return !is[*Filter](op) && !is[*Project](op) })
 }
 
 // followed returns the relationship pattern that the pipeline starts with if it scans all nodes first, or nil.

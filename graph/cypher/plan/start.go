@@ -13,7 +13,7 @@ import (
 // The labels and conditions of later clauses may find that start faster, but do not choose it: that is left to the search for a join order.
 func (o *ordering) start() bool {
 	own, nodes := o.upTo(o.lastPart), o.pattern.Nodes
-	if o.lastPart < len(o.parts)-1 && !o.level14 && !o.parts[0].copied { // a semi-join is not written
+	if o.lastPart < len(o.parts)-1 && !o.parts[0].copied { // a semi-join is not written
 		nodes = o.unknownAsWritten()
 	}
 	chosen, op, cost := own.cheapest(nodes)
@@ -56,7 +56,7 @@ func (o *ordering) cheapest(nodes []*bind.Node) (best *bind.Node, bestOp Op, cos
 		if _, scans := op.(*LabelScan); searches && (scans || isAll(op)) && o.sought(node, "") != nil {
 			c *= equalShare
 		}
-		if scan, ok := op.(*IndexScan); ok && !o.level20 && !o.rejectsNull(node.Symbol, scan.Keys[0]) {
+		if scan, ok := op.(*IndexScan); ok && !o.rejectsNull(node.Symbol, scan.Keys[0]) {
 			c /= spanShare // a page's cursor only implies this range, which may hold everything
 		}
 		if best == nil || o.rules.has(RuleStartByCounts) && c < cost {

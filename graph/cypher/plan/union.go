@@ -109,7 +109,7 @@ func (o *ordering) relationshipSeek(scan *TypeScan, count float64) (Op, float64)
 			u.best, u.cost = op, rows
 		}
 	}
-	if o.level20 || !o.mayUnite(u.cost) {
+	if !o.mayUnite(u.cost) {
 		return u.best, u.cost
 	}
 	u.try(len(scan.Types), func(i int) (Op, float64) {
@@ -124,7 +124,7 @@ func (o *ordering) relationshipSeek(scan *TypeScan, count float64) (Op, float64)
 // forOneOf returns an ordering for one of several labels or types. If they are few, each may have a union of its own.
 func (o *ordering) forOneOf(names int) *ordering {
 	one := o.alone(o.filters)
-	one.alternative = o.level20 || names > maxNestedUnions
+	one.alternative = names > maxNestedUnions
 	return one
 }
 

@@ -267,7 +267,7 @@ func (t *translator) readFlags() (scoped bool, err error) {
 			return c == ':', nil
 		case c == '-':
 			on = false
-		case c == '#': // no comment in Java, but in earlier releases
+		case c == '#': // a comment, as in Perl; Java has none
 			comment, _, _ := strings.Cut(t.in[t.at:], ")")
 			t.at += len(comment)
 		case named[c] == nil:

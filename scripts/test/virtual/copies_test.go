@@ -27,11 +27,8 @@ var historySteps = []string{
 
 // pieceTarget sends every piece twice, as after a lost response.
 type pieceTarget struct {
-	level uint32
-	put   func(*restores.ImportPiece) (restores.ImportState, error)
+	put func(*restores.ImportPiece) (restores.ImportState, error)
 }
-
-func (p pieceTarget) FeatureLevel(context.Context) (uint32, error) { return p.level, nil }
 
 func (p pieceTarget) Send(_ context.Context, encoded []byte) (_ migrate.State, err error) {
 	var piece *restores.ImportPiece
@@ -86,24 +83,22 @@ func TestCopies_HaveTheDigestAndTheNextIDsOfTheirSource(t *testing.T) {
 					t.Errorf("seed %d, %s: got %+v, want %+v", seed, way, got, meta)
 				}
 			}
-			for _, level := range []uint32{command.LevelCells, command.LevelRaiseIDs} {
-				imported, _ := s.tenantIn(home, fmt.Sprint("imported", seed, "-", level), "home")
-				succeeded(migrate.Database(ctx, source, pieceTarget{level, func(piece *restores.ImportPiece) (restores.ImportState, error) {
-					return n.Service.Components().Restores.Import(ctx, home.Operator(t, n), restores.Import{Tenant: imported.ID, Database: "default", Piece: piece})
-				}}, func(_, _ uint64) {}))
-				compare(fmt.Sprint("import for level ", level), n, imported.ID)
+			imported, _ := s.tenantIn(home, fmt.Sprint("imported", seed), "home")
+			succeeded(migrate.Database(ctx, source, pieceTarget{func(piece *restores.ImportPiece) (restores.ImportState, error) {
+				return n.Service.Components().Restores.Import(ctx, home.Operator(t, n), restores.Import{Tenant: imported.ID, Database: "default", Piece: piece})
+			}}, func(_, _ uint64) {}))
+			compare("import", n, imported.ID)
 
-				replaced, _ := s.tenantIn(home, fmt.Sprint("replaced", seed, "-", level), "home")
-				prepared := succeeded(n.Service.Components().Restores.Prepare(ctx, home.Operator(t, n), restores.Plan{Tenant: replaced.ID, Databases: []command.RestoreDatabase{
-					{Name: "default", Digest: meta.Digest, Size: command.Size{Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes}},
-				}}))
-				id := restores.ID{Tenant: replaced.ID, Set: prepared.Set.ID}
-				succeeded(migrate.Database(ctx, source, pieceTarget{level, func(piece *restores.ImportPiece) (restores.ImportState, error) {
-					return n.Service.Components().Restores.Fill(ctx, home.Operator(t, n), restores.Piece{Restore: id, Database: "default", Piece: piece})
-				}}, func(_, _ uint64) {}))
-				succeeded(n.Service.Components().Restores.Swap(ctx, home.Operator(t, n), restores.Swap{Restore: id, Keep: time.Hour}))
-				compare(fmt.Sprint("restore in place for level ", level), n, replaced.ID)
-			}
+			replaced, _ := s.tenantIn(home, fmt.Sprint("replaced", seed), "home")
+			prepared := succeeded(n.Service.Components().Restores.Prepare(ctx, home.Operator(t, n), restores.Plan{Tenant: replaced.ID, Databases: []command.RestoreDatabase{
+				{Name: "default", Digest: meta.Digest, Size: command.Size{Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes}},
+			}}))
+			id := restores.ID{Tenant: replaced.ID, Set: prepared.Set.ID}
+			succeeded(migrate.Database(ctx, source, pieceTarget{func(piece *restores.ImportPiece) (restores.ImportState, error) {
+				return n.Service.Components().Restores.Fill(ctx, home.Operator(t, n), restores.Piece{Restore: id, Database: "default", Piece: piece})
+			}}, func(_, _ uint64) {}))
+			succeeded(n.Service.Components().Restores.Swap(ctx, home.Operator(t, n), restores.Swap{Restore: id, Keep: time.Hour}))
+			compare("restore in place", n, replaced.ID)
 			s.move(shop.ID, east)
 			compare("move", east.Nodes[0], shop.ID)
 		}

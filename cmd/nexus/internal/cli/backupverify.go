@@ -10,7 +10,6 @@ import (
 	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/cmd/nexus/migrate"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -71,6 +70,3 @@ func (decodingTarget) Send(ctx context.Context, encoded []byte) (state migrate.S
 	}
 	return migrate.State{Digest: piece.After.String()}, cmp.Or(context.Cause(ctx), graph.CheckChanges(piece.Changes))
 }
-
-// FeatureLevel is optional for a migrate.Target.
-func (decodingTarget) FeatureLevel(context.Context) (uint32, error) { return command.FeatureLevel, nil }

@@ -205,12 +205,6 @@ func (t importTarget) Send(ctx context.Context, piece []byte) (migrate.State, er
 	return migrate.State{Digest: has.Digest, Nodes: has.Nodes, Relationships: has.Relationships, Bytes: has.Bytes}, markUnknown(err)
 }
 
-// FeatureLevel is optional for a migrate.Target. It is 0 for a release that does not tell it.
-func (t importTarget) FeatureLevel(ctx context.Context) (uint32, error) {
-	has, err := t.send(ctx, nil)
-	return has.FeatureLevel, markUnknown(err)
-}
-
 func (t importTarget) send(ctx context.Context, piece []byte) (has types.Copy, err error) {
 	var body any
 	if piece != nil {

@@ -3,12 +3,10 @@ package differential
 import (
 	"fmt"
 	"testing"
-
-	"github.com/hivellm/nexus/graph/cypher/plan"
 )
 
 // Tag 0 is on every article, tag 1 on a tenth, tags 2 and 3 on twelve, and tag 99 does not exist. Whichever end is popular, the
-// hits follow the other one, the rows are those of level 21, and the basis repeats the plan.
+// hits follow the other one, the rows are those of the written order, and the basis repeats the plan.
 func TestDegrees_TheRareEndDecidesTheCost(t *testing.T) {
 	d := load(t, []string{
 		"CREATE CONSTRAINT FOR (t:Tag) REQUIRE t.id IS UNIQUE", "CREATE INDEX FOR (t:Tag) ON (t.name)",
@@ -26,12 +24,12 @@ func TestDegrees_TheRareEndDecidesTheCost(t *testing.T) {
 	} {
 		for _, tags := range [][2]int{{0, 2}, {2, 0}, {1, 3}, {3, 1}, {2, 3}, {0, 99}, {99, 0}} {
 			text := "PROFILE " + fmt.Sprintf(shape, tags[0], tags[1])
-			got, want := d.run(text, allRules, slack*largeBudget), d.run(text, plan.Basis{Rules: plan.AllRules, Level21: true}, slack*largeBudget)
+			got, want := d.run(text, allRules, slack*largeBudget), d.run(text, writtenOrder, slack*largeBudget)
 			if problem := (query{}).differences(got, want); got.err != nil || want.err != nil || problem != "" {
 				t.Errorf("%s gives %s (%v, %v)", text, problem, got.err, want.err)
 			}
 			if again := d.run(text, got.basis, slack*largeBudget); got.hits > 400 || again.hits != got.hits {
-				t.Errorf("%s takes %d hits, %d with its basis, and %d at level 21:\n%s", text, got.hits, again.hits, want.hits, d.planner(text)(got.basis))
+				t.Errorf("%s takes %d hits, %d with its basis, and %d in the written order:\n%s", text, got.hits, again.hits, want.hits, d.planner(text)(got.basis))
 			}
 		}
 	}

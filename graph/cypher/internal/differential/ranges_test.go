@@ -11,7 +11,7 @@ import (
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
-// TestRanges_AreNarrowedWithoutChangingRows compares conditions on several indexes with the plans of level 20, which scan one range
+// TestRanges_AreNarrowedWithoutChangingRows compares conditions on several indexes with plans that scan one range
 // to its end. The rows must also come in the same order.
 func TestRanges_AreNarrowedWithoutChangingRows(t *testing.T) {
 	statements := []string{`UNWIND range(0, 599) AS i WITH {id: i, x: nullIf(i * 37 % 601, 37), y: [i % 3, i * 7 % 600 + 0.5, i, null, 'u' + i][i % 5], z: i % 2} AS m
@@ -21,7 +21,7 @@ func TestRanges_AreNarrowedWithoutChangingRows(t *testing.T) {
 	}
 	d, random := load(t, statements), rand.New(rand.NewPCG(uint64(firstSeed(t)), 0))
 	pick := func(among ...string) string { return among[random.IntN(len(among))] }
-	queries, cheaper, level20 := cluster.Size(400, 5000), 0, plan.Basis{Rules: plan.AllRules, Level20: true}
+	queries, cheaper, whole := cluster.Size(400, 5000), 0, plan.Basis{Rules: plan.AllRules, Without: plan.RuleOmitWork}
 	for range queries {
 		var conditions []string
 		for range 2 + random.IntN(2) {
@@ -30,7 +30,7 @@ func TestRanges_AreNarrowedWithoutChangingRows(t *testing.T) {
 		}
 		text := fmt.Sprintf("PROFILE %s MATCH %s WHERE %s RETURN e.id%s", pick("WITH 1 AS k", "UNWIND [1, 2] AS k"), pick("(e:A)", "()-[e:R]->()"),
 			strings.Join(conditions, " AND "), pick("", "", " LIMIT 5", " ORDER BY e.x DESC", " ORDER BY e.id DESC LIMIT 9"))
-		got, want := d.run(text, allRules, slack*largeBudget), d.run(text, level20, slack*largeBudget)
+		got, want := d.run(text, allRules, slack*largeBudget), d.run(text, whole, slack*largeBudget)
 		if got.err != nil || want.err != nil || !slices.EqualFunc(got.rows, want.rows, slices.Equal) {
 			t.Fatalf("%s\ngives %v, %v\nwant %v, %v\n%s", text, got.rows, got.err, want.rows, want.err, d.planner(text)(got.basis))
 		}

@@ -13,7 +13,7 @@ import (
 
 var (
 	allRules     = plan.Basis{Rules: plan.AllRules}
-	writtenOrder = plan.Basis{Rules: plan.WrittenOrderRules, Level20: true}
+	writtenOrder = plan.Basis{Rules: plan.WrittenOrderRules}
 )
 
 // The budgets of a reference run in a small and in a large graph. The run under test has slack times as much.

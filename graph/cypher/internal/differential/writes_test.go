@@ -84,8 +84,8 @@ type lockSet map[graph.LockKey]bool
 func (l lockSet) Want(key graph.LockKey) { l[key] = true }
 
 // effect describes all that a statement has done, and checks that a follower gets the same graph.
-func (d *database) effect(text string, rules plan.Rules, limits graph.DraftLimits) (effect string, operations int) {
-	draft, locks, rows := graph.NewDraft(d.graph, graph.Stamp{Term: 2}, limits), lockSet{}, &table{}
+func (d *database) effect(text string, rules plan.Rules) (effect string, operations int) {
+	draft, locks, rows := graph.NewDraft(d.graph, graph.Stamp{Term: 2}, graph.DraftLimits{}), lockSet{}, &table{}
 	draft.ReportLocks(locks)
 	summary, err := cypher.Write(d.t.Context(), d.prepare(text), draft, cypher.Options{Basis: &plan.Basis{Rules: rules}}, rows)
 	if err != nil {
@@ -109,8 +109,8 @@ func TestWrites_EqualThoseInSingleSteps(t *testing.T) {
 	for seed := range uint64(statements) {
 		w := &writer{Rand: rand.New(rand.NewPCG(seed, 73))}
 		text := "MATCH (a)-[r:R]->(b) " + w.pick("", "WHERE a.id = 1") + " UNWIND " + w.pick("[2]", "[1, 2]") + " AS i " + w.clauses(2, true) + w.pick("", " RETURN a.p, r.q")
-		want, single := d.effect(text, 0, graph.DraftLimits{NoPropertyLists: true})
-		got, together := d.effect(text, plan.RuleLabelScan, graph.DraftLimits{})
+		want, single := d.effect(text, 0)
+		got, together := d.effect(text, plan.RuleLabelScan)
 		if got != want {
 			t.Fatalf("%s\ngives %s\nwant  %s", text, got, want)
 		}
