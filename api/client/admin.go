@@ -38,10 +38,8 @@ func (a Admin) TenantByName(ctx context.Context, name string) (types.Tenant, err
 		if err != nil {
 			return types.Tenant{}, err
 		}
-		for _, tenant := range list.Tenants { // a node of an earlier release ignores the parameter
-			if tenant.Name == name {
-				return tenant, nil
-			}
+		if len(list.Tenants) > 0 {
+			return list.Tenants[0], nil
 		}
 	}
 	missing := types.Problem{Code: types.CodeNotFound, Status: http.StatusNotFound, Detail: fmt.Sprintf("There is no tenant named %q", name)}

@@ -188,7 +188,7 @@ func (x *call) newHTTPRequest(ctx context.Context, endpoint string) (*http.Reque
 		return nil, fmt.Errorf("create the request: %w", err)
 	}
 	request.Header.Set("Accept", "application/json")
-	request.Header.Set("User-Agent", "nexus-go-client") // with Go's default, a server takes it for a release that repeats a replacement
+	request.Header.Set("User-Agent", "nexus-go-client") // a node of 0.23.0 refuses to replace a database for Go's default agent
 	if body != nil {
 		request.Header.Set("Content-Type", "application/json")
 	}

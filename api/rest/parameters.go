@@ -66,7 +66,7 @@ func parameterDescriptions() map[string]string {
 		"adoptKey from":             "The id of the backup's tenant, if that was lost with a removed cell and comes back as this one. It then keeps the key.",
 		"adoptKey replaces":         "The id of the backup's key, if the record is a new one in its place. If that key has been revoked, nothing is stored.",
 		"adoptKey returning":        "`true` says that the key comes back from another service, and keeps it even if a deleted tenant of this one had it.",
-		"swapRestore exact_keep":    "`true` takes `keep_seconds` 60 as it is, also for one database with `ignore_limits`.",
+		"swapRestore exact_keep":    "`true` makes a leader of 0.23.0 take `keep_seconds` 60 as it is, also for one database with `ignore_limits`. Later releases always do.",
 		"removeCell force":          "`true` removes a cell that still has tenants.",
 		"leaveCells force":          "`true` detaches a cell that is still part of its service.",
 

@@ -60,7 +60,7 @@ type Swap struct {
 type SwapTerms struct {
 	// IfDigest, unless it is nil, is the digest that the one database which the set replaces must have; zero if it is empty or missing.
 	IfDigest *graph.Digest
-	// ExactKeep says that the caller means Keep even where it looks like a fill of release 0.22.0 (see isUnguardedFill).
+	// ExactKeep is for a leader of 0.23.0, which otherwise retains one database for a week if Keep is a minute and limits are ignored.
 	ExactKeep bool
 }
 
@@ -158,7 +158,7 @@ func (a *Admin) Discard(ctx context.Context, p tenancy.Principal, id ID) error {
 }
 
 // List lists a tenant's prepared and retained sets, oldest first, as a strong read sees them. The sets of its own copies come before all
-// others, because the command of release 0.22.0 undoes the last one in the list.
+// others.
 func (a *Admin) List(ctx context.Context, p tenancy.Principal, tenant string) ([]Info, error) {
 	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
 	if err != nil {

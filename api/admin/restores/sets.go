@@ -152,19 +152,11 @@ func (a *Admin) swapRestore(ctx context.Context, _ tenancy.Principal, in Swap) (
 			return Info{}, 0, err
 		}
 	}
-	unguarded := isUnguardedFill(in, set)
-	if unguarded {
-		in.Keep = DefaultRetention
-	}
-	replaced, index, err := a.commandSet(ctx, tenant, func(h command.Header) command.Command {
+	return a.commandSet(ctx, tenant, func(h command.Header) command.Command {
 		return &command.SwapRestore{
 			Header: h, Tenant: tenant, Set: in.Restore.Set, Verified: verified, KeepMs: in.Keep.Milliseconds(), IgnoreLimits: in.IgnoreLimits, Guard: guard,
 		}
 	})
-	if err == nil && unguarded && a.hasOwnData(tenant, replaced) {
-		replaced.Set.ID = withheldID
-	}
-	return replaced, index, err
 }
 
 // verifySet compares the databases of a prepared set with the digests of their backup, and returns the versions that it has
@@ -190,7 +182,7 @@ func (a *Admin) verifySet(ctx context.Context, tenant tenancy.ID, set *fsm.Datab
 
 func (a *Admin) discardRestore(ctx context.Context, _ tenancy.Principal, id ID) (struct{}, uint64, error) {
 	tenant, _, err := setsOf(a.config.Machine.Registry(), id.Tenant)
-	if err != nil || id.Set == withheldID {
+	if err != nil {
 		return struct{}{}, 0, err
 	}
 	result, err := a.config.Leader.Command(ctx, func(h command.Header) command.Command {

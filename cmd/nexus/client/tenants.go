@@ -24,7 +24,7 @@ func (c *Client) Tenants(ctx context.Context) ([]types.Tenant, error) {
 	return ListAll(ctx, c, tenantsPath, "tenants", func(t types.Tenant) string { return t.ID })
 }
 
-// ListTenants is ListAll for tenants. It also returns how many the cells have lost in restores; a cell of 0.22.0 does not tell.
+// ListTenants is ListAll for tenants. It also returns how many the cells have lost in restores.
 func ListTenants[T any](ctx context.Context, c *Client, id func(T) string) (tenants []T, lost int, err error) {
 	before, others, badBefore := c.elsewhere(ctx)
 	if badBefore != nil && others == nil {
@@ -64,7 +64,7 @@ func ListTenants[T any](ctx context.Context, c *Client, id func(T) string) (tena
 }
 
 // elsewhere returns what all cells say of the tenants that they do not own, and the names of the other cells, unless the client asks
-// for one. A cell of 0.22.0 says nothing.
+// for one.
 func (c *Client) elsewhere(ctx context.Context) (all []types.TenantElsewhere, others []string, err error) {
 	if c.cell != "" {
 		return nil, nil, nil

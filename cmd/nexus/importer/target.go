@@ -45,6 +45,6 @@ func (t *Target) IsNamed(ctx context.Context, name string) (bool, error) {
 	if problem, ok := errors.AsType[*client.Problem](err); err != nil && (!ok || problem.Code != refusal.NotFound) {
 		return false, err
 	}
-	t.named[name] = target.Identity == t.Identity || t.Lineage != "" && target.Lineage == t.Lineage
+	t.named[name] = target.Identity == t.Identity || target.Lineage == t.Lineage
 	return t.named[name], nil
 }

@@ -105,16 +105,13 @@ func (b *Bundle) AddCPUProfiles(ctx context.Context, seconds int) error {
 		profiles.Go(func() {
 			var own types.Debug
 			err := node.Within(nodeTimeout+time.Duration(seconds)*time.Second).Into(ctx, http.MethodGet, fmt.Sprint("/cluster/debug?cpu_seconds=", seconds), nil, &own)
-			if err == nil && own.Files[types.CPUProfileFile] == nil {
-				err = errors.New("its release takes no CPU profile")
-			}
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
 				b.Missing = append(b.Missing, fmt.Sprintf("%s (%v)", folder+types.CPUProfileFile, err))
 			}
 			for _, name := range []string{types.CPUProfileFile, types.MutexProfileFile, types.BlockProfileFile} {
-				if own.Files[name] != nil { // releases up to 0.22.0 have only the first
+				if own.Files[name] != nil {
 					b.Files[folder+name] = own.Files[name]
 				}
 			}

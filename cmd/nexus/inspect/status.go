@@ -54,18 +54,10 @@ type Node struct {
 	AuthorityDays                     *int64 `json:"authority_days_left"`
 }
 
-// ParseStatus decodes an answer. It adds the words that a node of the previous release does not have.
+// ParseStatus decodes an answer.
 func ParseStatus(answer []byte) (s Status, err error) {
 	if err := json.Unmarshal(answer, &s); err != nil {
 		return s, fmt.Errorf("unexpected response to GET %s: %w", StatusPath, err)
-	}
-	if s.Condition == "" {
-		plain := survey.Status{Leader: s.Leader, Quorum: s.Quorum, FailuresTolerated: s.FailuresTolerated}
-		for _, n := range s.Nodes {
-			plain.Members = append(plain.Members, n.member())
-		}
-		words := health.Summarize(plain)
-		s.Condition, s.Summary, s.Next = words.Condition, words.Text, words.Next
 	}
 	return s, nil
 }

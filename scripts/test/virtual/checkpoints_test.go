@@ -433,7 +433,7 @@ func TestCheckpoint_AnOperatorSeesItsWarningsAndUndoesOnlyRestores(t *testing.T)
 		var list types.RestoreList
 		s.operate(home, http.MethodGet, "/admin/tenants/"+shop.ID+"/restores", nil).into(t, &list)
 		if len(list.Restores) != 2 || list.Restores[1].Copy {
-			t.Errorf("got %+v, want the restore last, where release 0.22.0 looks for it", list.Restores)
+			t.Errorf("got %+v, want the restore last", list.Restores)
 		}
 		script := filepath.Join(t.TempDir(), "checkpoint.cypher")
 		check(t, os.WriteFile(script, []byte("CREATE DATABASE before IF NOT EXISTS AS COPY OF neo4j;"), 0o600))

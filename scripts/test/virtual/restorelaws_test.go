@@ -25,7 +25,6 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/clitest"
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft/tcp"
 	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -255,33 +254,6 @@ func TestRestore_AboveTheLimitsErasesNoWrite(t *testing.T) {
 		if left := s.restoresOf(small.ID); len(left) > 0 {
 			t.Errorf("the failed fill has left %+v: %s", left, notes)
 		}
-		s.wantNodes(key.Key, 1)
-	})
-}
-
-// The requests are those of release 0.22.0.
-func TestRestore_AnEarlierClientKeepsWhatItReplaces(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		s := newService(t, 1)
-		home := s.cells[0]
-		shop, key := s.tenantIn(home, "shop", "")
-		path := "/admin/tenants/" + shop.ID + "/restores"
-		for written := range 2 {
-			var prepared, replaced types.Restore
-			s.operate(home, http.MethodPost, path, types.RestoreRequest{
-				Database: "default", IgnoreLimits: true, Databases: []types.RestoreDatabase{{Name: "default", Digest: graph.Digest{}.String()}},
-			}).into(t, &prepared)
-			if written > 0 {
-				home.must(t, key.Key, "CREATE (:Order)")
-			}
-			s.operate(home, http.MethodPost, fmt.Sprintf("%s/%d/swap", path, prepared.ID), types.SwapRequest{KeepSeconds: 60, IgnoreLimits: true}).into(t, &replaced)
-			expect(t, "the discard", s.operate(home, http.MethodDelete, fmt.Sprintf("%s/%d", path, replaced.ID), nil), "")
-			if kept := s.restoresOf(shop.ID); len(kept) != written {
-				t.Fatalf("after %d writes %+v is kept", written, kept)
-			}
-		}
-		time.Sleep(2 * time.Minute)
-		commandLine{s: s, via: home}.run(0, "tenant", "restores", "undo", "shop")
 		s.wantNodes(key.Key, 1)
 	})
 }

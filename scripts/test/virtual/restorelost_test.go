@@ -140,8 +140,7 @@ func TestRestore_TakesNoNamesakeForALostTenant(t *testing.T) {
 	})
 }
 
-// A cell of release 0.22.0 takes any key that the command offers.
-func TestRestore_OffersNoKeyOfALostTenantForACopy(t *testing.T) {
+func TestRestore_GivesACopyNoKeyOfALostTenant(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
 		s.tenantIn(home, "first", "east") // so the tenant arrives under another id
@@ -149,42 +148,11 @@ func TestRestore_OffersNoKeyOfALostTenantForACopy(t *testing.T) {
 		cli.run(0, "tenant", "import", export, "--cell", "east")
 		east.recoverFrom(t, earlier)
 
-		askedForNewKey := false
-		cli.before = func(r *http.Request) {
-			askedForNewKey = askedForNewKey || r.URL.Query().Get("replaces") == key.KeyID
-		}
 		for _, flags := range [][]string{{"--name", "copy"}, {"--into", "id:t1"}} {
-			askedForNewKey = false
-			if cli.run(0, append([]string{"tenant", "import", export}, flags...)...); !askedForNewKey {
-				t.Errorf("%v: the command has offered the lost tenant's key for another tenant", flags)
+			if got := cli.importKey(append([]string{export}, flags...)...); got.KeyID == key.KeyID {
+				t.Errorf("%v: another tenant has got the lost tenant's key", flags)
 			}
 		}
-	})
-}
-
-// A node of release 0.22.0 cannot say who has a key.
-func TestRestore_ImportsThroughANodeThatCannotTellKeys(t *testing.T) {
-	withCells(t, func(t *testing.T, s *service, home, east *cell) {
-		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
-		export, key := exportNamesake(t, types.Tenant{ID: "t1", Name: "shop"})
-		ofStranger, strangersKey := exportNamesake(t, types.Tenant{ID: "t1", Name: "acme"})
-		cli.run(0, "tenant", "import", export, "--cell", "east")
-		east.recoverFrom(t, earlier)
-		_, notes := cli.run(refusal.ExitUsage, "tenant", "import", export, "--cell", "home")
-		wantNote(t, notes, "leave out --cell")
-
-		cli.before = func(r *http.Request) {
-			if r.Method == http.MethodGet && r.URL.Path == "/admin/restore/tenants" {
-				r.URL.Path = "/admin/unknown"
-			}
-		}
-		if got := cli.importKey(ofStranger, "--name", "acme-too"); got.KeyID != strangersKey.KeyID {
-			t.Errorf("a stranger with the lost tenant's id: got key %s, want its own", got.KeyID)
-		}
-		_, notes = cli.run(refusal.ExitConflict, "tenant", "import", withoutService(t, export), "--name", "copy")
-		wantNote(t, notes, "through an upgraded node")
-		cli.run(0, "tenant", "import", export)
-		s.wantNodes(key.Key, 0)
 	})
 }
 
@@ -640,5 +608,26 @@ func TestRestore_NamesTheSettingsThatItsTargetKeeps(t *testing.T) {
 		if _, notes = cli.run(0, "tenant", "import", export, "--name", "copy"); strings.Contains(notes, "tenant set") {
 			t.Errorf("a copy: got %q, want no warning", notes)
 		}
+	})
+}
+
+func TestRestore_MakesNoCopyOfATenantThatAnotherCellHasLost(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
+		export, key := exportNamesake(t, types.Tenant{ID: "t1", Name: "shop"})
+		ofStranger, strangersKey := exportNamesake(t, types.Tenant{ID: "t1", Name: "acme"})
+		cli.run(0, "tenant", "import", export, "--cell", "east")
+		east.recoverFrom(t, earlier)
+		_, notes := cli.run(refusal.ExitUsage, "tenant", "import", export, "--cell", "home")
+		wantNote(t, notes, "leave out --cell")
+
+		if got := cli.importKey(ofStranger, "--name", "acme-too"); got.KeyID != strangersKey.KeyID {
+			t.Errorf("a stranger with the lost tenant's id: got key %s, want its own", got.KeyID)
+		}
+		if got := cli.importKey(withoutService(t, export), "--name", "copy"); got.KeyID == key.KeyID {
+			t.Error("a copy from an export that names no service has got the lost tenant's key")
+		}
+		cli.run(0, "tenant", "import", export)
+		s.wantNodes(key.Key, 0)
 	})
 }

@@ -93,7 +93,7 @@ func (p *program) printErasure(state types.Erasure) error {
 		table.Rows = append(table.Rows, []string{node.Name, word, deadline, node.WaitsFor})
 	}
 	for _, name := range state.Missing {
-		table.Rows = append(table.Rows, []string{name, "unknown", "", "its answer: it is down, or runs an earlier release"})
+		table.Rows = append(table.Rows, []string{name, "unknown", "", "its answer: it is down"})
 	}
 	text, err := json.Marshal(state)
 	if err == nil {

@@ -20,9 +20,9 @@ func (r *importRun) findTarget(ctx context.Context) (err error) {
 }
 
 // stateName returns the name of the database in the state of its imports: the lineage, which outlives a move or a recovery. An
-// earlier release knows only the identity, so an import that has state under that name keeps it.
+// import whose stored state is under the identity keeps that name.
 func stateName(t *importer.Target, hasState func(name string) bool) string {
-	if t.Lineage == "" || hasState(t.Identity) {
+	if hasState(t.Identity) {
 		return t.Identity
 	}
 	return t.Lineage

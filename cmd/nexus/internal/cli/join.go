@@ -3,15 +3,12 @@ package cli
 import (
 	"context"
 	"encoding/base64"
-	"errors"
 	"fmt"
-	"net/http"
 	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	apiclient "github.com/hivellm/nexus/api/client"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
@@ -79,14 +76,14 @@ func (p *program) invite(ctx context.Context, dir string, node provision.NodeSpe
 	return err
 }
 
-// invitationSettings fetches the settings that must be equal on all nodes. A node of an earlier release has none to give.
+// invitationSettings fetches the settings that must be equal on all nodes.
 func (p *program) invitationSettings(ctx context.Context, cluster *client.Client, dir string) (provision.Shared, error) {
 	answer, err := cluster.API().Cluster().InvitationSettings(ctx)
-	if response, ok := errors.AsType[*apiclient.Error](err); err != nil && (!ok || response.Status != http.StatusNotFound) {
+	if err != nil {
 		return provision.Shared{}, err
 	}
 	if answer.Sealed == "" {
-		p.printer().Note("warning: the node runs an earlier release, so the invitation carries no settings: copy [hivehub] and the others to the new nexus.toml")
+		p.printer().Note("warning: no node has reported its settings, so the invitation carries no settings: copy [hivehub] and the others to the new nexus.toml")
 		return provision.Shared{}, nil
 	}
 	sealed, err := base64.StdEncoding.DecodeString(answer.Sealed)

@@ -126,20 +126,6 @@ func (s *source) migrate(ctx context.Context, p *program, cluster *client.Client
 	return list, nil
 }
 
-// checkLevel refuses a cluster that cannot store the state records or the expiry rules of the databases, before anything is sent.
-func (s *source) checkLevel(features fsm.Features) error {
-	for _, d := range s.databases {
-		meta, state, err := s.machine.DatabaseState(fsm.Place{Tenant: s.tenant, Database: d.Number})
-		if err != nil {
-			return err
-		}
-		if tooLow := features.CheckContent(meta, state); tooLow != nil {
-			return &client.Problem{Code: refusal.Conflict, Status: http.StatusConflict, Detail: "nothing was copied: " + tooLow.Error()}
-		}
-	}
-	return nil
-}
-
 // checkFits checks the tenant's limits before anything is sent. Its other databases are only counted when pieces
 // arrive.
 func (s *source) checkFits(wire types.Limits) error {

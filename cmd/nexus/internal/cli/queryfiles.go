@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
 	"github.com/hivellm/nexus/cmd/nexus/shell"
@@ -62,18 +61,14 @@ func postQuery(ctx context.Context, cluster *client.Client, path string, q query
 	answer, err := cluster.Do(ctx, http.MethodPost, path, body)
 	if problem, ok := errors.AsType[*client.Problem](err); ok {
 		advise(problem, q.Query)
-		explainFiles(problem, files.Len() > 0, q.files.OnNode)
+		explainFiles(problem, q.files.OnNode)
 	}
 	return answer, withCaret(err, q.Query)
 }
 
 // explainFiles corrects the hint of an error for a client that sends files itself.
-func explainFiles(problem *client.Problem, sent, onNode bool) {
-	aboutBody := problem.Code == refusal.BadRequest || problem.Code == refusal.PayloadTooLarge
-	switch {
-	case sent && aboutBody && strings.Contains(problem.Detail, "body"):
-		problem.Hint = "the query was sent with its files, which a node of a release without LOAD CSV does not understand: upgrade the cluster"
-	case !onNode && strings.HasPrefix(problem.Hint, "run the statement with nexus query"):
+func explainFiles(problem *client.Problem, onNode bool) {
+	if !onNode && strings.HasPrefix(problem.Hint, "run the statement with nexus query") {
 		problem.Hint = "this URL comes from the database, so only the node may read it: write it in the statement or in a parameter to send the file from here"
 	}
 }

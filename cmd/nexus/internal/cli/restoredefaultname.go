@@ -74,7 +74,7 @@ func (n naming) otherHolderOf(ctx context.Context, name string) (string, error) 
 
 // goesOnPast reports whether the next name is tried when a tenant has this one.
 func (n naming) goesOnPast(ctx context.Context, holder string) (bool, error) {
-	known, _, err := n.of.recall(ctx, "id", holder)
+	known, err := n.of.recall(ctx, "id", holder)
 	if err != nil || known.GivenUp || n.of.origin < originMissing {
 		return known.GivenUp, err
 	}

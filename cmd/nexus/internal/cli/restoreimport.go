@@ -15,7 +15,6 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -88,9 +87,6 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 	if err := t.readCluster(ctx); err != nil { // before the long part, so that a wrong address or key fails early
 		return err
 	}
-	if err := checkInPlace(t.features, o); t.askedCell == "" && err != nil {
-		return err
-	}
 	return p.withImage(ctx, from, func(image *restore.Image) error {
 		t.image = image
 		argument := o.tenant
@@ -98,9 +94,6 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 			argument = "id:" + image.Tenant
 		}
 		if err := t.choose(argument); err != nil {
-			return err
-		}
-		if err := t.checkContent(o); t.askedCell == "" && err != nil {
 			return err
 		}
 		if t.origin, err = t.findOrigin(ctx, o); err != nil {
@@ -114,9 +107,6 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		}
 		if o.replace {
 			return t.replace(ctx, o)
-		}
-		if t.keysOfLost, err = t.findKeysOfLost(ctx); err != nil {
-			return err
 		}
 		t.cluster = t.service // from here on --cell only places the tenant, which may move while it is filled
 		to, err := t.target(ctx, o)
@@ -158,15 +148,13 @@ type tenantImport struct {
 	cluster     *client.Client
 	service     *client.Client // finds tenants and keys in any cell, whatever --cell says
 	clusterID   string
-	askedCell   string       // "" in a single cluster
-	lost        bool         // the tenant is restored under its id and keys
-	aboveLimits bool         // its data exceeds them
-	features    fsm.Features // of the cell that is asked, and after enterCell of the one that is filled
+	askedCell   string // "" in a single cluster
+	lost        bool   // the tenant is restored under its id and keys
+	aboveLimits bool   // its data exceeds them
 	origin      origin
-	foreign     bool                // a stranger cannot be a former tenant from a cluster whose id release 0.22.0 has erased
+	foreign     bool                // a stranger cannot be a former tenant whose export names no service
 	line        []types.KnownTenant // see findLine; nil unless the tenant was given up
 	successor   bool                // see isSuccessor
-	keysOfLost  map[string]string   // see findKeysOfLost
 	image       *restore.Image
 	account     tenancy.Account
 }
@@ -176,7 +164,7 @@ func (t *tenantImport) readCluster(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.clusterID, t.askedCell, t.features = status.ClusterID, status.Cell, fsm.Features(status.FeatureLevel)
+	t.clusterID, t.askedCell = status.ClusterID, status.Cell
 	admin := t.cluster.API().Admin()
 	_, badTenant := found(admin.TenantByName(ctx, "any")) // both check a permission
 	_, badKey := found(admin.Key(ctx, "any"))
@@ -205,9 +193,6 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		if to, err = findTarget(ctx, t.cluster, o.into); err != nil {
 			return to, err
 		}
-		if err := t.enterCell(ctx, to.Cell, o); err != nil {
-			return to, err
-		}
 		if err := t.checkNotLost(ctx, to); err != nil {
 			return to, err
 		}
@@ -229,9 +214,6 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 	}
 	label, err := t.placing(ctx)
 	if err != nil {
-		return to, err
-	}
-	if err := t.checkCandidates(ctx, label); err != nil {
 		return to, err
 	}
 	encoded, err := tenancy.EncodeAccount(&account)
@@ -271,10 +253,7 @@ func (t *tenantImport) checkNotBilled(ctx context.Context, o tenantOptions) erro
 // fill copies the databases, and then the keys: nobody can write before all is there.
 func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOptions) error {
 	var serve types.Resolution
-	err := t.enterCell(ctx, to.Cell, o)
-	if err != nil {
-		return err
-	}
+	var err error
 	if t.successor, err = t.isSuccessor(ctx, to, o); err != nil {
 		return err
 	}
@@ -283,7 +262,7 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 		t.printer().Note("warning: tenant %s takes the place of %s, and its keys unless another has them. If it is only a copy, stop, and repeat with --name %s", to.ID, t.account.ID, to.Name)
 	}
 	// The tokens of a tenant that is gone reach its successor by the name. A tenant that existed stays as it is if it cannot be filled.
-	canSwap := t.origin.isOwn() && t.features.CheckRestoreInPlace() == nil
+	canSwap := t.origin.isOwn()
 	statusFirst := canSwap && t.successor && o.into == "" && !t.lost
 	if statusFirst {
 		if serve, err = t.copyStatus(ctx, to, o); err != nil {
@@ -330,13 +309,13 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 }
 
 // noteSettings warns if the filled tenant runs queries by other rules than the source's did. A tenant that existed keeps its own, as
-// it keeps its limits. A release without a setting does not name it.
+// it keeps its limits.
 func (t *tenantImport) noteSettings(to types.Tenant) {
 	flags := ""
-	if had := t.account.Cypher.String(); to.Cypher != "" && to.Cypher != had {
+	if had := t.account.Cypher.String(); to.Cypher != had {
 		flags += " --cypher " + had
 	}
-	if had := t.account.Isolation.String(); to.Isolation != "" && to.Isolation != had {
+	if had := t.account.Isolation.String(); to.Isolation != had {
 		flags += " --isolation " + had
 	}
 	if flags != "" {

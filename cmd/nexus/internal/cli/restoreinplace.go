@@ -16,7 +16,6 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/migrate"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -24,9 +23,6 @@ import (
 func (t *tenantImport) replace(ctx context.Context, o tenantOptions) error {
 	to, err := t.replaceTarget(ctx, o.into)
 	if err != nil {
-		return err
-	}
-	if err := t.enterCell(ctx, to.Cell, o); err != nil {
 		return err
 	}
 	if err := t.checkNotLost(ctx, to); err != nil {
@@ -91,7 +87,7 @@ func (t *tenantImport) mayExceedLimits(to types.Tenant, o tenantOptions) bool {
 	own := t.account.Limits
 	same := err == nil && limits.MaxNodes == own.MaxNodes && limits.MaxRelationships == own.MaxRelationships &&
 		limits.MaxStorageBytes == own.MaxStorageBytes && limits.MaxDatabases == own.MaxDatabases
-	return t.features.CheckRestoreInPlace() == nil && (t.lost || o.swap.ignoreLimits || o.into == "" && same)
+	return t.lost || o.swap.ignoreLimits || o.into == "" && same
 }
 
 // fillBySwaps fills a tenant by restores in place, which work while it is suspended, and can ignore its limits. Each replaces one
@@ -105,7 +101,7 @@ func (t *tenantImport) fillBySwaps(ctx context.Context, to types.Tenant, ignoreL
 			err = from.checkTarget(ctx, d, has.Digest, 0) // a swap brings its own ids
 		}
 		if errors.Is(err, migrate.ErrDiffers) {
-			return nil, errWritten(to, d.Name, "is unchanged", replaceHint)
+			return nil, errWritten(to, d.Name)
 		} else if err != nil {
 			return nil, err
 		}
@@ -124,26 +120,20 @@ func (t *tenantImport) fillBySwaps(ctx context.Context, to types.Tenant, ignoreL
 
 const replaceHint = "--replace replaces it, and keeps what it holds for an undo"
 
-func errWritten(to types.Tenant, database, outcome, hint string) error {
-	return &client.Problem{Code: refusal.AlreadyExists, Status: http.StatusConflict, Hint: hint,
-		Detail: fmt.Sprintf("database %s of tenant %s was written meanwhile, and %s", database, to.ID, outcome)}
+func errWritten(to types.Tenant, database string) error {
+	return &client.Problem{Code: refusal.AlreadyExists, Status: http.StatusConflict, Hint: replaceHint,
+		Detail: fmt.Sprintf("database %s of tenant %s was written meanwhile, and is unchanged", database, to.ID)}
 }
 
-// swapIfUnchanged swaps a restore in for a database that had at most a part of the same data, and discards that. A cluster that cannot
-// refuse the swap after a write retains the database as for --replace.
+// swapIfUnchanged swaps a restore in for a database that had at most a part of the same data, and discards that.
 func (t *tenantImport) swapIfUnchanged(ctx context.Context, to types.Tenant, id uint32, database string, had types.Copy, ignoreLimits bool) error {
-	admin, o := t.cluster.API().Admin(), swapOptions{ignoreLimits: ignoreLimits}
-	if had.FeatureLevel >= command.LevelGuardedSwaps {
-		o.ifDigest, o.keep = had.Digest, shortestRetention
-	}
+	admin := t.cluster.API().Admin()
+	o := swapOptions{ignoreLimits: ignoreLimits, ifDigest: had.Digest, keep: shortestRetention}
 	replaced, err := t.swapIn(ctx, t.cluster, to.ID, id, o)
 	if problem, ok := errors.AsType[*client.Problem](err); ok && problem.Code == refusal.AlreadyExists {
-		return errors.Join(errWritten(to, database, "is unchanged", replaceHint), admin.DiscardRestore(ctx, to.ID, id))
+		return errors.Join(errWritten(to, database), admin.DiscardRestore(ctx, to.ID, id))
 	} else if err != nil {
 		return err
-	}
-	if slices.ContainsFunc(replaced.Databases, func(d types.RestoreDatabase) bool { return d.Digest != had.Digest }) {
-		return errWritten(to, database, fmt.Sprintf("was replaced, as only feature level %d can prevent", command.LevelGuardedSwaps), undoHint(to.ID, replaced))
 	}
 	return admin.DiscardRestore(ctx, to.ID, replaced.ID)
 }

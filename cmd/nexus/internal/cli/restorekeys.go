@@ -67,13 +67,11 @@ func (t *tenantImport) copyKeys(ctx context.Context, to types.Tenant, o tenantOp
 			}
 			continue
 		}
-		holder := t.keysOfLost[record.ID]
-		taken := holder != "" && holder != to.ID
 		held, err := found(t.service.API().Admin().Key(ctx, record.ID))
-		if err != nil && !renew && !taken { // a new key is safe also while the original's cell is down
+		if err != nil && !renew { // a new key is safe also while the original's cell is down
 			return nil, fmt.Errorf("key %s: %w", record.ID, err)
 		}
-		elsewhere := taken || held != nil && (held.TenantID == nil || *held.TenantID != to.ID)
+		elsewhere := held != nil && (held.TenantID == nil || *held.TenantID != to.ID)
 		// A lost tenant's key may still be found in the cell that it moved from.
 		if held != nil && (held.RevokedAt != nil && !(inGrace && t.lost && held.GraceUntil != nil) || !t.lost && !elsewhere) || inGrace && elsewhere {
 			continue

@@ -69,9 +69,6 @@ func (t *tenantImport) restoreIfLost(ctx context.Context, o tenantOptions) (lost
 	if hasCode(err, refusal.NotFound) && t.account.UserID != "" {
 		err = &needsDecision{`HiveHub has deleted its user since an earlier import. Repeat this one when the user is active again, or give the tenant up with "nexus cell discard"`}
 	}
-	if err == nil {
-		t.keysOfLost, err = t.findKeysOfLost(ctx)
-	}
 	if err == nil && begun.ID != "" {
 		err = t.takeOverAttempt(ctx, to, o)
 	}
@@ -117,7 +114,7 @@ func (t *tenantImport) discardAttempts(ctx context.Context, to types.Tenant) err
 // only the name, which two customers can share, or the HiveHub user, which they cannot.
 func (t *tenantImport) checkNotNamesake(ctx context.Context, id string) error {
 	keys := t.image.Registry().KeysOf(t.account.ID)
-	_, namesService := t.image.Service() // an export of release 0.22.0 does not, and may only look like a stranger's
+	_, namesService := t.image.Service() // an old export does not, and may only look like a stranger's
 	nothingToCompare := len(keys) == 0 && (t.origin != originStranger || !namesService)
 	if t.origin == originOwn || t.origin == originGivenUp || t.account.UserID != "" || nothingToCompare {
 		return nil
@@ -125,9 +122,9 @@ func (t *tenantImport) checkNotNamesake(ctx context.Context, id string) error {
 	if lost, err := isLost(ctx, t.cluster, id); !lost {
 		return err
 	}
-	holders, answered, err := t.keyHolders(ctx)
+	holders, err := t.keyHolders(ctx)
 	ids := slices.Sorted(maps.Values(holders))
-	if !answered || slices.Contains(ids, id) {
+	if err != nil || slices.Contains(ids, id) {
 		return err
 	}
 	other := cmp.Or(ids...)
@@ -145,64 +142,19 @@ func (t *tenantImport) checkNotNamesake(ctx context.Context, id string) error {
 	}
 }
 
-// keyHolders returns the tenants that have the image's keys, lost ones too, by key. A node of release 0.22.0 does not answer that.
-func (t *tenantImport) keyHolders(ctx context.Context) (holders map[string]string, answered bool, _ error) {
-	holders = map[string]string{}
+// keyHolders returns the tenants that have the image's keys, lost ones too, by key.
+func (t *tenantImport) keyHolders(ctx context.Context) (map[string]string, error) {
+	holders := map[string]string{}
 	for _, key := range t.image.Registry().KeysOf(t.account.ID) {
-		holder, answered, err := t.recall(ctx, "key_id", key.ID)
-		if !answered {
-			return nil, false, err
+		holder, err := t.recall(ctx, "key_id", key.ID)
+		if err != nil {
+			return nil, err
 		}
 		if holder.ID != "" {
 			holders[key.ID] = holder.ID
 		}
 	}
-	return holders, true, nil
-}
-
-// findKeysOfLost returns the keys of an apparent stranger that are those of another tenant, while a cell has lost tenants. The command
-// has to find them: a cell of release 0.22.0 gives a lost tenant's key to any tenant, and that release's exports can look like a
-// stranger's in their own service.
-func (t *tenantImport) findKeysOfLost(ctx context.Context) (holders map[string]string, _ error) {
-	if t.askedCell == "" || t.origin != originStranger || t.account.UserID != "" { // a HiveHub user's copy gets new keys anyway
-		return nil, nil
-	}
-	var cells types.CellList
-	if err := t.service.Into(ctx, http.MethodGet, cellsPath, nil, &cells); err != nil || !hasLost(cells) {
-		return nil, err
-	}
-	holders, answered, err := t.keyHolders(ctx)
-	if err != nil {
-		return nil, err
-	} else if !answered {
-		return nil, t.checkIDNotLost(ctx)
-	}
-	for key, id := range holders {
-		holder, _, err := t.recall(ctx, "id", id)
-		if err != nil {
-			return nil, err
-		}
-		if holder.GivenUp || holder.Deleted {
-			delete(holders, key)
-		}
-	}
 	return holders, nil
-}
-
-// checkIDNotLost refuses a file that may be a lost tenant's, through a node that cannot say who has a key. Its keys must not go to a copy
-// of that tenant, and must stay with a stranger.
-func (t *tenantImport) checkIDNotLost(ctx context.Context) error {
-	if _, namesService := t.image.Service(); namesService || t.lost {
-		return nil
-	}
-	if lost, err := isLost(ctx, t.service, t.account.ID.String()); !lost && err == nil {
-		return nil
-	}
-	return &client.Problem{
-		Code: refusal.Conflict, Status: http.StatusConflict,
-		Detail: fmt.Sprintf("nothing was copied: tenant %s is lost here, or its cell does not answer, and this node's release cannot say whether the source has its keys", t.account.ID),
-		Hint:   "import through an upgraded node, or restore the lost tenant first",
-	}
 }
 
 // isLost fails if the tenant's cell does not answer.
@@ -321,8 +273,8 @@ func (t *tenantImport) checkNotLostElsewhere(ctx context.Context, id string) err
 	if t.cell == "" || !hasCode(probeLoss(ctx, t.service, id), refusal.BadRequest) {
 		return nil
 	}
-	if !t.origin.isOwn() { // an export of release 0.22.0 may only look like a stranger's
-		holders, _, err := t.keyHolders(ctx)
+	if !t.origin.isOwn() { // an export that names no service may only look like a stranger's
+		holders, err := t.keyHolders(ctx)
 		if !slices.Contains(slices.Collect(maps.Values(holders)), id) {
 			return err
 		}

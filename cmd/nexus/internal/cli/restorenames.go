@@ -141,22 +141,12 @@ func (t *tenantImport) succeeds(ctx context.Context, now string, then tenancy.ID
 
 // holderOf returns the id of the tenant that has a name now, even if it is lost or its cell is down; "" if there is none.
 func (t *tenantImport) holderOf(ctx context.Context, name string) (string, error) {
-	known, answered, err := t.recall(ctx, "named", name)
-	if answered || err != nil {
-		return known.ID, err
-	}
-	tenant, err := found(t.service.API().Admin().TenantByName(ctx, name))
-	if tenant == nil {
-		return "", err
-	}
-	return tenant.ID, nil
+	known, err := t.recall(ctx, "named", name)
+	return known.ID, err
 }
 
-// recall asks what the service knows of a tenant. A node of release 0.22.0 or earlier does not answer that.
-func (t *tenantImport) recall(ctx context.Context, parameter, value string) (known types.KnownTenant, answered bool, err error) {
+// recall asks what the service knows of a tenant.
+func (t *tenantImport) recall(ctx context.Context, parameter, value string) (known types.KnownTenant, err error) {
 	err = t.service.Into(ctx, http.MethodGet, "/admin/restore/tenants?"+parameter+"="+url.QueryEscape(value), nil, &known)
-	if hasCode(err, refusal.NotFound) || hasCode(err, refusal.MethodNotAllowed) {
-		return known, false, nil
-	}
-	return known, err == nil, err
+	return known, err
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -66,7 +65,7 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 	sister := ours && !current && !removed && t.isOfSister(cells)
 
 	if (ours || removed) && t.askedCell != "" {
-		switch known, _, err := t.recall(ctx, "id", t.account.ID.String()); {
+		switch known, err := t.recall(ctx, "id", t.account.ID.String()); {
 		case known.GivenUp && (ours || known.Name == t.account.Name || !t.image.WrittenSinceRestore(t.account.ID)): // a former cell has ids of its own
 			t.line, err = t.findLine(ctx, known)
 			return originGivenUp, err
@@ -106,17 +105,17 @@ func (t *tenantImport) findOrigin(ctx context.Context, o tenantOptions) (origin,
 	return originStranger, nil
 }
 
-// findGivenUp recognizes a given-up tenant in an export of release 0.22.0 whose cluster's id a restore has erased: by its id and one of
+// findGivenUp recognizes a given-up tenant in an export that names no service, and whose cluster's id a restore has erased: by its id and one of
 // its keys, or by its id and name if it has no keys.
 func (t *tenantImport) findGivenUp(ctx context.Context) (known types.KnownTenant, found bool, err error) {
-	known, _, err = t.recall(ctx, "id", t.account.ID.String())
+	known, err = t.recall(ctx, "id", t.account.ID.String())
 	if !known.GivenUp {
 		return known, false, err
 	}
 	if len(t.image.Registry().KeysOf(t.account.ID)) == 0 {
 		return known, known.Name == t.account.Name, nil
 	}
-	holders, _, err := t.keyHolders(ctx)
+	holders, err := t.keyHolders(ctx)
 	return known, slices.Contains(slices.Collect(maps.Values(holders)), known.ID), err
 }
 
@@ -125,8 +124,8 @@ func (t *tenantImport) hasNeverHad(ctx context.Context) bool {
 	if t.askedCell == "" {
 		return true
 	}
-	known, answered, _ := t.recall(ctx, "id", t.account.ID.String())
-	return answered && !known.Deleted && !known.GivenUp
+	known, err := t.recall(ctx, "id", t.account.ID.String())
+	return err == nil && !known.Deleted && !known.GivenUp
 }
 
 // maxSuccessions bounds how often a tenant is followed to its successor.
@@ -138,7 +137,7 @@ func (t *tenantImport) findLine(ctx context.Context, original types.KnownTenant)
 	line = append(line, original)
 	follow := func(id string, ifGivenUp bool) error {
 		for id != "" && !isIn(line, id) && len(line) <= maxSuccessions {
-			next, _, err := t.recall(ctx, "id", id)
+			next, err := t.recall(ctx, "id", id)
 			if err != nil || ifGivenUp && !next.GivenUp {
 				return err
 			}
@@ -152,7 +151,7 @@ func (t *tenantImport) findLine(ctx context.Context, original types.KnownTenant)
 	for _, key := range t.image.Registry().KeysOf(t.account.ID) {
 		var holder types.KnownTenant
 		if err == nil && key.Narrowing.Parent == "" && key.RevokedAtMs == 0 {
-			holder, _, err = t.recall(ctx, "key_id", key.ID)
+			holder, err = t.recall(ctx, "key_id", key.ID)
 		}
 		err = cmp.Or(err, follow(holder.ID, true))
 	}
@@ -185,10 +184,6 @@ func (t *tenantImport) noteSuccessor(ctx context.Context, to types.Tenant) error
 	last := t.last()
 	if !last.GivenUp && !last.Deleted || isIn(t.line, to.ID) {
 		return nil
-	}
-	cell, err := t.cluster.InCell(to.Cell).API().Cluster().Status(ctx)
-	if err != nil || cell.FeatureLevel < command.LevelLastingRevocations {
-		return err
 	}
 	return resolve(ctx, t.cluster, to.ID, types.Resolution{Action: types.ResolveSucceed, Predecessor: last.ID})
 }

@@ -28,21 +28,18 @@ func (t *tenantImport) copyStatus(ctx context.Context, to types.Tenant, o tenant
 		}
 	}
 	if t.lost { // its cell would take a change for the operator's newest
-		cell, err := t.cluster.InCell(to.Cell).API().Cluster().Status(ctx)
-		if err != nil || cell.FeatureLevel >= command.LevelLastingRevocations {
-			if last := latestOf(t.line); last.Status != "" && !inFile.Supersedes(&last) { // it is a successor, whose own record may be lacking
-				status, inFile = last.Status, last
-			}
-			if status == tenancy.StatusSuspended && to.ID != t.account.ID.String() && !t.last().Chosen && err == nil { // whatever was noted at its moves
-				_, err = t.cluster.API().Admin().SuspendTenant(ctx, to.ID)
-			}
-			serve.Suspended = status == tenancy.StatusSuspended
-			serve.StatusEpoch = int64(inFile.Epoch)
-			serve.StatusMs = inFile.RevisionMs
-			return serve, err
+		if last := latestOf(t.line); last.Status != "" && !inFile.Supersedes(&last) { // it is a successor, whose own record may be lacking
+			status, inFile = last.Status, last
 		}
+		if status == tenancy.StatusSuspended && to.ID != t.account.ID.String() && !t.last().Chosen { // whatever was noted at its moves
+			_, err = t.cluster.API().Admin().SuspendTenant(ctx, to.ID)
+		}
+		serve.Suspended = status == tenancy.StatusSuspended
+		serve.StatusEpoch = int64(inFile.Epoch)
+		serve.StatusMs = inFile.RevisionMs
+		return serve, err
 	}
-	if status == tenancy.StatusSuspended && (t.lost || !isSameTenant(to, &t.account)) { // a new tenant is active
+	if status == tenancy.StatusSuspended && !isSameTenant(to, &t.account) { // a new tenant is active
 		if _, err = t.cluster.API().Admin().SuspendTenant(ctx, to.ID); err == nil {
 			t.printer().Note("tenant %s is suspended, as %s was: \"nexus tenant resume id:%[1]s\" serves it", to.ID, t.account.ID)
 		}
@@ -78,8 +75,8 @@ func (t *tenantImport) inheritedStatus(ctx context.Context, to types.Tenant, o t
 			return "", err
 		}
 	}
-	target, _, badTarget := t.recall(ctx, "id", to.ID)
-	original, _, badOriginal := t.recall(ctx, "id", t.account.ID.String())
+	target, badTarget := t.recall(ctx, "id", to.ID)
+	original, badOriginal := t.recall(ctx, "id", t.account.ID.String())
 	if err := cmp.Or(badTarget, badOriginal); err != nil {
 		return "", err
 	}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -158,7 +157,6 @@ func tenantSettingsTable(answer []byte) (output.Table, error) {
 	for _, f := range limitFlags(&tenant.Limits) {
 		table.Rows = append(table.Rows, []string{f.field(), f.String()})
 	}
-	table.Rows = append(table.Rows, // an earlier release sends neither
-		[]string{"cypher", cmp.Or(tenant.Cypher, "nexus")}, []string{"isolation", cmp.Or(tenant.Isolation, "serializable")})
+	table.Rows = append(table.Rows, []string{"cypher", tenant.Cypher}, []string{"isolation", tenant.Isolation})
 	return table, err
 }

@@ -91,7 +91,7 @@ func (p *program) printTop(top types.Top) error {
 		return fmt.Errorf("encode the output: %w", err)
 	}
 	if len(top.Missing) > 0 {
-		p.printer().Note("warning: the recent requests on %s are not counted: no answer, or an earlier release", strings.Join(top.Missing, ", "))
+		p.printer().Note("warning: the recent requests on %s are not counted: no answer", strings.Join(top.Missing, ", "))
 	}
 	return p.printer().Data(text, func() (output.Table, error) {
 		p.printer().Note("%d of %d tenants; requests, refused and cpu_ms cover the last %d s; %% is the used share of a limit",
@@ -135,7 +135,7 @@ func (p *program) printTopQueries(ctx context.Context, limit int) error {
 		return err
 	}
 	if len(top.Missing) > 0 {
-		p.printer().Note("warning: the queries on %s are not counted: no answer, or an earlier release", strings.Join(top.Missing, ", "))
+		p.printer().Note("warning: the queries on %s are not counted: no answer", strings.Join(top.Missing, ", "))
 	}
 	return p.printValue(top, "shapes", topQueryColumns)
 }
