@@ -50,6 +50,7 @@ func (s *Service) addOperations() {
 			Catalog: s.catalog, Plans: planAdmin, Placer: s.cells.Placer, Router: s.cells.Router, Logger: s.logger, Settings: s.settings,
 		}, t),
 		Keys: keys.NewAdmin(keys.Config{
+			Control: s.control,
 			Machine: s.machine, Node: s.node, Leader: s.leader, Gate: s.gate,
 			Cells: s.cells.Admin, Placer: s.cells.Placer, Audited: s.Audited, Record: s.recordEvent,
 		}, t),

@@ -13,13 +13,14 @@ import (
 
 // TestPlane_NewIntervalsApplyAtOnce shortens intervals of a day, and then lengthens the windows during an outage of the hub.
 func TestPlane_NewIntervalsApplyAtOnce(t *testing.T) {
-	for contract, published := range map[string]*control.Published{"extended": nil, "published": {Rate: 100}} {
+	for _, contract := range []string{hivehub.ContractExtended, hivehub.ContractPublished} {
 		t.Run(contract, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				network := &apitest.Network{}
-				hub := apitest.StartHubOn(t, network)
+				hub := apitest.StartHubWith(t, network, contract)
 				c := apitest.StartWith(t, 1, apitest.Options{Network: network, Control: hub.Settings(func(s *control.Settings) {
-					s.Poll, s.Windows.Fresh, s.Published, s.Verifier = 24*time.Hour, 24*time.Hour, published, nil
+					s.Poll, s.Windows.Fresh, s.Verifier = 24*time.Hour, 24*time.Hour, nil
+					s.Contract, s.Published.Rate = contract, 100
 				})})
 				n := c.Nodes[0]
 				status := func() control.Status {

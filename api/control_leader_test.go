@@ -112,7 +112,7 @@ func TestNew_RefusesSettingsThatCannotWork(t *testing.T) {
 	}
 	settings.Windows = hivehub.Windows{}
 	for want, published := range map[string]control.Published{"plan name": {Plan: "a/b"}, "the rate": {Rate: -1}, "no events": {}} {
-		settings.Published = &published
+		settings.Contract, settings.Published = hivehub.ContractPublished, published
 		if _, err := control.New(control.Config{Settings: settings, Machine: n.Machine, Node: n.Raft}); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%+v: got %v, want %q", published, err, want)
 		}

@@ -43,7 +43,7 @@ func TestFrontends_ThroughAnotherCell(t *testing.T) {
 
 // TestHubUser_HasOneGraphAtEveryCell comes with its key and through the gateway, before and after a move.
 func TestHubUser_HasOneGraphAtEveryCell(t *testing.T) {
-	home := startPublished(t, &oneUserHub{}, control.Published{Plan: "pro"}) // its requests can exceed the burst of free
+	home := startPublished(t, &oneUserHub{}, control.Published{})
 	east := nodeOf(home.cluster.AddCell(t, 1, "east"))
 	tenant, written := home.Machine.Hub().Tenant(hubUser), uint64(0)
 	for _, owner := range []*node{home, east} {

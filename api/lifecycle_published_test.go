@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"path"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -14,34 +15,44 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
 	gatewaySecret = "a-secret-of-the-gateway-for-tests"
 	hubUser       = "00000001-0000-4000-8000-000000000000"
 	hubKey        = "hh_live_0123456789abcdef"
+	hubKeyID      = "00000001-1111-4000-8000-000000000000"
 )
 
-// oneUserHub is a hub with one user and one key, without a port.
-type oneUserHub struct{ down, cancelled, sawToken atomic.Bool }
+// oneUserHub is a hub without a port, which generates one key. Besides one user, it knows another that shows that the route works.
+type oneUserHub struct{ revoked, cancelled atomic.Bool }
 
 func (h *oneUserHub) RoundTrip(r *http.Request) (*http.Response, error) {
-	w, status := httptest.NewRecorder(), "active"
-	if h.cancelled.Load() {
-		status = "cancelled"
+	w := httptest.NewRecorder()
+	key := func(id string) string {
+		return fmt.Sprintf(`{"id":%q,"access_key_id":%[1]q,"access_key":%q,"success":true,"service":"nexus","permissions":["read","write","delete","admin"],"active":%t}`,
+			id, hubKey, !h.revoked.Load())
 	}
-	switch body := new(strings.Builder); {
-	case h.down.Load():
-		w.WriteHeader(http.StatusTooManyRequests) // which opens no breaker
-	case r.Method == http.MethodPost && (r.Write(body) != nil || !strings.Contains(body.String(), hubKey)):
-		if strings.Contains(body.String(), "eyJ") {
-			h.sawToken.Store(true)
-		}
-		w.WriteHeader(http.StatusUnauthorized)
+	switch last := path.Base(r.URL.Path); {
+	case h.cancelled.Load() && strings.Contains(r.URL.Path, hubUser):
+		w.WriteHeader(http.StatusNotFound)
+	case last == "database":
+		fmt.Fprint(w, `{"quota":{"max_nodes":1000,"current_nodes":1000,"max_relationships":1000,"current_relationships":0,"storage_limit_mb":10,"storage_used_mb":0},
+			"credits":{"available":0,"total":0,"used":0}}`)
+	case last == "access-keys":
+		fmt.Fprintf(w, `{"keys":[%s]}`, key(hubKeyID))
+	case last == "generate":
+		fmt.Fprint(w, key(hubKeyID))
 	default:
-		fmt.Fprintf(w, `{"user_id":%q,"plan":"Pro","status":%q}`, hubUser, status)
+		fmt.Fprint(w, key(last))
 	}
 	return w.Result(), nil
+}
+
+// addWitness adds the other user.
+func addWitness(n *node) {
+	succeeded(n.Service.AuthenticateGateway("00000002-0000-4000-8000-000000000000", ""))
 }
 
 func startPublished(t *testing.T, hub *oneUserHub, settings control.Published) *node {
@@ -49,13 +60,16 @@ func startPublished(t *testing.T, hub *oneUserHub, settings control.Published) *
 }
 
 func startPublishedWith(t *testing.T, hub *oneUserHub, settings control.Published, configure func(string, *api.Config)) *node {
-	settings.Gateway, settings.ValidateKeys, settings.Rate = true, true, 100
+	settings.Plan, settings.Rate = "pro", 100
 	cluster := apitest.StartWith(t, 1, apitest.Options{Configure: configure, Control: &apitest.HubSettings{
 		URL: "https://hub.test", ServiceKey: "k", GatewaySecret: gatewaySecret, Transport: hub, Published: &settings,
 		Adjust: func(s *control.Settings) { s.Poll = 50 * time.Millisecond },
 	}})
 	n := nodeOf(cluster)
-	apitest.Authenticate(t, n.Node, hubKey)
+	user := succeeded(n.Service.AuthenticateGateway(hubUser, ""))
+	if r := n.do("POST", "/admin/keys", cluster.OperatorKey, fmt.Sprintf(`{"name":"k","tenant_id":%q,"hub":true}`, user.Tenant())); r.Code != http.StatusCreated {
+		t.Fatalf("a key of the hub: got %d %s", r.Code, r.Body)
+	}
 	return n
 }
 
@@ -111,9 +125,9 @@ func TestGateway_WithoutProofReachesNoTenant(t *testing.T) {
 			}
 		}
 	}
-	validated, _ := hivehub.ParseAccessKey(hubKey)
+	validated, _ := tenancy.ParseHubKey(hubKey)
 	for _, f := range frontends { // Bolt and RPC have no headers, only a credential
-		for _, credential := range []string{hubUser, gatewaySecret, control.GatewayKeyID(tenant, "k1"), validated.ID} {
+		for _, credential := range []string{hubUser, gatewaySecret, control.GatewayKeyID(tenant, "k1"), validated.ID, hubKeyID} {
 			if refused++; try(t, f, n, credential, writing) == nil {
 				t.Errorf("%s accepts %q as a key", f.name, credential)
 			}
@@ -133,6 +147,7 @@ func TestGateway_HasOnlyThePermissionsThatTheOperatorSet(t *testing.T) {
 	}
 	reader, writer := gateway(hivehub.HeaderUserID, hubUser), gateway(hivehub.HeaderUserID, hubUser, hivehub.HeaderAccessKeyID, "writer")
 	log := &auditReader{log: n.Audit}
+	log.next(t) // the creation of the hub's key
 	if err := try(t, frontends[0], writer, "", writing); err != nil {
 		t.Fatal(err)
 	}
@@ -156,7 +171,8 @@ func TestGateway_HasOnlyThePermissionsThatTheOperatorSet(t *testing.T) {
 
 func TestHubKey_EndsOnOpenConnections(t *testing.T) {
 	hub := &oneUserHub{}
-	n := startPublished(t, hub, control.Published{KeyLifetime: time.Second})
+	n := startPublished(t, hub, control.Published{})
+	addWitness(n)
 	var clients []sender
 	for _, f := range frontends {
 		clients = append(clients, succeeded(f.connect(t, n, hubKey)))
@@ -175,6 +191,6 @@ func TestHubKey_EndsOnOpenConnections(t *testing.T) {
 	await("refuses a cancelled user", false)
 	hub.cancelled.Store(false)
 	await("serves the user again", true)
-	hub.down.Store(true)
-	await("refuses the key after its lifetime", false)
+	hub.revoked.Store(true)
+	await("refuses the revoked key", false)
 }

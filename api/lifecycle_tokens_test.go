@@ -26,13 +26,11 @@ func TestFrontends_TreatTokensAsKeys(t *testing.T) {
 		{"unsigned", unsigned, writing, audit.Denied, "INVALID_TOKEN", free, unnamed},
 		{"foreign audience", foreign, writing, audit.Denied, "INVALID_TOKEN", free, unnamed},
 	}
-	ofSuspended := rowsOf(suspended)
-	ofSuspended[0].records[3] = "authenticate" // only a key's text has an id
 	for name, group := range map[string]struct {
 		settings api.OAuthSettings
 		rows     []row
 	}{
-		"unbound":   {rows: append(rowsOf(permitted, otherwise, withoutRate, withoutMonthly), ofSuspended...)},
+		"unbound":   {rows: rowsOf(permitted, otherwise, withoutRate, withoutMonthly, suspended)},
 		"invalid":   {rows: invalid},
 		"databases": {api.OAuthSettings{DatabasesClaim: "databases"}, rowsOf(inDatabase, elsewhere)},
 		"scope":     {api.OAuthSettings{MemoryScopeClaim: "sub"}, rowsOf(inScope)},
@@ -77,7 +75,6 @@ func tokenLike(provider *oidctest.Provider, key tenancy.Principal, c caller) str
 	return provider.Token(claims)
 }
 
-// TestToken_NamesAUserOfTheHub, which validates every other credential that is not a key of Nexus.
 func TestToken_NamesAUserOfTheHub(t *testing.T) {
 	provider, hub := oidctest.Start(t, nil), &oneUserHub{}
 	n := startPublishedWith(t, hub, control.Published{}, func(_ string, c *api.Config) {
@@ -88,9 +85,10 @@ func TestToken_NamesAUserOfTheHub(t *testing.T) {
 	if got := apitest.Authenticate(t, n.Node, token(hubUser)).Tenant(); got != tenant {
 		t.Errorf("got the tenant %s, want %s", got, tenant)
 	}
-	if _, err := n.Service.Authenticate(token(tenant.String())); refusal.CodeOf(err) != refusal.InvalidToken || hub.sawToken.Load() {
-		t.Errorf("an unknown user: got %v, and the hub saw a token: %t", err, hub.sawToken.Load())
+	if _, err := n.Service.Authenticate(token(tenant.String())); refusal.CodeOf(err) != refusal.InvalidToken {
+		t.Errorf("an unknown user: got %v", err)
 	}
+	addWitness(n)
 	hub.cancelled.Store(true)
 	apitest.WaitFor(t, "the hub's suspension", func() bool {
 		_, err := n.Service.Authenticate(token(hubUser))

@@ -198,7 +198,8 @@ func (s *Service) openParts(c Config) (err error) {
 	if c.Control != nil {
 		s.control, err = control.New(control.Config{
 			Settings: *c.Control, Machine: c.Machine, Node: c.Node, Placer: s.cells.Placer, Screen: s.cells.Placer.ScreenKeys, Logger: c.Logger,
-			Command: tenants.WithSettings(s.leader.Command, c.TenantSettings, c.Machine, c.Logger),
+			ConfirmLeadership: s.leader.ConfirmAndApply,
+			Command:           tenants.WithSettings(s.leader.Command, c.TenantSettings, c.Machine, c.Logger),
 		})
 		if err != nil {
 			return err
@@ -217,7 +218,7 @@ func (s *Service) openParts(c Config) (err error) {
 	})
 	s.Group = members.New(members.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Transactions: s.openTransactions, Unsettled: s.ledger.Meter.Unsettled, Logger: c.Logger,
-		Renew: c.Renew, Record: s.recordEvent, Settings: c.Settings, Hub: c.Control != nil, AuditPending: s.courier.Pending,
+		Renew: c.Renew, Record: s.recordEvent, Settings: c.Settings, Hub: s.control, AuditPending: s.courier.Pending,
 	})
 	s.pipeline = lifecycle.New(s.gate, s.Group, s, s.recent)
 	s.top = top.New(c.Machine, c.Node, s.gate, s.recent)

@@ -192,6 +192,8 @@ func (b *batch) applyCommand(c command.Command) (result Result) {
 		return b.hub.applyChange(c)
 	case *command.HubPoll:
 		return b.hub.applyPoll(c)
+	case *command.HubUpdate:
+		return b.hub.applyUpdate(c)
 	case *command.AuditHeads:
 		return b.audit.setHeads(c)
 	case *command.SetCells:

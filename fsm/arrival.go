@@ -168,6 +168,7 @@ func (b *moveBatch) sealArrival(c *command.SealArrival) Result {
 	t, _ = b.state.tenants.Get(account.ID.Number())
 	t = b.completeDatabases(t, c, states)
 	if c.User != nil {
+		b.hub.deleteFigures(account.UserID)
 		b.hub.setUser(&hubUser{row: c.User.Row, tenant: account.ID, checkedMs: c.User.CheckedMs})
 		b.records.System().Set(store.Hub, []byte(hubCheckPrefix+account.UserID), encodeTime(c.User.CheckedMs))
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/fsm/internal/result"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -80,6 +81,7 @@ type observer struct {
 	tenants  observedMap[uint64, *tenant]
 	keys     observedMap[string, *tenancy.KeyRecord]
 	members  observedMap[string, memberMark]
+	copies   observedMap[string, *hivehub.ValidatedKey]
 	plans    tenancy.PlanTable
 	cells    []*tenancy.Cell
 	cluster  ChangedCluster
@@ -93,6 +95,7 @@ func (st *state) observe(c command.Command) *observer {
 	o.tenants.Map, st.tenants = st.tenants, &o.tenants
 	o.keys.Map, st.keys = st.keys, &o.keys
 	o.members.Map, st.members = st.members, &o.members
+	o.copies.Map, st.hub.polls.keys = st.hub.polls.keys, &o.copies
 	return o
 }
 
@@ -100,9 +103,10 @@ func (st *state) observe(c command.Command) *observer {
 func (o *observer) finish(r *Result) {
 	st := o.state
 	st.tenants, st.keys, st.members = o.tenants.Map, o.keys.Map, o.members.Map
+	st.hub.polls.keys = o.copies.Map
 	changes := Changes{
 		Tenants: changesOf(&o.tenants, viewTenant),
-		Keys:    changesOf(&o.keys, viewKey),
+		Keys:    append(changesOf(&o.keys, viewKey), o.gatewayKeys()...),
 		Members: changesOf(&o.members, viewMember),
 		Cells:   pairChanged(o.cells, st.cells.All(), func(c *tenancy.Cell) tenancy.CellID { return c.ID }),
 	}
@@ -115,6 +119,32 @@ func (o *observer) finish(r *Result) {
 	if len(changes.Tenants)+len(changes.Keys)+len(changes.Members)+len(changes.Cells)+len(changes.Plans)+len(changes.Cluster) > 0 {
 		r.Changes = new(changes)
 	}
+}
+
+// gatewayKeys lists what HiveHub has changed of the keys that only its gateway names, in the form of key records. The first sight
+// of such a key is no change, and neither is the departure of its tenant.
+func (o *observer) gatewayKeys() (list []Change[tenancy.KeyRecord]) {
+	view := func(_ string, side **hivehub.ValidatedKey) *tenancy.KeyRecord {
+		if side == nil {
+			return nil
+		}
+		key := *side
+		number, _ := o.state.users.Get(key.UserID)
+		return &tenancy.KeyRecord{ID: key.HubID, Tenant: tenancy.IDFromNumber(number), AllowedFunctions: key.Functions, ExpiresAtMs: key.ExpiresAtMs}
+	}
+	for _, c := range changesOf(&o.copies, view) {
+		if c.Before == nil || c.Before.Tenant.IsZero() {
+			continue
+		}
+		if _, stored := o.state.hubKeys.Get(c.Before.ID); stored {
+			continue
+		}
+		if c.After == nil {
+			c.After = new(c.Before.Revoked(o.state.clock.logTimeMs))
+		}
+		list = append(list, c)
+	}
+	return list
 }
 
 func (o *observer) settings() ChangedCluster {

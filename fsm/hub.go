@@ -52,6 +52,8 @@ type hubUser struct {
 	// checkedMs is when the user's limits were last polled from HiveHub, or 0 if never. It is stored in a separate
 	// record.
 	checkedMs int64
+	// figures is nil until the published contract has read the user's usage. It is stored in a separate record.
+	figures *hivehub.Figures
 }
 
 func newHubState() hubState {
@@ -200,6 +202,8 @@ func (st *state) loadHub(sys store.System) error {
 			return st.hub.loadValidatedKey(value)
 		case bytes.HasPrefix(suffix, []byte(hubCheckPrefix)):
 			return st.hub.loadCheck(string(suffix[len(hubCheckPrefix):]), value)
+		case bytes.HasPrefix(suffix, []byte(hubFiguresPrefix)):
+			return st.hub.loadFigures(string(suffix[len(hubFiguresPrefix):]), value)
 		case bytes.HasPrefix(suffix, []byte(hubSeriesPrefix)):
 			return st.hub.loadSeries(value)
 		case len(suffix) > len(hubUserPrefix) && string(suffix[:len(hubUserPrefix)]) == hubUserPrefix:

@@ -269,6 +269,7 @@ func (b *hubBatch) forgetUser(account *tenancy.Account) {
 	if user, ok := b.state.hub.users.Get(account.UserID); ok && user.tenant == account.ID {
 		b.records.System().Delete(store.Hub, []byte(hubUserPrefix+account.UserID))
 		b.records.System().Delete(store.Hub, []byte(hubCheckPrefix+account.UserID))
+		b.deleteFigures(account.UserID)
 		b.state.hub.deleteUser(account.UserID)
 		b.changed = true
 	}

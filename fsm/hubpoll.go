@@ -35,15 +35,21 @@ type pollState struct {
 	// keys holds the API keys that HiveHub has validated, by id. keysByAge indexes their ids by validation time.
 	keys      ordered.Map[string, *hivehub.ValidatedKey]
 	keysByAge ordered.Set[indexEntry[int64, string]]
+	// awaiting holds the users whose last usage report the hub has not shown yet, by id.
+	awaiting ordered.Map[string, *hubUser]
 }
 
 func newPollState() pollState {
-	return pollState{checks: newMultimap[int64, string](), keys: ordered.NewMap[string, *hivehub.ValidatedKey](), keysByAge: newMultimap[int64, string]()}
+	return pollState{
+		checks: newMultimap[int64, string](), keys: ordered.NewMap[string, *hivehub.ValidatedKey](), keysByAge: newMultimap[int64, string](),
+		awaiting: ordered.NewMap[string, *hubUser](),
+	}
 }
 
 // snapshot returns a copy-on-write snapshot that readers can use without a lock.
 func (p pollState) snapshot() pollState {
 	p.checks, p.keys, p.keysByAge = p.checks.Copy(), p.keys.Copy(), p.keysByAge.Copy()
+	p.awaiting = p.awaiting.Copy()
 	return p
 }
 

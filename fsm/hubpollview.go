@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
-	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
 // These methods of Hub serve the poller, which implements HiveHub's published contract.
@@ -59,16 +58,53 @@ func (h Hub) CheckedLast(limit int) (ids []string) {
 	return ids
 }
 
-// ValidatedKey returns an API key that HiveHub has validated, even if the validation has expired. The caller must not
-// modify it.
+// ValidatedKey returns the copy of HiveHub's record of a key, by hivehub.ValidatedKeyID. The caller must not modify it.
 func (h Hub) ValidatedKey(id string) (*hivehub.ValidatedKey, bool) {
 	return h.now().hub.polls.keys.Get(id)
 }
 
-// Totals is like Outbox, but each report carries the totals of the whole month, including usage from before a restore.
-// It is for a HiveHub that stores a single total per user.
-func (h Hub) Totals(after hivehub.OutboxPlace, limit int) []hivehub.UsageReport {
-	return h.outbox(after, limit, func(p *published, t *tenant, m *ledger.Month) hivehub.UsageReport {
-		return usageReport(t, m.Period, p.cluster.billedAs(), m.Seq, m.Totals)
+// ValidatedKeys returns all copies of HiveHub's records of keys. The caller must not modify them.
+func (h Hub) ValidatedKeys() []*hivehub.ValidatedKey { return h.now().hub.polls.keys.Values() }
+
+// Figures returns what HiveHub has shown and acknowledged of a user's usage; false if it was never read.
+func (h Hub) Figures(userID string) (hivehub.Figures, bool) {
+	user, ok := h.now().hub.users.Get(userID)
+	if !ok || user.figures == nil {
+		return hivehub.Figures{}, false
+	}
+	return *user.figures, true
+}
+
+// Awaiting returns the users whose last usage report HiveHub has acknowledged and not shown yet, in order.
+func (h Hub) Awaiting() (userIDs []string) {
+	h.now().hub.polls.awaiting.Scan(func(id string, _ *hubUser) bool {
+		userIDs = append(userIDs, id)
+		return true
 	})
+	return userIDs
+}
+
+// CameFromFeeds reports whether the last data from HiveHub came through the feeds of the extended contract.
+func (h Hub) CameFromFeeds() bool {
+	hub := &h.now().hub
+	if hub.polls.contactMs == 0 {
+		return hub.pulledMs != 0 || hub.cursors != hivehub.Cursors{}
+	}
+	return hub.pulledMs > hub.polls.contactMs
+}
+
+// HubKey returns the record of a key that HiveHub generated for a tenant, by the hub's id. The caller must not modify it.
+func (r *Registry) HubKey(hubID string) (*tenancy.KeyRecord, bool) {
+	if !r.ready {
+		return nil, false
+	}
+	return r.hubKeys.Get(hubID)
+}
+
+// HubKeys returns the records of all keys that HiveHub generated for tenants. The caller must not modify them.
+func (r *Registry) HubKeys() []*tenancy.KeyRecord {
+	if !r.ready {
+		return nil
+	}
+	return r.hubKeys.Values()
 }

@@ -12,14 +12,8 @@ import (
 // reportOf returns the next usage report to send to HiveHub for a tenant's month.
 func (p *published) reportOf(t *tenant, m *ledger.Month) hivehub.UsageReport {
 	billedAs, seq, totals, closed := p.unreported(t.account.ID.Number(), m)
-	report := usageReport(t, m.Period, billedAs, seq, totals)
-	report.Final = closed
-	return report
-}
-
-func usageReport(t *tenant, period ledger.Period, billedAs string, seq uint64, totals ledger.Totals) hivehub.UsageReport {
 	return hivehub.UsageReport{
-		ClusterID: billedAs, UserID: t.account.UserID, Period: period.String(), Seq: seq, State: t.ownUsage(t.usage.load()),
+		ClusterID: billedAs, UserID: t.account.UserID, Period: m.Period.String(), Seq: seq, Final: closed, State: t.ownUsage(t.usage.load()),
 		Totals: hivehub.UsageTotals{
 			Requests: totals.Requests, Reads: totals.Reads, Writes: totals.Writes, RowsOut: totals.RowsOut,
 			BytesIn: totals.BytesIn, BytesOut: totals.BytesOut, ComputeMs: totals.ComputeMs,

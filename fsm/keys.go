@@ -41,6 +41,9 @@ func (b *keyBatch) create(c *command.CreateKey) Result {
 	if _, taken := b.state.keys.Get(record.ID); taken {
 		return Result{Err: ErrKeyExists}
 	}
+	if _, taken := b.state.hubKeys.Get(record.Narrowing.HubID); taken {
+		return Result{Err: ErrKeyExists}
+	}
 	var old *tenancy.KeyRecord
 	if c.Rotation != nil {
 		found, ok := b.state.keys.Get(c.Rotation.KeyID)

@@ -74,6 +74,9 @@ func (st *state) putKey(record *tenancy.KeyRecord) {
 		st.derived.remove(old)
 	}
 	st.derived.add(record)
+	if hubID := record.Narrowing.HubID; hubID != "" {
+		st.hubKeys.Set(hubID, record)
+	}
 	st.tenantKeys.Set(indexEntry[uint64, string]{record.Tenant.Number(), record.ID})
 }
 
@@ -88,6 +91,7 @@ func (st *state) deleteKeys(tenant tenancy.ID) []string {
 
 func (st *state) deleteKey(tenant tenancy.ID, id string) {
 	if old, found := st.keys.Delete(id); found {
+		st.hubKeys.Delete(old.Narrowing.HubID)
 		st.derived.remove(old)
 	}
 	st.tenantKeys.Delete(indexEntry[uint64, string]{tenant.Number(), id})
@@ -98,6 +102,9 @@ func (h *hubState) putUser(u *hubUser) {
 	id := u.row.UserID
 	h.deleteUser(id)
 	h.users.Set(id, u)
+	if u.figures != nil && u.figures.Awaiting() {
+		h.polls.awaiting.Set(id, u)
+	}
 	if u.deletedMs == 0 && !u.tenant.IsZero() {
 		h.polls.checks.Set(indexEntry[int64, string]{u.checkedMs, id})
 	}
@@ -111,6 +118,7 @@ func (h *hubState) putUser(u *hubUser) {
 
 func (h *hubState) deleteUser(id string) {
 	if old, found := h.users.Delete(id); found {
+		h.polls.awaiting.Delete(id)
 		h.resets.Delete(indexEntry[int64, string]{old.row.ResetsAtMs, id})
 		h.deleted.Delete(indexEntry[int64, string]{old.deletedMs, id})
 		h.polls.checks.Delete(indexEntry[int64, string]{old.checkedMs, id})

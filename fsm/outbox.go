@@ -26,11 +26,7 @@ func newOutbox() ordered.Set[outboxEntry] {
 }
 
 // Outbox implements hivehub.Machine.
-func (h Hub) Outbox(after hivehub.OutboxPlace, limit int) []hivehub.UsageReport {
-	return h.outbox(after, limit, (*published).reportOf)
-}
-
-func (h Hub) outbox(after hivehub.OutboxPlace, limit int, reportOf func(*published, *tenant, *ledger.Month) hivehub.UsageReport) (list []hivehub.UsageReport) {
+func (h Hub) Outbox(after hivehub.OutboxPlace, limit int) (list []hivehub.UsageReport) {
 	now := h.now()
 	now.hub.outbox.Ascend(outboxEntry{userID: after.UserID}, func(e outboxEntry) bool {
 		if len(list) >= limit {
@@ -42,7 +38,7 @@ func (h Hub) outbox(after hivehub.OutboxPlace, limit int, reportOf func(*publish
 		t, _ := now.registry.tenants.Get(e.tenant)
 		book, _ := now.ledger.books.Get(e.tenant)
 		at := slices.IndexFunc(book.Months, func(m ledger.Month) bool { return m.Period == e.period })
-		list = append(list, reportOf(now, t, &book.Months[at]))
+		list = append(list, now.reportOf(t, &book.Months[at]))
 		return true
 	})
 	return list

@@ -15,8 +15,9 @@ type Registry struct {
 	level   uint32 // the feature level
 	tenants ordered.Map[uint64, *tenant]
 	keys    ordered.Map[string, *tenancy.KeyRecord]
-	names   ordered.Map[string, uint64] // tenant numbers by name; unset unless ready
-	users   ordered.Map[string, uint64] // tenant numbers by HiveHub user id
+	names   ordered.Map[string, uint64]             // tenant numbers by name; unset unless ready
+	users   ordered.Map[string, uint64]             // tenant numbers by HiveHub user id
+	hubKeys ordered.Map[string, *tenancy.KeyRecord] // the keys that HiveHub generated, by its id; unset unless ready
 	cells   Cells
 	plans   *tenancy.PlanTable // a pointer, so that a Registry is comparable; nil for the zero table
 	// living counts the tenants that are listed. tenantKeys indexes key ids by tenant number.

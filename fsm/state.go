@@ -58,6 +58,7 @@ type state struct {
 	names   ordered.Map[string, uint64] // tenant numbers by name, for tenants whose data has not been dropped
 	users   ordered.Map[string, uint64] // tenant numbers by HiveHub user id, for tenants that are not deleted
 	keys    ordered.Map[string, *tenancy.KeyRecord]
+	hubKeys ordered.Map[string, *tenancy.KeyRecord] // the keys that HiveHub generated, by its id
 	// living counts the tenants that are listed.
 	living int
 	// userTenants has the numbers of all tenants that each hub user has or had, tenantKeys the ids of each tenant's keys.
@@ -115,6 +116,7 @@ func beginState(s *store.Store) (*state, error) {
 		hub:         newHubState(),
 		cells:       newCells(),
 		keys:        ordered.NewMap[string, *tenancy.KeyRecord](),
+		hubKeys:     ordered.NewMap[string, *tenancy.KeyRecord](),
 		userTenants: newMultimap[string, uint64](),
 		tenantKeys:  newMultimap[uint64, string](),
 		derived:     newDerivedIndex(),
@@ -155,7 +157,7 @@ func (st *state) load(s *store.Store) error {
 func (st *state) registry() *Registry {
 	return &Registry{
 		ready: st.cluster.id != "", level: st.cluster.featureLevel, living: st.living, tenants: st.tenants.Copy(), keys: st.keys.Copy(), tenantKeys: st.tenantKeys.Copy(),
-		names: st.names.Copy(), users: st.users.Copy(), cells: st.cells.snapshot(), plans: st.sharedPlans(),
+		names: st.names.Copy(), users: st.users.Copy(), cells: st.cells.snapshot(), plans: st.sharedPlans(), hubKeys: st.hubKeys.Copy(),
 	}
 }
 

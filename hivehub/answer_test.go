@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -16,20 +15,12 @@ import (
 
 // fixedAnswer answers every call alike, and keeps the last request.
 type fixedAnswer struct {
-	status     int
-	body, sent string
+	status int
+	body   string
 }
 
-func (f *fixedAnswer) RoundTrip(r *http.Request) (*http.Response, error) {
-	if r.Body != nil {
-		body, _ := io.ReadAll(r.Body)
-		f.sent = r.URL.RawQuery + " " + string(body)
-	}
+func (f *fixedAnswer) RoundTrip(*http.Request) (*http.Response, error) {
 	w := httptest.NewRecorder()
-	if strings.Contains(r.URL.Path, nobody) { // the service key is right
-		w.WriteHeader(http.StatusNotFound)
-		return w.Result(), nil
-	}
 	w.WriteHeader(f.status)
 	_, _ = w.WriteString(f.body)
 	return w.Result(), nil
@@ -57,19 +48,9 @@ func TestQuota_IsReadInEveryPublishedForm(t *testing.T) {
 		`{"plan":"Team","quota":{"max_relationships":100}}`: "Team active 10000",
 	} {
 		quota, err := (&fixedAnswer{status: 200, body: body}).client(t).UserQuota(t.Context(), "u")
-		free, _ := tenancy.LookupPlan("free")
-		for _, row := range []UserRow{rowOfQuota(&quota), PublishedRow(&quota, free)} {
-			if got := fmt.Sprint(row.Plan, " ", row.Status, " ", row.Limits.MaxNodes); err != nil || got != want {
-				t.Errorf("%s: got %s (%v), want %s", body, got, err, want)
-			}
-		}
-	}
-	for body, want := range map[string]error{
-		`{}`: ErrNoLimits, `null`: ErrNoLimits, `{"quota":{"nodes_used":3}}`: ErrNoLimits,
-		`{"user_id":"u","quota":{"user_id":"v","max_nodes":1}}`: ErrWrongTenant,
-	} {
-		if _, err := (&fixedAnswer{status: 200, body: body}).client(t).UserQuota(t.Context(), "u"); !errors.Is(err, want) {
-			t.Errorf("%s: got %v, want %v", body, err, want)
+		row := rowOfQuota(&quota)
+		if got := fmt.Sprint(row.Plan, " ", row.Status, " ", row.Limits.MaxNodes); err != nil || got != want {
+			t.Errorf("%s: got %s (%v), want %s", body, got, err, want)
 		}
 	}
 }
@@ -101,45 +82,6 @@ func TestReconciler_ARowWithoutLimitsKeepsTheKnownOnes(t *testing.T) {
 			t.Errorf("got %+v, want 2 users with a fault", faults)
 		}
 	})
-}
-
-func TestValidateKey_AnswersOnlyRestrictAndNeverRepeatTheKey(t *testing.T) {
-	const text = "hh_live_0123456789abcdef"
-	key, _ := ParseAccessKey(text)
-	for _, c := range []struct {
-		status        int
-		body          string
-		err           error
-		reads, writes bool
-	}{
-		{200, `{"user_id":"u"}`, nil, true, true},
-		{200, `{"user_id":"u","permissions":["Read","Write"]}`, nil, true, true},
-		{200, `{"user_id":"u","permissions":["Read"]}`, nil, true, false},
-		{200, `{"user_id":"u","permissions":[]}`, nil, false, false},
-		{200, `{"user_id":"u","allowed_functions":["cypher.write"],"key_id":"` + text + `"}`, nil, false, true},
-		{200, `{"user_id":"u","valid":false}`, ErrKeyRejected, false, false},
-		{200, `{"user_id":"u","expires_at":"2001-01-01T00:00:00Z"}`, ErrKeyRejected, false, false},
-		{200, `{"valid":true}`, ErrSerialization, false, false},
-		{200, `{"user_id":"u","expires_at":"` + text + `"}`, ErrSerialization, false, false},
-		{401, `{"error":"bad key ` + text + `"}`, ErrKeyRejected, false, false},
-		{429, `{"error":"slow down, ` + text + `"}`, ErrQuotaExceeded, false, false},
-	} {
-		got, err := (&fixedAnswer{status: c.status, body: c.body}).client(t).ValidateKey(t.Context(), key)
-		allows := func(f tenancy.Function) bool { return got.Functions.Allows(tenancy.RoleTenant, f) }
-		if !errors.Is(err, c.err) || allows(tenancy.FunctionCypherRead) != c.reads || allows(tenancy.FunctionCypherWrite) != c.writes ||
-			strings.Contains(fmt.Sprint(got, err, key), text) {
-			t.Errorf("%s: got %+v, %v", c.body, got, err)
-		}
-	}
-}
-
-func TestReportTotals_SendsTheConfiguredFields(t *testing.T) {
-	fields, err := ParseUsageFields([]string{"user_id=?owner", "storage_mb=mb", "requests=calls"})
-	hub := &fixedAnswer{status: 204}
-	report := UsageReport{ClusterID: "c", UserID: "u", Period: "2027-01", Seq: 1, Totals: UsageTotals{Requests: 5}, State: tenancy.Usage{Bytes: 1}}
-	if err = errors.Join(err, hub.client(t).ReportTotals(t.Context(), report, fields)); err != nil || hub.sent != `owner=u {"calls":5,"mb":1}` {
-		t.Errorf("sent %s: %v", hub.sent, err)
-	}
 }
 
 // net/http sends a request again by itself if a reused connection ends without an answer.

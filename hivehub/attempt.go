@@ -88,10 +88,15 @@ func isTransient(err error) bool {
 	return errors.As(err, &failed) && failed.transient()
 }
 
-// run tries until there is a response, a permanent error, MaxTries failures, or ctx ends.
+// run tries until there is a response, a permanent error, MaxTries failures, or ctx ends. A call that is not repeatable
+// gets one try.
 func (a *attempts) run(ctx context.Context, what call, try func(context.Context) ([]byte, error)) ([]byte, error) {
 	tries := 0
-	data, err := a.retry(ctx, func() ([]byte, error) {
+	retry := a.retry
+	if !what.repeatable() {
+		retry = func(_ context.Context, try func() ([]byte, error)) ([]byte, error) { return try() }
+	}
+	data, err := retry(ctx, func() ([]byte, error) {
 		if err := a.pace(ctx, what); err != nil {
 			return nil, err
 		}

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 )
 
-// call identifies a call of the contract.
+// call identifies a call of either contract.
 type call uint8
 
 const (
@@ -16,7 +16,13 @@ const (
 	callUsers
 	callKeys
 	callKey
-	callValidate
+	// The calls from here on are those of HiveHub's SDK, which make the published contract.
+	callDatabase
+	callAddUsage
+	callGenerateKey
+	callListKeys
+	callGetKey
+	callRevokeKey
 	callCount
 )
 
@@ -29,10 +35,30 @@ var callTable = [callCount]struct{ method, path string }{
 	callUsers:         {http.MethodGet, "/api/internal/nexus/users"},
 	callKeys:          {http.MethodGet, "/api/internal/nexus/keys"},
 	callKey:           {http.MethodGet, "/api/internal/nexus/keys/{keyId}"},
-	callValidate:      {http.MethodPost, "/v1/access-keys/validate"},
+	callDatabase:      {http.MethodGet, "/api/internal/nexus/users/{userId}/database"},
+	callAddUsage:      {http.MethodPut, "/api/internal/nexus/users/{userId}/usage"},
+	callGenerateKey:   {http.MethodPost, "/api/internal/access-keys/generate"},
+	callListKeys:      {http.MethodGet, "/api/internal/access-keys"},
+	callGetKey:        {http.MethodGet, "/api/internal/access-keys/{keyId}"},
+	callRevokeKey:     {http.MethodDelete, "/api/internal/access-keys/{keyId}"},
 }
 
 func (c call) method() string { return callTable[c].method }
+
+// ofSDK reports whether the call belongs to the published contract.
+func (c call) ofSDK() bool { return c >= callDatabase }
+
+// repeatable reports whether the call may be sent again after a failure. A second report would be counted again, and a
+// second request for a key would make another key.
+func (c call) repeatable() bool { return c != callAddUsage && c != callGenerateKey }
+
+// maxResponse returns the maximum size of the response's body, in bytes.
+func (c call) maxResponse() int {
+	if c == callListKeys {
+		return maxListing
+	}
+	return MaxBody
+}
 
 // String returns the method and path template, which name the call in errors, metrics and /dev/calls.
 func (c call) String() string { return callTable[c].method + " " + callTable[c].path }

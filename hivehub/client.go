@@ -153,6 +153,9 @@ func (c *Client) Format(state fmt.State, _ rune) { _, _ = state.Write([]byte("hi
 // URL returns the hub's base URL.
 func (c *Client) URL() string { return c.base.String() }
 
+// Timeout returns the time limit of one try.
+func (c *Client) Timeout() time.Duration { return c.timeout }
+
 // Close cancels all calls and waits for them. It may be called more than once.
 func (c *Client) Close() {
 	c.mu.Lock()

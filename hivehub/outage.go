@@ -6,8 +6,8 @@ import (
 	"net/http"
 )
 
-// While the hub is deployed anew, a proxy in front of it may answer 404 or 400 to everything. Such a status is therefore a verdict on a key
-// or a user only if /health succeeds afterwards, and the request then gets it again: the outage may have ended in between.
+// While the hub is being deployed, a proxy in front of it may answer 404 or 400 to everything. In the extended contract, such a
+// status is therefore a verdict on a key or a user only if /health succeeds afterwards.
 
 // CheckReached returns nil if requests reach the hub. Any failure of /health is ErrServiceUnavailable, whatever its status.
 func (c *Client) CheckReached(ctx context.Context) error {
@@ -18,20 +18,11 @@ func (c *Client) CheckReached(ctx context.Context) error {
 	return err
 }
 
-// confirmed makes a call whose refusal would be remembered, and confirms a refusal that may be a proxy's.
-func (c *Client) confirmed(ctx context.Context, call func() error) error {
-	err := call()
-	failed, ok := errors.AsType[*CallError](err)
-	if !ok || !mayBeFromProxy(failed.Status) {
-		return err
-	}
-	if err := c.CheckReached(ctx); err != nil {
-		return err
-	}
-	return call()
-}
-
-// mayBeFromProxy leaves out 401 and 403, for which checkServiceKey decides.
+// mayBeFromProxy leaves out 401 and 403, which are about the service key.
 func mayBeFromProxy(status int) bool {
-	return rejectsKey(status) && status != http.StatusUnauthorized && status != http.StatusForbidden
+	switch status {
+	case http.StatusBadRequest, http.StatusNotFound, http.StatusGone, http.StatusUnprocessableEntity:
+		return true
+	}
+	return false
 }

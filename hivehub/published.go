@@ -1,7 +1,6 @@
 package hivehub
 
 import (
-	"context"
 	"time"
 
 	"github.com/hivellm/nexus/tenancy"
@@ -9,27 +8,22 @@ import (
 
 // The contracts: which calls a cluster makes (docs/specs/hivehub.md).
 const (
+	// ContractPublished makes the calls of HiveHub's SDK, the crate hivehub-internal-sdk.
+	ContractPublished = "published"
 	// ContractExtended uses feeds of users and keys, which are our own design.
 	ContractExtended = "extended"
-	// ContractPublished uses only calls that HiveHub has published.
-	ContractPublished = "published"
-)
-
-// The routes from which the published contract may read a user's limits.
-const (
-	RouteDatabases = "databases"
-	RouteQuota     = "quota"
 )
 
 // Defaults of the published contract.
 const (
 	// DefaultCallRate is the limit that HiveHub plans for a service key, in calls per second.
 	DefaultCallRate = 10
-	// DefaultUserPoll is the age from which an active user's limits are read again.
+	// DefaultUserPoll is the age from which an active user's limits are read again, and the interval of the listing of keys.
 	DefaultUserPoll = 60 * time.Second
-	// DefaultKeyLifetime is how long a validated key works without another validation.
-	DefaultKeyLifetime = 5 * time.Minute
 )
+
+// HeaderServiceKey carries the service key in the calls of the SDK.
+const HeaderServiceKey = "X-Service-Key"
 
 // Headers that HiveHub's gateway adds to a user's request.
 const (
@@ -47,10 +41,10 @@ type Poll struct {
 	Checks []UserCheck
 	// NewMonth lists users whose month may have ended.
 	NewMonth []string
-	// Keys were accepted by the hub; RejectedKeys are the ids of known keys that it no longer accepts.
+	// Keys work, as the hub has confirmed; RejectedKeys are the ids of known keys that have ended.
 	Keys         []ValidatedKey
 	RejectedKeys []string
-	// ForgetKeysBeforeMs removes keys that were last validated before it.
+	// ForgetKeysBeforeMs removes keys that were last confirmed before it.
 	ForgetKeysBeforeMs int64
 	// ContactMs is when the hub last answered; 0 leaves it.
 	ContactMs int64
@@ -62,30 +56,68 @@ type UserCheck struct {
 	AtMs   int64
 }
 
-// UserLimits reads a user's quota from RouteDatabases or RouteQuota. With [ErrNoLimits] it also returns the quota, which
-// may have a status.
-func (c *Client) UserLimits(ctx context.Context, route, userID string) (Quota, error) {
-	if route == RouteQuota {
-		return c.UserQuota(ctx, userID)
-	}
-	answer, err := c.UserDatabases(ctx, userID)
-	return answer.Quota, err
+// ValidatedKey is the replicated copy of the hub's record of a key that a user works with. Times are Unix milliseconds.
+type ValidatedKey struct {
+	// ID is the result of ValidatedKeyID. A stored record with another id admits nobody.
+	ID string
+	// Hash is a part of the stored format, and is zero in new records.
+	Hash   tenancy.SecretHash
+	UserID string
+	// HubID is the hub's id of the key.
+	HubID     string
+	Functions tenancy.FunctionSet
+	// ValidatedAtMs is before the hub was asked. ExpiresAtMs is the end that the hub named, 0 for none.
+	ValidatedAtMs, ExpiresAtMs int64
 }
 
-// PublishedRow converts a checked quota for the published contract, which never deletes a user. Limits that the hub
-// omits come from the plan that it names if this program knows it, and else from fallback.
-func PublishedRow(q *Quota, fallback tenancy.Plan) UserRow {
-	row := UserRow{UserID: q.UserID, Status: tenancy.StatusActive, Plan: q.Plan, Explicit: q.Limits()}
-	if q.Status != "" && q.Status != tenancy.StatusActive {
-		row.Status = tenancy.StatusSuspended
-	}
-	plan, err := tenancy.LookupPlan(row.Plan)
-	if err != nil {
-		plan = fallback
-	}
-	if row.Plan == "" {
-		row.Plan = plan.Name
-	}
-	row.Limits = row.Explicit.Over(plan.Limits)
-	return row
+// MaxValidatedKeyID bounds the id of a [ValidatedKey], in bytes.
+const MaxValidatedKeyID = 128
+
+// ValidatedKeyID returns the id of the record of a key that a user works with. The hub's own record names no user.
+func ValidatedKeyID(hubID, userID string) string { return hubID + " " + userID }
+
+// Update is a log entry with what the published contract changes besides a [Poll].
+type Update struct {
+	// Keys are changes of the keys that the hub has generated for tenants.
+	Keys []KeyUpdate
+	// Readings are what the hub has shown about users, and Reports what it has acknowledged. Reports are applied last.
+	Readings []Reading
+	Reports  []Report
 }
+
+// KeyUpdate makes the record of a key follow the hub's.
+type KeyUpdate struct {
+	// KeyID is the id in the cluster.
+	KeyID       string
+	Functions   tenancy.FunctionSet
+	ExpiresAtMs int64
+	Revoked     bool
+}
+
+// Reading is what the hub has shown about a user.
+type Reading struct {
+	UserID  string
+	Shown   Size
+	Credits Credits
+}
+
+// Report is an acknowledged usage report that the hub has yet to show. The zero Expected says that none is awaited.
+type Report struct {
+	UserID string
+	// Expected is the least that the hub shows once it has added the report.
+	Expected Size
+	// Overdue says that the hub has had enough time to show it.
+	Overdue bool
+}
+
+// Figures are the last reading of a user, and the report that has not shown since.
+type Figures struct {
+	Shown   Size
+	Credits Credits
+	// Expected is zero unless a report is awaited.
+	Expected Size
+	Overdue  bool
+}
+
+// Awaiting reports whether the hub has acknowledged a report and not shown it yet.
+func (f Figures) Awaiting() bool { return f.Expected != Size{} }

@@ -65,6 +65,9 @@ func (c *Client) do(ctx context.Context, r request) ([]byte, error) {
 }
 
 func (c *Client) header(r request) http.Header {
+	if r.call.ofSDK() { // the SDK sends exactly these; an empty value leaves out Go's own User-Agent
+		return http.Header{HeaderServiceKey: {c.key.Reveal()}, "Content-Type": {"application/json"}, "Accept": {"*/*"}, "User-Agent": {""}}
+	}
 	header := http.Header{
 		"Authorization":  {"Bearer " + c.key.Reveal()},
 		"X-Service-Name": {serviceName},
@@ -110,7 +113,7 @@ func (c *Client) try(ctx context.Context, what call, target string, header http.
 		return nil, connectionError(what, err)
 	}
 	defer answer.Body.Close() // everything needed has been read
-	data, err = io.ReadAll(io.LimitReader(answer.Body, MaxBody+1))
+	data, err = io.ReadAll(io.LimitReader(answer.Body, int64(what.maxResponse())+1))
 	if err != nil {
 		return nil, connectionError(what, err)
 	}
@@ -118,8 +121,8 @@ func (c *Client) try(ctx context.Context, what call, target string, header http.
 	if answer.StatusCode < 200 || answer.StatusCode > 299 {
 		return nil, statusError(what, answer.StatusCode, data)
 	}
-	if len(data) > MaxBody {
-		return nil, invalidResponse(what, fmt.Sprintf("the response is longer than %d bytes", MaxBody))
+	if len(data) > what.maxResponse() {
+		return nil, invalidResponse(what, fmt.Sprintf("the response is longer than %d bytes", what.maxResponse()))
 	}
 	return data, nil
 }

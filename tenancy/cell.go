@@ -82,7 +82,7 @@ type Location struct {
 // Route is the hash of something that names a tenant. The directory stores no names.
 type Route [16]byte
 
-// RouteOfKey returns the route of a key's id. That of a key of HiveHub's published contract is derived from its hash.
+// RouteOfKey returns the route of a key's id.
 func RouteOfKey(id string) Route { return routeOf('k', id) }
 
 // RouteOfUser returns the route of a HiveHub user.

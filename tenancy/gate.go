@@ -33,7 +33,10 @@ type Staleness struct {
 //	(the door's body size 413)
 //	(the door's body shape 400, Prepare 400, the plan's function 403)
 //	quota              429, last, so that only requests that pass everything else are charged
-type Gate struct{}
+type Gate struct {
+	// HubKeyLimit returns the most that a key of HiveHub may do, by its id at the hub. It may be nil.
+	HubKeyLimit func(hubKeyID string) FunctionSet
+}
 
 // decoyHash is compared if there is no record, so that an unknown key takes as long as a wrong secret. A match does not
 // admit: a key without a record is always refused.
@@ -41,32 +44,49 @@ var decoyHash = HashSecret("no key has this secret")
 
 // Credential is what a client gives as its key. A connection parses it once for all its requests. The zero value is none.
 type Credential struct {
-	key               ParsedKey
-	given, wellFormed bool
+	key ParsedKey
+	// own says that the text has the form of a key of Nexus, and ofHub that it may be a key that HiveHub generated.
+	given, own, ofHub bool
 }
 
 // ParseCredential parses any text.
 func ParseCredential(text string) Credential {
-	key, err := ParseKey(text)
-	return Credential{key, text != "", err == nil}
+	if key, err := ParseKey(text); err == nil {
+		return Credential{key: key, given: true, own: true}
+	}
+	key, ofHub := ParseHubKey(text)
+	return Credential{key: key, given: text != "", ofHub: ofHub}
 }
 
-// Key returns the key, if the text has the form of one.
-func (c Credential) Key() (ParsedKey, bool) { return c.key, c.wellFormed }
+// Key returns the key, if the text has the form of a key of Nexus.
+func (c Credential) Key() (ParsedKey, bool) {
+	if !c.own {
+		return ParsedKey{}, false
+	}
+	return c.key, true
+}
+
+// HubKey returns the key, if the text may be a key that HiveHub generated. Most texts may.
+func (c Credential) HubKey() (ParsedKey, bool) {
+	if !c.ofHub {
+		return ParsedKey{}, false
+	}
+	return c.key, true
+}
 
 // Authenticate returns the principal of a credential at nowMs. The error is ErrAuthenticationRequired
 // without a credential. It is ErrInvalidToken for a key that is malformed, unknown, wrong, of another kind than its record,
 // revoked, expired, or of a deleted tenant. Before the cluster has a registry, it is ErrClusterNotReady for any well-formed
 // key.
-func (Gate) Authenticate(directory Directory, credential Credential, nowMs int64) (Principal, error) {
+func (g Gate) Authenticate(directory Directory, credential Credential, nowMs int64) (Principal, error) {
 	if !credential.given {
 		return Principal{}, ErrAuthenticationRequired
 	}
-	key, wellFormed := credential.Key()
-	if !wellFormed {
+	if !credential.own && !credential.ofHub {
 		return Principal{}, ErrInvalidToken
 	}
-	if !directory.ClusterReady() {
+	key := credential.key
+	if credential.own && !directory.ClusterReady() {
 		return Principal{}, ErrClusterNotReady
 	}
 	record, found := directory.Key(key.ID)
@@ -77,7 +97,7 @@ func (Gate) Authenticate(directory Directory, credential Credential, nowMs int64
 	if equal := stored.Equal(key.SecretHash); !equal || !found || record.Kind != key.Kind {
 		return Principal{}, ErrInvalidToken
 	}
-	return principalIn(directory, record, nowMs)
+	return g.principalIn(directory, record, nowMs)
 }
 
 // Knows reports whether a directory has a key's record in that version or a later one. If not, either the directory is
@@ -89,7 +109,7 @@ func (Gate) Knows(directory Directory, keyID string, authVersion uint64) bool {
 
 // Reauthorize checks a key again by its id and the version of its record. The directory must not be behind the one that
 // authenticated the key: a record that it lacks was removed (ErrInvalidToken). An older version is ErrAuthStale.
-func (Gate) Reauthorize(directory Directory, keyID string, authVersion uint64, nowMs int64) (Principal, error) {
+func (g Gate) Reauthorize(directory Directory, keyID string, authVersion uint64, nowMs int64) (Principal, error) {
 	record, found := directory.Key(keyID)
 	switch {
 	case !found:
@@ -97,7 +117,7 @@ func (Gate) Reauthorize(directory Directory, keyID string, authVersion uint64, n
 	case record.AuthVersion < authVersion:
 		return Principal{}, ErrAuthStale
 	}
-	return principalIn(directory, record, nowMs)
+	return g.principalIn(directory, record, nowMs)
 }
 
 // CheckFreshness returns ErrAuthStale if the registry may be older than maxMs.
@@ -170,14 +190,19 @@ func (g Gate) Admit(directory Directory, principal Principal, function Function)
 }
 
 // principalIn is PrincipalOf with the account from the directory.
-func principalIn(directory Directory, record *KeyRecord, nowMs int64) (Principal, error) {
+func (g Gate) principalIn(directory Directory, record *KeyRecord, nowMs int64) (principal Principal, err error) {
 	var account *Account
 	if record.Role != RoleOperator {
 		account, _ = directory.Account(record.Tenant)
 	}
 	if record.Narrowing.Parent != "" {
 		parent, _ := directory.Key(record.Narrowing.Parent)
-		return derivedPrincipal(record, parent, account, nowMs)
+		principal, err = derivedPrincipal(record, parent, account, nowMs)
+	} else {
+		principal, err = PrincipalOf(record, account, nowMs)
 	}
-	return PrincipalOf(record, account, nowMs)
+	if principal.hubKeyID != "" && g.HubKeyLimit != nil {
+		principal = principal.Within(g.HubKeyLimit(principal.hubKeyID))
+	}
+	return principal, err
 }

@@ -20,6 +20,7 @@ func familyOfParent(id string) string {
 }
 
 // Generate gives the record a new id and secret, and returns the key. The id of a derived key is in its parent's family.
+// HiveHub does not know the new key, even if it generated the one that the record was copied from.
 func (r *KeyRecord) Generate(random io.Reader) (KeyText, error) {
 	family := ""
 	if r.Narrowing.Parent != "" {
@@ -27,5 +28,6 @@ func (r *KeyRecord) Generate(random io.Reader) (KeyText, error) {
 	}
 	key, part, err := generateKey(r.Kind, family, random)
 	r.ID, r.SecretSHA256 = part.ID, part.SecretHash
+	r.Narrowing.HubID = ""
 	return key, err
 }

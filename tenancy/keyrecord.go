@@ -21,6 +21,9 @@ func (r Role) Known() bool { return r == RoleTenant || r == RoleOperator }
 // MaxKeyName is the longest name of a key in bytes.
 const MaxKeyName = 128
 
+// MaxHubKeyID is the longest id that HiveHub may give a key, in bytes. Its SDK uses UUIDs.
+const MaxHubKeyID = 64
+
 // KeyRecord is the stored part of a key, without its secret. Times are in Unix milliseconds of log time, 0 for never. A
 // record in a [Directory] is immutable. Its fields are encoded in this order, which is sorted by their tags.
 type KeyRecord struct {
@@ -62,9 +65,12 @@ type Narrowing struct {
 	// Parent is the id of the key that derived this one; "" for none. A derived key works only while its parent does, and has
 	// no function that its parent lacks.
 	Parent string `msgpack:"parent,omitempty"`
+	// HubID is HiveHub's id of a key that it generated; "" for a key of Nexus. The permissions, the end and the revocation of such
+	// a key follow its record at the hub.
+	HubID string `msgpack:"hub_id,omitempty"`
 }
 
-// IsZero reports whether the key is neither bound nor derived.
+// IsZero reports whether the key is not bound, not derived and not HiveHub's.
 func (n Narrowing) IsZero() bool { return n == Narrowing{} }
 
 // Extension returns the fields that follow the record in a message between nodes.
@@ -137,6 +143,9 @@ func (r *KeyRecord) Check() error {
 	if operator && !r.Narrowing.IsZero() {
 		return fmt.Errorf("key %s: an operator's key cannot be bound or derived", r.ID)
 	}
+	if hubID := r.Narrowing.HubID; hubID != "" && (len(hubID) > MaxHubKeyID || !printable(hubID) || r.Narrowing.Parent != "") {
+		return fmt.Errorf("key %s: its id at HiveHub is invalid, or it is also a derived key", r.ID)
+	}
 	if parent := r.Narrowing.Parent; parent != "" && (CheckKeyID(parent) != nil || parent == r.ID || r.ExpiresAtMs == 0) {
 		return fmt.Errorf("key %s: a derived key must expire and name another key as its parent", r.ID)
 	}
@@ -169,7 +178,7 @@ func DecodeKeyRecord(data []byte) (*KeyRecord, error) {
 		return nil, fmt.Errorf("key: %w", err)
 	}
 	if len(parts) == 2 && record.Narrowing.IsZero() {
-		return nil, fmt.Errorf("key: %w: format 2 without a binding or a parent", ErrRecordFormat)
+		return nil, fmt.Errorf("key: %w: format 2 without a binding, a parent or an id at HiveHub", ErrRecordFormat)
 	}
 	if err := record.Check(); err != nil {
 		return nil, fmt.Errorf("key: %w: %w", ErrRecordFormat, err)

@@ -10,6 +10,7 @@ type Principal struct {
 	role        Role
 	allowed     functionBits
 	binding     Binding
+	hubKeyID    string
 }
 
 // PrincipalOf returns the principal of a key whose holder another node authenticated, from this node's own record and
@@ -29,6 +30,7 @@ func derivedPrincipal(record, parent *KeyRecord, account *Account, nowMs int64) 
 		return Principal{}, err
 	}
 	p, err := ownPrincipal(record, account, nowMs)
+	p.hubKeyID = above.hubKeyID
 	p.allowed = p.allowed.and(above.allowed).without(FunctionKeyDerive)
 	return p, err
 }
@@ -44,6 +46,7 @@ func ownPrincipal(record *KeyRecord, account *Account, nowMs int64) (Principal, 
 		role:        record.Role,
 		allowed:     record.Narrowing.Binding.limit(record.AllowedFunctions.effective(record.Role)),
 		binding:     record.Narrowing.Binding,
+		hubKeyID:    record.Narrowing.HubID,
 	}, nil
 }
 
@@ -63,6 +66,9 @@ func (p Principal) Tenant() ID { return p.tenant }
 
 // KeyID returns the public id of the key.
 func (p Principal) KeyID() string { return p.keyID }
+
+// HubKeyID returns HiveHub's id of the key, or of the key that derived it; "" if HiveHub generated neither.
+func (p Principal) HubKeyID() string { return p.hubKeyID }
 
 // AuthVersion returns the version of the key's record that was checked.
 func (p Principal) AuthVersion() uint64 { return p.authVersion }

@@ -46,7 +46,11 @@ const (
 
 // New returns a gate.
 func New(c Config) *Gate {
-	return &Gate{Explainer: c.Explainer, config: c, catchingUp: make(chan struct{}, maxCatchingUp)}
+	g := &Gate{Explainer: c.Explainer, config: c, catchingUp: make(chan struct{}, maxCatchingUp)}
+	if c.Control != nil {
+		g.rules.HubKeyLimit = c.Control.KeyLimit
+	}
+	return g
 }
 
 // Authenticate identifies the credential's owner, then checks that this node's registry is recent enough, then that the
@@ -61,7 +65,7 @@ func (g *Gate) Authenticate(credential tenancy.Credential) (tenancy.Principal, e
 		}
 	}
 	stale := g.rules.CheckFreshness(g.staleness(), g.config.MaxStaleness.Milliseconds())
-	if err != nil && (stale == nil || !maybeUnseen(err, credential)) {
+	if err != nil && (stale == nil || !g.maybeUnseen(err, credential)) {
 		return tenancy.Principal{}, g.Explain(err)
 	}
 	if stale != nil {
@@ -95,17 +99,25 @@ func (g *Gate) Stale() bool {
 
 // maybeUnseen reports whether a refused credential is a well-formed key, which this node may not have seen yet if it is
 // behind. Such a node must not call the key invalid.
-func maybeUnseen(refused error, credential tenancy.Credential) bool {
-	_, wellFormed := credential.Key()
+func (g *Gate) maybeUnseen(refused error, credential tenancy.Credential) bool {
+	_, wellFormed := g.keyOf(credential)
 	return wellFormed && errors.Is(refused, tenancy.ErrInvalidToken)
+}
+
+// keyOf returns the key that a credential may be. Only in the published contract can a text of another form become a key.
+func (g *Gate) keyOf(credential tenancy.Credential) (tenancy.ParsedKey, bool) {
+	if key, ok := credential.HubKey(); ok && g.config.Control != nil && g.config.Control.Polls() {
+		return key, true
+	}
+	return credential.Key()
 }
 
 // learn looks for a key that this node does not know, first in the log and then, for at most hivehub.LearnWait, at the hub. It
 // returns nil if the key may be known now, control.ErrNotAsked if the hub does not answer, and otherwise refused. It never asks about a
 // known key, whatever is wrong with it.
 func (g *Gate) learn(registry *fsm.Registry, credential tenancy.Credential, refused error) error {
-	key, _ := credential.Key()
-	if _, known := registry.Key(key.ID); known || !maybeUnseen(refused, credential) || key.Kind == tenancy.KeyOperator {
+	key, _ := g.keyOf(credential)
+	if _, known := registry.Key(key.ID); known || !g.maybeUnseen(refused, credential) || key.Kind == tenancy.KeyOperator {
 		return refused
 	}
 	now := g.catchUp()
@@ -172,7 +184,7 @@ func (g *Gate) CheckControl(p tenancy.Principal, function tenancy.Function) erro
 	if !ok {
 		return nil // the caller will find that the tenant is gone
 	}
-	err := g.rules.CheckControlPlane(g.config.Control.Rule(account), function)
+	err := g.rules.CheckControlPlane(g.config.Control.Rule(account, p.HubKeyID()), function)
 	if err != nil {
 		g.config.Control.Refused()
 	}

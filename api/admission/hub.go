@@ -6,45 +6,30 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// AuthenticateText is Authenticate for a credential as a client sent it, which may also be an OAuth access token or a key that
-// the hub validates.
+// AuthenticateText is Authenticate for a credential as a client sent it, which may also be an OAuth access token.
 func (g *Gate) AuthenticateText(text string) (tenancy.Principal, error) {
-	if g.config.Tokens != nil && oauth.IsToken(text) { // the hub never sees one
+	if g.config.Tokens != nil && oauth.IsToken(text) {
 		principal, err := g.authenticateToken(text)
 		if err != nil {
 			return tenancy.Principal{}, g.Explain(err)
 		}
 		return principal, nil
 	}
-	credential := tenancy.ParseCredential(text)
-	if _, own := credential.Key(); !own && g.KeysExpire() {
-		if key, ok := hivehub.ParseAccessKey(text); ok {
-			return g.authenticateByHub(func(plane *control.Plane) (tenancy.Principal, error) { return plane.AccessKey(key) })
-		}
-	}
-	return g.Authenticate(credential)
+	return g.Authenticate(tenancy.ParseCredential(text))
 }
 
 // AuthenticateGateway is Authenticate for a user whom HiveHub's gateway has named. The caller has checked the gateway's proof.
-func (g *Gate) AuthenticateGateway(userID, accessKeyID string) (tenancy.Principal, error) {
-	return g.authenticateByHub(func(plane *control.Plane) (tenancy.Principal, error) { return plane.GatewayUser(userID, accessKeyID) })
-}
-
-// KeysExpire reports whether the hub's keys are accepted, whose lifetime is a setting.
-func (g *Gate) KeysExpire() bool { return g.config.Control != nil && g.config.Control.ValidatesKeys() }
-
-func (g *Gate) authenticateByHub(identify func(*control.Plane) (tenancy.Principal, error)) (principal tenancy.Principal, err error) {
+func (g *Gate) AuthenticateGateway(userID, accessKeyID string) (principal tenancy.Principal, err error) {
 	switch {
 	case g.config.Control == nil:
 		err = tenancy.ErrInvalidToken
 	case g.Stale():
 		err = tenancy.ErrAuthStale
 	default:
-		principal, err = identify(g.config.Control)
+		principal, err = g.config.Control.GatewayUser(userID, accessKeyID)
 	}
 	if err == nil {
 		err = g.checkTenant(g.config.Machine.Registry(), principal)
@@ -70,7 +55,7 @@ func (g *Gate) principalOf(registry *fsm.Registry, keyID string, authVersion uin
 	if oauth.IsKeyID(keyID) {
 		return oauth.Principal(registry, keyID, authVersion, g.config.Node.NowMs())
 	}
-	if g.config.Control != nil && control.IsHubIdentity(keyID) {
+	if g.config.Control != nil && control.IsGatewayKeyID(keyID) {
 		return g.config.Control.Principal(registry, keyID, authVersion)
 	}
 	return g.rules.Reauthorize(registry, keyID, authVersion, g.config.Node.NowMs())
@@ -79,7 +64,7 @@ func (g *Gate) principalOf(registry *fsm.Registry, keyID string, authVersion uin
 // knows reports whether this node can judge a forwarded caller without catching up.
 func (g *Gate) knows(keyID string, authVersion uint64) bool {
 	registry := g.config.Machine.Registry()
-	if oauth.IsKeyID(keyID) || control.IsHubIdentity(keyID) {
+	if oauth.IsKeyID(keyID) || control.IsGatewayKeyID(keyID) {
 		_, err := g.principalOf(registry, keyID, authVersion)
 		return err == nil
 	}

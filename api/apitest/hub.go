@@ -39,10 +39,16 @@ func StartHub(t testing.TB) *Hub {
 	return StartHubOn(t, nil)
 }
 
-// StartHubOn starts a hub on a network.
+// StartHubOn starts a hub with the extended contract on a network.
 func StartHubOn(t testing.TB, network *Network) *Hub {
 	t.Helper()
-	hub, err := devhub.Open(devhub.Options{Dir: t.TempDir(), ServiceKey: tenancy.NewSecret(hubServiceKey)})
+	return StartHubWith(t, network, hivehub.ContractExtended)
+}
+
+// StartHubWith starts a hub with a contract on a network.
+func StartHubWith(t testing.TB, network *Network, contract string) *Hub {
+	t.Helper()
+	hub, err := devhub.Open(devhub.Options{Dir: t.TempDir(), ServiceKey: tenancy.NewSecret(hubServiceKey), Contract: contract})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,9 +71,10 @@ func (h *Hub) Settings(adjust func(*control.Settings)) *HubSettings {
 // HubSettings connect nodes to a hub. Only URL and ServiceKey are required.
 type HubSettings struct {
 	URL, ServiceKey, EventsSecret, GatewaySecret string
-	// Published selects the published contract.
-	Published *control.Published
-	Transport http.RoundTripper
+	// Published selects the published contract; without it, the contract is the extended one. With NoContract, the settings name none.
+	NoContract bool
+	Published  *control.Published
+	Transport  http.RoundTripper
 	// Adjust changes what a node has made of its settings, without their bounds.
 	Adjust func(*control.Settings)
 }
@@ -85,8 +92,12 @@ func (s *HubSettings) configure(c *config.Config) (err error) {
 	hub := &c.HiveHub
 	hub.URL, hub.ServiceKeyFile = s.URL, file("service.key", s.ServiceKey)
 	hub.EventsSecretFile, hub.Gateway.SecretFile = file("events.secret", s.EventsSecret), file("gateway.secret", s.GatewaySecret)
+	hub.Contract = hivehub.ContractExtended
 	if s.Published != nil {
 		hub.Contract, hub.Published = hivehub.ContractPublished, *s.Published
+	}
+	if s.NoContract {
+		hub.Contract = ""
 	}
 	return err
 }

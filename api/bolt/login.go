@@ -154,5 +154,5 @@ func (s *session) reauthenticate() (tenancy.Principal, error) {
 	if _, own := s.parsed.Key(); own {
 		return s.server.config.Service.Reauthenticate(s.parsed)
 	}
-	return s.server.config.Service.Authenticate(s.credential) // an access token, or a key of the hub, which renews it by its text
+	return s.server.config.Service.Authenticate(s.credential) // an access token, or a key that HiveHub generated
 }

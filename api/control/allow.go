@@ -16,8 +16,7 @@ const (
 	allowNone = "none"
 )
 
-// Allowed holds the permissions of callers whom the gateway or a key of the hub identifies. They are always those of a
-// tenant. The zero value grants all of these.
+// Allowed narrows the permissions of callers whom the gateway or a key of the hub identifies. The zero value narrows none.
 type Allowed struct {
 	byKey map[string]tenancy.FunctionSet // by the hub's access key id; "" for all others
 }

@@ -1,7 +1,6 @@
 package control
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,43 +17,25 @@ func (p *Plane) Identity() string {
 	if !p.Polls() {
 		return p.config.Client.URL() + " with the contract " + hivehub.ContractExtended
 	}
-	return fmt.Sprintf("%s with the contract %s (gateway: %t, keys: %t)", p.config.Client.URL(), hivehub.ContractPublished, p.config.Published.Gateway, p.ValidatesKeys())
+	return fmt.Sprintf("%s with the contract %s (gateway: %t)", p.config.Client.URL(), hivehub.ContractPublished, p.config.Published.Gateway)
 }
 
-// UserOfKey asks the hub whose key a credential is. It returns "" for a key that a single cluster would refuse. The error is
-// ErrNotAsked.
+// UserOfKey asks the hub whose key a credential is. It returns "" for a key that a single cluster would refuse, and always in the
+// published contract, whose hub cannot tell. The error is ErrNotAsked.
 func (p *Plane) UserOfKey(ctx context.Context, credential string) (string, error) {
-	own, isOwn := tenancy.ParseCredential(credential).Key()
-	key, _ := hivehub.ParseAccessKey(credential)
-	if isOwn == p.Polls() || p.refused.Has(cmp.Or(own.ID, key.ID)) {
+	key, own := tenancy.ParseCredential(credential).Key()
+	if !own || p.Polls() || p.refused.Has(key.ID) {
 		return "", nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, AdmitWait)
 	defer cancel()
-	if isOwn {
-		return p.userOfOwnKey(ctx, own.ID)
-	}
-	if !p.questions.Allow(time.Now()) {
-		return "", ErrNotAsked
-	}
-	accepted, err := p.config.Client.ValidateKey(ctx, key)
-	if errors.Is(err, hivehub.ErrKeyRejected) {
-		p.refused.Add(key.ID)
-	} else if err != nil {
-		return "", fmt.Errorf("%w: %v", ErrNotAsked, err)
-	}
-	return accepted.UserID, nil
-}
-
-// userOfOwnKey is UserOfKey in the extended contract.
-func (p *Plane) userOfOwnKey(ctx context.Context, keyID string) (string, error) {
 	var found hivehub.Key
 	err := hivehub.ErrTooManyQuestions
 	if p.questions.Allow(time.Now()) {
-		found, err = p.config.Client.Key(ctx, keyID)
+		found, err = p.config.Client.Key(ctx, key.ID)
 	}
 	if errors.Is(err, hivehub.ErrNotFound) {
-		p.refused.Add(keyID)
+		p.refused.Add(key.ID)
 		p.lookupsFail.Store(false)
 	}
 	if err = p.verdict(err); errors.Is(err, ErrNotAsked) {
@@ -63,15 +44,14 @@ func (p *Plane) userOfOwnKey(ctx context.Context, keyID string) (string, error) 
 	return found.UserID, nil
 }
 
-// PlanOf asks the hub for a user's plan. Errors are ErrNotAsked and tenancy.ErrInvalidToken.
+// PlanOf returns the plan of a new user. Only the hub of the extended contract names one. Errors are ErrNotAsked and tenancy.ErrInvalidToken.
 func (p *Plane) PlanOf(ctx context.Context, userID string) (string, error) {
+	if p.Polls() {
+		return p.poller.Plan, nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, AdmitWait)
 	defer cancel()
-	route := hivehub.RouteQuota
-	if p.Polls() {
-		route = p.poller.Route
-	}
-	switch quota, err := p.config.Client.UserLimits(ctx, route, userID); {
+	switch quota, err := p.config.Client.UserQuota(ctx, userID); {
 	case errors.Is(err, hivehub.ErrNotFound) && p.config.Client.CheckReached(ctx) == nil:
 		return "", tenancy.ErrInvalidToken
 	case err != nil:

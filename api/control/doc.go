@@ -9,9 +9,10 @@
 //
 // In the published contract api/internal/hubpoll runs in place of the reconciler, and there are no events and no LookUpKey:
 //
-//	Plane.GatewayUser, Plane.AccessKey   identify a caller; one that is new waits for the hub, through the leader
-//	Plane.Principal                      authorizes such a caller again: local, without I/O
-//	Plane.Used                           tells the leader, in the background, whose limits are due
+//	Plane.GatewayUser    identifies a caller of the gateway; a new user or key waits for the hub, through the leader
+//	Plane.Principal      authorizes such a caller again: local, without I/O
+//	Plane.GenerateKey    has the hub generate a key, which the registry then holds like any other
+//	Plane.Used           tells the leader, in the background, whose limits are due
 //
 // Invariants: data from the hub becomes state only through the log; only the lookup of a new user or key delays a request, by
 // at most hivehub.LearnWait or AdmitWait; a caller whom the hub identifies never has an operator's permissions; two nodes with the

@@ -9,14 +9,14 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/hubpoll"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Calls to the leader in the published contract. A leader of an earlier release lacks them, and then the cluster's feature
-// level keeps them from being made.
+// Calls to the leader in the published contract.
 const (
 	methodAdmit   = "control.admit"
 	methodRefresh = "control.refresh"
@@ -25,9 +25,9 @@ const (
 const (
 	// AdmitWait is how long a request waits for the hub to confirm a user or a key.
 	AdmitWait = 3 * time.Second
-	// maxWaiting bounds the requests of a node that wait so: those with an unknown key, and all others.
+	// maxWaiting bounds the requests of a node that wait so.
 	maxWaiting = 256
-	// maxDue bounds the users, and the keys, of one call of methodRefresh. Others are named again by their next request.
+	// maxDue bounds the users of one call of methodRefresh. Others are named again by their next request.
 	maxDue = 1_024
 	// refreshEvery is the least time between two such calls.
 	refreshEvery = 250 * time.Millisecond
@@ -36,20 +36,21 @@ const (
 // ErrNotAsked means that the hub is down or busy, so that nobody can tell yet whether a user or a key is valid.
 var ErrNotAsked = errors.New("HiveHub could not confirm the user or key in time; try again")
 
-// admission asks the leader about a user or the text of a key.
-type admission struct{ UserID, Key string }
+// admission asks the leader about a user whom the gateway has named, and about the key if it has named one.
+type admission struct{ UserID, AccessKeyID string }
 
-// refresh names users whose limits are due, and has the texts of keys whose renewal is.
-type refresh struct{ UserIDs, Keys []string }
+// refresh names users whose limits are due.
+type refresh struct {
+	UserIDs []string
+	// Unused keeps the length of the message, which package wire does not allow to change.
+	Unused []string
+}
 
-// admit waits until this node has applied the hub's confirmation. waiting bounds the callers.
-func (p *Plane) admit(waiting chan struct{}, request admission) error {
-	if err := p.poller.CheckLevel(); err != nil {
-		return err
-	}
+// admit waits until this node has applied the hub's confirmation.
+func (p *Plane) admit(request admission) error {
 	select {
-	case waiting <- struct{}{}:
-		defer func() { <-waiting }()
+	case p.waiting <- struct{}{}:
+		defer func() { <-p.waiting }()
 	default:
 		return ErrNotAsked
 	}
@@ -74,17 +75,15 @@ func (p *Plane) admit(waiting chan struct{}, request admission) error {
 }
 
 func (p *Plane) admitHere(ctx context.Context, request admission) (_ learned, err error) {
-	switch key, isKey := hivehub.ParseAccessKey(request.Key); {
+	switch {
 	case !p.Polls():
 		err = hivehub.ErrNotRunning
-	case isKey:
-		err = p.poller.AdmitKey(ctx, key)
-	case p.config.Published.Gateway && hivehub.CheckUserID(request.UserID) == nil:
-		err = p.poller.AdmitUser(ctx, request.UserID)
+	case p.accepts(request):
+		err = p.poller.Admit(ctx, request.UserID, request.AccessKeyID)
 	default:
 		err = ErrUnknownUser
 	}
-	if errors.Is(err, hivehub.ErrKeyRejected) || errors.Is(err, ErrUnknownUser) {
+	if errors.Is(err, hubpoll.ErrKeyRejected) || errors.Is(err, ErrUnknownUser) {
 		return learned{Unknown: true}, nil
 	}
 	return learned{Index: p.config.Machine.Applied()}, err
@@ -110,21 +109,17 @@ type dueList struct {
 
 	mu    sync.Mutex
 	users map[string]struct{} // guarded by mu
-	keys  map[string]struct{} // guarded by mu; their texts, for at most refreshEvery
 }
 
 func newDueList() *dueList {
-	return &dueList{wake: make(chan struct{}, 1), users: map[string]struct{}{}, keys: map[string]struct{}{}}
+	return &dueList{wake: make(chan struct{}, 1), users: map[string]struct{}{}}
 }
 
-func (d *dueList) addUser(userID string)        { d.add(d.users, userID) }
-func (d *dueList) addKey(key hivehub.AccessKey) { d.add(d.keys, key.Text.Reveal()) }
-
-func (d *dueList) add(set map[string]struct{}, item string) {
+func (d *dueList) add(userID string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if len(set) < maxDue {
-		set[item] = struct{}{}
+	if len(d.users) < maxDue {
+		d.users[userID] = struct{}{}
 	}
 	select {
 	case d.wake <- struct{}{}:
@@ -136,14 +131,13 @@ func (d *dueList) take() refresh {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	defer clear(d.users)
-	defer clear(d.keys)
-	return refresh{UserIDs: slices.Collect(maps.Keys(d.users)), Keys: slices.Collect(maps.Keys(d.keys))}
+	return refresh{UserIDs: slices.Collect(maps.Keys(d.users))}
 }
 
 // Used notes a request of a tenant, suspended or not. If its limits are due, the leader reads them again in the background.
 func (p *Plane) Used(account *tenancy.Account) {
 	if p.Polls() && account.UserID != "" && time.Since(p.hub.CheckedAt(account.UserID)) >= p.poller.RefreshAfter() {
-		p.due.addUser(account.UserID)
+		p.due.add(account.UserID)
 	}
 }
 
@@ -156,7 +150,7 @@ func (p *Plane) tellDue() {
 			return
 		}
 		ctx, cancel := context.WithTimeout(p.life, statusTimeout)
-		if due := p.due.take(); p.poller.CheckLevel() == nil && p.refreshHere(due) != nil {
+		if due := p.due.take(); p.poller.Refresh(due.UserIDs) != nil {
 			_ = p.askWith(ctx, methodRefresh, &due, new(bool))
 		}
 		cancel()
@@ -167,24 +161,12 @@ func (p *Plane) tellDue() {
 	}
 }
 
-func (p *Plane) refreshHere(due refresh) error {
-	if !p.Polls() {
-		return hivehub.ErrNotRunning
-	}
-	for _, text := range due.Keys {
-		if key, ok := hivehub.ParseAccessKey(text); ok {
-			p.poller.Renew(key)
-		}
-	}
-	return p.poller.Refresh(due.UserIDs)
-}
-
 func (p *Plane) serveRefresh(_ context.Context, _ string, encoded []byte) ([]byte, error) {
 	var due refresh
-	if wire.Unmarshal(encoded, &due) != nil || max(len(due.UserIDs), len(due.Keys)) > maxDue {
-		return nil, peer.Refuse(peer.CodeRefused, "malformed list of users and keys")
+	if wire.Unmarshal(encoded, &due) != nil || len(due.UserIDs) > maxDue {
+		return nil, peer.Refuse(peer.CodeRefused, "malformed list of users")
 	}
-	if err := p.refreshHere(due); err != nil {
+	if err := p.poller.Refresh(due.UserIDs); err != nil {
 		return nil, refusal(err)
 	}
 	return wire.Marshal(true)

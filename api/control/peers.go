@@ -43,6 +43,9 @@ type learned struct {
 // LookUpKey asks about a key that this node does not know, for at most hivehub.LearnWait. After nil the key may be known. The errors
 // are tenancy.ErrInvalidToken and ErrNotAsked.
 func (p *Plane) LookUpKey(keyID string) error {
+	if p.Polls() { // that hub does not know the keys of Nexus
+		return tenancy.ErrInvalidToken
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), hivehub.LearnWait)
 	defer cancel()
 	return p.verdict(p.learner.Learn(ctx, keyID))
@@ -127,8 +130,8 @@ type Status struct {
 
 	// The rest is zero in the extended contract.
 
-	// Blocked is why the hub is not asked at all.
-	Blocked string
+	// UsageWaits is why no usage is sent yet, and Unshown the report that has stopped all further ones.
+	UsageWaits, Unshown string
 	// ExpiredUsers is the number of users whose limits were last confirmed too long ago. It stops at 1000.
 	ExpiredUsers int
 	// UsageOff means that no usage is sent.
@@ -177,7 +180,9 @@ func (p *Plane) problem() string {
 	switch {
 	case p.config.Client.ServiceKeyRefused():
 		return "the hub refuses the service key: put its current one into hivehub.service_key_file"
-	case p.reconciler.LacksFeeds():
+	case p.config.Contract == "" && !p.Polls() && !p.config.Published.isDefault():
+		return `the cluster's data came from the extended contract, but settings of the published one are set: set hivehub.contract to choose`
+	case !p.Polls() && p.reconciler.LacksFeeds():
 		return hivehub.NoFeeds
 	}
 	return ""

@@ -39,8 +39,10 @@ type Settings struct {
 	Expired Policies
 	// Retention is how long a deleted user's data is kept.
 	Retention time.Duration
-	// Published selects the published contract; nil for the extended one.
-	Published *Published
+	// Contract is hivehub.ContractPublished or hivehub.ContractExtended. With "", a cluster keeps the contract that its state came
+	// from, and a new one has the published contract.
+	Contract  string
+	Published Published
 }
 
 // Node is what a plane needs from the group.
@@ -59,6 +61,8 @@ type Config struct {
 	Node    Node
 	// Command proposes a system command in the term that this node leads, and waits for its outcome.
 	Command func(ctx context.Context, make func(command.Header) command.Command) (fsm.Result, error)
+	// ConfirmLeadership returns nil if this node was still the leader after the call began, and has applied what was committed then.
+	ConfirmLeadership func(context.Context) error
 	// Placer finds the cells of users; nil if all are this cluster's.
 	Placer hivehub.Placer
 	// Screen may correct a change before it is proposed; nil for none. After its error, the rest of the change is still proposed.
@@ -85,10 +89,10 @@ type Plane struct {
 	state       atomic.Pointer[hivehub.State] // the one that was logged last
 	leading     sync.Mutex                    // held while Lead runs, so that terms do not overlap
 
-	// In the published contract the poller runs in place of the reconciler; otherwise these are nil.
-	poller                       *hubpoll.Poller
-	due                          *dueList
-	waitingKnown, waitingUnknown chan struct{} // one element for each request that waits for the hub
+	// In the published contract the poller runs in place of the reconciler.
+	poller  *hubpoll.Poller
+	due     *dueList
+	waiting chan struct{} // one element for each request that waits for the hub
 }
 
 type counts struct{ events, eventsRefused, learnQuestions, expiredRefusals, dropped atomic.Uint64 }
@@ -111,27 +115,22 @@ func New(c Config) (*Plane, error) {
 		c.Retention = DefaultRetention
 	}
 	p := &Plane{config: c, hub: c.Machine.Hub(), logger: c.Logger, questions: hivehub.NewQuestions(hivehub.NodeQuestions)}
-	intervals := p.withDefaults(hivehub.Intervals{Poll: c.Poll, UsageEvery: c.UsageEvery, Windows: c.Windows})
+	p.due, p.waiting = newDueList(), make(chan struct{}, maxWaiting)
 	var err error
-	p.reconciler, err = hivehub.NewReconciler(hivehub.ReconcilerConfig{
-		Client: c.Client, Machine: p.hub, Proposer: p, Placer: c.Placer, Poll: intervals.Poll, UsageEvery: intervals.UsageEvery, Windows: intervals.Windows, Logger: c.Logger,
-	})
+	p.reconciler, err = hivehub.NewReconciler(hivehub.ReconcilerConfig{Client: c.Client, Machine: p.hub, Proposer: p, Placer: c.Placer, Logger: c.Logger})
 	if err != nil {
 		return nil, err
 	}
-	p.learner = hivehub.NewLearner(hivehub.NodeQuestions, p.askLeader)
-	if c.Published != nil {
-		if p.poller, err = newPoller(c, p.reconciler.Schedule()); err != nil {
-			return nil, err
-		}
-		p.due, p.waitingKnown, p.waitingUnknown = newDueList(), make(chan struct{}, maxWaiting), make(chan struct{}, maxWaiting)
+	if p.poller, err = newPoller(c); err != nil {
+		return nil, err
+	}
+	if err := p.SetIntervals(hivehub.Intervals{Poll: c.Poll, UsageEvery: c.UsageEvery, Windows: c.Windows}); err != nil {
+		return nil, err
 	}
 	p.life, p.end = context.WithCancel(context.Background())
-	if p.Polls() {
-		p.work.Go(p.tellDue)
-	} else {
-		p.learner.Open(p.life)
-	}
+	p.learner = hivehub.NewLearner(hivehub.NodeQuestions, p.askLeader)
+	p.learner.Open(p.life)
+	p.work.Go(p.tellDue)
 	c.Node.HandleCall(methodAdmit, tenancy.FunctionPeerForward, p.serveAdmit)
 	c.Node.HandleCall(methodRefresh, tenancy.FunctionPeerForward, p.serveRefresh)
 	c.Node.HandleCall(methodLearn, tenancy.FunctionPeerForward, p.serveLearn)
@@ -140,18 +139,14 @@ func New(c Config) (*Plane, error) {
 	return p, nil
 }
 
-// withDefaults fills in the defaults that depend on the contract or on each other.
-func (p *Plane) withDefaults(i hivehub.Intervals) hivehub.Intervals {
-	if p.config.Published != nil {
-		i.Poll = cmp.Or(i.Poll, hivehub.DefaultUserPoll)
-	}
-	i.Windows.Stale = cmp.Or(i.Windows.Stale, max(hivehub.DefaultStale, i.Windows.Fresh))
-	return i
-}
-
 // SetIntervals replaces the intervals of Settings, without interrupting calls to the hub. Errors are hivehub.ErrConfiguration.
 func (p *Plane) SetIntervals(i hivehub.Intervals) error {
-	return p.reconciler.Schedule().Set(p.withDefaults(i))
+	i.Windows.Stale = cmp.Or(i.Windows.Stale, max(hivehub.DefaultStale, i.Windows.Fresh))
+	if err := p.reconciler.Schedule().Set(i); err != nil {
+		return err
+	}
+	i.Poll = cmp.Or(i.Poll, hivehub.DefaultUserPoll)
+	return p.poller.Schedule.Set(i)
 }
 
 // windows returns the windows in use.

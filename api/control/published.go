@@ -23,65 +23,67 @@ const (
 type Published struct {
 	// Rate limits the cluster's calls to the hub per second.
 	Rate int
-	// Route is hivehub.RouteDatabases or hivehub.RouteQuota. Plan provides the limits that the hub omits.
-	Route, Plan string
+	// Plan provides the limits that the hub does not send.
+	Plan string
 	// Gateway means that the frontends can recognize the hub's gateway, so that the users it names are accepted.
 	Gateway bool
-	// ValidateKeys accepts the hub's own keys, each for KeyLifetime after the hub has.
-	ValidateKeys bool
-	KeyLifetime  time.Duration
-	// Allowed limits what those two kinds of callers may do.
+	// Allowed limits what those users, and the keys that the hub has generated, may do.
 	Allowed Allowed
-	// ReportUsage sends usage, with UsageFields.
-	ReportUsage bool
-	UsageFields hivehub.UsageFields
+	// UsageOff means that no usage is sent.
+	UsageOff bool
 }
 
 // WithDefaults returns the effective settings.
 func (s Published) WithDefaults() Published {
-	s.Rate, s.Route, s.Plan = cmp.Or(s.Rate, hivehub.DefaultCallRate), cmp.Or(s.Route, hivehub.RouteDatabases), cmp.Or(s.Plan, hivehub.FallbackPlan)
-	s.KeyLifetime = cmp.Or(s.KeyLifetime, hivehub.DefaultKeyLifetime)
-	if s.UsageFields == nil {
-		s.UsageFields = hivehub.DefaultUsageFields()
-	}
+	s.Rate, s.Plan = cmp.Or(s.Rate, hivehub.DefaultCallRate), cmp.Or(s.Plan, hivehub.FallbackPlan)
 	return s
 }
 
-func newPoller(c Config, schedule *hivehub.Schedule) (*hubpoll.Poller, error) {
+// isDefault reports whether none of the settings is set.
+func (s Published) isDefault() bool {
+	return s.Rate == 0 && s.Plan == "" && !s.Gateway && s.Allowed.byKey == nil && !s.UsageOff
+}
+
+func newPoller(c Config) (*hubpoll.Poller, error) {
 	s := c.Published.WithDefaults()
 	switch err := tenancy.CheckPlanName(s.Plan); { // the plan itself may be created later
 	case err != nil:
 		return nil, fmt.Errorf("%w: %w", hivehub.ErrConfiguration, err)
-	case s.Rate < 1 || s.Rate > MaxCallRate || s.KeyLifetime < 0 || s.Route != hivehub.RouteDatabases && s.Route != hivehub.RouteQuota:
-		return nil, fmt.Errorf("%w: the rate, the route or the lifetime of keys is invalid", hivehub.ErrConfiguration)
-	case c.Verifier != nil:
+	case s.Rate < 1 || s.Rate > MaxCallRate:
+		return nil, fmt.Errorf("%w: the rate must be from 1 to %d", hivehub.ErrConfiguration, MaxCallRate)
+	case c.Verifier != nil && c.Contract == hivehub.ContractPublished:
 		return nil, fmt.Errorf("%w: the published contract has no events", hivehub.ErrConfiguration)
 	}
-	config := hubpoll.Config{
-		Client: c.Client, Machine: c.Machine, Command: c.Command, Placer: c.Placer, Logger: c.Logger, Rate: s.Rate, Route: s.Route, Plan: s.Plan,
-		Schedule: schedule,
-	}
-	if s.ValidateKeys {
-		config.KeyLifetime = s.KeyLifetime
-	}
-	if s.ReportUsage {
-		config.UsageFields = s.UsageFields
-	}
-	return hubpoll.New(config), nil
+	return hubpoll.New(hubpoll.Config{
+		Client: c.Client, Machine: c.Machine, Command: c.Command, ConfirmLeadership: c.ConfirmLeadership, Placer: c.Placer, Logger: c.Logger,
+		Rate: s.Rate, Plan: s.Plan, Schedule: &hivehub.Schedule{}, ReportUsage: !s.UsageOff,
+	}), nil
 }
 
-// Polls reports whether the contract is the published one.
-func (p *Plane) Polls() bool { return p.poller != nil }
+// Polls reports whether the contract is the published one. Without a setting, the replicated state decides, so that a node which
+// joins a cluster uses that cluster's contract.
+func (p *Plane) Polls() bool {
+	if p.config.Contract == "" {
+		return !p.hub.CameFromFeeds()
+	}
+	return p.config.Contract == hivehub.ContractPublished
+}
 
-// ValidatesKeys reports whether the hub's own keys are accepted. Their lifetime ends without a change of the registry.
-func (p *Plane) ValidatesKeys() bool { return p.Polls() && p.poller.KeyLifetime > 0 }
+// EffectiveSettings returns the values of the settings whose defaults depend on the replicated state, by key.
+func (p *Plane) EffectiveSettings() map[string]string {
+	contract, schedule := hivehub.ContractExtended, p.reconciler.Schedule()
+	if p.Polls() {
+		contract, schedule = hivehub.ContractPublished, p.poller.Schedule
+	}
+	return map[string]string{"hivehub.contract": contract, "hivehub.poll": schedule.Get().Poll.String()}
+}
 
 // Faults is what the leader could not get done, besides usage reports.
 type Faults struct {
 	// Limits are the users whose last known limits stay.
 	Limits hivehub.LimitFaults
-	// Validation is why the last answer about a key could not be understood.
-	Validation string
+	// Keys is why the hub's keys were not all brought up to date.
+	Keys string
 }
 
 // Faults returns none unless this node leads.
@@ -90,7 +92,7 @@ func (p *Plane) Faults() Faults {
 		return Faults{Limits: p.reconciler.LimitFaults()}
 	}
 	faults := p.poller.Faults()
-	return Faults{Limits: faults.Limits, Validation: faults.Validation}
+	return Faults{Limits: faults.Limits, Keys: faults.Keys}
 }
 
 // addPolling completes a status by what only the published contract has.
@@ -98,24 +100,24 @@ func (p *Plane) addPolling(s *Status) {
 	if !p.Polls() {
 		return
 	}
-	if err := p.poller.CheckLevel(); err != nil {
-		s.Blocked = err.Error()
-	}
-	if s.UsageOff = p.poller.UsageFields == nil; s.UsageOff {
-		s.Outbox = 0
-	}
 	s.ExpiredUsers = len(p.hub.CheckedBefore(time.Now().Add(-p.windows().Stale), hivehub.UserCheck{}, maxExpiredUsers))
+	s.UsageOff = !p.poller.ReportUsage
+	if s.UsageOff {
+		s.Outbox = 0
+		return
+	}
+	if err := p.poller.CheckLevel("usage reports"); err != nil {
+		s.UsageWaits = err.Error()
+	}
+	s.Unshown = p.poller.Unshown()
 }
 
 // ErrUnknownUser means that the hub does not know a user.
 var ErrUnknownUser = hubpoll.ErrUnknownUser
 
 // ConfirmUser asks the hub about a user for whom the operator creates a tenant; record must follow once the tenant exists. It
-// is for the leader, in the published contract. Errors are ErrUnknownUser, ErrNotAsked and *fsm.LevelError.
+// is for the leader, in the published contract. Errors are ErrUnknownUser and ErrNotAsked.
 func (p *Plane) ConfirmUser(ctx context.Context, userID string) (row hivehub.UserRow, record func() error, err error) {
-	if err := p.poller.CheckLevel(); err != nil {
-		return row, nil, err
-	}
 	row, record, err = p.poller.Confirm(ctx, userID)
 	if err != nil && !errors.Is(err, ErrUnknownUser) {
 		err = fmt.Errorf("%w: %w", ErrNotAsked, err)
@@ -123,7 +125,19 @@ func (p *Plane) ConfirmUser(ctx context.Context, userID string) (row hivehub.Use
 	return row, record, err
 }
 
-// PlanAtHub asks the hub which plan it names for a user; "" for none. It is for the leader, in the published contract.
-func (p *Plane) PlanAtHub(ctx context.Context, userID string) (string, error) {
-	return p.poller.PlanAtHub(ctx, userID)
+// CheckHubKeys returns a *fsm.LevelError until all members can store keys that the hub generates.
+func (p *Plane) CheckHubKeys() error { return p.poller.CheckLevel("keys that HiveHub generates") }
+
+// GenerateKey has the hub generate a key for a user. The caller stores it, or else calls RevokeKey. It is for the leader, in the
+// published contract.
+func (p *Plane) GenerateKey(ctx context.Context, userID string, order hivehub.KeyOrder) (hivehub.AccessKey, tenancy.Secret, error) {
+	return p.poller.GenerateKey(ctx, userID, order)
 }
+
+// ReadKey returns the hub's record of a key. It is for the leader, in the published contract.
+func (p *Plane) ReadKey(ctx context.Context, hubID string) (hivehub.AccessKey, error) {
+	return p.poller.ReadKey(ctx, hubID)
+}
+
+// RevokeKey tells the hub in the background that a key has ended. It does nothing unless this node leads in the published contract.
+func (p *Plane) RevokeKey(hubID string) { p.poller.RevokeKey(hubID) }

@@ -112,12 +112,12 @@ func (p *Plane) logState(before *hivehub.State, state hivehub.State) {
 }
 
 // Rule returns what an account may still do: everything, unless the last pull is too old. Accounts without a hub user are
-// not restricted.
-func (p *Plane) Rule(account *tenancy.Account) tenancy.ControlRule {
+// not restricted. hubKeyID is the hub's id of the caller's key, or "".
+func (p *Plane) Rule(account *tenancy.Account, hubKeyID string) tenancy.ControlRule {
 	if account.UserID == "" {
 		return tenancy.ControlRule{}
 	}
-	state := p.stateOf(account.UserID)
+	state := p.stateOf(account.UserID, hubKeyID)
 	if state != hivehub.StateExpired {
 		return tenancy.ControlRule{}
 	}
@@ -125,12 +125,20 @@ func (p *Plane) Rule(account *tenancy.Account) tenancy.ControlRule {
 	return tenancy.ControlRule{RefuseReads: !state.AllowsReads(policy), RefuseWrites: !state.AllowsWrites(policy)}
 }
 
-// stateOf returns how recent a user's limits are. The extended contract confirms all users at once.
-func (p *Plane) stateOf(userID string) hivehub.State {
-	if p.Polls() {
-		return p.windows().State(time.Now(), p.hub.CheckedAt(userID))
+// stateOf returns how recent a user's limits and the record of the key are, whichever is older. The extended contract confirms all
+// users and keys at once.
+func (p *Plane) stateOf(userID, hubKeyID string) hivehub.State {
+	if !p.Polls() {
+		return p.State()
 	}
-	return p.State()
+	confirmed := p.hub.CheckedAt(userID)
+	if hubKeyID != "" {
+		key, known := p.hub.ValidatedKey(hivehub.ValidatedKeyID(hubKeyID, userID))
+		if known && key.ValidatedAtMs < confirmed.UnixMilli() {
+			confirmed = time.UnixMilli(key.ValidatedAtMs)
+		}
+	}
+	return p.windows().State(time.Now(), confirmed)
 }
 
 // Refused counts a call that was refused because of a Rule.

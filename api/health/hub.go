@@ -26,16 +26,15 @@ func checkHub(f *facts) Finding {
 	}
 	reports, faults := f.examined[f.Leader].Reports, f.examined[f.Leader].Hub
 	switch why := fmt.Sprintf("%s: %s, %s", f.hub.State, pulled, usage); {
-	case f.hub.Blocked != "":
-		return Failure.Because("calls to the hub are suspended: %s", f.hub.Blocked).Next("nexus upgrade finalize")
 	case f.hub.Problem != "":
 		return Failure.Because("%s", f.hub.Problem).Next("change that on every node, and restart them one by one")
 	case f.hub.State == hivehub.StateExpired:
 		return Failure.Because("%s", why).Next(remedy)
+	case f.hub.Unshown != "":
+		return Failure.Because("usage reporting has stopped: %s", f.hub.Unshown).
+			Next("correct the figures at the hub; if it will never show the report, run the leader once with hivehub.report_usage = false")
 	case reports.Refused > 0:
 		return Failure.Because("the hub refuses %s: %s", plural(reports.Refused, "usage report"), reports.Cause).Next(remedyRefused(f))
-	case faults.Validation != "":
-		return Failure.Because("keys cannot be validated: %s", faults.Validation).Next(remedyCheck)
 	case f.hub.ExpiredUsers > 0:
 		return Failure.Because("the limits of %s were not confirmed within hivehub.stale%s", plural(f.hub.ExpiredUsers, "user"), firstFault(faults.Limits)).
 			Next(remedyCheck + "; if nothing fails, raise hivehub.rate")
@@ -47,6 +46,10 @@ func checkHub(f *facts) Finding {
 		return OK.Because("none is configured")
 	case f.hub.State == hivehub.StateStale:
 		return Warning.Because("%s", why).Next(remedy)
+	case faults.Keys != "":
+		return Warning.Because("revocations of keys may not have arrived: %s", faults.Keys).Next(remedyCheck)
+	case f.hub.UsageWaits != "":
+		return Warning.Because("%s", f.hub.UsageWaits).Next("nexus upgrade finalize")
 	case f.hub.Breaker == hivehub.BreakerOpen:
 		return Warning.Because("%s, but the last calls failed", why).Next(remedy)
 	case reports.Failed > 0:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/fsm"
@@ -26,9 +27,9 @@ type Config struct {
 	AuditPending func() bool
 	// Renew stores and uses renewed certificates; nil on a node that has none.
 	Renew func(certificatePEM, authorityPEM []byte) error
-	// Settings are compared with the other members', and Hub says that this node has HiveHub.
+	// Settings are compared with the other members'. Hub is nil unless this node has HiveHub.
 	Settings Settings
-	Hub      bool
+	Hub      *control.Plane
 	// Record writes an event to the audit log.
 	Record func(audit.Record)
 	Logger *slog.Logger

@@ -49,12 +49,12 @@ func (g *Group) WatchSettings(ctx context.Context) {
 		case <-next.C:
 		}
 		members := g.config.Node.Surveyed().Members
-		if !g.config.Hub { // the survey may be older than the last election
+		if g.config.Hub == nil { // the survey may be older than the last election
 			members = g.config.Node.Members(ctx)
 		}
 		list := g.SettingsOf(ctx, members)
 		g.recordDifferences(Differences(list))
-		if g.config.Hub || !slices.ContainsFunc(list, func(s NodeSettings) bool { return s.Hub }) {
+		if g.config.Hub != nil || !slices.ContainsFunc(list, func(s NodeSettings) bool { return s.Hub }) {
 			next.Reset(compareEvery)
 			continue
 		}

@@ -50,8 +50,13 @@ func (g *Group) SetSharedSettings(s Settings) { g.settings.Store(&s) }
 
 func (g *Group) ownSettings() NodeSettings {
 	c := g.config
+	settings := *g.settings.Load()
+	if c.Hub != nil && settings.Values != nil {
+		settings.Values = maps.Clone(settings.Values)
+		maps.Copy(settings.Values, c.Hub.EffectiveSettings())
+	}
 	return NodeSettings{
-		Settings: *g.settings.Load(), Hub: c.Hub,
+		Settings: settings, Hub: c.Hub != nil,
 		Unfit: !g.Ready().Ready || c.Node.ClockOff() || c.Machine.Lost() || c.Machine.StoreDamage() != nil,
 	}
 }

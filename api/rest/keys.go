@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -31,6 +32,7 @@ func keyRowOf(r tenancy.KeyRecord) types.Key {
 		CreatedAt:        timestamp(r.CreatedAtMs), ExpiresAt: timestamp(r.ExpiresAtMs),
 		RevokedAt: timestamp(r.RevokedAtMs), GraceUntil: timestamp(r.GraceUntilMs),
 		Databases: r.Narrowing.Binding.Databases(), Scope: r.Narrowing.Binding.Scope(), ParentKeyID: r.Narrowing.Parent,
+		HubKeyID: r.Narrowing.HubID,
 	}
 }
 
@@ -130,7 +132,32 @@ func readKeySpec(o *body.Object) keys.Spec {
 	if err := spec.Binding.CheckFunctions(spec.Functions); err != nil {
 		o.Refuse("allowed_functions", "is invalid: %s", err)
 	}
+	spec.HubPermissions = readHubPermissions(o, &request)
 	return spec
+}
+
+// readHubPermissions returns the permissions of a key that HiveHub is to generate, and nil for any other key.
+func readHubPermissions(o *body.Object, request *types.KeyRequest) []hivehub.Permission {
+	switch {
+	case !request.Hub && o.Present("hub_permissions"):
+		o.Refuse("hub_permissions", "requires \"hub\": true")
+	case !request.Hub:
+	case request.Role == string(tenancy.RoleOperator):
+		o.Refuse("hub", "is not allowed for an operator key")
+	case request.AllowedFunctions != nil:
+		o.Refuse("allowed_functions", "is not allowed for a key of HiveHub, which has hub_permissions")
+	case !o.Present("hub_permissions"):
+		return hivehub.Permissions()
+	case len(request.HubPermissions) == 0:
+		o.Refuse("hub_permissions", "must name a permission: leave it out for all four")
+	default:
+		permissions, err := hivehub.ParsePermissions(request.HubPermissions)
+		if err != nil {
+			o.Refuse("hub_permissions", "is invalid: %s", err)
+		}
+		return permissions
+	}
+	return nil
 }
 
 // readBinding converts the fields databases and scope. An empty or null one is an error: taken as absent, it would widen the key.

@@ -35,6 +35,10 @@ func totalsRowOf(m tenants.MonthUsage) types.Totals {
 func usageRowOf(found tenants.Usage) types.Usage {
 	limits, state, running := found.Account.EnforcedLimits(), found.Usage, found.Running()
 	units := running.Used()
+	var credits *types.Credits
+	if found.Credits != nil {
+		credits = &types.Credits{Available: found.Credits.Available, Total: found.Credits.Total, Used: found.Credits.Used}
+	}
 	return types.Usage{
 		TenantID: found.Account.ID.String(), TenantName: found.Account.Name, Plan: found.Account.Plan, Status: string(found.Account.Status),
 		Storage: types.Storage{
@@ -50,7 +54,7 @@ func usageRowOf(found tenants.Usage) types.Usage {
 			WritesUsed:        units.Writes, WritesLimit: limitToWire(limits.WritesPerMonth),
 			WritesRemaining: remaining(units.Writes, limits.WritesPerMonth), ResetsAt: timestamp(running.ResetsAtMs),
 		},
-		Totals: totalsRowOf(running),
+		Totals: totalsRowOf(running), Credits: credits,
 	}
 }
 

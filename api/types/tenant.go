@@ -87,6 +87,8 @@ type KeyRequest struct {
 	ExpiresAt        string   `json:"expires_at,omitempty" doc:"When the key ends, as an RFC 3339 time. By default never."`
 	Databases        []string `json:"databases,omitzero" doc:"Binds the key to these databases; the first serves requests that name none."`
 	Scope            *string  `json:"scope,omitempty" doc:"Binds the key to one scope of the agents' memory."`
+	Hub              bool     `json:"hub,omitempty" doc:"Has HiveHub generate the key, for a tenant of one of its users. The hub then decides whether the key works and what it may do."`
+	HubPermissions   []string `json:"hub_permissions,omitzero" doc:"With hub, in place of allowed_functions: any of read, write, delete and admin. By default all four."`
 }
 
 // DerivedKeyRequest is the body of POST /keys/derived. What it leaves out, the new key inherits.
@@ -118,6 +120,7 @@ type Key struct {
 	Databases        []string    `json:"databases,omitempty" doc:"The databases to which it is bound. Absent for all."`
 	Scope            string      `json:"scope,omitempty" doc:"The scope of the agents' memory to which it is bound."`
 	ParentKeyID      string      `json:"parent_key_id,omitempty" doc:"The key from which it is derived."`
+	HubKeyID         string      `json:"hub_key_id,omitempty" doc:"HiveHub's id of the key, if the hub generated it."`
 }
 
 // KeyList is the response to GET /admin/keys, GET /keys and GET /keys/derived.

@@ -2,17 +2,25 @@ package types
 
 // Usage is the response to GET /cluster/stats/self: a tenant's usage and limits.
 type Usage struct {
-	TenantID      string  `json:"tenant_id" doc:"The tenant's id, such as t7."`
-	TenantName    string  `json:"tenant_name,omitempty" doc:"The tenant's name."`
-	Plan          string  `json:"plan" doc:"The name of its plan."`
-	Status        string  `json:"status" doc:"active, or suspended if its requests are refused."`
-	Storage       Storage `json:"storage" doc:"Its stored bytes, and their limit."`
-	Nodes         Quota   `json:"nodes" doc:"Its nodes in all databases, and their limit."`
-	Relationships Quota   `json:"relationships" doc:"Its relationships in all databases, and their limit."`
-	Databases     Quota   `json:"databases" doc:"Its databases, and their limit."`
-	Rate          Rate    `json:"rate" doc:"Its rate limit."`
-	Period        Period  `json:"period" doc:"The quota of the current month."`
-	Totals        Totals  `json:"usage" doc:"The measured usage of the current month."`
+	TenantID      string   `json:"tenant_id" doc:"The tenant's id, such as t7."`
+	TenantName    string   `json:"tenant_name,omitempty" doc:"The tenant's name."`
+	Plan          string   `json:"plan" doc:"The name of its plan."`
+	Status        string   `json:"status" doc:"active, or suspended if its requests are refused."`
+	Storage       Storage  `json:"storage" doc:"Its stored bytes, and their limit."`
+	Nodes         Quota    `json:"nodes" doc:"Its nodes in all databases, and their limit."`
+	Relationships Quota    `json:"relationships" doc:"Its relationships in all databases, and their limit."`
+	Databases     Quota    `json:"databases" doc:"Its databases, and their limit."`
+	Rate          Rate     `json:"rate" doc:"Its rate limit."`
+	Period        Period   `json:"period" doc:"The quota of the current month."`
+	Totals        Totals   `json:"usage" doc:"The measured usage of the current month."`
+	Credits       *Credits `json:"credits,omitempty" doc:"The credits of its user, as HiveHub showed them last. Absent for other tenants."`
+}
+
+// Credits pay for HiveHub's calls of language models. Nexus spends none.
+type Credits struct {
+	Available uint64 `json:"available" doc:"How many are left."`
+	Total     uint64 `json:"total" doc:"How many the user was given."`
+	Used      uint64 `json:"used" doc:"How many are spent."`
 }
 
 // UsageHistory is the response to GET /admin/tenants/{id}/usage. Periods has the totals of each retained month.

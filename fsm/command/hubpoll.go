@@ -1,6 +1,8 @@
 package command
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -36,7 +38,7 @@ func (c *HubPoll) fields(f *fields.Codec) {
 
 // ValidatedKey encodes or decodes an API key that HiveHub accepted. Commands and the store use the same encoding.
 func ValidatedKey(f *fields.Codec, k *hivehub.ValidatedKey) {
-	fields.Text(f, &k.ID, maxValidatedKeyID)
+	fields.Text(f, &k.ID, hivehub.MaxValidatedKeyID)
 	f.Fixed(k.Hash[:])
 	fields.Text(f, &k.UserID, MaxTextBytes)
 	fields.Text(f, &k.HubID, MaxTextBytes)
@@ -45,5 +47,55 @@ func ValidatedKey(f *fields.Codec, k *hivehub.ValidatedKey) {
 	f.Int(&k.ExpiresAtMs)
 }
 
-// maxValidatedKeyID bounds the id of a validated key, in bytes.
-const maxValidatedKeyID = 128
+// HubUpdate carries the results of polling HiveHub that a HubPoll has no fields for.
+type HubUpdate struct {
+	Header
+	Update hivehub.Update
+}
+
+func (*HubUpdate) kind() kind { return kindHubUpdate }
+
+func (c *HubUpdate) fields(f *fields.Codec) {
+	fields.List(f, &c.Update.Keys, maxHubRows, func(f *fields.Codec, key *hivehub.KeyUpdate) {
+		fields.Text(f, &key.KeyID, MaxTextBytes)
+		fields.Value(f, &key.Functions)
+		f.Int(&key.ExpiresAtMs)
+		f.Bool(&key.Revoked)
+	})
+	fields.List(f, &c.Update.Readings, maxHubRows, func(f *fields.Codec, reading *hivehub.Reading) {
+		fields.Text(f, &reading.UserID, MaxTextBytes)
+		HubSize(f, &reading.Shown)
+		HubCredits(f, &reading.Credits)
+	})
+	fields.List(f, &c.Update.Reports, maxHubRows, func(f *fields.Codec, report *hivehub.Report) {
+		fields.Text(f, &report.UserID, MaxTextBytes)
+		HubSize(f, &report.Expected)
+		f.Bool(&report.Overdue)
+	})
+}
+
+// HubSize encodes or decodes what a user stores, as three fields. Commands and the store use the same encoding.
+func HubSize(f *fields.Codec, size *hivehub.Size) {
+	f.Uint(&size.Nodes)
+	f.Uint(&size.Relationships)
+	f.Uint(&size.StorageMB)
+}
+
+// HubCredits encodes or decodes a user's credits, as three fields. Commands and the store use the same encoding.
+func HubCredits(f *fields.Codec, credits *hivehub.Credits) {
+	f.Uint(&credits.Available)
+	f.Uint(&credits.Total)
+	f.Uint(&credits.Used)
+}
+
+// hasHubKey reports whether a command stores a key that HiveHub generated.
+func hasHubKey(c Command) bool {
+	ofHub := func(key tenancy.KeyRecord) bool { return key.Narrowing.HubID != "" }
+	switch c := c.(type) {
+	case *CreateKey:
+		return ofHub(c.Record)
+	case *AddArrivingRecords:
+		return slices.ContainsFunc(c.Keys, ofHub)
+	}
+	return false
+}

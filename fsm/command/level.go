@@ -104,6 +104,8 @@ const (
 	LevelDatabaseIDs = 24
 	// LevelRequestRecords adds RecordRequest, and the idempotency records of operators.
 	LevelRequestRecords = 24
+	// LevelHubSDK adds HubUpdate, and keys that HiveHub has generated.
+	LevelHubSDK = 24
 
 	// MinServedLevel is the lowest level at which a node serves. Only Apply knows the levels below it: a cluster that opens at one
 	// replays its log, and is raised to this level through the log before it accepts a request.

@@ -176,6 +176,15 @@ func samples() []struct {
 			Usage: ledger.Book{Tenant: account.ID, Months: []ledger.Month{{Period: 202612, Totals: ledger.Totals{Requests: 2, Writes: 1}}, {Period: 202701}}},
 		}},
 		{"mark-member", &MarkMember{Header: h, NodeID: "n3", Draining: true}},
+		{"hub-update", &HubUpdate{Header: h, Update: hivehub.Update{
+			Keys:     []hivehub.KeyUpdate{{KeyID: "k-1", Functions: tenancy.EveryFunction(), ExpiresAtMs: testTimeMs}, {KeyID: "k-2", Functions: tenancy.EveryFunction(), Revoked: true}},
+			Readings: []hivehub.Reading{{UserID: "u-1", Shown: hivehub.Size{Nodes: 1, Relationships: 2, StorageMB: 3}, Credits: hivehub.Credits{Available: 4, Total: 9, Used: 5}}},
+			Reports:  []hivehub.Report{{UserID: "u-1", Expected: hivehub.Size{Nodes: 6, Relationships: 7, StorageMB: 8}, Overdue: true}},
+		}}},
+		{"create-hub-key", &CreateKey{Header: h, Record: tenancy.KeyRecord{
+			ID: "0123456789abcdef", Kind: tenancy.KeyLive, Role: tenancy.RoleTenant, Tenant: tenancy.IDFromNumber(1), SecretSHA256: tenancy.SecretHash{1},
+			AllowedFunctions: tenancy.EveryFunction(), Narrowing: tenancy.Narrowing{HubID: "k-1"},
+		}}},
 		{"hub-poll", &HubPoll{Header: h, Poll: hivehub.Poll{
 			Users: []hivehub.UserRow{userRow("u-1", 0, tenancy.StatusActive)}, Checks: []hivehub.UserCheck{{UserID: "u-1", AtMs: testTimeMs}},
 			NewMonth: []string{"u-2"}, RejectedKeys: []string{"hub:02"}, ForgetKeysBeforeMs: 5, ContactMs: testTimeMs,

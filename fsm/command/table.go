@@ -1,7 +1,5 @@
 package command
 
-import ()
-
 // kind is a command's second byte. Log entries contain it, so a number is never changed or reused.
 type kind byte
 
@@ -66,6 +64,7 @@ const (
 	kindCreateWithWrite       kind = 58
 	kindNoteKeyOrigins        kind = 59
 	kindRecordRequest         kind = 60
+	kindHubUpdate             kind = 61
 )
 
 // row holds the properties of one kind of command.
@@ -137,6 +136,7 @@ var table = [...]row{
 	kindChangeDatabase:        {make: func() Command { return &ChangeDatabase{} }, level: LevelCopies, administrative: true},
 	kindCreateWithWrite:       {make: func() Command { return &CreateWithWrite{} }, level: LevelCapture, administrative: true},
 	kindResumeExpiry:          {make: func() Command { return &ResumeExpiry{} }, level: LevelExpiry, administrative: true},
+	kindHubUpdate:             {make: func() Command { return &HubUpdate{} }, level: LevelHubSDK, administrative: true},
 	kindExtendedSeal:          {make: func() Command { return &SealArrival{More: &SealExtension{}} }, level: LevelCopies, administrative: true},
 	kindRecordRequest:         {make: func() Command { return &RecordRequest{} }, level: LevelRequestRecords},
 }
@@ -162,6 +162,9 @@ func Administrative(c Command) bool { return table[c.kind()].administrative }
 
 // Level is the feature level that a cluster must have before the command may be proposed.
 func Level(c Command) uint32 {
+	if hasHubKey(c) {
+		return LevelHubSDK
+	}
 	if key, ok := c.(*CreateKey); ok && !key.Record.Narrowing.IsZero() {
 		return LevelNarrowKeys
 	}

@@ -1,6 +1,7 @@
 package devhub
 
 import (
+	"cmp"
 	"crypto/rand"
 	"net/http"
 	"time"
@@ -38,6 +39,7 @@ func (h *Hub) createKey(q *request) (int, any, error) {
 		Name             string     `json:"name"`
 		Environment      string     `json:"environment"`
 		AllowedFunctions *[]string  `json:"allowed_functions"`
+		Permissions      []string   `json:"permissions"`
 		ExpiresAt        *time.Time `json:"expires_at"`
 	}
 	if err := q.decode(&body); err != nil {
@@ -46,21 +48,20 @@ func (h *Hub) createKey(q *request) (int, any, error) {
 	now := h.now().UTC().Truncate(time.Millisecond)
 	kind := tenancy.KeyKind(body.Environment)
 	switch {
-	case body.Name == "" || len(body.Name) > tenancy.MaxKeyName || !printable(body.Name):
-		return 0, nil, refuse(http.StatusBadRequest, "name must have 1 to %d bytes of printable text", tenancy.MaxKeyName)
 	case kind != tenancy.KeyLive && kind != tenancy.KeyTest:
 		return 0, nil, refuse(http.StatusBadRequest, `environment must be "live" or "test"`)
-	case body.ExpiresAt != nil && !body.ExpiresAt.After(now):
-		return 0, nil, refuse(http.StatusBadRequest, "expires_at must be in the future")
+	case h.published() && body.AllowedFunctions != nil, !h.published() && body.Permissions != nil:
+		return 0, nil, refuse(http.StatusBadRequest, "a key has permissions in the published contract, and allowed_functions in the extended one")
 	}
-	if err := checkFunctions(body.AllowedFunctions); err != nil {
+	permissions, err := parsePermissions(body.Permissions)
+	if err = cmp.Or(err, checkNewKey(body.Name, body.ExpiresAt, now), checkFunctions(body.AllowedFunctions)); err != nil {
 		return 0, nil, err
 	}
 	text, part, err := tenancy.GenerateKey(kind, rand.Reader)
 	if err != nil {
 		return 0, nil, err
 	}
-	row := keyRow{Key: hivehub.Key{
+	row := keyRow{Permissions: permissions, Key: hivehub.Key{
 		KeyID: part.ID, UserID: q.user, Name: body.Name, SecretSHA256: part.SecretHash, AllowedFunctions: body.AllowedFunctions,
 		Role: tenancy.RoleTenant, Environment: body.Environment, CreatedAt: now, ExpiresAt: body.ExpiresAt,
 	}}
@@ -83,9 +84,20 @@ func (h *Hub) createKey(q *request) (int, any, error) {
 	}
 	h.pusher.enqueue("key.created", row.KeyID)
 	return http.StatusCreated, newAccessKey{
-		KeyID: row.KeyID, AccessKey: h.keyText(text.Reveal()), UserID: q.user, Plan: plan, Name: row.Name, Environment: row.Environment,
+		KeyID: h.keyID(row.KeyID), AccessKey: h.keyText(text.Reveal()), UserID: q.user, Plan: plan, Name: row.Name, Environment: row.Environment,
 		AllowedFunctions: row.AllowedFunctions, CreatedAt: row.CreatedAt, ExpiresAt: row.ExpiresAt,
 	}, nil
+}
+
+// checkNewKey returns an error for a name or an end that a new key cannot have.
+func checkNewKey(name string, expiresAt *time.Time, now time.Time) error {
+	switch {
+	case name == "" || len(name) > tenancy.MaxKeyName || !printable(name):
+		return refuse(http.StatusBadRequest, "name must have 1 to %d bytes of printable text", tenancy.MaxKeyName)
+	case expiresAt != nil && !expiresAt.After(now):
+		return refuse(http.StatusBadRequest, "expires_at must be in the future")
+	}
+	return nil
 }
 
 // checkFunctions returns an error for a function that a tenant's key cannot have.
@@ -106,7 +118,7 @@ func (h *Hub) listKeys(q *request) (int, any, error) {
 		for _, id := range s.keysOf[q.user] {
 			row := s.keys[id]
 			list = append(list, accessKey{
-				KeyID: row.KeyID, Name: row.Name, Environment: row.Environment, AllowedFunctions: row.AllowedFunctions,
+				KeyID: h.keyID(row.KeyID), Name: row.Name, Environment: row.Environment, AllowedFunctions: row.AllowedFunctions,
 				CreatedAt: row.CreatedAt, ExpiresAt: row.ExpiresAt, RevokedAt: row.RevokedAt,
 			})
 		}
@@ -120,7 +132,7 @@ func (h *Hub) revokeKey(q *request) (int, any, error) {
 	var revoked time.Time
 	again := false
 	err := h.write(func(s *state) (*change, error) {
-		row := s.keys[id]
+		row := h.keyNamed(s, id)
 		if row == nil || row.UserID != q.user {
 			return nil, refuse(http.StatusNotFound, "unknown key")
 		}

@@ -56,7 +56,7 @@ func (h *Hub) register(q *request) (int, any, error) {
 	hash := h.hash(func() string { return hashPassword(body.Password) })
 	now := h.now().UTC()
 	user := userRow{
-		ID: randomID("usr_"), Email: email, FullName: body.FullName, Password: hash, Plan: defaultPlan,
+		ID: h.newUserID(), Email: email, FullName: body.FullName, Password: hash, Plan: defaultPlan,
 		Status: tenancy.StatusActive, CreatedAt: now, LimitVersion: 1,
 	}
 	token := newToken()

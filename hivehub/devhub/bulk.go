@@ -35,22 +35,19 @@ func (h *Hub) createUsers(q *request) (int, any, error) {
 	if _, err := tenancy.LookupPlan(body.Plan); err != nil {
 		return 0, nil, refuse(http.StatusBadRequest, "unknown plan").with(err.Error())
 	}
-	rows, created, err := newUsers(body.Emails, body.Plan, h.now().UTC().Truncate(time.Millisecond))
+	rows, created, err := h.newUsers(body.Emails, body.Plan, h.now().UTC().Truncate(time.Millisecond))
 	if err != nil {
 		return 0, nil, err
 	}
 	if err := h.write(func(s *state) (*change, error) { return rows, s.numberNewUsers(rows) }); err != nil {
 		return 0, nil, err
 	}
-	for i := range created {
-		created[i].AccessKey = h.keyText(created[i].AccessKey)
-	}
 	h.pusher.enqueue("key.created", created[len(created)-1].KeyID) // any event makes the cluster pull all changes
 	return http.StatusCreated, map[string]any{"users": created}, nil
 }
 
 // newUsers returns the rows of new users and their keys, without change numbers.
-func newUsers(emails []string, plan string, now time.Time) (*change, []bulkUser, error) {
+func (h *Hub) newUsers(emails []string, plan string, now time.Time) (*change, []bulkUser, error) {
 	rows, created := &change{}, make([]bulkUser, 0, len(emails))
 	for _, given := range emails {
 		email, err := cleanEmail(given)
@@ -61,13 +58,13 @@ func newUsers(emails []string, plan string, now time.Time) (*change, []bulkUser,
 		if err != nil {
 			return nil, nil, err
 		}
-		id := randomID("usr_")
+		id := h.newUserID()
 		rows.Users = append(rows.Users, userRow{ID: id, Email: email, Plan: plan, Status: tenancy.StatusActive, CreatedAt: now, LimitVersion: 1})
 		rows.Keys = append(rows.Keys, keyRow{Key: hivehub.Key{
 			KeyID: part.ID, UserID: id, Name: "first", SecretSHA256: part.SecretHash, Role: tenancy.RoleTenant,
 			Environment: string(tenancy.KeyLive), CreatedAt: now,
 		}})
-		created = append(created, bulkUser{UserID: id, KeyID: part.ID, AccessKey: text.Reveal()})
+		created = append(created, bulkUser{UserID: id, KeyID: h.keyID(part.ID), AccessKey: h.keyText(text.Reveal())})
 	}
 	return rows, created, nil
 }

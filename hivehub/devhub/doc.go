@@ -4,8 +4,8 @@
 // A walk:
 //
 //	hub.go, route.go     [Open]; the table of routes with their callers and handlers
-//	internal.go          the calls of Nexus, with the service key
-//	published.go, gateway.go   those calls in the published contract, and its gateway
+//	internal.go          the calls of Nexus in the extended contract
+//	published.go, publishedkeys.go, gateway.go   the calls of HiveHub's SDK, and the gateway
 //	account.go, accesskey.go   the calls of users: register, login, plans, upgrade, keys
 //	dev.go               routes for tests: users, usage, calls, faults, pushes
 //	bulk.go              many users with keys in one call, for benchmarks

@@ -47,8 +47,8 @@ func (h *Hub) newGateway() (http.Handler, error) {
 	var turn atomic.Uint64
 	return http.StripPrefix(GatewayPath, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		key, err := h.findKey(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer "))
-		if err == nil && key.AllowedFunctions != nil {
-			err = refuse(http.StatusForbidden, "the gateway cannot pass on a key's allowed_functions: send this key to a node")
+		if err == nil && key.UserID == "" {
+			err = refuse(http.StatusForbidden, "the key was generated for a service, and has no user whom the gateway could name: send it to a node")
 		}
 		if err != nil {
 			h.writeError(w, err)
@@ -60,7 +60,7 @@ func (h *Hub) newGateway() (http.Handler, error) {
 				p.SetURL(nodes[turn.Add(1)%uint64(len(nodes))])
 				p.Out.Header.Del("Authorization")
 				p.Out.Header.Set(hivehub.HeaderUserID, key.UserID) // in place of any that the client sent
-				p.Out.Header.Set(hivehub.HeaderAccessKeyID, key.KeyID)
+				p.Out.Header.Set(hivehub.HeaderAccessKeyID, uuidOf(key.KeyID))
 				p.Out.Header.Set(hivehub.HeaderGatewaySecret, g.Secret.Reveal())
 			},
 			ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {

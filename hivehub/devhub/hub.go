@@ -109,6 +109,9 @@ func Open(options Options) (*Hub, error) {
 	if torn > 0 {
 		h.logger.Warn("removed an incomplete, unacknowledged change from the end of the hub's journal", "bytes", torn)
 	}
+	if err := h.storeContract(); err != nil {
+		return nil, errors.Join(err, journal.close())
+	}
 	h.journal = journal
 	h.routes = h.newRoutes(gateway)
 	h.pusher.start()

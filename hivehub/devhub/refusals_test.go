@@ -1,6 +1,9 @@
 package devhub
 
 import (
+	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -33,14 +36,38 @@ func TestPublished_RefusesWhatItCannotPassOn(t *testing.T) {
 	})
 	_, token := r.register("ann@example.org")
 	_, whole := r.makeKey(token, `{"name":"k","environment":"live"}`)
-	_, narrow := r.makeKey(token, `{"name":"k","environment":"live","allowed_functions":["cypher.read"],"expires_at":"2999-01-01T00:00:00Z"}`)
-	asNexus := []string{"X-Service-Name", "nexus", "Idempotency-Key", "k", "Traceparent", "00-" + strings.Repeat("1", 32) + "-" + strings.Repeat("2", 16) + "-01"}
+	r.must(400, "POST", "/v1/access-keys", token, `{"name":"k","environment":"live","allowed_functions":["cypher.read"]}`)
 	r.must(502, "POST", GatewayPath+"/cypher", whole, "{}")
-	r.must(403, "POST", GatewayPath+"/cypher", narrow, "{}")
-	if got := r.must(200, "POST", validatePath, service.Reveal(), `{"access_key":"`+narrow+`"}`, asNexus...); got["allowed_functions"] == nil || got["expires_at"] == nil {
-		t.Errorf("got %v, want the key's permissions and its end", got)
+
+	const keys, usage = "/api/internal/access-keys", "/api/internal/nexus/users/nobody/usage"
+	asSDK := []string{hivehub.HeaderServiceKey, service.Reveal()}
+	generated := r.must(200, "POST", keys+"/generate", "", `{"service":"nexus","name":"k","permissions":["read"]}`, asSDK...)
+	r.must(403, "POST", GatewayPath+"/cypher", generated["access_key"].(string), "{}")
+	r.must(401, "GET", keys, service.Reveal(), "")
+	r.must(400, "GET", keys+"?service=other", "", "", asSDK...)
+	r.must(400, "POST", keys+"/generate", "", `{"service":"nexus","name":"k","permissions":["Read"]}`, asSDK...)
+	r.must(400, "POST", keys+"/generate", "", `{"service":"nexus","name":"k"}`, asSDK...)
+	r.must(404, "DELETE", keys+"/none", "", "", asSDK...)
+	r.must(400, "PUT", usage, "", `{"nodes_created":1}`, asSDK...)
+	r.must(404, "PUT", usage, "", `{"nodes_created":1,"relationships_created":0,"storage_bytes":0,"credits_used":0}`, asSDK...)
+}
+
+func TestStoredContract_IsThatOfTheLastStart(t *testing.T) {
+	dir := t.TempDir()
+	want := func(want string) {
+		t.Helper()
+		if got, err := StoredContract(dir); got != want || err != nil {
+			t.Errorf("got %q and %v, want %q", got, err, want)
+		}
 	}
-	r.must(400, "POST", validatePath, service.Reveal(), "{", asNexus...)
-	r.must(400, "POST", "/api/internal/nexus/usage/update", service.Reveal(), "{", asNexus...)
-	r.must(404, "POST", "/api/internal/nexus/usage/update", service.Reveal(), `{"user_id":"nobody"}`, asNexus...)
+	want("")
+	hub, err := Open(Options{Dir: dir, ServiceKey: tenancy.NewSecret("a-key-that-is-long-enough"), Contract: hivehub.ContractPublished})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want(hivehub.ContractPublished)
+	if err := errors.Join(hub.Close(), os.Remove(filepath.Join(dir, contractFile))); err != nil {
+		t.Fatal(err)
+	}
+	want(hivehub.ContractExtended)
 }

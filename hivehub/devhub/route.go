@@ -21,7 +21,8 @@ type caller uint8
 
 const (
 	anyone   caller = iota
-	nexus           // the service key and the headers that the contract requires
+	nexus           // the service key and the headers that the extended contract requires
+	sdk             // the service key, as HiveHub's SDK sends it
 	operator        // the service key
 	person          // an access token
 )
@@ -150,7 +151,7 @@ func (h *Hub) newRoutes(gateway http.Handler) http.Handler {
 	if gateway != nil {
 		mux.Handle(GatewayPath+"/", gateway)
 	}
-	delete(methods, validatePath) // its other methods belong to the route of a key
+	delete(methods, "/api/internal/access-keys/generate") // its other methods belong to the route of a key
 	for path, allowed := range methods {
 		allow := strings.Join(allowed, ", ")
 		mux.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) {
@@ -223,6 +224,8 @@ func (h *Hub) handle(r route, q *request, plan faultPlan) (int, any, error) {
 func (h *Hub) writeError(w http.ResponseWriter, err error) {
 	var refused *refusal
 	switch {
+	case errors.As(err, &refused) && h.published() && refused.details != nil: // the SDK reads details as a string
+		writeJSON(w, refused.status, hivehub.ErrorBody{Error: refused.message, Details: fmt.Sprint(refused.details)})
 	case errors.As(err, &refused):
 		writeJSON(w, refused.status, hivehub.ErrorBody{Error: refused.message, Details: refused.details})
 	case errors.Is(err, errJournal):
@@ -245,10 +248,13 @@ func (h *Hub) admit(who caller, q *request) error {
 		return h.admitPerson(q)
 	}
 	key, ok := strings.CutPrefix(q.Header.Get("Authorization"), "Bearer ")
+	if who == sdk {
+		key, ok = q.Header.Get(hivehub.HeaderServiceKey), true
+	}
 	if !ok || subtle.ConstantTimeCompare([]byte(key), []byte(h.options.ServiceKey.Reveal())) != 1 {
 		return refuse(http.StatusUnauthorized, "the service key is missing or wrong")
 	}
-	if who == operator {
+	if who != nexus {
 		return nil
 	}
 	switch {

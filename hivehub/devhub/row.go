@@ -30,6 +30,8 @@ type userRow struct {
 	// Changed is the number of the user's last change.
 	Changed   uint64    `json:"changed"`
 	Overrides overrides `json:"overrides"`
+	// CreditsUsed is spent through the published contract.
+	CreditsUsed uint64 `json:"credits_used,omitempty"`
 }
 
 // overrides are the limits that replace those of the plan.
@@ -88,6 +90,9 @@ func (o overrides) over(older overrides) overrides {
 type keyRow struct {
 	hivehub.Key
 	Changed uint64 `json:"changed"`
+	// Service and Permissions belong to the published contract. "" stands for nexus, and nil for all permissions.
+	Service     string               `json:"service,omitempty"`
+	Permissions []hivehub.Permission `json:"permissions,omitzero"`
 }
 
 // tokenRow is the hash of an access token.

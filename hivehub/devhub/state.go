@@ -32,6 +32,7 @@ type state struct {
 	emails        map[string]string // email → user
 	keys          map[string]*keyRow
 	keysOf        map[string][]string // user → key ids in order of creation
+	keyIDs        map[string]string   // a key's UUID → its id
 	tokens        map[string]*tokenRow
 	tokensOf      map[string][]string // user → hashes, oldest first
 	usage         map[usageID]*usageRow
@@ -46,6 +47,7 @@ type state struct {
 func newState() *state {
 	return &state{
 		users: map[string]*userRow{}, emails: map[string]string{}, keys: map[string]*keyRow{}, keysOf: map[string][]string{},
+		keyIDs: map[string]string{},
 		tokens: map[string]*tokenRow{}, tokensOf: map[string][]string{}, usage: map[usageID]*usageRow{},
 		lastState: map[string]tenancy.Usage{}, lastCluster: map[string]string{}, audit: map[auditID]*auditRow{},
 	}
@@ -85,10 +87,16 @@ func (s *state) putUser(row *userRow) {
 }
 
 func (s *state) putKey(row *keyRow) {
-	if old := s.keys[row.KeyID]; old != nil {
+	old := s.keys[row.KeyID]
+	if old != nil {
 		s.keysByChange.Delete(old.Changed)
-	} else {
+	}
+	if old != nil && old.UserID != row.UserID {
+		s.keysOf[old.UserID] = slices.DeleteFunc(s.keysOf[old.UserID], func(id string) bool { return id == row.KeyID })
+	}
+	if old == nil || old.UserID != row.UserID {
 		s.keysOf[row.UserID] = append(s.keysOf[row.UserID], row.KeyID)
+		s.keyIDs[uuidOf(row.KeyID)] = row.KeyID
 	}
 	s.keys[row.KeyID] = row
 	s.keysByChange.Set(row.Changed, row.KeyID)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/audit"
+	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
@@ -14,7 +15,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Config holds what an Admin depends on. All fields are required.
+// Config holds what an Admin depends on. All fields but Control are required.
 type Config struct {
 	Machine *fsm.Machine
 	Node    *raft.Node
@@ -22,6 +23,7 @@ type Config struct {
 	Gate    *admission.Gate
 	Cells   *cells.Admin
 	Placer  *cells.Placer
+	Control *control.Plane // nil if no hub is configured
 	// Audited returns an error while the use of a permission cannot be recorded. Record writes to the audit log.
 	Audited func(tenancy.Function) error
 	Record  func(audit.Record)
@@ -34,6 +36,7 @@ type Admin struct {
 	operatorKeys sync.Mutex
 
 	create operation.Operation[Spec, Issued]
+	order  operation.Operation[hubOrder, Issued]
 	adopt  operation.Operation[adoption, adopted]
 	rotate operation.Operation[Rotation, Issued]
 	derive operation.Operation[DerivedSpec, Issued]
@@ -45,6 +48,7 @@ type Admin struct {
 func NewAdmin(c Config, t *operation.Table) *Admin {
 	a := &Admin{config: c}
 	a.create = operation.Add(t, "key.create", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.createKey))
+	a.order = operation.Add(t, "key.create_at_hub", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.createHubKey))
 	a.revoke = operation.Add(t, "key.revoke", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.revokeSpareKey))
 	a.forceRevoke = operation.Add(t, "key.force_revoke", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.revokeKey))
 	a.adopt = operation.Add(t, "key.adopt", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.adoptKey))

@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -24,6 +25,8 @@ type Spec struct {
 	ExpiresAtMs int64
 	// Binding confines a tenant's key.
 	Binding tenancy.Binding `msgpack:"-"`
+	// HubPermissions is nil unless HiveHub is to generate the key. They then replace Functions.
+	HubPermissions []hivehub.Permission `msgpack:"-"`
 }
 
 // Extension implements wire.Extended.
@@ -46,8 +49,8 @@ type Rotation struct {
 
 // Create creates a key for a tenant or an operator.
 func (a *Admin) Create(ctx context.Context, p tenancy.Principal, spec Spec) (Issued, error) {
-	if err := a.config.Machine.Features().CheckNarrowKeys(); err != nil && !spec.Binding.IsZero() { // an older leader would not see the binding
-		return Issued{}, a.config.Gate.Explain(err)
+	if spec.HubPermissions != nil {
+		return a.createAtHub(ctx, p, spec)
 	}
 	return a.create.Do(ctx, p, spec)
 }
@@ -103,6 +106,7 @@ func (a *Admin) endKey(ctx context.Context, id string, successor *tenancy.KeyRec
 		err = a.config.Cells.EndOperatorKey(ctx, id, successor, propose)
 	} else if err = propose(); err == nil {
 		a.config.Placer.RevokeElsewhere(ctx, id)
+		a.tellHub(id)
 	}
 	return made, index, err
 }
@@ -117,7 +121,11 @@ func (a *Admin) rotateKey(ctx context.Context, _ tenancy.Principal, rotation Rot
 	}
 	record := *old
 	record.RevokedAtMs, record.GraceUntilMs, record.AuthVersion = 0, 0, 1
-	return a.proposeKey(ctx, record, &command.Rotation{KeyID: rotation.ID, GraceMs: rotation.GraceMs})
+	ending := &command.Rotation{KeyID: rotation.ID, GraceMs: rotation.GraceMs}
+	if old.Narrowing.HubID != "" {
+		return a.rotateHubKey(ctx, record, ending)
+	}
+	return a.proposeKey(ctx, record, ending)
 }
 
 // proposeKey gives a record its id and secret and proposes it. With a rotation, the same command ends the old key.
@@ -126,6 +134,11 @@ func (a *Admin) proposeKey(ctx context.Context, record tenancy.KeyRecord, rotati
 	if err != nil {
 		return Issued{}, 0, fmt.Errorf("generate a key: %w", err)
 	}
+	return a.storeKey(ctx, record, key, rotation)
+}
+
+// storeKey proposes the record of a new key whose text is key.
+func (a *Admin) storeKey(ctx context.Context, record tenancy.KeyRecord, key tenancy.KeyText, rotation *command.Rotation) (Issued, uint64, error) {
 	if err := record.Check(); err != nil {
 		return Issued{}, 0, refusal.New(refusal.BadRequest, "%s", err)
 	}

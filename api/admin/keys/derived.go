@@ -66,7 +66,7 @@ func (a *Admin) derivedRecord(p tenancy.Principal, spec DerivedSpec) (none tenan
 	}
 	parent, stored := a.config.Machine.Registry().Key(p.KeyID())
 	if !stored {
-		return none, refusal.New(refusal.BadRequest, "Only a key that begins with nx_ can derive keys: this cluster would not learn when any other credential ends")
+		return none, refusal.New(refusal.BadRequest, "Only a key that is in \"nexus key ls\" can derive keys: this cluster would not learn when any other credential ends")
 	}
 	if spec.Lifetime == 0 {
 		spec.Lifetime = DefaultDerivedLifetime

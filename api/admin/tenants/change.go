@@ -58,7 +58,7 @@ func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Ch
 		return tenancy.Account{}, 0, err
 	}
 	if change.Plan != nil || change.Limits != nil || change.ResetLimits != nil {
-		if err := a.checkLeftOpen(ctx, account, change); err != nil {
+		if err := a.checkLeftOpen(account, change); err != nil {
 			return tenancy.Account{}, 0, err
 		}
 	}

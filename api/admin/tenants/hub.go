@@ -9,7 +9,6 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -32,7 +31,7 @@ func checkHubTenantSpec(spec Spec) error {
 	if spec.Plan != "" || spec.Limits != (tenancy.Limits{}) {
 		return refusal.New(refusal.Conflict, `HiveHub decides the plan and limits of its users: leave them out. Afterwards "nexus tenant set" can change what it does not send`)
 	}
-	if err := cmp.Or(tenancy.CheckAccountName(spec.Name), hivehub.CheckUserID(spec.UserID)); err != nil {
+	if err := cmp.Or(tenancy.CheckAccountName(spec.Name), hivehub.CheckPublishedUserID(spec.UserID)); err != nil {
 		return refusal.New(refusal.BadRequest, "%s", err)
 	}
 	return nil
@@ -51,8 +50,6 @@ func (a *Admin) createHubTenant(ctx context.Context, spec Spec) (none tenancy.Ac
 		return none, 0, refusal.New(refusal.NotReady, "%s", err)
 	case err != nil:
 		return none, 0, err
-	case row.Status != tenancy.StatusActive:
-		return none, 0, refusal.New(refusal.Conflict, "User %s is not active at HiveHub", spec.UserID)
 	}
 	account, _, err := operation.Made[tenancy.Account](a.config.Leader.Command(ctx, func(h command.Header) command.Command {
 		return &command.CreateTenant{Header: h, Name: spec.Name, UserID: spec.UserID, Plan: row.Plan, Explicit: row.Explicit, Limits: row.Limits, Settings: spec.Settings}
@@ -74,28 +71,16 @@ func (a *Admin) checkNotHubs(account *tenancy.Account, what string) error {
 	return refusal.New(refusal.Conflict, "Tenant %s belongs to a HiveHub user: %s at HiveHub", account.ID, what)
 }
 
-// checkLeftOpen refuses a change of a plan or of limits that HiveHub sends. In the extended contract it decides all of them.
-func (a *Admin) checkLeftOpen(ctx context.Context, account *tenancy.Account, change Change) error {
+// checkLeftOpen refuses a change of limits that HiveHub sends. In the extended contract it decides all of them, and the plan.
+func (a *Admin) checkLeftOpen(account *tenancy.Account, change Change) error {
 	if a.config.Control == nil || !a.config.Control.Polls() || !a.config.Control.Owns(account) {
 		return a.checkNotHubs(account, "change its plan and limits")
-	}
-	if level := a.config.Machine.FeatureLevel(); level < command.LevelHubLimits {
-		return &fsm.LevelError{What: "changes of the plan and limits of a HiveHub user", Needs: command.LevelHubLimits, Has: level}
 	}
 	row, _ := a.config.Machine.Hub().User(account.UserID)
 	for _, name := range append(cmp.Or(change.Limits, &tenancy.Limits{}).Names(), *cmp.Or(change.ResetLimits, new([]string))...) {
 		if slices.Contains(row.Explicit.Names(), name) {
 			return refusal.New(refusal.Conflict, "HiveHub sends %s for tenant %s: change it there", name, account.ID)
 		}
-	}
-	if change.Plan == nil {
-		return nil
-	}
-	switch plan, err := a.config.Control.PlanAtHub(ctx, account.UserID); {
-	case err != nil:
-		return refusal.New(refusal.NotReady, "HiveHub must answer, since a plan that it names would win: %s", err)
-	case plan != "":
-		return refusal.New(refusal.Conflict, "HiveHub names the plan %s for tenant %s: change it there", plan, account.ID)
 	}
 	return nil
 }

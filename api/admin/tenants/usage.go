@@ -5,6 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -15,6 +16,8 @@ type Usage struct {
 	Usage   tenancy.Usage
 	// Months lists the periods, the current one last. It is never empty.
 	Months []MonthUsage
+	// Credits are those that HiveHub showed last; nil if it shows none.
+	Credits *hivehub.Credits
 }
 
 // MonthUsage is a tenant's usage in one period.
@@ -68,6 +71,9 @@ func (a *Admin) strongUsage(ctx context.Context, p tenancy.Principal, function t
 func (a *Admin) usage(registry *fsm.Registry, account *tenancy.Account) Usage {
 	view := a.config.Machine.Ledger()
 	found := Usage{Account: *account, Usage: registry.Usage(account.ID)}
+	if figures, ok := a.config.Machine.Hub().Figures(account.UserID); ok && !a.config.Machine.Hub().CameFromFeeds() {
+		found.Credits = &figures.Credits
+	}
 	book := view.Book(account.ID)
 	if book == nil {
 		book = ledger.NewBook(account)

@@ -48,6 +48,7 @@ func keyFields(k *tenancy.KeyRecord) fields {
 	if k.Narrowing.Parent == "" {
 		f["name"] = k.Name
 	}
+	setUnlessZero(f, "hub_key_id", k.Narrowing.HubID)
 	setUnlessZero(f, "parent_key_id", k.Narrowing.Parent)
 	setUnlessZero(f, "scoped", k.Narrowing.Binding.Scope() != "")
 	if databases := k.Narrowing.Binding.Databases(); len(databases) > 0 {

@@ -97,7 +97,7 @@ func (d *directory) check(tenants int) (*fsm.Cells, error) {
 // registered returns the tenant that has a name in the home's own registry, or zero. The home's first tenants are only there, until
 // their first move is published. From then on a copy does not count: the owner may have renamed or deleted the tenant.
 func (d *directory) registered(registry *fsm.Registry, name Name) (tenancy.ID, error) {
-	id := name.local(registry, d.machine.Hub())
+	id := name.local(registry)
 	if name.Key != "" || registry.CheckOwned(id) == nil { // a key is created without the directory, so a copy may know it first
 		return id, nil
 	}

@@ -27,7 +27,7 @@ func (r *Router) find(ctx context.Context, registry *fsm.Registry, name Name, re
 	if key, known := registry.Key(name.Key); known && key.Tenant.IsZero() { // an operator's
 		return tenancy.Location{}, nil
 	}
-	local := name.local(registry, r.Machine.Hub())
+	local := name.local(registry)
 	byOperator := request.Name.Account != "" // an operator may just have used a name again, so neither a copy nor the cache will do
 	if residence, _ := registry.Residence(local); residence.Phase.Owns() || residence.Phase != tenancy.PhaseGone && !byOperator {
 		return tenancy.Location{Tenant: local}, nil
@@ -63,7 +63,7 @@ func (r *Router) findNew(ctx context.Context, name Name, request *Request, homeE
 	brief, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	_ = r.Leader.CatchUp(brief) // otherwise what this node knows decides
 	cancel()
-	if local := name.local(r.Machine.Registry(), r.Machine.Hub()); !local.IsZero() {
+	if local := name.local(r.Machine.Registry()); !local.IsZero() {
 		return tenancy.Location{Tenant: local}, nil
 	}
 	var user string

@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -32,14 +31,11 @@ func (n Name) route() tenancy.Route {
 }
 
 // local returns the tenant of a name if this cell has, or had, its records; otherwise zero.
-func (n Name) local(registry *fsm.Registry, hub fsm.Hub) tenancy.ID {
+func (n Name) local(registry *fsm.Registry) tenancy.ID {
 	switch {
 	case n.Key != "":
 		if record, ok := registry.Key(n.Key); ok {
 			return record.Tenant
-		}
-		if key, ok := hub.ValidatedKey(n.Key); ok {
-			return registry.TenantOfUser(key.UserID)
 		}
 	case n.User != "":
 		return registry.TenantOfUser(n.User)
@@ -74,8 +70,8 @@ func (c *Config) nameOfCredential(registry *fsm.Registry, text string) Name {
 	if c.Tokens != nil && oauth.IsToken(text) {
 		return c.nameOfToken(text)
 	}
-	if hub := c.Hub(); hub != nil && hub.ValidatesKeys() {
-		if key, ok := hivehub.ParseAccessKey(text); ok {
+	if key, ok := tenancy.ParseHubKey(text); ok && c.Hub() != nil {
+		if _, known := registry.Key(key.ID); known || c.Hub().Polls() {
 			return Name{Key: key.ID}
 		}
 	}

@@ -122,7 +122,7 @@ func (o *Operations) Recall(ctx context.Context, p tenancy.Principal, name Name)
 			last.Deleted = record.RevisionMs != 0 && !record.Named
 		}
 		last.Tenant = name.Tenant
-	} else if local := name.local(registry, o.admin.Machine.Hub()); !local.IsZero() && registry.CheckOwned(local) == nil {
+	} else if local := name.local(registry); !local.IsZero() && registry.CheckOwned(local) == nil {
 		last.Tenant = local
 	} else if member {
 		var found []tenancy.Location

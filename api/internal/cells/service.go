@@ -24,8 +24,8 @@ import (
 type Hub interface {
 	// Identity is equal for clusters that use the same hub in the same way.
 	Identity() string
-	// ValidatesKeys reports whether the hub's own keys are accepted.
-	ValidatesKeys() bool
+	// Polls reports whether the contract is the published one, in which the hub generates keys of its own form.
+	Polls() bool
 	// UserOfKey returns the user of a key that no cell knows; "" if the hub does not know it either.
 	UserOfKey(ctx context.Context, credential string) (string, error)
 	// PlanOf returns a user's plan.

@@ -3,6 +3,7 @@ package hubpoll
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -56,8 +57,8 @@ func newFlights(ctx context.Context, timeout time.Duration, limit, ownerLimit in
 	return &flights{ctx: ctx, timeout: timeout, limit: limit, ownerLimit: ownerLimit, running: map[string]*outcome{}, owners: map[string]int{}}
 }
 
-// join returns the running lookup of an id, or starts one if the bounds and allow, which may be nil, permit it.
-func (f *flights) join(id, owner string, allow func() bool, lookUp func(context.Context) error) *outcome {
+// join returns the running lookup of an id, or starts one if the bounds permit it.
+func (f *flights) join(id, owner string, lookUp func(context.Context) error) *outcome {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch {
@@ -65,7 +66,7 @@ func (f *flights) join(id, owner string, allow func() bool, lookUp func(context.
 		return settled(hivehub.ErrNotRunning)
 	case f.running[id] != nil:
 		return f.running[id]
-	case len(f.running) >= f.limit, f.owners[owner] >= f.ownerLimit, allow != nil && !allow():
+	case len(f.running) >= f.limit, f.owners[owner] >= f.ownerLimit:
 		return settled(hivehub.ErrTooManyQuestions)
 	}
 	o := newOutcome()
@@ -140,4 +141,28 @@ func (h *holds) sweep() {
 	defer h.mu.Unlock()
 	now := time.Now()
 	maps.DeleteFunc(h.until, func(_ string, until time.Time) bool { return !now.Before(until) })
+}
+
+// idSet collects the ids of users or keys that the cluster knows, which bounds it. The zero value is ready. Safe for concurrent use.
+type idSet struct {
+	mu  sync.Mutex
+	ids map[string]bool // guarded by mu
+}
+
+func (s *idSet) add(id string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.ids == nil {
+		s.ids = map[string]bool{}
+	}
+	s.ids[id] = true
+}
+
+// take empties the set, and returns what it held in order.
+func (s *idSet) take() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	ids := slices.Sorted(maps.Keys(s.ids))
+	s.ids = nil
+	return ids
 }

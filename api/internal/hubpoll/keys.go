@@ -3,88 +3,154 @@ package hubpoll
 import (
 	"context"
 	"errors"
+	"fmt"
+	"iter"
+	"maps"
 	"time"
 
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
 )
 
-// RenewalDue reports whether a request with a key should have it validated again. The last third of its lifetime leaves time
-// for that, so that a key in use never waits.
-func (c *Config) RenewalDue(key *hivehub.ValidatedKey, now time.Time) bool {
-	return now.UnixMilli() >= min(key.ValidatedAtMs+c.KeyLifetime.Milliseconds()*2/3, key.EndsAtMs(c.KeyLifetime))
-}
+// ErrKeyRejected says that the hub's record of a key is missing, inactive, expired or for another service.
+var ErrKeyRejected = errors.New("HiveHub does not accept the access key")
 
-// AdmitKey has a key validated, and its user given a tenant. It returns nil when the machine has both, and
-// hivehub.ErrKeyRejected or ErrUnknownUser if the hub does not accept them.
-func (p *Poller) AdmitKey(ctx context.Context, key hivehub.AccessKey) error {
-	return p.await(ctx, func(t *term) *outcome { return t.admitKey(key) })
-}
+// errKeyUnconfirmed is the fault of a key whose 404 may be the route's.
+var errKeyUnconfirmed = errors.New("a 404 does not count while the route answers for no other key either")
 
-// Renew has a key validated again if that is due. It does not wait.
-func (p *Poller) Renew(key hivehub.AccessKey) {
-	if t := p.current.Load(); t != nil {
-		t.admitKey(key)
-	}
-}
-
-// admitKey keeps unknown keys apart from known ones: they have their own bounds, and at most half of the rate.
-func (t *term) admitKey(key hivehub.AccessKey) *outcome {
-	validate := func(c class) func(context.Context) error {
-		return func(ctx context.Context) error { return t.validate(ctx, c, key) }
-	}
-	now := time.Now()
-	known, ok := t.hub.ValidatedKey(key.ID)
-	switch {
-	case t.KeyLifetime == 0 || t.rejected.has(key.ID):
-		return settled(hivehub.ErrKeyRejected)
-	case !ok:
-		return t.unknownKeys.join(key.ID, "", func() bool { return t.unknownBudget.Allow(now) }, validate(unknownKey))
-	case now.UnixMilli() >= known.EndsAtMs(t.KeyLifetime):
-		return t.knownKeys.join(key.ID, known.UserID, nil, validate(expiredKey))
-	case t.RenewalDue(known, now) && !t.renewed.has(key.ID):
-		t.knownKeys.join(key.ID, known.UserID, nil, validate(renewedKey))
-	}
-	return t.admitUser(known.UserID)
-}
-
-func (t *term) validate(ctx context.Context, c class, key hivehub.AccessKey) error {
-	defer func() { t.renewed.set(key.ID, 2*t.recordEvery()) }() // until the answer is in the log, or before the next try
-	accepted, err := t.Client.ValidateKey(t.pacer.paced(ctx, c), key)
-	t.noteValidation(err)
-	if err == nil {
-		err = t.admitUser(accepted.UserID).wait(ctx)
-	}
-	known, isKnown := t.hub.ValidatedKey(key.ID)
-	if errors.Is(err, hivehub.ErrKeyRejected) || errors.Is(err, ErrUnknownUser) {
-		t.rejected.set(key.ID, hivehub.UnknownMemory)
-		if isKnown {
-			t.recorder.record(true, func(p *hivehub.Poll) { p.RejectedKeys = append(p.RejectedKeys, key.ID) })
-		}
-	}
-	if err != nil {
+// Admit gives a user whom the gateway names a tenant, and records the hub's key that it names, unless hubKeyID is "". It
+// returns nil when the machine has both, and ErrUnknownUser or ErrKeyRejected if the hub does not accept them.
+func (p *Poller) Admit(ctx context.Context, userID, hubKeyID string) error {
+	err := p.await(ctx, func(t *term) *outcome { return t.admitUser(userID) })
+	if err != nil || hubKeyID == "" {
 		return err
 	}
-	same := isKnown && known.UserID == accepted.UserID && known.HubID == accepted.HubID && known.ExpiresAtMs == accepted.ExpiresAtMs &&
-		known.Functions.Equal(accepted.Functions)
-	urgent := !same || time.Until(time.UnixMilli(known.EndsAtMs(t.KeyLifetime))) < 3*t.recordEvery()
-	recorded := t.recorder.record(urgent, func(p *hivehub.Poll) { p.Keys = append(p.Keys, accepted) })
-	if urgent {
-		return recorded.wait(ctx)
-	}
-	return nil
+	return p.await(ctx, func(t *term) *outcome { return t.admitKey(userID, hubKeyID) })
 }
 
-func (t *term) noteValidation(err error) {
-	switch {
-	case err == nil:
-		t.count(func(c *hivehub.Counts) { c.Learned++ })
-		t.setFaults(func(f *Faults) { f.Validation = "" })
-	case errors.Is(err, hivehub.ErrKeyRejected):
-		t.count(func(c *hivehub.Counts) { c.Unknown++ })
-	case !hivehub.Unavailable(err):
-		t.Logger.Warn("a key was not validated", "error", err)
-		t.setFaults(func(f *Faults) { f.Validation = err.Error() })
+func (t *term) admitKey(userID, hubID string) *outcome {
+	id := hivehub.ValidatedKeyID(hubID, userID)
+	if _, known := t.hub.ValidatedKey(id); known {
+		return settled(nil)
 	}
+	if t.rejected.has(hubID) {
+		return settled(ErrKeyRejected)
+	}
+	return t.newKeys.join(id, userID, func(ctx context.Context) error {
+		asked := time.Now()
+		key, err := t.Client.AccessKey(t.pacer.paced(ctx, waitedFor), hubID)
+		if errors.Is(err, hivehub.ErrNotFound) {
+			key, err = t.confirmUnknownKey(ctx, hubID)
+		}
+		if err != nil {
+			return err
+		}
+		if !key.Works(time.Now()) {
+			t.count(func(c *hivehub.Counts) { c.Unknown++ })
+			t.rejected.set(hubID, absentMemory)
+			return ErrKeyRejected
+		}
+		t.count(func(c *hivehub.Counts) { c.Learned++ })
+		return t.recordKey(&key, userID, asked).wait(ctx)
+	})
+}
+
+// confirmUnknownKey follows the 404 for a key that the cluster has never seen. Without another key to ask for, the listing decides.
+func (t *term) confirmUnknownKey(ctx context.Context, hubID string) (hivehub.AccessKey, error) {
+	if known := t.knownKeys(); len(known) > 0 {
+		return t.confirmMissingKey(ctx, waitedFor, hubID, maps.Keys(known))
+	}
+	listed, err := t.listKeys(ctx, waitedFor)
+	return listed[hubID], err
+}
+
+// confirmMissingKey follows the 404 for a key, which a proxy may have answered in the hub's place. If the route answers for one
+// of the other keys, and then gives 404 for this one again, the result is an inactive key.
+func (t *term) confirmMissingKey(ctx context.Context, c class, hubID string, others iter.Seq[string]) (hivehub.AccessKey, error) {
+	ctx = t.pacer.paced(ctx, c)
+	asked := 0
+	for other := range others {
+		if other == hubID {
+			continue
+		}
+		_, err := t.Client.AccessKey(ctx, other)
+		if hivehub.Unavailable(err) {
+			return hivehub.AccessKey{}, err
+		}
+		if err == nil {
+			key, err := t.Client.AccessKey(ctx, hubID)
+			if errors.Is(err, hivehub.ErrNotFound) {
+				return hivehub.AccessKey{ID: hubID}, nil
+			}
+			return key, err
+		}
+		if asked++; asked == maxWitnesses {
+			break
+		}
+	}
+	return hivehub.AccessKey{}, fmt.Errorf("key %s: %w", hubID, errKeyUnconfirmed)
+}
+
+func (t *term) recordKey(key *hivehub.AccessKey, userID string, asked time.Time) *outcome {
+	return t.recorder.record(true, func(a *answers) { a.poll.Keys = append(a.poll.Keys, validated(key, userID, asked)) })
+}
+
+func validated(key *hivehub.AccessKey, userID string, asked time.Time) hivehub.ValidatedKey {
+	return hivehub.ValidatedKey{
+		ID: hivehub.ValidatedKeyID(key.ID, userID), UserID: userID, HubID: key.ID, Functions: key.Functions(),
+		ValidatedAtMs: asked.UnixMilli(), ExpiresAtMs: key.ExpiresAtMs,
+	}
+}
+
+// GenerateKey has the hub generate a key for a user. The caller stores it as a tenant's key, or else calls RevokeKey.
+func (p *Poller) GenerateKey(ctx context.Context, userID string, order hivehub.KeyOrder) (hivehub.AccessKey, tenancy.Secret, error) {
+	t := p.current.Load()
+	if t == nil {
+		return hivehub.AccessKey{}, tenancy.Secret{}, hivehub.ErrNotRunning
+	}
+	asked := time.Now()
+	key, text, err := t.Client.GenerateKey(t.pacer.paced(ctx, waitedFor), order)
+	if err == nil && len(hivehub.ValidatedKeyID(key.ID, userID)) <= hivehub.MaxValidatedKeyID {
+		t.recordKey(&key, userID, asked) // if that fails, the next listing records it
+	}
+	return key, text, err
+}
+
+// ReadKey returns the hub's record of a key.
+func (p *Poller) ReadKey(ctx context.Context, hubID string) (hivehub.AccessKey, error) {
+	t := p.current.Load()
+	if t == nil {
+		return hivehub.AccessKey{}, hivehub.ErrNotRunning
+	}
+	return t.Client.AccessKey(t.pacer.paced(ctx, waitedFor), hubID)
+}
+
+// RevokeKey tells the hub of a revocation in the background. If the term ends first, the next leader finds the key active in the
+// listing and revoked in the registry, and tells the hub then.
+func (p *Poller) RevokeKey(hubID string) {
+	if t := p.current.Load(); t != nil {
+		t.unsent.add(hubID)
+		signal(t.revoked)
+	}
+}
+
+// sendRevocations tells the hub of the keys that were revoked here. Those that fail stay for the next call.
+func (t *term) sendRevocations(ctx context.Context) (first error) {
+	for _, hubID := range t.unsent.take() {
+		if hivehub.Unavailable(first) {
+			t.unsent.add(hubID)
+			continue
+		}
+		err := t.Client.RevokeKey(t.pacer.paced(ctx, keyListing), hubID)
+		if err == nil || errors.Is(err, hivehub.ErrNotFound) { // if the 404 was a proxy's, the listing shows the key as active
+			continue
+		}
+		t.unsent.add(hubID)
+		if first == nil {
+			first = fmt.Errorf("tell the hub that key %s is revoked: %w", hubID, err)
+		}
+	}
+	return first
 }
 
 // Refusals remembers the keys that the hub has refused, on a node that asks it in order to find a key's cell. The zero value is

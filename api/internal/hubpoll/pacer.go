@@ -14,18 +14,16 @@ import (
 type class uint8
 
 const (
-	renewedKey class = iota // a key that works, near the end of its lifetime
-	expiredKey              // a key that the hub has accepted before; a request waits
-	newUser                 // a request waits
-	unknownKey              // anybody can cause these
+	waitedFor  class = iota // a request or an operator's command waits
+	keyListing              // and the calls about single keys that follow from it
 	activeUser
 	usageReport
-	idleUser // and the probe of the hub's health
+	idleUser // and the probe of the contact with the hub
 	classCount
 )
 
 // weights divide the rate among the classes that have calls waiting. None can starve another.
-var weights = [classCount]int{renewedKey: 10, expiredKey: 4, newUser: 4, unknownKey: 2, activeUser: 4, usageReport: 1, idleUser: 1}
+var weights = [classCount]int{waitedFor: 8, keyListing: 8, activeUser: 4, usageReport: 4, idleUser: 1}
 
 // pacedSecond is a little longer than a second, so that calls which overtake each other still arrive within the rate.
 const pacedSecond = 1020 * time.Millisecond

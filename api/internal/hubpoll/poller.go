@@ -8,17 +8,16 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 )
 
 const (
-	// lookupTimeout bounds a lookup that a request waits for, renewalTimeout one of a key that the hub has accepted before.
-	lookupTimeout, renewalTimeout = 2*hivehub.DefaultTimeout + 5*time.Second, 3 * time.Minute
-	// maxRenewals bounds the known keys that wait for the hub, maxUserRenewals those of one user.
-	maxRenewals, maxUserRenewals = 4_096, 4
+	// lookupTimeout bounds a lookup that a request waits for.
+	lookupTimeout = 2*hivehub.DefaultTimeout + 5*time.Second
+	// maxUserLookups bounds the keys of one user that wait for their first lookup.
+	maxUserLookups = 8
 	// maxActiveUsers bounds the users that wait for a poll. One that finds no room is named again by its next request.
 	maxActiveUsers = 1 << 14
 	// maxWorkers bounds the concurrent polls of each class.
@@ -35,21 +34,20 @@ type Config struct {
 	Machine *fsm.Machine
 	// Command proposes a system command in the term that this node leads, and waits for its outcome.
 	Command func(ctx context.Context, make func(command.Header) command.Command) (fsm.Result, error)
+	// ConfirmLeadership returns nil if this node was still the leader after the call began, and has applied what was committed then.
+	ConfirmLeadership func(context.Context) error
 	// Placer is nil if all users are this cluster's.
 	Placer hivehub.Placer
 	Logger *slog.Logger
 
 	// Rate limits the calls per second.
 	Rate int
-	// Route is where limits are read; Plan fills in those that the hub omits.
-	Route string
-	Plan  string
+	// Plan has the limits that the hub does not send.
+	Plan string
 	// Schedule has the intervals. Its Poll is the age from which an active user's limits are read again.
 	Schedule *hivehub.Schedule
-	// KeyLifetime is 0 if the hub's keys are not validated.
-	KeyLifetime time.Duration
-	// UsageFields is nil if no usage is sent.
-	UsageFields hivehub.UsageFields
+	// ReportUsage is false if no usage is sent.
+	ReportUsage bool
 }
 
 // idleAfter is the age from which the limits of a user without requests are read again. So an outage must last three quarters
@@ -72,13 +70,19 @@ func (c *Config) pause(ctx context.Context, interval func() time.Duration) bool 
 	return ctx.Err() == nil
 }
 
-// CheckLevel returns a [*fsm.LevelError] until all members can apply what the published contract writes.
-func (c *Config) CheckLevel() error {
-	if level := c.Machine.FeatureLevel(); level < command.LevelPublishedHub {
-		return &fsm.LevelError{What: `users of hivehub.contract = "published"`, Needs: command.LevelPublishedHub, Has: level}
+// CheckLevel returns a [*fsm.LevelError] until all members can store usage reports and the keys that the hub generates.
+func (c *Config) CheckLevel(what string) error {
+	if level := c.Machine.FeatureLevel(); level < command.LevelHubSDK {
+		return &fsm.LevelError{What: what, Needs: command.LevelHubSDK, Has: level}
 	}
 	return nil
 }
+
+// storesUpdates reports whether all members can apply a hivehub.Update.
+func (c *Config) storesUpdates() bool { return c.CheckLevel("") == nil }
+
+// workers is the number of concurrent calls of one class.
+func (c *Config) workers() int { return min(maxWorkers, 1+c.Rate/4) }
 
 // Poller talks to the hub while Run runs. Otherwise its lookups return hivehub.ErrNotRunning. Safe for concurrent use.
 type Poller struct {
@@ -107,9 +111,12 @@ type term struct {
 	newUsers   *flights
 	userFaults hivehub.UserFaults
 
-	knownKeys, unknownKeys *flights
-	unknownBudget          *hivehub.Questions
-	renewed, rejected      holds // by the id of a key
+	newKeys  *flights
+	rejected holds         // keys that the hub has refused, by its id
+	unsent   idSet         // keys that were revoked here, by the hub's id, until the hub has been told
+	revoked  chan struct{} // capacity 1; signals a new element of unsent
+
+	behind idSet // users who store more than the hub has shown
 
 	planMissing sync.Once
 
@@ -121,35 +128,31 @@ type term struct {
 type Faults struct {
 	Limits  hivehub.LimitFaults
 	Reports hivehub.ReportFaults
-	// Validation is why the last answer about a key could not be understood; "" if it could.
-	Validation string
+	// Keys is why the last listing of keys failed, or left a key unconfirmed; "" if it did not.
+	Keys string
 }
 
 // Run works until ctx ends, which must happen when this node's term ends. It waits for all that it started.
 func (p *Poller) Run(ctx context.Context) {
-	if !p.awaitLevel(ctx) {
-		return
-	}
 	t := &term{
 		Poller: p, pacer: newPacer(p.Rate), recorder: recorder{wake: make(chan struct{}, 1)}, active: make(chan string, maxActiveUsers),
-		newUsers:    newFlights(ctx, lookupTimeout, 3*p.Rate, 3*p.Rate),
-		knownKeys:   newFlights(ctx, renewalTimeout, maxRenewals, maxUserRenewals),
-		unknownKeys: newFlights(ctx, lookupTimeout, p.Rate, p.Rate), unknownBudget: hivehub.NewQuestions(max(1, p.Rate/2)),
+		newUsers: newFlights(ctx, lookupTimeout, 3*p.Rate, 3*p.Rate),
+		newKeys:  newFlights(ctx, lookupTimeout, 3*p.Rate, maxUserLookups), revoked: make(chan struct{}, 1),
 	}
 	var work sync.WaitGroup
 	idle := make(chan string)
-	for range min(maxWorkers, 1+p.Rate/4) {
+	for range p.workers() {
 		work.Go(func() { t.pollUsers(ctx, activeUser, t.active) })
 		work.Go(func() { t.pollUsers(ctx, idleUser, idle) })
 	}
 	work.Go(func() { t.findIdleUsers(ctx, idle) })
-	for _, loop := range []func(context.Context){t.pacer.run, t.writeAnswers, t.beginMonths, t.reportUsage, t.keepContact} {
+	for _, loop := range []func(context.Context){t.pacer.run, t.writeAnswers, t.beginMonths, t.followKeys, t.reportUsage, t.keepContact} {
 		work.Go(func() { loop(ctx) })
 	}
 	p.current.Store(t)
 	work.Wait()
 	p.current.Store(nil)
-	for _, f := range []*flights{t.knownKeys, t.unknownKeys, t.newUsers} {
+	for _, f := range []*flights{t.newKeys, t.newUsers} {
 		f.close()
 	}
 	if _, waiting := t.recorder.take(); waiting != nil {
@@ -157,39 +160,22 @@ func (p *Poller) Run(ctx context.Context) {
 	}
 }
 
-func (p *Poller) awaitLevel(ctx context.Context) bool {
-	if err := p.CheckLevel(); err != nil {
-		p.Logger.Error("the hub is not asked", "error", err)
-	}
-	for p.CheckLevel() != nil {
-		if !sleep.For(ctx, time.Second) {
-			return false
-		}
-	}
-	return true
-}
-
 // keepContact shows that the hub answers even while nobody is polled, and does the term's housekeeping.
 func (t *term) keepContact(ctx context.Context) {
 	interval := func() time.Duration { return max(t.Schedule.Get().Windows.Fresh/probesPerWindow, time.Millisecond) }
 	for failing := false; ; {
 		every := interval()
-		if asked := time.Now(); asked.Sub(time.UnixMilli(t.contactMs.Load())).Abs() >= every { // the clock may have gone back
-			err := t.Client.Health(t.pacer.paced(ctx, idleUser))
-			if err == nil {
-				err = t.Client.CheckServiceKey(t.pacer.paced(ctx, idleUser))
-			}
-			if err == nil {
-				t.contactMs.Store(asked.UnixMilli())
-			} else if !failing && ctx.Err() == nil {
+		if time.Since(time.UnixMilli(t.contactMs.Load())).Abs() >= every { // the clock may have gone back
+			err := t.probe(ctx)
+			if err != nil && !failing && ctx.Err() == nil {
 				t.Logger.Warn("the hub does not answer, or refuses the service key", "error", err)
 			}
 			failing = err != nil
 		}
 		if last := t.hub.LastPull(); t.contactMs.Load() > max(0, last.UnixMilli()) && time.Since(last) >= every {
-			t.recorder.record(true, func(*hivehub.Poll) {})
+			t.recorder.record(true, func(*answers) {})
 		}
-		for _, h := range []*holds{&t.polled, &t.absent, &t.notFound, &t.renewed, &t.rejected} {
+		for _, h := range []*holds{&t.polled, &t.absent, &t.notFound, &t.rejected} {
 			h.sweep()
 		}
 		for _, id := range t.userFaults.Users(retriedUsers) {
@@ -199,6 +185,19 @@ func (t *term) keepContact(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// probe makes a call that shows the contact with the hub, which has no route for its health. A user's limits are far smaller
+// than the listing of keys, so the listing is only asked for if no user is known to answer.
+func (t *term) probe(ctx context.Context) error {
+	if users := t.activeUsers(); len(users) > 0 {
+		_, err := t.readDatabase(ctx, idleUser, users[0])
+		if err == nil || hivehub.Unavailable(err) {
+			return err
+		}
+	}
+	_, err := t.listKeys(ctx, idleUser)
+	return err
 }
 
 // await waits for a lookup of the running term.

@@ -1,85 +1,260 @@
 package hubpoll
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// reportsTogether is how many reports are read from the outbox, and acknowledged in the log, at once. The last one waits for
-// the calls of all others, and its figures age meanwhile.
-const reportsTogether = 50
+// The hub adds every report that reaches it, and a report has no idempotency key. So a report is never sent again. Each one is
+// computed from a new reading: it is what the user's size exceeds the hub's figures by. That is right if no earlier report can
+// still arrive or show after the reading. Three rules see to that:
+//
+//   - A report is sent only within one timeout of the moment at which its sender confirmed that it leads and serves the user.
+//   - A round chooses its users, waits one timeout, and only then reads. So whatever this node, a former leader or the user's
+//     former cell has sent without learning the outcome is over. Elections, moves and restores need no case of their own.
+//   - An acknowledged report is recorded in the log, and nothing more is sent for its user until the hub shows it.
+//
+// For example, a user has 5 nodes and the hub shows 0. The report of 5 is added, but its response is lost. The next round reads
+// 5, and sends nothing. Had the request been lost instead, the round would read 0 and send 5.
 
-// reportUsage sends the totals that have changed, round after round, if the operator has turned that on.
+const (
+	// outboxPage is how many entries are read from the outbox at once.
+	outboxPage = 256
+	// roundsToShow is how many rounds the hub has to show a report, before all reporting stops.
+	roundsToShow = 3
+)
+
+// errNotServed says that a user's tenant began to move during a round.
+var errNotServed = errors.New("the tenant is not served here")
+
+// dueUser is a user in a round.
+type dueUser struct {
+	id string
+	// acks remove the user's entries from the outbox.
+	acks []hivehub.UsageAck
+	// tenant and epoch are those at the beginning of the round.
+	tenant tenancy.ID
+	epoch  uint64
+	// awaited is the report that the hub has yet to show, and rounds the number of rounds that it has not shown in.
+	awaited hivehub.Size
+	rounds  int
+}
+
+// reportUsage runs round after round until ctx ends.
 func (t *term) reportUsage(ctx context.Context) {
-	for t.UsageFields != nil && t.pause(ctx, func() time.Duration { return t.Schedule.Get().UsageEvery }) {
-		var faults hivehub.ReportFaults
-		for place, more := (hivehub.OutboxPlace{}), true; more; {
-			place, more = t.reportBatch(ctx, place, &faults)
-			if !more || faults.Refused+faults.Failed > 0 {
-				t.setFaults(func(f *Faults) { f.Reports = faults })
-			}
+	if !t.ReportUsage {
+		t.forgetReports(ctx)
+		return
+	}
+	var last map[string]*dueUser
+	for t.pause(ctx, func() time.Duration { return t.Schedule.Get().UsageEvery }) {
+		if t.storesUpdates() {
+			last = t.reportRound(ctx, last)
 		}
 	}
 }
 
-// reportBatch sends one report after another, so that a user's old month never overtakes the new one.
-func (t *term) reportBatch(ctx context.Context, after hivehub.OutboxPlace, faults *hivehub.ReportFaults) (last hivehub.OutboxPlace, more bool) {
-	batch := t.hub.Totals(after, reportsTogether)
-	more = len(batch) == reportsTogether
+// forgetReports stops waiting for reports. It is the operator's way out if the hub will never show one.
+func (t *term) forgetReports(ctx context.Context) {
+	for users := range slices.Chunk(t.hub.Awaiting(), hivehub.MaxChangeRows) {
+		var forgotten answers
+		for _, id := range users {
+			forgotten.update.Reports = append(forgotten.update.Reports, hivehub.Report{UserID: id})
+		}
+		if t.propose(ctx, forgotten) != nil {
+			return
+		}
+	}
+}
+
+// reportRound reports for all users whose size may be above the hub's figures, and returns them.
+func (t *term) reportRound(ctx context.Context, last map[string]*dueUser) map[string]*dueUser {
+	due := t.dueUsers()
+	var calls []*dueUser
 	var acks []hivehub.UsageAck
-	for _, report := range batch {
-		last = hivehub.OutboxPlace{UserID: report.UserID, Period: report.Period}
-		err := t.report(ctx, report)
-		if err == nil {
-			acks = append(acks, hivehub.UsageAck{UserID: report.UserID, Period: report.Period, Seq: report.Seq, Accepted: report.Seq})
-			continue
+	for _, id := range slices.Sorted(maps.Keys(due)) {
+		user := due[id]
+		if before := last[id]; before != nil && before.awaited == user.awaited {
+			user.rounds = before.rounds
 		}
-		faults.Add(err)
-		if notSent(ctx, err) || errors.Is(err, hivehub.ErrAuthentication) {
-			more = false
-			break
+		if t.needsCall(user) {
+			calls = append(calls, user)
+		} else {
+			acks = append(acks, user.acks...)
 		}
 	}
-	if len(acks) == 0 {
-		return last, more
+	t.acknowledge(ctx, acks)
+	if len(calls) == 0 {
+		t.setFaults(func(f *Faults) { f.Reports = hivehub.ReportFaults{} })
+	} else if sleep.For(ctx, t.Client.Timeout()) {
+		slices.SortStableFunc(calls, func(a, b *dueUser) int { return cmp.Compare(b.rounds, a.rounds) }) // an overdue report stops the rest
+		t.reportAll(ctx, calls)
 	}
-	proposing, cancel := context.WithTimeout(ctx, proposeTimeout)
-	defer cancel()
-	_, err := t.Command(proposing, func(h command.Header) command.Command {
-		return &command.HubChange{Header: h, Change: hivehub.Change{Acks: acks}}
-	})
-	if err != nil && ctx.Err() == nil {
-		t.Logger.Warn("accepted usage reports were not recorded: they will be sent again", "reports", len(acks), "error", err)
-	}
-	return last, more && err == nil
+	return due
 }
 
-// report returns nil if a report need not be sent again.
-func (t *term) report(ctx context.Context, report hivehub.UsageReport) error {
-	if t.hub.Elsewhere(report.UserID) { // the hub has one total for a user, which the owner reports
-		return nil
+// dueUsers returns the users with new usage, those whom a poll has found ahead of the hub, and those with an awaited report.
+func (t *term) dueUsers() map[string]*dueUser {
+	due, registry := map[string]*dueUser{}, t.Machine.Registry()
+	add := func(id string) *dueUser {
+		if due[id] == nil {
+			figures, _ := t.hub.Figures(id)
+			tenant := t.hub.Tenant(id)
+			residence, _ := registry.Residence(tenant)
+			due[id] = &dueUser{id: id, tenant: tenant, epoch: residence.Epoch, awaited: figures.Expected}
+		}
+		return due[id]
 	}
-	send := func() error { return t.Client.ReportTotals(t.pacer.paced(ctx, usageReport), report, t.UsageFields) }
-	err := send()
-	user, known := t.hub.User(report.UserID)
-	ended := known && user.Status != tenancy.StatusActive
-	if ended && errors.Is(err, hivehub.ErrNotFound) {
-		err = t.confirmAbsence(ctx, usageReport, send)
+	for _, id := range append(t.behind.take(), t.hub.Awaiting()...) {
+		add(id)
 	}
-	switch {
-	case err == nil:
-		t.count(func(c *hivehub.Counts) { c.Reports++ })
-	case errors.Is(err, hivehub.ErrNotFound) && ended:
-		t.Logger.Warn("the hub no longer knows a suspended user: the last usage report is dropped", "user", report.UserID, "period", report.Period)
-		return nil
-	case !notSent(ctx, err):
-		t.count(func(c *hivehub.Counts) { c.ReportFailures++ })
-		t.Logger.Warn("usage report failed: it stays in the outbox", "user", report.UserID, "period", report.Period, "error", err)
+	for place := (hivehub.OutboxPlace{}); ; {
+		page := t.hub.Outbox(place, outboxPage)
+		for _, entry := range page {
+			user := add(entry.UserID)
+			user.acks = append(user.acks, hivehub.UsageAck{UserID: entry.UserID, Period: entry.Period, Seq: entry.Seq, Accepted: entry.Seq})
+			place = hivehub.OutboxPlace{UserID: entry.UserID, Period: entry.Period}
+		}
+		if len(page) < outboxPage {
+			return due
+		}
 	}
-	return err
+}
+
+// needsCall is false if the last reading covers the user's size, and for a user whom another cell reports or the hub no longer
+// knows. If the user comes back, the next poll finds what is unreported.
+func (t *term) needsCall(user *dueUser) bool {
+	figures, _ := t.hub.Figures(user.id)
+	return t.reportsFor(user.id) && (figures.Awaiting() || !figures.Shown.Covers(t.sizeOf(user.id)))
+}
+
+func (p *Poller) reportsFor(userID string) bool {
+	row, _ := p.hub.User(userID)
+	return row.Status == tenancy.StatusActive && p.hasTenant(userID) && !p.hub.Elsewhere(userID)
+}
+
+func (t *term) sizeOf(userID string) hivehub.Size {
+	return hivehub.SizeOf(t.Machine.Registry().Usage(t.hub.Tenant(userID)))
+}
+
+// Unshown describes a report that the hub has acknowledged and not shown in time, with both figures; "" if there is none. No usage
+// is reported while there is one. It works on every node.
+func (p *Poller) Unshown() string {
+	for _, id := range p.hub.Awaiting() {
+		if figures, _ := p.hub.Figures(id); figures.Overdue && p.reportsFor(id) {
+			return fmt.Sprintf("after a report that it acknowledged, the hub should show at least %s for user %s, but it shows %s",
+				figures.Expected, id, figures.Shown)
+		}
+	}
+	return ""
+}
+
+// reportAll reports for the users, a few at a time. Those that fail are due again in the next round.
+func (t *term) reportAll(ctx context.Context, users []*dueUser) {
+	var stopped atomic.Bool
+	stopped.Store(t.Unshown() != "")
+	var mu sync.Mutex
+	var acks []hivehub.UsageAck     // guarded by mu
+	var faults hivehub.ReportFaults // guarded by mu
+	var next atomic.Int64
+	var workers sync.WaitGroup
+	for range t.workers() {
+		workers.Go(func() {
+			for i := next.Add(1) - 1; i < int64(len(users)) && ctx.Err() == nil; i = next.Add(1) - 1 {
+				done, err := t.report(ctx, users[i], &stopped)
+				mu.Lock()
+				if done {
+					acks = append(acks, users[i].acks...)
+				} else {
+					t.behind.add(users[i].id)
+				}
+				if err != nil && !errors.Is(err, errNotServed) && !errors.Is(err, errOtherCell) {
+					faults.Add(err)
+				}
+				mu.Unlock()
+			}
+		})
+	}
+	workers.Wait()
+	t.setFaults(func(f *Faults) { f.Reports = faults })
+	_ = t.recorder.record(true, func(*answers) {}).wait(ctx) // if the reports are not recorded, they count as unknown outcomes
+	t.acknowledge(ctx, acks)
+}
+
+// report reads what the hub shows of a user, and sends the difference. It reports whether the hub now has all that it can get.
+func (t *term) report(ctx context.Context, user *dueUser, stopped *atomic.Bool) (done bool, err error) {
+	awaiting := user.awaited != hivehub.Size{}
+	if stopped.Load() && !awaiting {
+		return false, nil
+	}
+	database, _, err := t.poll(ctx, usageReport, user.id)
+	if err != nil || database == nil {
+		return err == nil, err
+	}
+	if !database.Shown.Covers(user.awaited) {
+		user.rounds++
+		if figures, _ := t.hub.Figures(user.id); user.rounds >= roundsToShow && !figures.Overdue {
+			t.Logger.Error("the hub does not show a usage report that it acknowledged: reporting stops until it does",
+				"user", user.id, "expected", user.awaited.String(), "shown", database.Shown.String())
+			stopped.Store(true)
+			t.recordReport(hivehub.Report{UserID: user.id, Expected: user.awaited, Overdue: true})
+		}
+		return false, nil
+	}
+	target := database.Shown.Max(t.sizeOf(user.id))
+	if target == database.Shown || stopped.Load() {
+		return target == database.Shown, nil
+	}
+	if err := t.send(ctx, user, database.Shown, target); err != nil {
+		if !notSent(ctx, err) && !errors.Is(err, errNotServed) {
+			t.count(func(c *hivehub.Counts) { c.ReportFailures++ })
+			t.Logger.Warn("a usage report failed: the next round reads what the hub has", "user", user.id, "error", err)
+		}
+		return false, err
+	}
+	t.count(func(c *hivehub.Counts) { c.Reports++ })
+	t.recordReport(hivehub.Report{UserID: user.id, Expected: target})
+	return true, nil
+}
+
+// send sends one report. It is over one timeout after this node last knew that it alone reports for the user.
+func (t *term) send(ctx context.Context, user *dueUser, shown, target hivehub.Size) error {
+	ctx, cancel := context.WithTimeout(ctx, t.Client.Timeout())
+	defer cancel()
+	if err := t.ConfirmLeadership(ctx); err != nil {
+		return fmt.Errorf("%w: %w", errNotServed, err)
+	}
+	registry := t.Machine.Registry()
+	residence, _ := registry.Residence(user.tenant)
+	if t.hub.Tenant(user.id) != user.tenant || residence.Epoch != user.epoch || registry.CheckServed(user.tenant) != nil {
+		return errNotServed
+	}
+	return t.Client.AddUsage(t.pacer.paced(ctx, usageReport), user.id, shown, target)
+}
+
+func (t *term) recordReport(report hivehub.Report) {
+	t.recorder.record(false, func(a *answers) { a.update.Reports = append(a.update.Reports, report) })
+}
+
+// acknowledge removes entries from the outbox. If that fails, their users are due again.
+func (t *term) acknowledge(ctx context.Context, acks []hivehub.UsageAck) {
+	for some := range slices.Chunk(acks, hivehub.MaxChangeRows) {
+		if t.command(ctx, func(h command.Header) command.Command {
+			return &command.HubChange{Header: h, Change: hivehub.Change{Acks: some}}
+		}) != nil {
+			return
+		}
+	}
 }

@@ -31,12 +31,7 @@ var ErrUnknownUser = errors.New("HiveHub does not know the user")
 var errOtherCell = errors.New("the user is not placed in this cell")
 
 // errUnconfirmed is the fault of a user whose 404 may be the route's.
-var errUnconfirmed = errors.New("the user is not suspended, because the route answers for no other user either")
-
-// AdmitUser gives a user a tenant if the hub confirms the user. It returns nil when the machine has the tenant.
-func (p *Poller) AdmitUser(ctx context.Context, userID string) error {
-	return p.await(ctx, func(t *term) *outcome { return t.admitUser(userID) })
-}
+var errUnconfirmed = errors.New("a 404 does not count while the route answers for no other user either")
 
 func (t *term) admitUser(userID string) *outcome {
 	switch {
@@ -45,8 +40,8 @@ func (t *term) admitUser(userID string) *outcome {
 	case t.absent.has(userID):
 		return settled(ErrUnknownUser)
 	}
-	return t.newUsers.join(userID, "", nil, func(ctx context.Context) error {
-		recorded, err := t.poll(ctx, newUser, userID)
+	return t.newUsers.join(userID, "", func(ctx context.Context) error {
+		_, recorded, err := t.poll(ctx, waitedFor, userID)
 		if err == nil {
 			err = recorded.wait(ctx)
 		}
@@ -73,28 +68,14 @@ func (p *Poller) Confirm(ctx context.Context, userID string) (row hivehub.UserRo
 	asking, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 	asked := time.Now()
-	quota, err := t.readConfirmedLimits(asking, userID)
-	if errors.Is(err, hivehub.ErrNotFound) {
+	row, database, err := t.readUser(asking, waitedFor, userID)
+	if err == nil && database == nil {
 		err = ErrUnknownUser
 	}
 	if err != nil {
 		return row, nil, err
 	}
-	row = hivehub.PublishedRow(&quota, t.fallbackPlan(userID))
-	return row, func() error { return t.recordUser(row, asked).wait(ctx) }, nil
-}
-
-// PlanAtHub returns the plan that the hub names for a user; "" for none.
-func (p *Poller) PlanAtHub(ctx context.Context, userID string) (string, error) {
-	t := p.current.Load()
-	if t == nil {
-		return "", hivehub.ErrNotRunning
-	}
-	quota, err := t.readConfirmedLimits(ctx, userID)
-	if errors.Is(err, hivehub.ErrNotFound) { // so it answers for a suspended user
-		return "", nil
-	}
-	return quota.Plan, err
+	return row, func() error { return t.recordUser(row, database, asked).wait(ctx) }, nil
 }
 
 // Refresh has the limits of users with requests read again, if they are due. It does not wait.
@@ -155,7 +136,7 @@ func (t *term) pollUsers(ctx context.Context, c class, queue <-chan string) {
 			}
 			began := time.Now()
 			hold := time.Duration(0)
-			if _, err := t.poll(ctx, c, id); !notSent(ctx, err) {
+			if _, _, err := t.poll(ctx, c, id); !notSent(ctx, err) {
 				hold = max(t.RefreshAfter()-time.Since(began), 2*t.recordEvery())
 			}
 			t.polled.set(id, hold)
@@ -165,103 +146,92 @@ func (t *term) pollUsers(ctx context.Context, c class, queue <-chan string) {
 	}
 }
 
-// poll reads a user's limits and records them. After an error the last known ones stay.
-func (t *term) poll(ctx context.Context, c class, userID string) (*outcome, error) {
+// poll reads a user's limits and records them. After an error the last known ones stay. The database is nil if the hub no
+// longer knows the user, who is then suspended.
+func (t *term) poll(ctx context.Context, c class, userID string) (*hivehub.Database, *outcome, error) {
 	asked := time.Now()
-	row, err := t.readUser(ctx, c, userID)
+	row, database, err := t.readUser(ctx, c, userID)
 	switch {
 	case notSent(ctx, err):
-		return nil, err
+		return nil, nil, err
 	case errors.Is(err, ErrUnknownUser):
 		t.userFaults.Set(userID, nil)
-		return nil, err
+		return nil, nil, err
 	case err != nil:
 		t.count(func(c *hivehub.Counts) { c.PullFailures++ })
-		t.userFaults.Set(userID, err)
+		if t.hasTenant(userID) {
+			t.userFaults.Set(userID, err)
+		}
 		t.Logger.Warn("a user's limits were not read: the last known ones stay", "user", userID, "error", err)
-		return nil, err
+		return nil, nil, err
 	}
 	t.count(func(c *hivehub.Counts) { c.Pulls++ })
 	t.userFaults.Set(userID, nil)
 	if t.Placer != nil && t.Placer.Place(ctx, []hivehub.UserRow{row})[0] != hivehub.HostedHere {
-		return nil, errOtherCell
+		return nil, nil, errOtherCell
 	}
-	return t.recordUser(row, asked), nil
+	return database, t.recordUser(row, database, asked), nil
 }
 
-// readUser returns the row that the hub's answer makes of a user.
-func (t *term) readUser(ctx context.Context, c class, userID string) (hivehub.UserRow, error) {
-	quota, err := t.readLimits(ctx, c, userID)
+// readUser returns the row that the hub's answer makes of a user, and that answer unless it is a 404.
+func (t *term) readUser(ctx context.Context, c class, userID string) (hivehub.UserRow, *hivehub.Database, error) {
+	database, err := t.readDatabase(ctx, c, userID)
 	known, isKnown := t.hub.User(userID)
-	if errors.Is(err, hivehub.ErrNotFound) && isKnown && known.Status == tenancy.StatusActive {
-		t.notFound.set(userID, t.RefreshAfter())
-		if !t.routeAnswers(ctx, c) {
-			return known, fmt.Errorf("%w: %w", err, errUnconfirmed)
+	if errors.Is(err, hivehub.ErrNotFound) && (!isKnown || known.Status == tenancy.StatusActive) {
+		if !t.routeAnswers(ctx, c) && (isKnown || !t.answersWithoutUsers(ctx, c)) {
+			return known, nil, fmt.Errorf("%w: %w", err, errUnconfirmed)
 		}
-		quota, err = t.readLimits(ctx, c, userID) // the route may have come back in between
-	} else if errors.Is(err, hivehub.ErrNotFound) && !isKnown {
-		if err := t.Client.CheckReached(t.pacer.paced(ctx, c)); err != nil {
-			return known, err
-		}
+		database, err = t.readDatabase(ctx, c, userID) // the route may have come back in between
 	}
-	ended := errors.Is(err, hivehub.ErrNotFound) || errors.Is(err, hivehub.ErrNoLimits) && quota.Status != "" && quota.Status != tenancy.StatusActive
 	switch {
 	case err == nil:
-		row := hivehub.PublishedRow(&quota, t.fallbackPlan(userID))
-		if known.Status == tenancy.StatusDeleted && row.Status != tenancy.StatusActive { // by the extended contract
-			return row, ErrUnknownUser
-		}
-		return row, nil
-	case ended && (!isKnown || known.Status == tenancy.StatusDeleted):
-		return known, ErrUnknownUser
-	case ended:
-		known.Status = tenancy.StatusSuspended
-		return known, nil
+		return database.Row(userID, t.fallbackPlan(userID)), &database, nil
+	case !errors.Is(err, hivehub.ErrNotFound):
+		return known, nil, err
+	case !isKnown || known.Status == tenancy.StatusDeleted: // only the extended contract deletes users
+		return known, nil, ErrUnknownUser
 	}
-	return known, err
+	known.Status = tenancy.StatusSuspended
+	return known, nil, nil
 }
 
-func (t *term) readLimits(ctx context.Context, c class, userID string) (hivehub.Quota, error) {
+func (t *term) readDatabase(ctx context.Context, c class, userID string) (hivehub.Database, error) {
 	asked := time.Now()
-	quota, err := t.Client.UserLimits(t.pacer.paced(ctx, c), t.Route, userID)
+	database, err := t.Client.Database(t.pacer.paced(ctx, c), userID)
 	if err == nil {
 		t.contactMs.Store(asked.UnixMilli())
 		t.notFound.set(userID, 0)
+	} else if !hivehub.Unavailable(err) {
+		t.notFound.set(userID, t.RefreshAfter())
 	}
-	return quota, err
+	return database, err
 }
 
-// readConfirmedLimits is readLimits for an operator's command. Its hivehub.ErrNotFound comes from the hub itself.
-func (t *term) readConfirmedLimits(ctx context.Context, userID string) (quota hivehub.Quota, err error) {
-	read := func() (err error) {
-		quota, err = t.readLimits(ctx, newUser, userID)
-		return err
-	}
-	if err = read(); errors.Is(err, hivehub.ErrNotFound) {
-		err = t.confirmAbsence(ctx, newUser, read)
-	}
-	return quota, err
-}
-
-// confirmAbsence follows a 404, which a proxy may have answered in the hub's place. If the hub is reached now, it repeats the call.
-func (t *term) confirmAbsence(ctx context.Context, c class, call func() error) error {
-	if err := t.Client.CheckReached(t.pacer.paced(ctx, c)); err != nil {
-		return err
-	}
-	return call()
+// activeUsers returns some active users of this cluster, the most recently confirmed first.
+func (t *term) activeUsers() []string {
+	return slices.DeleteFunc(t.hub.CheckedLast(witnessCandidates), func(id string) bool {
+		row, _ := t.hub.User(id)
+		return row.Status != tenancy.StatusActive
+	})
 }
 
 // routeAnswers reports whether the route of limits answers for some active user now. A hub that has lost or moved the route
 // answers 404 for everybody.
 func (t *term) routeAnswers(ctx context.Context, c class) bool {
-	own := slices.DeleteFunc(t.hub.CheckedLast(witnessCandidates), func(id string) bool {
-		row, _ := t.hub.User(id)
-		return row.Status != tenancy.StatusActive
-	})
 	cells, _ := t.Placer.(interface {
 		OtherUsers(context.Context) []string
 	})
-	return t.answersFor(ctx, c, own) || cells != nil && t.answersFor(ctx, c, cells.OtherUsers(ctx))
+	return t.answersFor(ctx, c, t.activeUsers()) || cells != nil && t.answersFor(ctx, c, cells.OtherUsers(ctx))
+}
+
+// answersWithoutUsers reports whether a cluster that has no active user reaches the hub. That is enough to refuse a newcomer, since
+// nothing is stored about one.
+func (t *term) answersWithoutUsers(ctx context.Context, c class) bool {
+	if len(t.activeUsers()) > 0 {
+		return false
+	}
+	_, err := t.listKeys(ctx, c)
+	return err == nil
 }
 
 func (t *term) answersFor(ctx context.Context, c class, users []string) bool {
@@ -270,11 +240,10 @@ func (t *term) answersFor(ctx context.Context, c class, users []string) bool {
 		if t.notFound.has(id) {
 			continue
 		}
-		_, err := t.readLimits(ctx, c, id)
+		_, err := t.readDatabase(ctx, c, id)
 		if err == nil || hivehub.Unavailable(err) {
 			return err == nil
 		}
-		t.notFound.set(id, t.RefreshAfter())
 		if asked++; asked == maxWitnesses {
 			break
 		}
@@ -282,20 +251,28 @@ func (t *term) answersFor(ctx context.Context, c class, users []string) bool {
 	return false
 }
 
-// recordUser records a change at once, and a confirmation together with others.
-func (t *term) recordUser(row hivehub.UserRow, asked time.Time) *outcome {
+// recordUser records a change at once, and a confirmation together with others. The database may be nil.
+func (t *term) recordUser(row hivehub.UserRow, database *hivehub.Database, asked time.Time) *outcome {
 	known, _ := t.hub.User(row.UserID)
 	row.LimitVersion, row.Period, row.ResetsAtMs = 0, known.Period, known.ResetsAtMs
 	changed := row != known || known.ResetsAtMs == 0 || !t.hasTenant(row.UserID)
 	if changed && known.Status != "" && row.Status != known.Status {
 		t.Logger.Info("a hub user's status changed", "user", row.UserID, "from", known.Status, "to", row.Status)
 	}
+	figures, read := t.hub.Figures(row.UserID)
+	newReading := database != nil && t.storesUpdates() && (!read || figures.Shown != database.Shown || figures.Credits != database.Credits)
+	if database != nil && t.ReportUsage && !database.Shown.Covers(t.sizeOf(row.UserID)) {
+		t.behind.add(row.UserID)
+	}
 	expired := t.Schedule.Get().Windows.State(time.Now(), t.hub.CheckedAt(row.UserID)) == hivehub.StateExpired
-	return t.recorder.record(changed || expired, func(p *hivehub.Poll) {
+	return t.recorder.record(changed || expired, func(a *answers) {
 		if changed {
-			p.Users = append(p.Users, row)
+			a.poll.Users = append(a.poll.Users, row)
 		}
-		p.Checks = append(p.Checks, hivehub.UserCheck{UserID: row.UserID, AtMs: asked.UnixMilli()})
+		a.poll.Checks = append(a.poll.Checks, hivehub.UserCheck{UserID: row.UserID, AtMs: asked.UnixMilli()})
+		if newReading {
+			a.update.Readings = append(a.update.Readings, hivehub.Reading{UserID: row.UserID, Shown: database.Shown, Credits: database.Credits})
+		}
 	})
 }
 
@@ -308,7 +285,7 @@ func (t *term) beginMonths(ctx context.Context) {
 				now = time.UnixMilli(cluster.SettledMs)
 			}
 			over := t.hub.PeriodsOver(now, after, hivehub.MaxChangeRows)
-			if len(over) == 0 || t.propose(ctx, hivehub.Poll{NewMonth: over}) != nil {
+			if len(over) == 0 || t.propose(ctx, answers{poll: hivehub.Poll{NewMonth: over}}) != nil {
 				break
 			}
 			if t.Machine.Ledger().LogTimeMs() < now.Add(-proposeTimeout).UnixMilli() { // it is still catching up

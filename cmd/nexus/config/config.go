@@ -197,13 +197,13 @@ type HiveHub struct {
 	ServiceKeyFile string
 	ServiceKey     tenancy.Secret
 	// EventsSecretFile has the secret that signs pushed events; "" disables them.
-	EventsSecretFile               string
-	Poll, UsageEvery, Fresh, Stale time.Duration
+	EventsSecretFile                        string
+	Timeout, Poll, UsageEvery, Fresh, Stale time.Duration
 	// Expired is what remains allowed after no contact with HiveHub for longer than Stale.
 	Expired control.Policies
 	// Retention is how long a deleted user's data is kept.
 	Retention time.Duration
-	// Contract is hivehub.ContractPublished or, also if it is "", the extended one. Published and Gateway belong to the former.
+	// Contract is hivehub.ContractPublished or hivehub.ContractExtended; see EffectiveContract for "". Published and Gateway belong to the former.
 	Contract  string
 	Published control.Published
 	Gateway   HubGateway

@@ -7,6 +7,9 @@ func Flags(flags *pflag.FlagSet) {
 	for _, s := range settings {
 		flags.Var(&flagValue{kind: s.kind}, s.key, s.help)
 	}
+	for _, key := range RemovedSettings { // so that Load can name the upgrade step
+		flags.VarPF(&flagValue{}, key, "", "").Hidden = true
+	}
 }
 
 // flagTypes are the types that the help shows. A boolean takes a value, like its environment variable, whereas the help

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -32,7 +33,7 @@ func Load(file string, environment func(string) (string, bool), flags *pflag.Fla
 	shared := filepath.Join(c.DataDir, sharedFile)
 	if _, missing := os.Stat(shared); missing == nil && c.DataDir != "" && c.Mode == ModeCluster {
 		c = defaults()
-		if err := c.loadFile(shared); err != nil {
+		if err := c.loadFile(shared, true); err != nil {
 			return nil, err
 		}
 		c.file = ""
@@ -46,12 +47,15 @@ func Load(file string, environment func(string) (string, bool), flags *pflag.Fla
 // load overrides c with the file, the environment and the flags.
 func (c *Config) load(file string, environment func(string) (string, bool), flags *pflag.FlagSet) (*Config, error) {
 	if file != "" {
-		if err := c.loadFile(file); err != nil {
+		if err := c.loadFile(file, false); err != nil {
 			return nil, err
 		}
 	}
 	c.base = "" // paths of the environment and of flags are relative to the working directory
 	if err := c.loadAliases(environment); err != nil {
+		return nil, err
+	}
+	if err := checkRemoved(environment, flags); err != nil {
 		return nil, err
 	}
 	for _, s := range settings {
@@ -81,7 +85,7 @@ func (c *Config) loadAliases(environment func(string) (string, bool)) error {
 	for _, k := range aliases {
 		s, _ := lookup(k.key)
 		if text, ok := environment(k.variable); ok && text != "" {
-			if err := c.apply(s, text); err != nil {
+			if err := c.apply(s, text+k.unit); err != nil {
 				return &Error{k.variable, err.Error()}
 			}
 		}
@@ -92,7 +96,8 @@ func (c *Config) loadAliases(environment func(string) (string, bool)) error {
 	return nil
 }
 
-func (c *Config) loadFile(file string) error {
+// loadFile overrides c with a file. Nobody edits the file of an invitation, so its removed settings are skipped.
+func (c *Config) loadFile(file string, invitation bool) error {
 	content, err := os.ReadFile(file)
 	if err == nil {
 		content, err = input.Decode(content)
@@ -108,7 +113,12 @@ func (c *Config) loadFile(file string) error {
 	positions := positionsOf(content)
 	for _, key := range flatten("", tree) {
 		s, ok := lookup(key.name)
-		if !ok {
+		switch removed := slices.Contains(RemovedSettings, key.name); {
+		case removed && invitation:
+			continue
+		case removed:
+			return removedError(positions.where(file, key.name), key.name)
+		case !ok:
 			return &Error{positions.where(file, key.name), fmt.Sprintf("unknown setting %q", key.name)}
 		}
 		text, err := key.text(s.kind)

@@ -81,7 +81,7 @@ func allDefaults() *Config {
 	c := defaults()
 	c.LockWait = api.DefaultLockWait
 	c.HiveHub = HiveHub{
-		Poll: hivehub.DefaultPoll, UsageEvery: hivehub.DefaultUsageEvery, Fresh: hivehub.DefaultFresh, Stale: hivehub.DefaultStale,
+		Timeout: hivehub.DefaultTimeout, Poll: hivehub.DefaultPoll, UsageEvery: hivehub.DefaultUsageEvery, Fresh: hivehub.DefaultFresh, Stale: hivehub.DefaultStale,
 		Expired: control.Policies{ByPlan: map[string]hivehub.ExpiredPolicy{}}, Retention: control.DefaultRetention,
 	}
 	return c

@@ -4,27 +4,29 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// minKeyLifetime leaves time to record a validation before it is over.
-const minKeyLifetime = time.Second
-
 // HubGateway configures how HiveHub's gateway proves itself: by a secret, or by a client certificate for a DNS name.
 type HubGateway struct{ SecretFile, CAFile, Name string }
 
-// PublishedSettings returns the settings of the published contract, nil under the extended one.
-func (h HiveHub) PublishedSettings() *control.Published {
-	if h.Contract != hivehub.ContractPublished {
-		return nil
+// EffectiveContract returns the contract that the settings choose, or "" if the cluster's state decides. Only the extended contract
+// has events, so their secret chooses it too.
+func (h HiveHub) EffectiveContract() string {
+	if h.Contract == "" && h.EventsSecretFile != "" {
+		return hivehub.ContractExtended
 	}
+	return h.Contract
+}
+
+// PublishedSettings returns the settings of the published contract.
+func (h HiveHub) PublishedSettings() control.Published {
 	settings := h.Published
 	settings.Gateway = h.Gateway != HubGateway{}
-	return &settings
+	return settings
 }
 
 func callRate(c *Config, text string) error {
@@ -47,43 +49,36 @@ func hubAllow(c *Config, text string) (err error) {
 	return err
 }
 
-func usageFields(c *Config, text string) (err error) {
-	c.HiveHub.Published.UsageFields, err = hivehub.ParseUsageFields(strings.Split(text, ","))
+func reportUsage(c *Config, text string) error {
+	var report bool
+	err := boolean(func(*Config) *bool { return &report })(c, text)
+	c.HiveHub.Published.UsageOff = !report
 	return err
 }
 
 // checkContract refuses settings that would have no effect, or the wrong one.
 func (c *Config) checkContract(where string) error {
 	hub, p, gateway := c.HiveHub, c.HiveHub.Published, c.HiveHub.Gateway
-	published, hasGateway := hub.Contract == hivehub.ContractPublished, gateway != HubGateway{}
-	const needsPublished = `requires hivehub.contract = "published"`
+	published := hub.URL != "" && hub.EffectiveContract() != hivehub.ContractExtended
+	const needsPublished = `requires hivehub.url and hivehub.contract = "published"`
 	for _, rule := range []struct {
 		key     string
 		set, ok bool
 		what    string
 	}{
-		{"hivehub.contract", published, hub.URL != "", "requires hivehub.url"},
+		{"hivehub.contract", hub.Contract == hivehub.ContractPublished, hub.URL != "", "requires hivehub.url"},
 		{"hivehub.rate", p.Rate != 0, published, needsPublished},
-		{"hivehub.limits_route", p.Route != "", published, needsPublished},
 		{"hivehub.plan", p.Plan != "", published, needsPublished},
 		{"hivehub.gateway_secret_file", gateway.SecretFile != "", published, needsPublished},
 		{"hivehub.gateway_ca_file", gateway.CAFile != "", published, needsPublished},
 		{"hivehub.gateway_name", gateway.Name != "", published, needsPublished},
-		{"hivehub.validate_keys", p.ValidateKeys, published, needsPublished},
-		{"hivehub.key_lifetime", p.KeyLifetime != 0, published, needsPublished},
 		{"hivehub.allow", hub.allowSet, published, needsPublished},
-		{"hivehub.report_usage", p.ReportUsage, published, needsPublished},
-		{"hivehub.usage_fields", p.UsageFields != nil, published, needsPublished},
-		{"hivehub.events_secret_file", hub.EventsSecretFile != "", !published, `requires hivehub.contract = "extended": the published one has no events`},
+		{"hivehub.report_usage", p.UsageOff, published, needsPublished},
+		{"hivehub.events_secret_file", hub.EventsSecretFile != "", hub.Contract != hivehub.ContractPublished, `requires hivehub.contract = "extended": the published one has no events`},
 		{"hivehub.gateway_ca_file", gateway.CAFile != "", gateway.Name != "", "requires hivehub.gateway_name"},
 		{"hivehub.gateway_name", gateway.Name != "", gateway.CAFile != "", "requires hivehub.gateway_ca_file"},
 		{"hivehub.gateway_secret_file", gateway.SecretFile != "", c.HTTP.TLSCertFile != "", "requires http.tls_cert_file: the secret counts only over TLS"},
 		{"hivehub.gateway_ca_file", gateway.CAFile != "", c.HTTP.TLSCertFile != "", "requires http.tls_cert_file"},
-		{"hivehub.key_lifetime", p.KeyLifetime != 0, p.ValidateKeys, "requires hivehub.validate_keys = true"},
-		{"hivehub.key_lifetime", p.KeyLifetime != 0, p.KeyLifetime >= minKeyLifetime, "must be at least " + minKeyLifetime.String()},
-		{"hivehub.allow", hub.allowSet, hasGateway || p.ValidateKeys, "requires a gateway or hivehub.validate_keys = true"},
-		{"hivehub.usage_fields", p.UsageFields != nil, p.ReportUsage, "requires hivehub.report_usage = true"},
-		{"hivehub.usage_every", hub.UsageEvery != 0 && published, p.ReportUsage, "requires hivehub.report_usage = true in the published contract"},
 	} {
 		if rule.set && !rule.ok {
 			return &Error{where, rule.key + " " + rule.what}
@@ -92,21 +87,19 @@ func (c *Config) checkContract(where string) error {
 	return nil
 }
 
-// sharedPublished returns what Shared adds or changes in the published contract.
+// sharedPublished returns what Shared adds or changes unless the contract is the extended one.
 func (h HiveHub) sharedPublished() map[string]any {
 	p := h.Published.WithDefaults()
 	values := map[string]any{
-		"hivehub.rate":          strconv.Itoa(p.Rate),
-		"hivehub.limits_route":  p.Route,
-		"hivehub.plan":          p.Plan,
-		"hivehub.gateway_name":  h.Gateway.Name,
-		"hivehub.validate_keys": p.ValidateKeys,
-		"hivehub.key_lifetime":  p.KeyLifetime.String(),
-		"hivehub.allow":         p.Allowed.Items(),
-		"hivehub.report_usage":  p.ReportUsage,
-		"hivehub.usage_fields":  p.UsageFields.Items(),
+		"hivehub.rate":         strconv.Itoa(p.Rate),
+		"hivehub.plan":         p.Plan,
+		"hivehub.gateway_name": h.Gateway.Name,
+		"hivehub.allow":        p.Allowed.Items(),
+		"hivehub.report_usage": !p.UsageOff,
 	}
-	if h.Poll == 0 {
+	if h.Poll == 0 && h.Contract == "" { // the default depends on the cluster's state
+		values["hivehub.poll"] = ""
+	} else if h.Poll == 0 {
 		values["hivehub.poll"] = hivehub.DefaultUserPoll.String()
 	}
 	return values

@@ -1,11 +1,16 @@
 package config
 
 import (
+	"errors"
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/spf13/pflag"
 )
 
 // loadHub loads a node with a hub and TLS, and with settings given as "key=value".
@@ -24,19 +29,15 @@ func loadHub(settings ...string) (*Config, error) {
 func TestContract_RefusesSettingsWithoutEffectByName(t *testing.T) {
 	const published = "hivehub.contract=published"
 	for want, settings := range map[string][]string{
-		"hivehub.gateway_secret_file requires hivehub.contract": {"hivehub.gateway_secret_file=g"},
-		"hivehub.validate_keys requires hivehub.contract":       {"hivehub.contract=extended", "hivehub.validate_keys=true"},
-		"hivehub.rate requires hivehub.contract":                {"hivehub.rate=10"},
-		"hivehub.contract requires hivehub.url":                 {published, "hivehub.url=", "hivehub.service_key_file="},
-		"hivehub.events_secret_file requires":                   {published, "hivehub.events_secret_file=e"},
-		"counts only over TLS":                                  {published, "hivehub.gateway_secret_file=g", "http.tls_cert_file=", "http.tls_key_file="},
-		"requires hivehub.gateway_name":                         {published, "hivehub.gateway_ca_file=a"},
-		"hivehub.key_lifetime requires":                         {published, "hivehub.key_lifetime=1m"},
-		"hivehub.usage_every requires":                          {published, "hivehub.usage_every=1m"},
-		"hivehub.allow requires":                                {published, "hivehub.allow=none"},
-		`"key.write" is not a permission of tenants`:            {published, "hivehub.allow=cypher.read,k1=key.write"},
-		"must name its user":                                    {published, "hivehub.usage_fields=nodes=n"},
-		`not a valid plan name`:                                 {published, "hivehub.plan=a/b"},
+		"hivehub.gateway_secret_file requires":       {"hivehub.contract=extended", "hivehub.gateway_secret_file=g"},
+		"hivehub.rate requires":                      {"hivehub.events_secret_file=e", "hivehub.rate=10"},
+		"hivehub.report_usage requires":              {"hivehub.url=", "hivehub.service_key_file=", "hivehub.report_usage=false"},
+		"hivehub.contract requires hivehub.url":      {published, "hivehub.url=", "hivehub.service_key_file="},
+		"hivehub.events_secret_file requires":        {published, "hivehub.events_secret_file=e"},
+		"counts only over TLS":                       {published, "hivehub.gateway_secret_file=g", "http.tls_cert_file=", "http.tls_key_file="},
+		"requires hivehub.gateway_name":              {published, "hivehub.gateway_ca_file=a"},
+		`"key.write" is not a permission of tenants`: {published, "hivehub.allow=cypher.read,k1=key.write"},
+		`not a valid plan name`:                      {published, "hivehub.plan=a/b"},
 	} {
 		if _, err := loadHub(settings...); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v: got %v, want %q", settings, err, want)
@@ -45,12 +46,18 @@ func TestContract_RefusesSettingsWithoutEffectByName(t *testing.T) {
 }
 
 func TestContract_InvitationsCarryItsSettings(t *testing.T) {
-	extended, err := loadHub()
-	if err != nil || len(extended.SharedChanges()) != 1 {
-		t.Fatalf("an invitation has %v (%v), want only the URL, which an earlier release can read", extended.SharedChanges(), err)
+	for _, settings := range [][]string{
+		{},
+		{"hivehub.contract=extended", "hivehub.poll=60s"},
+		{"hivehub.poll=10s", "hivehub.timeout=2s"},
+		{"hivehub.contract=published", "hivehub.poll=10s", "hivehub.rate=3", "hivehub.allow=tx,k1=none,cypher.read", "hivehub.report_usage=false", "hivehub.plan=pro"},
+	} {
+		checkInvitation(t, settings)
 	}
-	c, err := loadHub("hivehub.contract=published", "hivehub.poll=10s", "hivehub.rate=3", "hivehub.validate_keys=true", "hivehub.allow=tx,k1=none,cypher.read",
-		"hivehub.report_usage=true", "hivehub.usage_fields=user_id=?u,nodes=n", "hivehub.limits_route=quota", "hivehub.plan=pro")
+}
+
+func checkInvitation(t *testing.T, settings []string) {
+	c, err := loadHub(settings...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,5 +70,32 @@ func TestContract_InvitationsCarryItsSettings(t *testing.T) {
 	}
 	if invited, err := loadHub(carried...); err != nil || !reflect.DeepEqual(invited.Shared(), c.Shared()) {
 		t.Errorf("%v does not give the same settings again: %v", carried, err)
+	}
+}
+
+func TestContract_RemovedSettingsNameTheUpgradeStep(t *testing.T) {
+	for _, key := range RemovedSettings {
+		line := []byte(key + " = true\n")
+		file := filepath.Join(t.TempDir(), "nexus.toml")
+		if err := errors.Join(os.WriteFile(file, line, 0o600), os.WriteFile(filepath.Join(filepath.Dir(file), sharedFile), line, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+		Flags(flags)
+		if err := flags.Parse([]string{"--" + key + "=true"}); err != nil {
+			t.Fatal(err)
+		}
+		nothing := func(string) (string, bool) { return "", false }
+		_, inFile := Load(file, nothing, nil)
+		_, inFlag := Load("", nothing, flags)
+		_, inEnvironment := loadHub(key + "=true")
+		for _, err := range []error{inFile, inFlag, inEnvironment} {
+			if text := fmt.Sprint(err); !strings.Contains(text, key) || !strings.Contains(text, "nexus key create") {
+				t.Errorf("%s: got %v, want the upgrade step", key, err)
+			}
+		}
+		if _, err := loadHub("data_dir=" + filepath.Dir(file)); err != nil {
+			t.Errorf("%s in the file of an invitation: %v", key, err)
+		}
 	}
 }

@@ -97,25 +97,22 @@ var settings = []setting{
 	{"auth.max_staleness", kindDuration, "how long a node without a leader keeps authorizing requests", duration(func(c *Config) *time.Duration { return &c.MaxStaleness })},
 	{"auth.required", kindBool, "require a key for each request (default: true in a cluster, false standalone)", required},
 	{"hivehub.url", kindText, "base URL of HiveHub (default: no HiveHub)", text(func(c *Config) *string { return &c.HiveHub.URL })},
-	{"hivehub.contract", kindText, `which calls are made: "extended" (default) or "published"`, oneOf(func(c *Config) *string { return &c.HiveHub.Contract }, hivehub.ContractExtended, hivehub.ContractPublished)},
+	{"hivehub.contract", kindText, `which calls are made: "published" or "extended" (default: the one that the cluster's data came from, and "published" in a new cluster)`, oneOf(func(c *Config) *string { return &c.HiveHub.Contract }, hivehub.ContractExtended, hivehub.ContractPublished)},
 	{"hivehub.service_key_file", kindText, "file with the key for HiveHub's API", serviceKeyFile},
 	{"hivehub.events_secret_file", kindText, "file with the secret that signs HiveHub's events", path(func(c *Config) *string { return &c.HiveHub.EventsSecretFile })},
-	{"hivehub.poll", kindDuration, "how often users and keys are fetched (default 10s); in the published contract, an active user's limits (default 60s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Poll })},
+	{"hivehub.timeout", kindDuration, "time limit of one call to HiveHub (default 10s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Timeout })},
+	{"hivehub.poll", kindDuration, "how often keys and an active user's limits are read (default 60s, and 10s in the extended contract)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Poll })},
 	{"hivehub.usage_every", kindDuration, "how often usage is reported (default 60s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.UsageEvery })},
 	{"hivehub.fresh", kindDuration, "maximum age of HiveHub's data in normal operation (default 60s)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Fresh })},
 	{"hivehub.stale", kindDuration, "maximum age until which the last known limits apply (default 24h)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Stale })},
 	{"hivehub.expired", kindList, `what is allowed after hivehub.stale: "read", "write" or "refuse", also per plan as "<plan>=<policy>" (default read)`, expired},
 	{"hivehub.rate", kindNumber, "published contract: calls to HiveHub per second, of the whole cluster (default 10)", callRate},
-	{"hivehub.limits_route", kindText, `published contract: where limits are read, "databases" (default) or "quota"`, oneOf(func(c *Config) *string { return &c.HiveHub.Published.Route }, hivehub.RouteDatabases, hivehub.RouteQuota)},
 	{"hivehub.plan", kindText, "published contract: plan with the limits that HiveHub omits (default free)", hubPlan},
 	{"hivehub.gateway_secret_file", kindText, "published contract: file with the secret that authenticates HiveHub's gateway", path(func(c *Config) *string { return &c.HiveHub.Gateway.SecretFile })},
 	{"hivehub.gateway_ca_file", kindText, "published contract: CA of the client certificate that authenticates HiveHub's gateway", path(func(c *Config) *string { return &c.HiveHub.Gateway.CAFile })},
 	{"hivehub.gateway_name", kindText, "published contract: DNS name in that client certificate", text(func(c *Config) *string { return &c.HiveHub.Gateway.Name })},
-	{"hivehub.validate_keys", kindBool, "published contract: accept keys that HiveHub issued, by asking it (default false)", boolean(func(c *Config) *bool { return &c.HiveHub.Published.ValidateKeys })},
-	{"hivehub.key_lifetime", kindDuration, "published contract: how long a validated key works before HiveHub must accept it again (default 5m)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Published.KeyLifetime })},
-	{"hivehub.allow", kindList, `published contract: permissions of the gateway's users and HiveHub's keys, also as "<access key id>=<permissions>" (default all)`, hubAllow},
-	{"hivehub.report_usage", kindBool, "published contract: send usage to HiveHub (default false)", boolean(func(c *Config) *bool { return &c.HiveHub.Published.ReportUsage })},
-	{"hivehub.usage_fields", kindList, `published contract: fields of a usage report, each as "<value>=<name>"`, usageFields},
+	{"hivehub.allow", kindList, `published contract: the most that the gateway's users and HiveHub's keys may do, also as "<access key id>=<permissions>" (default all)`, hubAllow},
+	{"hivehub.report_usage", kindBool, "published contract: send usage to HiveHub (default true)", reportUsage},
 	{"tenant.retention", kindDuration, "how long a deleted user's data is kept (default 168h)", duration(func(c *Config) *time.Duration { return &c.HiveHub.Retention })},
 	{"oauth.issuer", kindText, "URL of the OAuth issuer whose access tokens are accepted (default: none are)", text(func(c *Config) *string { return &c.OAuth.Issuer })},
 	{"oauth.jwks_url", kindText, "URL of the issuer's signing keys (default: from its metadata)", text(func(c *Config) *string { return &c.OAuth.KeysURL })},
@@ -146,7 +143,11 @@ func lookup(key string) (setting, bool) {
 }
 
 // aliases are variable names of other products for our settings; our own variables override them.
-var aliases = []struct{ variable, key string }{{"HIVEHUB_CLOUD_BASE_URL", "hivehub.url"}}
+// unit is appended to the variable's value.
+var aliases = []struct{ variable, key, unit string }{
+	{"HIVEHUB_CLOUD_BASE_URL", "hivehub.url", ""},
+	{"HIVEHUB_CLOUD_TIMEOUT", "hivehub.timeout", "s"},
+}
 
 // serviceKeyVariable contains the service key itself, not a file name; HiveHub's own SDK uses the same name.
 const serviceKeyVariable = "HIVEHUB_CLOUD_SERVICE_API_KEY"

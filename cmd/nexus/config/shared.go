@@ -60,7 +60,8 @@ func (c *Config) Shared() map[string]any {
 	if hub.URL != "" {
 		fresh := cmp.Or(hub.Fresh, hivehub.DefaultFresh)
 		maps.Copy(values, map[string]any{
-			"hivehub.contract":    cmp.Or(hub.Contract, hivehub.ContractExtended),
+			"hivehub.contract":    hub.EffectiveContract(),
+			"hivehub.timeout":     cmp.Or(hub.Timeout, hivehub.DefaultTimeout).String(),
 			"hivehub.poll":        cmp.Or(hub.Poll, hivehub.DefaultPoll).String(),
 			"hivehub.usage_every": cmp.Or(hub.UsageEvery, hivehub.DefaultUsageEvery).String(),
 			"hivehub.fresh":       fresh.String(),
@@ -69,7 +70,7 @@ func (c *Config) Shared() map[string]any {
 			"tenant.retention":    cmp.Or(hub.Retention, control.DefaultRetention).String(),
 		})
 	}
-	if hub.Contract == hivehub.ContractPublished {
+	if hub.URL != "" && hub.EffectiveContract() != hivehub.ContractExtended {
 		maps.Copy(values, hub.sharedPublished())
 	}
 	return values
@@ -146,9 +147,9 @@ func lockWaitText(wait time.Duration) string {
 // SharedChanges returns those of Shared that do not have their default.
 func (c *Config) SharedChanges() map[string]any {
 	plain := defaults()
-	plain.HiveHub.URL, plain.HiveHub.Contract = c.HiveHub.URL, c.HiveHub.Contract
+	plain.HiveHub.URL, plain.HiveHub.Contract = c.HiveHub.URL, c.HiveHub.EffectiveContract()
 	values, usual := c.Shared(), plain.Shared()
-	usual["hivehub.url"], usual["hivehub.contract"] = "", hivehub.ContractExtended
+	usual["hivehub.url"], usual["hivehub.contract"] = "", ""
 	if c.HTTP.MaxBodyBytesGiven {
 		delete(usual, "http.max_body_bytes")
 	}

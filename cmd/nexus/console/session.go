@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -35,8 +34,8 @@ type Key struct {
 // NewKey checks the form of a key. Without a name, it has its id for one, which the page replaces by the tenant's name.
 func NewKey(name, text string) (Key, error) {
 	parsed, err := tenancy.ParseKey(text)
-	if key, ok := hivehub.ParseAccessKey(text); ok { // only a cluster can tell whether HiveHub issued it
-		parsed, err = tenancy.ParsedKey{ID: key.ID}, nil
+	if key, ok := tenancy.ParseHubKey(text); ok { // only a cluster can tell whether HiveHub issued it
+		parsed, err = key, nil
 	}
 	if err != nil {
 		return Key{}, err

@@ -77,6 +77,8 @@ func changesData(c command.Command) bool {
 		return len(c.Change.Users)+len(c.Change.Keys)+len(c.Drops) > 0
 	case *command.HubPoll:
 		return len(c.Poll.Users) > 0
+	case *command.HubUpdate:
+		return len(c.Update.Keys) > 0
 	case *command.SetClock:
 		return false
 	}

@@ -73,8 +73,6 @@ func refusals(w *world, t *tenant) []types.Code {
 	switch {
 	case t.Status == model.Active:
 		return []types.Code{""}
-	case t.user != "" && w.hub.published: // the hub no longer validates its keys
-		return []types.Code{types.CodeTenantSuspended, types.CodeInvalidToken}
 	case t.Status == model.Suspended:
 		return []types.Code{types.CodeTenantSuspended}
 	}

@@ -141,6 +141,9 @@ func (w *world) expected(c *cell, f types.Finding) bool {
 	if f.Check == "expiry" {
 		return w.allow(pausedExpiry, w.expiring && strings.HasPrefix(f.Why, "nothing expires in"))
 	}
+	if f.Check == "hub" && f.Result == "warning" {
+		return w.level < newest && strings.HasPrefix(f.Why, "usage reports")
+	}
 	warns := []string{"limits"} // those of the real machine
 	if len(c.hosts) == 2 {
 		warns = append(warns, "quorum")

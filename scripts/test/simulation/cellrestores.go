@@ -177,7 +177,7 @@ func rejoinHome(w *world, b *backup) {
 
 // unchanged returns the keys about which a restore has no news.
 func unchanged(now, then model.Keys) model.Keys {
-	return filter(now, func(k model.Key) bool { return k.FromHub || slices.Contains(then, k) })
+	return filter(now, func(k model.Key) bool { return k.FromHub || k.EndedAtHub || slices.Contains(then, k) })
 }
 
 // rollBack sets a tenant to what it is after a restore of a cell.

@@ -204,13 +204,12 @@ func loseCell(s step) {
 		s.forget(lostCell, t)
 	}
 	for _, t := range users {
+		if s.hub.published { // the user's keys were the lost cell's, and that hub announces no user
+			continue
+		}
 		next := newTenant(t.name)
 		next.user, next.Plan, next.Keys, next.announced = t.user, t.Plan, unchanged(t.Keys, nil), true
-		if s.tenants = append(s.tenants, next); !s.hub.published {
-			next.meter = t.meter
-		} else { // a former cell continues the user's month
-			next.meter.Most = t.meter.Most
-		}
+		next.meter, s.tenants = t.meter, append(s.tenants, next)
 	}
 	s.repair()
 	if len(users) > 0 && s.flag("returns") {

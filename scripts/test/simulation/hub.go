@@ -3,10 +3,15 @@ package simulation
 import (
 	"fmt"
 	"maps"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"strconv"
+	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/hivehub/devhub"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
@@ -15,8 +20,8 @@ import (
 
 const (
 	hubAddress, serviceKey, eventsSecret = "hub.test:80", "service-key-of-the-simulation", "events-secret-of-the-simulation"
-	// hubPoll is hivehub.poll and hivehub.usage_every, and keyLifetime is hivehub.key_lifetime.
-	hubPoll, keyLifetime = 2 * time.Second, time.Minute
+	// hubPoll is hivehub.poll and hivehub.usage_every.
+	hubPoll = 2 * time.Second
 )
 
 // hub is the development hub. nil stands for a service without one.
@@ -27,6 +32,8 @@ type hub struct {
 	published bool
 	// retention is tenant.retention.
 	retention time.Duration
+	// losesReports says that the hub counts usage reports, and that their responses are lost.
+	losesReports atomic.Bool
 }
 
 func startHub(s step, contract string) *hub {
@@ -35,10 +42,22 @@ func startHub(s step, contract string) *hub {
 	var err error
 	h.server, err = devhub.Open(devhub.Options{Dir: s.path("hub"), ServiceKey: tenancy.NewSecret(serviceKey), Contract: contract})
 	s.check(err)
-	s.check(s.site.Serve(hubAddress, h.server))
+	s.check(s.site.Serve(hubAddress, h))
 	s.check(os.WriteFile(s.path("service.key"), []byte(serviceKey), 0o600))
 	s.check(os.WriteFile(s.path("events.secret"), []byte(eventsSecret), 0o600))
 	return h
+}
+
+// ServeHTTP passes a request on to the development hub. Setting its faults ends that of lost responses to reports.
+func (h *hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path == "/dev/faults" {
+		h.losesReports.Store(false)
+	}
+	if r.Method == http.MethodPut && h.losesReports.Load() {
+		h.server.ServeHTTP(httptest.NewRecorder(), r)
+		panic(http.ErrAbortHandler)
+	}
+	h.server.ServeHTTP(w, r)
 }
 
 func (h *hub) close() error {
@@ -55,12 +74,15 @@ func (h *hub) settings() map[string]string {
 	}
 	settings := map[string]string{"hivehub.events_secret_file": h.w.path("events.secret"), "tenant.retention": h.retention.String()}
 	if h.published {
-		settings = map[string]string{"hivehub.validate_keys": "true", "hivehub.key_lifetime": keyLifetime.String(), "hivehub.report_usage": "true", "hivehub.plan": "pro"}
+		settings = map[string]string{"hivehub.plan": "pro"}
 	}
 	maps.Copy(settings, map[string]string{
 		"hivehub.url": "http://" + hubAddress, "hivehub.contract": h.contract, "hivehub.service_key_file": h.w.path("service.key"),
 		"hivehub.poll": hubPoll.String(), "hivehub.usage_every": hubPoll.String(),
 	})
+	if h.published { // it is the default
+		delete(settings, "hivehub.contract")
+	}
 	return settings
 }
 
@@ -107,13 +129,45 @@ func (h *hub) billed(t *tenant) (total model.Usage) {
 	return total
 }
 
+// counted returns what the hub has added up for a user of the published contract.
+func (h *hub) counted(t *tenant) (size hivehub.Size) {
+	for _, row := range decode[struct{ Rows []hivehub.UsageReport }](h.w, h.call(serviceKey, "GET /dev/usage?user_id="+t.user, nil)).Rows {
+		size = hivehub.SizeOf(row.State)
+	}
+	return size
+}
+
+// generatedKey creates a key for a user of the published contract: at the hub, once the feature level allows it.
+func generatedKey(w *world, t *tenant, name string, readOnly bool) model.Key {
+	arguments := []string{"key", "create", "--name", name, "--tenant", t.argument()}
+	if w.level >= command.LevelHubSDK {
+		arguments = append(arguments, "--hub")
+	}
+	if readOnly && w.level >= command.LevelHubSDK {
+		arguments = append(arguments, "--permissions", "read")
+	} else if readOnly {
+		arguments = append(arguments, "--allow", "cypher.read")
+	}
+	key := issuedKey(w, name, w.must(arguments...))
+	key.ReadOnly = readOnly
+	return key
+}
+
 func createUser(s step) {
 	s.need(s.hub != nil && len(s.tenants) < maxTenants)
 	t := newTenant(s.name("u"))
 	registration := credentialsOf(t)
 	registration["full_name"] = t.name
 	in := decode[hubSession](s.world, s.hub.call("", "POST /api/auth/register", registration))
-	t.user, t.Keys, s.tenants = in.User.ID, model.Keys{s.hub.createKey(in, "first")}, append(s.tenants, t)
+	t.user = in.User.ID
+	if s.hub.published { // that hub announces no user
+		s.at().doneIf(refusal.ExitConflict).must("tenant", "create", t.user, "--user-id", t.user)
+		locate(s.world, t, t.user)
+		t.Keys = model.Keys{generatedKey(s.world, t, "first", false)}
+	} else {
+		t.Keys = model.Keys{s.hub.createKey(in, "first")}
+	}
+	s.tenants = append(s.tenants, t)
 	s.hub.change(t, object{"plan": t.Plan.Name})
 	populate(s, t)
 }
@@ -130,10 +184,17 @@ func sendHubEvent(s step) {
 
 var hubFaults = map[string]object{
 	"down": {"status": 503}, "slow": {"latency_ms": 4000}, "erratic": {"error_rate": 0.3, "drop": 0.3, "duplicate": 0.3, "reorder": 0.3},
+	"loses-reports": {},
 }
 
 func disturbHub(s step) {
 	s.need(s.hub != nil)
-	s.hub.call(serviceKey, "POST /dev/faults", hubFaults[choose(s, "kind", "down", "slow", "erratic")])
+	kinds := []string{"down", "slow", "erratic"}
+	if s.hub.published {
+		kinds = append(kinds, "loses-reports")
+	}
+	kind := choose(s, "kind", kinds...)
+	s.hub.call(serviceKey, "POST /dev/faults", hubFaults[kind])
+	s.hub.losesReports.Store(kind == "loses-reports")
 	s.faults["hub"] = true
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 	"github.com/hivellm/nexus/tenancy"
@@ -22,7 +23,7 @@ const (
 // issuedKey reads the output of a command that creates a key.
 func issuedKey(w *world, name string, output []byte) model.Key {
 	made := decode[types.Key](w, output)
-	return model.Key{Name: name, ID: made.KeyID, Text: made.Key}
+	return model.Key{Name: name, ID: made.KeyID, Text: made.Key, HubID: made.HubKeyID}
 }
 
 // lasting returns the keys that have no end within the next minutes.
@@ -34,6 +35,11 @@ func fewKeys(t *tenant) bool { return len(t.Keys) < maxKeys }
 
 func createKey(s step) {
 	t, name := s.working(fewKeys), s.name("k")
+	if t.user != "" && s.hub.published {
+		t.Keys = t.Keys.With(generatedKey(s.world, t, name, s.flag("read_only")))
+		time.Sleep(spreadTime)
+		return
+	}
 	if t.user != "" {
 		t.Keys = t.Keys.With(s.hub.createKey(s.hub.login(t), name))
 		time.Sleep(hubPoll + spreadTime)
@@ -76,7 +82,7 @@ func useTemporaryKey(s step) {
 func deriveKey(s step) {
 	t := s.working(fewKeys)
 	parent := choose(s, "parent", filter(lasting(t.Keys), func(k model.Key) bool {
-		return k.Parent == "" && !k.ReadOnly && strings.HasPrefix(k.Text, "nx_")
+		return k.Parent == "" && !k.ReadOnly
 	})...)
 	s.repair()
 	lifetime, began := choose(s, "lifetime", 10*time.Second, 2*time.Hour), time.Now()
@@ -100,9 +106,15 @@ func endKey(s step) {
 	case key.FromHub:
 		s.repair()
 		s.hub.call(s.hub.login(t).Token, "DELETE /v1/access-keys/"+key.ID, nil)
-		if time.Sleep(2 * hubPoll); s.hub.published {
-			delay += keyLifetime
+		time.Sleep(2 * hubPoll)
+	case key.HubID != "" && s.flag("at_hub"):
+		s.repair()
+		if r := s.site.Call(hubAddress, "", "DELETE /api/internal/access-keys/"+key.HubID, nil, hivehub.HeaderServiceKey, serviceKey); !r.OK() {
+			s.fail("host", "the hub answers a revocation with %s", r)
 		}
+		t.Keys = slices.Clone(t.Keys)
+		t.Keys[slices.Index(t.Keys, key)].EndedAtHub = true
+		delay = hubPoll + time.Second // one poll, and the time for its call and its log entry
 	case key.Parent != "":
 		time.Sleep(time.Second)
 		parent := t.Keys[slices.IndexFunc(t.Keys, func(k model.Key) bool { return k.Name == key.Parent })]

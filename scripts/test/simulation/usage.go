@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 )
@@ -66,7 +68,25 @@ func checkUsage(w *world) {
 			t.meter.Least = total
 			return ""
 		})
+		if t.user != "" && w.hub.published {
+			checkReports(w, t)
+		}
 	}
+}
+
+// checkReports checks that the hub of the published contract has counted at least what a user stores, and nothing twice.
+func checkReports(w *world, t *tenant) {
+	w.eventually("billing", 45*time.Second, func() string {
+		shown, counted := decode[types.Usage](w, w.must("tenant", "usage", t.argument())), w.hub.counted(t)
+		if peak := w.site.Peak(t.user); !peak.Covers(counted) {
+			w.fail("billing", "the hub has counted %s for %s, who never had more than %s", counted, t, peak)
+		}
+		stored := hivehub.Size{Nodes: shown.Nodes.Used, Relationships: shown.Relationships.Used, StorageMB: shown.Storage.Used >> 20}
+		if t.Status == model.Active && w.level >= command.LevelHubSDK && !counted.Covers(stored) {
+			return fmt.Sprintf("the hub has counted %s for %s, who has %s", counted, t, stored)
+		}
+		return ""
+	})
 }
 
 // exhaustQuota leaves a tenant a few writes for the month. Exactly so many must be admitted, at whichever nodes.

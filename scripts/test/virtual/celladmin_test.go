@@ -2,6 +2,7 @@ package virtual
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"regexp"
 	"slices"
@@ -112,13 +113,15 @@ func TestCells_RefuseAClusterThatDoesNotFit(t *testing.T) {
 func TestCells_PlaceAUserOfThePublishedHubAtItsFirstRequest(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		hub := newDevelopmentHub(t)
-		c := startPublished(t, hub, 1, func(s *control.Settings, _ *apitest.Options) { s.Published.Route = "quota" })
+		c := startPublished(t, hub, 1, func(s *control.Settings, _ *apitest.Options) { s.Published.Plan = "pro" })
 		home, east := c.Nodes[0], c.AddCell(t, 1, "east", "plan:pro").Nodes[0]
 		time.Sleep(3 * time.Second)
 		users := hub.newUsers(t, 2)
 		for way, u := range users {
-			hub.upgrade(t, u)
-			who := c.callerOf(u, way)
+			who := c.callerOf(u, byGateway)
+			if c.want(home, who, "RETURN 1", ""); way == byHubKey {
+				who = c.addKey(caller{hubUser: u, way: way}, fmt.Sprintf(`"tenant_id":%q,"hub":true`, c.account(east, u).ID))
+			}
 			c.want(home, who, "CREATE ()", "")
 			time.Sleep(3 * time.Second)
 			if _, body := c.send(east, who, "/cypher", `{"query":"MATCH (n) RETURN count(n)"}`); !strings.Contains(body, "[[1]]") {
@@ -126,7 +129,7 @@ func TestCells_PlaceAUserOfThePublishedHubAtItsFirstRequest(t *testing.T) {
 			}
 		}
 		c.want(home, caller{hubUser: hubUser{id: "00000009-0000-4000-8000-000000000000"}, way: byGateway}, "RETURN 1", refusal.InvalidToken)
-		c.want(home, caller{hubUser: hubUser{key: "hh_live_0123456789abcdef"}, way: byHubKey}, "RETURN 1", refusal.InvalidToken)
+		c.want(home, caller{key: "hh_live_0123456789abcdef", way: byHubKey}, "RETURN 1", refusal.InvalidToken)
 		time.Sleep(2 * time.Minute)
 		if got := hub.reportedNodes(t, users[0]); got != 1 || east.Figure("nexus_hub_reports_total") < 1 {
 			t.Errorf("the hub was told of %d nodes, want 1, by the tenant's cell", got)
@@ -141,9 +144,7 @@ func TestCells_PlaceAUserOfThePublishedHubAtItsFirstRequest(t *testing.T) {
 			t.Errorf("after a move, the hub was told of %d nodes, want 2", hub.reportedNodes(t, users[0]))
 		}
 		c.line.failWith(func(*http.Request) int { return http.StatusTooManyRequests })
-		for way, u := range hub.newUsers(t, 2) {
-			c.want(home, c.callerOf(u, way), "RETURN 1", refusal.NotReady)
-		}
+		c.want(home, c.callerOf(hub.newUsers(t, 1)[0], byGateway), "RETURN 1", refusal.NotReady)
 		if here, there := home.Machine.Registry().TenantCount(), east.Machine.Registry().TenantCount(); here != 1 || there != 1 {
 			t.Errorf("the home has %d tenants and the cell for their plan %d, want one each", here, there)
 		}

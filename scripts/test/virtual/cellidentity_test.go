@@ -67,15 +67,16 @@ func TestCells_AreAddedOnlyByWhoMayReadData(t *testing.T) {
 	})
 }
 
-func TestCells_RememberAKeyThatTheHubRefused(t *testing.T) {
+func TestCells_AskTheHubAboutNoUnknownKey(t *testing.T) {
 	onBothHubs(t, func(t *testing.T, hub publishedHub) {
 		c := startPublished(t, hub, 1, nil)
 		c.AddCell(t, 1, "east")
+		before, _ := c.line.load()
 		for range 100 {
-			c.want(c.Nodes[0], caller{hubUser: hubUser{key: "hh_live_" + strings.Repeat("a", 40)}, way: byHubKey}, "RETURN 1", refusal.InvalidToken)
+			c.want(c.Nodes[0], caller{key: "hh_live_" + strings.Repeat("a", 40), way: byHubKey}, "RETURN 1", refusal.InvalidToken)
 		}
-		if calls := c.line.count("validate"); calls != 2 { // to find its cell, and to admit it
-			t.Errorf("the hub was asked %d times", calls)
+		if calls, _ := c.line.load(); calls > before+1 { // the new cell probes its contact
+			t.Errorf("the hub was asked %d times", calls-before)
 		}
 	})
 }

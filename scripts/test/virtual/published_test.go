@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -58,7 +59,7 @@ func TestPublished_AUsersLife(t *testing.T) {
 				t.Errorf("%s: max_nodes %v in version %d, want 100000 in version 2", wayNames[who.way], account.Limits.MaxNodes, account.LimitVersion)
 			}
 		}
-		time.Sleep(hivehub.DefaultUsageEvery + 5*time.Second)
+		time.Sleep(usageRound)
 		for _, who := range callers {
 			if got := hub.reportedNodes(t, who.hubUser); got != quota+1 {
 				t.Errorf("%s: %d nodes reported, want %d", wayNames[who.way], got, quota+1)
@@ -76,7 +77,7 @@ func TestPublished_AUsersLife(t *testing.T) {
 			if got := old.Machine.Registry().Usage(c.account(old, who.hubUser).ID).Nodes; got != uint64(quota+1) {
 				t.Errorf("%s: %d nodes after the cancellation, want all %d", wayNames[who.way], got, quota+1)
 			}
-			if c.log.has(who.key) {
+			if who.key != "" && c.log.has(who.key) {
 				t.Error("a key is in the log")
 			}
 		}
@@ -86,64 +87,79 @@ func TestPublished_AUsersLife(t *testing.T) {
 	})
 }
 
-// TestPublished_AThousandUsersStayWithinTheRate has 1 000 users arrive, and then send a request every five seconds, while one call
-// in twenty fails and is tried again. Half use keys of the hub, which cost most. Only authentication causes calls, so the quick
-// run leaves out the queries of most requests.
-func TestPublished_AThousandUsersStayWithinTheRate(t *testing.T) {
-	const every = 5 * time.Second
-	count, rate := 1000, hivehub.DefaultCallRate
+// TestPublished_ManyUsersStayWithinTheRate has 10 000 users arrive. Then 1 000 of them send a request every second, and write now and
+// then, while one call in twenty fails. Only authentication and writes cause calls, so most requests have no query. The small size is
+// a fiftieth of the users, and a tenth of the rate.
+func TestPublished_ManyUsersStayWithinTheRate(t *testing.T) {
+	count, active, rate := 10_000, 1_000, hivehub.DefaultCallRate
 	if reduced() {
-		count, rate = count/5, rate/5
+		count, active, rate = count/50, active/10, rate/10
 	}
-	length, nodes := time.Duration(cluster.Size(5, 20))*time.Minute, cluster.Size(1, 3)
-	onBothHubs(t, func(t *testing.T, hub publishedHub) {
-		c := startPublished(t, hub, nodes, func(s *control.Settings, _ *apitest.Options) { s.Published.Rate = rate })
-		var tries, requests, known, failed, waited atomic.Int64
+	const length = 5 * time.Minute
+	bubble.Test(t, func(t *testing.T) {
+		hub := newMockHub()
+		c := startPublished(t, hub, 1, func(s *control.Settings, _ *apitest.Options) { s.Published.Rate = rate })
+		n := c.Nodes[0]
+		var callers []caller
+		for i, u := range hub.newUsers(t, count) {
+			who := c.callerOf(u, i%2)
+			for tries := 0; authenticate(n, who) != ""; tries++ {
+				if tries == 3 {
+					t.Fatalf("user %d is not admitted", i)
+				}
+			}
+			callers = append(callers, who)
+		}
+		var tries, requests, failed, waited atomic.Int64
 		c.line.failWith(func(*http.Request) int {
 			if tries.Add(1)%20 == 0 {
 				return http.StatusBadGateway
 			}
 			return 0
 		})
+		arrivals, _ := c.line.load()
+		commandsBefore, _ := n.Machine.AdminChain()
 		var clients sync.WaitGroup
-		start := time.Now()
-		for i, u := range hub.newUsers(t, count) {
-			who := c.callerOf(u, i%2)
+		for i, who := range callers[:active] {
 			clients.Go(func() {
-				time.Sleep(time.Duration(i) * 200 * time.Second / time.Duration(count))
-				for round, in := 0, false; time.Since(start) < length || !in && time.Since(start) < 2*length; round++ {
-					n, began := c.Nodes[(i+round)%nodes], time.Now()
+				time.Sleep(time.Duration(i) * time.Second / time.Duration(active))
+				for round := range int(length / time.Second) {
+					began := time.Now()
 					code := authenticate(n, who)
-					if in && time.Since(began) > 0 {
+					if time.Since(began) > 0 {
 						waited.Add(1)
 					}
-					if code == "" && (cluster.Full() || i%20 < 2 && round%8 == 0) {
-						code = c.query(n, who, "RETURN 1")
+					if code == "" && round == i%200 {
+						code = c.query(n, who, createNode)
 					}
-					if requests.Add(1); in && code != "" {
+					if requests.Add(1); code != "" {
 						failed.Add(1)
-					} else if !in && code == "" {
-						in = true
-						known.Add(1)
 					}
-					time.Sleep(every)
+					time.Sleep(time.Second)
 				}
 			})
 		}
 		clients.Wait()
-		calls, busiest := c.line.load()
-		commands, _ := c.Nodes[0].Machine.AdminChain()
-		t.Logf("%v: %d requests, %d calls (%.1f %%; %d for limits, %d validations, %d reports), at most %d in a second; %d log entries besides new users and keys",
-			time.Since(start).Round(time.Second), requests.Load(), calls, 100*float64(calls)/float64(requests.Load()), c.line.count("databases"), c.line.count("validate"),
-			c.line.count("update"), busiest, int(commands)-count*3/2)
+		all, _ := c.line.load()
+		calls := all - arrivals
+		commands, _ := n.Machine.AdminChain()
+		time.Sleep(15 * time.Minute)
+		_, busiest := c.line.load()
+		t.Logf("%d users, %d active: %d requests, %d calls (%.1f %% saved), at most %d in a second; %d log entries",
+			count, active, requests.Load(), calls, 100-100*float64(calls)/float64(requests.Load()), busiest, commands-commandsBefore)
 		if busiest > rate || int64(calls)*10 >= requests.Load() {
 			t.Errorf("want at most %d calls in a second, and under 10 %% of the requests", rate)
 		}
-		if known.Load() != int64(count) || failed.Load() != 0 || waited.Load() != 0 {
-			t.Errorf("%d users got in, then %d requests failed and %d waited; want %d, 0 and 0", known.Load(), failed.Load(), waited.Load(), count)
+		if failed.Load() != 0 || waited.Load() != 0 {
+			t.Errorf("%d requests failed and %d waited, want none", failed.Load(), waited.Load())
 		}
-		if most := count*3/2 + int(length/(2*time.Second)); int(commands) > most {
-			t.Errorf("%d administrative commands, want at most %d: polls must share entries", commands, most)
+		if most := uint64(length / (2 * time.Second)); commands-commandsBefore > most {
+			t.Errorf("want at most %d administrative commands: polls must share entries", most)
+		}
+		for i, who := range callers[:active] {
+			if got := hub.reportedNodes(t, who.hubUser); got != 1 {
+				t.Fatalf("%d nodes of user %d were reported, want 1", got, i)
+			}
 		}
 	})
 }
@@ -153,12 +169,11 @@ func authenticate(n *apitest.Node, who caller) refusal.Code {
 		_, err := n.Service.AuthenticateGateway(who.id, who.keyID)
 		return refusal.CodeOf(err)
 	}
-	_, err := n.Service.Authenticate(who.credential())
+	_, err := n.Service.Authenticate(who.key)
 	return refusal.CodeOf(err)
 }
 
-// TestPublished_AnHoursOutage changes nothing for known users, although a month ends and the node restarts in it. Only the hub's
-// keys end, with their lifetime.
+// TestPublished_AnHoursOutage changes nothing for known users, although a month ends and the node restarts in it.
 func TestPublished_AnHoursOutage(t *testing.T) {
 	onBothHubs(t, func(t *testing.T, hub publishedHub) {
 		time.Sleep(time.Until(time.Now().UTC().AddDate(0, 1, 0).Add(-30 * time.Minute)))
@@ -171,29 +186,19 @@ func TestPublished_AnHoursOutage(t *testing.T) {
 		}
 		began, before := time.Now(), c.account(n, users[byGateway])
 		c.line.failWith(func(*http.Request) int { return []int{-1, 500, 503, 404}[int(time.Since(began)/(15*time.Minute))%4] })
-		same, keyWorked := 0, time.Duration(0)
 		for minute := range 60 {
 			time.Sleep(time.Until(began.Add(time.Duration(minute+1)*time.Minute - 5*time.Second)))
 			if minute == 2 || minute == 40 {
 				n.Stop(t)
 				n.Restart(t)
 			}
-			for _, way := range []int{byGateway, byOwnKey} {
-				c.want(n, callers[way], createNode, "")
-				same++
-			}
-			if c.query(n, callers[byHubKey], "RETURN 1") == "" {
-				keyWorked = time.Since(began)
+			for _, who := range callers {
+				c.want(n, who, createNode, "")
 			}
 			if minute == 20 {
-				c.want(n, callers[byHubKey], "RETURN 1", refusal.NotReady)
 				c.want(n, c.callerOf(users[3], byGateway), "RETURN 1", refusal.NotReady)
 				c.wantDoctor(health.Warning, "stale")
 			}
-		}
-		t.Logf("%d of %d writes of known users succeeded; the hub's key worked last after %v", same, 2*60, keyWorked.Round(time.Second))
-		if keyWorked < hivehub.DefaultKeyLifetime-time.Minute || keyWorked > hivehub.DefaultKeyLifetime {
-			t.Errorf("want the key to work for its lifetime of %v", hivehub.DefaultKeyLifetime)
 		}
 		book := n.Machine.Ledger().Book(before.ID)
 		if after := c.account(n, users[byGateway]); after != before || book.Months[len(book.Months)-1].Period.String() != time.Now().UTC().Format("2006-01") {
@@ -202,7 +207,7 @@ func TestPublished_AnHoursOutage(t *testing.T) {
 		c.line.failWith(func(*http.Request) int { return 0 })
 		c.refreshed(n, callers...)
 		c.want(n, callers[byHubKey], createNode, "")
-		time.Sleep(hivehub.DefaultUsageEvery + 5*time.Second)
+		time.Sleep(usageRound)
 		if got := hub.reportedNodes(t, users[byGateway]); got != 61 {
 			t.Errorf("%d nodes reported after the outage, want 61", got)
 		}

@@ -4,79 +4,115 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
-// mockHub serves what HiveHub's SDK and documents show, and shares no code with the product or the development hub. Where
-// they are silent it chooses differently from the development hub: errors are nested, an invalid key is a 200, usage is a
-// 204, and a cancellation is a status.
+// mockHub serves the calls of HiveHub's SDK, and shares no code with the product or the development hub. Where the SDK is silent
+// it chooses differently from the development hub: a report gets 204, and a revoked key is deleted.
 type mockHub struct {
 	http.ServeMux
 
-	mu     sync.Mutex
-	users  map[string]*mockUser // guarded by mu
-	owners map[string]string    // guarded by mu; by key
+	mu    sync.Mutex
+	users map[string]*mockUser      // guarded by mu
+	keys  map[string]map[string]any // guarded by mu; AccessKeyInfo by id
+	made  int                       // guarded by mu; numbers users and keys
+	// count takes a report, under mu. By default it adds the report at once.
+	count func(user *mockUser, report mockSize)
+}
+
+type mockSize struct {
+	Nodes         int `json:"nodes_created"`
+	Relationships int `json:"relationships_created"`
+	Bytes         int `json:"storage_bytes"`
 }
 
 type mockUser struct {
 	maxNodes, maxRelationships int
-	status                     string // "" is left out
+	gone                       bool
 	answer                     string // replaces the whole answer
-	reported                   map[string]any
+	counted                    mockSize
+	reports                    int
+}
+
+func (u *mockUser) add(report mockSize) {
+	u.counted.Nodes += report.Nodes
+	u.counted.Relationships += report.Relationships
+	u.counted.Bytes += report.Bytes
 }
 
 func newMockHub() *mockHub {
-	m := &mockHub{users: map[string]*mockUser{}, owners: map[string]string{}}
-	m.route("GET /health", func(*http.Request) (int, any) {
-		return 200, map[string]any{"status": "healthy", "database": "connected", "services": map[string]any{}}
-	})
-	m.route("GET /api/internal/nexus/user/{id}/databases", m.databases)
-	m.route("POST /v1/access-keys/validate", func(r *http.Request) (int, any) {
-		owner := m.owners[fmt.Sprint(bodyOf(r)["access_key"])]
-		if owner == "" {
-			return 200, map[string]any{"valid": false}
-		}
-		return 200, map[string]any{"user_id": owner, "plan": "Free"}
-	})
-	m.route("POST /api/internal/nexus/usage/update", func(r *http.Request) (int, any) {
-		body := bodyOf(r)
-		user := m.users[fmt.Sprint(body["user_id"])]
-		if user == nil {
+	m := &mockHub{users: map[string]*mockUser{}, keys: map[string]map[string]any{}, count: (*mockUser).add}
+	m.route("GET /api/internal/nexus/users/{id}/database", m.database)
+	m.route("PUT /api/internal/nexus/users/{id}/usage", func(r *http.Request) (int, any) {
+		user, report := m.users[r.PathValue("id")], mockSize{}
+		if user == nil || user.gone || json.NewDecoder(r.Body).Decode(&report) != nil {
 			return mockError(404)
 		}
-		user.reported = body
+		user.reports++
+		m.count(user, report)
 		return 204, nil
+	})
+	m.route("POST /api/internal/access-keys/generate", func(r *http.Request) (int, any) {
+		var order map[string]any
+		_ = json.NewDecoder(r.Body).Decode(&order) // what is missing is missing in the answer too
+		id := m.addKey(order)
+		return 201, map[string]any{
+			"success": true, "access_key": fmt.Sprintf("sk-%064x", m.made), "access_key_id": id, "service": order["service"], "name": order["name"],
+			"permissions": order["permissions"], "created_at": time.Now(), "expires_at": order["expires_at"],
+		}
+	})
+	m.route("GET /api/internal/access-keys", func(*http.Request) (int, any) {
+		list := []any{}
+		for _, key := range m.keys {
+			list = append(list, key)
+		}
+		return 200, map[string]any{"keys": list}
+	})
+	m.route("/api/internal/access-keys/{id}", func(r *http.Request) (int, any) {
+		key := m.keys[r.PathValue("id")]
+		if key == nil {
+			return mockError(404)
+		}
+		if r.Method == http.MethodDelete {
+			delete(m.keys, r.PathValue("id"))
+			return 200, map[string]any{"success": true, "message": "revoked"}
+		}
+		return 200, key
 	})
 	m.route("/", func(*http.Request) (int, any) { return mockError(404) })
 	return m
 }
 
-func (m *mockHub) databases(r *http.Request) (int, any) {
+func (m *mockHub) addKey(key map[string]any) (id string) {
+	m.made++
+	id = fmt.Sprintf("%08x-1111-4000-8000-000000000000", m.made)
+	key["id"], key["active"], key["created_at"] = id, true, time.Now()
+	m.keys[id] = key
+	return id
+}
+
+func (m *mockHub) database(r *http.Request) (int, any) {
 	user := m.users[r.PathValue("id")]
 	switch {
-	case user == nil:
+	case user == nil || user.gone:
 		return mockError(404)
 	case user.answer != "":
 		return 200, json.RawMessage(user.answer)
 	}
-	answer := map[string]any{"user_id": r.PathValue("id"), "quota": map[string]any{
-		"max_nodes": user.maxNodes, "max_relationships": user.maxRelationships, "max_graph_storage_mb": 100,
-		"nodes_used": 0, "relationships_used": 0, "storage_used_mb": 0.5,
+	return 200, map[string]any{"database_name": "graph", "credits": map[string]any{"available": 70, "total": 100, "used": 30}, "quota": map[string]any{
+		"max_nodes": user.maxNodes, "max_relationships": user.maxRelationships, "storage_limit_mb": 100,
+		"current_nodes": user.counted.Nodes, "current_relationships": user.counted.Relationships, "storage_used_mb": user.counted.Bytes >> 20,
 	}}
-	if user.status != "" {
-		answer["status"] = user.status
-	}
-	return 200, answer
 }
 
 func (m *mockHub) route(pattern string, handle func(*http.Request) (int, any)) {
 	m.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		status, body := mockError(401)
-		if r.Header.Get("Authorization") == "Bearer "+serviceKey && r.Header.Get("X-Service-Name") != "" {
+		status, body := mockError(403)
+		if r.Header.Get("X-Service-Key") == serviceKey {
 			status, body = handle(r)
 		}
 		if w.WriteHeader(status); body != nil {
@@ -86,28 +122,33 @@ func (m *mockHub) route(pattern string, handle func(*http.Request) (int, any)) {
 }
 
 func mockError(status int) (int, any) {
-	code := strings.ToUpper(strings.ReplaceAll(http.StatusText(status), " ", "_"))
-	return status, map[string]any{"error": map[string]any{"code": code, "message": http.StatusText(status), "status": status, "trace_id": "t"}}
+	return status, map[string]any{"error": http.StatusText(status)}
 }
 
-func bodyOf(r *http.Request) (body map[string]any) {
-	_ = json.NewDecoder(r.Body).Decode(&body) // what is missing is refused
-	return body
+// locked runs a change of the hub.
+func (m *mockHub) locked(change func()) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	change()
 }
 
 func (m *mockHub) change(u hubUser, change func(*mockUser)) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	change(m.users[u.id])
+	m.locked(func() { change(m.users[u.id]) })
+}
+
+// user returns a copy of what the hub has of a user.
+func (m *mockHub) user(u hubUser) (copied mockUser) {
+	m.change(u, func(user *mockUser) { copied = *user })
+	return copied
 }
 
 func (m *mockHub) newUsers(_ *testing.T, count int) (users []hubUser) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for range count {
-		n := len(m.owners)
-		u := hubUser{id: fmt.Sprintf("%08x-0000-4000-8000-000000000000", n), key: fmt.Sprintf("sk_live_%064x", n), keyID: fmt.Sprintf("%08x-1111-4000-8000-000000000000", n)}
-		m.users[u.id], m.owners[u.key] = &mockUser{maxNodes: 10_000, maxRelationships: 50_000}, u.id
+		keyID := m.addKey(map[string]any{"service": "nexus", "name": "k", "permissions": []string{"read", "write", "delete", "admin"}})
+		u := hubUser{id: fmt.Sprintf("%08x-0000-4000-8000-000000000000", m.made), keyID: keyID}
+		m.users[u.id] = &mockUser{maxNodes: 10_000, maxRelationships: 50_000}
 		users = append(users, u)
 	}
 	return users
@@ -122,26 +163,18 @@ func (m *mockHub) upgrade(_ *testing.T, u hubUser) {
 }
 
 func (m *mockHub) cancel(_ *testing.T, u hubUser) {
-	m.change(u, func(user *mockUser) { user.status = "cancelled" })
+	m.change(u, func(user *mockUser) { user.gone = true })
 }
 
-func (m *mockHub) reportedNodes(_ *testing.T, u hubUser) (nodes int) {
-	m.change(u, func(user *mockUser) {
-		number, _ := user.reported["node_count"].(float64)
-		nodes = int(number)
-	})
-	return nodes
+func (m *mockHub) reportedNodes(_ *testing.T, u hubUser) int { return m.user(u).counted.Nodes }
+
+func (m *mockHub) revoke(_ *testing.T, keyID string) { m.locked(func() { delete(m.keys, keyID) }) }
+
+func (m *mockHub) permit(_ *testing.T, keyID string, permissions ...string) {
+	m.locked(func() { m.keys[keyID]["permissions"] = append([]string{}, permissions...) })
 }
 
-// remove makes a user unknown, and revoke only the user's key.
-func (m *mockHub) remove(u hubUser) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	delete(m.users, u.id)
-}
-
-func (m *mockHub) revoke(u hubUser) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.owners[u.key] = ""
+func (m *mockHub) isActive(_ *testing.T, keyID string) (active bool) {
+	m.locked(func() { active = m.keys[keyID]["active"] == true })
+	return active
 }

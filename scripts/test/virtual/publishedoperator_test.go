@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/hivehub/devhub"
@@ -58,18 +57,6 @@ func TestPublished_TheOperatorSetsWhatTheHubLeavesOpen(t *testing.T) {
 	})
 }
 
-func TestPublished_APlanThatTheHubNamesWins(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		hub := newDevelopmentHub(t)
-		c := startPublished(t, hub, 1, func(s *control.Settings, _ *apitest.Options) { s.Published.Route = "quota" })
-		n, u := c.Nodes[0], hub.newUsers(t, 1)[0]
-		c.want(n, c.callerOf(u, byHubKey), "RETURN 1", "")
-		if r := n.Do("PATCH", "/admin/tenants/"+n.Machine.Hub().Tenant(u.id).String(), c.OperatorKey, `{"plan":"pro"}`); r.Code != http.StatusConflict {
-			t.Errorf("got %d %s", r.Code, r.Body)
-		}
-	})
-}
-
 func wantProblem(t *testing.T, c *apitest.Cluster, part string) {
 	t.Helper()
 	for _, path := range []string{"/cluster/status", "/cluster/doctor"} {
@@ -83,23 +70,21 @@ func TestPublished_ARefusedServiceKeyIsNoFaultOfTheCustomer(t *testing.T) {
 	onBothHubs(t, func(t *testing.T, hub publishedHub) {
 		c := startPublished(t, hub, 3, nil)
 		n, users := c.Follower(t), hub.newUsers(t, 2)
-		known, newcomer := c.callerOf(users[0], byHubKey), c.callerOf(users[1], byHubKey)
+		known, newcomer := c.callerOf(users[0], byHubKey), c.callerOf(users[1], byGateway)
 		c.want(n, known, "RETURN 1", "")
-		c.line.failWith(func(r *http.Request) int {
-			return map[bool]int{false: http.StatusUnauthorized}[r.URL.Path == "/health"]
-		})
+		c.line.failWith(func(*http.Request) int { return http.StatusForbidden })
 		time.Sleep(6 * time.Minute)
 		wantProblem(t, c.Cluster, "the hub refuses the service key")
 		if r := n.Do("GET", "/cluster/status", c.OperatorKey, ""); strings.Contains(r.Body.String(), `"fresh"`) {
 			t.Errorf("the state is fresh: %s", r.Body)
 		}
-		c.want(n, known, "RETURN 1", refusal.NotReady)
+		c.want(n, known, "RETURN 1", "")
 		c.want(n, newcomer, "RETURN 1", refusal.NotReady)
 
 		c.line.failWith(func(*http.Request) int { return 0 })
 		c.want(n, known, "RETURN 1", "")
 		c.want(n, newcomer, "RETURN 1", "")
-		c.want(n, caller{hubUser{key: "hh_a-key-that-nobody-has"}, byHubKey, ""}, "RETURN 1", refusal.InvalidToken)
+		c.want(n, caller{way: byHubKey, key: "hh_a-key-that-nobody-has"}, "RETURN 1", refusal.InvalidToken)
 	})
 }
 
@@ -115,6 +100,34 @@ func TestExtended_SaysThatTheHubLacksItsFeeds(t *testing.T) {
 		const advice = `set hivehub.contract = \"published\"`
 		if wantProblem(t, c, advice); !log.has(advice) {
 			t.Error("the log does not name the setting")
+		}
+	})
+}
+
+// A node whose settings name no contract uses the one that the cluster's state came from.
+func TestContract_AnExistingClusterKeepsItsOwn(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		hub, err := devhub.Open(devhub.Options{Dir: t.TempDir(), ServiceKey: tenancy.NewSecret(serviceKey)})
+		check(t, err)
+		defer hub.Close()
+		extended := &developmentHub{Hub: hub}
+		line := &hubLine{hub: extended, calls: map[string]int{}}
+		settings := &apitest.HubSettings{URL: "https://hub.test", ServiceKey: serviceKey, Transport: line}
+		c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}, Control: settings})
+		time.Sleep(time.Minute)
+
+		settings.NoContract = true
+		for i, n := range c.Nodes {
+			n.Stop(t)
+			n.Restart(t)
+			time.Sleep(10 * time.Second)
+			extended.newUsers(t, 1)
+			if time.Sleep(time.Minute); n.Machine.Registry().TenantCount() != i+1 {
+				t.Errorf("after the restart of %s, the feed did not bring a new user", n.Name)
+			}
+		}
+		if calls := line.count("database") + line.count("access-keys"); calls != 0 {
+			t.Errorf("%d calls of the published contract", calls)
 		}
 	})
 }
@@ -159,10 +172,11 @@ func TestPublished_SavesCalls(t *testing.T) {
 			users := hub.newUsers(t, 20)
 			var all sync.WaitGroup
 			for i, u := range users {
+				who := c.callerOf(u, byHubKey)
 				all.Go(func() {
 					time.Sleep(time.Duration(i) * time.Second)
 					for range lasts / every {
-						if code := c.query(c.Nodes[0], c.callerOf(u, byHubKey), "RETURN 1"); code != "" {
+						if code := c.query(c.Nodes[0], who, "RETURN 1"); code != "" {
 							t.Error(code)
 						}
 						time.Sleep(every)

@@ -15,12 +15,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/hivehub/devhub"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -34,10 +34,12 @@ const (
 	gatewaySecret = "a-secret-of-the-gateway-for-tests"
 	// hubLatency is how long each call to the hub takes.
 	hubLatency = 30 * time.Millisecond
+	// usageRound is the time within which new usage is reported.
+	usageRound = hivehub.DefaultUsageEvery + 2*hivehub.DefaultTimeout + 5*time.Second
 )
 
-// hubUser is a user on the free plan, with a key of the hub.
-type hubUser struct{ id, key, keyID string }
+// hubUser is a user on the free plan, with the hub's id of a key for the gateway.
+type hubUser struct{ id, keyID string }
 
 // publishedHub is a hub with the published contract, and what a test does to its users.
 type publishedHub interface {
@@ -47,6 +49,9 @@ type publishedHub interface {
 	upgrade(t *testing.T, u hubUser)
 	cancel(t *testing.T, u hubUser)
 	reportedNodes(t *testing.T, u hubUser) int
+	revoke(t *testing.T, keyID string)
+	permit(t *testing.T, keyID string, permissions ...string)
+	isActive(t *testing.T, keyID string) bool
 }
 
 // reduced reports whether tests run in their small size.
@@ -83,6 +88,7 @@ func (h *developmentHub) call(t *testing.T, method, path, body string, into any)
 	t.Helper()
 	request, got := httptest.NewRequest(method, path, strings.NewReader(body)), httptest.NewRecorder()
 	request.Header.Set("Authorization", "Bearer "+serviceKey)
+	request.Header.Set(hivehub.HeaderServiceKey, serviceKey)
 	if h.ServeHTTP(got, request); got.Code > 299 {
 		t.Fatalf("%s %s: %d %s", method, path, got.Code, got.Body)
 	}
@@ -98,7 +104,7 @@ func (h *developmentHub) newUsers(t *testing.T, count int) (users []hubUser) {
 	var made struct{ Users []map[string]string }
 	h.call(t, "POST", "/dev/users", `{"plan":"free","emails":[`+strings.Join(emails, ",")+`]}`, &made)
 	for _, u := range made.Users {
-		users = append(users, hubUser{u["user_id"], u["access_key"], u["key_id"]})
+		users = append(users, hubUser{u["user_id"], u["key_id"]})
 	}
 	return users
 }
@@ -124,10 +130,28 @@ func (h *developmentHub) reportedNodes(t *testing.T, u hubUser) (nodes int) {
 	return nodes
 }
 
+func (h *developmentHub) revoke(t *testing.T, keyID string) {
+	h.call(t, "DELETE", "/api/internal/access-keys/"+keyID, "", new(any))
+}
+
+func (h *developmentHub) permit(t *testing.T, keyID string, permissions ...string) {
+	list, _ := json.Marshal(append([]string{}, permissions...))
+	h.call(t, "PATCH", "/dev/keys/"+keyID, fmt.Sprintf(`{"permissions":%s}`, list), new(any))
+}
+
+func (h *developmentHub) isActive(t *testing.T, keyID string) bool {
+	var key struct{ Active bool }
+	h.call(t, "GET", "/api/internal/access-keys/"+keyID, "", &key)
+	return key.Active
+}
+
+// Results of hubLine.fail besides a status.
+const unreachable, responseLost = -1, -2
+
 // hubLine is the network between a cluster and its hub. It counts every call, and may fail them.
 type hubLine struct {
 	hub http.Handler
-	// fail returns the status with which a call fails, -1 for no answer, 0 to let it through.
+	// fail returns the status with which a call fails, unreachable, responseLost, or 0 to let it through.
 	fail atomic.Pointer[func(*http.Request) int]
 
 	mu    sync.Mutex
@@ -146,7 +170,7 @@ func (l *hubLine) RoundTrip(r *http.Request) (*http.Response, error) {
 		status = (*fail)(r)
 	}
 	switch served := r.Clone(r.Context()); {
-	case status < 0:
+	case status == unreachable:
 		return nil, errors.New("connection refused")
 	case status > 0:
 		got.WriteHeader(status)
@@ -155,6 +179,9 @@ func (l *hubLine) RoundTrip(r *http.Request) (*http.Response, error) {
 			served.Body = http.NoBody
 		}
 		l.hub.ServeHTTP(got, served)
+	}
+	if status == responseLost {
+		return nil, errors.New("connection reset")
 	}
 	return got.Result(), nil
 }
@@ -199,7 +226,7 @@ func (l *lockedLog) has(text string) bool {
 	return bytes.Contains(l.text.Bytes(), []byte(text))
 }
 
-// publishedCluster is a cluster with the default settings of the published contract, and all three ways in turned on.
+// publishedCluster is a cluster with the default settings of the published contract, which it does not name, and a gateway.
 type publishedCluster struct {
 	*apitest.Cluster
 	t    *testing.T
@@ -209,14 +236,15 @@ type publishedCluster struct {
 
 func startPublished(t *testing.T, hub http.Handler, nodes int, change func(*control.Settings, *apitest.Options)) *publishedCluster {
 	c := &publishedCluster{t: t, line: &hubLine{hub: hub, calls: map[string]int{}}}
-	settings := control.Settings{Published: &control.Published{Gateway: true, ValidateKeys: true, ReportUsage: true}}
+	settings := control.Settings{}
 	options := apitest.Options{Network: &apitest.Network{}, TimeoutFactor: timeoutFactor, Logger: slog.New(slog.NewTextHandler(&c.log, nil))}
 	if change != nil {
 		change(&settings, &options)
 	}
 	options.Control = &apitest.HubSettings{
-		URL: "https://hub.test", ServiceKey: serviceKey, GatewaySecret: gatewaySecret, Transport: c.line, Published: settings.Published,
-		Adjust: func(s *control.Settings) { s.Windows = settings.Windows },
+		URL: "https://hub.test", ServiceKey: serviceKey, GatewaySecret: gatewaySecret, Transport: c.line, Published: &settings.Published,
+		NoContract: true,
+		Adjust:     func(s *control.Settings) { s.Windows = settings.Windows },
 	}
 	c.Cluster = apitest.StartWith(t, nodes, options)
 	time.Sleep(time.Second) // the leader has heard from the hub
@@ -226,8 +254,8 @@ func startPublished(t *testing.T, hub http.Handler, nodes int, change func(*cont
 // caller is a user with one of the three ways in.
 type caller struct {
 	hubUser
-	way    int
-	ownKey string // of Nexus
+	way int
+	key string // unless it comes through the gateway
 }
 
 const (
@@ -238,29 +266,41 @@ const (
 
 var wayNames = []string{"gateway", "key of the hub", "key of Nexus"}
 
-// callerOf prepares a way in. For a key of Nexus the operator creates the tenant.
+// callerOf prepares a way in. Without the gateway, the operator creates the tenant and the key.
 func (c *publishedCluster) callerOf(u hubUser, way int) caller {
 	c.t.Helper()
-	if way != byOwnKey {
+	if way == byGateway {
 		return caller{hubUser: u, way: way}
 	}
 	n := c.Nodes[len(c.Nodes)-1]
 	operator := c.Operator(c.t, n)
 	account, err := n.Service.Components().Tenants.Create(c.t.Context(), operator, tenants.Spec{Name: "of " + u.id, UserID: u.id})
 	check(c.t, err)
-	key, err := n.Service.Components().Keys.Create(c.t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "k", Functions: tenancy.EveryFunction()})
-	check(c.t, err)
-	for _, n := range c.Nodes {
-		apitest.Authenticate(c.t, n, key.Text)
-	}
-	return caller{u, way, key.Text}
+	return c.addKey(caller{hubUser: u, way: way}, fmt.Sprintf(`"tenant_id":%q,"hub":%t`, account.ID, way == byHubKey))
 }
 
-func (who caller) credential() string {
-	if who.way == byOwnKey {
-		return who.ownKey
+// addKey gives a caller a new key, which is created with these fields.
+func (c *publishedCluster) addKey(who caller, fields string) caller {
+	c.t.Helper()
+	return c.withKey(who, c.admin("POST", "/admin/keys", `{"name":"k",`+fields+`}`, http.StatusCreated))
+}
+
+func (c *publishedCluster) withKey(who caller, response []byte) caller {
+	c.t.Helper()
+	var key types.Key
+	check(c.t, json.Unmarshal(response, &key))
+	who.key, who.keyID = key.Key, key.HubKeyID
+	return who
+}
+
+// admin sends an operator's request to the last node, and returns the body of the response.
+func (c *publishedCluster) admin(method, path, body string, want int) []byte {
+	c.t.Helper()
+	r := c.Nodes[len(c.Nodes)-1].Do(method, path, c.OperatorKey, body)
+	if r.Code != want {
+		c.t.Fatalf("%s %s %s: got %d %s, want %d", method, path, body, r.Code, r.Body, want)
 	}
-	return who.key
+	return r.Body.Bytes()
 }
 
 // send makes a request over HTTP, and returns its code, "" for success.
@@ -272,7 +312,7 @@ func (c *publishedCluster) send(n *apitest.Node, who caller, path, body string) 
 		request.Header.Set("X-Hivehub-User-Id", who.id)
 		request.Header.Set("X-Hivehub-Access-Key-Id", who.keyID)
 	} else {
-		request.Header.Set("Authorization", "Bearer "+who.credential())
+		request.Header.Set("Authorization", "Bearer "+who.key)
 	}
 	n.HTTP.Handler().ServeHTTP(got, request)
 	var problem struct{ Code refusal.Code }

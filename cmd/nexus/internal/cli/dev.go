@@ -89,7 +89,7 @@ func (p *program) devCommand() *cobra.Command {
 	flags.IntVar(&o.basePort, "base-port", devBasePort, "HTTP port of the first node; all other ports, from the one below it, move with it")
 	flags.BoolVar(&o.noSample, "no-sample", false, "do not create the sample graph")
 	flags.BoolVar(&o.noHub, "no-hub", false, "do not start a development HiveHub; tenants are created with /admin")
-	flags.StringVar(&o.contract, "contract", "", `HiveHub's contract: "extended" (default) or "published", which adds a gateway and TLS`)
+	flags.StringVar(&o.contract, "contract", "", `HiveHub's contract: "extended", or "published" with a gateway and TLS (default: the published contract without them)`)
 	flags.BoolVar(&o.standalone, "standalone", false, "run a single standalone node")
 	return command
 }
@@ -105,8 +105,8 @@ func (o *devOptions) check(basePortGiven bool) error {
 		return usage("--contract needs a HiveHub and cannot be combined with --no-hub or --standalone")
 	case o.cells < 1 || o.cells > maxDevCells:
 		return usage("--cells must be from 1 to %d", maxDevCells)
-	case o.cells > 1 && (o.standalone || o.contract == hivehub.ContractPublished):
-		return usage("--cells cannot be combined with --standalone or --contract published")
+	case o.cells > 1 && o.standalone:
+		return usage("--cells cannot be combined with --standalone")
 	case o.nodes < 1 || o.nodes > maxDevNodes:
 		return usage("--nodes must be from 1 to %d", maxDevNodes)
 	case o.basePort < 2 || last > 65535:
@@ -214,7 +214,7 @@ func (d *development) makeCluster() error {
 	base := cmp.Or(d.options.basePort, devBasePort)
 	hub := fmt.Sprintf("127.0.0.1:%d", base-1)
 	if !d.options.noHub {
-		if err := makeDevHub(d.dir, hub); err != nil {
+		if err := makeDevHub(d.dir, hub, d.options.contract); err != nil {
 			return err
 		}
 	}
@@ -228,13 +228,15 @@ func (d *development) makeCluster() error {
 			return err
 		}
 		if d.options.contract == hivehub.ContractPublished {
-			return publishDevHub(dir, nodes, "http://"+hub)
+			if err := serveTLS(d.dir, dir, nodes); err != nil {
+				return err
+			}
 		}
 		if position > 0 {
 			root, settings = "../..", "[cell]\nawait_join = true\n"
 		}
 		if !d.options.noHub {
-			settings += devHubSettings(root, "http://"+hub)
+			settings += devHubSettings(root, "http://"+hub, d.options.contract)
 		}
 		if err := addSettings(dir, nodes, settings); err != nil {
 			return err

@@ -97,5 +97,8 @@ func (d *development) cellCommands() string {
 		return ""
 	}
 	flags := fmt.Sprintf("--addr %s --key-file %s", d.nodes[0].HTTP, filepath.Join(d.dir, provision.FileOperatorKey))
+	if d.hub.hasGateway() {
+		flags = fmt.Sprintf("--addr %s --ca-file %s --key-file %s", d.url(d.nodes[0]), d.hub.caFile, filepath.Join(d.dir, provision.FileOperatorKey))
+	}
 	return fmt.Sprintf("  %s cell ls %s\n  %[1]s tenant move %[3]s %[2]s\n", commandName(), flags, devTenants[0])
 }

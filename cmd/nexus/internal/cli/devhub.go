@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/launch"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/hivehub/devhub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -36,18 +37,27 @@ const (
 type devHub struct {
 	dir, address string
 	serviceKey   tenancy.Secret
-	caFile       string // of the nodes' TLS; "" unless the contract is the published one
+	contract     string
+	caFile       string // of the nodes' TLS; "" unless the hub has a gateway
 	process      *launch.Process
 	tenants      map[string]devTenantState // new sample tenants by name, without the ids that the cluster assigns
 }
 
-// makeDevHub creates the hub's folder with its keys and address.
-func makeDevHub(dir, address string) error {
+// makeDevHub creates the hub's folder with its keys and address. contract is the value of --contract.
+func makeDevHub(dir, address, contract string) error {
 	folder := filepath.Join(dir, devHubFolder)
 	if _, _, err := serviceKey(folder, ""); err != nil {
 		return err
 	}
-	for _, file := range []struct{ name, content string }{{devHubEvents, randomSecret("hse_")}, {devHubAddress, address}} {
+	type file struct{ name, content string }
+	var files []file
+	switch contract {
+	case hivehub.ContractExtended:
+		files = append(files, file{devHubEvents, randomSecret("hse_")})
+	case hivehub.ContractPublished:
+		files = append(files, file{devHubGateway, randomSecret("hsg_")})
+	}
+	for _, file := range append(files, file{devHubAddress, address}) {
 		if err := os.WriteFile(filepath.Join(folder, file.name), []byte(file.content+"\n"), 0o600); err != nil {
 			return fmt.Errorf("create HiveHub's directory: %w", err)
 		}
@@ -55,16 +65,19 @@ func makeDevHub(dir, address string) error {
 	return nil
 }
 
-// devHubSettings returns the hub's part of a node's configuration. root is the path from the node's folder to that of --data.
-func devHubSettings(root, url string) string {
-	return fmt.Sprintf(`[hivehub]
-url = %q
-contract = "extended"
-service_key_file = %q
-events_secret_file = %q
-poll = "2s"
-usage_every = "5s"
-`, url, path.Join(root, devHubFolder, serviceKeyName), path.Join(root, devHubFolder, devHubEvents))
+// devHubSettings returns the hub's part of a node's configuration. root is the path from the node's folder to that of --data, and
+// contract the value of --contract.
+func devHubSettings(root, url, contract string) string {
+	file := func(name string) string { return path.Join(root, devHubFolder, name) }
+	settings := fmt.Sprintf("[hivehub]\nurl = %q\nservice_key_file = %q\npoll = \"2s\"\nusage_every = \"5s\"\n", url, file(serviceKeyName))
+	if contract == hivehub.ContractExtended {
+		return settings + fmt.Sprintf("contract = \"extended\"\nevents_secret_file = %q\n", file(devHubEvents))
+	}
+	settings += fmt.Sprintf("contract = \"published\"\nplan = %q\ntimeout = \"3s\"\n", devPlan)
+	if contract == hivehub.ContractPublished {
+		settings += fmt.Sprintf("gateway_secret_file = %q\n", file(devHubGateway))
+	}
+	return settings
 }
 
 // findHub reads the hub's folder, if the cluster was created with a hub.
@@ -93,19 +106,19 @@ func (h *devHub) url() string { return "http://" + h.address }
 
 // arguments returns the arguments of "nexus hub".
 func (h *devHub) arguments(nodes []string) []string {
-	if h.published() {
-		return []string{
-			"hub", "--data", h.dir, "--listen", h.address, "--contract", "published", "--gateway", "https://" + strings.Join(nodes, ",https://"),
-			"--gateway-secret-file", filepath.Join(h.dir, devHubGateway), "--ca-file", h.caFile,
-		}
+	arguments := []string{"hub", "--data", h.dir, "--listen", h.address, "--contract", h.contract}
+	if h.hasGateway() {
+		return append(arguments, "--gateway", "https://"+strings.Join(nodes, ",https://"),
+			"--gateway-secret-file", filepath.Join(h.dir, devHubGateway), "--ca-file", h.caFile)
+	}
+	if h.contract == hivehub.ContractPublished {
+		return arguments
 	}
 	push := make([]string, 0, len(nodes))
 	for _, n := range nodes {
 		push = append(push, "http://"+n)
 	}
-	return []string{
-		"hub", "--data", h.dir, "--listen", h.address, "--events-secret-file", filepath.Join(h.dir, devHubEvents), "--push", strings.Join(push, ","),
-	}
+	return append(arguments, "--events-secret-file", filepath.Join(h.dir, devHubEvents), "--push", strings.Join(push, ","))
 }
 
 // command returns the command line that restarts the hub.
@@ -133,7 +146,7 @@ func (h *devHub) state() *devHubState {
 		return nil
 	}
 	state := &devHubState{URL: h.url(), Pid: h.process.Pid(), ServiceKey: h.serviceKey.Reveal(), CAFile: h.caFile}
-	if h.published() {
+	if h.hasGateway() {
 		state.Gateway = h.url() + devhub.GatewayPath
 	}
 	return state
@@ -189,7 +202,7 @@ func (h *devHub) client(key tenancy.Secret) (*client.Client, error) {
 	return client.New(client.Options{Addresses: []string{h.url()}, Key: key})
 }
 
-// register creates a user with the sample plan and a key. The password is derived from the service key, so that a run
+// register creates a user with the sample plan, and in the extended contract a key. The password is derived from the service key, so that a run
 // can continue after an earlier one that ended before writing dev.json.
 func (h *devHub) register(ctx context.Context, name string) (devTenantState, error) {
 	registration := map[string]string{"email": name + "@example.org", "password": h.serviceKey.Reveal(), "full_name": name}
@@ -215,6 +228,9 @@ func (h *devHub) register(ctx context.Context, name string) (devTenantState, err
 	}
 	if _, err := account.Do(ctx, http.MethodPost, "/api/subscriptions/upgrade", map[string]string{"plan": devPlan}); err != nil {
 		return devTenantState{}, err
+	}
+	if h.contract == hivehub.ContractPublished {
+		return devTenantState{Name: name, UserID: &user.User.ID}, nil
 	}
 	var key struct {
 		Text string `json:"access_key"`

@@ -30,7 +30,7 @@ type devHubState struct {
 	URL        string `json:"url"`
 	Pid        int    `json:"pid"`
 	ServiceKey string `json:"service_key"`
-	// Gateway and CAFile are set in the published contract, in which the nodes serve TLS.
+	// Gateway and CAFile are set with --contract published, with which the nodes serve TLS.
 	Gateway string `json:"gateway,omitempty"`
 	CAFile  string `json:"ca_file,omitempty"`
 }
@@ -102,6 +102,9 @@ func writeDevState(dir string, state devState) error {
 
 // readDevNode reads the node of a folder.
 func readDevNode(dir string) (*devNode, error) {
+	if err := dropRemovedSettings(dir); err != nil {
+		return nil, err
+	}
 	settings, err := config.Load(filepath.Join(dir, provision.FileConfig), func(string) (string, bool) { return "", false }, nil)
 	if err != nil {
 		return nil, err

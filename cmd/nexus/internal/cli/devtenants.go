@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -31,7 +32,11 @@ func (d *development) populate(ctx context.Context) error {
 	}
 	for i, name := range devTenants {
 		if k := slices.IndexFunc(earlier.Tenants, func(t devTenantState) bool { return t.Name == name }); k >= 0 {
-			d.state.Tenants = append(d.state.Tenants, earlier.Tenants[k])
+			kept, err := d.replaceUnknownKey(ctx, admin, earlier.Tenants[k])
+			if err != nil {
+				return err
+			}
+			d.state.Tenants = append(d.state.Tenants, kept)
 			continue
 		}
 		made, err := d.makeTenant(ctx, admin, name)
@@ -49,20 +54,45 @@ func (d *development) populate(ctx context.Context) error {
 	return writeDevState(d.dir, d.state)
 }
 
-// makeTenant creates a tenant, through the hub if there is one, and waits until every node knows its key.
+// makeTenant creates a tenant, for a user of the hub if there is one, and waits until every node knows its key. The tenant exists
+// if an earlier run ended before writing dev.json.
 func (d *development) makeTenant(ctx context.Context, admin *client.Client, name string) (devTenantState, error) {
+	made, request := devTenantState{Name: name}, types.TenantRequest{Name: name}
 	if d.hub != nil {
-		made := d.hub.tenants[name]
+		made = d.hub.tenants[name]
+		request.UserID = *made.UserID
+	}
+	if d.hub != nil && d.hub.contract == hivehub.ContractExtended { // its feeds bring the tenant and the key
 		if err := d.awaitKey(ctx, made); err != nil {
 			return made, err
 		}
 		return nameDevTenant(ctx, admin, made)
 	}
-	made, err := makeDevTenant(ctx, admin, name)
-	if err != nil {
-		return made, err
+	tenant, err := admin.API().Admin().CreateTenant(ctx, request)
+	if apiclient.ErrorCode(err) == types.CodeAlreadyExists {
+		tenant, err = admin.API().Admin().TenantByName(ctx, name)
 	}
-	return made, d.awaitKey(ctx, made)
+	if err != nil {
+		return made, fmt.Errorf("create tenant %s: %w", name, err)
+	}
+	made.ID = tenant.ID
+	return d.addKey(ctx, admin, made)
+}
+
+// addKey creates a key for a tenant, and waits until every node knows it.
+func (d *development) addKey(ctx context.Context, admin *client.Client, tenant devTenantState) (devTenantState, error) {
+	ofHub, err := d.storesHubKeys(ctx, admin)
+	if err == nil && ofHub {
+		tenant.Key, err = d.createHubKey(ctx, admin, tenant)
+	} else if err == nil {
+		var key types.Key
+		key, err = admin.API().Admin().CreateKey(ctx, types.KeyRequest{TenantID: tenant.ID, Name: "dev"})
+		tenant.Key = key.Key
+	}
+	if err != nil {
+		return tenant, fmt.Errorf("create a key for tenant %s: %w", tenant.Name, err)
+	}
+	return tenant, d.awaitKey(ctx, tenant)
 }
 
 func (d *development) addresses() []string {
@@ -71,27 +101,6 @@ func (d *development) addresses() []string {
 		list = append(list, n.HTTP)
 	}
 	return list
-}
-
-// makeDevTenant creates a tenant and a key for it. The tenant exists if an earlier run ended before writing dev.json.
-func makeDevTenant(ctx context.Context, admin *client.Client, name string) (devTenantState, error) {
-	id, err := devTenantID(ctx, admin, name)
-	if err != nil {
-		return devTenantState{}, fmt.Errorf("create tenant %s: %w", name, err)
-	}
-	key, err := admin.API().Admin().CreateKey(ctx, types.KeyRequest{TenantID: id, Name: "dev"})
-	if err != nil {
-		return devTenantState{}, fmt.Errorf("create a key for tenant %s: %w", name, err)
-	}
-	return devTenantState{ID: id, Name: name, Key: key.Key}, nil
-}
-
-func devTenantID(ctx context.Context, admin *client.Client, name string) (string, error) {
-	tenant, err := admin.API().Admin().CreateTenant(ctx, types.TenantRequest{Name: name})
-	if apiclient.ErrorCode(err) == types.CodeAlreadyExists {
-		tenant, err = admin.API().Admin().TenantByName(ctx, name)
-	}
-	return tenant.ID, err
 }
 
 // keyTimeout is how long to wait until every node knows a new key.
@@ -190,8 +199,8 @@ func (d *development) describe(ctx context.Context) error {
 
 // commands returns three commands to try: one for each of the first two nodes, and one for the operator.
 func (d *development) commands() string {
-	if d.hub.published() {
-		return d.publishedCommands()
+	if d.hub.hasGateway() {
+		return d.gatewayCommands()
 	}
 	first, last := d.nodes[0], d.nodes[min(1, len(d.nodes)-1)]
 	key := d.state.Tenants[0].Key

@@ -65,7 +65,7 @@ func (p *program) hubCommand() *cobra.Command {
 	flags.StringVar(&o.keyFile, "service-key-file", "", "file with the key that nodes must send (default: "+serviceKeyName+" in the directory; created if missing)")
 	flags.StringSliceVar(&o.push, "push", nil, "nodes to send events to, such as http://127.0.0.1:15474")
 	flags.StringVar(&o.secretFile, "events-secret-file", "", "file with the secret that signs events")
-	flags.StringVar(&o.contract, "contract", hivehub.ContractExtended, `calls to serve: "extended" or "published"`)
+	flags.StringVar(&o.contract, "contract", "", `calls to serve: "published" or "extended" (default: those that the directory served last, and "published" in a new one)`)
 	flags.StringSliceVar(&o.gateway, "gateway", nil, "published contract: nodes to pass requests under "+devhub.GatewayPath+" on to, such as https://127.0.0.1:15474; see also --ca-file")
 	flags.StringVar(&o.gatewaySecretFile, "gateway-secret-file", "", "file with the secret that authenticates the gateway to the nodes")
 	flags.BoolVar(&o.stopWithInput, "stop-with-input", false, "stop when standard input ends")
@@ -81,6 +81,11 @@ func (p *program) hub(ctx context.Context, o hubOptions) (err error) {
 	}
 	if (len(o.push) > 0) != (o.secretFile != "") {
 		return usage("--push and --events-secret-file must be used together, because events are signed")
+	}
+	if o.contract == "" {
+		if o.contract, err = o.defaultContract(); err != nil {
+			return err
+		}
 	}
 	if err := o.checkContract(); err != nil {
 		return err
@@ -110,6 +115,15 @@ func (p *program) hub(ctx context.Context, o hubOptions) (err error) {
 		return errors.Join(err, listener.Close())
 	}
 	return hub.Serve(ctx, listener)
+}
+
+// defaultContract returns the contract without --contract. Only the extended one has events.
+func (o hubOptions) defaultContract() (string, error) {
+	if len(o.push) > 0 {
+		return hivehub.ContractExtended, nil
+	}
+	contract, err := devhub.StoredContract(o.dir)
+	return cmp.Or(contract, hivehub.ContractPublished), err
 }
 
 func (o hubOptions) checkContract() error {

@@ -24,7 +24,7 @@ import (
 const environmentServiceKey = "HIVEHUB_CLOUD_SERVICE_API_KEY"
 
 // hubCheckOptions are the argument and flags of "nexus hub check".
-type hubCheckOptions struct{ url, userID, serviceKeyFile, accessKeyFile string }
+type hubCheckOptions struct{ url, userID, serviceKeyFile string }
 
 func (p *program) hubCheckCommand() *cobra.Command {
 	var o hubCheckOptions
@@ -40,7 +40,6 @@ func (p *program) hubCheckCommand() *cobra.Command {
 	flags := command.Flags()
 	flags.StringVar(&o.userID, "user-id", "", "id of a user whom the hub knows")
 	flags.StringVar(&o.serviceKeyFile, "service-key-file", "", "file with the key for HiveHub's API (default: $"+environmentServiceKey+")")
-	flags.StringVar(&o.accessKeyFile, "access-key-file", "", "file with a key of that user, to try its validation")
 	return command
 }
 
@@ -76,17 +75,6 @@ func (o hubCheckOptions) read() (serviceKey tenancy.Secret, options hubcheck.Opt
 		serviceKey, err = provision.ReadKey(o.serviceKeyFile)
 	} else if serviceKey.IsZero() {
 		err = errors.New("--service-key-file or $" + environmentServiceKey + " is required")
-	}
-	if err != nil || o.accessKeyFile == "" {
-		return serviceKey, options, err
-	}
-	text, err := provision.ReadKey(o.accessKeyFile)
-	if err != nil {
-		return serviceKey, options, err
-	}
-	var ok bool
-	if options.Key, ok = hivehub.ParseAccessKey(text.Reveal()); !ok {
-		err = errors.New("--access-key-file has a key of Nexus or no key at all, and a node would not send it to the hub")
 	}
 	return serviceKey, options, err
 }

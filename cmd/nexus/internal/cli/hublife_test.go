@@ -9,15 +9,16 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// hubDelay bounds how long a change at HiveHub takes to reach every node. An idle machine needs less than a second, but
+// hubDelay bounds how long a change at HiveHub takes to reach every node. The cluster polls every two seconds, and
 // test machines are busy.
-const hubDelay = 4 * time.Second
+const hubDelay = 6 * time.Second
 
-// hubLife DEVJSON: takes a user of the development hub from registration to the revocation of a key. Every node must
+// hubLife DEVJSON: takes a user of the development hub from registration to the end of a key. Every node must
 // apply each change.
 func hubLife(ts *testscript.TestScript, _ bool, arguments []string) {
 	state := readDev(ts, arguments[0])
@@ -35,29 +36,28 @@ func hubLife(ts *testscript.TestScript, _ bool, arguments []string) {
 		Token string `json:"access_token"`
 	}
 	ts.Check(as("").Into(ctx, http.MethodPost, "/api/auth/register", map[string]string{"email": "eve@example.org", "password": "correct horse", "full_name": "Eve"}, &user))
-	own, operator := as(user.Token), as(state.Hub.ServiceKey)
-	_, err := own.Do(ctx, http.MethodPost, "/api/subscriptions/upgrade", map[string]string{"plan": "pro"})
+	operator := as(state.Hub.ServiceKey)
+	cluster, err := client.New(client.Options{Addresses: []string{state.Nodes[0].HTTP}, Key: tenancy.NewSecret(state.OperatorKey)})
 	ts.Check(err)
-	var key struct {
-		ID   string `json:"key_id"`
-		Text string `json:"access_key"`
-	}
-	body := map[string]any{"name": "k", "environment": "live", "allowed_functions": []string{"cypher.read", "stats.read"}}
-	ts.Check(own.Into(ctx, http.MethodPost, "/v1/access-keys", body, &key))
-	awaitEverywhere(ctx, ts, state, key.Text, "RETURN 1 AS x", "")
-	awaitEverywhere(ctx, ts, state, key.Text, "CREATE (n)", refusal.FunctionNotAllowed)
+	admin := cluster.API().Admin()
+	tenant, err := admin.CreateTenant(ctx, types.TenantRequest{Name: "eve", UserID: user.User.ID})
+	ts.Check(err)
+	key, err := admin.CreateKey(ctx, types.KeyRequest{Name: "k", TenantID: tenant.ID, Hub: true, HubPermissions: []string{"read"}})
+	ts.Check(err)
+	awaitEverywhere(ctx, ts, state, key.Key, "RETURN 1 AS x", "")
+	awaitEverywhere(ctx, ts, state, key.Key, "CREATE (n)", refusal.FunctionNotAllowed)
 
 	change := func(status string) {
 		_, err := operator.Do(ctx, http.MethodPatch, "/dev/users/"+user.User.ID, map[string]string{"status": status})
 		ts.Check(err)
 	}
 	change("suspended")
-	awaitEverywhere(ctx, ts, state, key.Text, "RETURN 1 AS x", refusal.TenantSuspended)
+	awaitEverywhere(ctx, ts, state, key.Key, "RETURN 1 AS x", refusal.TenantSuspended)
 	change("active")
-	awaitEverywhere(ctx, ts, state, key.Text, "RETURN 1 AS x", "")
-	_, err = own.Do(ctx, http.MethodDelete, "/v1/access-keys/"+key.ID, nil)
+	awaitEverywhere(ctx, ts, state, key.Key, "RETURN 1 AS x", "")
+	_, err = operator.Do(ctx, http.MethodPatch, "/dev/keys/"+key.HubKeyID, map[string]time.Time{"expires_at": time.Now()})
 	ts.Check(err)
-	awaitEverywhere(ctx, ts, state, key.Text, "RETURN 1 AS x", refusal.InvalidToken)
+	awaitEverywhere(ctx, ts, state, key.Key, "RETURN 1 AS x", refusal.InvalidToken)
 }
 
 // awaitEverywhere waits until every node responds to a query with the given error code, "" for success.

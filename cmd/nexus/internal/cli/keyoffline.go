@@ -16,8 +16,8 @@ import (
 
 // newSecretFor makes a record that of a new key, and returns the key's text.
 func newSecretFor(record *tenancy.KeyRecord) (string, error) {
-	key, part, err := tenancy.GenerateKey(record.Kind, rand.Reader)
-	record.ID, record.SecretSHA256, record.CreatedAtMs, record.AuthVersion = part.ID, part.SecretHash, time.Now().UnixMilli(), 1
+	key, err := record.Generate(rand.Reader)
+	record.CreatedAtMs, record.AuthVersion = time.Now().UnixMilli(), 1
 	return key.Reveal(), err
 }
 

@@ -17,7 +17,7 @@ import (
 )
 
 // keyColumns are the columns of a key in tables.
-var keyColumns = []string{"key_id", "name", "role", "tenant_id", "allowed_functions", "created_at", "expires_at", "revoked_at", "databases", "scope", "parent_key_id"}
+var keyColumns = []string{"key_id", "name", "role", "tenant_id", "allowed_functions", "created_at", "expires_at", "revoked_at", "databases", "scope", "parent_key_id", "hub_key_id"}
 
 func (p *program) keyCommand() *cobra.Command {
 	command := &cobra.Command{Use: "key", Short: "Create, list, rotate and revoke API keys (operator key), or derive narrower ones", Args: cobra.NoArgs, RunE: needsSubcommand}
@@ -83,17 +83,22 @@ var newKeyColumns = []string{"key_id", "name", "role", "tenant_id", "key"}
 
 func (p *program) keyCreateCommand() *cobra.Command {
 	var name, tenant, expires, dir string
-	var operator, offline bool
+	var operator, offline, hub bool
+	var permissions []string
 	var rights keyRights
 	command := &cobra.Command{
 		Use: "create --name NAME (--tenant TENANT | --operator)", Short: "Create a key; its secret is shown only once", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			body := types.KeyRequest{Name: name, ExpiresAt: expires}
+			body := types.KeyRequest{Name: name, ExpiresAt: expires, Hub: hub}
 			switch {
 			case name == "":
 				return usage("--name is required")
-			case offline != (dir != ""), offline && (tenant != "" || expires != "" || rights.given()):
+			case offline != (dir != ""), offline && (tenant != "" || expires != "" || hub || rights.given()):
 				return usage("--offline goes with --data and creates an operator key with all permissions")
+			case c.Flags().Changed("permissions") && !hub:
+				return usage("--permissions goes with --hub; a key of Nexus has --allow")
+			case hub && (operator || c.Flags().Changed("allow")):
+				return usage("--hub goes with --tenant, and has --permissions in place of --allow")
 			case offline:
 				return p.createOfflineKey(c.Context(), dir, name)
 			case operator == (tenant != ""):
@@ -107,6 +112,9 @@ func (p *program) keyCreateCommand() *cobra.Command {
 				}
 			}
 			body.AllowedFunctions, body.Databases, body.Scope = rights.fields()
+			if c.Flags().Changed("permissions") {
+				body.HubPermissions = append([]string{}, permissions...)
+			}
 			return p.printObject(c.Context(), http.MethodPost, "/admin/keys", body, newKeyColumns)
 		},
 	}
@@ -114,6 +122,8 @@ func (p *program) keyCreateCommand() *cobra.Command {
 	flags.StringVar(&name, "name", "", "name that describes the key")
 	flags.StringVar(&tenant, "tenant", "", "the key's `TENANT`, by name or id")
 	flags.BoolVar(&operator, "operator", false, "create an operator key")
+	flags.BoolVar(&hub, "hub", false, "have HiveHub generate the key; the hub then decides whether it works and what it may do")
+	flags.StringSliceVar(&permissions, "permissions", nil, "with --hub: any of read, write, delete and admin (default: all four)")
 	flags.BoolVar(&offline, "offline", false, "without a key, on the machine of a node: replace a lost operator key")
 	flags.StringVar(&dir, "data", "", "with --offline: the node's data directory")
 	rights.register(flags, "all of its role")

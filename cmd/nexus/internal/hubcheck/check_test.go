@@ -21,8 +21,8 @@ func TestRun_TellsTheContractsApart(t *testing.T) {
 		settings string
 		quota    string
 	}{
-		hivehub.ContractExtended:  {[]string{Served, Served, Served, Served, Served, NotCalled, NotCalled}, `contract = "extended"`, "plan pro, active; other limits from the plan"},
-		hivehub.ContractPublished: {[]string{Served, Served, Served, NotFound, NotFound, Served, NotCalled}, `contract = "published"; limits_route = "quota"; validate_keys = true`, "plan pro, active, max_nodes 100000"},
+		hivehub.ContractExtended:  {[]string{NotFound, NotFound, NotCalled, NotCalled, NotCalled, NotCalled, Served, Served}, `contract = "extended"`, "404"},
+		hivehub.ContractPublished: {[]string{Served, Served, Served, NotCalled, NotCalled, NotCalled}, `contract = "published"`, "max_nodes 100000"},
 	} {
 		hub, err := devhub.Open(devhub.Options{Dir: t.TempDir(), ServiceKey: tenancy.NewSecret(serviceKey), Contract: contract})
 		if err != nil {
@@ -43,13 +43,12 @@ func TestRun_TellsTheContractsApart(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer client.Close()
-		key, _ := hivehub.ParseAccessKey(made.Users[0]["access_key"])
-		report := Run(t.Context(), client, Options{URL: server.URL, UserID: made.Users[0]["user_id"], Key: key})
+		report := Run(t.Context(), client, Options{URL: server.URL, UserID: made.Users[0]["user_id"]})
 		var results []string
 		for _, c := range report.Calls {
 			results = append(results, c.Result)
 		}
-		if !slices.Equal(results, want.results) || strings.Join(report.Settings[1:], "; ") != want.settings || !strings.Contains(report.Calls[2].Understood, want.quota) {
+		if !slices.Equal(results, want.results) || strings.Join(report.Settings[1:], "; ") != want.settings || !strings.Contains(report.Calls[0].Understood, want.quota) {
 			t.Errorf("%s: got %+v", contract, report)
 		}
 		if report := Run(t.Context(), client, Options{UserID: "nobody"}); contract == hivehub.ContractPublished && len(report.Settings) > 0 {

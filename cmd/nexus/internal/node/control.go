@@ -62,19 +62,16 @@ func controlSettings(hub config.HiveHub, secrets hubSecrets, transport http.Roun
 	if hub.URL == "" {
 		return nil, nil
 	}
-	if hub.Contract == "" {
-		logger.Warn(`hivehub.contract is "extended" by default, which only the development hub serves: set it to "published" for a real HiveHub, or to "extended" to keep it`)
-	}
 	settings = &control.Settings{
 		Poll: hub.Poll, UsageEvery: hub.UsageEvery, Windows: hivehub.Windows{Fresh: hub.Fresh, Stale: hub.Stale},
-		Expired: hub.Expired, Retention: hub.Retention, Published: hub.PublishedSettings(),
+		Expired: hub.Expired, Retention: hub.Retention, Contract: hub.EffectiveContract(), Published: hub.PublishedSettings(),
 	}
 	if !secrets.events.IsZero() {
 		if settings.Verifier, err = hivehub.NewVerifier(secrets.events); err != nil {
 			return nil, err
 		}
 	}
-	if settings.Client, err = hivehub.New(hivehub.Config{URL: hub.URL, ServiceKey: secrets.serviceKey, Transport: transport, Logger: logger}); err != nil {
+	if settings.Client, err = hivehub.New(hivehub.Config{URL: hub.URL, ServiceKey: secrets.serviceKey, Timeout: hub.Timeout, Transport: transport, Logger: logger}); err != nil {
 		return nil, fmt.Errorf("hivehub.url: %w", err)
 	}
 	return settings, nil

@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/hivehub"
 )
 
 // sharedSettings returns the settings that this node compares with the others, and passes on to invitations.
@@ -32,7 +33,7 @@ func sharedSettings(c *config.Config, hub hubSecrets, clusterSecret []byte) (s m
 		s.Values["hivehub.service_key_file"] = provision.Fingerprint(clusterSecret, shared.ServiceKey)
 		s.Values["hivehub.events_secret_file"] = provision.Fingerprint(clusterSecret, shared.EventsSecret)
 	}
-	if c.HiveHub.PublishedSettings() != nil {
+	if c.HiveHub.URL != "" && c.HiveHub.EffectiveContract() != hivehub.ContractExtended {
 		s.Values["hivehub.gateway_secret_file"] = provision.Fingerprint(clusterSecret, shared.GatewaySecret)
 		s.Values["hivehub.gateway_ca_file"] = provision.Fingerprint(clusterSecret, shared.GatewayCA)
 	}

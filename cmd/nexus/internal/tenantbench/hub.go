@@ -48,6 +48,9 @@ func (h *hubProvider) create(ctx context.Context, names []string, plan string) (
 		for _, user := range created.Users {
 			h.ids, accounts = append(h.ids, user.ID), append(accounts, account{keyID: user.KeyID, key: user.Key})
 		}
+		if len(created.Users) > 0 && !strings.HasPrefix(created.Users[0].Key, "nx_") {
+			return nil, errors.New(`--hub needs a hub whose feeds bring users and keys to the cluster: start it with --contract extended`)
+		}
 		if len(created.Users) != len(batch) {
 			return nil, fmt.Errorf("the hub has created %d users instead of %d", len(created.Users), len(batch))
 		}

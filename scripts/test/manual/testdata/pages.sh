@@ -3,7 +3,7 @@
 declare -A nodes # processes by name
 
 dev() {
-	start "nexus dev --data dev"
+	start "nexus dev --data dev $*"
 	export NEXUS_API_KEY=$key NEXUS_ADDR=127.0.0.1:15474
 }
 
@@ -73,7 +73,7 @@ before_command() {
 		;;
 	COMMANDS:*"bench --tenants"*"--plan"*)
 		stop "${nodes[n1]}" && stop "${nodes[n2]}"
-		dev && as_operator
+		dev --contract extended && as_operator
 		;;
 	COMMANDS:*https://10.0.0.1*)
 		stop $server

@@ -49,7 +49,7 @@ obstacle() {
 	.ci/*) test -x "$repository/${1%% *}" && echo "a long job of its own; the script exists" ;;
 	*go\ test\ * | *go\ run\ ./scripts/*) go list "$(grep -o '\./[^ ]*' <<<"$1" | head -n 1)" >&2 && echo "a long job of its own; the package exists" ;;
 	*ssh\ * | scp\ * | *systemctl\ * | *apt-get\ * | sudo\ *) echo "needs a machine with systemd" ;;
-	*://hub.example* | *://example.databases.*) echo "needs the reader's own server" ;;
+	*://hub.example* | *"--user-id USER"* | *://example.databases.*) echo "needs the reader's own server" ;;
 	docker\ *) echo "needs Docker" ;;
 	helm\ * | kubectl\ *) echo "needs Kubernetes; make containers runs the chart" ;;
 	claude\ *) echo "would change the reader's Claude Code" ;;

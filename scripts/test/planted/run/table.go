@@ -287,10 +287,18 @@ var table = []row{
 	{"hub-gateway-without-tls", "R33", "./api", "TestGateway_WithoutProofReachesNoTenant"},
 	// A valid key in a request of the gateway takes precedence. Trigger: the operator's key is sent through the gateway.
 	{"hub-gateway-operator", "R33", "./api", "TestGateway_HasOnlyThePermissionsThatTheOperatorSet"},
-	// A validated key has no lifetime. Trigger: a key is revoked and not used for a while.
-	{"hub-key-never-ends", "R33", "./scripts/test/virtual", "TestPublished_ARevokedKeyEndsWithItsLifetime"},
+	// The listing does not revoke a key. Trigger: a key is revoked at the hub.
+	{"hub-key-never-ends", "R33", "./scripts/test/simulation", "TestSimulation/tour_of_the_published_hub"},
+	// A key that the listing lacks is revoked. Trigger: the hub comes up without its data.
+	{"hub-unlisted-key-ends", "HiveHub", "./scripts/test/virtual", "TestPublished_AKeyEndsOnlyByItsOwnAnswer"},
+	// A usage report is tried again like any other call. Trigger: the hub adds a report, and its response is lost.
+	{"hub-reports-twice", "HiveHub", "./scripts/test/simulation", "TestSimulation/tour_of_the_published_hub"},
+	// A round reads the hub's figures at once. Trigger: an election while the hub still works on a report.
+	{"hub-report-not-delayed", "HiveHub", "./scripts/test/virtual", "TestPublished_ANewLeaderReportsNothingAgain"},
+	// A report is computed although the last one has not shown. Trigger: the hub shows reports late.
+	{"hub-report-not-awaited", "HiveHub", "./scripts/test/virtual", "TestPublished_ANewLeaderReportsNothingAgain"},
 	// Calls to the hub are not paced. Trigger: 1 000 users are active.
-	{"hub-rate-ignored", "HiveHub", "./scripts/test/virtual", "TestPublished_AThousandUsersStayWithinTheRate"},
+	{"hub-rate-ignored", "HiveHub", "./scripts/test/virtual", "TestPublished_ManyUsersStayWithinTheRate"},
 	// A 404 suspends a user although the route answers for nobody. Trigger: the hub answers everything with 404.
 	{"hub-404-believed", "HiveHub", "./scripts/test/virtual", "TestPublished_AnHoursOutage"},
 	// Requests do not have their user's limits read again. Trigger: a user upgrades.

@@ -49,8 +49,12 @@ func (a *Account) Match(lines []string) (Content, bool) {
 type Key struct {
 	Name, ID, Text string
 	// Parent is the name of the key from which it is derived.
-	Parent            string
+	Parent string
+	// FromHub marks a key of the extended contract's feed.
 	ReadOnly, FromHub bool
+	// HubID is set if the hub of the published contract generated the key. EndedAtHub says that it was revoked there.
+	HubID      string
+	EndedAtHub bool
 	// Temporary marks a key of "nexus tenant each", which is deleted when it is revoked.
 	Temporary bool
 	// It stops working between these times, which are zero for never.

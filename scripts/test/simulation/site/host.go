@@ -270,5 +270,6 @@ func (m observedMachine) ApplyBatch(entries []*hraft.Log) []any {
 			}
 		}
 	}
+	defer m.site.notePeaks(m.Machine.Registry)
 	return m.Machine.ApplyBatch(entries)
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft/gossip/gossiptest"
 )
 
@@ -29,14 +30,16 @@ type Site struct {
 	switching chan struct{}
 
 	mu    sync.Mutex
-	hosts []*Host         // guarded by mu
-	links map[*link]bool  // guarded by mu
-	seen  map[string]bool // guarded by mu
+	hosts []*Host                 // guarded by mu
+	links map[*link]bool          // guarded by mu
+	seen  map[string]bool         // guarded by mu
+	peaks map[string]hivehub.Size // guarded by mu; by user
 }
 
 // New returns a site without hosts. The logs of all nodes go to one writer.
 func New(log io.Writer) *Site {
 	s := &Site{log: slog.NewTextHandler(log, nil), switching: make(chan struct{}, 1), links: map[*link]bool{}, seen: map[string]bool{}}
+	s.peaks = map[string]hivehub.Size{}
 	s.network.Delay = func() time.Duration { return time.Duration(s.latency.Load()) }
 	return s
 }

@@ -1,0 +1,122 @@
+package keys
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/internal/oauth"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// A key that HiveHub generates is an ordinary record in the registry, with the hub's id. So it is listed, bound, moved, backed
+// up and revoked like any other. The leader's poller keeps its permissions and its end equal to the hub's record.
+
+// hubOrder asks the leader for a key that HiveHub generates.
+type hubOrder struct {
+	Tenant, Name string
+	Permissions  []hivehub.Permission
+	ExpiresAtMs  int64
+	Binding      tenancy.Binding
+}
+
+func (a *Admin) createAtHub(ctx context.Context, p tenancy.Principal, spec Spec) (Issued, error) {
+	if err := a.config.Gate.Allow(p, tenancy.FunctionKeyWrite); err != nil {
+		return Issued{}, err
+	}
+	if err := a.checkHub(); err != nil { // here too, since the leader of a cluster below the level may lack the operation
+		return Issued{}, a.config.Gate.Explain(err)
+	}
+	return a.order.Do(ctx, p, hubOrder{spec.Tenant, spec.Name, spec.HubPermissions, spec.ExpiresAtMs, spec.Binding})
+}
+
+func (a *Admin) checkHub() error {
+	if a.config.Control == nil || !a.config.Control.Polls() {
+		return refusal.New(refusal.Conflict, "HiveHub generates keys only for a cluster that has hivehub.url and the published contract")
+	}
+	return a.config.Control.CheckHubKeys()
+}
+
+func (a *Admin) createHubKey(ctx context.Context, _ tenancy.Principal, order hubOrder) (Issued, uint64, error) {
+	account, err := admission.FindTenant(a.config.Machine.Registry(), order.Tenant)
+	if err != nil {
+		return Issued{}, 0, err
+	}
+	record := tenancy.KeyRecord{
+		Name: order.Name, Role: tenancy.RoleTenant, Kind: tenancy.KeyLive, Tenant: account.ID, ExpiresAtMs: order.ExpiresAtMs, AuthVersion: 1,
+		Narrowing: tenancy.Narrowing{Binding: order.Binding},
+	}
+	return a.generateAtHub(ctx, record, order.Permissions, nil)
+}
+
+// rotateHubKey has the hub generate a successor with the permissions and the end that the old key has there now.
+func (a *Admin) rotateHubKey(ctx context.Context, record tenancy.KeyRecord, rotation *command.Rotation) (Issued, uint64, error) {
+	if err := a.checkHub(); err != nil {
+		return Issued{}, 0, err
+	}
+	old, err := a.config.Control.ReadKey(ctx, record.Narrowing.HubID)
+	if err != nil {
+		return Issued{}, 0, hubRefusal(err)
+	}
+	if !old.Works(time.Now()) {
+		return Issued{}, 0, refusal.New(refusal.Conflict, "Key %s has ended at HiveHub: create a new key instead", rotation.KeyID)
+	}
+	record.ExpiresAtMs = old.ExpiresAtMs
+	return a.generateAtHub(ctx, record, old.Permissions, rotation)
+}
+
+// generateAtHub has the hub generate a key, and stores it in a copy of the record. A key that is not stored is revoked at the hub.
+func (a *Admin) generateAtHub(ctx context.Context, record tenancy.KeyRecord, permissions []hivehub.Permission, rotation *command.Rotation) (Issued, uint64, error) {
+	if err := a.checkHub(); err != nil {
+		return Issued{}, 0, err
+	}
+	account, ok := a.config.Machine.Registry().Account(record.Tenant)
+	if !ok || !a.config.Control.Owns(account) {
+		return Issued{}, 0, refusal.New(refusal.Conflict, "Tenant %s belongs to no user of HiveHub: create a key of Nexus for it", record.Tenant)
+	}
+	order := hivehub.KeyOrder{Name: record.Name, Permissions: permissions, ExpiresAtMs: record.ExpiresAtMs}
+	atHub, text, err := a.config.Control.GenerateKey(ctx, account.UserID, order)
+	if err != nil {
+		return Issued{}, 0, hubRefusal(err)
+	}
+	made, index, err := a.storeHubKey(ctx, record, &atHub, text, rotation)
+	if err != nil {
+		a.config.Control.RevokeKey(atHub.ID)
+	}
+	return made, index, err
+}
+
+func (a *Admin) storeHubKey(ctx context.Context, record tenancy.KeyRecord, atHub *hivehub.AccessKey, text tenancy.Secret, rotation *command.Rotation) (Issued, uint64, error) {
+	parsed, ok := tenancy.ParseHubKey(text.Reveal())
+	if !ok || oauth.IsToken(text.Reveal()) {
+		return Issued{}, 0, refusal.New(refusal.Conflict,
+			"HiveHub's key cannot be used: it must be 16 to 512 visible ASCII characters, and look like neither a key of Nexus nor an OAuth token")
+	}
+	if record.ExpiresAtMs != 0 && (atHub.ExpiresAtMs == 0 || atHub.ExpiresAtMs > record.ExpiresAtMs+time.Second.Milliseconds()) {
+		return Issued{}, 0, refusal.New(refusal.Conflict, "HiveHub generated a key that ends later than requested, so it was not stored")
+	}
+	record.ID, record.SecretSHA256 = parsed.ID, parsed.SecretHash
+	record.AllowedFunctions, record.ExpiresAtMs = atHub.Functions(), atHub.ExpiresAtMs
+	record.Narrowing.HubID = atHub.ID
+	return a.storeKey(ctx, record, text, rotation)
+}
+
+// hubRefusal explains a failed call about a key.
+func hubRefusal(err error) error {
+	if errors.Is(err, hivehub.ErrBadRequest) || errors.Is(err, hivehub.ErrValidation) || errors.Is(err, hivehub.ErrQuotaExceeded) {
+		return refusal.New(refusal.Conflict, "HiveHub refused the key: %s", err)
+	}
+	return refusal.New(refusal.NotReady, "HiveHub did not answer, so no key was stored: %s", err)
+}
+
+// tellHub passes the end of a key on to HiveHub, if the hub generated it. The poller does so after a grace period.
+func (a *Admin) tellHub(id string) {
+	key, ok := a.config.Machine.Registry().Key(id)
+	if ok && key.Narrowing.HubID != "" && key.RevokedAtMs != 0 && key.GraceUntilMs == 0 && a.config.Control != nil {
+		a.config.Control.RevokeKey(key.Narrowing.HubID)
+	}
+}

@@ -1,0 +1,241 @@
+package virtual
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// onePoll is the time within which the listing of keys is read and applied.
+const onePoll = hivehub.DefaultUserPoll + 3*time.Second
+
+// keyID returns the id that a caller's key has in the cluster.
+func keyID(who caller) string {
+	key, _ := tenancy.ParseHubKey(who.key)
+	return key.ID
+}
+
+func failing(method, part string, status int) func(*http.Request) int {
+	return func(r *http.Request) int {
+		if r.Method == method && strings.Contains(r.URL.Path+"$", part) {
+			return status
+		}
+		return 0
+	}
+}
+
+func TestPublished_TheHubDecidesWhatAKeyMayDo(t *testing.T) {
+	onBothHubs(t, func(t *testing.T, hub publishedHub) {
+		c := startPublished(t, hub, 3, nil)
+		n, users := c.Follower(t), hub.newUsers(t, 3)
+		c.want(n, c.callerOf(users[2], byGateway), "RETURN 1", "") // its key stays, so that the hub answers for some key
+		callers := []caller{c.callerOf(users[0], byGateway), c.callerOf(users[1], byHubKey)}
+		for _, who := range callers {
+			c.want(n, who, createNode, "")
+		}
+		_, derived := c.send(n, callers[1], "/keys/derived", `{"name":"d"}`)
+		callers = append(callers, c.withKey(callers[1], []byte(derived)))
+		const deleteNodes, dropDatabase = "MATCH (n) DELETE n", "DROP DATABASE old IF EXISTS"
+		for _, step := range []struct {
+			permissions []string
+			allowed     string
+		}{
+			{[]string{"read"}, "RETURN 1"}, {[]string{"write"}, deleteNodes}, {[]string{"delete"}, dropDatabase}, {[]string{"admin"}, ""}, {nil, ""},
+		} {
+			for _, who := range callers[:2] {
+				hub.permit(t, who.keyID, step.permissions...)
+			}
+			time.Sleep(onePoll)
+			for _, who := range callers {
+				for _, query := range []string{"RETURN 1", deleteNodes, dropDatabase} {
+					c.want(n, who, query, map[bool]refusal.Code{false: refusal.FunctionNotAllowed}[query == step.allowed])
+				}
+			}
+		}
+		for _, who := range callers[:2] {
+			hub.revoke(t, who.keyID)
+		}
+		time.Sleep(onePoll)
+		for _, who := range callers {
+			for _, n := range c.Nodes {
+				c.want(n, who, "RETURN 1", refusal.InvalidToken)
+			}
+		}
+		c.wantDoctor(health.OK, "fresh")
+		for action, field := range map[string]string{"updateKey": "allowed_functions", "revokeKey": "revoked_at"} {
+			records := string(c.admin("GET", "/admin/audit?action="+action, "", http.StatusOK))
+			for _, id := range []string{callers[0].keyID, keyID(callers[1])} {
+				if !strings.Contains(records, fmt.Sprintf(`"object":"key %s","field":%q`, id, field)) {
+					t.Errorf("the audit log lacks the %s of key %s: %s", action, id, records)
+				}
+			}
+		}
+	})
+}
+
+func TestPublished_TheGatewaysKeyMustBeActiveUnexpiredAndForNexus(t *testing.T) {
+	onMock(t, nil, func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+		ends := time.Now().Add(30 * time.Second)
+		changes := []map[string]any{{"active": false}, {"service": "synap"}, {"expires_at": time.Now()}, {"expires_at": ends}}
+		users := hub.newUsers(t, len(changes))
+		c.want(n, caller{hubUser: hubUser{users[0].id, "0000dead-1111-4000-8000-000000000000"}}, "RETURN 1", refusal.InvalidToken)
+		for i, u := range users {
+			for field, value := range changes[i] {
+				hub.locked(func() { hub.keys[u.keyID][field] = value })
+			}
+			c.want(n, c.callerOf(u, byGateway), "RETURN 1", map[bool]refusal.Code{true: refusal.InvalidToken}[i < 3])
+		}
+		c.line.failWith(func(*http.Request) int { return unreachable })
+		time.Sleep(time.Until(ends))
+		if c.query(n, c.callerOf(users[3], byGateway), "RETURN 1") == "" {
+			t.Error("a key works after its end, while the hub is down")
+		}
+	})
+}
+
+func TestPublished_AKeyEndsOnlyByItsOwnAnswer(t *testing.T) {
+	onMock(t, nil, func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+		users := hub.newUsers(t, 2)
+		callers := []caller{c.callerOf(users[0], byGateway), c.callerOf(users[1], byHubKey)}
+		c.want(n, callers[0], "RETURN 1", "")
+		var keys map[string]map[string]any
+		hub.locked(func() { keys, hub.keys = hub.keys, nil }) // as a hub that has come up without its data
+		time.Sleep(3 * onePoll)
+		for _, who := range callers {
+			c.want(n, who, "RETURN 1", "")
+		}
+		c.wantDoctor(health.Warning, "no other key")
+		hub.locked(func() { hub.keys = keys })
+		time.Sleep(onePoll)
+		c.wantDoctor(health.OK, "fresh")
+	})
+}
+
+func TestPublished_KeysFollowThePolicyForStaleData(t *testing.T) {
+	const stale = 10 * time.Minute
+	onMock(t, func(s *control.Settings, _ *apitest.Options) { s.Windows.Stale = stale },
+		func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+			users := hub.newUsers(t, 3)
+			var callers []caller
+			for way, u := range users {
+				callers = append(callers, c.callerOf(u, way))
+				c.want(n, callers[way], createNode, "")
+			}
+			time.Sleep(2 * stale)
+			c.line.failWith(failing("GET", "access-keys", http.StatusBadGateway))
+			for _, want := range []refusal.Code{"", refusal.ControlPlaneExpired} {
+				time.Sleep(stale * 6 / 10)
+				c.want(n, callers[byGateway], createNode, want)
+				c.want(n, callers[byHubKey], createNode, want)
+				c.want(n, callers[byHubKey], "RETURN 1", "")
+				c.want(n, callers[byOwnKey], createNode, "")
+			}
+			c.wantDoctor(health.Warning, "revocations of keys")
+		})
+}
+
+func TestPublished_ARevocationHereReachesTheHub(t *testing.T) {
+	onBothHubs(t, func(t *testing.T, hub publishedHub) {
+		c := startPublished(t, hub, 3, nil)
+		users := hub.newUsers(t, 2)
+		who := c.callerOf(users[0], byHubKey)
+		throughGateway, stranger := caller{hubUser: who.hubUser}, caller{hubUser: hubUser{users[1].id, who.keyID}}
+		c.want(c.Nodes[2], throughGateway, "RETURN 1", "")
+		c.want(c.Nodes[2], stranger, "RETURN 1", refusal.InvalidToken)
+
+		next := c.withKey(who, c.admin("POST", "/admin/keys/"+keyID(who)+"/rotate", `{"grace_seconds":100}`, http.StatusCreated))
+		time.Sleep(onePoll)
+		c.want(c.Nodes[2], who, "RETURN 1", "")
+		if time.Sleep(2 * onePoll); hub.isActive(t, who.keyID) || !hub.isActive(t, next.keyID) {
+			t.Error("after the grace period, only the new key must be active at the hub")
+		}
+
+		c.line.failWith(failing("DELETE", "access-keys", http.StatusServiceUnavailable))
+		c.admin("POST", "/admin/keys/"+keyID(next)+"/revoke", "", http.StatusOK)
+		c.want(c.Nodes[2], next, "RETURN 1", refusal.InvalidToken)
+		c.want(c.Nodes[2], caller{hubUser: next.hubUser}, "RETURN 1", refusal.InvalidToken)
+		leader := c.Leader(t)
+		leader.Stop(t)
+		leader.Restart(t)
+		time.Sleep(onePoll)
+		c.wantDoctor(health.Warning, "is revoked")
+		c.line.failWith(func(*http.Request) int { return 0 })
+		if time.Sleep(onePoll); hub.isActive(t, next.keyID) {
+			t.Error("the new leader has not told the hub")
+		}
+	})
+}
+
+func TestPublished_CreatingAKeyOfTheHub(t *testing.T) {
+	allowed, err := control.ParseAllowed([]string{"cypher.read key.derive"})
+	check(t, err)
+	onMock(t, func(s *control.Settings, _ *apitest.Options) { s.Published.Allowed = allowed },
+		func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+			who := c.callerOf(hub.newUsers(t, 1)[0], byHubKey)
+			_, derived := c.send(n, who, "/keys/derived", `{"name":"d"}`)
+			for _, who := range []caller{who, c.withKey(who, []byte(derived))} {
+				c.want(n, who, "RETURN 1", "")
+				c.want(n, who, createNode, refusal.FunctionNotAllowed)
+			}
+			var listed types.KeyList
+			check(t, json.Unmarshal(c.admin("GET", "/admin/tenants/t1/keys", "", http.StatusOK), &listed))
+			if text := fmt.Sprint(listed); !strings.Contains(text, who.keyID) || strings.Contains(text, who.key) {
+				t.Errorf("the list must have the hub's id, and not the key: %s", text)
+			}
+			c.Tenant(t, "local")
+			for fields, want := range map[string]int{
+				`"tenant_id":"t2","hub":true`:                                     http.StatusConflict,
+				`"role":"operator","hub":true`:                                    http.StatusBadRequest,
+				`"tenant_id":"t1","hub_permissions":["read"]`:                     http.StatusBadRequest,
+				`"tenant_id":"t1","hub":true,"hub_permissions":[]`:                http.StatusBadRequest,
+				`"tenant_id":"t1","hub":true,"hub_permissions":null`:              http.StatusBadRequest,
+				`"tenant_id":"t1","hub":true,"hub_permissions":["Read"]`:          http.StatusBadRequest,
+				`"tenant_id":"t1","hub":true,"allowed_functions":["cypher.read"]`: http.StatusBadRequest,
+			} {
+				c.admin("POST", "/admin/keys", `{"name":"k",`+fields+`}`, want)
+			}
+			c.line.failWith(failing("POST", "generate", responseLost))
+			c.admin("POST", "/admin/keys", `{"name":"k","tenant_id":"t1","hub":true}`, http.StatusServiceUnavailable)
+			if calls := c.line.count("generate"); calls != 2 {
+				t.Errorf("the hub was asked for %d keys, want 2", calls)
+			}
+		})
+}
+
+// slowReader is a client that takes a while for each part of an answer.
+type slowReader struct{ *httptest.ResponseRecorder }
+
+func (r slowReader) Write(p []byte) (int, error) {
+	time.Sleep(200 * time.Millisecond)
+	return r.ResponseRecorder.Write(p)
+}
+
+func TestPublished_ARunningQueryEndsWithItsKey(t *testing.T) {
+	onMock(t, func(s *control.Settings, _ *apitest.Options) {
+		s.Windows = hivehub.Windows{Fresh: time.Second, Stale: 4 * time.Second}
+	},
+		func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+			who := c.callerOf(hub.newUsers(t, 1)[0], byHubKey)
+			body := fmt.Sprintf(`{"query":"UNWIND range(1, 9000) AS i RETURN $text","parameters":{"text":%q}}`, strings.Repeat("x", 1<<10))
+			request, got := httptest.NewRequest(http.MethodPost, "/cypher", strings.NewReader(body)), slowReader{httptest.NewRecorder()}
+			request.Header.Set("Authorization", "Bearer "+who.key)
+			request.Header.Set("Accept", "application/x-ndjson")
+			time.AfterFunc(100*time.Millisecond, func() { hub.revoke(t, who.keyID) })
+			newEndpoint(t, n).ServeHTTP(got, request)
+			if text := got.Body.String(); got.Code != http.StatusOK || !strings.Contains(text, string(refusal.InvalidToken)) {
+				t.Errorf("got status %d and an answer that ends with %s, want rows and then %s", got.Code, text[max(0, len(text)-300):], refusal.InvalidToken)
+			}
+		})
+}

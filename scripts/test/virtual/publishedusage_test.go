@@ -1,0 +1,110 @@
+package virtual
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/scripts/test/bubble"
+)
+
+func TestPublished_UsageIsWhatExceedsTheHubsFigures(t *testing.T) {
+	onMock(t, nil, func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+		who := c.callerOf(hub.newUsers(t, 1)[0], byOwnKey)
+		large := fmt.Sprintf("UNWIND range(1, 6) AS i CREATE (:A {text: i + '%s'})-[:R]->(:B)", strings.Repeat("x", 400<<10))
+		for _, step := range []struct {
+			query   string
+			fault   int
+			counted mockSize
+			reports int
+		}{
+			{large, responseLost, mockSize{12, 6, 2 << 20}, 1},
+			{"MATCH (b:B) DETACH DELETE b", 0, mockSize{12, 6, 2 << 20}, 1},
+			{"UNWIND range(1, 7) AS i CREATE (:C)", http.StatusBadGateway, mockSize{12, 6, 2 << 20}, 1},
+			{"RETURN 1", 0, mockSize{13, 6, 2 << 20}, 2},
+		} {
+			c.line.failWith(failing("PUT", "usage", step.fault))
+			c.want(n, who, step.query, "")
+			time.Sleep(3 * usageRound)
+			if got := hub.user(who.hubUser); got.counted != step.counted || got.reports != step.reports {
+				t.Fatalf("after %.40s the hub has %v from %d reports, want %v from %d", step.query, got.counted, got.reports, step.counted, step.reports)
+			}
+		}
+		c.wantDoctor(health.OK, "0 usage reports waiting")
+		if usage := string(c.admin("GET", "/admin/tenants/t1/usage", "", http.StatusOK)); !strings.Contains(usage, `"credits":{"available":70,"total":100,"used":30}`) {
+			t.Errorf("the usage lacks the credits: %s", usage)
+		}
+	})
+}
+
+// The hub takes a report whose sender is stopped before the response, and shows it most of a timeout later. Another it acknowledges at
+// once, and shows two rounds later. The next leader must send neither again.
+func TestPublished_ANewLeaderReportsNothingAgain(t *testing.T) {
+	for name, fault := range map[string]struct {
+		status int
+		delay  time.Duration
+	}{"unknown outcome": {responseLost, hivehub.DefaultTimeout - time.Second}, "acknowledged": {0, 2 * usageRound}} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				hub, taken := newMockHub(), make(chan struct{}, 10)
+				hub.count = func(user *mockUser, report mockSize) {
+					time.AfterFunc(fault.delay, func() { hub.locked(func() { user.add(report) }) })
+					taken <- struct{}{}
+				}
+				c := startPublished(t, hub, 3, nil)
+				for _, n := range c.Nodes {
+					check(t, n.Service.SetHubIntervals(hivehub.Intervals{UsageEvery: fault.delay / 2}))
+				}
+				c.line.failWith(failing("PUT", "usage", fault.status))
+				who := c.enter(hub, 1)[0]
+				<-taken
+				if fault.status == 0 {
+					time.Sleep(time.Second)
+				}
+				c.Leader(t).Stop(t)
+				time.Sleep(5 * usageRound)
+				if got := hub.user(who.hubUser); got.counted.Nodes != 1 || got.reports != 1 {
+					t.Errorf("the hub has %d nodes from %d reports, want 1 from 1", got.counted.Nodes, got.reports)
+				}
+			})
+		})
+	}
+}
+
+func TestPublished_ReportingStopsForAHubThatDoesNotAdd(t *testing.T) {
+	for name, count := range map[string]func(*mockUser, mockSize){
+		"it replaces": func(user *mockUser, report mockSize) { user.counted = report },
+		"it ignores":  func(*mockUser, mockSize) {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onMock(t, nil, func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+				who := c.enter(hub, 1)[0]
+				time.Sleep(usageRound)
+				hub.locked(func() { hub.count = count })
+				c.want(n, who, createNode, "")
+				time.Sleep(5 * usageRound)
+				n.Stop(t)
+				n.Restart(t)
+				time.Sleep(5 * time.Second)
+				other := c.enter(hub, 1)[0]
+				time.Sleep(5 * usageRound)
+				c.wantDoctor(health.Failure, "at least 2 nodes, 0 relationships and 0 MB for user "+who.id+", but it shows 1 nodes")
+				if first, second := hub.user(who.hubUser).reports, hub.user(other.hubUser).reports; first != 2 || second != 0 {
+					t.Errorf("the users were reported %d and %d times, want 2 and 0", first, second)
+				}
+
+				hub.change(who.hubUser, func(user *mockUser) { hub.count, user.counted.Nodes = (*mockUser).add, 2 })
+				time.Sleep(3 * usageRound)
+				c.wantDoctor(health.OK, "fresh")
+				if got := hub.reportedNodes(t, other.hubUser); got != 1 {
+					t.Errorf("after the correction, %d nodes of the other user were reported, want 1", got)
+				}
+			})
+		})
+	}
+}
