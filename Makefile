@@ -150,7 +150,7 @@ $(CLIENTS_PYTHON):
 	if command -v micromamba >/dev/null; then micromamba create -y -p $@ -c conda-forge python=3.12 neo4j-python-driver=$(PYTHON_DRIVER); \
 	else python3 -m venv $@ && $@/bin/pip install neo4j==$(PYTHON_DRIVER); fi || { rm -rf $@; exit 1; }
 
-clients: $(CLIENTS_PYTHON) ## the npm SDK, a client generated from /openapi.json, and Neo4j's drivers and libraries, against a follower
+clients: $(CLIENTS_PYTHON) ## the npm SDK, a client generated from /openapi.json, and Neo4j's drivers and libraries, against a follower; HiveHub's SDK against nexus hub
 	mkdir -p $(CLIENTS)
 	npm install --prefix $(CLIENTS) --legacy-peer-deps --ignore-scripts --no-audit --no-fund --loglevel=error $(CLIENTS_PACKAGES)
 	NEXUS_CLIENTS=$(CLIENTS) PATH="$(CLIENTS_PYTHON)/bin:$$PATH" $(GO) test -tags system ./scripts/test/clients -count=1 -v
