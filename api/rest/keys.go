@@ -110,7 +110,7 @@ func (c *call) auditKey(key tenancy.KeyRecord) {
 func readKeySpec(o *body.Object) keys.Spec {
 	var request types.KeyRequest
 	o.Decode(&request)
-	spec := keys.Spec{Tenant: request.TenantID, Name: request.Name, ExpiresAtMs: parseTime(o, "expires_at", request.ExpiresAt)}
+	spec := keys.Spec{Tenant: request.TenantID, Name: request.Name, ExpiresAtMs: parseTime(o, "expires_at", o.Name("expires_at"))}
 	role := tenancy.Role(request.Role)
 	spec.Operator = role == tenancy.RoleOperator
 	switch {

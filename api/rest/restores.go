@@ -146,7 +146,11 @@ func (h restoreHandlers) fill(c *call) (err error) {
 
 func (h restoreHandlers) swap(c *call) error {
 	var request types.SwapRequest
-	if err := c.decodeOptional(&request); err != nil {
+	err := c.optionalFields(func(o *body.Object) {
+		o.Decode(&request)
+		request.IfDigest = o.Name("if_digest")
+	})
+	if err != nil {
 		return err
 	}
 	id, err := c.restoreID("swap")

@@ -163,6 +163,7 @@ func TestDatabaseParameter_ChoosesTheDatabase(t *testing.T) {
 	wantIn(w, w.want(w.tool("/mcp?database=staging", "create_node", `{"database":"neo4j"}`), 200), "another one")
 	wantIn(w, w.want(w.tool("/mcp", "create_node", `{"database":""}`), 200), "is empty")
 	wantIn(w, w.want(w.tool("/mcp", "remember", `{"scope":"","entities":[{"name":"Ann"}]}`), 200), "is empty")
+	wantIn(w, w.want(w.do("POST", "/cypher", w.keyA, "{\"query\":\"ALTER DATABASE `` SET OPTION txLogEnrichment 'FULL'\"}"), 400), "is empty")
 	wantNumber(w, w.want(w.do("GET", "/stats?database=staging", w.keyA, ""), 200).fields, "node_count", "5")
 	wantNumber(w, w.want(w.do("GET", "/stats", w.keyA, ""), 200).fields, "node_count", "0")
 }
@@ -190,5 +191,20 @@ func TestDatabaseID_GuardsAQuery(t *testing.T) {
 		}
 		w.refused(send("DROP DATABASE shop", id), 400, "BAD_REQUEST")
 		wantIn(w, w.want(send("MATCH (n:New) RETURN count(n)", ""), 200), `"rows":[[1]]`)
+	}
+}
+
+// Taken as absent, these fields would give a key without an end, and a swap or a replacement without its condition.
+func TestGuards_CannotBeEmpty(t *testing.T) {
+	t.Parallel()
+	cluster, server := newServer(t)
+	w := newWorld(t, cluster, server)
+	for _, c := range []struct{ path, key, body string }{
+		{"/admin/keys", w.operator, `{"name":"k","role":"operator","expires_at":""}`},
+		{"/admin/tenants/" + w.tenantA + "/restores/1/swap", w.operator, `{"if_digest":""}`},
+		{"/databases", w.keyA, `{"name":"a","copy_of":"default","replace":""}`},
+		{"/cypher", w.keyA, `{"query":"CREATE ()","database_id":""}`},
+	} {
+		wantIn(w, w.refused(w.do("POST", c.path, c.key, c.body), 400, "BAD_REQUEST"), "is empty")
 	}
 }

@@ -36,6 +36,9 @@ func (c *call) dropDatabase() error {
 
 func (c *call) useDatabase() error {
 	name := c.arguments[0].Str()
+	if name == "" {
+		return refusal.New(refusal.BadRequest, "The name of the database is empty")
+	}
 	err := c.service.CheckDatabase(c.context, c.lifecycle.Principal, name)
 	if err == nil {
 		c.session.use(name, c.home())

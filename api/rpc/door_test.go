@@ -118,6 +118,7 @@ func testValues(_ *testing.T, w *world) {
 func testDatabases(t *testing.T, w *world) {
 	c := w.login(w.key)
 	c.ask("DB_USE", `"shop"`, "NOT_FOUND")
+	c.ask("DB_USE", `""`, "BAD_REQUEST")
 	c.ask("DB_CREATE", `"shop"`, "true")
 	c.send("DB_USE", `"shop"`)
 	c.send("CYPHER", `"CREATE (), (), ()"`)

@@ -52,6 +52,10 @@ func (p schemaParser) databaseOptions() (capture *ast.SchemaName) {
 // alterDatabase reads what follows ALTER DATABASE.
 func (p schemaParser) alterDatabase(start int) ast.Statement {
 	s := &ast.AlterDatabase{Name: p.schemaName("a database name"), IfExists: p.ifExists()}
+	if p.err == nil && s.Name.Parameter == nil && s.Name.Text == "" {
+		p.failAt(s.Name.Start, detailSyntax, "the name after ALTER DATABASE is empty", "name a database")
+		return s
+	}
 	verb := p.peek().keyword
 	if verb != keywordSet && verb != keywordRemove || p.textOf(p.peekAt(1)) != "OPTION" {
 		p.unsupported("ALTER DATABASE without SET OPTION or REMOVE OPTION", "write SET OPTION "+ast.CaptureOption+" 'FULL'; permissions belong to API keys, and every node has every database")
