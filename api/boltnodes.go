@@ -12,8 +12,5 @@ func (s *Service) BoltAddresses(ctx context.Context) (all, leader []string) {
 	return routing.BoltAddresses(ctx, s.node, s.machine)
 }
 
-// CheckSearch returns an error unless all nodes know vectors as values, and so the versions of Bolt that have them.
-func (s *Service) CheckSearch() error { return s.machine.Features().CheckSearch() }
-
 // BoltAddress returns the address at which clients reach this node over Bolt, "" for none.
 func (s *Service) BoltAddress() string { return s.node.Self().Bolt }

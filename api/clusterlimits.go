@@ -23,13 +23,10 @@ func (s *Service) DatabaseLimit(ctx context.Context, p tenancy.Principal) (tenan
 }
 
 // SetDatabaseLimit changes how many storage bytes each database may hold. A database above the limit keeps its data and
-// stops growing. Errors are *refusal.Error: CONFLICT until the upgrade to this release is finalized.
+// stops growing. Errors are *refusal.Error.
 func (s *Service) SetDatabaseLimit(ctx context.Context, p tenancy.Principal, limit tenancy.Limit) error {
 	if _, err := s.gate.Registry(ctx, p, tenancy.FunctionClusterWrite); err != nil {
 		return err
-	}
-	if level := s.machine.FeatureLevel(); level < command.LevelBounds { // the leader may not know the operation
-		return s.Explain(&fsm.LevelError{What: "changes of max_database_bytes", Needs: command.LevelBounds, Has: level})
 	}
 	bytes, _ := limit.Number()
 	if limit.None() {

@@ -127,7 +127,7 @@ func (s *Service) TenantDatabases(ctx context.Context, p tenancy.Principal) (ten
 }
 
 func (s *Service) createDatabase(ctx context.Context, p tenancy.Principal, name string) (DatabaseInfo, uint64, error) {
-	if err := refuseAlias(name); err != nil { // a node of an earlier release does not check this
+	if err := refuseAlias(name); err != nil {
 		return DatabaseInfo{}, 0, err
 	}
 	if err := p.Binding().CheckDatabase(name); err != nil {

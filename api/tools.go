@@ -6,8 +6,6 @@ import (
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/describe"
 	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
@@ -103,22 +101,6 @@ func (s *Service) ToolTenantUsage(ctx context.Context, p tenancy.Principal, id s
 		return tenants.Usage{}, s.Explain(err)
 	}
 	return tenants.Usage{Account: *account, Usage: registry.Usage(account.ID)}, nil
-}
-
-// CheckMemory returns an error unless all nodes know the functions and the analyser of the agents' memory.
-func (s *Service) CheckMemory() error {
-	if has := s.machine.FeatureLevel(); has < command.LevelOperations {
-		return s.Explain(&fsm.LevelError{What: "remember, forget and merge_entities", Needs: command.LevelOperations, Has: has})
-	}
-	return nil
-}
-
-// CheckScopes returns an error unless all nodes keep the indexes of the memory's scopes, and enforce their limits.
-func (s *Service) CheckScopes() error {
-	if err := s.machine.Features().CheckPartitions(); err != nil {
-		return s.Explain(err)
-	}
-	return nil
 }
 
 // beginTool authorizes a tenant's call, and charges it after all checks that could refuse it.

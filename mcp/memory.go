@@ -1,7 +1,6 @@
 package mcp
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/hivellm/nexus/api/query"
@@ -33,10 +32,7 @@ func (d database) Run(statement string, parameters *value.Map) error {
 }
 
 func (w *work) memory(a arguments) memory.Memory {
-	return memory.Memory{
-		Database: database{w, a}, Scope: w.scope, Size: sizeOf,
-		Upgraded: w.service.CheckMemory() == nil, Partitioned: w.service.CheckScopes() == nil,
-	}
+	return memory.Memory{Database: database{w, a}, Scope: w.scope, Size: sizeOf}
 }
 
 func (a arguments) limit(otherwise int64) int { return int(a.integer("limit", otherwise)) }
@@ -52,8 +48,8 @@ func answered[T any](answer T, err error) (*result, error) {
 func remember(w *work, a arguments) (*result, error) {
 	var r reader
 	lesson := r.lesson(a)
-	if err := cmp.Or(r.err, w.service.CheckMemory()); err != nil {
-		return nil, err
+	if r.err != nil {
+		return nil, r.err
 	}
 	if err := w.embed(a, lesson.Embeddings); err != nil {
 		return nil, err
@@ -93,8 +89,8 @@ func forget(w *work, a arguments) (*result, error) {
 	} else {
 		s.Said = span
 	}
-	if err := cmp.Or(r.err, w.service.CheckMemory()); err != nil {
-		return nil, err
+	if r.err != nil {
+		return nil, r.err
 	}
 	w.reads = s.Preview
 	if a.flag("everything") {
@@ -107,9 +103,6 @@ func forget(w *work, a arguments) (*result, error) {
 }
 
 func mergeEntities(w *work, a arguments) (*result, error) {
-	if err := w.service.CheckMemory(); err != nil {
-		return nil, err
-	}
 	if a.flag("undo") {
 		return answered(w.memory(a).Unmerge(w.context, a.text("into"), a.texts("names"), a.limit(reportLines)))
 	}

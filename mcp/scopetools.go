@@ -51,9 +51,6 @@ func listScopes(w *work, a arguments) (*result, error) {
 }
 
 func limitScopes(w *work, a arguments) (*result, error) {
-	if err := w.service.CheckScopes(); err != nil {
-		return nil, err
-	}
 	m, limits := w.memory(a), memory.Limits{}
 	if m.Scope = a.text("only"); a.has("only") {
 		if err := CheckScope(m.Scope); err != nil {

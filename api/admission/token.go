@@ -18,9 +18,6 @@ func (g *Gate) authenticateToken(token string) (tenancy.Principal, error) {
 	if g.Stale() {
 		return tenancy.Principal{}, tenancy.ErrAuthStale
 	}
-	if err := g.config.Machine.Features().CheckNarrowKeys(); err != nil {
-		return tenancy.Principal{}, err
-	}
 	registry := g.config.Machine.Registry()
 	tenant, known := g.tenantNamed(registry, grant.Tenant)
 	if !known {

@@ -17,10 +17,10 @@ const (
 	Bolt5     Format = 1 // 5.0 to 5.8
 	Bolt4     Format = 2 // 4.4 with the patch "utc"
 	Bolt4Zone Format = 3 // 4.4: zoned times in local seconds
-	Bolt6     Format = 4 // 6.0: vectors. Nodes below command.LevelSearch do not know it
-	RPC       Format = 5 // tagged MessagePack. Nodes below command.LevelOperations do not know it
+	Bolt6     Format = 4 // 6.0: vectors
+	RPC       Format = 5 // tagged MessagePack
 
-	// Those of Neo4j's HTTP interfaces have no feature level: a node that does not know one refuses the query before it runs.
+	// Those of Neo4j's HTTP interfaces.
 	QueryPlain Format = 6 // the Query API's plain JSON
 	QueryTyped Format = 7 // the Query API's JSON with types. The seven numbers that follow are those of Contents.Format
 )

@@ -11,7 +11,7 @@ func TestRecord_GoldenWithChanges(t *testing.T) {
 	line, _ := sealedLine(&Record{Function: "tenant.write", Action: "updateTenant", TenantName: "ann", Outcome: OK, Rows: -1, Changes: []Change{
 		{Object: "tenant t1", Field: "limits.burst", Old: json.RawMessage("null"), New: json.RawMessage("5")},
 		{Object: "tenant t1", Field: "overrides.burst", New: json.RawMessage("5")},
-	}}, "n1", 1, genesis("x"), true)
+	}}, "n1", 1, genesis("x"))
 	const want = `{"time":"0001-01-01T00:00:00.000Z","node":"n1","tenant_id":null,"key_id":null,"function":"tenant.write","action":"updateTenant",` +
 		`"tenant_name":"ann","outcome":"ok","duration_ms":0,"request_id":null,"changes":[{"object":"tenant t1","field":"limits.burst","old":null,"new":5},` +
 		`{"object":"tenant t1","field":"overrides.burst","new":5}],"seq":1,`

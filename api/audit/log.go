@@ -67,9 +67,8 @@ type Log struct {
 
 	kept []segment // as of the last prune; only the keeper uses it after Open
 
-	linksLast atomic.Pointer[func() bool]
-	failing   atomic.Pointer[error]
-	failures  atomic.Uint64
+	failing  atomic.Pointer[error]
+	failures atomic.Uint64
 }
 
 // Open opens the log in a directory. An incomplete last line, left by a crash, is removed and logged.
@@ -115,18 +114,13 @@ func (l *Log) Append(r Record) error {
 func (l *Log) appendLine(r *Record) error {
 	p := idleLines.Get().(*pendingLine)
 	defer idleLines.Put(p)
-	linksLast := l.linksLast.Load()
-	p.prepare(r, l.config.Node, linksLast != nil && (*linksLast)())
+	p.prepare(r, l.config.Node)
 	l.mu.Lock()
 	next, err := l.write(p)
 	l.mu.Unlock()
 	next.touch()
 	return err
 }
-
-// LinkLastWhen puts seq and prev at the end of the lines that are written while allowed returns true. Such lines hold the log's lock
-// for less time.
-func (l *Log) LinkLastWhen(allowed func() bool) { l.linksLast.Store(&allowed) }
 
 // write chains a line to the last one, once there is space for it. The caller holds mu, and must touch the page afterwards.
 func (l *Log) write(p *pendingLine) (comingPage, error) {

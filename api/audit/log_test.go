@@ -289,28 +289,29 @@ func TestLog_Read(t *testing.T) {
 
 func TestRecord_HostileTexts(t *testing.T) {
 	r := Record{Function: strings.Repeat("\x00\"\n\u2028é", 1000), RequestID: "\xff\xfe\",\"hash\":\"", Rows: -1}
-	line, hash := sealedLine(&r, strings.Repeat("\x01", 10_000), 7, genesis("x"), false)
+	line, hash := sealedLine(&r, strings.Repeat("\x01", 10_000), 7, genesis("x"))
 	entry, err := parseLine(line)
 	if err != nil || entry.Hash != hash || entry.Seq != 7 || entry.Rows != -1 || len(line) > maxLine || bytes.ContainsAny(line, "\n\x00\x01") {
 		t.Fatalf("got error %v and %d bytes %q; want a valid line without control characters", err, len(line), line)
 	}
 }
 
-func TestRecord_Golden(t *testing.T) {
-	line, _ := sealedLine(&Record{
-		Time: time.UnixMilli(1_764_000_000_123), TenantID: "t1", KeyID: "abc", Function: "cypher.write", Outcome: Denied,
-		Code: "STORAGE_QUOTA_EXCEEDED", Rows: -1, Duration: 3 * time.Millisecond, RequestID: "r1",
-	}, "n1", 1, genesis("00000000-0000-4000-8000-000000000001"), false)
+// Old logs have seq and prev at the beginning of their lines.
+func TestRecord_GoldenWithTheLinkFirstIsRead(t *testing.T) {
 	golden, err := os.ReadFile("testdata/line.golden")
-	if err != nil || string(golden) != string(line)+"\n" {
-		t.Fatalf("error %v\ngot  %s\nwant %s", err, line, golden)
+	if err != nil {
+		t.Fatal(err)
+	}
+	entry, err := parseLine(bytes.TrimSpace(golden))
+	if err != nil || entry.Seq != 1 || entry.Prev != genesis("00000000-0000-4000-8000-000000000001") || entry.Code != "STORAGE_QUOTA_EXCEEDED" {
+		t.Fatalf("got %+v and error %v", entry, err)
 	}
 }
 
 func TestRecord_TheHashCoversATraceID(t *testing.T) {
 	const id = "4bf92f3577b34da6a3ce929d0e0e4736"
-	line, _ := sealedLine(&Record{Time: time.UnixMilli(1), Outcome: OK, RequestID: "r1", TraceID: id}, "n1", 1, genesis("n1"), false)
-	if entry, err := parseLine(line); err != nil || entry.TraceID != id || !strings.Contains(string(line), `"r1","trace_id":"`+id+`","hash"`) {
+	line, _ := sealedLine(&Record{Time: time.UnixMilli(1), Outcome: OK, RequestID: "r1", TraceID: id}, "n1", 1, genesis("n1"))
+	if entry, err := parseLine(line); err != nil || entry.TraceID != id || !strings.Contains(string(line), `"r1","trace_id":"`+id+`","seq"`) {
 		t.Errorf("%s: got %+v and %v", line, entry, err)
 	}
 	if _, err := parseLine([]byte(strings.Replace(string(line), id, "5"+id[1:], 1))); err == nil {
@@ -329,25 +330,23 @@ func BenchmarkAppend(b *testing.B) {
 	}
 }
 
-func sealedLine(r *Record, node string, seq uint64, prev string, linkLast bool) (line []byte, hash string) {
+func sealedLine(r *Record, node string, seq uint64, prev string) (line []byte, hash string) {
 	p, last := idleLines.New().(*pendingLine), linkOf(Head{seq - 1, prev})
-	p.prepare(r, node, linkLast)
+	p.prepare(r, node)
 	line = p.seal(&last)
 	return line, string(last.hash[:])
 }
 
 func TestRecord_GoldenWithTheLinkLast(t *testing.T) {
-	line, _ := sealedLine(&Record{Time: time.UnixMilli(1), Outcome: OK, RequestID: "r1"}, "n1", 2, strings.Repeat("a", hashHex), true)
+	line, _ := sealedLine(&Record{Time: time.UnixMilli(1), Outcome: OK, RequestID: "r1"}, "n1", 2, strings.Repeat("a", hashHex))
 	golden, err := os.ReadFile("testdata/line-23.golden")
 	if err != nil || string(golden) != string(line)+"\n" {
 		t.Fatalf("error %v\ngot  %s\nwant %s", err, line, golden)
 	}
 }
 
-func TestAppend_ChainsBothFormsFromManyGoroutines(t *testing.T) {
+func TestAppend_ChainsLinesFromManyGoroutines(t *testing.T) {
 	l := open(t, Config{Dir: t.TempDir(), SegmentBytes: 64 << 10})
-	var lines atomic.Int64
-	l.LinkLastWhen(func() bool { return lines.Add(1)%3 > 0 })
 	var writers sync.WaitGroup
 	for range 8 {
 		writers.Go(func() {

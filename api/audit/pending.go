@@ -21,10 +21,10 @@ func linkOf(h Head) link { return link{h.Seq, [hashHex]byte([]byte(h.Hash))} }
 
 // pendingLine is a record that waits for its place in the chain.
 type pendingLine struct {
-	// line has what precedes seq, which hasher has read, and fields what follows prev.
-	line, fields []byte
-	hasher       hash.Hash
-	sum          [sha256.Size]byte
+	// line has what precedes seq, which hasher has read.
+	line   []byte
+	hasher hash.Hash
+	sum    [sha256.Size]byte
 }
 
 var idleLines = sync.Pool{New: func() any { return &pendingLine{hasher: sha256.New()} }}
@@ -32,20 +32,14 @@ var idleLines = sync.Pool{New: func() any { return &pendingLine{hasher: sha256.N
 // maxLinkBytes bounds what seal adds to a line.
 const maxLinkBytes = len(`,"seq":18446744073709551615,"prev":""`) + hashHex + sealBytes
 
-func (p *pendingLine) prepare(r *Record, node string, linkLast bool) {
-	p.line = append(p.line[:0], '{')
-	p.fields = p.fields[:0]
-	if linkLast {
-		p.line = append(appendFields(p.line, r, node), ',')
-	} else {
-		p.fields = appendFields(append(p.fields, ','), r, node)
-	}
+func (p *pendingLine) prepare(r *Record, node string) {
+	p.line = append(appendFields(append(p.line[:0], '{'), r, node), ',')
 	p.hasher.Reset()
 	p.hasher.Write(p.line)
 }
 
 // maxBytes bounds the length of the sealed line.
-func (p *pendingLine) maxBytes() int { return len(p.line) + len(p.fields) + maxLinkBytes }
+func (p *pendingLine) maxBytes() int { return len(p.line) + maxLinkBytes }
 
 // seal returns the line that follows last, without its newline, and advances last to it. It may be called once after prepare.
 func (p *pendingLine) seal(last *link) []byte {
@@ -56,7 +50,6 @@ func (p *pendingLine) seal(last *link) []byte {
 	line = append(line, `,"prev":"`...)
 	line = append(line, last.hash[:]...)
 	line = append(line, '"')
-	line = append(line, p.fields...)
 	p.hasher.Write(line[hashed:])
 	hex.Encode(last.hash[:], p.hasher.Sum(p.sum[:0]))
 	line = append(line, hashKey...)

@@ -57,7 +57,7 @@ func TestVerify_FindsWhatWasDone(t *testing.T) {
 					t.Fatal(err)
 				}
 				entry.KeyID = "j"
-				line, _ := sealedLine(&entry.Record, entry.Node, entry.Seq, entry.Prev, false)
+				line, _ := sealedLine(&entry.Record, entry.Node, entry.Seq, entry.Prev)
 				lines[2] = append(line, '\n')
 				return lines
 			})
@@ -151,7 +151,7 @@ func TestVerify_SaysWhere(t *testing.T) {
 }
 
 func FuzzVerify(f *testing.F) {
-	line, _ := sealedLine(&Record{Function: "f", Outcome: OK}, "n1", 1, genesis("id-1"), false)
+	line, _ := sealedLine(&Record{Function: "f", Outcome: OK}, "n1", 1, genesis("id-1"))
 	f.Add(append(line, '\n'))
 	f.Add([]byte(fmt.Sprintf("{%0*d%s}\n", 10, 0, hashKey)))
 	f.Fuzz(func(t *testing.T, data []byte) {

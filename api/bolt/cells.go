@@ -38,9 +38,9 @@ type greeting struct {
 type greetingAnswer struct {
 	Moved         tenancy.Location
 	Code, Message string
-	// Reusable grants that of the greeting. A cell of 0.21.0 or earlier does not.
+	// Reusable reports that the connection stays open after LOGOFF.
 	Reusable bool
-	// Heartbeats reports that the owner accepts the heartbeats that the greeting offers, and answers tagPing. A cell of 0.22.0 or earlier does not.
+	// Heartbeats reports that the owner accepts the heartbeats that the greeting offers, and answers tagPing.
 	Heartbeats bool
 }
 

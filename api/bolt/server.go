@@ -79,11 +79,7 @@ func (s *Server) welcome(client *socket.Conn) {
 
 // greet serves a connection that begins with Bolt's handshake.
 func (s *Server) greet(conn net.Conn, reader *bufio.Reader, client *socket.Conn) {
-	list := spoken
-	if s.config.Service.CheckSearch() != nil {
-		list = withoutVectors
-	}
-	v, err := list.handshake(reader, conn)
+	v, err := spoken.handshake(reader, conn)
 	if err != nil {
 		s.config.Logger.Debug("no Bolt handshake", "client", conn.RemoteAddr(), "error", err)
 		_ = conn.Close()

@@ -26,9 +26,6 @@ type versions []struct {
 // spoken lists all versions. There is no 5.5.
 var spoken = versions{{version{6, 0}, 0}, {version{5, 8}, 2}, {version{5, 4}, 4}, {version{4, 4}, 4}}
 
-// withoutVectors are those that a cluster speaks while one of its nodes may not know vectors.
-var withoutVectors = spoken[1:]
-
 func (list versions) has(v version) bool {
 	for _, s := range list {
 		if v.major == s.major && v.minor <= s.minor && v.minor >= s.minor-s.before {

@@ -3,7 +3,6 @@ package digest
 import (
 	"bytes"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -21,9 +20,6 @@ import (
 // maxUnscreened is the number of databases up to which a cluster's marks name them all: screening would save nothing.
 const maxUnscreened = 16
 
-// errCannotScreen says that a node runs a release that only votes at marks.
-var errCannotScreen = errors.New("the node does not support comparing digest summaries")
-
 // screening extends a question: it asks what a node holds now of the window that begins at First, once it has applied the
 // log up to Applied.
 type screening struct {
@@ -34,7 +30,7 @@ type screening struct {
 
 // screened extends the ballot that answers it. Impaired are not limited to the window.
 type screened struct {
-	Screened bool
+	Screened bool // a leader of 0.23.0 asks for it
 	Impaired []placeOnWire
 }
 
@@ -44,18 +40,17 @@ func (k *Keeper) mark(ctx context.Context, from int, nodes []string) (index uint
 	if k.config.MarkPlaces != nil {
 		own, next := k.config.Machine.Integrity().Window(from)
 		if next > maxUnscreened {
-			if suspects, answered, ok := k.screen(ctx, own, nodes); ok {
-				index, err = k.config.MarkPlaces(ctx, suspects)
-				return index, next, answered, err
-			}
+			suspects, answered := k.screen(ctx, own, nodes)
+			index, err = k.config.MarkPlaces(ctx, suspects)
+			return index, next, answered, err
 		}
 	}
 	index, next, err = k.config.Mark(ctx, from)
 	return index, next, nodes, err
 }
 
-// screen returns the databases that a mark must name, and the nodes that answered. ok is false if one cannot screen.
-func (k *Keeper) screen(ctx context.Context, own []fsm.Vote, nodes []string) (suspects []fsm.Place, answered []string, ok bool) {
+// screen returns the databases that a mark must name, and the nodes that answered.
+func (k *Keeper) screen(ctx context.Context, own []fsm.Vote, nodes []string) (suspects []fsm.Place, answered []string) {
 	ctx, cancel := context.WithTimeout(ctx, min(answerTimeout, k.config.Every))
 	defer cancel()
 	request, _ := wire.Marshal(&question{Sum: sumOf(own), more: screening{ // numbers and bytes always encode
@@ -73,25 +68,19 @@ func (k *Keeper) screen(ctx context.Context, own []fsm.Vote, nodes []string) (su
 	asking.Wait()
 	var received []ballot
 	for i, node := range nodes {
-		switch {
-		case errors.Is(errs[i], errCannotScreen):
-			return nil, nil, false
-		case errs[i] != nil:
+		if errs[i] != nil {
 			k.config.Logger.Debug("no digests received", "node", node, "error", errs[i].Error())
-		default:
-			answered, received = append(answered, node), append(received, ballots[i])
+			continue
 		}
+		answered, received = append(answered, node), append(received, ballots[i])
 	}
-	return suspectsOf(own, received), answered, true
+	return suspectsOf(own, received), answered
 }
 
 func (k *Keeper) askToScreen(ctx context.Context, node string, request []byte) (answer ballot, err error) {
 	encoded, err := k.config.Node.Call(ctx, node, methodVotes, request)
 	if err == nil {
 		err = wire.Unmarshal(encoded, &answer)
-	}
-	if err == nil && !answer.more.Screened {
-		err = errCannotScreen
 	}
 	return answer, err
 }

@@ -5,13 +5,8 @@ import (
 	"time"
 )
 
-const notInRelease = "its release does not check this"
-
 func checkSecrets(e examination) Finding {
-	switch {
-	case !e.AccessChecked:
-		return OK.Because(notInRelease)
-	case e.SecretsError != "":
+	if e.SecretsError != "" {
 		return Failure.Because("%s", e.SecretsError).Next("put the cluster's own secrets back before any node restarts; if they are lost: nexus backup create, and restore it with new ones")
 	}
 	return OK.Because("unchanged since the node started")
@@ -21,8 +16,6 @@ func checkIssuer(e examination) Finding {
 	const remedy = "check oauth.issuer, and that the node reaches it and trusts its certificate; it resumes automatically"
 	i := e.Issuer
 	switch age := i.Age.Round(time.Second); {
-	case !e.AccessChecked:
-		return OK.Because(notInRelease)
 	case i.URL == "":
 		return OK.Because("oauth.issuer is not set")
 	case i.Age == 0 && i.Error == "":

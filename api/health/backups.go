@@ -67,7 +67,7 @@ func (m *Monitor) RememberBackups(ctx context.Context, propose func(context.Cont
 	repeat(ctx, func() {
 		expected := m.config.Machine.ExpectsBackups()
 		wanted := m.backupFacts().Known || expected && !m.backupsOff.Load()
-		if wanted == expected || m.config.Machine.FeatureLevel() < command.LevelExpectBackups {
+		if wanted == expected {
 			return
 		}
 		_, _ = propose(ctx, func(h command.Header) command.Command { return &command.ExpectBackups{Header: h, Expected: wanted} }) // the next step repeats it

@@ -2,7 +2,6 @@ package health
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -98,7 +97,7 @@ func TestChecks_NameEachFault(t *testing.T) {
 		{"warning lag n1: receives a snapshot at 2.0 MiB/s, about 1m0s left", func(w *world) {
 			w.m.State, w.m.Progress = survey.StateSuspect, &replication.Progress{BytesPerSecond: 2 << 20, Left: time.Minute}
 		}},
-		{"warning erasure n1: it is starting, or runs a release", func(w *world) { w.e.Erasure = nil }},
+		{"warning erasure n1: it is starting", func(w *world) { w.e.Erasure = nil }},
 		{"warning erasure n1: overdue since 2027-01-31T12:00:00Z: it waits for n2", func(w *world) {
 			w.e.Erasure = &types.NodeErasure{Deadline: &now, Overdue: true, WaitsFor: "n2"}
 		}},
@@ -144,7 +143,6 @@ func TestChecks_NameEachFault(t *testing.T) {
 		{"warning plans: not defined, so that no change of a plan reaches their tenants: gold (2 tenants), silver (1 tenant)", func(w *world) {
 			w.plans.undefined = map[string]int{"silver": 1, "gold": 2}
 		}},
-		{"a, a and 3 more", func(w *world) { w.plans.unlimited = slices.Repeat([]string{"a"}, maxNamed+3) }},
 		{"warning expiry: the database d of t1 has had expired data for 3h0m0s", func(w *world) {
 			w.expiry.Databases, w.expiry.Overdue, w.expiry.oldest = 1, 3*time.Hour, "d of t1"
 		}},

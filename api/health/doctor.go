@@ -90,7 +90,7 @@ func (f *facts) diagnose() (d Diagnosis) {
 			case examined:
 				d.Add(check.name, m.Title(), check.examined(e))
 			default:
-				d.Add(check.name, m.Title(), Warning.Because("not examined: it is starting, busy, or runs an earlier release").Next("nexus doctor, once it is ready on this release"))
+				d.Add(check.name, m.Title(), Warning.Because("not examined: it is starting or busy").Next("nexus doctor, once it is ready"))
 			}
 		}
 	}

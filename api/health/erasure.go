@@ -109,7 +109,7 @@ func (m *Monitor) erasureStatus() *types.NodeErasure {
 func checkErasure(e examination) Finding {
 	switch s := e.Erasure; {
 	case s == nil:
-		return Warning.Because("it is starting, or runs a release that does not erase deleted data").Next("nexus doctor, once it is ready on this release")
+		return Warning.Because("it is starting").Next("nexus doctor, once it is ready")
 	case s.Deadline == nil:
 		return OK.Because("no deleted data is on its disk")
 	case !s.Overdue:

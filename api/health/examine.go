@@ -38,7 +38,7 @@ type examination struct {
 	Host
 	Stale, AuditFails bool
 
-	AccessChecked bool // false from a release that sets neither Issuer nor SecretsError
+	AccessChecked bool // a node of 0.23.0 asks for it
 	Issuer        oauth.IssuerStatus
 
 	SnapshotAge     time.Duration // 0: there is none
@@ -53,7 +53,7 @@ type examination struct {
 	ArchiveError  string
 	ArchiveBehind uint64
 	Backups       backupFacts
-	Erasure       *types.NodeErasure // nil from an earlier release
+	Erasure       *types.NodeErasure
 
 	ArchiveBacklog, TargetBacklog retention.Status
 

@@ -112,13 +112,12 @@ func (l *lane) base() (fsm.Pinned, error) {
 }
 
 // draft returns the draft to which a job writes. Only the first job of a batch may exceed the size of one command,
-// because its parts must not depend on uncommitted writes. That also needs a feature level that supports writes in
-// parts.
+// because its parts must not depend on uncommitted writes.
 func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *largeWrite) {
 	stamp := l.nextStamp(on.Stamp())
 	limits := graph.DraftLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes}
-	if inParts := l.set.config.Machine.Features().Can(anyPart); !first || !inParts {
-		limits.BoundIndexWork = inParts // a job that hits this bound is executed again as the first job of a batch
+	if !first {
+		limits.BoundIndexWork = true // a job that hits this bound is executed again as the first job of a batch
 		limits.MaxIndexBytes = graph.MaxEntityIndexBytes
 		return graph.NewDraft(on, stamp, limits), nil
 	}
@@ -154,7 +153,7 @@ func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *gr
 	case err == errLocked:
 		m.err = err
 		return m, nil
-	case large == nil && (l.tooLarge(err) || errors.Is(err, ErrNeedsApplied)):
+	case large == nil && (tooLarge(err) || errors.Is(err, ErrNeedsApplied)):
 		return nil, nil
 	case err != nil && t.job.Idempotency != nil && isViolation(err):
 		return l.stageViolation(m, current, l.nextStamp(current.Stamp()), err)
@@ -171,10 +170,9 @@ func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *gr
 }
 
 // run executes the job on a draft of current, notes when data expires next, captures its changes, and frees the names that it leaves unused.
-// Those that were left at an earlier feature level go first, since they count for the limit.
+// Those that old data has left unused go first, since they count for the limit.
 func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
-	frees := l.set.config.Machine.Features().FreesNames()
-	if frees && current.NamesMayBeInTheWay() {
+	if current.NamesMayBeInTheWay() {
 		if err := draft.FreeUnusedNames(); err != nil {
 			return err
 		}
@@ -198,7 +196,7 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 	if err == nil {
 		err = graph.CaptureChanges(draft, func() (graph.EventOrigin, uint64) { return l.describe(m.ticket.job) })
 	}
-	if err != nil || !frees {
+	if err != nil {
 		return err
 	}
 	return draft.FreeUnusedNames()

@@ -47,9 +47,6 @@ func (l *Lanes) pace() pace {
 	return exclusivePace
 }
 
-// anyPart is a sample command, used to ask whether the cluster's feature level supports writes in parts.
-var anyPart = &command.GraphWrite{Part: &command.Part{}}
-
 // largeWrite is the state of a write that is being proposed in parts.
 type largeWrite struct {
 	lane   *lane
@@ -92,11 +89,10 @@ func (w *largeWrite) pace() pace {
 // begun reports whether at least one part has been proposed. It returns false for a nil write.
 func (w *largeWrite) begun() bool { return w != nil && w.number > 0 }
 
-// tooLarge reports whether a job failed because its changes exceed one command, and the cluster supports proposing it
-// in parts.
-func (l *lane) tooLarge(err error) bool {
+// tooLarge reports whether a job failed because its changes exceed one command.
+func tooLarge(err error) bool {
 	var limit *graph.LimitError
-	return errors.As(err, &limit) && l.set.config.Machine.Features().Can(anyPart)
+	return errors.As(err, &limit)
 }
 
 // end finishes a large write. On success it proposes the last part like an ordinary write. On failure it rolls back the

@@ -54,7 +54,7 @@ func (w *remoteWrites) serveWithdraw(_ context.Context, _ string, request []byte
 	return nil, nil
 }
 
-// withdraw reports whether a node has heard that it should cancel a write. Releases up to 0.22.0 do not know the call.
+// withdraw reports whether a node has heard that it should cancel a write.
 func (e *Engine) withdraw(node string, id command.RequestID) bool {
 	request, err := wire.Marshal(&id)
 	if err == nil {

@@ -109,7 +109,7 @@ func TestTransaction_CountsWhatItKeeps(t *testing.T) {
 			t.Fatal(err)
 		}
 		before := liveheap.Bytes()
-		one := b.take(b.begin(Spec{InParts: true}))
+		one := b.take(b.begin(Spec{}))
 		_, err = one.Run(t.Context(), q, cypher.Options{}, &rows{})
 		if kept, counted := liveheap.Bytes()-before, int64(one.held+one.copies); kept > counted*5/4+noiseBytes {
 			t.Errorf("%s (%v): keeps %d KiB and counts %d", text, err, kept>>10, counted>>10)

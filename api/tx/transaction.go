@@ -57,8 +57,6 @@ type Spec struct {
 	Reserve func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error)
 	// GiveBack returns unused ids of an ended transaction to the lane. It must not block.
 	GiveBack func(unused [2]graph.Block)
-	// InParts means that a commit may be larger than one command.
-	InParts bool
 	// Now is when the transaction began, for Cypher's transaction clock.
 	Now time.Time
 	// Locks, if not nil, is the table in which its statements take locks. Newest then returns the applied version of the database,
@@ -139,10 +137,8 @@ func New(s Spec) *Transaction {
 		t.release = func() {}
 	}
 	if !s.ReadOnly {
-		limits := graph.DraftLimits{MaxOperations: lane.MaxOperations, MaxBytes: lane.MaxCommandBytes, MaxIndexBytes: MaxTenantBytes}
-		if s.InParts { // limited by its memory alone
-			limits.MaxOperations, limits.MaxBytes = math.MaxInt, MaxTenantBytes
-			limits.MaxOperationBytes = lane.MaxCommandBytes
+		limits := graph.DraftLimits{ // a commit may be larger than one command, so it is limited by its memory alone
+			MaxOperations: math.MaxInt, MaxBytes: MaxTenantBytes, MaxOperationBytes: lane.MaxCommandBytes, MaxIndexBytes: MaxTenantBytes,
 		}
 		t.draft = graph.NewDraft(s.Base, s.Base.Stamp(), limits)
 		t.draft.UseBlocks(t.block)

@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-func TestTransaction_IsBounded(t *testing.T) {
+func TestTransaction_RunningTimeIsBounded(t *testing.T) {
 	b := newBench(t)
 	one := b.begin(Spec{})
 	b.take(one)
@@ -25,15 +25,8 @@ func TestTransaction_IsBounded(t *testing.T) {
 		_, err := one.Run(t.Context(), prepared, cypher.Options{Parameters: value.NewMap([]string{"n"}, []value.Value{value.Int(n)})}, &rows{})
 		return err
 	}
-	if err := run(40_000); err != nil {
+	if err := run(1); err != nil {
 		t.Fatal(err)
-	}
-	var operations *graph.LimitError
-	if err := run(20_000); !errors.As(err, &operations) {
-		t.Errorf("60 000 operations: got %v, want a limit error", err)
-	}
-	if got := one.stats.NodesCreated; got != 40_000 {
-		t.Errorf("after a failed statement: got %d nodes created, want 40 000", got)
 	}
 	one.busy = MaxBusy
 	var limit *LimitError
@@ -47,7 +40,7 @@ func TestTransaction_MemoryIsBounded(t *testing.T) {
 	b := newBench(t)
 	b.apply("CREATE INDEX FOR (p:Page) ON (p.text)")
 	one := b.begin(Spec{})
-	if err := b.table.hold(b.begin(Spec{}), MaxTenantBytes-64<<20); err != nil {
+	if err := b.table.hold(b.begin(Spec{Idle: MaxIdle}), MaxTenantBytes-64<<20); err != nil {
 		t.Fatal(err)
 	}
 	b.run(one, "CREATE (:Page {text: 'short'})")

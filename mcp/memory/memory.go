@@ -26,10 +26,6 @@ type Memory struct {
 	Database Database
 	// Scope names one of the database's separate memories; "" for the default one.
 	Scope string
-	// Upgraded says that all nodes can keep the index of words.
-	Upgraded bool
-	// Partitioned says that they can also keep the indexes of scopes and of sources.
-	Partitioned bool
 	// Size returns the length of an answer, or of a part of one, as the caller will get it.
 	Size func(any) int
 }

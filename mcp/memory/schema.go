@@ -55,9 +55,8 @@ func (m Memory) createIndexes(n needs) (crowded bool, err error) {
 	var required, wanted []string
 	var unmarked []graph.NodeID
 	err = m.read(func(v *view) error {
-		if required, wanted = v.missingIndexes(n, m.Upgraded); m.Partitioned {
-			wanted, unmarked = append(wanted, v.missingPartitioned(n)...), v.unmarked()
-		}
+		required, wanted = v.missingIndexes(n)
+		wanted, unmarked = append(wanted, v.missingPartitioned(n)...), v.unmarked()
 		return nil
 	})
 	for i := 0; err == nil && i < len(required); i++ {
@@ -104,7 +103,7 @@ func (v *view) anyNode() string {
 }
 
 // missingIndexes returns the statements that create the indexes which a write needs, and those which only save time.
-func (v *view) missingIndexes(n needs, upgraded bool) (required, wanted []string) {
+func (v *view) missingIndexes(n needs) (required, wanted []string) {
 	if label := v.label(labelFact); n.turns && !v.hasRangeIndex(label, propertyTurn) {
 		wanted = append(wanted, createRange(v.indexName(turnIndex), label, propertyTurn))
 	}
@@ -123,7 +122,7 @@ func (v *view) missingIndexes(n needs, upgraded bool) (required, wanted []string
 	if !v.hasRangeIndex(labelEntity, "name") {
 		required = append(required, createRange(nameIndex, labelEntity, "name"))
 	}
-	if upgraded && !v.hasIndex(wordIndex) {
+	if !v.hasIndex(wordIndex) {
 		required = append(required, createFulltext(wordIndex, v.anyNode(), wordFields, ofWords))
 	}
 	if n.embeddings && !v.hasIndex(meaningIndex) {
@@ -132,7 +131,7 @@ func (v *view) missingIndexes(n needs, upgraded bool) (required, wanted []string
 	return required, wanted
 }
 
-// missingPartitioned is missingIndexes for those that need Memory.Partitioned.
+// missingPartitioned is missingIndexes for the indexes of scopes and of sources.
 func (v *view) missingPartitioned(n needs) (wanted []string) {
 	if name := v.indexName(wordIndex); v.scope != "" && !v.hasIndex(name) {
 		wanted = append(wanted, createFulltext(name, v.anyNode(), v.indexFields(wordFields), ofWords))

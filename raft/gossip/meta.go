@@ -18,7 +18,7 @@ type Meta struct {
 	Peer    string // host:port of its peer channel
 	HTTP    string // host:port of its HTTP API
 	Version string
-	Bolt    string // host:port at which clients speak Bolt; "" for none, and from the releases before it
+	Bolt    string // host:port at which clients speak Bolt; "" for none
 }
 
 // firstFields is how many texts every release sends.

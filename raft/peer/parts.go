@@ -4,16 +4,13 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"fmt"
-	"strings"
 )
 
 const (
 	// DefaultMaxRequestBytes is the default for ListenerConfig.MaxRequestBytes.
 	DefaultMaxRequestBytes = 64 << 20
 	// partsPrefix is put before the method of a request that is larger than a frame. The first frame carries only the
-	// total length; the request follows as data. The previous release does not know such a method, and so does not run
-	// it.
+	// total length; the request follows as data.
 	partsPrefix = "parts/"
 	// partBytes is small, so that other exchanges on the connection get their turn.
 	partBytes = 64 << 10
@@ -58,16 +55,6 @@ func beginParts(ctx context.Context, over *conn, l *link, method string, body []
 		}
 	}
 	return s, nil
-}
-
-// older explains the refusal of a node whose release does not accept requests in parts.
-func older(node string, err error) error {
-	var refusal *Error
-	if errors.As(err, &refusal) && refusal.Code == CodeUnknownMethod && strings.Contains(refusal.Message, partsPrefix) {
-		return &Error{Code: CodeTooLarge, Refused: true,
-			Message: fmt.Sprintf("node %s runs an older release, which accepts requests of at most %d bytes", node, MaxFrameBytes)}
-	}
-	return err
 }
 
 // collect waits for the parts of a request. All such requests to this node together are bounded by the size of the

@@ -117,8 +117,4 @@ func TestRequest_TooLargeIsRefused(t *testing.T) {
 	if _, err := c.Call(bounded(t), "server", Work, "nothing", large(9<<20)); CodeOf(err) != CodeUnknownMethod {
 		t.Fatalf("a large request to an unknown method: error %v, want code %q", err, CodeUnknownMethod)
 	}
-	before := Refuse(CodeUnknownMethod, "no peer method %q", partsPrefix+"whole") // the answer of the previous release
-	if err := older("server", before); !errors.Is(err, ErrTooLarge) || !errors.Is(err, ErrNotTaken) {
-		t.Fatalf("refused by the previous release: error %v, want ErrTooLarge and ErrNotTaken", err)
-	}
 }

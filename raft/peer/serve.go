@@ -170,12 +170,6 @@ type ServerStream struct {
 // Request returns the request that the caller opened the stream with.
 func (s *ServerStream) Request() []byte { return s.call.body }
 
-// Connected returns a function that reports whether the caller's connection still exists. It may be called after the handler has ended.
-func (s *ServerStream) Connected() func() bool {
-	over := s.conn
-	return func() bool { return !over.isClosed() }
-}
-
 // Send sends a frame at once. It waits while the caller has too much unread data, and fails once the caller is gone.
 func (s *ServerStream) Send(payload []byte) error { return s.send(s.ctx, payload, true) }
 

@@ -139,7 +139,7 @@ func (s *Stream) next() (frame, error) {
 		return next, nil
 	case kindRefused, kindFailed:
 		s.ended = true
-		return frame{}, older(s.conn.node, decodeError(next.payload, next.kind == kindRefused))
+		return frame{}, decodeError(next.payload, next.kind == kindRefused)
 	}
 	return frame{}, fmt.Errorf("peer %s sent a frame of kind %d", s.conn.node, next.kind)
 }

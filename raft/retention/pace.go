@@ -90,7 +90,7 @@ func (h *Holds) Delay(sizeBytes int) time.Duration {
 	return min(queued, maxDelayFactor*own)
 }
 
-// Status describes a reader that catches up. It is zero for any other, and from an earlier release.
+// Status describes a reader that catches up. It is zero for any other.
 type Status struct {
 	// Index is the entry from which the log is kept.
 	Index uint64 `msgpack:"index,omitempty"`

@@ -24,7 +24,7 @@ type Report struct {
 	Version  string `msgpack:"version"`
 	Applied  uint64 `msgpack:"applied"`
 	Commit   uint64 `msgpack:"commit"`
-	Last     uint64 `msgpack:"last"` // last index of its log; 0 from an older release
+	Last     uint64 `msgpack:"last"` // last index of its log
 	DiskFree uint64 `msgpack:"disk_free"`
 	Resident uint64 `msgpack:"resident"`
 	ClockMs  int64  `msgpack:"clock_ms"` // Unix milliseconds at the time of the answer

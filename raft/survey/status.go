@@ -34,7 +34,7 @@ type Member struct {
 	ResidentBytes uint64
 	Level         uint32 // newest feature level that it can apply; 0 if it did not answer
 
-	// These are zero if the member did not answer, or runs a release that does not report them.
+	// These are zero if the member did not answer.
 	Revision                           string
 	Disk                               reserve.State
 	DiskTotal                          uint64 // bytes

@@ -81,8 +81,8 @@ func (a *Admin) renew(ctx context.Context, record tenancy.KeyRecord) (Issued, ui
 	return a.proposeKey(ctx, record, nil)
 }
 
-// adoption and adopted are the messages of the operation. Nodes of release 0.22.0 send and read them as the bytes of a record and as
-// a tenancy.KeyRecord.
+// adoption and adopted are the messages of the operation. On the wire they are the bytes of a record and a tenancy.KeyRecord,
+// each with an extension.
 type adoption struct {
 	record []byte
 	terms  adoptionTerms

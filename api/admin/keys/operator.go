@@ -2,7 +2,6 @@ package keys
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/hivellm/nexus/api/audit"
@@ -13,11 +12,7 @@ import (
 
 // ForceRevoke is Revoke, also for the last key that can create others.
 func (a *Admin) ForceRevoke(ctx context.Context, p tenancy.Principal, id string) (tenancy.KeyRecord, error) {
-	record, err := a.Revoke(ctx, p, id) // a leader of the previous release knows only key.revoke, and does not refuse
-	if refused := (*refusal.Error)(nil); errors.As(err, &refused) && refused.Code == refusal.Conflict {
-		return a.forceRevoke.Do(ctx, p, id)
-	}
-	return record, err
+	return a.forceRevoke.Do(ctx, p, id)
 }
 
 // revokeSpareKey revokes a key unless that would lock the operators out.

@@ -112,48 +112,26 @@ func NewAdmin(c Config, t *operation.Table) *Admin {
 	return a
 }
 
-// doRestore runs an operation of a restore in place. The feature level is checked on this node, because a leader of an
-// earlier release does not know the operation.
-func doRestore[In, Out any](ctx context.Context, a *Admin, o operation.Operation[In, Out], p tenancy.Principal, in In) (out Out, err error) {
-	if a.config.Machine.Features().CheckRestoreInPlace() != nil {
-		if _, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantWrite); err != nil { // the level may just have been raised
-			return out, err
-		}
-		if err := a.config.Machine.Features().CheckRestoreInPlace(); err != nil {
-			return out, a.config.Gate.Explain(err)
-		}
-	}
-	return o.Do(ctx, p, in)
-}
-
 // Prepare creates the empty databases of a restore in place, or returns the databases of an interrupted restore of the same
 // contents. The tenant does not see them.
 func (a *Admin) Prepare(ctx context.Context, p tenancy.Principal, plan Plan) (Info, error) {
-	return doRestore(ctx, a, a.prepare, p, plan)
+	return a.prepare.Do(ctx, p, plan)
 }
 
 // Fill is Import for a prepared database. It yields to other requests, and the tenant's quotas do not apply.
 func (a *Admin) Fill(ctx context.Context, p tenancy.Principal, piece Piece) (ImportState, error) {
-	return doRestore(ctx, a, a.fill, p, piece)
+	return a.fill.Do(ctx, p, piece)
 }
 
 // Swap makes a prepared or retained set the tenant's live databases by one log entry, and returns the set that retains
 // the replaced ones. A prepared set must have the announced digests. Repeating a swap has no effect.
 func (a *Admin) Swap(ctx context.Context, p tenancy.Principal, swap Swap) (Info, error) {
-	if swap.Terms.IfDigest != nil && a.FeatureLevel() < command.LevelGuardedSwaps { // an older leader would not see the condition
-		if _, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantWrite); err != nil { // the level may just have been raised
-			return Info{}, err
-		}
-		if level := a.FeatureLevel(); level < command.LevelGuardedSwaps {
-			return Info{}, a.config.Gate.Explain(&fsm.LevelError{What: "a swap with if_digest", Needs: command.LevelGuardedSwaps, Has: level})
-		}
-	}
-	return doRestore(ctx, a, a.swap, p, swap)
+	return a.swap.Do(ctx, p, swap)
 }
 
 // Discard deletes a prepared or retained set.
 func (a *Admin) Discard(ctx context.Context, p tenancy.Principal, id ID) error {
-	_, err := doRestore(ctx, a, a.discard, p, id)
+	_, err := a.discard.Do(ctx, p, id)
 	return err
 }
 

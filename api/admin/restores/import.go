@@ -72,7 +72,7 @@ func (a *Admin) Import(ctx context.Context, p tenancy.Principal, in Import) (Imp
 	return state, nil
 }
 
-// FeatureLevel returns the cluster's feature level as this node has applied it. It decides what operations a piece may have.
+// FeatureLevel returns the cluster's feature level as this node has applied it.
 func (a *Admin) FeatureLevel() uint32 { return a.config.Machine.FeatureLevel() }
 
 func (a *Admin) importTenant(ctx context.Context, _ tenancy.Principal, in Import) (ImportState, uint64, error) {
@@ -156,7 +156,7 @@ func importPiece(on *graph.Graph, draft *graph.Draft, piece *ImportPiece) error 
 	}
 	var limit *graph.LimitError
 	switch err := draft.ReplayCopy(piece.Changes); {
-	case errors.Is(err, graph.ErrBuilding), errors.As(err, &limit), errors.As(err, new(*fsm.LevelError)), err != nil && draft.HandOutFailed():
+	case errors.Is(err, graph.ErrBuilding), errors.As(err, &limit), err != nil && draft.HandOutFailed():
 		return err
 	case err != nil:
 		return refusal.New(refusal.BadRequest, "The chunk cannot be applied: %s", err)

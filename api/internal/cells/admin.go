@@ -1,12 +1,10 @@
 package cells
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -117,25 +115,10 @@ func (a *Admin) Remove(ctx context.Context, r Removal) (Status, error) {
 		case s.Report.Tenants+s.Report.Moving+s.Report.Unreported > 0:
 			return refusal.New(refusal.Conflict, "Cell %s is not empty yet: %d tenants, %d moves and %d usage reports for HiveHub are left",
 				s.Name, s.Report.Tenants, s.Report.Moving, s.Report.Unreported)
-		case s.Report.ofEarlierRelease(): // it does not count the retained data of deleted users
-			if err := a.checkNoHoldings(s); err != nil {
-				return err
-			}
 		}
 		s.State = tenancy.CellRemoved
 		return a.inheritAudit(ctx, s, r.Force)
 	})
-}
-
-// checkNoHoldings returns an error if the directory has a tenant with data in a cell.
-func (a *Admin) checkNoHoldings(s *Status) (held error) {
-	err := a.Machine.Directory().Scan(0, func(p *fsm.Placement) bool {
-		if p.Cell == s.ID && hasData(p) {
-			held = refusal.New(refusal.Conflict, "Cell %s still has the data of tenant %s. That of a deleted user moves once the cell is upgraded", s.Name, p.Tenant)
-		}
-		return held == nil
-	})
-	return cmp.Or(err, held)
 }
 
 func (a *Admin) replace(ctx context.Context, name string, change func(*Status) error) (Status, error) {

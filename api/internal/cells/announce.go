@@ -13,8 +13,8 @@ import (
 // How the home takes the publications of its cells, and decides who has a name
 // (docs/specs/cells.md#names-deletions-and-revocations). Apply gives a route to the first tenant that asks for it.
 
-// announce is publish with facts. A home of an earlier release does not know it.
-var announce = method[announcement, struct{}]{name: "announce", remembers: true}
+// announce is publish with facts.
+var announce = method[announcement, struct{}]{name: "announce"}
 
 type announcement struct {
 	Command packed[*command.PublishTenants]
@@ -145,9 +145,6 @@ func (d *directory) record(ctx context.Context, a *announcement, c *command.Publ
 		}
 	}
 	yieldLastNames(a.LastNames, c)
-	if d.machine.FeatureLevel() < command.LevelRestores {
-		c.Facts = nil
-	}
 	if err := d.cedeReimportedKeys(ctx, c); err != nil {
 		return err
 	}

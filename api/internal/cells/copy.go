@@ -33,12 +33,11 @@ const (
 // attempt is one attempt to move a tenant, on the source's leader.
 type attempt struct {
 	*mover
-	job         *job
-	target      *Status
-	targetLevel uint32
-	from, to    tenancy.Location
-	tap         *fsm.Tap
-	databases   []fsm.Database
+	job       *job
+	target    *Status
+	from, to  tenancy.Location
+	tap       *fsm.Tap
+	databases []fsm.Database
 	// sent describes each database as the target has it.
 	sent []graph.Meta
 	// sentKeys are those that were sent before the fence.
@@ -96,7 +95,7 @@ func (a *attempt) begin(ctx context.Context) error {
 	registry := a.Machine.Registry()
 	h, err := a.movable(a.to.Tenant)
 	if err == nil {
-		a.targetLevel, err = a.checkFit(ctx, a.target, &h, a.to.Epoch)
+		err = a.checkFit(ctx, a.target, &h, a.to.Epoch)
 	}
 	if err != nil {
 		return err

@@ -32,7 +32,7 @@ type ownCopy struct {
 	// Name is "" if the cell has no account of it. Routes and Revoked count what the cell would publish.
 	Name            string
 	Routes, Revoked int
-	// Keys is sumOfKeys of those routes; 0 from an earlier release.
+	// Keys is sumOfKeys of those routes.
 	Keys uint64 `msgpack:",omitempty"`
 }
 
@@ -142,8 +142,8 @@ func (d *directory) compareName(c ownCopy, p *fsm.Placement) (*naming, error) {
 	holder, badHolder := directory.Tenant(route)
 	facts, badFacts := directory.Facts(c.Tenant)
 	n := &naming{Rival: cmp.Or(rivals...), Changed: p.RevisionMs != 0 && !slices.Contains(p.Routes, route)}
-	n.Outdated = len(p.Routes) != c.Routes || c.Keys != 0 && c.Keys != sumOfKeys(p.Routes) || holder != c.Tenant && n.Rival.IsZero() ||
-		d.machine.FeatureLevel() >= command.LevelRestores && (facts.Name != c.Name || facts.Revoked != uint64(c.Revoked))
+	n.Outdated = len(p.Routes) != c.Routes || c.Keys != sumOfKeys(p.Routes) || holder != c.Tenant && n.Rival.IsZero() ||
+		facts.Name != c.Name || facts.Revoked != uint64(c.Revoked)
 	if err := cmp.Or(badRivals, badHolder, badFacts); err != nil || !n.Changed || facts.Name == "" {
 		return n, err
 	}
@@ -154,33 +154,9 @@ func (d *directory) compareName(c ownCopy, p *fsm.Placement) (*naming, error) {
 	return n, err
 }
 
-// examine asks the home about copies. Of their names, a home of an earlier release tells only who has them.
+// examine asks the home about copies.
 func (m *member) examine(ctx context.Context, copies []ownCopy) ([]placement, error) {
-	found, err := examine.call(ctx, m.links, tenancy.HomeCell, copies)
-	if isUnknownCall(err) {
-		ids := make([]tenancy.ID, len(copies))
-		for i, c := range copies {
-			ids[i] = c.Tenant
-		}
-		found, err = placements.call(ctx, m.links, tenancy.HomeCell, ids)
-	}
-	var names []Name
-	var positions []int
-	for i := range found {
-		if copies[i].Name != "" && found[i].Naming == nil {
-			names, positions = append(names, Name{Account: copies[i].Name}), append(positions, i)
-		}
-	}
-	if err != nil || len(names) == 0 {
-		return found, err
-	}
-	holders, err := locate.call(ctx, m.links, tenancy.HomeCell, names)
-	for k, holder := range holders {
-		if i := positions[k]; holder.Tenant != copies[i].Tenant {
-			found[i].Naming = &naming{Rival: holder.Tenant}
-		}
-	}
-	return found, err
+	return examine.call(ctx, m.links, tenancy.HomeCell, copies)
 }
 
 // superseded reports whether the user of a copy has another tenant, which may be lost.
@@ -191,9 +167,6 @@ func (d *directory) superseded(c ownCopy) (bool, error) {
 	holder, err := d.machine.Directory().Tenant(tenancy.RouteOfUser(c.User))
 	if err != nil || holder.IsZero() || holder == c.Tenant {
 		return false, err
-	}
-	if level := d.machine.FeatureLevel(); level < command.LevelOneService { // the route may be with the wrong one
-		return false, &fsm.LevelError{What: "at the home, two tenants of one user", Needs: command.LevelOneService, Has: level}
 	}
 	p, err := d.machine.Directory().Placement(holder)
 	return hasData(&p) && !isRemoved(d.machine.Registry().Cells(), p.Cell), err

@@ -8,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -20,17 +19,11 @@ const maxAsked = 4
 // movable returns a tenant's data, or why it cannot be moved as it is.
 func (c *Config) movable(id tenancy.ID) (fsm.Holding, error) {
 	h, exists := c.Machine.Holding(id)
-	switch retained := h.Account.Status == tenancy.StatusDeleted; {
+	switch {
 	case c.cells().LostAt(id) != 0:
 		return h, refusal.New(refusal.BadRequest, `Tenant %s is lost: "nexus doctor" says how to restore it`, id)
 	case !exists:
 		return h, refusal.New(refusal.NotFound, "There is no tenant %q", id)
-	case retained && c.Machine.FeatureLevel() < command.LevelOneService:
-		return h, refusal.New(refusal.BadRequest, `Tenant %s has the retained data of a deleted user, which moves from feature level %d on: `+
-			`run "nexus upgrade finalize" in its cell, or wait for the end of tenant.retention`, id, command.LevelOneService)
-	case retained && h.Restores && c.Machine.FeatureLevel() < command.LevelRestores:
-		return h, refusal.New(refusal.BadRequest, `Tenant %s of a deleted user has databases of a restore in place, which do not move: `+
-			`run "nexus upgrade finalize" in its cell and discard them, or wait until they expire`, id)
 	case h.Restores:
 		return h, refusal.New(refusal.BadRequest, `Tenant %s has databases of a restore in place, which do not move: discard them with "nexus tenant restores discard"`, id)
 	}
@@ -85,7 +78,7 @@ func (m *mover) findTarget(ctx context.Context, cells []Status, id tenancy.ID, l
 			if asked++; asked > maxAsked {
 				break
 			}
-			if _, refused = m.checkFit(ctx, s, &h, 0); refused == nil {
+			if refused = m.checkFit(ctx, s, &h, 0); refused == nil {
 				return s, nil
 			}
 		}
@@ -103,24 +96,19 @@ func (s *Status) checkReady() error {
 	return nil
 }
 
-// checkFit returns a cell's feature level, or why it cannot take a tenant. With the epoch of an attempt, the cell keeps the room.
-func (m *mover) checkFit(ctx context.Context, s *Status, h *fsm.Holding, epoch uint64) (level uint32, err error) {
+// checkFit returns why a cell cannot take a tenant. With the epoch of an attempt, the cell keeps the room.
+func (m *mover) checkFit(ctx context.Context, s *Status, h *fsm.Holding, epoch uint64) error {
 	o, err := askRoom.call(ctx, m.links, s.ID, claim{Tenant: h.Account.ID, Epoch: epoch, Bytes: h.Bytes})
-	if refusal.CodeOf(err) == refusal.NotFound { // an earlier release, of which only the report is known
-		o = offer{Level: s.Report.Level, StoredBytes: s.Report.StoredBytes, Space: unlimited, MaxDatabaseBytes: tenancy.MaxLimit}
-		if disk := s.Report.DiskBytes; disk > 0 {
-			o.Space.DiskBytes = disk - min(disk, o.StoredBytes)
-		}
-	} else if err != nil {
-		return 0, err
+	if err != nil {
+		return err
 	}
 	if why := cmp.Or(m.exceedsLimits(&o, h), o.lacksRoom(s.CapacityBytes, h.Bytes)); why != "" {
-		return 0, refusal.New(refusal.Conflict, "Cell %s cannot take tenant %s: %s", s.Name, h.Account.ID, why)
+		return refusal.New(refusal.Conflict, "Cell %s cannot take tenant %s: %s", s.Name, h.Account.ID, why)
 	}
 	if o.lacksRoom(s.CapacityBytes, h.Bytes+o.ClaimedBytes) != "" {
-		return 0, refusal.New(refusal.NotReady, "Cell %s keeps its room for other tenants that arrive", s.Name)
+		return refusal.New(refusal.NotReady, "Cell %s keeps its room for other tenants that arrive", s.Name)
 	}
-	return o.Level, nil
+	return nil
 }
 
 // exceedsLimits says which limit of a target a tenant exceeds, or returns "". A limit that is as low here makes nothing worse.

@@ -23,11 +23,8 @@ var (
 	flushAudit   = method[struct{}, AuditState]{name: "audit_flush", anyNode: true}
 )
 
-// sendHistory sends the past of a fenced tenant, if the target's feature level has a place for it.
+// sendHistory sends the past of a fenced tenant.
 func (a *attempt) sendHistory(ctx context.Context, h *fsm.Holding, current ledger.Period) error {
-	if a.targetLevel < command.LevelOneService {
-		return nil
-	}
 	id, registry := a.to.Tenant, a.Machine.Registry()
 	former := append(registry.FormerCells(id), a.from.Cell)
 	c := &command.AddArrivingHistory{

@@ -32,7 +32,7 @@ type Report struct {
 	Generation string
 	// OwnKeys are its operator keys that work, and that the home lacks.
 	OwnKeys []backedKey `msgpack:",omitempty"`
-	// OAuth has the settings by which tokens are accepted; "" from an earlier release.
+	// OAuth has the settings by which tokens are accepted.
 	OAuth string
 	// Lost and Diverged have up to namedTenants ids.
 	Lost, Diverged           []tenancy.ID
@@ -57,15 +57,13 @@ type Report struct {
 	Level              uint32
 }
 
-func (r *Report) ofEarlierRelease() bool { return r.OAuth == "" }
-
 // news is the home's answer to a report.
 type news struct {
 	Generation   string
 	Unconfirmed  bool
 	Operators    [sha256.Size]byte
 	PlanRevision uint64
-	Level        uint32                    // 0 from an earlier release
+	Level        uint32
 	Update       packed[*command.SetCells] // nil if the cell has everything
 	// Ended has the positions of the report's own keys that another cell has revoked or rotated.
 	Ended []int `msgpack:",omitempty"`
@@ -120,6 +118,14 @@ func (h *home) checkHome() error {
 	return nil
 }
 
+// checkServedLevel refuses another cell that has not been raised. It may lack calls, and what the directory must remember.
+func checkServedLevel(cell string, level uint32) error {
+	if level >= command.MinServedLevel {
+		return nil
+	}
+	return refusal.New(refusal.Conflict, "%s is below feature level %d: stop all its nodes, and start them with this release", cell, command.MinServedLevel)
+}
+
 // generation names the home's history, which a restore or a recovery ends.
 func (h *home) generation() string { return fmt.Sprint(h.Machine.ClusterID(), "/", h.Machine.Epoch()) }
 
@@ -127,10 +133,8 @@ func (h *home) serveHeartbeat(ctx context.Context, from tenancy.CellID, r Report
 	if err := h.checkHome(); err != nil {
 		return n, err
 	}
-	if last, _ := h.rooms.last(from); r.ofEarlierRelease() && last != nil && last.Generation != r.Generation { // it does not call recall
-		if err := h.recall(ctx, from, nil); err != nil {
-			return n, err
-		}
+	if err := checkServedLevel("Cell "+h.nameOf(from), r.Level); err != nil { // without reports, it gets no tenants
+		return n, err
 	}
 	h.rooms.note(from, &r)
 	if err := h.noteNodes(ctx, from, &r); err != nil {

@@ -92,8 +92,8 @@ func (in *intake) claim(wanted claim) (othersBytes uint64) {
 	return othersBytes
 }
 
-// checkPiece ends a copy before it makes a disk refuse the writes of other tenants. Data may have grown since the source's check,
-// and a source of an earlier release makes none. The error's code has every release give the move up.
+// checkPiece ends a copy before it makes a disk refuse the writes of other tenants. Data may have grown since the source's check.
+// The error's code has the source give the move up.
 func (in *intake) checkPiece(ctx context.Context, p *piece) error {
 	sizeBytes := 0
 	for _, changes := range p.Changes {

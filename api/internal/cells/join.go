@@ -102,7 +102,7 @@ func (c *Config) checkCanBeCell(ctx context.Context) (Report, error) {
 	if c.Node.Self().Peer == "" {
 		return Report{}, refusal.New(refusal.Conflict, "A standalone node has no peer port, and cannot be a cell")
 	}
-	return c.describe(c.Node.Members(ctx)), c.Machine.Features().CheckCells()
+	return c.describe(c.Node.Members(ctx)), nil
 }
 
 // Invite returns a token for a new cell, on the home's leader. A single cluster becomes the home with its first invitation.
@@ -247,6 +247,9 @@ func (h *home) enroll(ctx context.Context, from tenancy.CellID, app application)
 	if !found || from != tenancy.HomeCell || time.Now().After(i.expires) || i.usedBy != "" && i.usedBy != app.ClusterID {
 		return nil, errNoInvitation
 	}
+	if err := checkServedLevel("This cluster", app.Report.Level); err != nil {
+		return nil, err
+	}
 	if app.Hub != h.hubIdentity() {
 		return nil, refusal.New(refusal.Conflict, "All cells need the same HiveHub settings: the home has %s, but this cluster has %s", h.hubIdentity(), app.Hub)
 	}
@@ -254,14 +257,8 @@ func (h *home) enroll(ctx context.Context, from tenancy.CellID, app application)
 	if err != nil {
 		return nil, err
 	}
-	if own, theirs := h.oauthIdentity(), app.Report.OAuth; app.Was.Self == 0 && theirs != "" && theirs != own {
+	if own, theirs := h.oauthIdentity(), app.Report.OAuth; app.Was.Self == 0 && theirs != own {
 		return nil, refusal.New(refusal.Conflict, "All cells need the same [oauth] settings: the home has %s, but this cluster has %s", own, theirs)
-	}
-	if level := h.Machine.FeatureLevel(); level < command.LevelOneService && app.Was.Self != 0 && cell.Revision == 0 && !h.cells().Unconfirmed {
-		return nil, &fsm.LevelError{What: "at the home, cells that are newer than its backup", Needs: command.LevelOneService, Has: level}
-	}
-	if fresh && h.Plans.Table().Revision != 0 && app.Report.Level < command.LevelPlans {
-		return nil, errNoPlans("This cluster")
 	}
 	cursors := h.Machine.Hub().Cursors() // before the cell can get a user
 	joined := &command.SetCells{Cells: []tenancy.Cell{cell}}

@@ -15,7 +15,7 @@ import (
 // (docs/specs/cells.md#keys-of-copies).
 
 // claimKey gives a key's route to a tenant, and reports whether the tenant may have the key.
-var claimKey = method[KeyClaim, bool]{name: "claimKey", remembers: true}
+var claimKey = method[KeyClaim, bool]{name: "claimKey"}
 
 // KeyClaim asks for an imported key.
 type KeyClaim struct {
@@ -26,7 +26,7 @@ type KeyClaim struct {
 	// Own refuses the key of any deleted tenant, also if that one had imported it.
 	Own bool
 	// From is the id of a tenant that was lost in a restore or with a removed cell, and comes back as this one. A successor of it that was lost in
-	// turn may have the key. Commands of release 0.22.0 do not say that, so an equal Name, which TakeKey sets, counts too.
+	// turn may have the key. An equal Name, which TakeKey sets, counts too.
 	From, Name string
 }
 
@@ -65,11 +65,6 @@ func (p *Placer) TakeKey(ctx context.Context, c KeyClaim, add func() error) erro
 		return p.directory.takeKeyFirst(ctx, c, add)
 	}
 	granted, err := claimKey.call(ctx, p.links, tenancy.HomeCell, c)
-	if isUnknownCall(err) { // a home of an earlier release tells only who has the key now
-		var found []tenancy.Location
-		found, err = locate.call(ctx, p.links, tenancy.HomeCell, []Name{{Key: c.Key}})
-		granted = len(found) == 1 && (found[0].Cell == 0 || found[0].Tenant == c.Tenant)
-	}
 	if err != nil {
 		return err
 	} else if !granted {

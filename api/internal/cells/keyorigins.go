@@ -37,10 +37,10 @@ func (d *directory) noteOrigins(ctx context.Context, _ tenancy.CellID, origins [
 	return none, err
 }
 
-// shareKeyOrigins sends all origins once in each term, and to each new history of the home, as soon as that can store them. It follows
+// shareKeyOrigins sends all origins once in each term, and to each new history of the home. It follows
 // the publication of the tenants, since the first note about a key decides who has issued it, and the home's own is the better one.
-func (m *member) shareKeyOrigins(ctx context.Context, n news, sent *sentRevocations) error {
-	if sent.origins || m.cells().Self == tenancy.HomeCell || n.Level < command.LevelKeyOrigins {
+func (m *member) shareKeyOrigins(ctx context.Context, sent *sentRevocations) error {
+	if sent.origins || m.cells().Self == tenancy.HomeCell {
 		return nil
 	}
 	for first, more := (tenancy.Route{}), true; more; {

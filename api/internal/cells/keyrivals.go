@@ -19,14 +19,14 @@ import (
 //   - The side that was restored gives the key up, because its knowledge is the older one. It does so before it serves.
 //   - If a restored home has granted a key whose original it did not know, both tenants may have taken writes. The importing tenant
 //     then diverges: it stops serving, and keeps its data for the operator.
-//   - Tenants that have shared a key since release 0.22.0 are left to nexus doctor, as the restored one may be the original.
+//   - Tenants whose shared key has no recorded origin are left to nexus doctor, as the restored one may be the original.
 //
 // An example: cell 2 imports a key with the tenant t7, and is backed up. Then t7 is deleted, and cell 3 imports the key with t9. Cell 2
 // is restored, and has t7 and the key again. It offers the key to the home (yieldKeys), which finds it routed to t9 (cedeKeys). Cell 2
 // deletes the key, and the client still reaches t9.
 
 // cedeKeys offers keys to the tenants of other cells that have them too. The home routes those keys there, and returns them.
-var cedeKeys = method[[]heldKey, []heldKey]{name: "cedeKeys", remembers: true}
+var cedeKeys = method[[]heldKey, []heldKey]{name: "cedeKeys"}
 
 type heldKey struct {
 	ID     string
@@ -39,7 +39,7 @@ type heldKey struct {
 const keysOffered = 16_384
 
 func (d *directory) cedeKeys(ctx context.Context, from tenancy.CellID, keys []heldKey) (ceded []heldKey, err error) {
-	if err := d.checkFor(from, 0); err != nil || d.machine.FeatureLevel() < command.LevelKeyOrigins || d.machine.Epoch() == 0 { // it knows every deletion
+	if err := d.checkFor(from, 0); err != nil || d.machine.Epoch() == 0 { // it knows every deletion
 		return nil, err
 	}
 	registry, offered := d.machine.Registry(), map[tenancy.Route]heldKey{}
@@ -73,14 +73,14 @@ func (d *directory) cedeKeys(ctx context.Context, from tenancy.CellID, keys []he
 	return ceded, nil
 }
 
-// withoutEarlierRivals leaves out the keys that release 0.22.0 may have shared with a tenant which the home's backup has already.
+// withoutEarlierRivals leaves out the keys without a recorded origin that may be shared with a tenant which the home's backup has already.
 func (d *directory) withoutEarlierRivals(keys []heldKey) (later []heldKey, err error) {
 	for _, key := range keys {
 		facts, err := d.machine.Directory().Facts(key.Tenant)
 		if err != nil {
 			return nil, err
 		}
-		_, claimed, err := d.machine.Directory().KeyOrigin(tenancy.RouteOfKey(key.ID)) // only from the level at which no import shares a key
+		_, claimed, err := d.machine.Directory().KeyOrigin(tenancy.RouteOfKey(key.ID)) // old data may have shared keys, which have none
 		if err != nil {
 			return nil, err
 		}
@@ -109,7 +109,7 @@ func (d *directory) originalIsBack(id tenancy.ID, routes []tenancy.Route) (bool,
 		if holder.IsZero() || !history.Precedes(holder, id) {
 			continue
 		}
-		_, claimed, badOrigin := directory.KeyOrigin(route) // a key that release 0.22.0 has shared has none
+		_, claimed, badOrigin := directory.KeyOrigin(route) // a shared key of old data has none
 		original, badPlacement := directory.Placement(holder)
 		if err := cmp.Or(badOrigin, badPlacement); err != nil {
 			return false, err
@@ -125,7 +125,7 @@ func (d *directory) originalIsBack(id tenancy.ID, routes []tenancy.Route) (bool,
 // before the publications replace the backup's records.
 func (d *directory) cedeReimportedKeys(ctx context.Context, c *command.PublishTenants) error {
 	registry := d.machine.Registry()
-	if !registry.Cells().Unconfirmed || d.machine.FeatureLevel() < command.LevelKeyOrigins {
+	if !registry.Cells().Unconfirmed {
 		return nil
 	}
 	gained := map[tenancy.Route]tenancy.ID{}
@@ -163,7 +163,7 @@ func (d *directory) cedeReimportedKeys(ctx context.Context, c *command.PublishTe
 func (m *member) yieldKeys(ctx context.Context) error {
 	registry, history := m.Machine.Registry(), m.Machine.History()
 	cells := registry.Cells()
-	if m.Machine.FeatureLevel() < command.LevelKeyOrigins || !cells.Unconfirmed && (cells.Self != tenancy.HomeCell || history.FirstTenant == 0) {
+	if !cells.Unconfirmed && (cells.Self != tenancy.HomeCell || history.FirstTenant == 0) {
 		return nil
 	}
 	var keys []heldKey
@@ -179,9 +179,7 @@ func (m *member) yieldKeys(ctx context.Context) error {
 	}
 	for some := range slices.Chunk(keys, keysOffered) {
 		ceded, err := cedeKeys.call(ctx, m.links, tenancy.HomeCell, some)
-		if isUnknownCall(err) {
-			return nil
-		} else if err != nil {
+		if err != nil {
 			return err
 		}
 		for _, key := range ceded {
@@ -196,7 +194,7 @@ func (m *member) yieldKeys(ctx context.Context) error {
 
 // restoreRoutes gives a restored home's tenants the routes that they have published while a tenant of its backup still had them.
 func (m *member) restoreRoutes(ctx context.Context) error {
-	if m.cells().Self != tenancy.HomeCell || m.Machine.FeatureLevel() < command.LevelKeyOrigins {
+	if m.cells().Self != tenancy.HomeCell {
 		return nil
 	}
 	directory := m.Machine.Directory()

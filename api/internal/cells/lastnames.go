@@ -30,7 +30,7 @@ func (b *batch) lastNames() []string {
 
 // takeLastName gives such a name to a publication, if the home has missed the move. before is the tenant's record.
 func (d *directory) takeLastName(news *command.Publication, facts *command.TenantFacts, before *fsm.Placement, name string) error {
-	if name == "" || news.Epoch <= max(before.Epoch, d.machine.Registry().Location(news.Tenant).Epoch) || d.machine.FeatureLevel() < command.LevelKeyOrigins {
+	if name == "" || news.Epoch <= max(before.Epoch, d.machine.Registry().Location(news.Tenant).Epoch) {
 		return nil
 	}
 	known, err := d.machine.Directory().Facts(news.Tenant)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync/atomic"
 	"time"
 
 	"github.com/vmihailenco/msgpack/v5"
@@ -32,9 +31,6 @@ type method[In, Out any] struct {
 	name string
 	// anyNode says that the call does not need the leader. The leader has otherwise applied all that was acknowledged.
 	anyNode bool
-	// remembers says that the call needs a home whose leader knows command.LevelRestores. A newer node of that home would pass it on
-	// in vain.
-	remembers bool
 }
 
 type handler struct {
@@ -47,8 +43,6 @@ type links struct {
 	*Config
 	link     *celllink.Link
 	handlers map[string]handler // complete before the link serves
-	// oldHome is set if the last answer of the home's leader came from an earlier release.
-	oldHome atomic.Bool
 }
 
 // answer is the result of a call, or its refusal.
@@ -90,9 +84,6 @@ func (m method[In, Out]) call(ctx context.Context, l *links, to tenancy.CellID, 
 }
 
 func (m method[In, Out]) callWithin(ctx context.Context, limit time.Duration, l *links, to tenancy.CellID, in In) (out Out, err error) {
-	if m.remembers && l.oldHome.Load() {
-		return out, errUnknownCall(m.name)
-	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	encoded, err := msgpack.Marshal(&in)

@@ -29,8 +29,7 @@ type member struct {
 	away, inStep atomic.Bool
 	// outdated is set if the directory may have a claim that was given up, or a revocation that this cell has missed.
 	outdated atomic.Bool
-	// homeLevel is the home's feature level, and namesakes has tenants of this cell with others that have their names.
-	homeLevel atomic.Uint32
+	// namesakes has tenants of this cell with others that have their names.
 	namesakes atomic.Pointer[[][2]tenancy.ID]
 	// unreconciled, unshared and planFault hold the last errors that only an operator can end.
 	unreconciled, unshared, planFault atomic.Pointer[string]
@@ -115,8 +114,7 @@ func (m *member) sync(ctx context.Context) (news, error) {
 	}
 	n, err := heartbeat.call(ctx, m.links, tenancy.HomeCell, report)
 	if err == nil {
-		m.homeLevel.Store(n.Level)
-		m.links.oldHome.Store(n.Level == 0)
+		err = checkServedLevel("The home", n.Level)
 	}
 	if err == nil && n.Update != nil {
 		err = m.applyNews(ctx, n)
@@ -181,7 +179,7 @@ func (m *member) catchUpWith(ctx context.Context, n news, sent *sentRevocations)
 		if err := m.publishAll(ctx); err != nil {
 			return err
 		}
-		if err := m.shareKeyOrigins(ctx, n, sent); err != nil {
+		if err := m.shareKeyOrigins(ctx, sent); err != nil {
 			return err
 		}
 		if err := m.sendRecords(ctx); err != nil {
@@ -195,7 +193,7 @@ func (m *member) catchUpWith(ctx context.Context, n news, sent *sentRevocations)
 		membership.Unconfirmed = false
 		m.Logger.Info("the restored cell has compared its tenants with the directory, and serves them")
 	default:
-		return m.shareKeyOrigins(ctx, n, sent)
+		return m.shareKeyOrigins(ctx, sent)
 	}
 	_, err := m.propose(ctx, &command.SetCells{Membership: &membership})
 	signal(m.wakeup)

@@ -100,7 +100,7 @@ func (a *Admin) Whereabouts(ctx context.Context, registry *fsm.Registry, id tena
 		}
 	}
 	if isLeaving(w.Residence) || a.draining() {
-		// A leader of an earlier release keeps no progress, and the rest of the answer holds without it.
+		// The rest of the answer holds without the progress.
 		if known, err := listMoves.callWithin(ctx, nodeTimeout, a.links, registry.Cells().Self, id); err == nil && len(known) == 1 {
 			w.Progress = known[0].Progress
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -42,9 +41,6 @@ func (m *member) sendKeys(ctx context.Context, keys ...tenancy.KeyRecord) error 
 	request, err := pack(&command.SetCells{Operators: keys})
 	if err == nil {
 		_, err = shareKeys.call(ctx, m.links, tenancy.HomeCell, request)
-	}
-	if isUnknownCall(err) {
-		return refusal.New(refusal.Conflict, "The home's release takes no change of an operator key from another cell: repeat it with --cell home")
 	}
 	return err
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/plans"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -40,9 +39,6 @@ func (m *member) syncPlans(ctx context.Context, homeRevision uint64) (err error)
 }
 
 func (m *member) fetchPlans(ctx context.Context) error {
-	if err := m.Machine.Features().CheckPlans(); err != nil {
-		return m.Explainer.Explain(err)
-	}
 	home, err := exchangePlans.call(ctx, m.links, tenancy.HomeCell, m.Plans.Table())
 	if err != nil {
 		return err
@@ -85,19 +81,5 @@ func (a *Admin) CheckPlanChange(ctx context.Context) error {
 	case cells.Unconfirmed: // a cell may have newer plans
 		return errIncomplete
 	}
-	a.home.rooms.awaitReports(ctx, a.cells())
-	for _, cell := range a.home.statuses() {
-		switch {
-		case cell.ID == tenancy.HomeCell:
-		case cell.Report != nil && cell.Report.Level < command.LevelPlans:
-			return errNoPlans("Cell " + cell.Name)
-		case cell.Report == nil && a.Plans.Table().Revision == 0: // the first change has proved the level of all cells
-			return refusal.New(refusal.Conflict, "Cell %s has not reported its feature level, which the first change of the plans needs: start it, and try again", cell.Name)
-		}
-	}
 	return nil
-}
-
-func errNoPlans(who string) error {
-	return refusal.New(refusal.Conflict, `%s needs feature level %d for the service's plans: upgrade it, and run "nexus upgrade finalize" there`, who, command.LevelPlans)
 }

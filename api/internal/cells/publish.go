@@ -129,7 +129,7 @@ func (m *member) publishEach(ctx context.Context, ids []tenancy.ID, complete boo
 	return b.send(ctx, m.links, complete)
 }
 
-// publish sends the tenants to a home of 0.21.0, and so leaves out their names and revoked keys.
+// publish sends locations or aliases to the home, without the names and revoked keys that announce has.
 func (l *links) publish(ctx context.Context, c *command.PublishTenants) error {
 	request, err := pack(c)
 	if err == nil {
@@ -192,12 +192,7 @@ func (b *batch) full() bool {
 }
 
 func (b *batch) send(ctx context.Context, l *links, complete bool) error {
-	err := b.announce(ctx, l, announcement{Complete: complete})
-	if isUnknownCall(err) {
-		b.Facts = nil
-		return l.publish(ctx, &b.PublishTenants)
-	}
-	return err
+	return b.announce(ctx, l, announcement{Complete: complete})
 }
 
 func (b *batch) announce(ctx context.Context, l *links, a announcement) (err error) {

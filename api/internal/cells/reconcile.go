@@ -7,7 +7,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -16,30 +15,23 @@ import (
 // recheck has a cell's own leader reconcile the tenant of a request, whose sender knows a newer location than the cell.
 var recheck = method[tenancy.Location, struct{}]{name: "recheck"}
 
-// basis is what a comparison of all tenants depends on. Every join, removal and restore changes the records of the cells, and a
-// higher feature level makes the directory remember more.
-type basis struct {
-	revision         uint64
-	level, homeLevel uint32
-}
-
-// reconcile compares the tenants with the directory in each term, and whenever the basis changes, until ctx ends. A cell that
-// was ever restored also looks for lost tenants each time: a home that is restored later may have a tenant at a stay which this
+// reconcile compares the tenants with the directory in each term, and after every join, removal or restore of a cell, until ctx ends. A cell
+// that was ever restored also looks for lost tenants each time: a home that is restored later may have a tenant at a stay which this
 // cell has forgotten, and know nothing of the next one.
 func (m *member) reconcile(ctx context.Context) {
-	for compared := (basis{}); pause(ctx, publishEvery, nil); {
+	var compared *uint64 // the revision of the cells' records at the last comparison
+	for pause(ctx, publishEvery, nil) {
 		cells := m.cells()
 		if !cells.Member() || cells.Unconfirmed || cells.Removed() || !m.inStep.Load() {
 			continue
 		}
-		now := basis{cells.Revision, m.Machine.FeatureLevel(), m.homeLevel.Load()}
 		if m.outdated.Swap(false) {
-			compared = basis{}
+			compared = nil
 		}
-		if now == compared {
+		if compared != nil && *compared == cells.Revision {
 			m.recheckNamesakes(ctx)
 		} else if m.compareAll(ctx, m.Machine.Epoch() > 0) == nil {
-			compared = now
+			compared = new(cells.Revision)
 		} else {
 			pause(ctx, beatEvery, nil)
 		}
@@ -83,10 +75,7 @@ func (m *member) compareAll(ctx context.Context, findLost bool) (err error) {
 // findMissing marks the tenants that this cell has lost, and returns the tenants whose deletion it has forgotten.
 func (m *member) findMissing(ctx context.Context) (deleted []tenancy.ID, err error) {
 	for page := (holdingsPage{More: true}); page.More; {
-		if page, err = holdings.call(ctx, m.links, tenancy.HomeCell, page.Last); isUnknownCall(err) {
-			m.Logger.Warn("the home's release cannot say which tenants this cell has lost")
-			return nil, nil
-		}
+		page, err = holdings.call(ctx, m.links, tenancy.HomeCell, page.Last)
 		for _, p := range page.Tenants {
 			err = cmp.Or(err, m.markIfLost(ctx, p))
 		}
@@ -151,7 +140,7 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 	holding, owned := m.Machine.Holding(id)
 	c := copyState{self: cells.Self, revisionMs: m.revisionMs(), revived: cells.Unconfirmed && owned}
 	c.Residence, _ = registry.Residence(id)
-	// An earlier release's restore has noted no term.
+	// The restores in old data have noted no term.
 	c.restored = cells.Unconfirmed && (history.Term == 0 && m.Machine.Epoch() > 0 || !registry.WrittenAfter(id, history.Term))
 	if cells.Unconfirmed && c.Phase.Owns() && p.At.Cell == c.self {
 		if p.At, err = m.askTarget(ctx, p); err != nil {
@@ -255,11 +244,8 @@ func (m *member) markIfLost(ctx context.Context, p placement) error {
 	return err
 }
 
-// newStep takes a step that needs command.LevelOneService.
+// newStep is step for a caller that needs no log index.
 func (c *Config) newStep(ctx context.Context, id tenancy.ID, step tenancy.Step) error {
-	if level := c.Machine.FeatureLevel(); level < command.LevelOneService {
-		return c.Explainer.Explain(&fsm.LevelError{What: "lost or diverged tenants, such as " + id.String() + ",", Needs: command.LevelOneService, Has: level})
-	}
 	_, err := c.step(ctx, id, step)
 	return err
 }
@@ -268,6 +254,3 @@ func isRemoved(cells *fsm.Cells, id tenancy.CellID) bool {
 	cell, known := cells.Cell(id)
 	return known && cell.State == tenancy.CellRemoved
 }
-
-// isUnknownCall reports whether a call that has no other reason for NOT_FOUND went to an earlier release.
-func isUnknownCall(err error) bool { return err != nil && refusal.CodeOf(err) == refusal.NotFound }

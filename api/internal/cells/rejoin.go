@@ -23,10 +23,6 @@ func (m *member) sendRecords(ctx context.Context) error {
 	if err == nil {
 		_, err = recall.call(ctx, m.links, tenancy.HomeCell, request)
 	}
-	if isUnknownCall(err) {
-		m.Logger.Warn("the home's release cannot learn of cells that are newer than its backup")
-		return nil
-	}
 	return err
 }
 

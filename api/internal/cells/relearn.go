@@ -70,19 +70,16 @@ func (d *directory) revocations(_ context.Context, from tenancy.CellID, first te
 }
 
 // relearn copies the records of the lost tenants and of the given deleted ones. A cell that is unconfirmed, or has lost any, also copies
-// the revocations. A home of an earlier release gives neither.
+// the revocations.
 func (m *member) relearn(ctx context.Context, deleted []tenancy.ID) error {
 	cells := m.cells()
-	if cells.Self == tenancy.HomeCell || m.Machine.FeatureLevel() < command.LevelLastingRevocations {
+	if cells.Self == tenancy.HomeCell {
 		return nil
 	}
 	lost, lostCount := cells.Lost(math.MaxInt)
 	err := m.copyRecords(ctx, append(lost, deleted...))
 	if err == nil && (cells.Unconfirmed || lostCount > 0) {
 		err = m.copyRevocations(ctx)
-	}
-	if isUnknownCall(err) {
-		return nil
 	}
 	return err
 }

@@ -30,9 +30,6 @@ func (p *Placer) Rename(ctx context.Context, id tenancy.ID, name string, rename 
 	}
 	b.add(id)
 	err := b.announce(ctx, m.links, announcement{Claim: name})
-	if isUnknownCall(err) {
-		err = p.checkName(ctx, id, name)
-	}
 	if err == nil {
 		err = rename()
 	}
@@ -49,15 +46,6 @@ func (m *member) releaseClaim(ctx context.Context, id tenancy.ID) {
 	if m.away.Load() || m.republish(ctx, id) != nil {
 		m.outdated.Store(true)
 	}
-}
-
-// checkName is all that a home of an earlier release can do: it does not keep two tenants from taking a name at once.
-func (p *Placer) checkName(ctx context.Context, id tenancy.ID, name string) error {
-	found, err := locate.call(ctx, p.links, tenancy.HomeCell, []Name{{Account: name}})
-	if err == nil && found[0].Cell != 0 && found[0].Tenant != id {
-		return fsm.ErrTenantExists
-	}
-	return err
 }
 
 // takeNames gives restored tenants the names that the directory has for them.

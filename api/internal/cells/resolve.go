@@ -22,7 +22,7 @@ type Resolution struct {
 	More    ResolutionMore `msgpack:"-"`
 }
 
-// ResolutionMore holds the fields that the previous release does not know.
+// ResolutionMore holds the fields that are sent as an extension.
 type ResolutionMore struct {
 	ServeTerms
 	// Predecessor belongs to types.ResolveSucceed.
@@ -62,7 +62,7 @@ func (a *Admin) Resolve(ctx context.Context, r Resolution) (none struct{}, err e
 	switch {
 	case r.Action == types.ResolveSucceed:
 		link := command.TenantStatus{Tenant: r.Tenant, Predecessor: r.More.Predecessor}
-		if _, err = succeed.call(ctx, a.links, tenancy.HomeCell, link); err == nil && a.Machine.FeatureLevel() >= command.LevelLastingRevocations {
+		if _, err = succeed.call(ctx, a.links, tenancy.HomeCell, link); err == nil {
 			_, err = a.propose(ctx, &command.NoteStatuses{Statuses: []command.TenantStatus{link}})
 		}
 		return none, err

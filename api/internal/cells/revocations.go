@@ -12,7 +12,7 @@ import (
 )
 
 // revoked asks the home about keys that work in a backup, and returns the positions of those that have ended since.
-var revoked = method[[]backedKey, []int]{name: "revoked", remembers: true}
+var revoked = method[[]backedKey, []int]{name: "revoked"}
 
 // backedKey is a key as a backup has it. Rotated says that it was in its grace period then.
 type backedKey struct {
@@ -49,7 +49,7 @@ func endedAmong(machine *fsm.Machine, keys []backedKey) (ended []int, err error)
 	return ended, nil
 }
 
-// endedSince returns those of a backup's keys that a cell has revoked or rotated since. A home of an earlier release knows of none.
+// endedSince returns those of a backup's keys that a cell has revoked or rotated since.
 func (m *member) endedSince(ctx context.Context, keys []tenancy.KeyRecord) (ended []tenancy.KeyRecord, err error) {
 	keys = slices.DeleteFunc(keys, func(key tenancy.KeyRecord) bool { return key.RevokedAtMs != 0 && key.GraceUntilMs == 0 })
 	for some := range slices.Chunk(keys, routesTogether) {
@@ -58,9 +58,7 @@ func (m *member) endedSince(ctx context.Context, keys []tenancy.KeyRecord) (ende
 			question[i] = backedKeyOf(&key)
 		}
 		positions, err := revoked.call(ctx, m.links, tenancy.HomeCell, question)
-		if isUnknownCall(err) {
-			return nil, nil
-		} else if err != nil {
+		if err != nil {
 			return nil, err
 		}
 		for _, i := range positions {
@@ -114,19 +112,13 @@ func (p *Placer) RevokeLostKey(ctx context.Context, id string) (tenancy.ID, erro
 	if !unknown && cells.LostAt(found[0].Tenant) == 0 && !isRemoved(cells, found[0].Cell) {
 		return tenancy.ID{}, nil
 	}
-	if p.Machine.FeatureLevel() >= command.LevelLastingRevocations {
-		if _, err := p.propose(ctx, &command.AddTombstone{Key: tenancy.RouteOfKey(id)}); err != nil {
-			return tenancy.ID{}, err
-		}
+	if _, err := p.propose(ctx, &command.AddTombstone{Key: tenancy.RouteOfKey(id)}); err != nil {
+		return tenancy.ID{}, err
 	}
 	if err := p.member.sendRevocations(ctx, []command.Revocation{{Key: tenancy.RouteOfKey(id), Final: true}}); err != nil {
 		return tenancy.ID{}, err
 	}
-	if ended, err := p.member.endedSince(ctx, []tenancy.KeyRecord{{ID: id}}); err != nil {
-		return tenancy.ID{}, err
-	} else if len(ended) == 0 {
-		return tenancy.ID{}, refusal.New(refusal.Conflict, "Tenant %s is lost, and the home is below feature level %d: revoke the key after its import", found[0].Tenant, command.LevelRestores)
-	} else if unknown {
+	if unknown {
 		return tenancy.ID{}, refusal.New(refusal.NotFound, "There is no such key. If a lost tenant has it, it is now revoked, and stays so at the import")
 	}
 	return found[0].Tenant, nil
@@ -144,7 +136,7 @@ type sentRevocations struct {
 // keys that the cell has deleted or passed on. The home reads its own from its store.
 func (m *member) shareRevocations(ctx context.Context, n news, sent *sentRevocations) error {
 	registry := m.Machine.Registry() // before the tombstones, which replace its keys
-	if registry.Cells().Self == tenancy.HomeCell || n.Level < command.LevelRestores {
+	if registry.Cells().Self == tenancy.HomeCell {
 		return nil
 	}
 	if sent.generation != n.Generation {
@@ -185,7 +177,7 @@ func revocationsOf(keys []tenancy.KeyRecord) (list []command.Revocation) {
 	return list
 }
 
-// sendRevocations sends revocations as the facts of no tenant, which every home of command.LevelRestores stores.
+// sendRevocations sends revocations as the facts of no tenant, which the home stores.
 func (m *member) sendRevocations(ctx context.Context, list []command.Revocation) error {
 	for some := range slices.Chunk(list, routesTogether) {
 		facts := &command.Facts{Tenants: []command.TenantFacts{{Revoked: some}}}

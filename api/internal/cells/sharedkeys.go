@@ -9,7 +9,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Release 0.22.0 could give one key to tenants of two cells, and neither cell knows of the other's record. So a cell that revokes a
+// In old data, tenants of two cells may have one key, and neither cell knows of the other's record. So a cell that revokes a
 // tenant's key tells all the others. One that misses the call learns of the revocation from the home, when it next compares its
 // tenants with the directory: in a new term, or once it reaches the home again.
 

@@ -22,11 +22,8 @@ import (
 // active. compareStatus finds the home's record of 11:00, and takeStatuses suspends t7 before its first request. If the home had been
 // restored instead, the cell's record would be the later one, and the cell would publish t7 again.
 
-// noteStatuses stores the statuses that another cell has sent, if the feature level has a place for them.
+// noteStatuses stores the statuses that another cell has sent.
 func (d *directory) noteStatuses(ctx context.Context, statuses []command.TenantStatus) error {
-	if d.machine.FeatureLevel() < command.LevelLastingRevocations {
-		return nil
-	}
 	var news []command.TenantStatus
 	for _, status := range statuses {
 		known, err := d.machine.Directory().Status(status.Tenant)
@@ -45,7 +42,7 @@ func (d *directory) noteStatuses(ctx context.Context, statuses []command.TenantS
 }
 
 // succeed tells the home that a tenant has taken the place of one that is gone.
-var succeed = method[command.TenantStatus, struct{}]{name: "succeed", remembers: true}
+var succeed = method[command.TenantStatus, struct{}]{name: "succeed"}
 
 func (d *directory) succeed(ctx context.Context, from tenancy.CellID, link command.TenantStatus) (none struct{}, err error) {
 	if link.Predecessor.IsZero() || link.Predecessor == link.Tenant {
@@ -75,7 +72,7 @@ func (d *directory) succession(givenUp, successor tenancy.ID) (command.TenantSta
 
 // fetchInherited stores the suspensions that some tenants have inherited, before this cell creates them.
 func (p *Placer) fetchInherited(ctx context.Context, reserved []command.Reservation) error {
-	if p.cells().Self == tenancy.HomeCell || p.Machine.FeatureLevel() < command.LevelLastingRevocations {
+	if p.cells().Self == tenancy.HomeCell {
 		return nil
 	}
 	ids := make([]tenancy.ID, len(reserved))
@@ -97,7 +94,7 @@ func (p *Placer) fetchInherited(ctx context.Context, reserved []command.Reservat
 
 // noteSuccessors stores which tenants have taken the places of others.
 func (d *directory) noteSuccessors(ctx context.Context, links []command.TenantStatus) (err error) {
-	if len(links) > 0 && d.machine.FeatureLevel() >= command.LevelLastingRevocations {
+	if len(links) > 0 {
 		_, err = d.propose(ctx, &command.NoteStatuses{Statuses: links})
 	}
 	return err
@@ -110,10 +107,9 @@ func (m *member) compareStatus(id tenancy.ID, home *command.TenantStatus, found 
 	case err != nil:
 		return err
 	case own.After(home):
-		if m.homeLevel.Load() >= command.LevelLastingRevocations && !m.cells().Unconfirmed && m.Machine.Registry().CheckOwned(id) == nil {
+		if !m.cells().Unconfirmed && m.Machine.Registry().CheckOwned(id) == nil {
 			found.outdated = append(found.outdated, id)
 		}
-	case m.cells().Unconfirmed && own.Status == "" && m.precedesBackup(home): // below level 23, a later change has no stamp
 	case m.cells().Unconfirmed && home.Status != "", home.After(&own) && m.cells().LostAt(id) != 0:
 		found.statuses = append(found.statuses, *home)
 	case home.After(&own) && m.missedByRestoredHome(id, home):
@@ -127,9 +123,9 @@ func (m *member) compareStatus(id tenancy.ID, home *command.TenantStatus, found 
 }
 
 // compareFormerStatuses has a tenant that has left published again if the home lacks what an operator has set here. A home that was
-// restored below the feature level of statuses has dropped them when this cell joined.
+// restored from old data may have dropped that.
 func (m *member) compareFormerStatuses(ctx context.Context, found *differences) error {
-	if m.homeLevel.Load() < command.LevelLastingRevocations || m.cells().Unconfirmed || m.cells().Self == tenancy.HomeCell {
+	if m.cells().Unconfirmed || m.cells().Self == tenancy.HomeCell {
 		return nil
 	}
 	var former []ownCopy
@@ -159,27 +155,20 @@ func (m *member) compareFormerStatuses(ctx context.Context, found *differences) 
 	return nil
 }
 
-// precedesBackup reports whether the state from which this cell was restored had the tenant, and is newer than a change of its status.
-func (m *member) precedesBackup(status *command.TenantStatus) bool {
-	residence, _ := m.Machine.Registry().Residence(status.Tenant)
-	return m.Machine.FeatureLevel() < command.LevelLastingRevocations && status.Epoch <= residence.Epoch && status.RevisionMs < m.Machine.History().RevisionMs
-}
-
 // missedByRestoredHome reports whether a restored home has set the status of a tenant that this cell has served all along. Only that
 // gives a status a higher epoch than the owner's.
 func (m *member) missedByRestoredHome(id tenancy.ID, home *command.TenantStatus) bool {
 	registry := m.Machine.Registry()
 	residence, _ := registry.Residence(id)
-	return m.Machine.FeatureLevel() >= command.LevelLastingRevocations && residence.Phase.Owns() && registry.Cells().LostAt(id) == 0 && home.Epoch > residence.Epoch
+	return residence.Phase.Owns() && registry.Cells().LostAt(id) == 0 && home.Epoch > residence.Epoch
 }
 
 // takeStatuses gives tenants their latest statuses.
 func (m *member) takeStatuses(ctx context.Context, latest []command.TenantStatus) error {
 	for some := range slices.Chunk(latest, command.MaxPlacements) {
-		if m.Machine.FeatureLevel() >= command.LevelLastingRevocations { // first, so that the changes below get no stamps of their own
-			if _, err := m.propose(ctx, &command.NoteStatuses{Statuses: some}); err != nil {
-				return err
-			}
+		// first, so that the changes below get no stamps of their own
+		if _, err := m.propose(ctx, &command.NoteStatuses{Statuses: some}); err != nil {
+			return err
 		}
 		for _, status := range some {
 			if own, err := m.Machine.Directory().Status(status.Tenant); err != nil {

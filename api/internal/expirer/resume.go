@@ -20,9 +20,6 @@ func (e *Expirer) Resume(ctx context.Context, p tenancy.Principal) (none types.E
 	if _, err := e.config.Gate.Registry(ctx, p, tenancy.FunctionClusterWrite); err != nil {
 		return none, err
 	}
-	if err := e.config.Machine.Features().CheckExpiry(); err != nil { // the leader may not know the operation
-		return none, e.config.Gate.Explain(err)
-	}
 	wasPaused, err := e.resume.Do(ctx, p, struct{}{})
 	resumed := types.ExpiryResumption{WasPaused: wasPaused, PausedDatabases: len(e.config.Machine.Expiries().Paused())}
 	if lag(e.config.Machine, e.config.Node) > fsm.MaxUnpausedJump {

@@ -9,7 +9,6 @@ import (
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/wire"
-	"github.com/hivellm/nexus/fsm/command"
 )
 
 // parcel has a piece for an heir. Without an heir, it asks for one.
@@ -50,7 +49,7 @@ func (c *Courier) chooseHeir(ctx context.Context, p parcel, encoded []byte) (bes
 			best = r
 		}
 	}
-	if best.Heir == "" && len(silent) > 0 && c.Machine.FeatureLevel() >= command.LevelAuditHandover { // below it, they may not know the call
+	if best.Heir == "" && len(silent) > 0 {
 		return best, fmt.Errorf("%s does not answer", silent[0])
 	}
 	return best, nil

@@ -6,7 +6,6 @@ package messagesize
 import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -61,11 +60,7 @@ func (p Policy) Of(tenant tenancy.ID, configuredBytes int64) Limit {
 			limit = Limit{int64(bytes), refusal.LimitMemory, ", or have that limit of the tenant raised"}
 		}
 	}
-	switch {
-	case limit.Bytes <= configuredBytes:
-		return configured
-	case p.Machine.FeatureLevel() < command.LevelLargeBatches:
-		configured.remedy = ", or have the operator run `nexus upgrade finalize`"
+	if limit.Bytes <= configuredBytes {
 		return configured
 	}
 	return limit

@@ -35,10 +35,10 @@ type Catalog struct {
 	rolledOut chan edition
 }
 
-// edition is what a tenant's limits depend on: the revision of the table, and whether the feature level has the default burst.
+// edition is the revision of the table that all tenants' limits follow. The zero value is none, since the raise of old data changes limits too.
 type edition struct {
-	revision     uint64
-	defaultBurst bool
+	revision uint64
+	known    bool
 }
 
 // Proposer proposes a command, and waits for its outcome.
@@ -56,9 +56,6 @@ func (c *Catalog) Table() tenancy.PlanTable { return c.machine.Registry().Plans(
 
 // Replace stores a table in the place of the revision base; the error is fsm.ErrConflict if another change came first.
 func (c *Catalog) Replace(ctx context.Context, base uint64, table tenancy.PlanTable) error {
-	if err := c.machine.Features().CheckPlans(); err != nil {
-		return err
-	}
 	_, err := c.command(ctx, func(h command.Header) command.Command { return &command.SetPlans{Header: h, Base: base, Table: table} })
 	if err == nil {
 		brief, cancel := context.WithTimeout(ctx, rolloutPatience)
@@ -104,9 +101,9 @@ func (c *Catalog) rollOut(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	next := edition{defaultBurst: c.machine.FeatureLevel() >= command.LevelHubLimits} // before the registry, which is then as new
 	registry := c.machine.Registry()
-	if next.revision = registry.Plans().Revision; next == done {
+	next := edition{revision: registry.Plans().Revision, known: true}
+	if next == done {
 		return nil
 	}
 	for tenants := range slices.Chunk(slices.Collect(registry.BehindPlans()), command.MaxPlanTenants) {

@@ -102,8 +102,6 @@ func (d *Directory) ask(ctx context.Context, p tenancy.Principal, q request) (re
 		return d.answer(ctx, term, p, q)
 	}, func(node string, _ uint64) (r response, err error) {
 		switch err = d.leader.Ask(ctx, node, method, &q, &r); {
-		case peer.CodeOf(err) == peer.CodeUnknownMethod:
-			return r, refusal.New(refusal.NotReady, "The cluster serves transactions over Neo4j's HTTP interfaces once its leader runs this release")
 		case err != nil:
 			return r, leader.ErrNotTaken
 		case r.Err != nil:

@@ -9,7 +9,6 @@ import (
 
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
@@ -18,8 +17,6 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/tenancy"
 )
-
-var errImportNotReady = refusal.New(refusal.NotReady, "Imports are unavailable until an operator completes the cluster's upgrade with nexus upgrade finalize")
 
 // CheckImport returns an error if an import of the given size would exceed a quota. identity distinguishes the database from
 // every other, past or present, in any cluster or recovery epoch. Errors are *refusal.Error.
@@ -58,9 +55,6 @@ func (x *Transfers) ImportTarget(ctx context.Context, t Transfer, growth tenancy
 }
 
 func (x *Transfers) checkQuota(registry *fsm.Registry, tenant tenancy.ID, database fsm.Database, growth tenancy.Usage) error {
-	if x.machine.FeatureLevel() < command.LevelOperations {
-		return errImportNotReady
-	}
 	account, known := registry.Account(tenant)
 	meta, err := x.machine.Meta(tenant, database.Number)
 	if !known || err != nil {
@@ -91,9 +85,6 @@ func (x *Transfers) ImportStep(ctx context.Context, t Transfer, s step.Step) (st
 
 // sendStep submits a step as a write, and returns its receipt.
 func (x *Transfers) sendStep(ctx context.Context, t Transfer, s step.Step) (receipt step.Receipt, err error) {
-	if x.machine.FeatureLevel() < command.LevelOperations {
-		return receipt, errImportNotReady
-	}
 	ctx, r, err := x.preparer.Prepare(ctx, statement.Input{Request: statement.Request{
 		Principal: t.Principal, Function: tenancy.FunctionDataImport, Parameters: StepParameters(s, t), Database: t.Database,
 		IdempotencyKey: t.IdempotencyKey, ArrivedMs: leader.NowMs(),

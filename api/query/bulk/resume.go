@@ -17,7 +17,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// stepRecord is what the idempotency record of a step holds. A leader of an earlier release writes no footprint.
+// stepRecord is what the idempotency record of a step holds. A record in old data has no footprint.
 type stepRecord struct {
 	step.Receipt
 	Footprint *footprint `json:"footprint,omitempty"`

@@ -2,7 +2,6 @@ package statement
 
 import (
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm/command"
 )
 
 // A query is billed for the time that it ran, without its waits. The summary of one that succeeds carries that time to the client's
@@ -13,9 +12,5 @@ func (r *Run) BillFailure(err error) {
 	if err == nil || refusal.CodeOf(err) != refusal.QueryLimitExceeded {
 		return
 	}
-	p := r.server.preparer
-	if r.Input.Forwarded && p.machine.FeatureLevel() < command.LevelBilledWhereRun { // the client's node may bill it too
-		return
-	}
-	p.gate.CountWork(r.Input.Principal, 0, r.Running.Ran())
+	r.server.preparer.gate.CountWork(r.Input.Principal, 0, r.Running.Ran())
 }

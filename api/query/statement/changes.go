@@ -25,12 +25,9 @@ func (r *Run) Origin() graph.EventOrigin {
 
 // The remaining methods make serverInfo the host of the procedures db.cdc.
 
-// CheckCaptureChange returns an error unless the principal may set the mode, and all nodes can capture.
+// CheckCaptureChange returns an error unless the principal may set the mode.
 func (s *serverInfo) CheckCaptureChange() error {
-	if err := s.preparer.gate.Allow(s.principal, tenancy.FunctionDatabaseWrite); err != nil {
-		return err
-	}
-	return s.preparer.machine.Features().CheckCapture()
+	return s.preparer.gate.Allow(s.principal, tenancy.FunctionDatabaseWrite)
 }
 
 func (s *serverInfo) place() fsm.Place {

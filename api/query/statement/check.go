@@ -51,22 +51,13 @@ func (pr *Preparer) CheckAnyQuery(p tenancy.Principal) error {
 	return pr.gate.Check(p, tenancy.FunctionCypherRead)
 }
 
-// checkFormat rejects a row format that another node of the cluster may not support.
+// checkFormat rejects a row format of a later release.
 func (pr *Preparer) checkFormat(format answer.Format) error {
-	switch {
-	case format == answer.JSON:
-	case !format.Known():
+	if !format.Known() {
 		return refusal.New(refusal.BadRequest, "This node does not support row format %d", format)
-	case format == answer.RPC && !pr.machine.Features().HasRPCRows():
-		return refusal.New(refusal.NotReady, "Queries over RPC are unavailable until an operator completes the cluster's upgrade with nexus upgrade finalize")
-	case !pr.machine.Features().HasBoltRows():
-		return ErrBoltNotReady
 	}
 	return nil
 }
-
-// ErrBoltNotReady rejects a request that a node of the previous release could not serve.
-var ErrBoltNotReady = refusal.New(refusal.NotReady, "Bolt is unavailable until an operator completes the cluster's upgrade with nexus upgrade finalize")
 
 // checkDatabaseID refuses an expected id that Run.ResolveAgain would not check.
 func (pr *Preparer) checkDatabaseID(r *Run) error {

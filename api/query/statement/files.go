@@ -7,11 +7,8 @@ import (
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/cypher"
 )
-
-var errFilesNotReady = refusal.New(refusal.NotReady, "LOAD CSV is unavailable until an operator completes the cluster's upgrade with nexus upgrade finalize")
 
 // AttachFiles sets request.Files if the query uses LOAD CSV, with this node as their origin. The caller must close them.
 func (pr *Preparer) AttachFiles(request *Input, query *cypher.Query) error {
@@ -20,8 +17,6 @@ func (pr *Preparer) AttachFiles(request *Input, query *cypher.Query) error {
 		return refusal.New(refusal.BadRequest, "Files were sent, but the query does not use LOAD CSV")
 	case !query.LoadsFiles():
 		return nil
-	case pr.machine.FeatureLevel() < command.LevelAnalyzers: // the leader may be of a release without LOAD CSV
-		return errFilesNotReady
 	}
 	request.Files = pr.files.Offer(request.Principal, query.Writes(), request.Charge)
 	return nil

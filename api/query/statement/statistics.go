@@ -74,7 +74,7 @@ func (s *serverInfo) QueryShapes() ([]fn.QueryShape, error) {
 		s.incomplete = true
 		*s.notifications = append(*s.notifications, cypher.Notification{
 			Code: "NODES_MISSING", Severity: "WARNING", Title: "The statistics are incomplete",
-			Description: "These nodes did not answer, or run an earlier release: " + strings.Join(missing, ", "),
+			Description: "These nodes did not answer: " + strings.Join(missing, ", "),
 		})
 	}
 	return shapes, err

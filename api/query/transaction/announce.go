@@ -10,7 +10,7 @@ import (
 )
 
 // The response to a first step ends with the id of its transaction. So that a follower can stop a read before that, the leader also
-// announces the id and the bookmark in front of the names of the columns, after a mark. A leader of 0.21.0 or earlier does not.
+// announces the id and the bookmark in front of the names of the columns, after a mark.
 const announcementMark = "\x00begun"
 
 // announcingSink is the leader's side.

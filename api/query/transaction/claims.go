@@ -13,7 +13,7 @@ import (
 const methodClaims = "api.tx_claims"
 
 // claim is the number by which a node knows a held transaction that it has sent to the leader. The node chooses it, so that it exists
-// before the leader has responded. A node of 0.22.0 or earlier sends none: 0.
+// before the leader has responded.
 type claim uint64
 
 // claims has the claims of this node's connections. It is safe for concurrent use.

@@ -17,7 +17,6 @@ import (
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
@@ -68,7 +67,6 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 	spec := tx.Spec{
 		ID: id, Place: place, Database: database.Name, ReadOnly: start.ReadOnly, Idle: start.Idle,
 		Base: pinned.Graph, Index: max(index, pinned.Index), Release: pinned.Release, Now: start.at,
-		InParts: h.machine.Features().Can(&command.GraphWrite{Part: &command.Part{}}),
 		Reserve: func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error) {
 			return h.lanes.Reserve(ctx, term, place, kind, count)
 		},

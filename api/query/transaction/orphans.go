@@ -2,7 +2,6 @@ package transaction
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -10,7 +9,6 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
-	"github.com/hivellm/nexus/raft/peer"
 )
 
 // A held transaction lives on the leader, but only a connection at another node can end it. If that node dies, or its rollback or
@@ -35,9 +33,6 @@ var (
 type origin struct {
 	node  string
 	claim claim
-	// connected takes the place of the claim for a transaction from a node of 0.22.0 or earlier, which may restart unnoticed. It reports
-	// whether the connection of its first step still exists.
-	connected func() bool
 }
 
 // remoteWork is a held transaction, or a forwarded write that waits for a lock.
@@ -122,7 +117,7 @@ func (o *orphans) check(ctx context.Context, node string, h *holder, open []remo
 	for _, w := range open {
 		if _, released := slices.BinarySearch(gone, w.claim); released && w.claim != 0 {
 			w.abort(errNodeStops)
-		} else if dead || w.connected != nil && !w.connected() {
+		} else if dead {
 			w.abort(errNodeSilent)
 		}
 	}
@@ -134,7 +129,7 @@ func (o *orphans) check(ctx context.Context, node string, h *holder, open []remo
 	h.asking = false
 }
 
-// ask returns the claims that a node has given up. A node of 0.22.0 or earlier refuses the method, which shows only that it lives.
+// ask returns the claims that a node has given up.
 func (o *orphans) ask(ctx context.Context, node string, open []remoteWork, deadline time.Time) (gone []claim, answered bool) {
 	asked := make([]claim, len(open))
 	for i, c := range open {
@@ -146,8 +141,7 @@ func (o *orphans) ask(ctx context.Context, node string, open []remoteWork, deadl
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	if err := o.leader.Ask(ctx, node, methodClaims, asked, &gone); err != nil {
-		refused, ok := errors.AsType[*peer.Error](err)
-		return nil, ok && refused.Code == peer.CodeUnknownMethod
+		return nil, false
 	}
 	return gone, true
 }

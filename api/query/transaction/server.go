@@ -42,9 +42,6 @@ func (s *server) serve(ctx context.Context, from string, stream *peer.ServerStre
 			return nil, nil, peer.Refuse(peer.CodeRefused, "malformed transaction step: %v", err)
 		}
 		client := origin{node: from, claim: claim(step.More.Claim)}
-		if step.Step == StepFirst && client.claim == 0 {
-			client.connected = stream.Connected()
-		}
 		response, err := s.dispatch(ctx, client, step, sink)
 		switch {
 		case (step.Step == StepBegin || step.Step == StepFirst) && errors.Is(err, leader.ErrNotTaken):

@@ -30,7 +30,7 @@ type TxInfo struct {
 	ID string
 	// ExpiresAtMs is when it expires unless another step arrives, in Unix milliseconds.
 	ExpiresAtMs int64
-	// Locks means that it takes locks. It does not if they are turned off, or if the leader is of a release without them.
+	// Locks means that it takes locks. It does not if they are turned off.
 	Locks bool `msgpack:"-"`
 }
 

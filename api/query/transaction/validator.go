@@ -30,9 +30,6 @@ func (v *validator) checkBegin(p tenancy.Principal, spec *TxSpec) error {
 }
 
 func (v *validator) checkHold(p tenancy.Principal, spec *TxSpec) error {
-	if !v.machine.Features().HasBoltRows() { // a leader of the previous release does not know the steps of held transactions
-		return statement.ErrBoltNotReady
-	}
 	if err := v.preparer.CheckAnyQuery(p); err != nil {
 		return err
 	}

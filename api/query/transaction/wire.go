@@ -21,8 +21,7 @@ const (
 	StepStatement
 	StepCommit
 	StepRollback
-	// StepFirst begins a held transaction and runs its first statement on the leader. Nodes below command.LevelBoltRows do not
-	// know it.
+	// StepFirst begins a held transaction and runs its first statement on the leader.
 	StepFirst
 )
 
@@ -45,7 +44,7 @@ type TxHop struct {
 	More TxHopMore `msgpack:"-"`
 }
 
-// TxHopMore holds the fields that the previous release does not know.
+// TxHopMore holds the fields that are sent as an extension.
 type TxHopMore struct {
 	Format answer.Format
 	// BeganNs and Reads are set for StepFirst: when the transaction began, in Unix nanoseconds, and its reads so far.

@@ -115,7 +115,7 @@ func (g *Greeter) greeting() generation.Greeting {
 }
 
 // greetAll exchanges greetings with all targets concurrently, and returns an error if this node must not run. Nodes that do not
-// answer, or that run a release without the method, are ignored.
+// answer are ignored.
 func (g *Greeter) greetAll(targets []string, call func(ctx context.Context, target string, greeting []byte) (string, []byte, error)) error {
 	ctx, cancel := context.WithTimeout(g.life.Context(), g.config.Factor.Scale(greetTimeout))
 	defer cancel()

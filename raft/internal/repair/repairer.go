@@ -133,7 +133,7 @@ func (r *Repairer) candidates() []string {
 }
 
 // Ask requests an entry from each address in turn. If none has it, silent lists those that gave no definite answer: a node that is
-// starting does not serve the method yet, and one of an older release never does.
+// starting does not serve the method yet.
 func (r *Repairer) Ask(ctx context.Context, damage disk.Damage, addresses []string) (entry *hraft.Log, silent []string) {
 	request := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, damage.Index), damage.Term)
 	for _, address := range addresses {

@@ -42,7 +42,7 @@ func roomError(missingBytes uint64) error {
 	return fmt.Errorf("the receiver's disk lacks %d bytes for the snapshot", missingBytes)
 }
 
-// askRoom returns how much room a member lacks for a snapshot. That is 0 if it does not answer, as one of an earlier release.
+// askRoom returns how much room a member lacks for a snapshot. That is 0 if it does not answer.
 func (t *Transport) askRoom(nodeID string, sizeBytes int64) (missingBytes uint64) {
 	ctx, cancel := context.WithTimeout(t.streams.ctx, askRoomTimeout)
 	defer cancel()

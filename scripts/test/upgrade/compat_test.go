@@ -95,6 +95,8 @@ func checkBackupAndExport(t *testing.T, archive, current string) {
 	c := cluster.New(t, cluster.Options{Nodes: 1, Binary: current, Restore: []string{filepath.Join(dir, "backup.nxb")}})
 	ctx := cluster.Within(t, 3*time.Minute)
 	checkServedLevel(t, ctx, c)
+	// The backup was made before the restore in place, whose replaced databases the folder has.
+	want.Digest = [][][4]any{slices.DeleteFunc(want.Digest[0], func(row [4]any) bool { return strings.Contains(fmt.Sprint(row[1]), " (restore ") })}
 	checkExpected(t, ctx, &cluster.Development{Cluster: c, Tenants: tenantsOf(t, c, dir)}, want)
 	checkImport(t, ctx, c, current, want.Digest[0], "t2", "tenant", "import", filepath.Join(dir, "tenant.nxb"))
 }

@@ -21,6 +21,7 @@ func (u *upgrade) checkFinalizeRefused(t *testing.T, ctx context.Context, leader
 	if u.runs[leader] == u.previous {
 		return
 	}
+	u.makeLeader(t, ctx, leader) // it may have moved since
 	output, err := u.c.NexusOf(ctx, u.current, "upgrade", "finalize", "--addr", leader.HTTP)
 	var failed *cluster.Failed
 	if !errors.As(err, &failed) || failed.Code != exitConflict {

@@ -55,6 +55,7 @@ func TestStoredCells(t *testing.T) {
 				nexus(t, s.ctx, c, current, "upgrade", "finalize")
 			}
 			s.check("after finalizing")
+			s.awaitReportedLoss()
 			nexus(t, s.ctx, s.home, current, "tenant", "import", export)
 			nexus(t, s.ctx, s.home, current, "tenant", "resume", "suspended")
 			s.want["lost"], s.want["suspended"] = "lost", "suspended"
@@ -95,6 +96,16 @@ func (s *storedCells) fill(binary string) (export string) {
 	must(t, node.Start(), s.east.Ready(ctx))
 	maps.Copy(s.want, map[string]string{"suspended": "403", "deleted": "401", "lost": "503"})
 	return export
+}
+
+// awaitReportedLoss waits until the home's new leader has heard of the lost tenant.
+func (s *storedCells) awaitReportedLoss() {
+	s.t.Helper()
+	must(s.t, cluster.Until(s.ctx, "the report of the lost tenant", func() (bool, error) {
+		var list struct{ Cells []struct{ Lost int } }
+		err := s.home.Client(s.home.Operator).Call(s.ctx, "GET", s.home.Nodes[0], "/admin/cells", nil, &list)
+		return len(list.Cells) == 2 && list.Cells[1].Lost == 1, err
+	}))
 }
 
 func (s *storedCells) run(input, program string, arguments ...string) {

@@ -101,9 +101,6 @@ func (c *call) apply(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := c.config.Machine.Features().CheckState(); err != nil {
-		return err
-	}
 	record, err := c.whole(ctx, at)
 	var doubt doubt
 	for attempts := 0; err == nil; attempts++ {

@@ -18,7 +18,7 @@ func (x *Exchange) removeTypes(maps ...**value.Map) error {
 		return err
 	}
 	defer x.Load.Yield()
-	r := typedReader{pace: x.Load.Pace, noVectors: x.Service.CheckSearch()}
+	r := typedReader{pace: x.Load.Pace}
 	for _, m := range maps {
 		var err error
 		if *m, err = r.entries(*m); err != nil {
@@ -30,9 +30,8 @@ func (x *Exchange) removeTypes(maps ...**value.Map) error {
 
 // typedReader reads JSON with types, after it has been parsed as plain JSON. That has bounded its depth.
 type typedReader struct {
-	pace      func() error
-	noVectors error // nil if the cluster has vectors
-	seen      int
+	pace func() error
+	seen int
 }
 
 func typedFault(format string, args ...any) error {
@@ -181,9 +180,6 @@ func parsePoint(s string) (value.Value, error) {
 }
 
 func (r *typedReader) vector(content value.Value) (value.Value, error) {
-	if r.noVectors != nil {
-		return value.Null, r.noVectors
-	}
 	name, coordinates := member(content, "coordinatesType"), member(content, "coordinates")
 	if name.Kind() != value.KindString || coordinates.Kind() != value.KindList {
 		return value.Null, typedFault(`a Vector needs "coordinatesType" and a list of "coordinates"`)

@@ -11,7 +11,6 @@ import (
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
-	"github.com/hivellm/nexus/fsm/command"
 )
 
 // openAudit opens the node's audit log, which exists only in cluster mode. It adds the settings to those of the caller.
@@ -59,11 +58,4 @@ func JoinEntries(entries []uint64) string {
 		texts[i] = strconv.FormatUint(entry, 10)
 	}
 	return strings.Join(texts, ",")
-}
-
-// linkAuditLinesByLevel gives the lines of the audit log the form of the cluster's feature level.
-func (n *Node) linkAuditLinesByLevel() {
-	if machine := n.machine; n.audit != nil {
-		n.audit.LinkLastWhen(func() bool { return machine.FeatureLevel() >= command.LevelAuditLinksLast })
-	}
 }

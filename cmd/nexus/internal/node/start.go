@@ -127,7 +127,6 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 		return err
 	}
 	n.machine.AwaitLoad()
-	n.linkAuditLinesByLevel()
 	if c.Cluster.Bootstrap && files.operator == nil && n.machine.ClusterID() == "" {
 		n.logger.Warn("this node cannot create a cluster: a file from nexus cluster init is neither in data_dir nor beside cluster.secret_file",
 			"file", provision.FileOperatorHash)
