@@ -32,7 +32,7 @@ type StoppedLog struct {
 
 // OpenStopped opens the log in a data directory.
 func OpenStopped(dataDir string, snapshots hraft.SnapshotStore) (*StoppedLog, error) {
-	store, err := disk.Open(dataDir, func(string) {}) // a fatal failure is also returned as an error
+	store, err := disk.OpenStopped(dataDir)
 	if err != nil {
 		return nil, err
 	}

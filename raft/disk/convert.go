@@ -29,6 +29,9 @@ func signpost() *hraft.Log { return &hraft.Log{Index: signpostIndex, Term: 1, Ty
 // convert replaces a raft.db of the old format, or a missing one, by a stable store, and copies its entries into segments. The rename of
 // raft.db decides: after a crash or an error before it, the old file is unchanged and the conversion begins again.
 func (f *folder) convert(old *contents) error {
+	if err := f.options.system.RemoveAll(filepath.Join(filepath.Dir(f.path), copyName)); err != nil { // left by a killed command
+		return err
+	}
 	values := old.values
 	_, inSegments := values[segmentsKey]
 	switch {

@@ -67,6 +67,23 @@ func TestOpen_ConvertsALogOfTheFirstReleaseWithAGap(t *testing.T) {
 	goesOn(t, directory, want)
 }
 
+func TestOpenStopped_LeavesAnOldLogAsItIs(t *testing.T) {
+	directory, want := t.TempDir(), entries(5, 12, 1, 200)
+	writeOldLog(t, directory, sealedEntries, want)
+	before, err := os.ReadFile(filepath.Join(directory, FileName))
+	must(t, err)
+	log, err := OpenStopped(directory)
+	must(t, err)
+	holds(t, log, want, 1)
+	must(t, log.Close())
+	after, err := os.ReadFile(filepath.Join(directory, FileName))
+	left, errList := os.ReadDir(directory)
+	must(t, err, errList)
+	if !bytes.Equal(before, after) || len(left) != 1 {
+		t.Errorf("the directory has %v, and raft.db is unchanged: %v", left, bytes.Equal(before, after))
+	}
+}
+
 // TestOpen_AKillAtAnyStepOfTheConversionLosesNothing copies the directory before and after each call that changes it.
 func TestOpen_AKillAtAnyStepOfTheConversionLosesNothing(t *testing.T) {
 	t.Parallel()

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -36,6 +37,7 @@ type Store interface {
 type Log struct {
 	store  Store
 	folder *folder // the same store; nil for that of a test
+	copied string  // a folder that Close deletes; "" for none
 	fatal  func(reason string)
 	broken atomic.Pointer[error]  // the error of the first failed write, after which there is no other
 	repair atomic.Pointer[Repair] // nil: there are no copies
@@ -113,7 +115,11 @@ func (l *Log) Close() error {
 	if l.folder == nil {
 		return nil
 	}
-	return l.folder.Close()
+	err := l.folder.Close()
+	if l.copied != "" {
+		err = errors.Join(err, os.RemoveAll(l.copied))
+	}
+	return err
 }
 
 // IsMonotonic makes Raft delete old entries after it has installed a snapshot.
