@@ -38,15 +38,15 @@ const (
 type Account struct {
 	// CreatedAtMs is when the tenant was created, in Unix milliseconds of log time.
 	CreatedAtMs int64 `msgpack:"created_at_ms"`
-	// Cypher is the dialect of the tenant's queries. Any but the default needs feature level 22.
+	// Cypher is the dialect of the tenant's queries.
 	Cypher Cypher `msgpack:"cypher,omitempty"`
-	// DefaultBurst means that a rate without a burst gets the default one (EnforcedLimits). It is set from feature level 22.
+	// DefaultBurst means that a rate without a burst gets the default one (EnforcedLimits). Old data gets it after its raise.
 	DefaultBurst bool `msgpack:"default_burst,omitempty"`
 	// Explicit holds the limits that were set apart from the plan. They are kept for a later change of plan.
 	Explicit Limits `msgpack:"explicit"`
 	// ID identifies the tenant.
 	ID ID `msgpack:"id"`
-	// Isolation is that of the tenant's transactions. Any but the default needs feature level 22.
+	// Isolation is that of the tenant's transactions.
 	Isolation Isolation `msgpack:"isolation,omitempty"`
 	// LimitVersion only increases.
 	LimitVersion uint64 `msgpack:"limit_version"`
@@ -56,7 +56,7 @@ type Account struct {
 	MaxDatabaseBytes Limit `msgpack:"max_database_bytes"`
 	// Name is for people, and unique among tenants that are not deleted.
 	Name string `msgpack:"name"`
-	// Operator is what the operator has set for the tenant of a HiveHub user. It needs feature level 22.
+	// Operator is what the operator has set for the tenant of a HiveHub user.
 	Operator OperatorChoice `msgpack:"operator,omitempty"`
 	// Plan is the name of the plan. The control plane chooses it, so it need not be in the embedded table.
 	Plan string `msgpack:"plan"`
@@ -75,7 +75,7 @@ type OperatorChoice struct {
 // IsZero reports whether nothing is set.
 func (c OperatorChoice) IsZero() bool { return c == OperatorChoice{} }
 
-// HasNewFields reports whether the account has a field that needs feature level 22.
+// HasNewFields reports whether the account has a field that shortAccount lacks.
 func (a *Account) HasNewFields() bool {
 	return !a.Settings().IsZero() || a.DefaultBurst || !a.Operator.IsZero()
 }

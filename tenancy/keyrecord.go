@@ -55,7 +55,7 @@ type KeyRecord struct {
 	Narrowing Narrowing `msgpack:"-"`
 }
 
-// MaxDerivedKeys limits the derived keys of a tenant whose plan has no such limit, and of all tenants below feature level 21.
+// MaxDerivedKeys limits the derived keys of a tenant whose plan has no such limit.
 // Apply decides by it, so it changes only with a feature level.
 const MaxDerivedKeys = 1000
 
@@ -88,8 +88,8 @@ func (r *KeyRecord) Live(nowMs int64) bool {
 // TemporaryKeyName is the name of the keys that "nexus tenant each" creates.
 const TemporaryKeyName = "nexus tenant each"
 
-// Temporary reports whether the key is one that an operator has created in a tenant under TemporaryKeyName, and that expires. From
-// feature level 22 its record is deleted when it has ended. Apply decides by this, so it changes only with a feature level.
+// Temporary reports whether the key is one that an operator has created in a tenant under TemporaryKeyName, and that expires.
+// Its record is deleted when it has ended. Apply decides by this, so it changes only with a feature level.
 func (r *KeyRecord) Temporary() bool {
 	return r.Name == TemporaryKeyName && r.Role == RoleTenant && r.ExpiresAtMs != 0 && r.Narrowing.Parent == ""
 }

@@ -2,8 +2,8 @@ package tenancy
 
 import "cmp"
 
-// Settings are values for the settings of a tenant. A nil field stands for the default in a new tenant, and for no change otherwise.
-// Any other needs feature level 22.
+// Settings are values for the settings of a tenant. A nil field stands for the default in a new tenant,
+// and for no change otherwise.
 type Settings struct {
 	Cypher    *Cypher    `msgpack:",omitempty"`
 	Isolation *Isolation `msgpack:",omitempty"`

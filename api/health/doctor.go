@@ -40,7 +40,6 @@ type facts struct {
 	plans    planFacts
 	expiry   expiryFacts
 	level    uint32
-	forked   bool // the cluster was restored or recovered
 }
 
 // Diagnose runs all checks. Errors are *refusal.Error.
@@ -50,7 +49,7 @@ func (m *Monitor) Diagnose(ctx context.Context, p tenancy.Principal) (Diagnosis,
 		return Diagnosis{}, err
 	}
 	f := facts{Status: c.Node.Status(ctx), examined: map[string]examination{}, hub: control.Status{State: hivehub.StateOff}, level: c.Machine.FeatureLevel()}
-	f.hub.LastPull, f.forked = c.Machine.Hub().LastPull(), c.Machine.Epoch() > 0
+	f.hub.LastPull = c.Machine.Hub().LastPull()
 	f.plans, f.expiry = planFactsOf(c.Machine.Registry()), m.expiryFacts()
 	var asking sync.WaitGroup
 	asking.Go(func() { f.time = m.timeFacts(c.Node.CompareClocks()) })

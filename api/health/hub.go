@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 )
 
@@ -34,7 +33,8 @@ func checkHub(f *facts) Finding {
 		return Failure.Because("usage reporting has stopped: %s", f.hub.Unshown).
 			Next("correct the figures at the hub; if it will never show the report, run the leader once with hivehub.report_usage = false")
 	case reports.Refused > 0:
-		return Failure.Because("the hub refuses %s: %s", plural(reports.Refused, "usage report"), reports.Cause).Next(remedyRefused(f))
+		return Failure.Because("the hub refuses %s: %s", plural(reports.Refused, "usage report"), reports.Cause).
+			Next("the leader's log names the users; the reports are sent again until the hub accepts them")
 	case f.hub.ExpiredUsers > 0:
 		return Failure.Because("the limits of %s were not confirmed within hivehub.stale%s", plural(f.hub.ExpiredUsers, "user"), firstFault(faults.Limits)).
 			Next(remedyCheck + "; if nothing fails, raise hivehub.rate")
@@ -83,13 +83,6 @@ func missingHub(f *facts) (finding Finding, missing bool) {
 			Next("nothing if this is a drill; otherwise " + remedyNoHub), true
 	}
 	return Finding{}, false
-}
-
-func remedyRefused(f *facts) string {
-	if f.forked && f.level < command.LevelBounds {
-		return "the cluster was restored or recovered, and its totals may be below the hub's: nexus upgrade finalize"
-	}
-	return "the leader's log names the users; the reports are sent again until the hub accepts them"
 }
 
 // withHub names the members that have the hub, or those that lack it.

@@ -7,9 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/wire"
-	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -28,7 +26,6 @@ type Settings struct {
 // NodeSettings is what a member reports of its configuration.
 type NodeSettings struct {
 	ID, Name string
-	// Settings is zero if the member runs a release that does not report them.
 	Settings Settings
 	// Hub means that HiveHub is configured.
 	Hub bool
@@ -91,10 +88,6 @@ func (g *Group) askSettings(ctx context.Context, nodeID string) (s NodeSettings,
 		return g.ownSettings(), nil
 	}
 	answer, err := g.config.Node.Call(ctx, nodeID, methodSettings, nil)
-	if peer.CodeOf(err) == peer.CodeUnknownMethod { // an earlier release
-		s.Hub, err = control.Configured(ctx, g.config.Node, nodeID)
-		return s, err
-	}
 	var message settingsMessage
 	if err == nil {
 		err = wire.Unmarshal(answer, &message)

@@ -12,14 +12,10 @@ import (
 
 const (
 	// borrowTimeout is the timeout of one request for tokens. After a failure, the node does not ask again for
-	// retryDelay, or for unsupportedDelay if the leader runs a release that cannot lend.
-	borrowTimeout    = 500 * time.Millisecond
-	retryDelay       = 25 * time.Millisecond
-	unsupportedDelay = 5 * time.Second
+	// retryDelay.
+	borrowTimeout = 500 * time.Millisecond
+	retryDelay    = 25 * time.Millisecond
 )
-
-// ErrLendingUnsupported means that the leader runs an older release that cannot lend rate tokens.
-var ErrLendingUnsupported = errors.New("the leader's release does not support lending")
 
 // borrower batches the token requests of all tenants into calls to the leader. One call is in flight at a time;
 // requests that arrive meanwhile go into the next.
@@ -160,9 +156,6 @@ func (m *Meter) borrow(ctx context.Context, tenants []*Tenant) {
 // failWaiting fails the requests that were waiting for a call to the leader, and backs off from further calls.
 func (m *Meter) failWaiting(tenants []*Tenant, queues [][]chan loanAnswer, err error) {
 	retryAt := m.now() + int64(retryDelay)
-	if errors.Is(err, ErrLendingUnsupported) {
-		retryAt = m.now() + int64(unsupportedDelay)
-	}
 	m.borrower.retryAtNs.Store(retryAt)
 	for i, t := range tenants {
 		t.advance.postpone(retryAt)

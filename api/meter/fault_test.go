@@ -25,7 +25,7 @@ func rated(number uint64) *tenancy.Account {
 // Without a leader, each node must still admit its minimum share of the rate limit. With a new leader, the full rate
 // must be available again.
 func TestMeter_RateLimitSurvivesLeaderLoss(t *testing.T) {
-	for name, start := range map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"standby": newLendingRig, "lent": newLevel7Rig, "shared": newRig} {
+	for name, start := range map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"standby": newLendingRig, "lent": newRigWithoutStandby, "shared": newRig} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) { checkRateWithoutLeader(t, start(t, 3, rated(1))) })
 		})

@@ -126,19 +126,17 @@ func TestRate_HugeLimitsRefuseNothing(t *testing.T) {
 
 // The rate limit must hold while local tokens are being enabled and nodes crash, for a tenant that alternates between
 // idle periods and floods.
-func TestRate_HoldsWhileTheLevelIsRaised(t *testing.T) {
+func TestRate_HoldsThroughCrashes(t *testing.T) {
 	for _, p := range []plan{{10, 20}, {100, 200}, {3, 60}} {
 		for seed := range size.Long[uint64](1, 3) {
 			t.Run(fmt.Sprint(p, "/", seed), func(t *testing.T) {
 				bubble.Test(t, func(t *testing.T) {
-					r := newLevel7Rig(t, 3, planned(1, p))
+					r := newLendingRig(t, 3, planned(1, p))
 					defer r.close()
 					time.Sleep(5 * time.Second)
 					var faults sync.WaitGroup
 					faults.Go(func() {
 						time.Sleep(10 * time.Second)
-						r.standby.Store(true)
-						r.leader().Wake()
 						for fault := range 4 {
 							time.Sleep(20 * time.Second)
 							r.crashAndRestart(fault%2 == 0)

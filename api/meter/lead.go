@@ -81,7 +81,9 @@ func (l *Leader) Wake() { signal(l.wakeup) }
 func (l *Leader) Lead(ctx context.Context, term uint64) {
 	l.mu.Lock()
 	planner := ledger.NewPlanner(l.config.MaxStaleness, l.now())
-	l.checkFeatureLevel(planner)
+	if l.config.Recalls.Send != nil {
+		planner.EnableStandby(l.now())
+	}
 	l.planner = planner
 	var loops sync.WaitGroup
 	defer loops.Wait()
@@ -118,7 +120,6 @@ func (l *Leader) next(p *ledger.Planner) (tick *ledger.Tick, wait int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	defer l.wakeRecalls(p)
-	l.checkFeatureLevel(p)
 	view, now := l.config.View(), l.now()
 	p.Observe(view.Cluster(), now)
 	at, due := p.Due(view, now)

@@ -65,15 +65,14 @@ type Link struct {
 func Connect(c LinkConfig) (l *Link, err error) {
 	l = &Link{config: c, changed: make(chan struct{}, 1)}
 	view := func() View { return c.Machine.Ledger() }
-	allowsStandby := func() bool { return c.Machine.Features().AllowsStandby() }
 	l.Ledger = NewLeader(LeaderConfig{
-		View: view, Propose: l.propose, Words: l.consentTransport(), Recalls: RecallTransport{Allowed: allowsStandby, Send: l.recall},
+		View: view, Propose: l.propose, Words: l.consentTransport(), Recalls: RecallTransport{Send: l.recall},
 		MaxStaleness: c.MaxStaleness, Logger: c.Logger,
 	})
 	l.Meter, err = Open(Config{
 		Dir: c.Dir, Files: c.Files, Node: c.Node.Self().ID, Cluster: c.Cluster, View: view, News: l.changed, Report: l.report, Borrow: l.borrow,
 		Changes:   func() (View, []tenancy.ID, bool) { return c.Machine.LedgerFeed().Changes() },
-		Standby:   StandbyConfig{Allowed: allowsStandby, Renew: l.renewLocal},
+		Standby:   StandbyConfig{Renew: l.renewLocal},
 		HasLeader: c.Leader.Known, Draining: c.Draining, NowMs: c.Node.NowMs, Logger: c.Logger,
 	})
 	if err != nil {
@@ -136,9 +135,6 @@ func (l *Link) borrow(ctx context.Context, incarnation uint64, asks []ledger.Tok
 	}, func(node string, _ uint64) ([]ledger.Loan, error) {
 		var answer borrowAnswer
 		err := l.config.Leader.Ask(ctx, node, methodBorrow, newBorrowRequest(incarnation, asks), &answer)
-		if peer.CodeOf(err) == peer.CodeUnknownMethod {
-			return nil, ErrLendingUnsupported
-		}
 		return answer.loans(), err
 	})
 }

@@ -15,13 +15,11 @@ const renewRetry = 100 * time.Millisecond
 // StandbyConfig lets a node keep local tokens and standby quota units, with which it admits low-traffic tenants without
 // contacting the leader. The zero value disables both.
 type StandbyConfig struct {
-	// Allowed reports whether the cluster's feature level allows local tokens and standby units.
-	Allowed func() bool
 	// Renew asks the leader to grant or renew this node's lease on local tokens ([Leader.RenewLocal]).
 	Renew func(ctx context.Context, request ledger.LocalRequest) (granted bool, err error)
 }
 
-func (s StandbyConfig) allowed() bool { return s.Allowed != nil && s.Allowed() }
+func (s StandbyConfig) allowed() bool { return s.Renew != nil }
 
 // local holds this node's lease on local tokens, and the signal to renew it early.
 type local struct {

@@ -121,7 +121,7 @@ func Open(c Config) (*Meter, error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	if c.Standby.Allowed != nil && c.Changes == nil {
+	if c.Standby.allowed() && c.Changes == nil {
 		return nil, errors.New("meter: Config.Standby requires Config.Changes")
 	}
 	if err := c.Files.MkdirAll(c.Dir); err != nil {

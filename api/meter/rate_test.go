@@ -240,7 +240,7 @@ func TestRate_RareRequestsAreNeverRefused(t *testing.T) {
 	})
 }
 
-var lendingRigs = map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"level 7": newLevel7Rig, "level 8": newLendingRig}
+var lendingRigs = map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"lent": newRigWithoutStandby, "level 8": newLendingRig}
 
 // A leader may reach its nodes in time for the log, but too slowly for their consent. Shares must then keep the rate usable.
 func TestRate_IsUsableWhileTheLeaderCannotLend(t *testing.T) {

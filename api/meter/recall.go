@@ -10,8 +10,6 @@ import (
 // RecallTransport lets a leader recall local tokens and standby units from nodes. With the zero value, nodes are not
 // allowed to keep either.
 type RecallTransport struct {
-	// Allowed reports whether the cluster's feature level allows local tokens and standby units.
-	Allowed func() bool
 	// Send sends a recall to the node that it names, possibly this one ([Meter.Recall]).
 	Send func(ctx context.Context, r ledger.Recall) (ledger.RecallAnswer, error)
 }
@@ -23,16 +21,7 @@ func (l *Leader) RenewLocal(from string, request ledger.LocalRequest) bool {
 	if l.planner == nil {
 		return false
 	}
-	l.checkFeatureLevel(l.planner)
 	return l.planner.RenewLocal(l.config.View().Cluster(), from, request, l.now())
-}
-
-// checkFeatureLevel enables local tokens and standby units in the planner once the cluster's feature level allows them.
-// The caller holds mu.
-func (l *Leader) checkFeatureLevel(p *ledger.Planner) {
-	if allowed := l.config.Recalls.Allowed; allowed != nil && allowed() {
-		p.EnableStandby(l.now())
-	}
 }
 
 // recallLoop sends the planner's recalls to the nodes until the term ends.

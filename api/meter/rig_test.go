@@ -38,7 +38,7 @@ type rig struct {
 	lends           bool // the leader lends rate tokens
 	consentsDropped bool // requests for consent to lending fail on all nodes
 
-	standby   atomic.Bool  // local tokens and standby units are enabled
+	standby   bool         // local tokens and standby units are enabled
 	borrowed  atomic.Int64 // number of token requests sent to the leader
 	tickBytes int
 	terms     uint64
@@ -94,15 +94,13 @@ func newLendingRig(t *testing.T, n int, accounts ...*tenancy.Account) *rig {
 	return startRig(t, n, true, true, accounts...)
 }
 
-// newLevel7Rig starts a test cluster whose leader lends tokens, at feature level 7, which has no local tokens or
-// standby units.
-func newLevel7Rig(t *testing.T, n int, accounts ...*tenancy.Account) *rig {
+// newRigWithoutStandby starts a test cluster whose leader lends tokens, without local tokens or standby units.
+func newRigWithoutStandby(t *testing.T, n int, accounts ...*tenancy.Account) *rig {
 	return startRig(t, n, true, false, accounts...)
 }
 
 func startRig(t *testing.T, n int, lends, standby bool, accounts ...*tenancy.Account) *rig {
-	r := &rig{t: t, dir: t.TempDir(), state: &state{timeMs: testTimeMs, accounts: accounts, books: &btree.Map[uint64, *ledger.Book]{}}, lends: lends}
-	r.standby.Store(standby)
+	r := &rig{t: t, dir: t.TempDir(), state: &state{timeMs: testTimeMs, accounts: accounts, books: &btree.Map[uint64, *ledger.Book]{}}, lends: lends, standby: standby}
 	r.lead()
 	for i := range n {
 		one := &node{rig: r, id: fmt.Sprintf("n%d", i+1), news: make(chan struct{}, 1)}
@@ -202,7 +200,9 @@ func (r *rig) leadAt(self string) {
 	c := LeaderConfig{View: r.view, Propose: r.propose, MaxStaleness: 10 * time.Second}
 	if r.lends {
 		c.Words = ConsentTransport{Self: self, Voters: r.members, Members: r.members, Ask: r.askConsent}
-		c.Recalls = RecallTransport{Allowed: r.standby.Load, Send: r.recall}
+	}
+	if r.standby {
+		c.Recalls = RecallTransport{Send: r.recall}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	r.endTerm = cancel
@@ -323,8 +323,12 @@ func (n *node) reopen() error {
 			return n.rig.leader().Lend(n.id, incarnation, asks)
 		}
 	}
+	var standby StandbyConfig
+	if n.rig.standby {
+		standby.Renew = n.renewLocal
+	}
 	m, err := Open(Config{
-		Borrow: borrow, Changes: n.changes, Standby: StandbyConfig{Allowed: n.rig.standby.Load, Renew: n.renewLocal},
+		Borrow: borrow, Changes: n.changes, Standby: standby,
 		Dir: filepath.Join(n.rig.dir, n.id), Node: n.id, Cluster: "c", View: n.rig.view, News: n.news, HasLeader: n.rig.hasLeader,
 		Draining: func() bool { return n.isSet(&n.draining) }, NowMs: func() int64 { return time.Now().UnixMilli() },
 		Report: func(_ context.Context, encoded []byte) error {

@@ -304,7 +304,7 @@ func (w work) since(before work) work {
 // Idle tenants must add no background work. The test counts the work in an idle minute, and in a minute with ten active
 // tenants.
 func TestRound_CostsNothingForIdleTenants(t *testing.T) {
-	for name, start := range map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"standby": newLendingRig, "level 7": newLevel7Rig} {
+	for name, start := range map[string]func(*testing.T, int, ...*tenancy.Account) *rig{"standby": newLendingRig, "lent": newRigWithoutStandby} {
 		measure := func(tenants int) (idle, busy work) {
 			bubble.Test(t, func(t *testing.T) {
 				accounts := onPlan("pro", tenants)

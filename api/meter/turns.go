@@ -187,7 +187,7 @@ func (q *turns) askAt(ns int64) {
 	}
 }
 
-// serveLoan hands the tokens of a loan to the statements. An earlier release as the leader knows no queue: its tokens are unassigned.
+// serveLoan hands the tokens of a loan to the statements.
 func (t *Tenant) serveLoan(q *turns, asked ledger.Turns, loan ledger.Loan, unassigned uint64, sent int64) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

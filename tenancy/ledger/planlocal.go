@@ -65,8 +65,8 @@ type recallState struct {
 	sent, until int64
 }
 
-// EnableStandby lets nodes use local tokens and keep standby units from now on. Call it as soon as the cluster's
-// feature level allows them. If the level already allows them when a term starts, call it before any other method.
+// EnableStandby lets nodes use local tokens and keep standby units.
+// Call it before any other method.
 func (p *Planner) EnableStandby(now int64) {
 	if !p.holders.enabled {
 		p.holders.enabled, p.holders.changed = true, now

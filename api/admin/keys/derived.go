@@ -53,17 +53,11 @@ func (a *Admin) ListDerived(ctx context.Context, p tenancy.Principal) ([]tenancy
 
 // RevokeDerived revokes a key that the principal's key has derived. It is free, so that it works with an exhausted quota.
 func (a *Admin) RevokeDerived(ctx context.Context, p tenancy.Principal, id string) (tenancy.KeyRecord, error) {
-	if err := a.config.Machine.Features().CheckNarrowKeys(); err != nil {
-		return tenancy.KeyRecord{}, a.config.Gate.Explain(err)
-	}
 	return a.revokeDerived.Do(ctx, p, id)
 }
 
 // derivedRecord checks a request, and returns the record of its key without an id and a secret.
 func (a *Admin) derivedRecord(p tenancy.Principal, spec DerivedSpec) (none tenancy.KeyRecord, err error) {
-	if err := a.config.Machine.Features().CheckNarrowKeys(); err != nil {
-		return none, err
-	}
 	parent, stored := a.config.Machine.Registry().Key(p.KeyID())
 	if !stored {
 		return none, refusal.New(refusal.BadRequest, "Only a key that is in \"nexus key ls\" can derive keys: this cluster would not learn when any other credential ends")

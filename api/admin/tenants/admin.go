@@ -5,8 +5,6 @@ import (
 	"iter"
 	"log/slog"
 
-	"golang.org/x/sync/semaphore"
-
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/internal/cells"
@@ -39,8 +37,6 @@ type Config struct {
 // Admin serves requests about tenants on any node. It is safe for concurrent use, and its errors are *refusal.Error.
 type Admin struct {
 	config Config
-	// accounts is held while an account is read and replaced, below the feature level that changes accounts in place.
-	accounts *semaphore.Weighted
 
 	create operation.Operation[Spec, tenancy.Account]
 	adopt  operation.Operation[[]byte, tenancy.Account]
@@ -50,7 +46,7 @@ type Admin struct {
 
 // NewAdmin adds the operations on tenants to a table.
 func NewAdmin(c Config, t *operation.Table) *Admin {
-	a := &Admin{config: c, accounts: semaphore.NewWeighted(1)}
+	a := &Admin{config: c}
 	a.create = operation.Add(t, "tenant.create", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.createTenant))
 	a.adopt = operation.Add(t, "tenant.adopt", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.adoptTenant))
 	a.update = operation.Add(t, "tenant.update", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.updateTenant))

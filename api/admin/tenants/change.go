@@ -39,16 +39,6 @@ type changeExtension struct {
 
 // Update changes a tenant: its name, plan, limits, status or settings.
 func (a *Admin) Update(ctx context.Context, p tenancy.Principal, change Change) (tenancy.Account, error) {
-	if change.ResetLimits != nil || change.Limits != nil && !change.Limits.MaxDerivedKeys.Absent() {
-		if err := a.config.Plans.CheckLevel(ctx, p); err != nil {
-			return tenancy.Account{}, err
-		}
-	}
-	if !change.Settings.IsZero() {
-		if err := a.checkSettingsLevel(ctx, p); err != nil {
-			return tenancy.Account{}, err
-		}
-	}
 	return a.update.Do(ctx, p, change)
 }
 
@@ -112,25 +102,10 @@ func (c *Change) command(account *tenancy.Account, table tenancy.PlanTable) (*co
 	return change, nil
 }
 
-// changeTenant proposes the changes of a tenant. Below the feature level of ChangeTenant, it proposes the whole account,
-// one at a time, so that concurrent changes do not undo each other.
+// changeTenant proposes the changes of a tenant.
 func (a *Admin) changeTenant(ctx context.Context, change *command.ChangeTenant) (tenancy.Account, uint64, error) {
-	if a.config.Machine.Features().Can(change) {
-		return operation.Made[tenancy.Account](a.config.Leader.Command(ctx, func(h command.Header) command.Command {
-			change.Header = h
-			return change
-		}))
-	}
-	if err := a.accounts.Acquire(ctx, 1); err != nil {
-		return tenancy.Account{}, 0, err
-	}
-	defer a.accounts.Release(1)
-	account, err := admission.FindTenant(a.config.Machine.Registry(), change.Tenant.String())
-	if err != nil {
-		return tenancy.Account{}, 0, err
-	}
-	next := change.Apply(*account)
 	return operation.Made[tenancy.Account](a.config.Leader.Command(ctx, func(h command.Header) command.Command {
-		return &command.UpdateTenant{Header: h, Account: next}
+		change.Header = h
+		return change
 	}))
 }

@@ -63,16 +63,7 @@ func (a *Admin) checkTenantSpec(spec Spec) error {
 
 // Create creates a tenant and its database "default".
 func (a *Admin) Create(ctx context.Context, p tenancy.Principal, spec Spec) (tenancy.Account, error) {
-	if !spec.Limits.MaxDerivedKeys.Absent() {
-		if err := a.config.Plans.CheckLevel(ctx, p); err != nil {
-			return tenancy.Account{}, err
-		}
-	}
-	if spec.Settings = spec.Settings.Or(a.config.Settings).WithoutDefaults(); !spec.Settings.IsZero() {
-		if err := a.checkSettingsLevel(ctx, p); err != nil {
-			return tenancy.Account{}, err
-		}
-	}
+	spec.Settings = spec.Settings.Or(a.config.Settings).WithoutDefaults()
 	return a.create.Do(ctx, p, spec)
 }
 

@@ -27,7 +27,7 @@ type moveRequest struct {
 	From  tenancy.Location
 	After uint64
 	Label string
-	// Target is the cell that the source has checked, and Label its name; 0 from an earlier release.
+	// Target is the cell that the source has checked, and Label its name.
 	Target tenancy.CellID
 }
 
@@ -37,7 +37,7 @@ type placement struct {
 	RevisionMs  int64
 	// Named says that it has routes, and Superseded that the route of its user or of an imported key leads to another tenant.
 	Named, Superseded bool
-	// Naming is nil unless the call has named the tenant, and the home's release compares names.
+	// Naming is nil unless the call has named the tenant.
 	Naming *naming
 	// Status is the latest change of its status; zero if the home knows of none.
 	Status command.TenantStatus

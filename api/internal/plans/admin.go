@@ -69,17 +69,17 @@ func NewAdmin(catalog *Catalog, cells Cells, gate *admission.Gate, operations *o
 
 // Create adds a plan.
 func (a *Admin) Create(ctx context.Context, p tenancy.Principal, r Request) (Row, error) {
-	return a.do(ctx, p, a.create, r)
+	return a.create.Do(ctx, p, r)
 }
 
 // Change sets limits of a plan, and so of its tenants.
 func (a *Admin) Change(ctx context.Context, p tenancy.Principal, r Request) (Row, error) {
-	return a.do(ctx, p, a.change, r)
+	return a.change.Do(ctx, p, r)
 }
 
 // Remove deletes a plan that no tenant has.
 func (a *Admin) Remove(ctx context.Context, p tenancy.Principal, name string) error {
-	_, err := a.do(ctx, p, a.remove, Request{Name: name})
+	_, err := a.remove.Do(ctx, p, Request{Name: name})
 	return err
 }
 
@@ -93,25 +93,7 @@ func (a *Admin) List(ctx context.Context, p tenancy.Principal) (Overview, error)
 
 // LimitsOf returns an account's limits with none absent.
 func (a *Admin) LimitsOf(account *tenancy.Account) tenancy.Limits {
-	return a.catalog.machine.Features().Limits(account.Plan, account.EnforcedLimits())
-}
-
-// CheckLevel refuses a request that a leader of an earlier release would not understand.
-func (a *Admin) CheckLevel(ctx context.Context, p tenancy.Principal) error {
-	if _, err := a.gate.Registry(ctx, p, tenancy.FunctionTenantWrite); err != nil {
-		return err
-	}
-	if err := a.catalog.machine.Features().CheckPlans(); err != nil {
-		return a.gate.Explain(err)
-	}
-	return nil
-}
-
-func (a *Admin) do(ctx context.Context, p tenancy.Principal, o operation.Operation[Request, Row], r Request) (Row, error) {
-	if err := a.CheckLevel(ctx, p); err != nil {
-		return Row{}, err
-	}
-	return o.Do(ctx, p, r)
+	return withDerivedKeys(account.Plan, account.EnforcedLimits())
 }
 
 // edit returns the plans of a table after a request.
@@ -213,7 +195,7 @@ func (a *Admin) overview(ctx context.Context) Overview {
 	}
 	for _, plan := range table.All() {
 		_, err := tenancy.LookupPlan(plan.Name)
-		o.Plans = append(o.Plans, Row{plan.Name, a.catalog.machine.Features().Limits(plan.Name, plan.Limits), err == nil, counts[plan.Name]})
+		o.Plans = append(o.Plans, Row{plan.Name, withDerivedKeys(plan.Name, plan.Limits), err == nil, counts[plan.Name]})
 		delete(counts, plan.Name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(counts))[:min(len(counts), tenancy.MaxPlans)] {
@@ -230,4 +212,10 @@ func (o Overview) row(name string) Row {
 		}
 	}
 	return Row{}
+}
+
+// withDerivedKeys completes the limits of a plan, or of one of its tenants, with the limit on derived keys.
+func withDerivedKeys(plan string, limits tenancy.Limits) tenancy.Limits {
+	limits.MaxDerivedKeys = tenancy.Plan{Name: plan, Limits: limits}.DerivedKeys()
+	return limits
 }

@@ -30,13 +30,13 @@ func TestLaws_FeatureLevelIsNotCaptured(t *testing.T) {
 
 func TestLaws_CapturedLevelsAreFound(t *testing.T) {
 	for source, want := range map[string]int{
-		"func f() { allowed = m.Features().AllowsStandby }":                            1,
-		"func f() { use(m.Features().AllowsStandby) }":                                 1,
+		"func f() { allowed = m.Features().HasNewRecords }":                            1,
+		"func f() { use(m.Features().HasNewRecords) }":                                 1,
 		"func f() { s.features = m.Features() }":                                       1,
-		"func NewThing() { s.allowed = m.Features().AllowsStandby() }":                 1,
+		"func NewThing() { s.allowed = m.Features().HasNewRecords() }":                 1,
 		"func Open() { s.level = m.FeatureLevel() }":                                   1,
-		"func f() bool { return m.Features().AllowsStandby() }":                        0,
-		"func New() { allowed = func() bool { return m.Features().AllowsStandby() } }": 0,
+		"func f() bool { return m.Features().HasNewRecords() }":                        0,
+		"func New() { allowed = func() bool { return m.Features().HasNewRecords() } }": 0,
 	} {
 		if got := capturedLevels(t, "p.go", "package p\n"+source); len(got) != want {
 			t.Errorf("%s: got the findings %v, want %d", source, got, want)

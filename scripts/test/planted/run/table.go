@@ -404,8 +404,6 @@ var table = []row{
 	{"events-reordered", "changes", "./scripts/test/simulation", "TestSimulation/tour_of_changes"},
 	// A move leaves the events behind. Trigger: a mirror that is behind when its tenant moves.
 	{"move-drops-events", "changes", "./scripts/test/simulation", "TestSimulation/tour_of_changes"},
-	// Standby units keep the feature level of the node's start. Trigger: a quiet tenant's read in a new cluster waits for the log.
-	{"standby-level-of-start", "budgets", "./scripts/test/budget", "TestBudgets_Requests"},
 	// Every query is parsed and planned again. Trigger: the allocations of a read.
 	{"plan-cache-off", "budgets", "./scripts/test/budget", "TestBudgets_Requests"},
 	// Each command gets a log entry of its own. Trigger: the entries of concurrent creates.
