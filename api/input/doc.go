@@ -1,10 +1,11 @@
-// Package input reads text files in the encodings that editors and shells write.
+// Package input turns the bytes of files into text.
 //
-//	NewReader  decodes UTF-16 and UTF-8 with a byte order mark, as Windows programs write them
+//	NewReader  decodes a text by its byte order mark, and otherwise as UTF-8
+//	Format     does the same for a text whose encoding the user can name
 //	Unpack     opens gzip, and the only file in a ZIP archive
-//	Check      names the position and the likely cause of invalid UTF-8
 //
-// Invariants: bytes that cannot be decoded stay invalid, for Check to find; they are never replaced.
+// Invariants: no encoding is guessed, and no byte is replaced. What a reader returns is valid UTF-8; at the first bad byte it
+// fails with an [*Error].
 //
 // It must never depend on what a text is used for.
 package input

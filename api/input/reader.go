@@ -2,112 +2,106 @@ package input
 
 import (
 	"bytes"
-	"encoding/binary"
+	"cmp"
 	"errors"
+	"fmt"
 	"io"
-	"slices"
-	"unicode/utf16"
-	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
+
+// Error is a byte that cannot be part of a text.
+type Error struct {
+	Line int
+	// Problem continues a sentence that begins with the line, and ends with what to do.
+	Problem string
+}
+
+// Error implements error.
+func (e *Error) Error() string { return fmt.Sprintf("line %d %s", e.Line, e.Problem) }
 
 // Decode returns a whole text, decoded as by [NewReader].
 func Decode(text []byte) ([]byte, error) { return io.ReadAll(NewReader(bytes.NewReader(text))) }
 
-// NewReader returns the text of r as UTF-8 without a byte order mark. It recognizes UTF-16 by the mark or by the zero
-// byte in the first character. An unpaired surrogate becomes invalid UTF-8. It never reads ahead: each line is
-// available as soon as it arrives.
-func NewReader(r io.Reader) io.Reader { return &reader{in: r} }
-
-type reader struct {
-	in    io.Reader
-	raw   []byte           // read but not decoded
-	text  []byte           // decoded but not returned
-	order binary.ByteOrder // of UTF-16; nil = UTF-8
-	known bool             // order is final
-	err   error            // of in, returned after the text
+// NewReader returns the text of r as UTF-8 without a byte order mark. A mark selects UTF-8 or UTF-16, and a text without one
+// is UTF-8. After the first three bytes, each line is available as soon as it arrives.
+func NewReader(r io.Reader) io.Reader {
+	return newReader(r, transform.Nop, Format{}, "save the text as UTF-8")
 }
 
-// chunkBytes is the size of a read.
-const chunkBytes = 32 << 10
+// Format describes a file of an import.
+type Format struct {
+	// Encoding is the name of the encoding, or "" for UTF-8. A byte order mark overrides it.
+	Encoding string
+	// AllowNUL accepts the character U+0000, which otherwise shows that the bytes are not in this encoding.
+	AllowNUL bool
+}
 
-var errUTF32 = errors.New("the text is in UTF-32: save it as UTF-8")
+// NewReader is the package's NewReader for a text in this format. It fails if the encoding is unknown.
+func (f Format) NewReader(r io.Reader) (io.Reader, error) {
+	decoder, err := decoderOf(f.Encoding)
+	if err != nil {
+		return nil, err
+	}
+	return newReader(r, decoder, f, "name the file's encoding, as in --encoding windows-1252 or --encoding utf-16le, or save it as UTF-8"), nil
+}
+
+func newReader(r io.Reader, unmarked transform.Transformer, f Format, advice string) io.Reader {
+	decoder := strict{Transformer: unicode.BOMOverride(unmarked), allowNUL: f.AllowNUL}
+	// The validator comes last, because the mark of UTF-8 bypasses all decoders.
+	text := transform.NewReader(r, transform.Chain(decoder, encoding.UTF8Validator))
+	return &reader{text: text, encoding: cmp.Or(f.Encoding, "UTF-16"), advice: advice}
+}
+
+var (
+	errNUL      = errors.New("a NUL character")
+	errReplaced = errors.New("a replacement character")
+)
+
+// strict stops a decoder at a NUL, and where it writes U+FFFD for a bad byte.
+type strict struct {
+	transform.Transformer
+	allowNUL bool
+}
+
+// Transform implements transform.Transformer.
+func (s strict) Transform(to, from []byte, atEOF bool) (written, read int, err error) {
+	written, read, err = s.Transformer.Transform(to, from, atEOF)
+	copied := bytes.HasSuffix(from[:read], to[:written]) // UTF-8 is passed through, so a U+FFFD in it is the text's own
+	if at := bytes.Index(to[:written], []byte("\ufffd")); at >= 0 && !copied {
+		written, err = at, errReplaced
+	}
+	if at := bytes.IndexByte(to[:written], 0); at >= 0 && !s.allowNUL {
+		written, err = at, errNUL
+	}
+	return written, read, err
+}
+
+// reader counts lines, to name the one with a bad byte.
+type reader struct {
+	text io.Reader
+	// encoding is that of the decoder: without a name, only a byte order mark of UTF-16 selects one.
+	encoding string
+	advice   string
+	// A file's lines end in a line feed, in a carriage return or in both, so the larger count is the number of lines.
+	feeds, returns int
+}
 
 // Read implements io.Reader.
 func (r *reader) Read(p []byte) (int, error) {
-	for len(r.text) == 0 {
-		if r.err != nil {
-			return 0, r.err
-		}
-		r.fill()
+	n, err := r.text.Read(p)
+	r.feeds += bytes.Count(p[:n], []byte{'\n'})
+	r.returns += bytes.Count(p[:n], []byte{'\r'})
+	line := 1 + max(r.feeds, r.returns)
+	switch err {
+	case errNUL:
+		return n, &Error{line, "has a NUL character, as binary data, UTF-32 and UTF-16 without a byte order mark have: " + r.advice}
+	case encoding.ErrInvalidUTF8:
+		return n, &Error{line, "is not UTF-8: " + r.advice}
+	case errReplaced:
+		return n, &Error{line, fmt.Sprintf("has bytes that are not %s: %s", r.encoding, r.advice)}
 	}
-	n := copy(p, r.text)
-	r.text = r.text[n:]
-	return n, nil
-}
-
-// fill reads one chunk and decodes what it can.
-func (r *reader) fill() {
-	r.raw = slices.Grow(r.raw, chunkBytes)
-	n, err := r.in.Read(r.raw[len(r.raw):][:chunkBytes])
-	r.raw, r.err = r.raw[:len(r.raw)+n], err
-	if !r.known && !r.decide() {
-		return
-	}
-	if r.order == nil {
-		r.text, r.raw = r.raw, r.raw[:0] // the text is used up before the next read
-		return
-	}
-	r.text = r.fromUTF16()
-}
-
-// decide detects the encoding and reports whether enough bytes were read for that.
-func (r *reader) decide() bool {
-	var mark [4]byte
-	n := copy(mark[:], r.raw)
-	if r.err == nil && (n == 0 || n < 2 && mark[0] != '\n' || n < 3 && mark[0] == 0xef || n < 4 && (mark[0] == 0xff || mark[0] == 0)) {
-		return false
-	}
-	r.known = true
-	switch {
-	case n == 4 && (mark == [4]byte{0xff, 0xfe} || mark == [4]byte{0, 0, 0xfe, 0xff}):
-		r.raw, r.err = nil, errUTF32
-	case mark[0] == 0xff && mark[1] == 0xfe:
-		r.order, r.raw = binary.LittleEndian, r.raw[2:]
-	case mark[0] == 0xfe && mark[1] == 0xff:
-		r.order, r.raw = binary.BigEndian, r.raw[2:]
-	case n >= 2 && mark[0] != 0 && mark[1] == 0:
-		r.order = binary.LittleEndian
-	case n >= 2 && mark[0] == 0 && mark[1] != 0:
-		r.order = binary.BigEndian
-	default:
-		r.raw = bytes.TrimPrefix(r.raw, []byte("\xef\xbb\xbf"))
-	}
-	return true
-}
-
-// invalidSurrogate replaces an unpaired surrogate: a surrogate in UTF-8 form, which is invalid UTF-8.
-const invalidSurrogate = "\xed\xa0\x80"
-
-// fromUTF16 decodes the bytes read so far. A high surrogate waits for its low one while more may come.
-func (r *reader) fromUTF16() (text []byte) {
-	for len(r.raw) >= 2 {
-		c, size := rune(r.order.Uint16(r.raw)), 2
-		if utf16.IsSurrogate(c) {
-			if len(r.raw) < 4 && r.err == nil {
-				return text
-			}
-			if len(r.raw) >= 4 {
-				c, size = utf16.DecodeRune(c, rune(r.order.Uint16(r.raw[2:]))), 4
-			}
-			if size == 2 || c == utf8.RuneError { // not a pair
-				text, r.raw = append(text, invalidSurrogate...), r.raw[2:]
-				continue
-			}
-		}
-		text, r.raw = utf8.AppendRune(text, c), r.raw[size:]
-	}
-	if len(r.raw) > 0 && r.err != nil {
-		text, r.raw = append(text, invalidSurrogate...), nil
-	}
-	return text
+	return n, err
 }

@@ -2,8 +2,10 @@ package loadcsv
 
 import (
 	"context"
+	"errors"
 	"io"
 
+	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/api/query/staging"
 )
 
@@ -35,7 +37,22 @@ func (s Source) Open(ctx context.Context, url string, writing bool) (io.Reader, 
 	if file.err != nil {
 		return nil, file.err
 	}
-	return staging.Text(file.text), nil
+	return decoded{staging.Text(file.text), url}, nil
+}
+
+// decoded reports a bad byte as a failure of its file.
+type decoded struct {
+	text io.Reader
+	url  string
+}
+
+// Read implements io.Reader.
+func (d decoded) Read(p []byte) (int, error) {
+	n, err := d.text.Read(p)
+	if bad, ok := errors.AsType[*input.Error](err); ok {
+		return n, staging.Failure(d.url, bad.Error(), "")
+	}
+	return n, err
 }
 
 // Wait runs work, which waits for files, with the statement's clock paused if Pause is set.

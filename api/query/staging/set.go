@@ -58,9 +58,6 @@ func (s *Set) Unpack(ctx context.Context, address string, copied *io.SectionRead
 			return nil, err
 		}
 	}
-	if _, err := Text(copied).Read(make([]byte, 1)); err != nil && err != io.EOF { // an encoding that is not supported
-		return nil, damaged(err)
-	}
 	return copied, nil
 }
 

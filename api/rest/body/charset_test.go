@@ -16,21 +16,15 @@ func utf16Of(text string, order binary.AppendByteOrder) string {
 	return string(out)
 }
 
-func TestText_NamesOtherCharsets(t *testing.T) {
+func TestText_RefusesOtherCharsets(t *testing.T) {
 	const query = `{"query":"RETURN 'é'"}`
 	for name, c := range map[string]struct{ body, contentType, want string }{
-		"UTF-16 with a byte order mark":      {utf16Of("\ufeff"+query, binary.LittleEndian), "application/json", "in UTF-16LE"},
-		"UTF-16, big-endian":                 {utf16Of("\ufeff"+query, binary.BigEndian), "application/json; charset=utf-16", "in UTF-16BE"},
-		"UTF-16 without a byte order mark":   {utf16Of(query, binary.LittleEndian), "", "in UTF-16LE"},
-		"UTF-16BE without a byte order mark": {utf16Of(query, binary.BigEndian), "", "in UTF-16BE"},
-		"UTF-32 with a byte order mark":      {"\xff\xfe\x00\x00{\x00\x00\x00", "", "in UTF-32LE"},
-		"UTF-32 without a byte order mark":   {"{\x00\x00\x00}\x00\x00\x00", "", "in UTF-32LE"},
-		"UTF-32BE without a byte order mark": {"\x00\x00\x00{\x00\x00\x00}", "", "in UTF-32BE"},
-		"Latin 1, declared":                  {"{\"query\":\"RETURN '\xe9'\"}", "application/json; charset=ISO-8859-1", "in ISO-8859-1 according to its Content-Type"},
-		"Latin 1, undeclared":                {"{\"é\":\"\xe9t\xe9\"}", "application/json", "byte 7 is E9 ('é' in ISO-8859-1)"},
-		"Latin 1, declared as UTF-8":         {"\ufeff\"\xfc\"", "application/json; charset=utf-8", "byte 1 is FC ('ü'"},
-		"the euro sign of windows-1252":      {"\"\x80\"", "", "byte 1 is 80: send it"},
-		"bytes that could be UTF-8":          {"{\"query\":\"RETURN '\xc4\xa3'\"}", `application/json;Charset="gbk"`, "in gbk"},
+		"UTF-16 without a byte order mark": {utf16Of(query, binary.LittleEndian), "", "line 1 has a NUL"},
+		"UTF-32 with a byte order mark":    {"\xff\xfe\x00\x00{\x00\x00\x00", "", "line 1 has a NUL"},
+		"Latin 1, declared":                {"{\"query\":\"RETURN '\xe9'\"}", "application/json; charset=ISO-8859-1", "line 1 is not UTF-8"},
+		"Latin 1, undeclared":              {"{\n\"é\":\"\xe9t\xe9\"}", "application/json", "line 2 is not UTF-8"},
+		"Latin 1 after a mark":             {"\ufeff\"\xfc\"", "application/json; charset=utf-8", "line 1 is not UTF-8"},
+		"bytes that could be UTF-8":        {"{\"query\":\"RETURN '\xc4\xa3'\"}", `application/json;Charset="gbk"`, "in gbk"},
 	} {
 		if _, err := Text([]byte(c.body), c.contentType); Detail(err) == "" || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want a fault that contains %q", name, err, c.want)
@@ -38,10 +32,11 @@ func TestText_NamesOtherCharsets(t *testing.T) {
 	}
 }
 
-func TestText_AcceptsUTF8(t *testing.T) {
+func TestText_AcceptsUTF8AndMarkedUTF16(t *testing.T) {
 	const query = `{"query":"RETURN 1"}`
 	for name, c := range map[string]struct{ body, contentType, text string }{
 		"a byte order mark":          {"\ufeff" + query, "application/json", query},
+		"UTF-16 with a mark":         {utf16Of("\ufeff"+`{"é":1}`, binary.LittleEndian), "application/json; charset=utf-16", `{"é":1}`},
 		"only a byte order mark":     {"\ufeff", "", ""},
 		"empty":                      {"", "application/json; charset=utf-16", ""},
 		"one byte":                   {"7", "", "7"},

@@ -3,7 +3,7 @@
 // A walk:
 //
 //	Read        reads a body of bounded size
-//	Text        checks that it is UTF-8, or names its charset
+//	Text        decodes it by its byte order mark, and otherwise checks that it is UTF-8
 //	Parse       bytes → Object: one JSON object without duplicate keys, nested at most 200 deep, with nothing after it
 //	Object.Text, Object.Integer, …   typed fields; the first fault is kept
 //	Object.End  returns the first fault, or reports an unknown field

@@ -1,6 +1,5 @@
 // Package sheet reads tables as people, Windows and spreadsheets save them.
 //
-//	Decode   any usual encoding → UTF-8
 //	Open     finds the separator and the header in the beginning of a file
 //	Reader   rows of cells, without the empty ones
 //	Style    how a column spells numbers and dates; Tally finds it out, and the column's type

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // sampled is the shape of a row.
@@ -157,4 +158,14 @@ func countWithin(rows []sampled, header sampled) (fitting, all int) {
 		}
 	}
 	return fitting, all
+}
+
+// Fold returns the letters and digits of a name in lower case, so that "Order ID" equals "order_id".
+func Fold(name string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, name)
 }

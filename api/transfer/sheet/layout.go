@@ -9,7 +9,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 )
@@ -66,10 +65,7 @@ func Open(text io.Reader, l Layout) (*Reader, error) {
 		return nil, err
 	}
 	r.cells, r.joins = joinOptions(r.cells), l.Separator == ','
-	for i, cell := range r.cells {
-		if !utf8.ValidString(cell.Text) {
-			return nil, record.Faultf(r.Line, i+1, "%.40q is not UTF-8", cell.Text)
-		}
+	for _, cell := range r.cells {
 		r.HeaderQuoted = append(r.HeaderQuoted, cell.Quoted)
 		r.Header, r.joins = append(r.Header, cell.Text), r.joins && !cell.spaced && !l.IsHeader(cell.Text)
 	}

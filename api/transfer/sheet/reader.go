@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 )
@@ -100,7 +99,6 @@ type Reader struct {
 	block    strings.Builder // holds the latest lines
 	read     int             // lines
 	rowBytes int
-	invalid  bool // the row is not UTF-8
 	cells    []Cell
 	joins    bool // separators are commas without a space after them
 }
@@ -135,11 +133,6 @@ func (r *Reader) fit() ([]Cell, error) {
 	}
 	for len(r.cells) < width {
 		r.cells = append(r.cells, Cell{})
-	}
-	for i, cell := range r.cells[:width] {
-		if r.invalid && !utf8.ValidString(cell.Text) {
-			return nil, record.Faultf(r.Line, i+1, "%.40q is not UTF-8, unlike the text before it: save the whole file in one encoding", cell.Text)
-		}
 	}
 	return r.cells[:width], nil
 }
@@ -179,7 +172,6 @@ func (r *Reader) line() (string, error) {
 	r.read++
 	last := r.lines.Bytes()[len(r.lines.Bytes())-1]
 	r.Unterminated = last != '\n' && last != '\r'
-	r.invalid = r.invalid || !utf8.Valid(r.lines.Bytes())
 	r.rowBytes += len(r.lines.Bytes())
 	return r.text(r.lines.Bytes()), nil
 }

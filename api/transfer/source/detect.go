@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	textinput "github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/sheet"
 )
@@ -88,7 +89,7 @@ var binaryFormats = []foreign{
 
 var (
 	neo4jDump = foreign{name: "a Neo4j dump", advice: "load it into Neo4j, and copy that with nexus import neo4j://HOST"}
-	anyBinary = foreign{name: "a binary file of an unknown format", advice: "use CSV, JSON, GraphML, Cypher, Parquet or xlsx"}
+	anyBinary = foreign{name: "a binary file of an unknown format", advice: "use CSV, JSON, GraphML, Cypher, Parquet or xlsx; text in UTF-16 without a byte order mark needs --encoding"}
 )
 
 // comments matches what may stand before the first statement of a language.
@@ -213,17 +214,29 @@ func (in *input) start() (start []byte, err error) {
 	if file.Close(); err != nil && !errors.Is(err, ErrHeadEnd) {
 		return nil, in.named(err)
 	}
+	in.saved = textinput.Format{Encoding: cmp.Or(in.given.one("encoding"), declaredEncoding(raw)), AllowNUL: isExport(raw)}
 	if err := in.refuseBinary(raw); err != nil {
 		return nil, in.named(err)
-	}
-	if declared := xmlEncoding.FindSubmatch(raw); declared != nil && !strings.HasPrefix(sheet.Fold(string(declared[1])), "utf") {
-		in.declaredEncoding = string(declared[1])
 	}
 	err = in.look(func(text io.Reader) (err error) {
 		start, err = io.ReadAll(io.LimitReader(text, startBytes))
 		return err
 	})
 	return start, err
+}
+
+// declaredEncoding returns the encoding that a document in XML names, or "". A declaration that can be read as ASCII is not in UTF-16.
+func declaredEncoding(raw []byte) string {
+	if declared := xmlEncoding.FindSubmatch(raw); declared != nil && !strings.HasPrefix(sheet.Fold(string(declared[1])), "utf") {
+		return string(declared[1])
+	}
+	return ""
+}
+
+// isExport reports whether a file begins as those of nexus export do. Their strings and names may have any character.
+func isExport(raw []byte) bool {
+	line, _, _ := bytes.Cut(raw, []byte("\n"))
+	return bytes.Contains(line, []byte(record.ColumnID)) || bytes.HasPrefix(line, []byte(record.ScriptFirst))
 }
 
 func (in *input) refuseBinary(raw []byte) error {
@@ -233,7 +246,7 @@ func (in *input) refuseBinary(raw []byte) error {
 	}
 	at := slices.IndexFunc(binaryFormats, func(f foreign) bool { return f.pattern.MatchString(string(characters)) })
 	switch ext := filepath.Ext(strings.ToLower(in.Name)); {
-	case at < 0 && !isBinary(raw):
+	case at < 0 && !in.isBinary(raw):
 		return nil
 	case (ext == ".dump" || ext == ".backup") && !bytes.HasPrefix(raw, []byte("PGDMP")):
 		return neo4jDump
@@ -243,16 +256,20 @@ func (in *input) refuseBinary(raw []byte) error {
 	return anyBinary
 }
 
-// isBinary reports whether control characters are more frequent than in a text. The strings of an export may have any.
-func isBinary(raw []byte) bool {
-	if line, _, _ := bytes.Cut(raw, []byte("\n")); bytes.Contains(line, []byte(record.ColumnID)) {
+// isBinary reports whether control characters are more frequent than in a text. A file with the name of a text format is not judged:
+// it may be in UTF-16 without a byte order mark, and reading it reports that.
+func (in *input) isBinary(raw []byte) bool {
+	if in.saved.AllowNUL || FormatOf(in.Name) != "" || in.Name == "" {
 		return false
 	}
-	decoded, err := sheet.Decode(bytes.NewReader(raw), "utf-8", nil) // which also reads UTF-16
+	decoded, err := in.saved.NewReader(bytes.NewReader(raw))
 	if err != nil {
-		return false
+		return false // reading the text reports it
 	}
-	text, _ := io.ReadAll(decoded) // an error is reported when the text is read
+	text, err := io.ReadAll(decoded)
+	if err != nil && len(text) < len(raw)/4 { // otherwise it is a text whose last character is cut off, or that has a bad byte
+		text = raw
+	}
 	controls := 0
 	for _, b := range text {
 		if b < '\t' || b > '\r' && b < 0x1a {

@@ -23,7 +23,7 @@ var Options = []Option{
 	{"format", "`FORMAT`: csv, edgelist, json, jsonl, cypher, graphml, parquet or xlsx (default: by the content, else by the name)",
 		[]string{"csv", "edgelist", "json", "jsonl", "cypher", "graphml", "parquet", "xlsx"}, "files that can have this format"},
 	{"sheet", "`NAME` of a workbook's sheet to import; may be repeated (default: all visible ones)", nil, "workbooks that have this sheet"},
-	{"encoding", "`NAME` of the encoding, such as windows-1251 or shift_jis (default: UTF-8, UTF-16 or Windows-1252, as found)", nil, "text files"},
+	{"encoding", "`NAME` of the encoding, such as windows-1252 or shift_jis (default: by the byte order mark, else UTF-8)", nil, "text files"},
 	{"delimiter", "`CHARACTER` between fields, tab, or space for any run of spaces and tabs (default: as found)", nil, "CSV"},
 	{"array-delimiter", "`TEXT` between the items of a list (default: a semicolon)", nil, "columns of labels and of lists, such as --column tags:string[]"},
 	{"header-line", "`NUMBER` of the line with the column names (default: the first below a title)", nil, "CSV and worksheets"},

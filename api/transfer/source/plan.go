@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	textinput "github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/api/transfer/record"
-	"github.com/hivellm/nexus/api/transfer/sheet"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -123,9 +123,10 @@ type input struct {
 	// document is set for one of several tables in a file.
 	document *input
 	// array is the member of a document in JSON that has the records; unwrapped is set if they are the data of elements.
-	array            string
-	unwrapped        bool
-	declaredEncoding string
+	array     string
+	unwrapped bool
+	// saved says how the bytes of the file become text. start sets it.
+	saved textinput.Format
 }
 
 // NewPlan is NewPlanWithin without a bound on memory.
@@ -260,7 +261,7 @@ func (in *input) with(open func() (io.ReadCloser, error), read func(text io.Read
 		return in.named(err)
 	}
 	defer raw.Close()
-	text, err := sheet.Decode(raw, cmp.Or(in.given.one("encoding"), in.declaredEncoding), func(note string) { in.note("%s", note) })
+	text, err := in.saved.NewReader(raw)
 	if err == nil {
 		err = read(in.plan.memory.watch(text))
 	}

@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -98,8 +97,6 @@ func takeStatement(r *record.Record, text string, column int) *record.Fault {
 		return record.Faultf(r.Line, column+max(0, wrong.Column-1), "%s", wrong.Message)
 	case err != nil:
 		return record.Faultf(r.Line, column, "%v", err)
-	case !utf8.ValidString(text):
-		return record.Faultf(r.Line, column, "the statement is not UTF-8")
 	case query.LoadsFiles():
 		return record.Faultf(r.Line, column, "a script with LOAD CSV must be named by itself to nexus import: not in a directory, an archive, a pipe or a request")
 	case query.Kind() == cypher.KindDatabase:

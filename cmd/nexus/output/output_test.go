@@ -2,6 +2,7 @@ package output
 
 import (
 	"bytes"
+	"strings"
 	"testing"
 )
 
@@ -23,8 +24,9 @@ a:
     f: 1.50
 empty: {}
 `
-	if got := tree.YAML(); got != want {
-		t.Errorf("got YAML\n%s\nwant\n%s", got, want)
+	var got strings.Builder
+	if err := tree.WriteYAML(&got); err != nil || got.String() != want {
+		t.Errorf("got %v and YAML\n%s\nwant\n%s", err, &got, want)
 	}
 	if got := tree.JSON(); got != sample {
 		t.Errorf("got JSON %s, want %s", got, sample)

@@ -58,8 +58,7 @@ func (p *Printer) Data(text []byte, table func() (Table, error)) error {
 		if err != nil {
 			return err
 		}
-		_, err = io.WriteString(p.Out, tree.YAML())
-		return err
+		return tree.WriteYAML(p.Out)
 	}
 	made, err := table()
 	if err != nil {

@@ -3,10 +3,13 @@ package output
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"strconv"
 	"strings"
+
+	"go.yaml.in/yaml/v3"
 )
 
 // Tree is a JSON value that keeps the order of its members.
@@ -138,66 +141,41 @@ func quoted(text string) string {
 	return strings.TrimSuffix(out.String(), "\n")
 }
 
-// YAML returns the value as block-style YAML. Strings are quoted as in JSON, which is valid YAML.
-func (t Tree) YAML() string {
-	var out strings.Builder
-	t.appendYAML(&out, 0, false)
-	text := out.String()
-	if !strings.HasSuffix(text, "\n") {
-		text += "\n"
+// WriteYAML writes the value as block-style YAML.
+func (t Tree) WriteYAML(out io.Writer) error {
+	node, err := t.yamlNode()
+	if err != nil {
+		return err
 	}
-	return text
+	encoder := yaml.NewEncoder(out)
+	encoder.SetIndent(2)
+	return errors.Join(encoder.Encode(node), encoder.Close())
 }
 
-// appendYAML appends a value; inline means that its first line has already begun.
-func (t Tree) appendYAML(out *strings.Builder, depth int, inline bool) {
-	if len(t.Items) == 0 {
-		switch t.Kind {
-		case '{':
-			out.WriteString("{}")
-		case '[':
-			out.WriteString("[]")
-		case '"':
-			out.WriteString(quoted(t.Text))
-		default:
-			out.WriteString(t.Text)
-		}
-		return
+// yamlNode converts the value to a node, which keeps the order of members and the digits of numbers.
+func (t Tree) yamlNode() (*yaml.Node, error) {
+	node := &yaml.Node{Kind: yaml.SequenceNode}
+	switch t.Kind {
+	case '"':
+		return &yaml.Node{Kind: yaml.ScalarNode, Style: yaml.DoubleQuotedStyle, Value: t.Text}, nil
+	case 'x':
+		return &yaml.Node{Kind: yaml.ScalarNode, Value: t.Text}, nil
+	case '{':
+		node.Kind = yaml.MappingNode
 	}
 	for i, item := range t.Items {
-		if i > 0 || !inline {
-			if i > 0 {
-				out.WriteByte('\n')
+		if t.Kind == '{' {
+			name := &yaml.Node{}
+			if err := name.Encode(t.Names[i]); err != nil { // Encode quotes names that YAML 1.1 reads as something else, such as "no"
+				return nil, err
 			}
-			out.WriteString(strings.Repeat("  ", depth))
+			node.Content = append(node.Content, name)
 		}
-		if t.Kind == '[' {
-			out.WriteString("- ")
-			item.appendYAML(out, depth+1, true)
-			continue
+		child, err := item.yamlNode()
+		if err != nil {
+			return nil, err
 		}
-		out.WriteString(yamlName(t.Names[i]) + ":")
-		if len(item.Items) > 0 {
-			out.WriteByte('\n')
-			item.appendYAML(out, depth+1, false)
-			continue
-		}
-		out.WriteByte(' ')
-		item.appendYAML(out, depth+1, true)
+		node.Content = append(node.Content, child)
 	}
-}
-
-// yamlName returns a member's name, quoted if YAML could read it as something else.
-func yamlName(name string) string {
-	for i, c := range []byte(name) {
-		letter := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '_'
-		if !letter && (i == 0 || (c < '0' || c > '9') && c != '-') {
-			return quoted(name)
-		}
-	}
-	switch strings.ToLower(name) {
-	case "", "null", "true", "false", "yes", "no", "on", "off", "y", "n":
-		return quoted(name)
-	}
-	return name
+	return node, nil
 }

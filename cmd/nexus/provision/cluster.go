@@ -186,7 +186,7 @@ func filesOf(dir string, authority *peer.Authority, node MadeNode, bootstrap boo
 	return contents, nil
 }
 
-// ReadKey reads an API key from a file in any encoding that package input reads.
+// ReadKey reads an API key from a text file.
 func ReadKey(path string) (tenancy.Secret, error) {
 	content, err := os.ReadFile(path)
 	if err == nil {

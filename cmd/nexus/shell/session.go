@@ -134,9 +134,6 @@ func (s *Session) fail(err error) {
 }
 
 func (s *Session) do(ctx context.Context, statement script.Statement) error {
-	if err := input.Check(statement.Text); err != nil {
-		return fmt.Errorf("the query is not UTF-8: %w", err)
-	}
 	if statement.Command {
 		return s.command(ctx, statement.Text)
 	}

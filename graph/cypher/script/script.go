@@ -118,7 +118,7 @@ func NewReader(r io.Reader) *Reader {
 
 // scanLine is bufio.ScanLines, except that a quoted name keeps a carriage return if the script's lines do not end with one.
 func (r *Reader) scanLine(data []byte, atEOF bool) (advance int, line []byte, err error) {
-	advance, line, err = bufio.ScanLines(data, atEOF)
+	advance, line, err = bufio.ScanLines(data, atEOF && r.lines.Err() == nil) // a line that an error has cut off must not run
 	switch crlf := advance == len(line)+2; {
 	case r.splitter.line == 0:
 		r.unix = !crlf

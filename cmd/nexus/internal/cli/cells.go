@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 
@@ -136,8 +135,8 @@ func (p *program) cellJoinCommand() *cobra.Command {
 
 func (p *program) readCellToken(ctx context.Context, file string) (string, error) {
 	if file != "" {
-		content, err := os.ReadFile(file)
-		return strings.TrimPrefix(string(content), "\ufeff"), err
+		content, err := readTextFile(file, maxSecretBytes)
+		return string(content), err
 	}
 	if isTerminal(p.in) {
 		fmt.Fprint(p.notes, "token: ")

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"strings"
 	"time"
 
@@ -57,9 +56,9 @@ func (o *changesOptions) request() (types.ChangesRequest, error) {
 		request.Selectors = append(request.Selectors, selector)
 	}
 	if o.cursorFile != "" {
-		switch content, err := os.ReadFile(o.cursorFile); {
+		switch content, err := readTextFile(o.cursorFile, maxSecretBytes); {
 		case err == nil:
-			if request.After = strings.TrimSpace(strings.TrimPrefix(string(content), "\uFEFF")); request.After == "" {
+			if request.After = strings.TrimSpace(string(content)); request.After == "" {
 				return request, usage("%s is empty: put a cursor into it, or delete it and give --after", o.cursorFile)
 			}
 		case !errors.Is(err, fs.ErrNotExist):

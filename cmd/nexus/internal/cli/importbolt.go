@@ -138,8 +138,8 @@ func (r *importRun) connectSource(ctx context.Context, address boltcopy.Address)
 
 func (r *importRun) sourcePassword(ctx context.Context, address boltcopy.Address) (string, error) {
 	if r.bolt.passwordFile != "" {
-		text, err := os.ReadFile(r.bolt.passwordFile)
-		return strings.TrimRight(strings.TrimPrefix(string(text), "\ufeff"), "\r\n"), err
+		text, err := readTextFile(r.bolt.passwordFile, maxSecretBytes)
+		return strings.TrimRight(string(text), "\r\n"), err
 	}
 	if password, set := os.LookupEnv("NEO4J_PASSWORD"); set || !isTerminal(r.in) {
 		return password, nil

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hivellm/nexus/api/transfer"
 	"github.com/hivellm/nexus/api/types"
@@ -26,7 +27,7 @@ func (r *importRun) runScripts(ctx context.Context, paths []string) (handled boo
 		return r.target.IsNamed(ctx, database)
 	}
 	needy := slices.IndexFunc(paths, func(path string) bool {
-		return scriptimport.IsScript(path, named) && scriptimport.NeedsSession(path, isTarget)
+		return r.scripts().IsScript(path, named) && r.scripts().NeedsSession(path, isTarget)
 	})
 	if needy < 0 {
 		if r.scope.OnNode || len(r.scope.Dirs) > 0 {
@@ -34,11 +35,12 @@ func (r *importRun) runScripts(ctx context.Context, paths []string) (handled boo
 		}
 		return false, nil
 	}
-	if i := slices.IndexFunc(paths, func(path string) bool { return !scriptimport.IsScript(path, named) }); i >= 0 {
+	if i := slices.IndexFunc(paths, func(path string) bool { return !r.scripts().IsScript(path, named) }); i >= 0 {
 		return true, usage("%s runs statement by statement, and cannot be imported together with %s: use two commands", paths[needy], paths[i])
 	}
 	for name := range r.options {
-		if name != "format" || !named {
+		applies := name == "format" && named || name == "encoding" && r.scripts().Encoding != ""
+		if !applies {
 			return true, usage("--%s does not apply to %s, which runs statement by statement", name, paths[needy])
 		}
 	}
@@ -55,9 +57,17 @@ func (r *importRun) runScripts(ctx context.Context, paths []string) (handled boo
 	return true, r.writeScripts(ctx, paths, skip)
 }
 
+// scripts returns the reader of scripts. It takes --encoding only if that is given once, for all files.
+func (r *importRun) scripts() (files scriptimport.Files) {
+	if names := r.options["encoding"]; len(names) == 1 && !strings.Contains(names[0], "=") {
+		files.Encoding = names[0]
+	}
+	return files
+}
+
 // checkScripts lists the mistakes that the texts show.
 func (r *importRun) checkScripts(paths []string, skip bool, isTarget scriptimport.IsTarget) (goOn bool, err error) {
-	checked, err := scriptimport.Check(paths, isTarget)
+	checked, err := r.scripts().Check(paths, isTarget)
 	if err != nil || !r.dryRun && (skip || checked.Bad == 0) {
 		return err == nil, err
 	}
@@ -75,7 +85,7 @@ func (r *importRun) checkScripts(paths []string, skip bool, isTarget scriptimpor
 }
 
 func (r *importRun) writeScripts(ctx context.Context, paths []string, skip bool) error {
-	job, report := &scriptimport.Import{Repeat: r.resume, Query: r.remote.Query}, &transfer.Report{}
+	job, report := &scriptimport.Import{Scripts: r.scripts(), Repeat: r.resume, Query: r.remote.Query}, &transfer.Report{}
 	if err := r.connectScripts(ctx, paths, job); err != nil {
 		return err
 	}

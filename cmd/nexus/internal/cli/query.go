@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
@@ -73,18 +72,10 @@ func (p *program) queryText(argument string) (string, error) {
 	if strings.TrimSpace(text) == "" {
 		return "", usage("the query is empty")
 	}
-	if err := checkText(text); err != nil {
-		return "", err
+	if !utf8.ValidString(text) { // an argument, which would reach the cluster changed
+		return "", usage("the query is not UTF-8")
 	}
 	return text, nil
-}
-
-// checkText returns an error for text that is not UTF-8, which would reach the cluster changed.
-func checkText(text string) error {
-	if err := input.Check(text); err != nil {
-		return usage("the query is not UTF-8: %s", err)
-	}
-	return nil
 }
 
 // maxParameterBytes bounds the file of a parameter. Nodes have a limit of their own, http.max_body_bytes.
@@ -93,11 +84,8 @@ const maxParameterBytes = 256 << 20
 // readParameter returns the JSON in a file.
 func readParameter(path string) (string, error) {
 	text, err := readTextFile(path, maxParameterBytes)
-	switch {
-	case err != nil:
+	if err != nil {
 		return "", err
-	case !utf8.Valid(text):
-		return "", fmt.Errorf("%s is neither UTF-8 nor UTF-16", path)
 	}
 	if err := json.Unmarshal(text, new(json.RawMessage)); err != nil {
 		return "", fmt.Errorf("%s is not one JSON value: %w", path, err)

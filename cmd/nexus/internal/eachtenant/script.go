@@ -31,11 +31,6 @@ func ReadScript(name string, in io.Reader) (s Script, err error) {
 	if s.Script, err = migration.Read(name, io.TeeReader(input.NewReader(in), &text)); err != nil {
 		return s, err
 	}
-	for _, statement := range s.Statements {
-		if err := input.Check(statement.Text); err != nil {
-			return s, fmt.Errorf("line %d: the statement is not UTF-8: %w", statement.Line, err)
-		}
-	}
 	s.text, s.kinds = text.String(), make([]kind, len(s.Statements))
 	return s, nil
 }

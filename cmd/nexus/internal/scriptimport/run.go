@@ -22,6 +22,7 @@ type Import struct {
 	// Session runs the statements. Its Files is the scope in which the user has named the scripts.
 	Session *shell.Session
 	Journal *Journal
+	Scripts Files
 	// Query runs a read on the import's database, and returns its only row as JSON.
 	Query func(ctx context.Context, text string) ([]byte, error)
 	// Repeat lets a statement run again that may have had an effect.
@@ -55,7 +56,7 @@ func (i *Import) Run(ctx context.Context, paths []string) error {
 	named := i.Session.Files
 	for _, path := range paths {
 		i.Session.Files = named.Script(path)
-		err := each(path, func(s script.Statement) error {
+		err := i.Scripts.each(path, func(s script.Statement) error {
 			i.Place = fmt.Sprintf("%s, line %d", path, s.Line)
 			return i.next(ctx, s)
 		})

@@ -20,16 +20,19 @@ import (
 // headBytes is how much of a file must hold its first statement for the file to be recognised as a script.
 const headBytes = 256 << 10
 
+// Files reads scripts in one format.
+type Files struct{ input.Format }
+
 // IsScript reports whether a path is a regular file that is named like a script or begins like one; any regular file if
 // declared is true.
-func IsScript(path string, declared bool) (found bool) {
+func (f Files) IsScript(path string, declared bool) (found bool) {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return false
 	}
 	if ending := filepath.Ext(strings.TrimSuffix(strings.ToLower(path), ".gz")); declared || slices.Contains([]string{".cypher", ".cql", ".cyp"}, ending) {
 		return true
 	}
-	_ = eachWithin(path, headBytes, func(s script.Statement) error { // the import of the file reports that it cannot be read
+	_ = f.eachWithin(path, headBytes, func(s script.Statement) error { // the import of the file reports that it cannot be read
 		_, mistake := check(s)
 		found = mistake == ""
 		return errStop
@@ -41,11 +44,11 @@ func IsScript(path string, declared bool) (found bool) {
 var errStop = errors.New("stop")
 
 // each calls visit for the statements of a script.
-func each(path string, visit func(script.Statement) error) error {
-	return eachWithin(path, math.MaxInt64, visit)
+func (f Files) each(path string, visit func(script.Statement) error) error {
+	return f.eachWithin(path, math.MaxInt64, visit)
 }
 
-func eachWithin(path string, bytes int64, visit func(script.Statement) error) error {
+func (f Files) eachWithin(path string, bytes int64, visit func(script.Statement) error) error {
 	file, err := os.Open(path)
 	if err != nil {
 		return err
@@ -56,10 +59,13 @@ func eachWithin(path string, bytes int64, visit func(script.Statement) error) er
 		return err
 	}
 	content, _, err := input.Unpack(io.NewSectionReader(file, 0, info.Size()))
+	if err == nil {
+		content, err = f.NewReader(io.LimitReader(content, bytes))
+	}
 	if err != nil {
 		return fmt.Errorf("read %s: %w", path, err)
 	}
-	for statements := script.NewReader(input.NewReader(io.LimitReader(content, bytes))); ; {
+	for statements := script.NewReader(content); ; {
 		statement, err := statements.Next()
 		switch {
 		case err == io.EOF:
@@ -115,8 +121,8 @@ func leavesTarget(s script.Statement, isTarget IsTarget) (bool, error) {
 }
 
 // NeedsSession reports whether a script has a statement that no step of an import can hold. One that cannot be read has none.
-func NeedsSession(path string, isTarget IsTarget) bool {
-	return errStop == each(path, func(s script.Statement) error {
+func (f Files) NeedsSession(path string, isTarget IsTarget) bool {
+	return errStop == f.each(path, func(s script.Statement) error {
 		if isParam(s) && !strings.HasPrefix(s.Text, apocBatch) {
 			return errStop
 		}
@@ -146,10 +152,10 @@ type Checked struct {
 
 // Check checks the texts of all statements. A :use is an error and not a mistake: if it were skipped, the statements after it
 // would run on the wrong database.
-func Check(paths []string, isTarget IsTarget) (c Checked, err error) {
+func (f Files) Check(paths []string, isTarget IsTarget) (c Checked, err error) {
 	for _, path := range paths {
 		inTransaction := false
-		err := each(path, func(s script.Statement) error {
+		err := f.each(path, func(s script.Statement) error {
 			if err := s.CheckUse(); err != nil {
 				return fmt.Errorf("%s, %w", path, err)
 			}

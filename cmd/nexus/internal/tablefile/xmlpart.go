@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf16"
 
+	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/api/transfer/sheet"
 )
 
@@ -36,10 +37,7 @@ func (w *workbook) readPart(name string, visit func(*xmlReader, xml.StartElement
 		return err
 	}
 	defer raw.Close()
-	text, err := sheet.Decode(raw, "utf-8", nil) // which also reads UTF-16
-	if err != nil {
-		return err
-	}
+	text := input.NewReader(raw)
 	x := &xmlReader{in: &io.LimitedReader{R: text}}
 	x.decoder = xml.NewDecoder(x.in)
 	x.decoder.CharsetReader = decodeCharset
@@ -59,7 +57,7 @@ func decodeCharset(name string, in io.Reader) (io.Reader, error) {
 	if strings.HasPrefix(strings.ToLower(name), "utf") {
 		return in, nil
 	}
-	return sheet.Decode(in, name, nil)
+	return input.Format{Encoding: name}.NewReader(in)
 }
 
 var errLongText = fmt.Errorf("a text has more than %d MiB", sheet.MaxRowBytes>>20)
