@@ -34,8 +34,8 @@ const (
 
 // Config configures a [Client]. Only Endpoints is required.
 type Config struct {
-	// Endpoints are the HTTP addresses of the nodes or of a load balancer: URLs, or host:port. The latter means https if
-	// TLS is set, and http otherwise.
+	// Endpoints are the HTTP addresses of the nodes or of a load balancer: URLs, or host:port. The latter means https,
+	// unless the host is localhost or a loopback address and TLS is not set. So a key travels in plain text only if the URL says so.
 	Endpoints []string
 	// APIKey authenticates all requests. A standalone node may need none.
 	APIKey string
@@ -149,9 +149,11 @@ func NewTransport(config *tls.Config) *http.Transport {
 }
 
 // checkRedirect follows only redirects that keep the method. net/http turns a POST or DELETE into a GET for 301 to 303,
-// and the success of that GET would be taken for the success of the write.
+// and the success of that GET would be taken for the success of the write. It also keeps the API key for the same host, so a
+// redirect must not leave TLS.
 func checkRedirect(next *http.Request, previous []*http.Request) error {
-	if next.Method != previous[0].Method || len(previous) > maxRedirects {
+	leavesTLS := previous[0].URL.Scheme == "https" && next.URL.Scheme != "https"
+	if next.Method != previous[0].Method || leavesTLS || len(previous) > maxRedirects {
 		return http.ErrUseLastResponse
 	}
 	return nil
@@ -161,7 +163,7 @@ func baseURL(endpoint string, secure bool) (string, error) {
 	text := endpoint
 	switch {
 	case strings.Contains(text, "://"):
-	case secure:
+	case secure || !isLoopback(text):
 		text = "https://" + text
 	default:
 		text = "http://" + text
@@ -176,6 +178,12 @@ func baseURL(endpoint string, secure bool) (string, error) {
 		return "", fmt.Errorf("invalid address %q: TLS is configured, so use https", endpoint)
 	}
 	return strings.TrimRight(text, "/"), nil
+}
+
+// isLoopback reports whether an address without a scheme names this machine.
+func isLoopback(address string) bool {
+	u, err := url.Parse("//" + address)
+	return err == nil && (strings.EqualFold(u.Hostname(), "localhost") || net.ParseIP(u.Hostname()).IsLoopback())
 }
 
 // Endpoints returns the base URLs of the client's endpoints.

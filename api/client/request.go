@@ -167,6 +167,9 @@ func (x *call) roundTrip(ctx context.Context, cancel context.CancelCauseFunc, en
 	if err == nil || connected.Load() || !standard && !dialed.Load() { // a custom transport may not support tracing
 		return response, err
 	}
+	if errors.Is(err, http.ErrSchemeMismatch) {
+		err = fmt.Errorf("%w: to send the key without TLS, begin the address with http://", err)
+	}
 	misconfigured := errors.Is(err, http.ErrSchemeMismatch) || errors.As(err, new(*tls.CertificateVerificationError))
 	return nil, &notSentError{err: err, permanent: misconfigured || !dialed.Load()}
 }

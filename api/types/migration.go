@@ -9,7 +9,7 @@ type MigrationRequest struct {
 	Parameters map[string]any    `json:"parameters,omitempty" doc:"The parameters of all statements. They are not part of any checksum."`
 	DryRun     bool              `json:"dry_run,omitempty" doc:"Check the list and the missing statements, and change nothing."`
 	Baseline   string            `json:"baseline,omitempty" doc:"Replace the record with the list up to the script of this name, and run nothing."`
-	Unordered  bool              `json:"unordered,omitempty" doc:"Apply the only script, whatever others the record has or lacks, and return its results. The database must have a record."`
+	Unordered  bool              `json:"unordered,omitempty" doc:"Apply the only script, whatever others the record has or lacks, and return its results. It needs no baseline."`
 }
 
 // MigrationScript is a script of a MigrationRequest.

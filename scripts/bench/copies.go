@@ -49,7 +49,7 @@ func measureCopy(ctx context.Context, o options, r *report.Report, relationships
 	file := filepath.Join(n.cluster.Dir, "export.jsonl")
 	var client time.Duration
 	moved, err := n.spend(true, func() error {
-		return errors.Join(n.command(&client, "export", file), n.command(&client, "import", file, "--database", "copy", "--yes"))
+		return errors.Join(n.command(&client, "export", file, "--overwrite"), n.command(&client, "import", file, "--database", "copy", "--yes"))
 	})
 	ratio := float64(copied.processor) / float64(moved.processor+client)
 	r.Results.Row(copyColumns, report.Count(relationships), report.Time(float64(copied.elapsed)), report.Time(float64(copied.processor)),

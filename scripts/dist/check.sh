@@ -111,7 +111,7 @@ check_image() {
 	step "a second container has the data of the first"
 	for count in 1 2; do
 		"${run[@]}" --detach --name nexus --volume nexus:/data --env NEXUS_MODE=standalone --env NEXUS_DATA_DIR=/data \
-			--env NEXUS_HTTP_LISTEN=:15474 --env NEXUS_HTTP_INSECURE=true --env NEXUS_AUTH_REQUIRED=true localhost/nexus
+			--env NEXUS_HTTP_LISTEN=:15474 --env NEXUS_HTTP_INSECURE=true localhost/nexus
 		await "${podman[@]}" cp nexus:/data/default.key .
 		await "$binary" query --key-file default.key 'RETURN 1'
 		"$binary" query --key-file default.key 'CREATE (:Start) RETURN COUNT { (:Start) }' | jq -e ".rows == [[$count]]"

@@ -37,7 +37,7 @@ services:
     <<: *container
     profiles: [tools]
     command: [cluster, status, --wait, 1m]
-    environment: {NEXUS_ADDR: "n1:15474,n2:15474,n3:15474", NEXUS_KEY_FILE: /secrets/operator.key}
+    environment: {NEXUS_ADDR: "http://n1:15474,http://n2:15474,http://n3:15474", NEXUS_KEY_FILE: /secrets/operator.key}
     volumes: ["secrets:/secrets:ro"]
   n1:
     <<: *node

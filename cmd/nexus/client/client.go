@@ -49,7 +49,9 @@ type Client struct {
 	transport http.RoundTripper // without a cell
 	cell      string
 	paced     bool
-	roots     *x509.CertPool // nil for those of the system
+	// scheme begins the addresses that With adds. It is "" if the user has named none, so that only loopback goes without TLS.
+	scheme string
+	roots  *x509.CertPool // nil for those of the system
 }
 
 // New creates a client. It does not connect.
@@ -63,6 +65,11 @@ func New(o Options) (*Client, error) {
 		c.roots = x509.NewCertPool()
 		if !c.roots.AppendCertsFromPEM(pem) {
 			return nil, fmt.Errorf("%s contains no PEM certificate", o.CAFile)
+		}
+	}
+	if len(o.Addresses) > 0 {
+		if scheme, _, named := strings.Cut(o.Addresses[0], "://"); named {
+			c.scheme = scheme + "://"
 		}
 	}
 	transport := apiclient.NewTransport(&tls.Config{RootCAs: c.roots, MinVersion: tls.VersionTLS12})
@@ -116,12 +123,15 @@ func (c *Client) ForJob(key tenancy.Secret, database string, patience time.Durat
 // Addresses returns the base URLs of the client's nodes.
 func (c *Client) Addresses() []string { return c.api.Endpoints() }
 
-// With returns a client that also tries more addresses, host:port, with the scheme of the first address.
+// With returns a client that also tries more addresses, host:port, with the scheme that the user has given the first address.
 func (c *Client) With(addresses []string) (*Client, error) {
 	bases := c.Addresses()
-	scheme, _, _ := strings.Cut(bases[0], "://")
 	for _, address := range addresses {
-		if base := scheme + "://" + address; !slices.Contains(bases, base) && len(bases) < MaxAddresses {
+		one, err := c.connect([]string{c.scheme + address})
+		if err != nil {
+			return nil, err
+		}
+		if base := one.Addresses()[0]; !slices.Contains(bases, base) && len(bases) < MaxAddresses {
 			bases = append(bases, base)
 		}
 	}

@@ -127,3 +127,22 @@ func TestNew_RejectsInvalidOptions(t *testing.T) {
 		t.Errorf("missing CA file: got %v, want an error about the CA certificate", err)
 	}
 }
+
+func TestWith_AddsAPlainAddressOnlyOnLoopbackOrIfTold(t *testing.T) {
+	for first, want := range map[string]string{
+		"127.0.0.1:1":         "http://127.0.0.1:1 http://127.0.0.1:2 https://db.example:1",
+		"http://127.0.0.1:1":  "http://127.0.0.1:1 http://127.0.0.1:2 http://db.example:1",
+		"https://127.0.0.1:1": "https://127.0.0.1:1 https://127.0.0.1:2 https://db.example:1",
+	} {
+		c, err := New(Options{Addresses: []string{first}})
+		if err == nil {
+			c, err = c.With([]string{"127.0.0.1:1", "127.0.0.1:2", "db.example:1"})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(c.Addresses(), " "); got != want {
+			t.Errorf("%s: got %s, want %s", first, got, want)
+		}
+	}
+}

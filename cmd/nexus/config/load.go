@@ -219,10 +219,7 @@ func (c *Config) check() error {
 	if err := c.checkOAuth(where); err != nil {
 		return err
 	}
-	c.AuthRequired = c.Mode == ModeCluster
-	if c.authRequired != nil {
-		c.AuthRequired = *c.authRequired
-	}
+	c.AuthRequired = c.authRequired == nil || *c.authRequired
 	if c.Mode == ModeStandalone {
 		return c.checkStandalone(where)
 	}

@@ -50,7 +50,7 @@ func (c *Config) checkStandalone(where string) error {
 	case c.HiveHub.URL != "":
 		return &Error{where, `mode = "standalone" does not allow hivehub.url`}
 	case !c.AuthRequired && !loopback:
-		return &Error{where, "http.listen = " + strconv.Quote(c.HTTP.Listen) + " is not a loopback address: set auth.required = true, or listen on loopback"}
+		return &Error{where, "http.listen = " + strconv.Quote(c.HTTP.Listen) + " is not a loopback address: remove auth.required = false, or listen on loopback"}
 	}
 	return nil
 }

@@ -95,7 +95,7 @@ var settings = []setting{
 	{"audit.enabled", kindBool, "write an audit log (cluster mode; default true)", boolean(func(c *Config) *bool { return &c.Audit.Enabled })},
 	{"audit.max_bytes", kindSize, "maximum size of the audit log, such as 1GiB; the oldest records are deleted first", size(func(c *Config) *int64 { return &c.Audit.MaxBytes })},
 	{"auth.max_staleness", kindDuration, "how long a node without a leader keeps authorizing requests", duration(func(c *Config) *time.Duration { return &c.MaxStaleness })},
-	{"auth.required", kindBool, "require a key for each request (default: true in a cluster, false standalone)", required},
+	{"auth.required", kindBool, "require a key for each request (default: true); only a standalone node on loopback may do without", required},
 	{"hivehub.url", kindText, "base URL of HiveHub (default: no HiveHub)", text(func(c *Config) *string { return &c.HiveHub.URL })},
 	{"hivehub.contract", kindText, `which calls are made: "published" or "extended" (default: the one that the cluster's data came from, and "published" in a new cluster)`, oneOf(func(c *Config) *string { return &c.HiveHub.Contract }, hivehub.ContractExtended, hivehub.ContractPublished)},
 	{"hivehub.service_key_file", kindText, "file with the key for HiveHub's API", serviceKeyFile},

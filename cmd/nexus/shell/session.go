@@ -39,8 +39,8 @@ type Session struct {
 	Print func(answer []byte) error
 	// Notes gets everything but results.
 	Notes io.Writer
-	// FailFast ends a script at its first error.
-	FailFast bool
+	// FailAtEnd lets a script go on after an error. Otherwise its first error ends it.
+	FailAtEnd bool
 	// Files says which local files LOAD CSV may read, and Name is that of the script of Batch; "" for standard input.
 	Files localfiles.Scope
 	Name  string
@@ -103,7 +103,12 @@ func (s *Session) script(ctx context.Context, in io.Reader, name string) error {
 	s.reading = append(s.reading, name)
 	defer func() { s.reading = s.reading[:len(s.reading)-1] }()
 	statements, before := script.NewReader(input.NewReader(in)), s.outcome.Failed
-	for !s.quit && (!s.FailFast || s.outcome.Failed == before) {
+	defer func() {
+		if !s.FailAtEnd && s.outcome.Failed > before {
+			fmt.Fprintf(s.Notes, "note: %s has stopped at its first error; --fail-at-end would run the rest\n", name)
+		}
+	}()
+	for !s.quit && (s.FailAtEnd || s.outcome.Failed == before) {
 		if ctx.Err() != nil {
 			return fmt.Errorf("interrupted: the rest of %s was not run", name)
 		}

@@ -134,7 +134,12 @@ func (s *Session) enter(ctx context.Context, text string) {
 	defer stop()
 	defer func() { s.missing = "" }() // the user has seen the error, and the prompt names the database
 	statements, _ := split(text)
+	before := s.outcome.Failed
 	for i := 0; i < len(statements) && ctx.Err() == nil && !s.quit; i++ {
+		if !s.FailAtEnd && s.outcome.Failed > before { // several statements that are entered together are a script
+			fmt.Fprintf(s.Notes, "note: %d of the %d statements were not run\n", len(statements)-i, len(statements))
+			return
+		}
 		if err := s.do(ctx, statements[i]); err != nil {
 			if s.fail(err); len(statements) > 1 {
 				s.spoil()

@@ -2,7 +2,7 @@
 //
 //	script.go    splits a script, and computes its checksums
 //	record.go    the record, as state records of the database (graph.State)
-//	markers.go   the nodes in which "nexus tenant each --once" keeps its progress where there is no record
+//	markers.go   adopts the nodes in which "nexus tenant each --once" of 0.23.0 kept its progress
 //	plan.go      compares a list with a record
 //	step.go      the change of the record that is written together with a statement
 //	transfer.go  the two statements with which an export carries the record

@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// MarkerLabel marks the nodes in which "nexus tenant each --once" keeps its progress, in a database without a record.
+// MarkerLabel marks the nodes in which "nexus tenant each --once" of 0.23.0 kept its progress. They are adopted, and never written.
 const MarkerLabel = "__NexusMigration"
 
 // DeleteMarkers is the statement of a step that runs none of a script.
@@ -85,7 +85,7 @@ func adopt(markers []marker, scripts map[string]*Script, list []Script) (entries
 		_, doubled := byName[m.name]
 		switch s := scripts[m.name]; {
 		case doubled || m.applied < 0:
-			return nil, needsBaseline("the node %s of %.200q was changed or copied, or its import has not ended", MarkerLabel, m.name)
+			return nil, damaged(m)
 		case s == nil && m.applied > 0:
 			return nil, needsBaseline("the script %.200q has run with --once, and is not in the list", m.name)
 		case m.applied > 0 && (!fits(s, m.applied, m.statements) || s.MarkerChecksum(m.applied) != m.checksum):
@@ -102,6 +102,26 @@ func adopt(markers []marker, scripts map[string]*Script, list []Script) (entries
 			previous = m
 			entries = append(entries, s.entry(len(entries)+1, m.applied))
 		}
+	}
+	return entries, nil
+}
+
+func damaged(m marker) *Error {
+	return needsBaseline("the node %s of %.200q was changed or copied, or its import has not ended", MarkerLabel, m.name)
+}
+
+// adoptUnordered is entriesOfMarkers, but fails if a marker would be lost, since its script could then run again.
+func adoptUnordered(markers []marker) ([]Entry, error) {
+	entries := entriesOfMarkers(markers)
+	adopted, seen := map[string]bool{}, map[string]bool{}
+	for _, e := range entries {
+		adopted[e.Name] = true
+	}
+	for _, m := range markers {
+		if seen[m.name] || m.applied != 0 && !adopted[m.name] || m.name == earlierData {
+			return nil, damaged(m)
+		}
+		seen[m.name] = true
 	}
 	return entries, nil
 }

@@ -114,22 +114,11 @@ func TestPlan_RunsWhatIsMissingOrSaysWhyNot(t *testing.T) {
 		"a script is renamed":             {"a=1 → 1", "b=1 → order"},
 		"an incomplete script is dropped": {"a=1 b=2,0 → 1,2", "a=1 → ", "a=1 c=3 → order"},
 		"a baseline":                      {"a=1 b=2 → 1,2", "^a a=9 b=2 → ", "a=9 b=2 → 2", "^x a=9 → invalid"},
-		"an unordered script":             {"~x=5 → baseline", "a=1 → 1", "~x=5 → 5", "~x=5 → ", "~x=6 → changed", "a=1 b=5 → changed", "a=1 b=2 → 2", "a=1 b=2 x=5 → order", "~y=2 → changed", "a=1 x=5 b=2 c=3 → 3"},
+		"an unordered script":             {"a=1 → 1", "~x=5 → 5", "~x=5 → ", "~x=6 → changed", "a=1 b=5 → changed", "a=1 b=2 → 2", "a=1 b=2 x=5 → order", "~y=2 → changed", "a=1 x=5 b=2 c=3 → 3"},
+		"it begins an empty database":     {"~x=5 → 5", "~x=5 → ", "a=1 → 1"},
 		"an unordered script overtakes":   {"a=1 → 1", "~c=3 → 3", "a=1 b=2 c=3 → order"},
 	} {
-		g := graph.Empty()
-		for _, call := range calls {
-			list, want, _ := strings.Cut(call, " → ")
-			var o Options
-			if rest, ok := strings.CutPrefix(list, "^"); ok {
-				o.Baseline, list, _ = strings.Cut(rest, " ")
-			}
-			list, o.Unordered = strings.CutPrefix(list, "~")
-			var got string
-			if g, got = send(t, g, list, o); got != want {
-				t.Errorf("%s, %s: got %q", name, call, got)
-			}
-		}
+		sendAll(t, name, graph.Empty(), calls)
 	}
 }
 
@@ -150,26 +139,7 @@ func TestPlan_AdoptsMarkers(t *testing.T) {
 		"b=3,4:2 a=1,2:2":   "order",
 		"a=1,2:2 b=3,4:bad": "baseline",
 	} {
-		d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{})
-		for text := range strings.FieldsSeq(markers) {
-			var labels []string
-			var properties value.MapBuilder
-			if script, count, isMarker := strings.Cut(text, ":"); isMarker {
-				s, applied := listOf(t, script)[0], 0
-				if _, err := fmt.Sscan(count, &applied); err == nil {
-					properties.Set("applied", value.Int(int64(applied)))
-				}
-				properties.Set("name", value.String(s.Name))
-				properties.Set("statements", value.Int(int64(len(s.Statements))))
-				properties.Set("checksum", value.String(s.MarkerChecksum(applied)))
-				properties.Set("updated", value.DateTimeOf(value.DateTime{EpochSeconds: int64(1 + strings.Index(markers, text))}))
-				labels = []string{MarkerLabel}
-			}
-			if _, err := d.CreateNode(labels, properties.Map()); err != nil {
-				t.Fatal(err)
-			}
-		}
-		g, got := send(t, d.Graph(), list, Options{})
+		g, got := send(t, withMarkers(t, markers), list, Options{})
 		if got != want {
 			t.Errorf("%s: got %q, want %q", markers, got, want)
 		}
@@ -207,5 +177,58 @@ func TestExpect_RefusesASecondImportBesideThePartOfTheFirst(t *testing.T) {
 	}
 	if _, err := d.CreateNode(nil, nil); err != nil || expect() == nil {
 		t.Errorf("the second import was accepted (%v)", err)
+	}
+}
+
+// withMarkers returns a database from words such as "a=1,2:1", a marker with one applied statement. Any other word is a node of data.
+func withMarkers(t *testing.T, markers string) *graph.Graph {
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{})
+	for text := range strings.FieldsSeq(markers) {
+		var labels []string
+		var properties value.MapBuilder
+		if script, count, isMarker := strings.Cut(text, ":"); isMarker {
+			s, applied := listOf(t, script)[0], 0
+			if _, err := fmt.Sscan(count, &applied); err == nil {
+				properties.Set("applied", value.Int(int64(applied)))
+			}
+			properties.Set("name", value.String(s.Name))
+			properties.Set("statements", value.Int(int64(len(s.Statements))))
+			properties.Set("checksum", value.String(s.MarkerChecksum(applied)))
+			properties.Set("updated", value.DateTimeOf(value.DateTime{EpochSeconds: int64(1 + strings.Index(markers, text))}))
+			labels = []string{MarkerLabel}
+		}
+		if _, err := d.CreateNode(labels, properties.Map()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return d.Graph()
+}
+
+func TestPlan_AnUnorderedScriptBeginsTheRecord(t *testing.T) {
+	for markers, calls := range map[string][]string{
+		"data":                 {"~x=5 → 5", "~x=5 → ", "~y=6 → 6", "a=1 → baseline", "x=5 y=6 → baseline", "^a a=1 b=2 → ", "a=1 b=2 → 2", "~x=5 → "},
+		"data a=1,2:2 b=3,4:1": {"~x=5 → 5", "~a=1,2 → ", "~a=1,9 → changed", "~b=3,4 → 4", "a=1,2 b=3,4 c=7 → baseline"},
+		"data a=1,2:2":         {"~a=1,2 → ", "~a=1,2 → "},
+		"a=1,2:0":              {"~a=1,2 → 1,2", "b=3 → 3"},
+		"a=1,2:bad":            {"~x=5 → baseline"},
+		"a=1,2:2 a=1,2:1":      {"~x=5 → baseline"},
+	} {
+		sendAll(t, markers, withMarkers(t, markers), calls)
+	}
+}
+
+// sendAll sends lists in turn, and compares what happens with the text after the arrow. ^ begins a baseline, and ~ an unordered script.
+func sendAll(t *testing.T, name string, g *graph.Graph, calls []string) {
+	for _, call := range calls {
+		list, want, _ := strings.Cut(call, " → ")
+		var o Options
+		if rest, ok := strings.CutPrefix(list, "^"); ok {
+			o.Baseline, list, _ = strings.Cut(rest, " ")
+		}
+		list, o.Unordered = strings.CutPrefix(list, "~")
+		var got string
+		if g, got = send(t, g, list, o); got != want {
+			t.Errorf("%s, %s: got %q", name, call, got)
+		}
 	}
 }

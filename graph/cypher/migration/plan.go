@@ -113,9 +113,13 @@ func (r *Record) Plan(list []Script, o Options) (p *Plan, err error) {
 		}
 	case r.Importing:
 		return nil, &Error{NeedsBaseline, "", "the import of an export into this database has not ended", "if it has stopped, " + resumeHint + "; to keep only what has arrived, name a baseline"}
+	case !o.Unordered && slices.ContainsFunc(r.Entries, Entry.isEarlierData):
+		return nil, needsBaseline("the database had data or a schema before its first script with --once")
 	case r.Exists():
 	case o.Unordered:
-		return nil, needsBaseline("the database has no record of migrations, which an unordered script needs")
+		if p.rewrite, err = r.beginUnordered(); err != nil {
+			return nil, err
+		}
 	default:
 		if p.rewrite, err = adopt(r.markers, scripts, list); err != nil {
 			return nil, err
@@ -134,6 +138,29 @@ func (r *Record) Plan(list []Script, o Options) (p *Plan, err error) {
 		return nil, err
 	}
 	return p, p.checkUnlisted(entries, scripts, o)
+}
+
+// earlierData names the first entry of a record that an unordered script has begun on existing data. It stands for the unknown
+// scripts that made the data. As an ordinary entry it travels with exports, and stops a list also on a node of 0.23.0.
+const earlierData = "(earlier data)"
+
+func (e Entry) isEarlierData() bool { return e.Name == earlierData && !e.Unordered }
+
+// beginUnordered returns the entries with which an unordered script begins a record, or nil for an empty database.
+func (r *Record) beginUnordered() (entries []Entry, err error) {
+	if !r.hasData && len(r.markers) == 0 {
+		return nil, nil
+	}
+	entries = []Entry{} // the rewrite also deletes markers of which no statement has run
+	if r.hasData {
+		entries = append(entries, Entry{Name: earlierData, Applied: 1, Statements: 1, Checksum: strings.Repeat("00", checksumBytes)})
+	}
+	adopted, err := adoptUnordered(r.markers)
+	entries = append(entries, adopted...)
+	for i := range entries {
+		entries[i].Position = i + 1
+	}
+	return entries, err
 }
 
 // keptUnordered is how many unordered entries a baseline keeps, so that it can make room in a full record.
@@ -161,7 +188,7 @@ func (r *Record) baseline(applied, later []Script, listed map[string]*Script) (e
 			}
 		}
 	}
-	unlisted := slices.DeleteFunc(known, func(e Entry) bool { return listed[e.Name] != nil })
+	unlisted := slices.DeleteFunc(known, func(e Entry) bool { return listed[e.Name] != nil || e.Name == earlierData })
 	for _, e := range unlisted[max(0, len(unlisted)-min(keptUnordered, MaxScripts-len(listed))):] {
 		e.Position = len(entries) + 1
 		e.Unordered = true
@@ -170,7 +197,7 @@ func (r *Record) baseline(applied, later []Script, listed map[string]*Script) (e
 	return entries, nil
 }
 
-// hasRun reports whether the applied statements of an entry are the first of a script. One that a baseline has made of a marker has its checksum.
+// hasRun reports whether the applied statements of an entry are the first of a script. One that was made of a marker may have its checksum.
 func (e Entry) hasRun(s *Script) bool {
 	return e.Applied <= len(s.Statements) &&
 		(s.Statements[e.Applied-1].checksum == e.Checksum || e.Unordered && strings.HasPrefix(s.MarkerChecksum(e.Applied), e.Checksum))

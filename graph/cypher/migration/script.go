@@ -90,6 +90,8 @@ func CheckNames(scripts []Script) error {
 	for _, s := range scripts {
 		if err := checkName(s.Name); err != nil {
 			return err
+		} else if s.Name == earlierData {
+			return fmt.Errorf("the name %q is reserved", s.Name)
 		} else if seen[s.Name] {
 			return fmt.Errorf("two scripts have the name %q", s.Name)
 		}

@@ -59,7 +59,7 @@ func startNexus(ctx context.Context, binary, folder string) (*nexus, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &nexus{process{cluster.Child(binary, "serve", "--mode=standalone", "--data_dir="+filepath.Join(folder, "data"), "--http.listen="+address,
+	n := &nexus{process{cluster.Child(binary, "serve", "--mode=standalone", "--auth.required=false", "--data_dir="+filepath.Join(folder, "data"), "--http.listen="+address,
 		"--bolt.listen=off", "--rpc.listen=off")}, address}
 	if err := n.Start(); err != nil {
 		return nil, err

@@ -92,8 +92,9 @@ serviceMonitor:
 podDisruptionBudget:
   enabled: true
 
-# soft prefers one pod on each machine, hard requires it. `affinity` replaces it.
-antiAffinity: soft
+# hard requires a machine for each pod, so that no machine holds two voters. soft only prefers that, for trials on a single machine.
+# A podAntiAffinity in `affinity` replaces it.
+antiAffinity: hard
 affinity: {}
 nodeSelector: {}
 tolerations: []

@@ -64,7 +64,7 @@ func checkCompose(h *host) {
 		must(p.runOnce("operator", "tenant", "create", "shop", "--plan", "enterprise"))
 		var made struct{ Key string }
 		check(json.Unmarshal([]byte(must(p.runOnce("operator", "key", "create", "--name", "web", "--tenant", "shop"))), &made))
-		tenant = must(client.New(client.Config{Endpoints: []string{"n1:15474", "n2:15474", "n3:15474"}, APIKey: made.Key}))
+		tenant = must(client.New(client.Config{Endpoints: []string{"http://n1:15474", "http://n2:15474", "http://n3:15474"}, APIKey: made.Key}))
 		w = startWriter(tenant)
 		settle()
 	})
@@ -160,7 +160,7 @@ func (p *project) standalone() {
 		ReadOnly: true, Volumes: []composeVolume{{Source: "single", Target: "/data"}},
 		Environment: map[string]string{
 			"NEXUS_MODE": "standalone", "NEXUS_DATA_DIR": "/data", "NEXUS_HTTP_LISTEN": ":15474", "NEXUS_HTTP_INSECURE": "true",
-			"NEXUS_AUTH_REQUIRED": "true", "NEXUS_SERVICE_HOST": "10.96.0.9", "NEXUS_PORT": "tcp://10.96.0.9:15474",
+			"NEXUS_SERVICE_HOST": "10.96.0.9", "NEXUS_PORT": "tcp://10.96.0.9:15474",
 		},
 	}}
 	var writes []int64
@@ -171,7 +171,7 @@ func (p *project) standalone() {
 			if err != nil {
 				return err
 			}
-			c := must(client.New(client.Config{Endpoints: []string{"single:15474"}, APIKey: strings.TrimSpace(string(key))}))
+			c := must(client.New(client.Config{Endpoints: []string{"http://single:15474"}, APIKey: strings.TrimSpace(string(key))}))
 			defer c.Close()
 			must(c.Query(context.Background(), fmt.Sprintf("CREATE (:Write {n: %d})", n), nil))
 			writes = append(writes, n)

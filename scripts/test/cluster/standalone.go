@@ -24,7 +24,7 @@ func (c *Cluster) Standalone(ctx context.Context) (*Standalone, error) {
 		return nil, fmt.Errorf("a standalone node needs Options.Spare")
 	}
 	n := newNode(c, "alone", c.base+c.options.Nodes*portsPerNode)
-	n.arguments = []string{"serve", "--mode", "standalone", "--data_dir", n.Dir, "--http.listen", n.HTTP}
+	n.arguments = []string{"serve", "--mode", "standalone", "--data_dir", n.Dir, "--http.listen", n.HTTP, "--auth.required=false"}
 	if err := n.Start(); err != nil {
 		return nil, err
 	}

@@ -90,7 +90,7 @@ func (p *program) devCommand() *cobra.Command {
 	flags.BoolVar(&o.noSample, "no-sample", false, "do not create the sample graph")
 	flags.BoolVar(&o.noHub, "no-hub", false, "do not start a development HiveHub; tenants are created with /admin")
 	flags.StringVar(&o.contract, "contract", "", `HiveHub's contract: "extended", or "published" with a gateway and TLS (default: the published contract without them)`)
-	flags.BoolVar(&o.standalone, "standalone", false, "run a single standalone node")
+	flags.BoolVar(&o.standalone, "standalone", false, "run a single standalone node, with auth.required = false")
 	return command
 }
 

@@ -44,7 +44,7 @@ func (d *development) startStandalone(context.Context) error {
 	}
 	n.process, err = launch.Start(launch.Spec{
 		Name: n.Name, Executable: executable, LogFile: filepath.Join(d.dir, "nexus.log"),
-		Arguments: []string{"serve", "--mode", config.ModeStandalone, "--data_dir", d.dir, "--http.listen", n.HTTP, "--stop-with-input"},
+		Arguments: []string{"serve", "--mode", config.ModeStandalone, "--data_dir", d.dir, "--http.listen", n.HTTP, "--auth.required=false", "--stop-with-input"},
 	})
 	if err == nil {
 		n.Pid = n.process.Pid()

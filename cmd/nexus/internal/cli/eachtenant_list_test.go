@@ -17,6 +17,7 @@ import (
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/internal/cli"
+	"github.com/hivellm/nexus/cmd/nexus/internal/eachtenant"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -167,13 +168,42 @@ func TestMigrations_RefuseADirectoryWithoutAnOrder(t *testing.T) {
 	w.expectOutcome(w.migrations(t.Context(), "apply", scripts, "--baseline", "1-seed"), 2, "--tenant")
 }
 
-func TestMigrations_TakeOverFromOnce(t *testing.T) {
+// markMigrated leaves a database as "nexus tenant each --once 1-first" of 0.23.0 did with the script migration.
+func (w *world) markMigrated(key string) {
+	script, err := eachtenant.ReadScript("", strings.NewReader(migration))
+	if err != nil {
+		w.Fatal(err)
+	}
+	w.expect(key, "CREATE (:Counter {n: 11}), (:__NexusMigration {name: '1-first', applied: 3, statements: 3, updated: datetime(), checksum: '"+script.MarkerChecksum(3)+"'})", "[]")
+}
+
+func TestOnce_AdoptsMarkersAndSurvivesACleanUp(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	key := w.tenant("shop", "serializable")
+	w.markMigrated(key)
+	const double = "MATCH (c:Counter) SET c.n = c.n * 2"
+	w.expectOutcome(w.each(t.Context(), double, "--once", "double"), 0, "1 done")
+	w.expect(key, "MATCH (n) RETURN n.n", "[[22]]")
+	w.expect(key, "MATCH (n) WHERE NOT n:Counter DELETE n", "[]")
+	w.expectOutcome(w.each(t.Context(), double, "--once", "double"), 0, "1 unchanged")
+	w.expectOutcome(w.each(t.Context(), migration, "--once", "1-first"), 0, "1 unchanged")
+
+	list := []types.MigrationScript{{Name: "1-first", Text: migration}, {Name: "2-next", Text: "MATCH (c:Counter) SET c.n = c.n + 1"}}
+	w.expectOutcome(w.migrations(t.Context(), "apply", list), 8, "MIGRATION_BASELINE")
+	w.expectOutcome(w.migrations(t.Context(), "apply", list, "--tenant", "shop", "--baseline", "1-first"), 8, `"pending":["2-next"]`)
+	w.expectOutcome(w.migrations(t.Context(), "apply", list), 0, "1 done")
+	w.expectOutcome(w.each(t.Context(), double, "--once", "double"), 0, "1 unchanged")
+	w.expect(key, "MATCH (n) RETURN n.n", "[[23]]")
+}
+
+func TestMigrations_AdoptMarkers(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	key, list := w.tenant("shop", "serializable"), []types.MigrationScript{{Name: "1-first", Text: migration}}
-	w.expectOutcome(w.each(t.Context(), migration, "--once", "1-first"), 0, "warning: in 1 tenant")
+	w.markMigrated(key)
 	w.expectOutcome(w.migrations(t.Context(), "status", list), 0, "1 unchanged")
-	w.expectMigrated(key)
+	w.expect(key, "MATCH (m:__NexusMigration) RETURN m.applied", "[[3]]")
 	w.expectOutcome(w.migrations(t.Context(), "apply", list), 0, "1 unchanged")
 	w.expect(key, "MATCH (n) RETURN labels(n), n.n", `[[["Counter"],11]]`)
 	w.expectOutcome(w.as(key, "query", "MERGE (:__NexusMigration {name: '1-first'})"), 2, "has a record of its migrations")
@@ -237,7 +267,7 @@ func TestMigrations_RefuseAnExportWithMarkersBeforeItWrites(t *testing.T) {
 	w := newWorld(t)
 	key, newer := w.tenant("shop", "serializable"), w.tenant("newer", "serializable")
 	w.expect(key, "CREATE (:Early)", "[]")
-	w.expectOutcome(w.each(t.Context(), migration, "--once", "1-first", "--tenant", "shop"), 0, "")
+	w.markMigrated(key)
 	w.post(newer, types.MigrationRequest{Scripts: scripts}, 200, "")
 	for _, format := range []string{"jsonl", "csv", "cypher", "graphml"} {
 		file := filepath.Join(t.TempDir(), "shop."+format)

@@ -31,7 +31,7 @@ var examples = map[string][]string{
 		"nexus query -o csv 'MATCH (p:Person) RETURN p.name' > people.csv",
 		"nexus query --database sales - < report.cypher",
 	},
-	"nexus shell": {"nexus shell --database sales", "nexus shell --file schema.cypher --fail-fast"},
+	"nexus shell": {"nexus shell --database sales", "nexus shell --file schema.cypher"},
 	"nexus import": {
 		"nexus import --dry-run northwind/",
 		"nexus import people.csv --label Person --id email --column zip:string",

@@ -25,13 +25,14 @@ import (
 
 func (p *program) exportCommand() *cobra.Command {
 	var database, format, only string
+	var overwrite bool
 	command := &cobra.Command{
 		Use:   "export [FILE]",
 		Short: "Export a database as JSON Lines, CSV, a Cypher script or GraphML, to a file or to standard output",
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
 			path := cmp.Or(strings.Join(arguments, ""), "-")
-			if err := checkExportName(path, format); err != nil {
+			if err := cmp.Or(checkExportName(path, format), checkExportTarget(path, overwrite)); err != nil {
 				return err
 			}
 			what, err := export.New(cmp.Or(format, sources.FormatOf(path)), only)
@@ -44,7 +45,7 @@ func (p *program) exportCommand() *cobra.Command {
 			}
 			query := url.Values{"database": {database}, "format": {what.Name}, "only": {only}}
 			err = cluster.DownloadResponse(c.Context(), client.Path("/export", query), func(response *http.Response) error {
-				if err := p.saveExport(path, response.Body); err != nil {
+				if err := p.saveExport(path, overwrite, response.Body); err != nil {
 					return fmt.Errorf("the export is not complete: %w", err)
 				}
 				if cursor := response.Header.Get(types.HeaderCursor); cursor != "" {
@@ -61,6 +62,7 @@ func (p *program) exportCommand() *cobra.Command {
 	command.Flags().StringVar(&database, "database", "", "database (default: default)")
 	command.Flags().StringVar(&format, "format", "", "jsonl, csv, cypher or graphml (default: by the file's name, else jsonl)")
 	command.Flags().StringVar(&only, "only", "", "some of schema,nodes,relationships,state (default: all)")
+	command.Flags().BoolVar(&overwrite, "overwrite", false, "replace FILE if it exists")
 	return command
 }
 
@@ -96,13 +98,23 @@ func checkExportName(path, format string) error {
 	return nil
 }
 
+// checkExportTarget refuses to replace anything but a regular file, and that only with overwrite.
+func checkExportTarget(path string, overwrite bool) error {
+	switch info, err := os.Lstat(path); {
+	case path == "-" || err != nil: // writing reports a directory that cannot be read
+		return nil
+	case !info.Mode().IsRegular():
+		return usage("%s is not a regular file: name one, or redirect standard output", path)
+	case !overwrite:
+		return usage("%s exists: name another file, or replace it with --overwrite", path)
+	}
+	return nil
+}
+
 // saveExport writes to standard output, or to a file that gets its name once it is whole.
-func (p *program) saveExport(path string, body io.Reader) error {
+func (p *program) saveExport(path string, overwrite bool, body io.Reader) error {
 	if path == "-" {
 		return p.copyExport(p.out, body)
-	}
-	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
-		return usage("%s is not a regular file: name one, or redirect standard output", path)
 	}
 	file, err := os.CreateTemp(filepath.Dir(path), ".nexus-export-")
 	if err != nil {
@@ -117,6 +129,13 @@ func (p *program) saveExport(path string, body io.Reader) error {
 	}
 	if err := errors.Join(err, file.Sync(), file.Close()); err != nil {
 		return err
+	}
+	if !overwrite { // the name may have been taken during the download
+		reserved, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+		if err != nil {
+			return err
+		}
+		reserved.Close() // nothing was written
 	}
 	return os.Rename(file.Name(), path)
 }

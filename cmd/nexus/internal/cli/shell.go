@@ -19,11 +19,13 @@ func (p *program) shellCommand() *cobra.Command {
 	}
 	s.Print = func(answer []byte) error { return p.printer().Result(answer) }
 	var history string
+	var failFast bool
 	command := &cobra.Command{
 		Use:   "shell",
 		Short: "Run Cypher queries interactively or from standard input; end each with a semicolon",
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) (err error) {
+			s.FailAtEnd = s.FailAtEnd || !failFast
 			if s.Cluster, err = p.client(); err != nil {
 				return err
 			}
@@ -42,7 +44,9 @@ func (p *program) shellCommand() *cobra.Command {
 	}
 	flags := command.Flags()
 	flags.StringVar(&s.Database, "database", "", "database (default: default)")
-	flags.BoolVar(&s.FailFast, "fail-fast", false, "end a script at its first error")
+	flags.BoolVar(&failFast, "fail-fast", true, "end a script at its first error")
+	flags.BoolVar(&s.FailAtEnd, "fail-at-end", false, "run the rest of a script after an error")
+	command.MarkFlagsMutuallyExclusive("fail-fast", "fail-at-end")
 	flags.StringVar(&history, "history", "", `file for the input history, "" for none (default: ~/.nexus_history)`)
 	flags.StringVarP(&s.Name, "file", "f", "", "run this script instead of standard input")
 	addFileFlags(command, &s.Files)

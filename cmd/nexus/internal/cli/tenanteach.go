@@ -149,22 +149,15 @@ func (p tenantJobs) runInTenants(ctx context.Context, f *eachFlags, newJob func(
 	lines.SetEscapeHTML(false)
 	counts = map[string]int{}
 	reported := 0
-	marked := 0
 	// --cell only selects the tenants: one may move before its turn.
 	err = job.Run(ctx, cluster.InCell(""), func(r *eachtenant.Report) error {
 		counts[r.Status]++
-		if reported++; r.UsesMarkers {
-			marked++
-		}
+		reported++
 		bar.erase()
 		defer bar.update(uint64(reported), uint64(len(tenants)))
 		return lines.Encode(r)
 	})
 	bar.end()
-	if marked > 0 {
-		p.printer().Note(`warning: in %s, --once keeps its progress in a node, and in no order. If a clean-up deletes that node, the script runs again: `+
-			`"nexus tenant migrations apply" takes these nodes over`, countOfTenants(marked))
-	}
 	summary := fmt.Sprintf("%d of %d tenants", reported, len(tenants))
 	for _, status := range []string{eachtenant.Done, eachtenant.Unchanged, eachtenant.Pending, eachtenant.Suspended, eachtenant.Deleted, eachtenant.Failed} {
 		if counts[status] > 0 {

@@ -28,12 +28,8 @@ const (
 	keySlack = time.Minute
 )
 
-// The permissions of a temporary key, and those for a dry run that only reads a marker. audit.read is for the query statistics,
-// and data.export for copies of databases.
-var (
-	permissions       = []string{"audit.read", "cypher.read", "cypher.write", "data.export", "database.write", "schema.read", "schema.write", "tx"}
-	dryRunPermissions = []string{"cypher.read"}
-)
+// permissions are those of a temporary key. audit.read is for the query statistics, and data.export for copies of databases.
+var permissions = []string{"audit.read", "cypher.read", "cypher.write", "data.export", "database.write", "schema.read", "schema.write", "tx"}
 
 // Options say how a script runs.
 type Options struct {
@@ -76,8 +72,6 @@ type Report struct {
 	Error   *Failure `json:"error,omitempty"`
 	// Warning says why the tenant's key was left to expire, that rows are left out, or that expiry is paused.
 	Warning string `json:"warning,omitempty"`
-	// UsesMarkers says that Options.Once has kept its progress in a node.
-	UsesMarkers bool `json:"-"`
 }
 
 // Result is that of a statement.
@@ -195,7 +189,7 @@ func (j *Job) runScript(ctx context.Context, operator *client.Client, tenant typ
 		r.Status = Pending
 	}
 	if j.options.Once != "" {
-		return j.runOnce(ctx, operator, tenant, r)
+		return j.withKey(ctx, operator, tenant, r, func(ctx context.Context, db *apiclient.Client) error { return j.runOnce(ctx, db, r) })
 	} else if j.options.DryRun {
 		return nil
 	}
@@ -230,7 +224,7 @@ func asOperators(err error) error {
 func (j *Job) withKey(ctx context.Context, operator *client.Client, tenant types.Tenant, r *Report, work func(context.Context, *apiclient.Client) error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, j.options.Timeout, fmt.Errorf("the tenant took longer than --timeout, %s", j.options.Timeout))
 	defer cancel()
-	key, err := j.createKey(ctx, operator.API().Admin(), tenant.ID, j.options.DryRun && r.UsesMarkers)
+	key, err := j.createKey(ctx, operator.API().Admin(), tenant.ID)
 	if err != nil {
 		return err
 	}
@@ -248,12 +242,9 @@ func (j *Job) withKey(ctx context.Context, operator *client.Client, tenant types
 	return work(ctx, db)
 }
 
-func (j *Job) createKey(ctx context.Context, admin apiclient.Admin, tenant string, readOnly bool) (key types.Key, err error) {
+func (j *Job) createKey(ctx context.Context, admin apiclient.Admin, tenant string) (key types.Key, err error) {
 	expiry := time.Now().Add(j.options.Timeout + keySlack)
 	request := types.KeyRequest{Name: tenancy.TemporaryKeyName, TenantID: tenant, AllowedFunctions: permissions, ExpiresAt: expiry.UTC().Format(time.RFC3339)}
-	if readOnly {
-		request.AllowedFunctions = dryRunPermissions
-	}
 	for range keyAttempts {
 		if key, err = admin.CreateKey(ctx, request); apiclient.ErrorCode(err) != types.CodeUnknownOutcome {
 			break

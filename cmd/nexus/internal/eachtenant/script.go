@@ -8,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/graph/cypher/parse"
 )
@@ -22,8 +21,8 @@ type Script struct {
 	kinds []kind
 }
 
-// kind says whether a statement changes indexes or constraints, and whether it commits by itself.
-type kind struct{ schema, commits bool }
+// kind says whether a statement commits by itself.
+type kind struct{ commits bool }
 
 // ReadScript splits a script into its statements.
 func ReadScript(name string, in io.Reader) (s Script, err error) {
@@ -55,7 +54,7 @@ func checkStatement(text string, d cypher.Dialect, o *Options) (k kind, err erro
 			return k, fmt.Errorf("it needs the parameter $%s: give it with --param", name)
 		}
 	}
-	if k = (kind{query.Kind() == cypher.KindSchemaWrite, query.InTransactions()}); o.Once == "" {
+	if k = (kind{query.InTransactions()}); o.Once == "" {
 		return k, nil
 	}
 	tree, err := parse.ParseIn(d, text)
@@ -65,22 +64,6 @@ func checkStatement(text string, d cypher.Dialect, o *Options) (k kind, err erro
 		err = errors.New("it commits by itself, so --once cannot tell how far it got: run it without --once, written so that a repetition is harmless")
 	case tree.Use != nil:
 		err = errors.New("--once keeps its progress in one database: name that with --database instead of USE")
-	case k.schema && !isRepeatable(tree.Statement):
-		err = errors.New("a change of the schema may be repeated after a kill, so --once needs CREATE … IF NOT EXISTS or DROP … IF EXISTS")
 	}
 	return k, err
-}
-
-func isRepeatable(s ast.Statement) bool {
-	switch s := s.(type) {
-	case *ast.CreateIndex:
-		return s.IfNotExists
-	case *ast.CreateConstraint:
-		return s.IfNotExists
-	case *ast.DropIndex:
-		return s.IfExists
-	case *ast.DropConstraint:
-		return s.IfExists
-	}
-	return false
 }

@@ -4,6 +4,7 @@
 //	Scope     says which local files a statement may read
 //	Files     becomes the body of the request, as often as that is sent
 //
-// Invariant: what is read follows from the statement, its parameters and its other files, computed on this machine. No answer
+// Invariants: a script reads only in its own directory and in those that the user names, and cannot put a local file into a URL.
+// What is read follows from the statement, its parameters and its other files, computed on this machine. No answer
 // of a node ever names a file or a URL.
 package localfiles

@@ -32,9 +32,10 @@ type Files struct {
 }
 
 type file struct {
-	url  string
-	open *os.File
-	size int64
+	url   string
+	local bool
+	open  *os.File
+	size  int64
 }
 
 func (f file) content() *io.SectionReader { return io.NewSectionReader(f.open, 0, f.size) }
@@ -101,12 +102,16 @@ func (f *Files) add(ctx context.Context, address string, indirect bool) (file, e
 		address, _, _ = strings.Cut(address[strings.LastIndex(address, "@")+1:], "?") // without credentials
 		return file{}, fmt.Errorf("LOAD CSV cannot load %.200q: it is not a URL. Write file:///NAME or https://HOST/PATH, with %%25 for a percent sign", address)
 	}
-	made, scope := file{url: address}, f.scope
+	made, scope := file{url: address, local: u.Scheme == "file"}, f.scope
 	switch scope.Typed = scope.Typed && !indirect; {
 	case len(f.list) == cypher.MaxFiles:
 		err = fmt.Errorf("a statement loads at most %d files", cypher.MaxFiles)
 	case u.Scheme == "file":
 		made.open, err = scope.open(u)
+	case indirect && !f.scope.Typed && slices.ContainsFunc(f.list, func(read file) bool { return read.local }):
+		// The URL is left out of the error, since it may hold a secret.
+		return file{}, errors.New("LOAD CSV in a script cannot fetch a URL that may depend on a local file, since that would send the file's content away: " +
+			"download what it needs, or give the statement to nexus query as its argument")
 	case u.Scheme == "http" || u.Scheme == "https":
 		made.open, err = download(ctx, u)
 	default:

@@ -19,6 +19,8 @@ func TestCollect_ReadsOnlyWhatTheScopeAllows(t *testing.T) {
 			fmt.Fprint(w, "file://"+dir+"/outside/a.csv")
 		case "/moved":
 			http.Redirect(w, r, "file://"+dir+"/outside/a.csv", http.StatusFound)
+		case "/in script", "/constant":
+			fmt.Fprint(w, "fetched")
 		case "/cut":
 			w.Header().Set("Content-Length", "10")
 		default:
@@ -42,14 +44,18 @@ func TestCollect_ReadsOnlyWhatTheScopeAllows(t *testing.T) {
 		scope     Scope
 		url, want string
 	}{
-		{Scope{}, "file:///a.csv", "in work"}, {script, "file:///a.csv", "in script"}, {script, "file://" + dir + "/work/a.csv", "in work"},
+		{Scope{}, "file:///a.csv", "in work"}, {script, "file:///a.csv", "in script"}, {script, "file://" + dir + "/work/a.csv", refused},
 		{script, "file://" + dir + "/outside/a.csv", refused}, {script, "file:///../outside/a.csv", refused},
-		{script, "file:///%2e%2e/outside/a.csv", refused}, {script, "file:///link/a.csv", refused},
+		{script, "file:///%2e%2e/outside/a.csv", refused}, {Scope{}, "file:///link/a.csv", refused},
 		{script.Script(dir + "/outside/s.cypher"), "file://" + dir + "/outside/a.csv", refused},
 		{Scope{Dirs: []string{"../outside"}}, "file:///link/a.csv", "in outside"}, {typed, "file://" + dir + "/outside/a.csv", "in outside"},
 		{typed, "file:///none", "no such file"}, {typed, "file:///link", "not a regular file"}, {typed, "a.csv", "not a URL"}, {typed, "s3://a/b", "scheme s3"},
 		{typed, host.URL + "/none", "status 404"}, {typed, host.URL + "/cut", "unexpected EOF"}, {typed, host.URL + "/moved", "unsupported protocol"},
 		{typed, host.URL + "/index' AS i LOAD CSV FROM i[0] + '", refused},
+		{script, "file:///a.csv' AS a LOAD CSV FROM '" + host.URL + "/' + a[0] + '", "may depend on a local file"},
+		{Scope{}, "file:///a.csv' AS a WITH a WHERE a[0] STARTS WITH 'i' LOAD CSV FROM '" + host.URL + "/' + size(a) + '", "may depend on a local file"},
+		{script, "file:///a.csv' AS a LOAD CSV FROM '" + host.URL + "/constant", "in script"},
+		{typed, "file://" + dir + "/script/a.csv' AS a LOAD CSV FROM '" + host.URL + "/' + a[0] + '", "in script"},
 	} {
 		files, err := Collect(t.Context(), "LOAD CSV FROM '"+c.url+"' AS r RETURN r", nil, c.scope)
 		got := fmt.Sprint(err)

@@ -20,14 +20,22 @@ type Scope struct {
 	Typed bool
 	// OnNode leaves all files to the node.
 	OnNode bool
+
+	// inScript excludes the working directory, which may hold the user's secrets and has nothing to do with a script from elsewhere.
+	inScript bool
 }
 
-func (s Scope) dirs() []string { return append(slices.Clip(s.Dirs), ".") }
+func (s Scope) dirs() []string {
+	if s.inScript {
+		return s.Dirs
+	}
+	return append(slices.Clip(s.Dirs), ".")
+}
 
 // Script returns the scope of a script. It has the script's directory if the user has named the script, or if that is
 // within this scope: a script cannot widen its scope by including another.
 func (s Scope) Script(path string) Scope {
-	inner := Scope{Dirs: s.Dirs, OnNode: s.OnNode}
+	inner := Scope{Dirs: s.Dirs, OnNode: s.OnNode, inScript: true}
 	dir, err := realPath(filepath.Dir(path))
 	if err == nil && (s.Typed || slices.ContainsFunc(s.dirs(), func(own string) bool { return relativeTo(own, dir) != "" })) {
 		inner.Dirs = append([]string{dir}, s.Dirs...)
@@ -62,6 +70,9 @@ const readFlags = os.O_RDONLY | syscall.O_NONBLOCK
 func (s Scope) open(u *url.URL) (*os.File, error) {
 	if u.Host != "" || u.Opaque != "" || u.RawQuery != "" || u.Fragment != "" {
 		return nil, errors.New("write file:///NAME with three slashes, and %3F and %23 for ? and #")
+	}
+	if len(s.dirs()) == 0 {
+		return nil, errors.New("the script may read no directory: allow one with --import-dir")
 	}
 	var candidates, searched []string
 	for _, dir := range s.dirs() {

@@ -14,7 +14,7 @@ imagePullSecrets:
   - name: {{ . | quote }}
   {{- end }}
 {{- end }}
-{{- range $field := list "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName" "affinity" }}
+{{- range $field := list "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName" }}
 {{- with index $.Values $field }}
 {{- dict $field . | toYaml | nindent 0 }}
 {{- end }}

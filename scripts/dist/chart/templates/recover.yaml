@@ -9,6 +9,9 @@ metadata:
 spec:
   restartPolicy: Never
   {{- include "nexus.pod" $ | nindent 2 }}
+  {{- with $.Values.affinity }}
+  affinity: {{ toJson . }}
+  {{- end }}
   containers:
     - name: recover
       args: [cluster, recover, --data, /data/node]

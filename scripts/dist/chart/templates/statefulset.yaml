@@ -22,10 +22,16 @@ spec:
         {{- merge (dict "kubectl.kubernetes.io/default-container" "nexus") .Values.podAnnotations | toYaml | nindent 8 }}
     spec:
       {{- include "nexus.pod" . | nindent 6 }}
-      {{- if and (not .Values.affinity) (ne .Values.antiAffinity "none") }}
+      {{- $affinity := .Values.affinity | default dict }}
+      {{- if or (hasKey $affinity "podAntiAffinity") (eq .Values.antiAffinity "none") }}
+      affinity: {{ toJson $affinity }}
+      {{- else }}
       {{- $selector := dict "matchLabels" (include "nexus.selectorLabels" . | fromYaml) }}
       {{- $machine := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $selector }}
       affinity:
+        {{- with $affinity }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
         podAntiAffinity:
           {{- if eq .Values.antiAffinity "hard" }}
           requiredDuringSchedulingIgnoredDuringExecution:

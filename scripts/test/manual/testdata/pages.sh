@@ -40,7 +40,7 @@ before_page() {
 		export NEXUS_CA_FILE=acme/ca.crt NEXUS_API_KEY=$(cat acme/operator.key)
 		;;
 	DEPLOYMENT_GUIDE) # the standalone node that it migrates
-		start "nexus serve --mode standalone --data_dir alone"
+		start "nexus serve --mode standalone --auth.required=false --data_dir alone"
 		await nexus query 'MERGE (:Order)'
 		stop $server
 		;;
@@ -59,7 +59,7 @@ before_command() {
 	CLUSTER:*--skip-entry*) stop "${nodes[n2]}" && ln -s acme/n2 . && typed="skip entry 81734" ;;
 	CLUSTER:*"remove n3"*) stop "${nodes[n3]}" && await members 'any(.members[]; .name == "n3" and .state == "dead")' ;;
 	NEO4J:*"tenant create shop"*) # a standalone node stands for Neo4j
-		start "nexus serve --mode standalone --data_dir source --http.listen 127.0.0.1:7683"
+		start "nexus serve --mode standalone --auth.required=false --data_dir source --http.listen 127.0.0.1:7683"
 		nodes[source]=$server
 		await nexus query --addr 127.0.0.1:7683 'MERGE (:Order)'
 		dev && as_operator

@@ -8,7 +8,7 @@ trap 'kill -9 $(jobs -p) 2>/dev/null || true; rm -rf "$data"' EXIT
 
 query() { curl -fsS -o /dev/null "http://$address/cypher" -d "{\"query\": \"$1\"}" "${@:2}"; }
 start() {
-  "$binary" serve --mode standalone --data_dir "$data" --http.listen "$address" &
+  "$binary" serve --mode standalone --auth.required=false --data_dir "$data" --http.listen "$address" &
   query 'RETURN 1' --retry 60 --retry-delay 1 --retry-all-errors
 }
 
