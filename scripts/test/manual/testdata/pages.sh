@@ -26,7 +26,7 @@ before_page() {
 	README | BENCHMARKS | NEO4J | CELLS | CLUSTER | CLUSTER_MODE | CONSOLE | HIVEHUB_INTEGRATION | KUBERNETES | CONTRIBUTING | TUTORIAL) ;;
 	CONFIGURATION) awk '/^```$/ { exit } inside; /^```toml/ { inside = 1 }' "$repository/docs/$page.md" >nexus.toml ;;
 	CUSTOMERS) start "nexus dev --data dev --no-sample" ;;
-	AUTHENTICATION | CYPHER | HEALTH | MIGRATIONS | PLANS | RELEASES | TRANSACTIONS | observability/*) dev && as_operator ;;
+	AUTHENTICATION | CYPHER | HEALTH | MIGRATIONS | PLANS | TRANSACTIONS | observability/*) dev && as_operator ;;
 	MCP)
 		dev && as_operator
 		ln -s "$NEXUS_MANUAL/node_modules" .
