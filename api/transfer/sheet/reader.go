@@ -189,7 +189,7 @@ func (r *Reader) text(line []byte) string {
 
 // row reads the cells of the next row, however many they are.
 func (r *Reader) row() error {
-	r.Line, r.cells, r.rowBytes, r.invalid = r.read+1, r.cells[:0], 0, false
+	r.Line, r.cells, r.rowBytes = r.read+1, r.cells[:0], 0
 	rest, err := r.line()
 	if r.Separator == Spaces && err == nil {
 		return r.words(rest)

@@ -256,10 +256,10 @@ func (in *input) refuseBinary(raw []byte) error {
 	return anyBinary
 }
 
-// isBinary reports whether control characters are more frequent than in a text. A file with the name of a text format is not judged:
-// it may be in UTF-16 without a byte order mark, and reading it reports that.
+// isBinary reports whether control characters are more frequent than in a text. NUL does not count: reading the text
+// reports it with its line.
 func (in *input) isBinary(raw []byte) bool {
-	if in.saved.AllowNUL || FormatOf(in.Name) != "" || in.Name == "" {
+	if in.saved.AllowNUL {
 		return false
 	}
 	decoded, err := in.saved.NewReader(bytes.NewReader(raw))
@@ -272,7 +272,7 @@ func (in *input) isBinary(raw []byte) bool {
 	}
 	controls := 0
 	for _, b := range text {
-		if b < '\t' || b > '\r' && b < 0x1a {
+		if b > 0 && b < '\t' || b > '\r' && b < 0x1a {
 			controls++
 		}
 	}

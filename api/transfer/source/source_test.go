@@ -55,7 +55,7 @@ func TestTable_AsPeopleSaveIt(t *testing.T) {
 	windows, _ := charmap.Windows1252.NewEncoder().String(german)
 	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(with(", ", ", ", ",", "\t"))
 	for name, text := range map[string]string{
-		"clean": clean, "mark": "\ufeff" + clean, "German": german, "Windows-1252": windows, "UTF-16 with tabs": wide,
+		"clean": clean, "mark": "\ufeff" + clean, "German": german, "UTF-16 with tabs": wide,
 		"title": "Report,,,\n,,,\n" + clean, "title with a comma": "Report, May\n" + german, "details": "By,me,today\n\n" + clean, "sep": "sep=;\n" + german,
 		"empty rows and columns": with("id,", ",id,", "\n1,", ",\n\n,1,", "\n2,", ",\n,,,,,\n,2,"),
 		"upper case":             with("id,name,price,day", "ID,NAME,PRICE,DAY"),
@@ -66,6 +66,18 @@ func TestTable_AsPeopleSaveIt(t *testing.T) {
 	} {
 		if got := list(text, ""); got != want {
 			t.Errorf("%s: got\n%s", name, got)
+		}
+	}
+	if got := list(windows, "encoding=windows-1252"); got != want {
+		t.Errorf("Windows-1252: got\n%s", got)
+	}
+	unmarked := strings.TrimPrefix(wide, "\xff\xfe")
+	if got := list(unmarked, "encoding=utf-16le"); got != want {
+		t.Errorf("UTF-16 without a mark: got\n%s", got)
+	}
+	for text, refusal := range map[string]string{windows: "line 2 is not UTF-8", unmarked: "line 1 has a NUL"} {
+		if got := list(text, ""); !strings.Contains(got, refusal) || !strings.Contains(got, "--encoding") {
+			t.Errorf("without --encoding: got\n%s\nwant %q", got, refusal)
 		}
 	}
 }
