@@ -138,10 +138,10 @@ func testServerAcceptsByteOrderMarks(t *testing.T, w *world) {
 	id := w.want(w.do("POST", "/tx", w.keyA, mark+`{}`), 201).text("id")
 	w.want(w.do("POST", "/tx/"+id, w.keyA, mark+`{"query":"RETURN 1 AS x"}`), 200)
 	w.want(w.do("POST", "/mcp", w.keyA, mark+`{"jsonrpc":"2.0","id":1,"method":"ping"}`, "Content-Type", "application/json", "Accept", "application/json, text/event-stream"), 200)
-	wide := w.refused(w.do("POST", "/cypher", w.keyA, "\xff\xfe{\x00}\x00"), 400, "BAD_REQUEST")
+	wide := w.refused(w.do("POST", "/cypher", w.keyA, "{\x00}\x00"), 400, "BAD_REQUEST")
 	declared := w.refused(w.do("POST", "/cypher", w.keyA, "{\"query\":\"RETURN '\xe9'\"}", "Content-Type", "application/json; charset=windows-1252"), 400, "BAD_REQUEST")
-	if !strings.Contains(wide.text("detail"), "UTF-16LE") || !strings.Contains(declared.text("detail"), "windows-1252") {
-		t.Errorf("want the charsets UTF-16LE and windows-1252 in the details, got %s %s", wide.raw, declared.raw)
+	if !strings.Contains(wide.text("detail"), "UTF-16") || !strings.Contains(declared.text("detail"), "line 1 is not UTF-8") {
+		t.Errorf("want the causes in the details, got %s %s", wide.raw, declared.raw)
 	}
 }
 

@@ -194,7 +194,9 @@ func stage(t *testing.T, set *Set, content string) string {
 		return err.Error()
 	}
 	text, err := io.ReadAll(Text(copied))
-	check(t, err)
+	if err != nil {
+		return err.Error()
+	}
 	return "<" + string(text) + ">"
 }
 

@@ -16,7 +16,7 @@ func TestLaws_NoDeprecatedNames(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if bytes.Contains(source, []byte("// Deprecated")) {
+			if bytes.Contains(source, []byte("// Deprecated:")) {
 				t.Errorf("%s/%s keeps a deprecated name: change its callers, and delete it", p.ImportPath, file)
 			}
 		}

@@ -10,7 +10,7 @@ import (
 func TestParameters_ComeFromFiles(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "rows.json")
 	for text, want := range map[string]string{
-		"\xef\xbb\xbf[1]\r\n": "[1]", "\xff\xfe[\x002\x00]\x00": "[2]", "{}\n{}\n": "is not one JSON value", "": "is not one JSON value", "\"\xe9\"": "is neither UTF-8",
+		"\xef\xbb\xbf[1]\r\n": "[1]", "\xff\xfe[\x002\x00]\x00": "[2]", "{}\n{}\n": "is not one JSON value", "": "is not one JSON value", "\"\xe9\"": "line 1 is not UTF-8",
 	} {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
