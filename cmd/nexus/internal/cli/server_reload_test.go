@@ -24,7 +24,7 @@ func TestReloading_ChangesARunningNodeOnSIGHUP(t *testing.T) {
 	file := filepath.Join(dir, "nexus.toml")
 	write := func(text string) {
 		t.Helper()
-		if err := os.WriteFile(file, []byte("mode = \"standalone\"\ndata_dir = \"data\"\nhttp.listen = \"127.0.0.1:0\"\n"+text), 0o600); err != nil {
+		if err := os.WriteFile(file, []byte("mode = \"standalone\"\nauth.required = false\ndata_dir = \"data\"\nhttp.listen = \"127.0.0.1:0\"\n"+text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
