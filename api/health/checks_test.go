@@ -138,7 +138,7 @@ func TestChecks_NameEachFault(t *testing.T) {
 		}},
 		{"failure snapshots n1: no space", func(w *world) { w.e.SnapshotError = "no space" }},
 		{"warning recount n1: not recounted: its disk is full", func(w *world) { w.e.RecountError = "its disk is full" }},
-		{"failure hub: keys cannot be validated: status 404", func(w *world) { w.e.Hub.Validation = "status 404" }},
+		{"warning hub: revocations of keys may not have arrived: status 404", func(w *world) { w.e.Hub.Keys = "status 404" }},
 		{"failure hub: the limits of 2 users were not confirmed within hivehub.stale\n", func(w *world) { w.hub.ExpiredUsers = 2 }},
 		{"warning plans: not defined, so that no change of a plan reaches their tenants: gold (2 tenants), silver (1 tenant)", func(w *world) {
 			w.plans.undefined = map[string]int{"silver": 1, "gold": 2}

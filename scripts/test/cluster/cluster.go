@@ -29,7 +29,7 @@ type Options struct {
 	Env []string
 	// Hub also runs a development hub, which the nodes use and which pushes events to them.
 	Hub bool
-	// Published gives that hub and the nodes the published contract, with the validation of keys.
+	// Published gives that hub and the nodes the published contract.
 	Published bool
 	// Restore has the source and the flags of "nexus backup restore", which then creates the cluster.
 	Restore []string

@@ -38,7 +38,7 @@ func (c *Cluster) addHub() error {
 	env := []string{"NEXUS_HIVEHUB_URL=http://" + h.HTTP, "NEXUS_HIVEHUB_SERVICE_KEY_FILE=" + keyFile}
 	if c.options.Published {
 		h.arguments = append(h.arguments, "--contract", "published")
-		env = append(env, "NEXUS_HIVEHUB_CONTRACT=published", "NEXUS_HIVEHUB_VALIDATE_KEYS=true", "NEXUS_HIVEHUB_PLAN=pro")
+		env = append(env, "NEXUS_HIVEHUB_CONTRACT=published", "NEXUS_HIVEHUB_PLAN=pro")
 	} else {
 		h.arguments = append(h.arguments, "--push", strings.Join(push, ","), "--events-secret-file", secretFile)
 		env = append(env, "NEXUS_HIVEHUB_EVENTS_SECRET_FILE="+secretFile)

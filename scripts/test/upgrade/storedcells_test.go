@@ -25,6 +25,7 @@ type storedCells struct {
 	t          *testing.T
 	ctx        context.Context
 	home, east *cluster.Cluster
+	published  bool // the contract of HiveHub
 	callers    map[string]*cluster.Client
 	want       map[string]string // by caller: the stored name, or the status of the error
 }
@@ -34,8 +35,8 @@ func TestStoredCells(t *testing.T) {
 	old, current := release(t, cellsRelease), thisRelease(t)
 	for _, contract := range []string{"extended", "published"} {
 		t.Run(contract, func(t *testing.T) {
-			s := &storedCells{t: t, callers: map[string]*cluster.Client{}, want: map[string]string{}}
-			s.home = cluster.New(t, cluster.Options{Nodes: 1, Binary: old, Hub: true, Published: contract == "published"})
+			s := &storedCells{t: t, published: contract == "published", callers: map[string]*cluster.Client{}, want: map[string]string{}}
+			s.home = cluster.New(t, cluster.Options{Nodes: 1, Binary: old, Hub: true, Published: s.published})
 			s.ctx = cluster.Within(t, 10*time.Minute)
 			export := s.fill(old)
 			s.check("before the kill")
@@ -135,9 +136,18 @@ func (s *storedCells) user(name string) {
 	s.t.Helper()
 	user, err := s.home.Hub.Register(s.ctx, strings.ReplaceAll(name, " ", "."), "pro")
 	must(s.t, err)
-	_, key, err := user.Key(s.ctx)
-	must(s.t, err)
-	s.store(name, key)
+	if !s.published {
+		_, key, err := user.Key(s.ctx)
+		must(s.t, err)
+		s.store(name, key)
+		return
+	}
+	// In the published contract, the operator creates the user's tenant and its key.
+	var made struct{ ID, Key string }
+	operator, n := s.home.Client(s.home.Operator), s.home.Nodes[0]
+	must(s.t, operator.Call(s.ctx, "POST", n, "/admin/tenants", map[string]string{"name": name, "user_id": user.ID}, &made))
+	must(s.t, operator.Call(s.ctx, "POST", n, "/admin/keys", map[string]string{"tenant_id": made.ID, "role": "tenant", "name": name}, &made))
+	s.store(name, s.home.Client(made.Key))
 }
 
 // store writes a caller's name into its tenant, as soon as its key works.
