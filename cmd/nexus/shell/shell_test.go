@@ -58,7 +58,7 @@ func TestSession_ScriptsAndCompletion(t *testing.T) {
 		{":explain\nCREATE ();\nMATCH (n) RETURN count(n);\n:quit\nRETURN 1", "[[2]]", 0, 2},
 	} {
 		rows := ""
-		s := &Session{Cluster: cluster, Notes: io.Discard, Report: func(err error) { t.Log(err) }}
+		s := &Session{FailAtEnd: true, Cluster: cluster, Notes: io.Discard, Report: func(err error) { t.Log(err) }}
 		s.Run = func(ctx context.Context, path string, q Query) error {
 			var answer struct{ Rows json.RawMessage }
 			err := cluster.Into(ctx, http.MethodPost, path, q, &answer)
@@ -70,7 +70,7 @@ func TestSession_ScriptsAndCompletion(t *testing.T) {
 			t.Errorf("got %s, %+v, %v, want %+v", rows, got, err, c)
 		}
 	}
-	s := &Session{Cluster: cluster, parameters: map[string]json.RawMessage{"who": nil}}
+	s := &Session{FailAtEnd: true, Cluster: cluster, parameters: map[string]json.RawMessage{"who": nil}}
 	for text, want := range map[string]string{
 		"MATCH (p:pe": ":Person", "MATCH (p)-[:": ":KNOWS", "MATCH (:`Big C": ":`Big City`", "RETURN p.n": ".name", "MATCH (p {n": "{name",
 		"unwi": "UNWIND", "CALL db.lab": "db.labels", "RETURN $w": "$who", ":ro": ":rollback", ":use d": "default", "RETURN 'a:": "",
