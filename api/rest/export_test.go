@@ -15,7 +15,7 @@ import (
 
 const MaxInFlight = maxInFlight
 
-var Routes, SetRateHeaders, WriteJSON = routes, setRateHeaders, writeJSON
+var Routes, SetRateHeaders, WriteJSON = routes, new(rateHeaders).set, writeJSON
 
 func Reference() ([]byte, error) { return referenceOf(routes, "test").JSON() }
 

@@ -117,6 +117,7 @@ type Server struct {
 	cells             *cells.Router
 	fromCells         *http.Server
 	toCells           *http.Transport
+	rateHeaders       rateHeaders
 	proxying          sync.Map                        // by tenancy.CellID, a *share.Pool of the requests forwarded there
 	certificate       atomic.Pointer[tls.Certificate] // nil without TLS
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/scripts/bench/report"
-	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -24,21 +23,13 @@ const (
 // countInstructions compares the instructions of a request with a plan's limits and without. Three nodes run in virtual time,
 // so Valgrind's slowness does not change their periodic work.
 func countInstructions(ctx context.Context, s *stage) error {
-	root, err := cluster.Root()
-	if err != nil {
-		return err
-	}
 	temporary, err := os.MkdirTemp("", "nexus-bench-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(temporary)
-	overlay, err := cluster.Variant{NoRateHeaders: !s.rateHeaders}.Overlay(root, temporary)
-	if err != nil {
-		return err
-	}
 	program := filepath.Join(temporary, "test")
-	if _, err := output(ctx, steadyLoadPackage, nil, "go", "test", "-c", "-overlay", overlay, "-o", program); err != nil {
+	if _, err := output(ctx, steadyLoadPackage, nil, "go", "test", "-c", "-o", program); err != nil {
 		return err
 	}
 	without, err := instructionsPerRequest(ctx, program, tenancy.PlanUnlimited, s.reads)

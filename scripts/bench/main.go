@@ -55,7 +55,7 @@ var suites = []suite{
 	{name: "growth", measure: measureGrowth, runs: 3, flags: contestFlags + "people"},
 	{name: "serial", measure: measureSerial, flags: "only binary"},
 	{name: "hub", measure: hubTenants.measure, runs: 7, flags: "for runs binary tenants"},
-	{name: "cost", measure: measureCost, runs: 10, flags: "for runs only profile people plans rate-headers reads"},
+	{name: "cost", measure: measureCost, runs: 10, flags: "for runs only profile people plans reads"},
 }
 
 func (s suite) String() string { return s.name }

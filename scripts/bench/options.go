@@ -21,7 +21,7 @@ type options struct {
 	size                           workload.Size
 	scale                          float64
 	only, profile, binary, plans   string
-	alone, rateHeaders, reads      bool
+	alone, reads                   bool
 	falkordb, postgres, etcd, kuzu string
 	// given has the values of the flags on the command line.
 	given map[string]string
@@ -49,7 +49,6 @@ func parseFlags(arguments []string) (o options, err error) {
 	f.DurationVar(&o.limit, "limit", 8*time.Second, "shapes: the time limit of a query")
 	f.IntVar(&o.tenants, "tenants", 10_000, "tenants, hub, service: number of tenants that get requests; expiry: of idle ones")
 	f.StringVar(&o.plans, "plans", "free,pro", "cost of quotas: comma-separated plans to compare with no limits; unlimited shows the noise")
-	f.BoolVar(&o.rateHeaders, "rate-headers", false, "instructions of quotas: include the rate limit headers, which only tenants with limits get")
 	f.BoolVar(&o.reads, "reads", false, "cost of quotas: measure only reads")
 	if err := f.Parse(arguments); err != nil {
 		return o, err

@@ -23,9 +23,6 @@ type Variant struct {
 	Race bool
 	// Clock lets Node.SetClock shift the wall clock of one process, by an overlay of package time.
 	Clock bool
-	// NoRateHeaders omits the rate limit headers by an overlay, so that tenants with and without limits get the same
-	// responses. Limits are enforced as usual.
-	NoRateHeaders bool
 }
 
 func (v Variant) name() string {
@@ -33,7 +30,7 @@ func (v Variant) name() string {
 	for _, part := range []struct {
 		on   bool
 		name string
-	}{{v.Planted, "planted"}, {v.Race, "race"}, {v.Clock, "clock"}, {v.NoRateHeaders, "norateheaders"}} {
+	}{{v.Planted, "planted"}, {v.Race, "race"}, {v.Clock, "clock"}} {
 		if part.on {
 			parts = append(parts, part.name)
 		}
@@ -92,7 +89,7 @@ func build(ctx context.Context, v Variant, root, dir string) (string, error) {
 		args = append(args, "-race")
 		env = append(os.Environ(), "CGO_ENABLED=1")
 	}
-	if v.Planted || v.Clock || v.NoRateHeaders {
+	if v.Planted || v.Clock {
 		overlay, err := v.Overlay(root, dir)
 		if err != nil {
 			return "", err
@@ -117,11 +114,6 @@ func (v Variant) Overlay(root, dir string) (file string, err error) {
 	}
 	if v.Clock {
 		if err := overlayClock(dir, replace); err != nil {
-			return "", err
-		}
-	}
-	if v.NoRateHeaders {
-		if err := overlayRateHeaders(root, dir, replace); err != nil {
 			return "", err
 		}
 	}
