@@ -196,3 +196,28 @@ func TestAudit_AClientCannotHideAChangeByHangingUp(t *testing.T) {
 		}
 	})
 }
+
+func TestAudit_SaysWhatAPublishedHubChanged(t *testing.T) {
+	hub := &oneUserHub{}
+	n := startPublished(t, hub, control.Published{})
+	addWitness(n)
+	operator, caller := httpCaller{t, n.Node, n.cluster.OperatorKey}, apitest.Authenticate(t, n.Node, hubKey)
+	search, tenant, key := "tenant_id="+caller.Tenant().String()+"&action=", "tenant "+caller.Tenant().String(), "key "+caller.KeyID()
+	await := func(wanted func(error) bool) {
+		t.Helper()
+		apitest.WaitFor(t, "a poll", func() bool { // only a user who sends requests is polled
+			_, refused := n.Service.Authenticate(hubKey)
+			return wanted(refused)
+		})
+	}
+	operator.wantAudited(search+"createTenant", "hivehub.change", tenant+" limits.max_nodes >1000")
+	operator.wantAudited(search+"createKey", "key.write", key+` hub_key_id >"`+hubKeyID)
+	hub.cancelled.Store(true)
+	await(func(err error) bool { return err != nil })
+	operator.wantAudited(search+"suspendTenant", "hivehub.change", tenant+` status "active">"suspended"`)
+	hub.cancelled.Store(false)
+	await(func(err error) bool { return err == nil })
+	hub.revoked.Store(true)
+	await(func(err error) bool { return err != nil })
+	operator.wantAudited(search+"revokeKey", "hivehub.change", key+" revoked_at >")
+}

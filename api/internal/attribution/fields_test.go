@@ -18,7 +18,7 @@ func TestFields_EachFieldOfARecordIsDecided(t *testing.T) {
 		reflect.TypeFor[tenancy.KeyRecord](): {
 			"AllowedFunctions ExpiresAtMs GraceUntilMs ID Kind Name Narrowing RevokedAtMs Role Tenant", "AuthVersion CreatedAtMs SecretSHA256",
 		},
-		reflect.TypeFor[tenancy.Narrowing](): {"Binding Parent", ""},
+		reflect.TypeFor[tenancy.Narrowing](): {"Binding HubID Parent", ""},
 		reflect.TypeFor[tenancy.Plan]():      {"Limits Name", ""},
 		reflect.TypeFor[tenancy.Cell]():      {"CapacityBytes ClusterID Dedicated Labels Name State", "Addresses Authority ID RemovedNodes Revision"},
 	} {

@@ -46,7 +46,7 @@ func (r *Recorder) Applied(cause *Cause, c command.Command, result fsm.Result) {
 	}
 	changes, unasked := describe(result.Changes), Origin{Function: ByCluster}
 	switch c.(type) {
-	case *command.HubChange, *command.HubPoll:
+	case *command.HubChange, *command.HubPoll, *command.HubUpdate:
 		unasked.Function = ByHub
 	case *command.MoveTenant, *command.BeginArrival, *command.SealArrival: // they create and delete a tenant in one cell only
 		unasked.Action = "moveTenant"
