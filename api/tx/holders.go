@@ -3,11 +3,13 @@ package tx
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // client says who runs the statements of a transaction that takes locks.
@@ -55,6 +57,16 @@ func (t *Transaction) Metadata() (metadata *value.Map, replaced bool) {
 // SetCommitter precedes Table.Commit. While the commit waits for a lock, it fails with the error of recheck, as a running statement
 // does when its key is revoked.
 func (t *Transaction) SetCommitter(recheck func() error) { t.recheck = recheck }
+
+// Requires records the permission of a statement that has written in the transaction. The commit needs it too.
+func (t *Transaction) Requires(permission tenancy.Function) {
+	if !slices.Contains(t.permissions, permission) {
+		t.permissions = append(t.permissions, permission)
+	}
+}
+
+// Permissions returns those that Requires has recorded. The caller must not modify them.
+func (t *Transaction) Permissions() []tenancy.Function { return t.permissions }
 
 // TakesLocks reports whether its statements take locks.
 func (t *Transaction) TakesLocks() bool { return t.locks != nil }

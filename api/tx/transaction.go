@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // Bounds of one transaction.
@@ -82,6 +83,7 @@ type Transaction struct {
 	locks       *lock.Owner            // nil if it takes none
 	client      atomic.Pointer[client] // nil before the first statement, and without locks
 	recheck     func() error           // see SetCommitter; nil for none
+	permissions []tenancy.Function     // see Requires
 	commitWaits atomic.Bool            // its commit waits for locks
 
 	turn chan struct{} // full while a step runs

@@ -210,6 +210,9 @@ func (h *host) runPrepared(ctx context.Context, r *statement.Run, transaction *t
 		return statement.Summary{}, err
 	}
 	done, err := transaction.Run(ctx, r.Query, r.Options, rows)
+	if err == nil && r.Query.Writes() {
+		transaction.Requires(statement.Permission(r.Query.Kind()))
+	}
 	if enough := (*statement.EnoughError)(nil); errors.As(err, &enough) && !r.Query.Writes() {
 		done.Rows = enough.Rows
 	} else if err != nil {

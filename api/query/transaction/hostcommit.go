@@ -27,17 +27,32 @@ func (h *host) commit(ctx context.Context, p tenancy.Principal, id tx.ID, arrive
 		h.txs.End(transaction, tx.End{Kind: tx.Committed, Index: transaction.Index()})
 		return h.outcomes.commitResult(p, lane.Result{Index: transaction.Index()}), nil
 	}
-	transaction.SetCommitter(func() error {
-		place := transaction.Place()
-		return h.activity.Recheck(running.Spec{
-			Tenant: place.Tenant, Database: place.Database, DatabaseName: transaction.Database(),
-			KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Function: tenancy.FunctionAnyKey,
-		})
-	})
+	recheck := func() error { return h.checkCommitter(p, transaction) }
+	if !transaction.Committing() { // an earlier attempt may have succeeded
+		if err := recheck(); err != nil {
+			h.txs.End(transaction, tx.End{Kind: tx.Lost, Err: err})
+			return TxCommit{}, err
+		}
+	}
+	transaction.SetCommitter(recheck)
 	if id.Held {
 		return h.commitHeld(ctx, p, transaction)
 	}
 	return h.commitRetryable(ctx, p, transaction, arrivedMs)
+}
+
+// checkCommitter returns an error unless the key still works, and still has the permissions of the transaction's writes.
+func (h *host) checkCommitter(p tenancy.Principal, transaction *tx.Transaction) error {
+	place := transaction.Place()
+	spec := running.Spec{
+		Tenant: place.Tenant, Database: place.Database, DatabaseName: transaction.Database(), KeyID: p.KeyID(), AuthVersion: p.AuthVersion(),
+	}
+	for _, spec.Function = range transaction.Permissions() {
+		if err := h.activity.Recheck(spec); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // commitHeld commits a held transaction and ends it whatever the result, because its client cannot repeat the commit.
