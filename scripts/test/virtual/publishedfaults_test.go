@@ -63,6 +63,35 @@ func TestPublished_A404SuspendsOnlyWhileOthersAnswer(t *testing.T) {
 	})
 }
 
+func TestPublished_APassing404LiftsNoSuspensionOfTheOperator(t *testing.T) {
+	for name, duringThe404 := range map[string]bool{"suspended before": false, "suspended meanwhile": true} {
+		t.Run(name, func(t *testing.T) {
+			onMock(t, nil, func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+				callers := c.enter(hub, 2)
+				set := func(status string) {
+					c.admin("PATCH", "/admin/tenants/t1", `{"status":"`+status+`"}`, http.StatusOK)
+				}
+				if !duringThe404 {
+					set("suspended")
+				}
+				c.line.failWith(failing("GET", callers[0].id, http.StatusNotFound))
+				c.refreshed(n, callers...)
+				c.refreshed(n, callers...)
+				c.want(n, callers[0], createNode, refusal.TenantSuspended)
+				if duringThe404 {
+					set("suspended")
+				}
+				c.line.failWith(func(*http.Request) int { return 0 })
+				c.refreshed(n, callers...)
+				c.refreshed(n, callers...)
+				c.want(n, callers[0], createNode, refusal.TenantSuspended)
+				set("active")
+				c.want(n, callers[0], createNode, "")
+			})
+		})
+	}
+}
+
 // An answer without limits keeps the last known ones. Only that user expires, and a user without requests does not.
 func TestPublished_EachUserExpiresAlone(t *testing.T) {
 	const stale = 4 * time.Minute

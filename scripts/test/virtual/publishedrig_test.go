@@ -310,7 +310,9 @@ func (c *publishedCluster) send(n *apitest.Node, who caller, path, body string) 
 		request.TLS = &tls.ConnectionState{}
 		request.Header.Set("X-Hivehub-Gateway-Secret", gatewaySecret)
 		request.Header.Set("X-Hivehub-User-Id", who.id)
-		request.Header.Set("X-Hivehub-Access-Key-Id", who.keyID)
+		if who.keyID != "" {
+			request.Header.Set("X-Hivehub-Access-Key-Id", who.keyID)
+		}
 	} else {
 		request.Header.Set("Authorization", "Bearer "+who.key)
 	}
