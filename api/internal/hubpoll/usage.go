@@ -24,7 +24,8 @@ import (
 //   - A report is sent only within one timeout of the moment at which its sender confirmed that it leads and serves the user.
 //   - A round chooses its users, waits one timeout, and only then reads. So whatever this node, a former leader or the user's
 //     former cell has sent without learning the outcome is over. Elections, moves and restores need no case of their own.
-//   - An acknowledged report is recorded in the log, and nothing more is sent for its user until the hub shows it.
+//   - An acknowledged report is recorded in the log at once, and nothing more is sent for its user until the hub shows it. A leader
+//     that ends before that entry is committed has lost the response, and the second rule applies.
 //
 // For example, a user has 5 nodes and the hub shows 0. The report of 5 is added, but its response is lost. The next round reads
 // 5, and sends nothing. Had the request been lost instead, the round would read 0 and send 5.
@@ -189,7 +190,7 @@ func (t *term) reportAll(ctx context.Context, users []*dueUser) {
 	}
 	workers.Wait()
 	t.setFaults(func(f *Faults) { f.Reports = faults })
-	_ = t.recorder.record(true, func(*answers) {}).wait(ctx) // if the reports are not recorded, they count as unknown outcomes
+	_ = t.recorder.record(true, func(*answers) {}).wait(ctx) // the next round starts from the readings of this one
 	t.acknowledge(ctx, acks)
 }
 
@@ -209,7 +210,7 @@ func (t *term) report(ctx context.Context, user *dueUser, stopped *atomic.Bool) 
 			t.Logger.Error("the hub does not show a usage report that it acknowledged: reporting stops until it does",
 				"user", user.id, "expected", user.awaited.String(), "shown", database.Shown.String())
 			stopped.Store(true)
-			t.recordReport(hivehub.Report{UserID: user.id, Expected: user.awaited, Overdue: true})
+			t.recordReport(ctx, hivehub.Report{UserID: user.id, Expected: user.awaited, Overdue: true})
 		}
 		return false, nil
 	}
@@ -225,7 +226,7 @@ func (t *term) report(ctx context.Context, user *dueUser, stopped *atomic.Bool) 
 		return false, err
 	}
 	t.count(func(c *hivehub.Counts) { c.Reports++ })
-	t.recordReport(hivehub.Report{UserID: user.id, Expected: target})
+	t.recordReport(ctx, hivehub.Report{UserID: user.id, Expected: target})
 	return true, nil
 }
 
@@ -244,8 +245,11 @@ func (t *term) send(ctx context.Context, user *dueUser, shown, target hivehub.Si
 	return t.Client.AddUsage(t.pacer.paced(ctx, usageReport), user.id, shown, target)
 }
 
-func (t *term) recordReport(report hivehub.Report) {
-	t.recorder.record(false, func(a *answers) { a.update.Reports = append(a.update.Reports, report) })
+// recordReport returns when the report is in the log, or the term has ended.
+func (t *term) recordReport(ctx context.Context, report hivehub.Report) {
+	add := func(a *answers) { a.update.Reports = append(a.update.Reports, report) }
+	for t.recorder.record(true, add).wait(ctx) != nil && sleep.For(ctx, t.recordEvery()) {
+	}
 }
 
 // acknowledge removes entries from the outbox. If that fails, their users are due again.

@@ -153,7 +153,8 @@ func TestPublished_ManyUsersStayWithinTheRate(t *testing.T) {
 		if failed.Load() != 0 || waited.Load() != 0 {
 			t.Errorf("%d requests failed and %d waited, want none", failed.Load(), waited.Load())
 		}
-		if most := uint64(length / (2 * time.Second)); commands-commandsBefore > most {
+		// An acknowledged report cannot wait for others. It takes the two entries of one batch of answers.
+		if most := uint64(length/(2*time.Second)) + 2*uint64(active); commands-commandsBefore > most {
 			t.Errorf("want at most %d administrative commands: polls must share entries", most)
 		}
 		for i, who := range callers[:active] {

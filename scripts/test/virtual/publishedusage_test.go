@@ -76,6 +76,33 @@ func TestPublished_ANewLeaderReportsNothingAgain(t *testing.T) {
 	}
 }
 
+// The leader stops a moment after the hub has acknowledged one report, while its round still waits for another.
+func TestPublished_AnAcknowledgementIsLoggedAtOnce(t *testing.T) {
+	onMock(t, nil, func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+		taken := make(chan struct{}, 10)
+		hub.count = func(user *mockUser, report mockSize) {
+			time.AfterFunc(2*usageRound, func() { hub.locked(func() { user.add(report) }) })
+			taken <- struct{}{}
+		}
+		callers := c.enter(hub, 2)
+		slow := failing("PUT", callers[1].id, http.StatusBadGateway)
+		c.line.failWith(func(r *http.Request) int {
+			if slow(r) != 0 {
+				<-r.Context().Done()
+			}
+			return slow(r)
+		})
+		<-taken
+		time.Sleep(50 * time.Millisecond)
+		n.Stop(t)
+		n.Restart(t)
+		time.Sleep(5 * usageRound)
+		if got := hub.user(callers[0].hubUser); got.counted.Nodes != 1 || got.reports != 1 {
+			t.Errorf("the hub has %d nodes from %d reports, want 1 from 1", got.counted.Nodes, got.reports)
+		}
+	})
+}
+
 func TestPublished_ReportingStopsForAHubThatDoesNotAdd(t *testing.T) {
 	for name, count := range map[string]func(*mockUser, mockSize){
 		"it replaces": func(user *mockUser, report mockSize) { user.counted = report },
