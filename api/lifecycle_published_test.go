@@ -107,6 +107,9 @@ func TestGateway_WithoutProofReachesNoTenant(t *testing.T) {
 			t.Fatalf("%s with the proof: %v", f.name, err)
 		}
 	}
+	if unnamed := n.withHeaders(true, user, hubUser, secret, gatewaySecret, hivehub.HeaderAccessKeyID, ""); try(t, frontends[0], unnamed, "any token", writing) == nil {
+		t.Error("an empty id of a key counted as no key")
+	}
 	refused := 0
 	for name, sender := range map[string]*node{
 		"no proof":         n.withHeaders(true, user, hubUser, hivehub.HeaderAccessKeyID, "k1"),

@@ -139,5 +139,11 @@ func (p *Plane) ReadKey(ctx context.Context, hubID string) (hivehub.AccessKey, e
 	return p.poller.ReadKey(ctx, hubID)
 }
 
+// NamesKey reports whether hivehub.allow has an item for one key of the hub.
+func (p *Plane) NamesKey(hubID string) bool {
+	_, named := p.config.Published.Allowed.byKey[hubID]
+	return named
+}
+
 // RevokeKey tells the hub in the background that a key has ended. It does nothing unless this node leads in the published contract.
 func (p *Plane) RevokeKey(hubID string) { p.poller.RevokeKey(hubID) }

@@ -116,8 +116,8 @@ func (g *Gateway) hasCertificate(chain []*x509.Certificate) bool {
 // nothing that passes the gateway has an operator's permissions.
 func (s *Server) authenticateGateway(request *lifecycle.Request, header http.Header) (tenancy.Principal, error) {
 	users, keyIDs := header[hivehub.HeaderUserID], header[hivehub.HeaderAccessKeyID]
-	if len(users) != 1 || len(keyIDs) > 1 {
-		return tenancy.Principal{}, refusal.New(refusal.AuthenticationRequired, "A request of HiveHub's gateway must have one %s and at most one %s",
+	if len(users) != 1 || len(keyIDs) > 1 || slices.Contains(keyIDs, "") {
+		return tenancy.Principal{}, refusal.New(refusal.AuthenticationRequired, "A request of HiveHub's gateway must have one %s and at most one %s, which must not be empty",
 			hivehub.HeaderUserID, hivehub.HeaderAccessKeyID)
 	}
 	keyID := header.Get(hivehub.HeaderAccessKeyID)

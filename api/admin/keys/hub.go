@@ -3,6 +3,7 @@ package keys
 import (
 	"context"
 	"errors"
+	"net/http"
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
@@ -58,6 +59,10 @@ func (a *Admin) rotateHubKey(ctx context.Context, record tenancy.KeyRecord, rota
 	if err := a.checkHub(); err != nil {
 		return Issued{}, 0, err
 	}
+	if a.config.Control.NamesKey(record.Narrowing.HubID) {
+		return Issued{}, 0, refusal.New(refusal.Conflict, "hivehub.allow names this key by the hub's id %s, which a successor would not have: "+
+			"create a new key with the permissions that it should have, and revoke this one", record.Narrowing.HubID)
+	}
 	old, err := a.config.Control.ReadKey(ctx, record.Narrowing.HubID)
 	if err != nil {
 		return Issued{}, 0, hubRefusal(err)
@@ -80,6 +85,10 @@ func (a *Admin) generateAtHub(ctx context.Context, record tenancy.KeyRecord, per
 	}
 	order := hivehub.KeyOrder{Name: record.Name, Permissions: permissions, ExpiresAtMs: record.ExpiresAtMs}
 	atHub, text, err := a.config.Control.GenerateKey(ctx, account.UserID, order)
+	if mayHaveArrived(err) {
+		return Issued{}, 0, refusal.New(refusal.UnknownOutcome,
+			"No key was stored, but HiveHub may have generated one that nobody has received. Revoke it there by its name: %s", err)
+	}
 	if err != nil {
 		return Issued{}, 0, hubRefusal(err)
 	}
@@ -105,8 +114,17 @@ func (a *Admin) storeHubKey(ctx context.Context, record tenancy.KeyRecord, atHub
 	return a.storeKey(ctx, record, text, rotation)
 }
 
+// mayHaveArrived reports whether a call failed after it was sent, without a refusal by the hub. Clients must not repeat its request.
+func mayHaveArrived(err error) bool {
+	call, ok := errors.AsType[*hivehub.CallError](err)
+	return ok && call.Tries > 0 && (call.Status < http.StatusBadRequest || call.Status >= http.StatusInternalServerError)
+}
+
 // hubRefusal explains a failed call about a key.
 func hubRefusal(err error) error {
+	if errors.Is(err, hivehub.ErrAuthentication) {
+		return refusal.New(refusal.Conflict, "HiveHub does not accept the cluster's service key, so no key was stored: %s", err)
+	}
 	if errors.Is(err, hivehub.ErrBadRequest) || errors.Is(err, hivehub.ErrValidation) || errors.Is(err, hivehub.ErrQuotaExceeded) {
 		return refusal.New(refusal.Conflict, "HiveHub refused the key: %s", err)
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -51,7 +53,7 @@ func (t *term) followKeys(ctx context.Context) {
 	}
 }
 
-// followListing brings all known keys up to date. A key that the listing lacks ends only by the answer about that key itself.
+// followListing brings all known keys up to date. A key that the listing lacks ends for good only by the answer about that key itself.
 func (t *term) followListing(ctx context.Context) error {
 	if err := t.forgetUnusedCopies(ctx); err != nil {
 		return err
@@ -83,24 +85,54 @@ func (t *term) followListing(ctx context.Context) error {
 	if len(listed) == 0 {
 		witnesses = maps.Keys(known)
 	}
+	return t.followMissing(ctx, known, missing, witnesses, asked)
+}
+
+// enoughEnded is how many of a listing's missing keys must all have ended, for the listing to be believed about the others.
+const enoughEnded = 8
+
+// followMissing asks for each key that a listing lacks, until the next listing is due. The order of the keys is random.
+func (t *term) followMissing(ctx context.Context, known map[string]*knownKey, missing []string, witnesses iter.Seq[string], listedAt time.Time) error {
 	var unconfirmed error
+	ended := 0
 	for i, hubID := range missing {
-		if i > 0 && time.Since(asked) >= t.RefreshAfter() { // the next listing is due; the order of the missing keys is random
-			break
+		if i > 0 && time.Since(listedAt) >= t.RefreshAfter() {
+			return cmp.Or(unconfirmed, fmt.Errorf("%d keys that the listing lacks have yet to be asked for", len(missing)-i))
 		}
-		askedAlone := time.Now()
+		if i == enoughEnded && ended == i {
+			unconfirmed = t.withholdKeys(ctx, known, missing[i:])
+		}
+		asked := time.Now()
 		atHub, err := t.Client.AccessKey(t.pacer.paced(ctx, keyListing), hubID)
 		if errors.Is(err, hivehub.ErrNotFound) {
 			atHub, err = t.confirmMissingKey(ctx, keyListing, hubID, witnesses)
 		}
 		if err == nil {
-			changes = answers{}
-			t.followKey(known[hubID], &atHub, askedAlone, &changes)
+			if !atHub.Works(asked) {
+				ended++
+			}
+			var changes answers
+			t.followKey(known[hubID], &atHub, asked, &changes)
 			err = t.proposeKeys(ctx, changes)
 		}
 		unconfirmed = cmp.Or(unconfirmed, err)
 	}
 	return unconfirmed
+}
+
+// withholdKeys lets keys expire now, since hivehub.rate does not allow asking for many within one poll. Unlike a revocation, that
+// is undone if a key's own answer says that it works.
+func (t *term) withholdKeys(ctx context.Context, known map[string]*knownKey, hubIDs []string) error {
+	var changes answers
+	now := time.Now()
+	for _, hubID := range hubIDs {
+		key, expired := known[hubID], hivehub.AccessKey{ID: hubID, Active: true, ExpiresAtMs: now.UnixMilli()}
+		if key.record != nil && key.record.ExpiresAtMs != 0 {
+			expired.ExpiresAtMs = min(expired.ExpiresAtMs, key.record.ExpiresAtMs)
+		}
+		t.followKey(key, &expired, now, &changes)
+	}
+	return t.proposeKeys(ctx, changes)
 }
 
 func (t *term) listKeys(ctx context.Context, c class) (map[string]hivehub.AccessKey, error) {

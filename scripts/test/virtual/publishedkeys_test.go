@@ -207,9 +207,64 @@ func TestPublished_CreatingAKeyOfTheHub(t *testing.T) {
 				c.admin("POST", "/admin/keys", `{"name":"k",`+fields+`}`, want)
 			}
 			c.line.failWith(failing("POST", "generate", responseLost))
-			c.admin("POST", "/admin/keys", `{"name":"k","tenant_id":"t1","hub":true}`, http.StatusServiceUnavailable)
+			c.admin("POST", "/admin/keys", `{"name":"k","tenant_id":"t1","hub":true}`, http.StatusConflict) // UNKNOWN_OUTCOME, which no client repeats
 			if calls := c.line.count("generate"); calls != 2 {
 				t.Errorf("the hub was asked for %d keys, want 2", calls)
+			}
+		})
+}
+
+// There are more deleted keys than hivehub.rate allows calls in one poll.
+func TestPublished_KeysDeletedInBulkEndWithinOnePoll(t *testing.T) {
+	onMock(t, func(s *control.Settings, _ *apitest.Options) { s.Published.Rate = 2 },
+		func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+			var deleted []caller
+			for _, user := range hub.newUsers(t, 70) {
+				deleted = append(deleted, c.callerOf(user, byHubKey))
+				time.Sleep(2 * time.Second)
+			}
+			kept, deleted := deleted[0], deleted[1:]
+			for _, who := range deleted {
+				hub.revoke(t, who.keyID)
+			}
+			time.Sleep(onePoll + 15*time.Second)
+			c.want(n, kept, createNode, "")
+			for _, who := range deleted {
+				if c.query(n, who, createNode) == "" {
+					t.Fatalf("the deleted key %s still writes", who.keyID)
+				}
+			}
+			time.Sleep(10 * onePoll)
+			for _, who := range deleted {
+				if key, _ := n.Machine.Registry().Key(keyID(who)); key.RevokedAtMs == 0 {
+					t.Fatalf("the deleted key %s was never revoked", who.keyID)
+				}
+			}
+		})
+}
+
+func TestPublished_ACommitNeedsThePermissionOfItsWrites(t *testing.T) {
+	onMock(t, nil,
+		func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+			who := c.callerOf(hub.newUsers(t, 1)[0], byHubKey)
+			time.Sleep(onePoll - 20*time.Second) // a transaction's age is limited
+			var begun types.Transaction
+			_, body := c.send(n, who, "/tx", `{}`)
+			check(t, json.Unmarshal([]byte(body), &begun))
+			if code, body := c.send(n, who, "/tx/"+begun.ID, `{"query":"CREATE ()"}`); code != "" {
+				t.Fatal(body)
+			}
+			hub.permit(t, who.keyID, "read")
+			for range 20 { // the transaction must not become idle
+				time.Sleep(time.Second)
+				c.send(n, who, "/tx/"+begun.ID, `{"query":"RETURN 1"}`)
+			}
+			c.want(n, who, createNode, refusal.FunctionNotAllowed)
+			if code, body := c.send(n, who, "/tx/"+begun.ID+"/commit", `{}`); code != refusal.FunctionNotAllowed {
+				t.Errorf("the commit answered %s", body)
+			}
+			if nodes := n.Machine.Registry().Usage(c.account(n, who.hubUser).ID).Nodes; nodes != 0 {
+				t.Errorf("%d nodes were committed", nodes)
 			}
 		})
 }

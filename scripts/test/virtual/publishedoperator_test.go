@@ -132,6 +132,35 @@ func TestContract_AnExistingClusterKeepsItsOwn(t *testing.T) {
 	})
 }
 
+// A node that joins has no state yet when it reads its settings. It takes the contract from the state that it receives.
+func TestContract_ANewNodeTakesThatOfTheCluster(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		hub, err := devhub.Open(devhub.Options{Dir: t.TempDir(), ServiceKey: tenancy.NewSecret(serviceKey)})
+		check(t, err)
+		defer hub.Close()
+		extended := &developmentHub{Hub: hub}
+		line := &hubLine{hub: extended, calls: map[string]int{}}
+		settings := &apitest.HubSettings{URL: "https://hub.test", ServiceKey: serviceKey, Transport: line}
+		c := apitest.StartWith(t, 2, apitest.Options{Network: &apitest.Network{}, Control: settings, Joining: 1, Unready: true})
+		founder, joiner := c.Nodes[0], c.Nodes[1]
+		joiner.Stop(t)
+		time.Sleep(time.Minute)
+
+		settings.NoContract = true
+		joiner.Restart(t)
+		time.Sleep(time.Minute)
+		check(t, founder.Raft.TransferLeadership(t.Context(), joiner.Raft.Self().ID))
+		time.Sleep(time.Minute)
+		extended.newUsers(t, 1)
+		if time.Sleep(time.Minute); joiner.Machine.Registry().TenantCount() != 1 {
+			t.Error("the feed did not bring a new user")
+		}
+		if calls := line.count("database") + line.count("access-keys"); calls != 0 {
+			t.Errorf("%d calls of the published contract", calls)
+		}
+	})
+}
+
 // Only the hub can say that an unknown key is invalid. More keys are tried than may be looked up.
 func TestExtended_AnUnknownKeyGets503InAnOutage(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {

@@ -99,8 +99,8 @@ func (p *program) tenantSetCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use: "set TENANT", Short: "Change a tenant's plan, limits, name or settings", Args: cobra.ExactArgs(1),
 		Long: "A limit is a number, or none. It overrides the plan's, also after a change of plan, until it is given as the word plan.\n" +
-			"The change applies on all nodes at once. A tenant above a lowered limit keeps its data and stops growing. The plan and limits\n" +
-			"of a HiveHub user are set at the hub.",
+			"The change applies on all nodes at once. A tenant above a lowered limit keeps its data and stops growing. The limits that HiveHub\n" +
+			"sends for a user are set at the hub, and in the extended contract the plan too.",
 		RunE: func(c *cobra.Command, arguments []string) error {
 			var change types.TenantChange
 			if c.Flags().Changed("name") {
