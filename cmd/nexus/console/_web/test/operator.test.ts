@@ -123,7 +123,7 @@ step("the server sorts, pages and searches the tenants", async (page) => {
     asked.filter((url) => /\/admin\/(tenants|keys)$|\/usage/.test(url)),
     [],
   );
-  assert(asked.filter((url) => url.includes("/admin/top")).every((url) => url.includes("limit=10&")));
+  assert(asked.filter((url) => url.includes("/admin/top?")).every((url) => url.includes("limit=10&")));
 });
 
 step("cells are listed, a tenant moves, and the page follows it", async (page) => {
