@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"strings"
 	"time"
 
@@ -58,6 +59,9 @@ func Run(ctx context.Context, cluster *client.Client, o Options) (results []Resu
 	if err != nil {
 		return nil, err
 	}
+	if err := o.checkBolt(endpoints[0]); err != nil {
+		return nil, err
+	}
 	d := &database{cluster: cluster, note: o.Note}
 	defer func() { err = errors.Join(err, d.drop(ctx)) }()
 	for _, name := range o.Workloads {
@@ -75,6 +79,24 @@ func Run(ctx context.Context, cluster *client.Client, o Options) (results []Resu
 		}
 	}
 	return results, nil
+}
+
+// checkBolt refuses to send the key to another machine in plain text, unless the HTTP address does so too. That one needs http:// for it.
+func (o Options) checkBolt(http load.Endpoint) error {
+	if http.TLS != nil || !onThisMachine(http.Address) {
+		return nil
+	}
+	for _, address := range o.Bolt {
+		if !onThisMachine(address) {
+			return fmt.Errorf("--bolt %s would get the key without TLS: give --addr that machine's address, with https:// or http://", address)
+		}
+	}
+	return nil
+}
+
+func onThisMachine(address string) bool {
+	host, _, _ := net.SplitHostPort(address) // an invalid address has no host
+	return strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback()
 }
 
 func (o Options) doors(endpoints []load.Endpoint) []door {

@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"net/http"
 	"path/filepath"
@@ -95,6 +96,23 @@ func TestMeasure_RefusesWrongAnswers(t *testing.T) {
 		}, endpoints})
 		if !errors.Is(err, workload.ErrWrong) {
 			t.Errorf("%s with %q for %q: got %v, want a wrong answer", c.workload, c.to, c.from, err)
+		}
+	}
+}
+
+func TestCheckBolt_SendsNoKeyToAnotherMachineUnasked(t *testing.T) {
+	for _, c := range []struct {
+		http    load.Endpoint
+		bolt    string
+		refused bool
+	}{
+		{load.Endpoint{Address: "127.0.0.1:1"}, "localhost:2", false},
+		{load.Endpoint{Address: "127.0.0.1:1"}, "node.test:2", true},
+		{load.Endpoint{Address: "127.0.0.1:1", TLS: &tls.Config{}}, "node.test:2", false},
+		{load.Endpoint{Address: "node.test:1"}, "node.test:2", false},
+	} {
+		if err := (Options{Bolt: []string{c.bolt}}).checkBolt(c.http); (err != nil) != c.refused {
+			t.Errorf("%s beside %s: %v", c.bolt, c.http.Address, err)
 		}
 	}
 }
