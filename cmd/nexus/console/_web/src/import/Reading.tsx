@@ -19,6 +19,11 @@ const BY_FORMAT: Record<string, Option[]> = {
 /** For a file that has no table to edit. */
 const OF_GRAPHS: Option[] = ["label", "label_column", "type", "type_column", "from", "to"];
 
+const PLACEHOLDERS: Partial<Record<Option, string>> = {
+  names: "for a file without a header: id,name,…",
+  encoding: "UTF-8, unless the file has a byte order mark",
+};
+
 interface Props {
   table?: Table;
   values: Values;
@@ -34,7 +39,7 @@ export function Reading({ table, values, merges, onChange }: Props) {
   function field(option: Option) {
     const [label, choices, value = ""] = [FIELDS[option], CHOICES[option], values[option]];
     const set = (text: string) => onChange({ [option]: text });
-    const placeholder = option === "names" ? "for a file without a header: id,name,…" : "as found";
+    const placeholder = PLACEHOLDERS[option] ?? "as found";
     if (!choices) return <Field key={option} label={label} value={value} placeholder={placeholder} onChange={set} />;
     return (
       <label key={option} class="field">
