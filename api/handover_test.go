@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/scripts/test/bubble"
@@ -65,11 +64,6 @@ func TestWatchSettings_ALeaderWithoutTheHubHandsOver(t *testing.T) {
 		_, key := hub.Key(token, "")
 		apitest.Authenticate(t, n1, key)
 
-		for _, n := range c.Nodes[1:] { // as a node of an earlier release is asked
-			if has, err := control.Configured(t.Context(), n1.Raft, n.Raft.Self().ID); has != withHub[n.Name] || err != nil {
-				t.Errorf("%s has a hub: %t (%v)", n.Name, has, err)
-			}
-		}
 		lead(t, c, n1)
 		if from, err := n1.Service.InvitationSettings(t.Context(), c.Operator(t, n1)); err != nil || from.Name != "n3" || from.Settings.Values["hivehub.url"] == "" {
 			t.Errorf("an invitation gets the settings of %q (%v), want those with the hub", from.Name, err)

@@ -208,15 +208,6 @@ func (p *Plane) ReportFaults() hivehub.ReportFaults {
 	return p.reconciler.ReportFaults()
 }
 
-// Configured reports whether another node has a hub. It works with every release.
-func Configured(ctx context.Context, node Node, nodeID string) (bool, error) {
-	_, err := node.Call(ctx, nodeID, methodStatus, nil)
-	if peer.CodeOf(err) == peer.CodeUnknownMethod {
-		return false, nil
-	}
-	return err == nil, err
-}
-
 // onLeader calls here, and then there if this node does not talk to the hub. No node does during an election, or between a
 // leader's election and its call of Lead, so onLeader then retries until ctx ends or leader.Patience has passed.
 func onLeader(ctx context.Context, here, there func() error) error {

@@ -21,10 +21,9 @@ type RestoreDatabase struct {
 
 // SwapRequest is the body of POST /admin/tenants/{id}/restores/{restore}/swap.
 type SwapRequest struct {
-	KeepSeconds  int64 `json:"keep_seconds,omitempty" range:"1,7776000" doc:"How long the replaced databases are kept; by default 7 days, at most 90."`
-	IgnoreLimits bool  `json:"ignore_limits,omitempty" doc:"Accept data that exceeds the tenant's limits."`
-	// IfDigest needs feature level 23.
-	IfDigest string `json:"if_digest,omitempty" doc:"For a restore of one database: fail unless the live one has this digest, which is all zeros if it is empty or missing. Needs feature level 23."`
+	KeepSeconds  int64  `json:"keep_seconds,omitempty" range:"1,7776000" doc:"How long the replaced databases are kept; by default 7 days, at most 90."`
+	IgnoreLimits bool   `json:"ignore_limits,omitempty" doc:"Accept data that exceeds the tenant's limits."`
+	IfDigest     string `json:"if_digest,omitempty" doc:"For a restore of one database: fail unless the live one has this digest, which is all zeros if it is empty or missing."`
 }
 
 // The states of a Restore.
