@@ -58,15 +58,22 @@ func (t *Transaction) Metadata() (metadata *value.Map, replaced bool) {
 // does when its key is revoked.
 func (t *Transaction) SetCommitter(recheck func() error) { t.recheck = recheck }
 
-// Requires records the permission of a statement that has written in the transaction. The commit needs it too.
-func (t *Transaction) Requires(permission tenancy.Function) {
-	if !slices.Contains(t.permissions, permission) {
-		t.permissions = append(t.permissions, permission)
+// Writer is an API key that has written in a transaction, and the permission that it has used.
+type Writer struct {
+	KeyID       string
+	AuthVersion uint64
+	Permission  tenancy.Function
+}
+
+// AddWriter records a writer, who must still have the permission at the commit.
+func (t *Transaction) AddWriter(writer Writer) {
+	if !slices.Contains(t.writers, writer) {
+		t.writers = append(t.writers, writer)
 	}
 }
 
-// Permissions returns those that Requires has recorded. The caller must not modify them.
-func (t *Transaction) Permissions() []tenancy.Function { return t.permissions }
+// Writers returns those that AddWriter has recorded. The caller must not modify them.
+func (t *Transaction) Writers() []Writer { return t.writers }
 
 // TakesLocks reports whether its statements take locks.
 func (t *Transaction) TakesLocks() bool { return t.locks != nil }

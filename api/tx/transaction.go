@@ -16,7 +16,6 @@ import (
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/graph/value"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 // Bounds of one transaction.
@@ -83,7 +82,7 @@ type Transaction struct {
 	locks       *lock.Owner            // nil if it takes none
 	client      atomic.Pointer[client] // nil before the first statement, and without locks
 	recheck     func() error           // see SetCommitter; nil for none
-	permissions []tenancy.Function     // see Requires
+	writers     []Writer               // see AddWriter
 	commitWaits atomic.Bool            // its commit waits for locks
 
 	turn chan struct{} // full while a step runs

@@ -211,7 +211,8 @@ func (h *host) runPrepared(ctx context.Context, r *statement.Run, transaction *t
 	}
 	done, err := transaction.Run(ctx, r.Query, r.Options, rows)
 	if err == nil && r.Query.Writes() {
-		transaction.Requires(statement.Permission(r.Query.Kind()))
+		p := r.Input.Principal
+		transaction.AddWriter(tx.Writer{KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Permission: statement.Permission(r.Query.Kind())})
 	}
 	if enough := (*statement.EnoughError)(nil); errors.As(err, &enough) && !r.Query.Writes() {
 		done.Rows = enough.Rows

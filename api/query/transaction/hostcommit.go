@@ -41,18 +41,21 @@ func (h *host) commit(ctx context.Context, p tenancy.Principal, id tx.ID, arrive
 	return h.commitRetryable(ctx, p, transaction, arrivedMs)
 }
 
-// checkCommitter returns an error unless the key still works, and still has the permissions of the transaction's writes.
+// checkCommitter returns an error unless the committer's key still works, and each key that has written still may.
 func (h *host) checkCommitter(p tenancy.Principal, transaction *tx.Transaction) error {
 	place := transaction.Place()
-	spec := running.Spec{
-		Tenant: place.Tenant, Database: place.Database, DatabaseName: transaction.Database(), KeyID: p.KeyID(), AuthVersion: p.AuthVersion(),
+	check := func(w tx.Writer) error {
+		return h.activity.Recheck(running.Spec{
+			Tenant: place.Tenant, Database: place.Database, DatabaseName: transaction.Database(),
+			KeyID: w.KeyID, AuthVersion: w.AuthVersion, Function: w.Permission,
+		})
 	}
-	for _, spec.Function = range transaction.Permissions() {
-		if err := h.activity.Recheck(spec); err != nil {
+	for _, writer := range transaction.Writers() {
+		if err := check(writer); err != nil {
 			return err
 		}
 	}
-	return nil
+	return check(tx.Writer{KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Permission: tenancy.FunctionAnyKey})
 }
 
 // commitHeld commits a held transaction and ends it whatever the result, because its client cannot repeat the commit.
