@@ -5,6 +5,7 @@
 // has had no effect. A repetition gets the stored outcome.
 //
 // Invariants:
+//   - A response is not repeated after one of the tenant's databases was replaced: the repetition is refused.
 //   - No attempt runs while another one has the claim, or after another one may have had an effect, as long as the record lasts.
 //   - If a node dies between the claim and the end, repetitions get UNKNOWN_OUTCOME. They never guess.
 package idempotency
@@ -120,7 +121,27 @@ func (r *Records) proposeOnLeader(ctx context.Context, p tenancy.Principal, s st
 			Header: h, Tenant: p.Tenant(), Idempotency: s.Key, Attempt: s.Attempt, Step: s.Step, Response: s.Outcome.Response, Refusal: s.Outcome.Refusal,
 		}
 	})
+	if found := earlierOf(result.Replay); !found.Found || found.Runs || s.Step != command.StepClaim {
+		return found, result.Index, err
+	}
+	if name := replacedSince(r.machine.Registry(), p.Tenant(), result.Replay); name != "" {
+		return earlier{}, 0, &refusal.Error{
+			Code: refusal.IdempotencyMismatch, Hint: "check whether the data has its changes, and if not, send it with a new key",
+			Detail: fmt.Sprintf("A request with this Idempotency-Key has run, but a copy or a restore has replaced the database %q since then", name),
+		}
+	}
 	return earlierOf(result.Replay), result.Index, err
+}
+
+// replacedSince returns a database of the tenant that was replaced after a request had ended, or "". The stored response may then
+// describe changes that are gone. The record does not say which databases the request has used.
+func replacedSince(registry *fsm.Registry, tenant tenancy.ID, record *fsm.IdempotencyRecord) string {
+	for _, d := range registry.Databases(tenant) {
+		if registry.ReplacedSince(fsm.Place{Tenant: tenant, Database: d.Number}, d.Name, record.Index, record.ArrivedMs) {
+			return d.Name
+		}
+	}
+	return ""
 }
 
 // Claim is the right to run a request. Its holder must call End.

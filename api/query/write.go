@@ -3,7 +3,6 @@ package query
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/lane"
@@ -14,7 +13,6 @@ import (
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/cypher"
 )
@@ -99,8 +97,8 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Si
 		}
 		result.Summary.Notifications = append(result.Summary.Notifications, statement.RowsNotKept)
 	}
-	if result.RecordedAt != 0 && replacedSince(e.machine.Registry(), r, &result) {
-		result.Summary.Notifications = append(result.Summary.Notifications, replayedBeforeSwap)
+	if result.RecordedAt != 0 && e.machine.Registry().ReplacedSince(r.Place(), r.Database.Name, result.RecordedAt, result.RecordedMs) {
+		result.Summary.Notifications = append(result.Summary.Notifications, statement.ReplayedBeforeSwap)
 	}
 	var more statement.SummaryMore
 	if ranHere := !result.Replayed && e.leader.Term() != 0; ranHere { // otherwise the write may have reached another database of that name
@@ -143,24 +141,6 @@ func resultLost(r *statement.Run, applied *refusal.Applied) *refusal.Error {
 		lost.Hint = "Retry with the same Idempotency-Key: the write will not be applied twice"
 	}
 	return lost
-}
-
-// replacedSince reports whether a run's database was replaced after the write that it replays. After a move, only the state that a
-// copy has replaced tells that.
-func replacedSince(registry *fsm.Registry, r *statement.Run, replay *lane.Result) bool {
-	if swapped := registry.SwappedAt(r.Place()); swapped != 0 {
-		return replay.RecordedAt < swapped
-	}
-	return slices.ContainsFunc(registry.DatabaseSets(r.Place().Tenant), func(set fsm.DatabaseSet) bool {
-		return set.Copy && set.Retained() && set.Only == r.Database.Name && replay.RecordedMs < set.AsOfMs
-	})
-}
-
-// replayedBeforeSwap accompanies the replay of a write whose database has been replaced since.
-var replayedBeforeSwap = cypher.Notification{
-	Code: "REPLAYED_BEFORE_REPLACEMENT", Severity: "WARNING", Title: "The database may lack this write",
-	Description: "The write was applied under this Idempotency-Key before a copy or a restore replaced the database, and was not applied again. " +
-		"Send it under a new key if the database needs it",
 }
 
 // idempotencyKey returns the key under which a write is recorded, or nil if the client sent none.

@@ -120,6 +120,11 @@ func TestKey_CoversEveryKindOfStatement(t *testing.T) {
 		twice(pathQuery+"/tx/"+id, statement("CREATE ()"), "true")
 		twice(pathQuery+"/tx/"+id+"/commit", statement("CREATE ()"), "true")
 		wantIn(w, w.cypher(w.keyA, "MATCH (n) RETURN count(n)"), `"rows":[[8]]`)
+
+		w.cypher(w.keyA, "CREATE DATABASE checkpoint")
+		w.cypher(w.keyA, "CREATE OR REPLACE DATABASE neo4j AS COPY OF checkpoint")
+		body, mediaType = form("a")
+		w.refused(w.do("POST", "/cypher", w.keyA, body, "Content-Type", mediaType, headerIdempotencyKey, "k"), 422, "IDEMPOTENCY_MISMATCH")
 	})
 }
 

@@ -25,6 +25,13 @@ var RowsNotKept = cypher.Notification{
 		"so its rows are omitted. Query the written data if you need them",
 }
 
+// ReplayedBeforeSwap accompanies the replay of a write whose database has been replaced since.
+var ReplayedBeforeSwap = cypher.Notification{
+	Code: "REPLAYED_BEFORE_REPLACEMENT", Severity: "WARNING", Title: "The database may lack this write",
+	Description: "The write was applied under this Idempotency-Key before a copy or a restore replaced the database, and was not applied again. " +
+		"Send it under a new key if the database needs it",
+}
+
 // Once runs a write whose command cannot carry its idempotency key: one with several commits, one with uploads, or one of a transaction.
 // run gets the request without the key. A repetition gets the stored result.
 func Once(ctx context.Context, records *idempotency.Records, request Request, sink Sink, run func(Request, Sink) (Summary, error)) (Summary, error) {
