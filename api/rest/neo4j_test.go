@@ -17,6 +17,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/neostatus"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest"
+	"github.com/hivellm/nexus/scripts/test/bubble"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -466,4 +467,21 @@ func testNeo4jNewLeader(t *testing.T, w *neo4jWorld) {
 	}
 	w.post(w.beginTx(statements("CREATE (:A)"))+"/commit", "", 200, `"errors":[]`)
 	w.count("A", 1)
+}
+
+// Neo4j would skip the field, and delete the data of the path's database.
+func TestTransactional_RefusesADatabaseInItsBody(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		cluster := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}})
+		w := newWorld(t, cluster, cluster.Nodes[0].HTTP)
+		for _, body := range []string{
+			`{"database":"staging","statements":[{"statement":"CREATE ()"}]}`, `{"statements":[{"statement":"CREATE ()","database":"staging"}]}`,
+		} {
+			wantIn(w, w.want(w.do("POST", pathCommit, w.keyA, body), 200), "the path names the database")
+		}
+		for _, query := range []string{"?db=staging", "?Database=staging", "?dryRun=true"} {
+			w.want(w.do("POST", pathCommit+query, w.keyA, statements("CREATE ()")), 400)
+		}
+		wantIn(w, w.cypher(w.keyA, "MATCH (n) RETURN count(n)"), `"rows":[[0]]`)
+	})
 }

@@ -90,7 +90,7 @@ func (in *inputs) checkParameters(c *call) (err error) {
 	for _, name := range slices.Sorted(maps.Keys(c.parameters)) {
 		switch values := c.parameters[name]; {
 		case !slices.Contains(in.parameters, name):
-			if !in.route.isForeign() || slices.Contains(in.otherParameters, name) {
+			if !in.route.isForeign() || in.meansSomethingHere(name) {
 				return in.unknownParameter(name)
 			}
 		case len(values) > 1 && !slices.Contains(in.route.repeats, name):
@@ -100,6 +100,15 @@ func (in *inputs) checkParameters(c *call) (err error) {
 		}
 	}
 	return nil
+}
+
+// meansSomethingHere reports whether a parameter of a foreign route is a spelling of one of Nexus. Its sender expects an effect, such as
+// another database or a dry run.
+func (in *inputs) meansSomethingHere(name string) bool {
+	plain := strings.NewReplacer("_", "", "-", "").Replace
+	return strings.EqualFold(name, "db") || slices.ContainsFunc(slices.Concat(in.parameters, in.otherParameters), func(known string) bool {
+		return strings.EqualFold(plain(known), plain(name))
+	})
 }
 
 func (in *inputs) unknownParameter(name string) error {

@@ -55,6 +55,7 @@ func (d *transactionalDialect) read() (in input, err error) {
 	if in.options, err = optionsOf(d.Request.Header); err == nil {
 		err = d.fields(func(o *body.Object) {
 			o.Each("statements", func(o *body.Object) { in.statements = append(in.statements, statementOf(o)) })
+			refuseDatabase(o)
 			if o.Has("statements") {
 				o.Whole() // Neo4j reads nothing after the statements
 			}
@@ -80,8 +81,18 @@ func statementOf(o *body.Object) clientStatement {
 		contents |= content
 	}
 	s.format = cmp.Or(contents, answer.ContentRow).Format()
+	refuseDatabase(o)
 	o.Whole() // Neo4j skips other fields, and clients send some
 	return s
+}
+
+// refuseDatabase refuses the fields of /cypher that choose or guard a database. Neo4j would skip them, and use the path's database.
+func refuseDatabase(o *body.Object) {
+	for _, field := range []string{"database", "database_id"} {
+		if o.Present(field) {
+			o.Refuse(field, "is not part of this protocol: the path names the database")
+		}
+	}
 }
 
 // optionsOf reads the options of a transaction. Errors are *body.Fault.
