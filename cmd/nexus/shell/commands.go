@@ -72,6 +72,10 @@ func (s *Session) use(ctx context.Context, name string) error {
 		return errors.New("a transaction stays in its database: :commit or :rollback first")
 	}
 	name = strings.Trim(name, "`")
+	if strings.TrimSpace(name) == "" {
+		s.missing = "``"
+		return errors.New("the name of the database is empty")
+	}
 	if err := s.findDatabase(ctx, name); err != nil {
 		s.missing = name
 		return err

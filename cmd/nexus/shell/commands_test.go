@@ -25,6 +25,7 @@ func TestSession_Commands(t *testing.T) {
 	}
 
 	s.enter(t.Context(), ":use none\nCREATE (:Misplaced);\n:begin\nCREATE (:Misplaced);\n:commit")
+	s.enter(t.Context(), ":use ``\nCREATE (:Misplaced);")
 	s.enter(t.Context(), "CREATE (:A {url: 'file:///a'})-[:R]->();")
 	if s.Database != "" || len(ran) != 1 {
 		t.Errorf("after a :use that failed, the database is %q and these ran: %v", s.Database, ran)
