@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 	"sync"
 	"time"
 
@@ -40,8 +41,17 @@ type Files struct {
 	waited  time.Duration // total time spent staging
 	paid    int64         // units charged, not counting the first
 
+	// hasLocal says that the client has uploaded one of its own files. Only Receive sets it, before the statement runs.
+	hasLocal bool
+
 	mu    sync.Mutex // guards known
 	known map[string]stagedFile
+}
+
+// errFetchBesideLocal leaves the URL out, since it may hold the content of a file.
+var errFetchBesideLocal = &refusal.Error{
+	Code: refusal.QuerySemantic, Hint: "send the other files too, or load them in a statement of their own",
+	Detail: "The node fetches no URL for a statement that comes with a local file, since the URL could send the file's content away",
 }
 
 // stagedFile is the local copy of a file, or the error that prevented it.
@@ -86,6 +96,8 @@ func (f *Files) Receive(ctx context.Context, uploads Uploads) error {
 		if _, twice := f.lookup(url); twice {
 			return refusal.New(refusal.BadRequest, "Two files were sent for the same URL")
 		}
+		scheme, _, _ := strings.Cut(url, ":")
+		f.hasLocal = f.hasLocal || strings.EqualFold(scheme, "file")
 		file := f.stageFrom(ctx, url, func(ctx context.Context, w io.Writer) error {
 			return staging.Copy(ctx, w, content, func(err error) error { return err })
 		})
@@ -114,6 +126,9 @@ func (f *Files) stage(ctx context.Context, url string) stagedFile {
 		}
 		if err := f.store.gate.Allow(f.principal, tenancy.FunctionDataImport); err != nil {
 			return err
+		}
+		if scheme, _, _ := strings.Cut(url, ":"); f.hasLocal && !strings.EqualFold(scheme, "file") {
+			return errFetchBesideLocal
 		}
 		before := f.set.Bytes()
 		err := f.store.staging.Fetch(ctx, f.principal.Tenant(), url, w)
