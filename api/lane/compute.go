@@ -186,6 +186,8 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 	err := l.evaluate(m, current, draft)
 	if err == nil && step != nil {
 		err = step.Write(current, draft)
+	} else if err == nil {
+		err = migration.KeepMarkers(current, draft)
 	}
 	if err == nil && (step != nil || !graph.StateOf(current).Empty()) {
 		err = migration.CheckMarkers(draft.Peek())

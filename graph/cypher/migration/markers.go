@@ -66,10 +66,53 @@ func CheckMarkers(g *graph.Graph) error {
 	if !hasRecord(g) {
 		return nil
 	}
-	if label, known := g.Label(MarkerLabel); known && g.LabelCount(label) > 0 {
+	if countMarkers(g) > 0 {
 		return ErrMarker
 	}
 	return nil
+}
+
+// KeepMarkers adopts the markers of base if an ordinary write deletes one of them, as a clean-up of orphans does. The others are
+// deleted too, since a database has either markers or a record.
+func KeepMarkers(base *graph.Graph, d *graph.Draft) error {
+	before := countMarkers(base)
+	if before == 0 || countMarkers(d.Peek()) >= before || hasRecord(d.Peek()) {
+		return nil
+	}
+	r, err := RecordOf(base)
+	if err != nil {
+		return err
+	}
+	entries, err := r.beginUnordered()
+	if err != nil {
+		return err
+	}
+	for _, id := range markerNodes(d.Peek()) {
+		if err := d.DeleteNode(id); err != nil {
+			return err
+		}
+	}
+	return write(r.replacing(entries), func(name, text string) error { return graph.SetState(d, name, text) })
+}
+
+func markerNodes(g *graph.Graph) (ids []graph.NodeID) {
+	label, known := g.Label(MarkerLabel)
+	if !known {
+		return nil
+	}
+	nodes := g.NodesWithLabel(label)
+	for id, ok := nodes.Next(); ok; id, ok = nodes.Next() {
+		ids = append(ids, id)
+	}
+	return ids
+}
+
+func countMarkers(g *graph.Graph) uint64 {
+	label, known := g.Label(MarkerLabel)
+	if !known {
+		return 0
+	}
+	return uint64(g.LabelCount(label))
 }
 
 // ErrMarker is the error of CheckMarkers.

@@ -197,6 +197,16 @@ func TestOnce_AdoptsMarkersAndSurvivesACleanUp(t *testing.T) {
 	w.expect(key, "MATCH (n) RETURN n.n", "[[23]]")
 }
 
+func TestOnce_SurvivesACleanUpBeforeMarkersAreAdopted(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	key := w.tenant("shop", "serializable")
+	w.markMigrated(key)
+	w.expect(key, "MATCH (n) WHERE NOT n:Counter DELETE n", "[]")
+	w.expectOutcome(w.each(t.Context(), migration, "--once", "1-first"), 0, "1 unchanged")
+	w.expect(key, "MATCH (n) RETURN n.n", "[[11]]")
+}
+
 func TestMigrations_AdoptMarkers(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
