@@ -123,7 +123,7 @@ func openVault(secretFile string, recipients []string, s3 s3Options) (vault rest
 	}
 	var secret tenancy.Secret
 	if secretFile != "" {
-		secret, err = provision.ReadKey(secretFile)
+		secret, err = provision.ReadPassphrase(secretFile)
 	}
 	if err == nil {
 		vault, err = restore.NewVault(secret.Reveal(), recipients)

@@ -38,7 +38,7 @@ func keeperConfig(settings config.Backup) (c autobackup.Config, err error) {
 	}
 	var secret tenancy.Secret
 	if settings.SecretFile != "" {
-		if secret, err = provision.ReadKey(settings.SecretFile); err != nil {
+		if secret, err = provision.ReadPassphrase(settings.SecretFile); err != nil {
 			return c, fmt.Errorf("backup.secret_file: %v", err) // not %w: explainStart would blame the node's directory
 		}
 	}
