@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/feature"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // Encode encodes a command for proposing; all proposals must use it. It ensures that every member can apply the
@@ -33,9 +34,11 @@ var ErrNotRaised = errors.New("the cluster serves no requests until its feature 
 
 // precedesRaise reports whether a command may be proposed below command.MinServedLevel. Every level can apply these.
 func precedesRaise(c command.Command) bool {
-	switch c.(type) {
+	switch c := c.(type) {
 	case *command.ClusterInit, *command.TermStart, *command.RemoveMember, *command.RaiseFeatureLevel:
 		return true
+	case *command.CreateKey: // an operator who has lost the key needs a new one to remove a dead member
+		return c.Record.Role == tenancy.RoleOperator && command.Level(c) == command.LevelFirst
 	}
 	return false
 }
