@@ -16,6 +16,8 @@ import (
 	"os"
 	"strings"
 	"time"
+
+	"github.com/hivellm/nexus/api/input"
 )
 
 // Bounds of one request.
@@ -90,8 +92,8 @@ func firstBatch(texts []string, count int) []string {
 	return texts
 }
 
-func (s Service) request(ctx context.Context, input []string) (*http.Request, error) {
-	body, err := json.Marshal(map[string]any{"model": s.Model, "input": input})
+func (s Service) request(ctx context.Context, texts []string) (*http.Request, error) {
+	body, err := json.Marshal(map[string]any{"model": s.Model, "input": texts})
 	if err != nil {
 		return nil, err
 	}
@@ -102,6 +104,9 @@ func (s Service) request(ctx context.Context, input []string) (*http.Request, er
 	request.Header.Set("Content-Type", "application/json")
 	if s.KeyFile != "" {
 		key, err := os.ReadFile(s.KeyFile)
+		if err == nil {
+			key, err = input.Decode(key)
+		}
 		if err != nil {
 			return nil, errors.New("its key file cannot be read")
 		}
