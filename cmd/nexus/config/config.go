@@ -82,10 +82,9 @@ type Config struct {
 	// DiscardStore lets the node delete its store for a snapshot even if the other voters are no majority (--discard-store).
 	DiscardStore bool
 
-	authRequired *bool             // the explicit auth.required, nil if unset
-	given        map[string]source // the settings that are not left to their defaults, by key
-	file         string            // the configuration file, "" if none
-	base         string            // the folder that relative paths are resolved against
+	given map[string]source // the settings that are not left to their defaults, by key
+	file  string            // the configuration file, "" if none
+	base  string            // the folder that relative paths are resolved against
 }
 
 // Node identifies the node.
@@ -235,6 +234,7 @@ func defaults() *Config {
 		TimeoutFactor:   DefaultTimeoutFactor,
 		Backup:          Backup{Retention: 7 * 24 * time.Hour, Archive: true, ArchiveRetention: 7 * 24 * time.Hour},
 		ReadLease:       true,
+		AuthRequired:    true,
 		Cypher:          tenancy.CypherNexus.String(),
 		Isolation:       tenancy.Serializable.String(),
 		LoadCSV:         staging.Settings{MaxBytes: staging.DefaultMaxBytes, Timeout: staging.DefaultTimeout},

@@ -219,7 +219,6 @@ func (c *Config) check() error {
 	if err := c.checkOAuth(where); err != nil {
 		return err
 	}
-	c.AuthRequired = c.authRequired == nil || *c.authRequired
 	if c.Mode == ModeStandalone {
 		return c.checkStandalone(where)
 	}

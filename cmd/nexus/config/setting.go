@@ -95,7 +95,7 @@ var settings = []setting{
 	{"audit.enabled", kindBool, "write an audit log (cluster mode; default true)", boolean(func(c *Config) *bool { return &c.Audit.Enabled })},
 	{"audit.max_bytes", kindSize, "maximum size of the audit log, such as 1GiB; the oldest records are deleted first", size(func(c *Config) *int64 { return &c.Audit.MaxBytes })},
 	{"auth.max_staleness", kindDuration, "how long a node without a leader keeps authorizing requests", duration(func(c *Config) *time.Duration { return &c.MaxStaleness })},
-	{"auth.required", kindBool, "require a key for each request (default: true); only a standalone node on loopback may do without", required},
+	{"auth.required", kindBool, "require a key for each request (default: true); only a standalone node on loopback may do without", boolean(func(c *Config) *bool { return &c.AuthRequired })},
 	{"hivehub.url", kindText, "base URL of HiveHub (default: no HiveHub)", text(func(c *Config) *string { return &c.HiveHub.URL })},
 	{"hivehub.contract", kindText, `which calls are made: "published" or "extended" (default: the one that the cluster's data came from, and "published" in a new cluster)`, oneOf(func(c *Config) *string { return &c.HiveHub.Contract }, hivehub.ContractExtended, hivehub.ContractPublished)},
 	{"hivehub.service_key_file", kindText, "file with the key for HiveHub's API", serviceKeyFile},
@@ -377,14 +377,4 @@ func parseSize(text string) (int64, error) {
 		return n * unit.bytes, nil
 	}
 	return 0, fmt.Errorf("invalid size %q: use a value such as \"64MiB\" (B, KiB, MiB or GiB)", text)
-}
-
-// required sets auth.required; the allowed values depend on the mode.
-func required(c *Config, text string) error {
-	var required bool
-	if err := boolean(func(*Config) *bool { return &required })(c, text); err != nil {
-		return err
-	}
-	c.authRequired = &required
-	return nil
 }

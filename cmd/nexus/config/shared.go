@@ -42,7 +42,7 @@ func (c *Config) Shared() map[string]any {
 		"hivehub.url":            strings.TrimRight(hub.URL, "/"),
 		"oauth.issuer":           c.OAuth.Issuer,
 		"audit.enabled":          c.Audit.Enabled,
-		"auth.required":          c.authRequired == nil || *c.authRequired,
+		"auth.required":          c.AuthRequired,
 		"transactions.lock_wait": lockWaitText(c.LockWait),
 	}
 	maps.Copy(values, c.sharedBackup())
