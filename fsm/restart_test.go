@@ -69,6 +69,7 @@ func TestRestart_LoadsNothing(t *testing.T) {
 }
 
 func heapInUse() uint64 {
+	runtime.GC() // a pool keeps its items for one more cycle
 	runtime.GC()
 	var stats runtime.MemStats
 	runtime.ReadMemStats(&stats)

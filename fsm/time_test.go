@@ -146,8 +146,8 @@ func TestTime_AWithdrawnJumpEndsAValidationButKeepsItsRecord(t *testing.T) {
 		})
 		r.pass(0, -dayMs)
 		key, kept := r.m.Hub().ValidatedKey("k")
-		if kept != wantKept || kept && key.EndsAtMs(365*24*time.Hour) > r.timeMs {
-			t.Errorf("level %d: got the record %+v, want it kept: %t, and not working", level, key, wantKept)
+		if kept != wantKept || kept && key.ValidatedAtMs != 1 {
+			t.Errorf("level %d: got the record %+v, want it kept: %t, and outdated", level, key, wantKept)
 		}
 	}
 }

@@ -37,7 +37,7 @@ func TestCheckUpgrade_OfThePreviousRelease(t *testing.T) {
 		{`"feature_level":24`, 25, health.Failure}, {`"feature_level":23`, 22, health.Failure},
 		{`"behind":5000`, 24, health.Failure}, {`"role":"draining"`, 24, health.Failure}, {`"state":"dead"`, 24, health.Failure},
 	} {
-		status, err := ParseStatus([]byte(`{"leader":"a","quorum":true,"failures_tolerated":1,"feature_level":23,
+		status, err := ParseStatus([]byte(`{"condition":"` + string(health.Healthy) + `","leader":"a","quorum":true,"failures_tolerated":1,"feature_level":23,
 			"nodes":[{"state":"alive"},{"state":"alive"},{"state":"alive",` + c.third + `}]}`))
 		if got := status.checkUpgrade(c.binary); err != nil || got.Result != c.want {
 			t.Errorf("%+v: got %+v, %v", c, got, err)

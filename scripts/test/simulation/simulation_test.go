@@ -118,7 +118,10 @@ func TestSimulation(t *testing.T) {
 }
 
 // unusable has what no client can bring about.
-var unusable = []string{"DELETE /mcp"} // always 405
+var unusable = []string{
+	"DELETE /mcp",                                // always 405
+	"command GraphWrite", "command UpdateTenant", // only old logs have them: later kinds have taken their places
+}
 
 // features returns the actions, log commands and mutating routes, each with a pattern for its use in a report.
 func features(t *testing.T) map[string]string {

@@ -87,7 +87,7 @@ func TestCells_AuditRecordsAreReadFromFormerCells(t *testing.T) {
 		time.Sleep(time.Second)
 		var got []string
 		var page types.AuditPage
-		for range 10 {
+		for range 30 { // the moves have records too
 			west.send(0, key.Key, http.MethodGet, "/audit?limit=1&since="+page.Next, nil).into(t, &page)
 			if len(page.Records) > 0 && page.Records[0].Function == "cypher.write" {
 				got = append(got, page.Records[0].Node)
