@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -171,6 +172,9 @@ func (b *moveBatch) sealArrival(c *command.SealArrival) Result {
 		b.hub.deleteFigures(account.UserID)
 		b.hub.setUser(&hubUser{row: c.User.Row, tenant: account.ID, checkedMs: c.User.CheckedMs})
 		b.records.System().Set(store.Hub, []byte(hubCheckPrefix+account.UserID), encodeTime(c.User.CheckedMs))
+		if c.More != nil && c.More.Reported != nil {
+			b.hub.changeFigures(account.UserID, func(f *hivehub.Figures) { f.Highest = *c.More.Reported })
+		}
 	}
 	if retained {
 		t = b.retain(t)

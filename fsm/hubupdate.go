@@ -25,6 +25,7 @@ func (b *hubBatch) applyUpdate(c *command.HubUpdate) Result {
 	for _, report := range c.Update.Reports {
 		b.changeFigures(report.UserID, func(f *hivehub.Figures) {
 			f.Expected, f.Overdue = report.Expected, report.Overdue
+			f.Highest = f.Highest.Max(report.Counted)
 		})
 	}
 	return Result{Value: out}
@@ -64,6 +65,7 @@ func (b *hubBatch) changeFigures(userID string, change func(*hivehub.Figures)) {
 		figures = *user.figures
 	}
 	change(&figures)
+	figures.Highest = figures.Highest.Max(figures.Shown)
 	if figures.Shown.Covers(figures.Expected) {
 		figures.Expected, figures.Overdue = hivehub.Size{}, false
 	}
@@ -81,7 +83,7 @@ func (b *hubBatch) deleteFigures(userID string) {
 	}
 }
 
-const figuresFields = 10
+const figuresFields = 13
 
 func figuresCodec(figures *hivehub.Figures) func(*fields.Codec) {
 	return func(f *fields.Codec) {
@@ -89,6 +91,7 @@ func figuresCodec(figures *hivehub.Figures) func(*fields.Codec) {
 		command.HubCredits(f, &figures.Credits)
 		command.HubSize(f, &figures.Expected)
 		f.Bool(&figures.Overdue)
+		command.HubSize(f, &figures.Highest)
 	}
 }
 

@@ -106,8 +106,19 @@ type Report struct {
 	UserID string
 	// Expected is the least that the hub shows once it has added the report.
 	Expected Size
+	// Counted is the user's size that the report completes. It is above Expected if the hub has lowered its figures.
+	Counted Size
 	// Overdue says that the hub has had enough time to show it.
 	Overdue bool
+}
+
+// GrownBy returns s with the difference between two sizes added. to must cover from.
+func (s Size) GrownBy(from, to Size) Size {
+	return Size{
+		Nodes:         s.Nodes + to.Nodes - from.Nodes,
+		Relationships: s.Relationships + to.Relationships - from.Relationships,
+		StorageMB:     s.StorageMB + to.StorageMB - from.StorageMB,
+	}
 }
 
 // Figures are the last reading of a user, and the report that has not shown since.
@@ -117,6 +128,8 @@ type Figures struct {
 	// Expected is zero unless a report is awaited.
 	Expected Size
 	Overdue  bool
+	// Highest is the most that the hub has shown or acknowledged. Only what exceeds it is reported.
+	Highest Size
 }
 
 // Awaiting reports whether the hub has acknowledged a report and not shown it yet.

@@ -71,6 +71,7 @@ func (c *HubUpdate) fields(f *fields.Codec) {
 		fields.Text(f, &report.UserID, MaxTextBytes)
 		HubSize(f, &report.Expected)
 		f.Bool(&report.Overdue)
+		HubSize(f, &report.Counted)
 	})
 }
 

@@ -108,12 +108,17 @@ type SealArrival struct {
 	// User is nil unless HiveHub has reported the tenant's user.
 	User  *ArrivingUser
 	Usage ledger.Carry
-	// More is nil unless a database is paused, or one that a copy has replaced.
+	// More is nil unless a database is paused or was replaced by a copy, or usage was reported.
 	More *SealExtension
 }
 
-// SealExtension has an item for each database of a seal.
-type SealExtension struct{ Databases []SealedState }
+// SealExtension is what only some seals have.
+type SealExtension struct {
+	// Databases has an item for each database of the seal.
+	Databases []SealedState
+	// Reported is the highest usage that HiveHub has shown or acknowledged for the user; nil for none.
+	Reported *hivehub.Size
+}
 
 // SealedState is what a database has outside of its digest.
 type SealedState struct {
@@ -137,6 +142,9 @@ type ArrivingUser struct {
 }
 
 func (c *SealArrival) kind() kind {
+	if c.More != nil && c.More.Reported != nil {
+		return kindReportedSeal
+	}
 	if c.More != nil {
 		return kindExtendedSeal
 	}
@@ -170,5 +178,8 @@ func (c *SealArrival) fields(f *fields.Codec) {
 			f.Int(&d.ReplacedAtMs)
 			f.Int(&d.ExpiresAtMs)
 		})
+		if c.More.Reported != nil {
+			HubSize(f, c.More.Reported)
+		}
 	}
 }

@@ -1,5 +1,7 @@
 package command
 
+import "github.com/hivellm/nexus/hivehub"
+
 // kind is a command's second byte. Log entries contain it, so a number is never changed or reused.
 type kind byte
 
@@ -65,6 +67,7 @@ const (
 	kindNoteKeyOrigins        kind = 59
 	kindRecordRequest         kind = 60
 	kindHubUpdate             kind = 61
+	kindReportedSeal          kind = 62
 )
 
 // row holds the properties of one kind of command.
@@ -136,6 +139,7 @@ var table = [...]row{
 	kindChangeDatabase:        {make: func() Command { return &ChangeDatabase{} }, level: LevelCopies, administrative: true},
 	kindCreateWithWrite:       {make: func() Command { return &CreateWithWrite{} }, level: LevelCapture, administrative: true},
 	kindResumeExpiry:          {make: func() Command { return &ResumeExpiry{} }, level: LevelExpiry, administrative: true},
+	kindReportedSeal:          {make: func() Command { return &SealArrival{More: &SealExtension{Reported: &hivehub.Size{}}} }, level: LevelHubSDK, administrative: true},
 	kindHubUpdate:             {make: func() Command { return &HubUpdate{} }, level: LevelHubSDK, administrative: true},
 	kindExtendedSeal:          {make: func() Command { return &SealArrival{More: &SealExtension{}} }, level: LevelCopies, administrative: true},
 	kindRecordRequest:         {make: func() Command { return &RecordRequest{} }, level: LevelRequestRecords},

@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -82,7 +83,9 @@ func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 		c.Databases = append(c.Databases, command.SealedDatabase{Digest: meta.Digest, NextNode: meta.NextNode, NextRelationship: meta.NextRelationship})
 		states = append(states, a.stateOf(registry, d.Number, meta.Expiry))
 	}
-	if slices.ContainsFunc(states, func(s command.SealedState) bool { return s != command.SealedState{} }) {
+	if figures, _ := hub.Figures(h.Account.UserID); h.User != nil && figures.Highest != (hivehub.Size{}) {
+		c.More = &command.SealExtension{Databases: states, Reported: &figures.Highest}
+	} else if slices.ContainsFunc(states, func(s command.SealedState) bool { return s != command.SealedState{} }) {
 		c.More = &command.SealExtension{Databases: states}
 	}
 	if err := a.sendKeys(ctx, changedKeys(a.sentKeys, registry.KeysOf(id), a.Node.NowMs())); err != nil {

@@ -85,52 +85,77 @@ func (t *term) followListing(ctx context.Context) error {
 	if len(listed) == 0 {
 		witnesses = maps.Keys(known)
 	}
-	return t.followMissing(ctx, known, missing, witnesses, asked)
+	return t.followMissing(ctx, missing, witnesses)
 }
 
-// enoughEnded is how many of a listing's missing keys must all have ended, for the listing to be believed about the others.
-const enoughEnded = 8
-
-// followMissing asks for each key that a listing lacks, until the next listing is due. The order of the keys is random.
-func (t *term) followMissing(ctx context.Context, known map[string]*knownKey, missing []string, witnesses iter.Seq[string], listedAt time.Time) error {
-	var unconfirmed error
-	ended := 0
-	for i, hubID := range missing {
-		if i > 0 && time.Since(listedAt) >= t.RefreshAfter() {
-			return cmp.Or(unconfirmed, fmt.Errorf("%d keys that the listing lacks have yet to be asked for", len(missing)-i))
+// followMissing withholds the keys that a listing lacks, and then asks for each of them, for one poll at most. A key whose own answer
+// has said that it works is withheld only when the next one does not.
+func (t *term) followMissing(ctx context.Context, missing []string, witnesses iter.Seq[string]) error {
+	var vouched, doubted []string
+	for _, hubID := range missing {
+		if t.worksUnlisted[hubID] {
+			vouched = append(vouched, hubID)
+		} else {
+			doubted = append(doubted, hubID)
 		}
-		if i == enoughEnded && ended == i {
-			unconfirmed = t.withholdKeys(ctx, known, missing[i:])
+	}
+	t.worksUnlisted = map[string]bool{}
+	asking, cancel := context.WithTimeout(ctx, t.RefreshAfter())
+	defer cancel()
+	withheld := t.withholdKeys(ctx, doubted)
+	first := t.askForKeys(ctx, asking, vouched, witnesses)
+	lapsed := t.withholdKeys(ctx, slices.DeleteFunc(vouched, func(hubID string) bool { return t.worksUnlisted[hubID] }))
+	return cmp.Or(withheld, lapsed, first, t.askForKeys(ctx, asking, doubted, witnesses))
+}
+
+// askForKeys makes keys follow their own answers, and notes those that work. It calls the hub until asking ends.
+func (t *term) askForKeys(ctx, asking context.Context, hubIDs []string, witnesses iter.Seq[string]) (first error) {
+	if len(hubIDs) == 0 {
+		return nil
+	}
+	known := t.knownKeys()
+	for i, hubID := range hubIDs {
+		if asking.Err() != nil {
+			return cmp.Or(first, fmt.Errorf("one poll was too short to ask for %d keys that the listing lacks", len(hubIDs)-i))
 		}
 		asked := time.Now()
-		atHub, err := t.Client.AccessKey(t.pacer.paced(ctx, keyListing), hubID)
+		atHub, err := t.Client.AccessKey(t.pacer.paced(asking, keyListing), hubID)
 		if errors.Is(err, hivehub.ErrNotFound) {
-			atHub, err = t.confirmMissingKey(ctx, keyListing, hubID, witnesses)
+			atHub, err = t.confirmMissingKey(asking, keyListing, hubID, witnesses)
 		}
-		if err == nil {
-			if !atHub.Works(asked) {
-				ended++
-			}
+		if key := known[hubID]; err == nil && key != nil {
 			var changes answers
-			t.followKey(known[hubID], &atHub, asked, &changes)
+			t.followKey(key, &atHub, asked, &changes)
+			t.worksUnlisted[hubID] = atHub.Works(asked)
 			err = t.proposeKeys(ctx, changes)
 		}
-		unconfirmed = cmp.Or(unconfirmed, err)
+		first = cmp.Or(first, err)
 	}
-	return unconfirmed
+	return first
 }
 
-// withholdKeys lets keys expire now, since hivehub.rate does not allow asking for many within one poll. Unlike a revocation, that
-// is undone if a key's own answer says that it works.
-func (t *term) withholdKeys(ctx context.Context, known map[string]*knownKey, hubIDs []string) error {
+// withholdKeys takes all permissions from keys. Unlike a revocation or an expiry, that is undone when a listing or a key's own answer
+// says that it works. So a hub that has lost its keys for a while ends none of them.
+func (t *term) withholdKeys(ctx context.Context, hubIDs []string) error {
+	if len(hubIDs) == 0 {
+		return nil
+	}
 	var changes answers
-	now := time.Now()
+	known, none := t.knownKeys(), (&hivehub.AccessKey{}).Functions()
 	for _, hubID := range hubIDs {
-		key, expired := known[hubID], hivehub.AccessKey{ID: hubID, Active: true, ExpiresAtMs: now.UnixMilli()}
-		if key.record != nil && key.record.ExpiresAtMs != 0 {
-			expired.ExpiresAtMs = min(expired.ExpiresAtMs, key.record.ExpiresAtMs)
+		key := known[hubID]
+		if key == nil {
+			continue
 		}
-		t.followKey(key, &expired, now, &changes)
+		for _, copied := range key.copies {
+			if withheld := *copied; !copied.Functions.Equal(none) {
+				withheld.Functions = none
+				changes.poll.Keys = append(changes.poll.Keys, withheld)
+			}
+		}
+		if record := key.record; record != nil && !record.AllowedFunctions.Equal(none) {
+			changes.update.Keys = append(changes.update.Keys, hivehub.KeyUpdate{KeyID: record.ID, Functions: none, ExpiresAtMs: record.ExpiresAtMs})
+		}
 	}
 	return t.proposeKeys(ctx, changes)
 }

@@ -116,6 +116,9 @@ type term struct {
 	unsent   idSet         // keys that were revoked here, by the hub's id, until the hub has been told
 	revoked  chan struct{} // capacity 1; signals a new element of unsent
 
+	// worksUnlisted has the keys that the last listing lacked, and whether their own answers said that they work. Only followKeys uses it.
+	worksUnlisted map[string]bool
+
 	behind idSet // users who store more than the hub has shown
 
 	planMissing sync.Once

@@ -18,14 +18,16 @@ import (
 )
 
 // The hub adds every report that reaches it, and a report has no idempotency key. So a report is never sent again. Each one is
-// computed from a new reading: it is what the user's size exceeds the hub's figures by. That is right if no earlier report can
-// still arrive or show after the reading. Three rules see to that:
+// computed from a new reading: it is what the user's size exceeds the highest figures by that the hub has shown or acknowledged.
+// Those are in the log, and move with the tenant, so a reading that is late or stale adds nothing. A report without an acknowledgement
+// must not arrive or show after the reading. Two rules see to that:
 //
 //   - A report is sent only within one timeout of the moment at which its sender confirmed that it leads and serves the user.
 //   - A round chooses its users, waits one timeout, and only then reads. So whatever this node, a former leader or the user's
 //     former cell has sent without learning the outcome is over. Elections, moves and restores need no case of their own.
-//   - An acknowledged report is recorded in the log at once, and nothing more is sent for its user until the hub shows it. A leader
-//     that ends before that entry is committed has lost the response, and the second rule applies.
+//
+// An acknowledged report is recorded in the log at once; a leader that ends before then has lost the response. Nothing more is sent for
+// its user until the hub shows it, which proves that the hub adds reports.
 //
 // For example, a user has 5 nodes and the hub shows 0. The report of 5 is added, but its response is lost. The next round reads
 // 5, and sends nothing. Had the request been lost instead, the round would read 0 and send 5.
@@ -134,11 +136,11 @@ func (t *term) dueUsers() map[string]*dueUser {
 	}
 }
 
-// needsCall is false if the last reading covers the user's size, and for a user whom another cell reports or the hub no longer
+// needsCall is false if the highest figures cover the user's size, and for a user whom another cell reports or the hub no longer
 // knows. If the user comes back, the next poll finds what is unreported.
 func (t *term) needsCall(user *dueUser) bool {
 	figures, _ := t.hub.Figures(user.id)
-	return t.reportsFor(user.id) && (figures.Awaiting() || !figures.Shown.Covers(t.sizeOf(user.id)))
+	return t.reportsFor(user.id) && (figures.Awaiting() || !figures.Highest.Covers(t.sizeOf(user.id)))
 }
 
 func (p *Poller) reportsFor(userID string) bool {
@@ -214,11 +216,13 @@ func (t *term) report(ctx context.Context, user *dueUser, stopped *atomic.Bool) 
 		}
 		return false, nil
 	}
-	target := database.Shown.Max(t.sizeOf(user.id))
-	if target == database.Shown || stopped.Load() {
-		return target == database.Shown, nil
+	figures, _ := t.hub.Figures(user.id)
+	counted := database.Shown.Max(figures.Highest)
+	target := counted.Max(t.sizeOf(user.id))
+	if target == counted || stopped.Load() {
+		return target == counted, nil
 	}
-	if err := t.send(ctx, user, database.Shown, target); err != nil {
+	if err := t.send(ctx, user, counted, target); err != nil {
 		if !notSent(ctx, err) && !errors.Is(err, errNotServed) {
 			t.count(func(c *hivehub.Counts) { c.ReportFailures++ })
 			t.Logger.Warn("a usage report failed: the next round reads what the hub has", "user", user.id, "error", err)
@@ -226,7 +230,7 @@ func (t *term) report(ctx context.Context, user *dueUser, stopped *atomic.Bool) 
 		return false, err
 	}
 	t.count(func(c *hivehub.Counts) { c.Reports++ })
-	t.recordReport(ctx, hivehub.Report{UserID: user.id, Expected: target})
+	t.recordReport(ctx, hivehub.Report{UserID: user.id, Expected: database.Shown.GrownBy(counted, target), Counted: target})
 	return true, nil
 }
 

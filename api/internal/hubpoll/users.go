@@ -191,7 +191,10 @@ func (t *term) readUser(ctx context.Context, c class, userID string) (hivehub.Us
 	case !isKnown || known.Status == tenancy.StatusDeleted: // only the extended contract deletes users
 		return known, nil, ErrUnknownUser
 	}
-	known.Status = tenancy.StatusSuspended
+	// Below the level, the user's return would lift the operator's suspension along with this one.
+	if account, ok := t.Machine.Registry().Account(t.hub.Tenant(userID)); t.storesUpdates() || !ok || account.Status != tenancy.StatusSuspended {
+		known.Status = tenancy.StatusSuspended
+	}
 	return known, nil, nil
 }
 
@@ -261,7 +264,7 @@ func (t *term) recordUser(row hivehub.UserRow, database *hivehub.Database, asked
 	}
 	figures, read := t.hub.Figures(row.UserID)
 	newReading := database != nil && t.storesUpdates() && (!read || figures.Shown != database.Shown || figures.Credits != database.Credits)
-	if database != nil && t.ReportUsage && !database.Shown.Covers(t.sizeOf(row.UserID)) {
+	if database != nil && t.ReportUsage && !database.Shown.Max(figures.Highest).Covers(t.sizeOf(row.UserID)) {
 		t.behind.add(row.UserID)
 	}
 	expired := t.Schedule.Get().Windows.State(time.Now(), t.hub.CheckedAt(row.UserID)) == hivehub.StateExpired

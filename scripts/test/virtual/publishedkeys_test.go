@@ -105,6 +105,7 @@ func TestPublished_TheGatewaysKeyMustBeActiveUnexpiredAndForNexus(t *testing.T) 
 	})
 }
 
+// A key that the hub does not list stops working, but comes back with the hub's data.
 func TestPublished_AKeyEndsOnlyByItsOwnAnswer(t *testing.T) {
 	onMock(t, nil, func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
 		users := hub.newUsers(t, 2)
@@ -114,11 +115,16 @@ func TestPublished_AKeyEndsOnlyByItsOwnAnswer(t *testing.T) {
 		hub.locked(func() { keys, hub.keys = hub.keys, nil }) // as a hub that has come up without its data
 		time.Sleep(3 * onePoll)
 		for _, who := range callers {
-			c.want(n, who, "RETURN 1", "")
+			if c.query(n, who, "RETURN 1") == "" {
+				t.Error("a key works that the hub neither lists nor knows")
+			}
 		}
 		c.wantDoctor(health.Warning, "no other key")
 		hub.locked(func() { hub.keys = keys })
 		time.Sleep(onePoll)
+		for _, who := range callers {
+			c.want(n, who, "RETURN 1", "")
+		}
 		c.wantDoctor(health.OK, "fresh")
 	})
 }
@@ -227,7 +233,9 @@ func TestPublished_KeysDeletedInBulkEndWithinOnePoll(t *testing.T) {
 			for _, who := range deleted {
 				hub.revoke(t, who.keyID)
 			}
+			c.line.failWith(failing("GET", "access-keys/0", http.StatusTooManyRequests))
 			time.Sleep(onePoll + 15*time.Second)
+			c.line.failWith(func(*http.Request) int { return 0 })
 			c.want(n, kept, createNode, "")
 			for _, who := range deleted {
 				if c.query(n, who, createNode) == "" {
@@ -289,8 +297,8 @@ func TestPublished_ARunningQueryEndsWithItsKey(t *testing.T) {
 			request.Header.Set("Accept", "application/x-ndjson")
 			time.AfterFunc(100*time.Millisecond, func() { hub.revoke(t, who.keyID) })
 			newEndpoint(t, n).ServeHTTP(got, request)
-			if text := got.Body.String(); got.Code != http.StatusOK || !strings.Contains(text, string(refusal.InvalidToken)) {
-				t.Errorf("got status %d and an answer that ends with %s, want rows and then %s", got.Code, text[max(0, len(text)-300):], refusal.InvalidToken)
+			if text := got.Body.String(); got.Code != http.StatusOK || !strings.Contains(text, string(refusal.FunctionNotAllowed)) { // the key is withheld first
+				t.Errorf("got status %d and an answer that ends with %s, want rows and then %s", got.Code, text[max(0, len(text)-300):], refusal.FunctionNotAllowed)
 			}
 		})
 }

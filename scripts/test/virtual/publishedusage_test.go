@@ -103,6 +103,36 @@ func TestPublished_AnAcknowledgementIsLoggedAtOnce(t *testing.T) {
 	})
 }
 
+// A cache or a replica of the hub answers with figures from before the last report.
+func TestPublished_AStaleReadingAddsNothing(t *testing.T) {
+	onMock(t, nil, func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+		who := c.enter(hub, 1)[0]
+		time.Sleep(3 * usageRound)
+		hub.change(who.hubUser, func(user *mockUser) { user.counted.Nodes-- })
+		c.want(n, who, createNode, "")
+		time.Sleep(2 * usageRound)
+		hub.change(who.hubUser, func(user *mockUser) { user.counted.Nodes++ })
+		time.Sleep(3 * usageRound)
+		if got := hub.reportedNodes(t, who.hubUser); got != 2 {
+			t.Errorf("the hub has %d nodes, want 2", got)
+		}
+	})
+}
+
+func TestPublished_AfterTheHubLowersAFigureOnlyGrowthIsReported(t *testing.T) {
+	onMock(t, nil, func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+		who := c.enter(hub, 1)[0]
+		time.Sleep(3 * usageRound)
+		hub.change(who.hubUser, func(user *mockUser) { user.counted.Nodes = 0 })
+		c.want(n, who, createNode, "")
+		time.Sleep(6 * usageRound)
+		c.wantDoctor(health.OK, "fresh")
+		if got := hub.reportedNodes(t, who.hubUser); got != 1 {
+			t.Errorf("the hub has %d nodes, want the new one", got)
+		}
+	})
+}
+
 func TestPublished_ReportingStopsForAHubThatDoesNotAdd(t *testing.T) {
 	for name, count := range map[string]func(*mockUser, mockSize){
 		"it replaces": func(user *mockUser, report mockSize) { user.counted = report },
