@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 // Files that an invitation may add to a node's folder.
@@ -38,6 +39,20 @@ type Shared struct {
 	GatewayCA     string `json:"gateway_ca,omitempty"`
 	// Files has the contents of the other secrets, by the file names that Values gives them.
 	Files map[string]string `json:"files,omitempty"`
+	// BinaryFiles has those that are not UTF-8, which a string in JSON cannot hold.
+	BinaryFiles map[string][]byte `json:"binary_files,omitempty"`
+}
+
+// AddFile adds the content of a secret's file, byte for byte.
+func (s *Shared) AddFile(name string, content []byte) {
+	if s.Files == nil {
+		s.Files, s.BinaryFiles = map[string]string{}, map[string][]byte{}
+	}
+	if utf8.Valid(content) {
+		s.Files[name] = string(content)
+	} else {
+		s.BinaryFiles[name] = content
+	}
 }
 
 // deriveKey returns the key for one purpose of a secret.
@@ -99,6 +114,9 @@ func (s Shared) addTo(configuration []byte) (_ []byte, secrets []file, err error
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Files)) {
 		secrets = append(secrets, file{name, []byte(s.Files[name])})
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.BinaryFiles)) {
+		secrets = append(secrets, file{name, s.BinaryFiles[name]})
 	}
 	lines := map[string]string{} // by table
 	for _, key := range slices.Sorted(maps.Keys(values)) {

@@ -68,3 +68,21 @@ func TestInstall_WritesTheSettingsThatAnInvitationCarries(t *testing.T) {
 		}
 	}
 }
+
+func TestInstall_KeepsEveryByteOfASecret(t *testing.T) {
+	secrets := map[string]string{"backup.secret": "\xff\xfea\x00\x93", "text.key": "plain\n"}
+	var shared Shared
+	for name, content := range secrets {
+		shared.AddFile(name, []byte(content))
+	}
+	carried, err := json.Marshal(shared)
+	dir := t.TempDir()
+	if err != nil || install(dir, map[string][]byte{FileConfig: nil, sharedEntry: carried}, false) != nil {
+		t.Fatal("the invitation was not installed")
+	}
+	for name, want := range secrets {
+		if got, _ := os.ReadFile(filepath.Join(dir, name)); string(got) != want {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}

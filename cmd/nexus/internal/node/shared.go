@@ -19,14 +19,13 @@ func sharedSettings(c *config.Config, hub hubSecrets, clusterSecret []byte) (s m
 	for key, value := range c.Shared() {
 		s.Values[key] = fmt.Sprint(value)
 	}
-	shared.Files = map[string]string{}
 	for _, secret := range c.SharedFiles() {
 		content, err := os.ReadFile(secret.Path)
 		if err != nil { // its user reports that. A new node gets no such file either
 			s.Values[secret.Key] += " (unreadable)"
 			continue
 		}
-		shared.Files[secret.Name] = string(content)
+		shared.AddFile(secret.Name, content)
 		s.Values[secret.Key] += " (" + provision.Fingerprint(clusterSecret, strings.TrimSpace(string(content))) + ")"
 	}
 	if c.HiveHub.URL != "" {
