@@ -4,8 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/http"
 	"net/url"
+	"path/filepath"
+
+	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/cmd/nexus/restore"
 
 	"github.com/spf13/cobra"
 
@@ -53,7 +58,7 @@ type migratedDatabase struct {
 	State string `json:"state"`
 }
 
-func (p *program) migrate(ctx context.Context, o migrateOptions) error {
+func (p *program) migrate(ctx context.Context, o migrateOptions) (err error) {
 	if o.from == "" || o.tenant == "" {
 		return usage("--from and --tenant are required: see nexus migrate --help")
 	}
@@ -71,14 +76,42 @@ func (p *program) migrate(ctx context.Context, o migrateOptions) error {
 	case id == "":
 		return usage("%s is not the data directory of a standalone node", o.from)
 	}
-	return node.ReadStandalone(ctx, o.from, func(machine *fsm.Machine, tenant tenancy.ID) error {
-		from := sourceOf(machine, tenant)
-		list, err := from.migrate(ctx, p, cluster, target, o.dryRun)
-		if err == nil && !o.dryRun {
-			from.noteRules(p)
+	image, err := restore.Open(ctx, restore.Source{Path: o.from}, "") // no node starts on the directory, since that would raise its level
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, image.Close()) }()
+	if image.Warning != "" {
+		p.printer().Note("warning: %s", image.Warning)
+	}
+	tenant, err := standaloneTenant(o.from, image.Registry())
+	if err != nil {
+		return err
+	}
+	from := sourceOf(image.Machine, tenant)
+	list, err := from.migrate(ctx, p, cluster, target, o.dryRun)
+	if err == nil && !o.dryRun {
+		from.noteRules(p)
+	}
+	return errors.Join(err, p.printMigrated(list, o.dryRun))
+}
+
+// standaloneTenant returns the tenant that a standalone node serves: that of its default key, which survives a change of its name.
+func standaloneTenant(dir string, registry *fsm.Registry) (tenancy.ID, error) {
+	text, err := provision.ReadKey(filepath.Join(dir, provision.FileDefaultKey))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return tenancy.ID{}, err
+	}
+	if parsed, err := tenancy.ParseKey(text.Reveal()); err == nil {
+		if key, known := registry.Key(parsed.ID); known && key.RevokedAtMs == 0 {
+			return key.Tenant, nil
 		}
-		return errors.Join(err, p.printMigrated(list, o.dryRun))
-	})
+	}
+	account, err := admission.FindTenant(registry, node.StandaloneTenant)
+	if err != nil {
+		return tenancy.ID{}, fmt.Errorf("%s has no tenant %q: %w", dir, node.StandaloneTenant, err)
+	}
+	return account.ID, nil
 }
 
 func (p *program) printMigrated(list []migratedDatabase, dryRun bool) error {

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"log/slog"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -17,7 +15,6 @@ import (
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -131,45 +128,4 @@ func standaloneAccount(ctx context.Context, service *api.Service, operator tenan
 		}
 	}
 	return service.Components().Tenants.Create(ctx, operator, tenants.Spec{Name: StandaloneTenant})
-}
-
-// copyData copies the directory of a node that must not be running.
-func copyData(to, dir string) (err error) {
-	lock, err := provision.LockData(dir)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, lock.Release()) }()
-	if err := os.CopyFS(to, os.DirFS(dir)); err != nil {
-		return fmt.Errorf("copy %s into the temporary directory, which TMPDIR chooses: %w", dir, err)
-	}
-	return nil
-}
-
-// ReadStandalone opens a standalone node without serving clients, for the time of read. Opening applies the end of its log, and converts
-// and raises old data, so it works on a temporary copy.
-func ReadStandalone(ctx context.Context, dir string, read func(*fsm.Machine, tenancy.ID) error) (err error) {
-	copied, err := os.MkdirTemp("", "nexus-migrate-")
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(copied)) }()
-	if err := copyData(copied, dir); err != nil {
-		return err
-	}
-	settings := config.Standalone(copied)
-	n := newNode(settings, processEnvironment(), slog.New(slog.DiscardHandler))
-	defer func() { err = errors.Join(err, n.close()) }()
-	if err := n.openService(ctx, settings); err != nil {
-		return explainStart(err, settings)
-	}
-	open, err := prepareStandalone(ctx, settings, n.service)
-	if err != nil {
-		return err
-	}
-	owner, err := n.service.Authenticate(open.Key.Reveal())
-	if err != nil {
-		return err
-	}
-	return read(n.machine, owner.Tenant())
 }
