@@ -20,7 +20,7 @@ func TestRecordRequest_LetsOneAttemptRun(t *testing.T) {
 				Attempt: command.RequestID{attempt}, Step: step, Response: []byte(response),
 			}).Replay
 		}
-		if step(1, command.StepClaim, "") != nil || step(1, command.StepClaim, "") != nil {
+		if first, again := step(1, command.StepClaim, ""), step(1, command.StepClaim, ""); first != nil || again != nil {
 			t.Fatal("an attempt cannot claim a free key, or repeat its claim")
 		}
 		step(2, command.StepRelease, "")

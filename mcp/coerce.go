@@ -66,12 +66,6 @@ func emptySelector(f field) error {
 	return fmt.Errorf("arguments.%s is empty, which could mean nothing or anything. Give it a value, or leave it out to erase without this condition. Nothing was changed", f.name)
 }
 
-// narrowing marks an argument of a tool that erases.
-func narrowing(f field) field {
-	f.narrows = true
-	return f
-}
-
 // parsedValueBytes is the maximum size of a parsed value without its text.
 const parsedValueBytes = 256
 
