@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"path/filepath"
 
-	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
 
 	"github.com/spf13/cobra"
@@ -76,6 +75,9 @@ func (p *program) migrate(ctx context.Context, o migrateOptions) (err error) {
 	case id == "":
 		return usage("%s is not the data directory of a standalone node", o.from)
 	}
+	if id, err := provision.ReadNodeID(o.from); id == "" { // it would be read as a folder of backups
+		return errors.Join(usage("%s lacks the id of its node", o.from), err)
+	}
 	image, err := restore.Open(ctx, restore.Source{Path: o.from}, "") // no node starts on the directory, since that would raise its level
 	if err != nil {
 		return err
@@ -107,11 +109,12 @@ func standaloneTenant(dir string, registry *fsm.Registry) (tenancy.ID, error) {
 			return key.Tenant, nil
 		}
 	}
-	account, err := admission.FindTenant(registry, node.StandaloneTenant)
-	if err != nil {
-		return tenancy.ID{}, fmt.Errorf("%s has no tenant %q: %w", dir, node.StandaloneTenant, err)
+	for _, account := range registry.Tenants() {
+		if account.Name == node.StandaloneTenant && account.Status != tenancy.StatusDeleted {
+			return account.ID, nil
+		}
 	}
-	return account.ID, nil
+	return tenancy.ID{}, fmt.Errorf("%s has no tenant %q", dir, node.StandaloneTenant)
 }
 
 func (p *program) printMigrated(list []migratedDatabase, dryRun bool) error {
