@@ -24,6 +24,7 @@ func TestRun_OpensTheDataOfEveryRelease(t *testing.T) {
 	for _, release := range releases {
 		t.Run(release, func(t *testing.T) {
 			c := config.Standalone(unpackRelease(t, release))
+			c.AuthRequired = false
 			c.HTTP.Listen = "127.0.0.1:0"
 			address := runNode(t, c)("http").String()
 			for _, step := range []struct{ query, want string }{

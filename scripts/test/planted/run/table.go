@@ -295,8 +295,8 @@ var table = []row{
 	{"hub-reports-twice", "HiveHub", "./scripts/test/simulation", "TestSimulation/tour_of_the_published_hub"},
 	// A round reads the hub's figures at once. Trigger: an election while the hub still works on a report.
 	{"hub-report-not-delayed", "HiveHub", "./scripts/test/virtual", "TestPublished_ANewLeaderReportsNothingAgain"},
-	// A report is computed although the last one has not shown. Trigger: the hub shows reports late.
-	{"hub-report-not-awaited", "HiveHub", "./scripts/test/virtual", "TestPublished_ANewLeaderReportsNothingAgain"},
+	// Reporting goes on although the last report has not shown. Trigger: the hub does not add reports.
+	{"hub-report-not-awaited", "HiveHub", "./scripts/test/virtual", "TestPublished_ReportingStopsForAHubThatDoesNotAdd"},
 	// Calls to the hub are not paced. Trigger: 1 000 users are active.
 	{"hub-rate-ignored", "HiveHub", "./scripts/test/virtual", "TestPublished_ManyUsersStayWithinTheRate"},
 	// A 404 suspends a user although the route answers for nobody. Trigger: the hub answers everything with 404.
