@@ -199,6 +199,7 @@ func (s *Service) openParts(c Config) (err error) {
 		s.control, err = control.New(control.Config{
 			Settings: *c.Control, Machine: c.Machine, Node: c.Node, Placer: s.cells.Placer, Screen: s.cells.Placer.ScreenKeys, Logger: c.Logger,
 			ConfirmLeadership: s.leader.ConfirmAndApply,
+			DelayMove:         s.running.Batched().Begin,
 			Command:           tenants.WithSettings(s.leader.Command, c.TenantSettings),
 		})
 		if err != nil {

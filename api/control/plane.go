@@ -63,6 +63,8 @@ type Config struct {
 	Command func(ctx context.Context, make func(command.Header) command.Command) (fsm.Result, error)
 	// ConfirmLeadership returns nil if this node was still the leader after the call began, and has applied what was committed then.
 	ConfirmLeadership func(context.Context) error
+	// DelayMove keeps a tenant from moving to another cell until end is called. It is false if a move has begun.
+	DelayMove func(tenancy.ID) (end func(), ok bool)
 	// Placer finds the cells of users; nil if all are this cluster's.
 	Placer hivehub.Placer
 	// Screen may correct a change before it is proposed; nil for none. After its error, the rest of the change is still proposed.

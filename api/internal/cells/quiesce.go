@@ -49,7 +49,7 @@ func (a *attempt) awaitBatches(ctx context.Context, bar bool) error {
 		waited := time.Since(began)
 		bar = bar || waited > barBatchesAfter && oldest < waited-holdAgainAfter // those that ran at first have ended
 		a.job.freeSlot()
-		a.job.enter(stageSwitching, "A write in batches or an import of the tenant runs, and the move waits for its end")
+		a.job.enter(stageSwitching, "A write in batches, an import or a usage report of the tenant runs, and the move waits for its end")
 	}
 	return refusal.New(refusal.BadRequest, "A write in batches or an import of the tenant has not ended within %v", maxBatchWait)
 }

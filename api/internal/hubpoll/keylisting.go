@@ -81,16 +81,36 @@ func (t *term) followListing(ctx context.Context) error {
 	if err := t.proposeKeys(ctx, changes); err != nil {
 		return err
 	}
-	witnesses := maps.Keys(listed)
+	others := maps.Keys(listed)
 	if len(listed) == 0 {
-		witnesses = maps.Keys(known)
+		others = maps.Keys(known)
 	}
-	return t.followMissing(ctx, missing, witnesses)
+	t.chooseWitnesses(missing, others)
+	return t.followMissing(ctx, missing)
+}
+
+// chooseWitnesses gives each key that has just gone missing the keys whose answers can confirm its 404. It keeps them while it is
+// missing, since a hub that has lost its keys still answers for one that it has generated later.
+func (t *term) chooseWitnesses(missing []string, others iter.Seq[string]) {
+	var fresh []string
+	for hubID := range others {
+		if fresh = append(fresh, hubID); len(fresh) > maxWitnesses { // one of them may be the missing key
+			break
+		}
+	}
+	before := t.witnesses
+	t.witnesses = map[string][]string{}
+	for _, hubID := range missing {
+		t.witnesses[hubID] = fresh
+		if earlier, wasMissing := before[hubID]; wasMissing && !t.worksUnlisted[hubID] {
+			t.witnesses[hubID] = earlier
+		}
+	}
 }
 
 // followMissing withholds the keys that a listing lacks, and then asks for each of them, for one poll at most. A key whose own answer
 // has said that it works is withheld only when the next one does not.
-func (t *term) followMissing(ctx context.Context, missing []string, witnesses iter.Seq[string]) error {
+func (t *term) followMissing(ctx context.Context, missing []string) error {
 	var vouched, doubted []string
 	for _, hubID := range missing {
 		if t.worksUnlisted[hubID] {
@@ -103,13 +123,13 @@ func (t *term) followMissing(ctx context.Context, missing []string, witnesses it
 	asking, cancel := context.WithTimeout(ctx, t.RefreshAfter())
 	defer cancel()
 	withheld := t.withholdKeys(ctx, doubted)
-	first := t.askForKeys(ctx, asking, vouched, witnesses)
+	first := t.askForKeys(ctx, asking, vouched)
 	lapsed := t.withholdKeys(ctx, slices.DeleteFunc(vouched, func(hubID string) bool { return t.worksUnlisted[hubID] }))
-	return cmp.Or(withheld, lapsed, first, t.askForKeys(ctx, asking, doubted, witnesses))
+	return cmp.Or(withheld, lapsed, first, t.askForKeys(ctx, asking, doubted))
 }
 
 // askForKeys makes keys follow their own answers, and notes those that work. It calls the hub until asking ends.
-func (t *term) askForKeys(ctx, asking context.Context, hubIDs []string, witnesses iter.Seq[string]) (first error) {
+func (t *term) askForKeys(ctx, asking context.Context, hubIDs []string) (first error) {
 	if len(hubIDs) == 0 {
 		return nil
 	}
@@ -121,7 +141,7 @@ func (t *term) askForKeys(ctx, asking context.Context, hubIDs []string, witnesse
 		asked := time.Now()
 		atHub, err := t.Client.AccessKey(t.pacer.paced(asking, keyListing), hubID)
 		if errors.Is(err, hivehub.ErrNotFound) {
-			atHub, err = t.confirmMissingKey(asking, keyListing, hubID, witnesses)
+			atHub, err = t.confirmMissingKey(asking, keyListing, hubID, slices.Values(t.witnesses[hubID]))
 		}
 		if key := known[hubID]; err == nil && key != nil {
 			var changes answers

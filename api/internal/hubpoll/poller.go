@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -36,6 +37,8 @@ type Config struct {
 	Command func(ctx context.Context, make func(command.Header) command.Command) (fsm.Result, error)
 	// ConfirmLeadership returns nil if this node was still the leader after the call began, and has applied what was committed then.
 	ConfirmLeadership func(context.Context) error
+	// DelayMove keeps a tenant from moving to another cell until end is called. It is false if a move has begun.
+	DelayMove func(tenancy.ID) (end func(), ok bool)
 	// Placer is nil if all users are this cluster's.
 	Placer hivehub.Placer
 	Logger *slog.Logger
@@ -118,6 +121,8 @@ type term struct {
 
 	// worksUnlisted has the keys that the last listing lacked, and whether their own answers said that they work. Only followKeys uses it.
 	worksUnlisted map[string]bool
+	// witnesses has, for each key that the last listing lacked, the keys that existed when it went missing. Only followKeys uses it.
+	witnesses map[string][]string
 
 	behind idSet // users who store more than the hub has shown
 

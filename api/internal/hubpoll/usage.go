@@ -26,8 +26,8 @@ import (
 //   - A round chooses its users, waits one timeout, and only then reads. So whatever this node, a former leader or the user's
 //     former cell has sent without learning the outcome is over. Elections, moves and restores need no case of their own.
 //
-// An acknowledged report is recorded in the log at once; a leader that ends before then has lost the response. Nothing more is sent for
-// its user until the hub shows it, which proves that the hub adds reports.
+// An acknowledged report is recorded in the log at once; a leader that ends before then has lost the response. A move waits for
+// that record. Nothing more is sent for the user until the hub shows the report, which proves that the hub adds reports.
 //
 // For example, a user has 5 nodes and the hub shows 0. The report of 5 is added, but its response is lost. The next round reads
 // 5, and sends nothing. Had the request been lost instead, the round would read 0 and send 5.
@@ -222,6 +222,11 @@ func (t *term) report(ctx context.Context, user *dueUser, stopped *atomic.Bool) 
 	if target == counted || stopped.Load() {
 		return target == counted, nil
 	}
+	recorded, ok := t.DelayMove(user.tenant)
+	if !ok {
+		return false, errNotServed
+	}
+	defer recorded()
 	if err := t.send(ctx, user, counted, target); err != nil {
 		if !notSent(ctx, err) && !errors.Is(err, errNotServed) {
 			t.count(func(c *hivehub.Counts) { c.ReportFailures++ })

@@ -3,6 +3,7 @@ package virtual
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -112,7 +113,7 @@ func TestPublished_AKeyEndsOnlyByItsOwnAnswer(t *testing.T) {
 		callers := []caller{c.callerOf(users[0], byGateway), c.callerOf(users[1], byHubKey)}
 		c.want(n, callers[0], "RETURN 1", "")
 		var keys map[string]map[string]any
-		hub.locked(func() { keys, hub.keys = hub.keys, nil }) // as a hub that has come up without its data
+		hub.locked(func() { keys, hub.keys = hub.keys, map[string]map[string]any{} }) // as a hub that has come up without its data
 		time.Sleep(3 * onePoll)
 		for _, who := range callers {
 			if c.query(n, who, "RETURN 1") == "" {
@@ -120,7 +121,9 @@ func TestPublished_AKeyEndsOnlyByItsOwnAnswer(t *testing.T) {
 			}
 		}
 		c.wantDoctor(health.Warning, "no other key")
-		hub.locked(func() { hub.keys = keys })
+		c.callerOf(hub.newUsers(t, 1)[0], byHubKey) // the hub answers for this key, which says nothing about the older ones
+		time.Sleep(2 * onePoll)
+		hub.locked(func() { maps.Copy(hub.keys, keys) })
 		time.Sleep(onePoll)
 		for _, who := range callers {
 			c.want(n, who, "RETURN 1", "")

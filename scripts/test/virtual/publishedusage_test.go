@@ -46,9 +46,9 @@ func TestPublished_UsageIsWhatExceedsTheHubsFigures(t *testing.T) {
 // once, and shows two rounds later. The next leader must send neither again.
 func TestPublished_ANewLeaderReportsNothingAgain(t *testing.T) {
 	for name, fault := range map[string]struct {
-		status int
-		delay  time.Duration
-	}{"unknown outcome": {responseLost, hivehub.DefaultTimeout - time.Second}, "acknowledged": {0, 2 * usageRound}} {
+		status       int
+		delay, every time.Duration
+	}{"unknown outcome": {responseLost, hivehub.DefaultTimeout - time.Second, time.Second}, "acknowledged": {0, 2 * usageRound, usageRound}} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				hub, taken := newMockHub(), make(chan struct{}, 10)
@@ -58,7 +58,7 @@ func TestPublished_ANewLeaderReportsNothingAgain(t *testing.T) {
 				}
 				c := startPublished(t, hub, 3, nil)
 				for _, n := range c.Nodes {
-					check(t, n.Service.SetHubIntervals(hivehub.Intervals{UsageEvery: fault.delay / 2}))
+					check(t, n.Service.SetHubIntervals(hivehub.Intervals{UsageEvery: fault.every}))
 				}
 				c.line.failWith(failing("PUT", "usage", fault.status))
 				who := c.enter(hub, 1)[0]
@@ -98,6 +98,34 @@ func TestPublished_AnAcknowledgementIsLoggedAtOnce(t *testing.T) {
 		n.Restart(t)
 		time.Sleep(5 * usageRound)
 		if got := hub.user(callers[0].hubUser); got.counted.Nodes != 1 || got.reports != 1 {
+			t.Errorf("the hub has %d nodes from %d reports, want 1 from 1", got.counted.Nodes, got.reports)
+		}
+	})
+}
+
+// The hub takes most of a timeout to acknowledge a report, and shows it two rounds later. Meanwhile the tenant is told to move.
+func TestPublished_AMoveWaitsForTheAcknowledgement(t *testing.T) {
+	onMock(t, nil, func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+		who := c.callerOf(hub.newUsers(t, 1)[0], byOwnKey)
+		east := c.AddCell(t, 1, "east")
+		hub.count = func(user *mockUser, report mockSize) {
+			time.AfterFunc(2*usageRound, func() { hub.locked(func() { user.add(report) }) })
+		}
+		sent := make(chan struct{}, 10)
+		c.line.failWith(func(r *http.Request) int {
+			if r.Method == http.MethodPut {
+				sent <- struct{}{}
+				time.Sleep(hivehub.DefaultTimeout - 2*time.Second)
+			}
+			return 0
+		})
+		c.want(n, who, createNode, "")
+		<-sent
+		id := c.account(n, who.hubUser).ID
+		c.admin("POST", "/admin/tenants/"+id.String()+"/move", `{"to":"east"}`, http.StatusAccepted)
+		time.Sleep(6 * usageRound)
+		check(t, east.Nodes[0].Machine.Registry().CheckServed(id))
+		if got := hub.user(who.hubUser); got.counted.Nodes != 1 || got.reports != 1 {
 			t.Errorf("the hub has %d nodes from %d reports, want 1 from 1", got.counted.Nodes, got.reports)
 		}
 	})
