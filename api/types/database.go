@@ -112,6 +112,10 @@ type ImportTarget struct {
 // WarningExpiryPaused is the code of the notification that a new expiry rule, or the rule of a copy, deletes nothing yet.
 const WarningExpiryPaused = "EXPIRY_PAUSED"
 
+// WarningBatchesFailed is the code of the notification that apoc.periodic.iterate or commit has not written all of its batches. The
+// statement succeeds as in Neo4j, but a script must not go on.
+const WarningBatchesFailed = "BATCHES_FAILED"
+
 // The codes of the notifications that a copy has kept an older database, and that a replacement has switched change capture off.
 const (
 	WarningDatabaseKept = "DATABASE_KEPT"

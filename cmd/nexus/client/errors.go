@@ -11,6 +11,7 @@ import (
 
 	apiclient "github.com/hivellm/nexus/api/client"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 )
 
 // missingKeyHint replaces the server's hint, which is about HTTP headers.
@@ -28,6 +29,23 @@ type Interrupted struct{ Cause error }
 // Error implements error.
 func (i *Interrupted) Error() string {
 	return fmt.Sprintf("the connection was lost before the response; the request may have been executed (%v)", i.Cause)
+}
+
+// LostBatches is the error for a statement whose apoc.periodic.iterate or commit has written only some of its batches, or none.
+type LostBatches struct{ Description string }
+
+// Error implements error.
+func (l *LostBatches) Error() string { return types.WarningBatchesFailed + ": " + l.Description }
+
+// CheckBatches returns a [*LostBatches] if the notifications of a result report failed batches. As in Neo4j the cluster calls such a
+// statement a success, but a command fails, so that nothing goes on as if the batches had been written.
+func CheckBatches(notifications []types.Notification) error {
+	for _, n := range notifications {
+		if n.Code == types.WarningBatchesFailed {
+			return &LostBatches{n.Description}
+		}
+	}
+	return nil
 }
 
 // Problem is an error response of the cluster, or an error of a command that has the exit code of one.

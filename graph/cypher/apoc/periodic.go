@@ -267,6 +267,7 @@ func (i *iteration) commit() error {
 		i.changes = added(i.changes, changes)
 	} else {
 		i.errors.add(failed)
+		i.context.Queries.GiveUp(failed)
 		i.failedRows += int64(len(i.rows))
 		if i.failedParams >= 0 && i.failed.Len() < maxMessages {
 			i.failed.Set(strconv.FormatInt(i.batches-1, 10), value.List(slices.Clone(i.rows[:min(int64(len(i.rows)), i.failedParams+1)])))
@@ -355,6 +356,7 @@ func commitRepeatedly(c *fn.Context, args []value.Value, yield func([]value.Valu
 		}
 		if failed != "" {
 			errors.add(failed)
+			c.Queries.GiveUp(failed)
 			count = 0
 		}
 		if updates += count; count <= 0 {

@@ -1,9 +1,12 @@
 package exec
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -32,6 +35,26 @@ func (r *run) Commit(write func(c *fn.Context) error) (changes value.Value, fail
 	r.stats.Add(last.stats)
 	r.seed, r.committed = last.seed, g
 	return last.stats.changes(), "", nil
+}
+
+// GiveUp implements fn.Queries.
+func (r *run) GiveUp(message string) {
+	r.failedBatches++
+	r.firstFailure = cmp.Or(r.firstFailure, message)
+}
+
+// lostBatches counts the batches that a procedure has given up. As in Neo4j, its statement succeeds.
+type lostBatches struct {
+	failedBatches int
+	firstFailure  string
+}
+
+// batchWarning is the notification by which whatever runs a script knows that it must stop.
+func (l *lostBatches) batchWarning() bind.Warning {
+	return bind.Warning{
+		Code: "BATCHES_FAILED", Title: "Not all batches were written",
+		Description: fmt.Sprintf("Failed batches: %d. The other batches are committed. The first error: %s", l.failedBatches, l.firstFailure),
+	}
 }
 
 // changes returns the counts of changes to data as a map.

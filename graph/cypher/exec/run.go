@@ -153,6 +153,7 @@ type run struct {
 	throttle Throttle
 	slept    time.Duration // while it had a draft
 	warningCauses
+	lostBatches
 	// suppressed is the last error of a moved condition, or nil. It is never reset, as remembered counts may rest on it.
 	suppressed error
 	// prefilter is that of the procedure whose code is running, or nil.

@@ -70,6 +70,9 @@ func (r *run) checkAllStored(properties *value.Map) error {
 // warnings returns those of the plan and of the run.
 func (r *run) warnings() bind.Warnings {
 	list := slices.Clip(r.program.plan.Warnings)
+	if r.failedBatches > 0 {
+		list = append(list, r.batchWarning()) // also beyond the bound of the list
+	}
 	for _, w := range r.warningCauses.inner {
 		if !slices.Contains(r.program.plan.Query.Warnings, w) {
 			list.Add(w)

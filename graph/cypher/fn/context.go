@@ -70,6 +70,8 @@ type Queries interface {
 	// returns. It returns the counts of what has changed, or the message of an error after which nothing was written but
 	// another Commit may succeed. Only a procedure with Commits can use it.
 	Commit(write func(c *Context) error) (changes value.Value, failed string, err error)
+	// GiveUp tells the statement's client that a Commit has failed with a message and will not be tried again.
+	GiveUp(message string)
 }
 
 // ColumnLister is a Queries that tells the columns of a query without running it.

@@ -72,11 +72,10 @@ func CheckMarkers(g *graph.Graph) error {
 	return nil
 }
 
-// KeepMarkers adopts the markers of base if an ordinary write deletes one of them, as a clean-up of orphans does. The others are
-// deleted too, since a database has either markers or a record.
+// KeepMarkers adopts the markers of base if an ordinary write deletes or renames one of them, as a statement on all nodes does.
+// The others are deleted too, since a database has either markers or a record.
 func KeepMarkers(base *graph.Graph, d *graph.Draft) error {
-	before := countMarkers(base)
-	if before == 0 || countMarkers(d.Peek()) >= before || hasRecord(d.Peek()) {
+	if countMarkers(base) == 0 || hasRecord(d.Peek()) || !losesMarker(base, d.Peek()) {
 		return nil
 	}
 	r, err := RecordOf(base)
@@ -93,6 +92,15 @@ func KeepMarkers(base *graph.Graph, d *graph.Draft) error {
 		}
 	}
 	return write(r.replacing(entries), func(name, text string) error { return graph.SetState(d, name, text) })
+}
+
+// losesMarker reports whether a name that has a marker in one version has none in the next.
+func losesMarker(before, after *graph.Graph) bool {
+	kept := map[string]bool{}
+	for _, m := range markersOf(after) {
+		kept[m.name] = true
+	}
+	return slices.ContainsFunc(markersOf(before), func(m marker) bool { return !kept[m.name] })
 }
 
 func markerNodes(g *graph.Graph) (ids []graph.NodeID) {

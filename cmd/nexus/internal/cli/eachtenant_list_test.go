@@ -200,11 +200,34 @@ func TestOnce_AdoptsMarkersAndSurvivesACleanUp(t *testing.T) {
 func TestOnce_SurvivesACleanUpBeforeMarkersAreAdopted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
+	for i, cleanUp := range []string{"DELETE n", "SET n = {}", "SET n.name = toUpper(n.name)", "REMOVE n:__NexusMigration"} {
+		name := fmt.Sprint("shop", i)
+		key := w.tenant(name, "serializable")
+		w.markMigrated(key)
+		w.expect(key, "MATCH (n) WHERE NOT n:Counter "+cleanUp, "[]")
+		w.expectOutcome(w.each(t.Context(), migration, "--once", "1-first", "--tenant", name), 0, "1 unchanged")
+		w.expect(key, "MATCH (n:Counter) RETURN n.n", "[[11]]")
+	}
+}
+
+func TestScripts_StopAtAFailedBatch(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
 	key := w.tenant("shop", "serializable")
-	w.markMigrated(key)
-	w.expect(key, "MATCH (n) WHERE NOT n:Counter DELETE n", "[]")
-	w.expectOutcome(w.each(t.Context(), migration, "--once", "1-first"), 0, "1 unchanged")
-	w.expect(key, "MATCH (n) RETURN n.n", "[[11]]")
+	w.expect(key, "UNWIND [1, 0, 1] AS n CREATE (:Old {n: n})", "[]")
+	const iterate = "CALL apoc.periodic.iterate('MATCH (o:Old) RETURN o', 'SET o.m = 1 / %s', {batchSize: 1, retries: 1}) YIELD total RETURN total"
+	for _, failing := range []string{fmt.Sprintf(iterate, "o.n"), "CALL apoc.periodic.commit('MATCH (o:Old) WITH o LIMIT 5 SET o.m = 1 / o.n RETURN 0')"} {
+		script, path := failing+";\nMATCH (o:Old) DELETE o;\n", filepath.Join(t.TempDir(), "script.cypher")
+		if err := os.WriteFile(path, []byte(script), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		w.expectOutcome(w.as(key, "query", failing), 1, "BATCHES_FAILED")
+		w.expectOutcome(w.as(key, "shell", "--file", path), 1, "BATCHES_FAILED")
+		w.expectOutcome(w.as(key, "import", path), 8, "BATCHES_FAILED")
+		w.expectOutcome(w.each(t.Context(), script), 8, "BATCHES_FAILED")
+		w.expect(key, "MATCH (o:Old) RETURN count(o)", "[[3]]")
+	}
+	w.expectOutcome(w.as(key, "query", fmt.Sprintf(iterate, "$_retry")), 0, "total") // a batch that succeeds at its second try is not lost
 }
 
 func TestMigrations_AdoptMarkers(t *testing.T) {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -194,5 +195,5 @@ func (r *importRun) runStatement(ctx context.Context, path string, q shell.Query
 	report.Nodes += result.Stats.NodesCreated
 	report.Relationships += result.Stats.RelationshipsCreated
 	fmt.Fprintf(r.notes, "%s: ", place)
-	return noteSummary(&output.Printer{Notes: r.notes}, answer)
+	return cmp.Or(noteSummary(&output.Printer{Notes: r.notes}, answer), client.CheckBatches(result.Notifications))
 }

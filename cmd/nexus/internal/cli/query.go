@@ -128,9 +128,20 @@ func (p *program) runQuery(ctx context.Context, cluster *client.Client, path str
 		defer noteUnknownNames(ctx, cluster, printer, q, answer)
 	}
 	if printer.Format == output.FormatTable || printer.Format == output.FormatCSV {
-		return noteSummary(printer, answer)
+		if err := noteSummary(printer, answer); err != nil {
+			return err
+		}
 	}
-	return nil
+	return checkBatches(answer)
+}
+
+// checkBatches returns an error for the result of a statement that has lost batches.
+func checkBatches(answer []byte) error {
+	var result struct{ Notifications []types.Notification }
+	if err := json.Unmarshal(answer, &result); err != nil {
+		return err
+	}
+	return client.CheckBatches(result.Notifications)
 }
 
 // noteSummary prints the number of rows and the changes.

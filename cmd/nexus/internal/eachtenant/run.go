@@ -200,6 +200,9 @@ func (j *Job) runScript(ctx context.Context, operator *client.Client, tenant typ
 				return failureOf(err, s.Line)
 			}
 			r.add(s.Line, result)
+			if err := client.CheckBatches(result.Summary.Notifications); err != nil {
+				return failureOf(err, s.Line)
+			}
 			r.Remaining--
 		}
 		return nil

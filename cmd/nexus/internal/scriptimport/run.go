@@ -132,7 +132,7 @@ func (i *Import) execute(ctx context.Context, s script.Statement) error {
 func MayHaveWritten(err error) bool {
 	problem, answered := errors.AsType[*client.Problem](err)
 	if !answered {
-		return errors.As(err, new(*client.Interrupted))
+		return errors.As(err, new(*client.Interrupted)) || errors.As(err, new(*client.LostBatches))
 	}
 	var more types.Problem
 	_ = json.Unmarshal(problem.Raw, &more) // an answer of a proxy has none

@@ -80,7 +80,7 @@ export class Workbench {
       step.state = "running";
       try {
         await (step.statement.command ? this.command(frame, step, target, use, mode) : this.query(frame, step, target, mode));
-        step.problem = step.run?.problem;
+        step.problem = step.run?.problem ?? lostBatches(step.run);
       } catch (error) {
         if (!frame.stopping.signal.aborted) step.problem = problemOf(error);
       }
@@ -150,4 +150,10 @@ export class Workbench {
       step.outcome = { ...databaseOutcome(about, existed, target.database), ...(warnings && { detail: warnings }) };
     }
   }
+}
+
+/** A statement whose apoc.periodic.iterate or commit has lost batches succeeds, as in Neo4j, but its script must stop. */
+function lostBatches(run?: Run): Problem | undefined {
+  const lost = run?.summary?.notifications.find(({ code }) => code === "BATCHES_FAILED");
+  return lost && { code: lost.code, title: lost.title, detail: lost.description };
 }
