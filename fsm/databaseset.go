@@ -193,17 +193,6 @@ func (r *Registry) SwappedAt(p Place) uint64 {
 	return 0
 }
 
-// ReplacedSince reports whether a live database was replaced after the write with a log index and a time. After a move, only the state
-// that a copy has replaced tells that.
-func (r *Registry) ReplacedSince(p Place, name string, index uint64, timeMs int64) bool {
-	if swapped := r.SwappedAt(p); swapped != 0 {
-		return index < swapped
-	}
-	return slices.ContainsFunc(r.DatabaseSets(p.Tenant), func(set DatabaseSet) bool {
-		return set.Copy && set.Retained() && set.Only == name && timeMs < set.AsOfMs
-	})
-}
-
 // Restored reports whether a name stands for a database that a swap has made live.
 func (r *Registry) Restored(id tenancy.ID, name string) bool {
 	d, ok := r.Database(id, name)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 
+	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -22,6 +23,7 @@ func (w *work) once(t *tool, a arguments, key string) (*result, error) {
 		w.idempotencyKey = key
 		return t.run(w, a)
 	}
+	w.context = idempotency.Track(w.context)
 	claim, stored, err := w.service.Idempotency().Claim(w.context, w.Principal, key,
 		[]byte(route), []byte(t.name()), []byte(w.scope), []byte(w.database(a)), value.AppendEncoded(nil, value.MapOf(a.members)))
 	if err != nil {

@@ -5,7 +5,8 @@
 // has had no effect. A repetition gets the stored outcome.
 //
 // Invariants:
-//   - A response is not repeated after one of the tenant's databases was replaced: the repetition is refused.
+//   - A record names the databases that its request wrote to. Once one of them is gone, a repetition is refused: the response would
+//     report changes that the data lacks.
 //   - No attempt runs while another one has the claim, or after another one may have had an effect, as long as the record lasts.
 //   - If a node dies between the claim and the end, repetitions get UNKNOWN_OUTCOME. They never guess.
 package idempotency
@@ -30,7 +31,9 @@ import (
 
 const (
 	// MaxResponseBytes is the size of the largest response that is stored.
-	MaxResponseBytes = command.MaxResponseBytes
+	MaxResponseBytes = command.MaxResponseBytes - envelopeBytes
+	// envelopeBytes is the room for what storedResponse adds to a response.
+	envelopeBytes = 128
 	// patience is how long a repetition waits for a running attempt, and how long a step is proposed again while leadership changes.
 	patience = 10 * time.Second
 	// pollEvery is the pause within both waits.
@@ -102,6 +105,12 @@ type step struct {
 // outcome is how a request has ended. Both fields are empty if its response was not stored.
 type outcome struct{ Response, Refusal []byte }
 
+// storedResponse is the content of outcome.Response. Body is empty if the response was too large to keep.
+type storedResponse struct {
+	Databases []uint32
+	Body      []byte
+}
+
 // earlier is what a claim has found of another attempt.
 type earlier struct {
 	Found, Runs bool
@@ -121,27 +130,7 @@ func (r *Records) proposeOnLeader(ctx context.Context, p tenancy.Principal, s st
 			Header: h, Tenant: p.Tenant(), Idempotency: s.Key, Attempt: s.Attempt, Step: s.Step, Response: s.Outcome.Response, Refusal: s.Outcome.Refusal,
 		}
 	})
-	if found := earlierOf(result.Replay); !found.Found || found.Runs || s.Step != command.StepClaim {
-		return found, result.Index, err
-	}
-	if name := replacedSince(r.machine.Registry(), p.Tenant(), result.Replay); name != "" {
-		return earlier{}, 0, &refusal.Error{
-			Code: refusal.IdempotencyMismatch, Hint: "check whether the data has its changes, and if not, send it with a new key",
-			Detail: fmt.Sprintf("A request with this Idempotency-Key has run, but a copy or a restore has replaced the database %q since then", name),
-		}
-	}
 	return earlierOf(result.Replay), result.Index, err
-}
-
-// replacedSince returns a database of the tenant that was replaced after a request had ended, or "". The stored response may then
-// describe changes that are gone. The record does not say which databases the request has used.
-func replacedSince(registry *fsm.Registry, tenant tenancy.ID, record *fsm.IdempotencyRecord) string {
-	for _, d := range registry.Databases(tenant) {
-		if registry.ReplacedSince(fsm.Place{Tenant: tenant, Database: d.Number}, d.Name, record.Index, record.ArrivedMs) {
-			return d.Name
-		}
-	}
-	return ""
 }
 
 // Claim is the right to run a request. Its holder must call End.
@@ -149,10 +138,12 @@ type Claim struct {
 	records   *Records
 	principal tenancy.Principal
 	step      step
+	written   *written
 }
 
 // Claim claims a key for the request that the parts identify. If an earlier attempt has run, it returns no claim, but the response or the
-// error of that attempt. Only the API key that sent the first attempt gets its response. Errors are *refusal.Error.
+// error of that attempt. Only the API key that sent the first attempt gets its response. ctx must come from Track.
+// Errors are *refusal.Error.
 func (r *Records) Claim(ctx context.Context, p tenancy.Principal, key string, parts ...[]byte) (claim *Claim, response []byte, err error) {
 	if err := CheckKey(key); err != nil {
 		return nil, nil, err
@@ -161,7 +152,7 @@ func (r *Records) Claim(ctx context.Context, p tenancy.Principal, key string, pa
 		return nil, nil, r.explainer.Explain(err)
 	}
 	now := leader.NowMs()
-	claim = &Claim{records: r, principal: p, step: step{Attempt: leader.NewRequestID(), Key: command.IdempotencyKey{
+	claim = &Claim{records: r, principal: p, written: ctx.Value(writtenKey{}).(*written), step: step{Attempt: leader.NewRequestID(), Key: command.IdempotencyKey{
 		Key: key, Hash: Hash(append([][]byte{[]byte("request"), []byte(p.KeyID())}, parts...)...), ArrivedMs: r.machine.Time().Arrival(now, now), Last: true,
 	}}}
 	waiting, cancel := context.WithTimeout(ctx, patience)
@@ -174,7 +165,7 @@ func (r *Records) Claim(ctx context.Context, p tenancy.Principal, key string, pa
 		case !found.Found:
 			return claim, nil, nil
 		case !found.Runs:
-			response, err := found.Outcome.decode()
+			response, err := found.Outcome.decode(r.machine.Registry(), p.Tenant())
 			return nil, response, err
 		case !claim.awaitEnd(waiting):
 			return nil, nil, errStillRunning
@@ -220,8 +211,8 @@ func (c *Claim) End(ctx context.Context, response []byte, failure error) {
 			return
 		}
 		ended.Refusal = encodeRefusal(*refused)
-	} else if len(response) <= MaxResponseBytes {
-		ended.Response = response
+	} else if encoded, _ := wire.Marshal(&storedResponse{c.written.list(), response}); len(encoded) <= command.MaxResponseBytes { // plain types
+		ended.Response = encoded
 	}
 	_, _ = c.send(ctx, command.StepFinish, ended) // the client gets the outcome of the request in any case
 }
@@ -245,10 +236,20 @@ func encodeRefusal(e refusal.Error) []byte {
 	return encoded
 }
 
-func (o outcome) decode() ([]byte, error) {
+func (o outcome) decode(registry *fsm.Registry, tenant tenancy.ID) ([]byte, error) {
 	switch {
 	case len(o.Response) > 0:
-		return o.Response, nil
+		var stored storedResponse
+		if err := wire.Unmarshal(o.Response, &stored); err != nil {
+			return nil, refusal.New(refusal.Internal, "%s", refusal.InternalDetail).Because(err)
+		}
+		if err := CheckLive(registry, tenant, stored.Databases...); err != nil {
+			return nil, err
+		}
+		if len(stored.Body) == 0 {
+			return nil, ErrResponseLost
+		}
+		return stored.Body, nil
 	case len(o.Refusal) == 0:
 		return nil, ErrResponseLost
 	}

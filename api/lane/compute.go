@@ -321,6 +321,6 @@ func (l *lane) command(m *member, changes graph.Changes) *command.GraphWrite {
 		Database:    l.place.Database,
 		Idempotency: m.ticket.job.Idempotency,
 		Changes:     changes,
-		Stats:       l.summary.encode(m.result.Summary),
+		Stats:       l.encodeSummary(m),
 	}
 }

@@ -114,8 +114,8 @@ type Result struct {
 	Replayed bool
 	// RecordedAt is the log index of the write whose record is replayed, or 0. Index may be later.
 	RecordedAt uint64
-	// RecordedMs is when that write arrived, but not before the replacements by copies that preceded it.
-	RecordedMs int64
+	// RecordedIn is the origin of the database that took that write, or nil if the record lacks it.
+	RecordedIn *uint32
 	// Compute is the duration of the query's last execution, with its waits for time slices. It is zero for a replayed result.
 	Compute time.Duration
 }

@@ -140,7 +140,12 @@ func replayed(record *fsm.IdempotencyRecord) (Result, error) {
 	result, err := decodeAnswer(record.Index, record.Stats, record.Rows)
 	result.Replayed = true
 	result.RecordedAt = record.Index
-	result.RecordedMs = record.ArrivedMs
+	if err != nil || len(record.Stats) == 0 {
+		return result, err
+	}
+	var recorded recordedSummary
+	err = msgpack.Unmarshal(record.Stats, &recorded)
+	result.RecordedIn = recorded.Origin
 	return result, err
 }
 
@@ -181,6 +186,21 @@ func decodeViolation(encoded []byte) error {
 	return &e
 }
 
+// recordedSummary is the summary of a write with an idempotency key. It can also be decoded as a cypher.Summary.
+type recordedSummary struct {
+	cypher.Summary `msgpack:",inline"`
+	// Origin identifies the database that took the write (fsm.Registry.Origin).
+	Origin *uint32
+}
+
+// encodeSummary encodes the summary of a write for its log command.
+func (l *lane) encodeSummary(m *member) []byte {
+	if m.ticket.job.Idempotency == nil {
+		return l.summary.encode(m.result.Summary)
+	}
+	return encodeCompactly(&recordedSummary{m.result.Summary, new(l.set.config.Machine.Registry().Origin(l.place))})
+}
+
 // lastSummary caches the most recently encoded query summary, because consecutive small writes usually have identical
 // summaries.
 type lastSummary struct {
@@ -191,22 +211,22 @@ type lastSummary struct {
 
 func (l *lastSummary) encode(s cypher.Summary) []byte {
 	if len(s.Notifications) > 0 || s.Profile != "" {
-		return encodeSummary(s)
+		return encodeCompactly(&s)
 	}
 	if l.encoded == nil || s.Stats != l.stats || s.Rows != l.rows {
-		*l = lastSummary{s.Stats, s.Rows, encodeSummary(s)}
+		*l = lastSummary{s.Stats, s.Rows, encodeCompactly(&s)}
 	}
 	return l.encoded
 }
 
-func encodeSummary(s cypher.Summary) []byte {
+func encodeCompactly(summary any) []byte {
 	encoded := bytes.NewBuffer(make([]byte, 0, 64))
 	encoder := msgpack.GetEncoder()
 	defer msgpack.PutEncoder(encoder)
 	encoder.Reset(encoded)
 	encoder.SetOmitEmpty(true) // otherwise the names of zero counters would be most of a small write's command
 	encoder.UseCompactInts(true)
-	_ = encoder.Encode(&s) // plain strings and integers: encoding cannot fail
+	_ = encoder.Encode(summary) // plain strings and integers: encoding cannot fail
 	return encoded.Bytes()
 }
 

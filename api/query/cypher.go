@@ -39,9 +39,7 @@ func (e *Engine) cypher(outer context.Context, in statement.Input, sink statemen
 	}
 	if in.IdempotencyKey != "" && r.Query.Writes() && r.Query.Kind() != cypher.KindDatabase && (r.Query.InTransactions() || in.Uploads != nil) {
 		r.End()
-		summary, err := statement.Once(outer, e.records, request, sink, func(request statement.Request, sink statement.Sink) (statement.Summary, error) {
-			return e.Cypher(outer, request, sink)
-		})
+		summary, err := statement.Once(outer, e.records, request, sink, e.Cypher)
 		summary.Effect = r.Query.Effect()
 		return summary, err
 	}

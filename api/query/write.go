@@ -86,6 +86,9 @@ func (e *Engine) runInLane(ctx context.Context, r *statement.Run, term uint64, j
 // deliver passes the rows of a finished write to the sink. Lost rows are reported as such, because the client would take an empty
 // result to mean that nothing matched.
 func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Sink) (statement.Summary, error) {
+	if err := e.checkReplay(r, result); err != nil {
+		return statement.Summary{}, err
+	}
 	columns := result.Columns
 	if columns == nil {
 		columns = r.Query.Columns()
@@ -96,9 +99,6 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Si
 			return statement.Summary{}, resultLost(r, &refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
 		}
 		result.Summary.Notifications = append(result.Summary.Notifications, statement.RowsNotKept)
-	}
-	if result.RecordedAt != 0 && e.machine.Registry().ReplacedSince(r.Place(), r.Database.Name, result.RecordedAt, result.RecordedMs) {
-		result.Summary.Notifications = append(result.Summary.Notifications, statement.ReplayedBeforeSwap)
 	}
 	var more statement.SummaryMore
 	if ranHere := !result.Replayed && e.leader.Term() != 0; ranHere { // otherwise the write may have reached another database of that name
@@ -127,6 +127,18 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Si
 		Compute:     r.Running.Ran(),
 		More:        more,
 	}, nil
+}
+
+// checkReplay refuses to repeat the result of a write whose database is gone.
+func (e *Engine) checkReplay(r *statement.Run, result lane.Result) error {
+	registry := e.machine.Registry()
+	switch {
+	case result.RecordedIn != nil:
+		return idempotency.CheckLive(registry, r.Place().Tenant, *result.RecordedIn)
+	case result.RecordedAt != 0 && result.RecordedAt < registry.SwappedAt(r.Place()): // the stored record does not name its database
+		return idempotency.ErrDatabaseGone
+	}
+	return nil
 }
 
 // resultLost returns the error for a write that was applied but whose rows are no longer available. applied is nil if its

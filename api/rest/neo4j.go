@@ -28,7 +28,10 @@ func neo4j(protocol neo4jhttp.Protocol, step neo4jhttp.Step) func(*Server, *call
 		exchange := &neo4jhttp.Exchange{
 			Service: s.service, Lifecycle: lifecycleOf(c.echo), Load: c.load, Request: c.request, Response: c.response,
 			Body: c.body, Database: c.parameter("name"), TxID: c.parameter("id"),
-			IdempotencyKey: c.idempotencyKey(), Claim: func() error { return c.claim(s.service.Idempotency()) },
+			IdempotencyKey: c.idempotencyKey(), Claim: func() error {
+				s.service.Idempotency().NoteWrite(c.context, c.principal, strings.ToLower(c.parameter("name")))
+				return c.claim(s.service.Idempotency())
+			},
 		}
 		c.response.Before(func() { // after setCost, which knows of one query only
 			cost := exchange.Cost()

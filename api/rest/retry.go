@@ -51,6 +51,7 @@ func (c *call) once(records *idempotency.Records, r *route, handle func() error)
 	if err := idempotency.CheckKey(c.idempotencyKey()); err != nil {
 		return err
 	}
+	c.context = idempotency.Track(c.context)
 	switch r.retries() {
 	case returnsSecret:
 		return errSecret

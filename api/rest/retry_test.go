@@ -2,6 +2,7 @@ package rest_test
 
 import (
 	"bytes"
+	"fmt"
 	"mime/multipart"
 	"net/http/httptest"
 	"regexp"
@@ -125,6 +126,53 @@ func TestKey_CoversEveryKindOfStatement(t *testing.T) {
 		w.cypher(w.keyA, "CREATE OR REPLACE DATABASE neo4j AS COPY OF checkpoint")
 		body, mediaType = form("a")
 		w.refused(w.do("POST", "/cypher", w.keyA, body, "Content-Type", mediaType, headerIdempotencyKey, "k"), 422, "IDEMPOTENCY_MISMATCH")
+	})
+}
+
+// A stored response describes one database. It is repeated whatever happens to the others, and never for a successor of the same name.
+func TestKey_IsRefusedOnceItsDatabaseIsGone(t *testing.T) {
+	tool := func(name, arguments string) string {
+		return `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"` + name + `","arguments":` + arguments + `}}`
+	}
+	writes := [][2]string{
+		{"/migrations", `{"scripts":[{"name":"1","text":"CREATE ()"}]}`}, // first, since it needs an empty database
+		{"/cypher", `{"query":"CREATE ()"}`},
+		{"/cypher", `{"query":"CALL () { CREATE () } IN TRANSACTIONS"}`},
+		{"/data/nodes", `{"labels":["A"],"properties":{}}`},
+		{"/db/shop/tx/commit", statements("CREATE ()")},
+		{"/db/shop/tx/commit", statements("CREATE ()", "RETURN 1")},
+		{"/mcp", tool("create_node", `{"labels":["A"]}`)},
+		{"/mcp", tool("write_cypher", `{"query":"CREATE ()"}`)},
+		{"/mcp", tool("upsert_graph", `{"nodes":[{"label":"A","key":{"a":1}}]}`)},
+		{"/mcp", tool("remember", `{"entities":[{"name":"Ann","observations":["likes tea"]}]}`)},
+	}
+	bubble.Test(t, func(t *testing.T) {
+		cluster := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}})
+		w := newWorld(t, cluster, cluster.Follower(t).HTTP)
+		w.cypher(w.keyA, "CREATE DATABASE empty")
+		w.cypher(w.keyA, "CREATE DATABASE shop")
+		ends := [][]string{{"CREATE OR REPLACE DATABASE shop AS COPY OF empty"}, {"DROP DATABASE shop", "CREATE DATABASE shop"}}
+		for round, end := range ends {
+			sendAll := func(wantRefusal bool) {
+				t.Helper()
+				for i, write := range writes {
+					response := w.do("POST", write[0]+"?database=shop", w.keyA, write[1], "Content-Type", "application/json", "Accept", "application/json",
+						headerIdempotencyKey, fmt.Sprint(round, "-", i))
+					if text := response.Body.String(); strings.Contains(text, "dropped, replaced or restored") != wantRefusal ||
+						!wantRefusal && (response.Code != 200 || strings.Contains(text, `"isError":true`)) {
+						t.Errorf("%v after %v, with a refusal %t: got %d %s", write, end, wantRefusal, response.Code, text)
+					}
+				}
+			}
+			sendAll(false)
+			w.cypher(w.keyA, "CREATE OR REPLACE DATABASE other AS COPY OF empty")
+			w.cypher(w.keyA, "DROP DATABASE other")
+			sendAll(false)
+			for _, command := range end {
+				w.cypher(w.keyA, command)
+			}
+			sendAll(true)
+		}
 	})
 }
 

@@ -6,9 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
-
-	"github.com/hivellm/nexus/graph/cypher"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/idempotency"
@@ -110,8 +107,6 @@ func CreateNode(ctx context.Context, service *api.Service, request statement.Req
 	switch {
 	case err != nil:
 		return made, err
-	case slices.ContainsFunc(summary.Notifications, func(n cypher.Notification) bool { return n.Code == statement.ReplayedBeforeSwap.Code }):
-		return made, refusal.New(refusal.IdempotencyMismatch, "%s", statement.ReplayedBeforeSwap.Description) // the response has no place for a warning
 	case result.json == nil: // of a replay
 		return made, idempotency.ErrResponseLost
 	case summary.Stats.NodesCreated > 0:

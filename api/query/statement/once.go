@@ -25,16 +25,10 @@ var RowsNotKept = cypher.Notification{
 		"so its rows are omitted. Query the written data if you need them",
 }
 
-// ReplayedBeforeSwap accompanies the replay of a write whose database has been replaced since.
-var ReplayedBeforeSwap = cypher.Notification{
-	Code: "REPLAYED_BEFORE_REPLACEMENT", Severity: "WARNING", Title: "The database may lack this write",
-	Description: "The write was applied under this Idempotency-Key before a copy or a restore replaced the database, and was not applied again. " +
-		"Send it under a new key if the database needs it",
-}
-
 // Once runs a write whose command cannot carry its idempotency key: one with several commits, one with uploads, or one of a transaction.
 // run gets the request without the key. A repetition gets the stored result.
-func Once(ctx context.Context, records *idempotency.Records, request Request, sink Sink, run func(Request, Sink) (Summary, error)) (Summary, error) {
+func Once(ctx context.Context, records *idempotency.Records, request Request, sink Sink, run func(context.Context, Request, Sink) (Summary, error)) (Summary, error) {
+	ctx = idempotency.Track(ctx)
 	claim, stored, err := records.Claim(ctx, request.Principal, request.IdempotencyKey,
 		fmt.Appendf(nil, "%s %d", request.Route, request.Format), []byte(request.Principal.Binding().Resolve(request.Database)),
 		[]byte(request.Query), value.AppendEncoded(nil, value.MapOf(request.Parameters)))
@@ -47,7 +41,7 @@ func Once(ctx context.Context, records *idempotency.Records, request Request, si
 		return replay(stored, request.Uploads, files, sink)
 	}
 	recorder := &resultRecorder{sink: sink}
-	summary, err := run(request, recorder)
+	summary, err := run(ctx, request, recorder)
 	recorder.result.Summary, recorder.result.Files, recorder.result.FileBytes = summary, files.hash.Sum(nil), files.bytes
 	claim.End(ctx, recorder.encode(), err)
 	return summary, cmp.Or(err, recorder.sinkErr)

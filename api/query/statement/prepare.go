@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/activity"
 	"github.com/hivellm/nexus/api/query/internal/projection"
@@ -114,6 +115,9 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	if err := pr.checkDatabaseID(r); err != nil {
 		return nil, nil, err
 	}
+	if query.Writes() && query.Kind() != cypher.KindDatabase {
+		idempotency.NoteWrite(ctx, pr.machine.Registry(), request.Principal, request.Database)
+	}
 	if err := checkZeroLimits(account.Limits); err != nil {
 		return nil, nil, err
 	}
@@ -137,6 +141,9 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 func (pr *Preparer) route(request Request, query *cypher.Query) (database string, err error) {
 	if database, err = query.Database(request.Database, request.Parameters); err != nil {
 		return "", err
+	}
+	if binding := request.Principal.Binding(); request.DatabaseIsFixed && binding.Resolve(database) != binding.Resolve(request.Database) {
+		return "", refusal.New(refusal.BadRequest, "The URL names the database %.64q, and USE names %.64q: remove one of them", request.Database, database)
 	}
 	NoteDatabase(&request, database)
 	return database, pr.checkPlan(request, query)

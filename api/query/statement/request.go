@@ -37,9 +37,11 @@ type Request struct {
 	// Database is the name that the client gave; "" = default.
 	Database string
 	// DatabaseID, unless it is "", is the id that the database must have when the query runs.
-	DatabaseID  string
-	Consistency Consistency
-	Bookmark    string
+	DatabaseID string
+	// DatabaseIsFixed is set if the request's URL names Database. USE must then agree with it.
+	DatabaseIsFixed bool
+	Consistency     Consistency
+	Bookmark        string
 	// MaxStaleness bounds the age of a local read; 0 = the node's auth.max_staleness, which is also the maximum.
 	MaxStaleness time.Duration
 	// Timeout bounds the whole call, including waiting; 0 = the tenant's max_query_ms, which is also the maximum.

@@ -134,13 +134,13 @@ func (c *Coordinator) Cypher(ctx context.Context, id string, request statement.R
 	if err != nil {
 		return statement.Summary{}, c.explainer.Explain(err)
 	}
-	run := func(request statement.Request, sink statement.Sink) (statement.Summary, error) {
+	run := func(ctx context.Context, request statement.Request, sink statement.Sink) (statement.Summary, error) {
 		return c.runCharged(ctx, request, query, func(request statement.Input) (statement.Summary, error) {
 			return c.route(ctx, opened, query, request, sink)
 		})
 	}
 	if request.IdempotencyKey == "" || !query.Writes() {
-		return run(request, sink)
+		return run(ctx, request, sink)
 	}
 	request.Route = "transaction " + id
 	summary, err := statement.Once(ctx, c.records, request, sink, run)

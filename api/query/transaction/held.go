@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
@@ -73,6 +74,9 @@ func (t *HeldTx) Cypher(ctx context.Context, request statement.Request, sink sta
 		return t.runOutside(ctx, request, sink)
 	}
 	t.joined = true
+	if query.Writes() {
+		idempotency.NoteWrite(ctx, t.coordinator.host.machine.Registry(), t.principal, t.spec.Database)
+	}
 	// Projections are on the leader, where a read-only transaction cannot move: it has recorded no reads to replay.
 	outside := query.UsesProjections() && t.spec.ReadOnly && !t.onLeader()
 	if outside || t.coordinator.preparer.IsSystemDatabase(t.principal, t.spec.Database) {

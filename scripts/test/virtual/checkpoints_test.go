@@ -82,7 +82,7 @@ func TestCheckpoint_AReplacementIsNeverRepeated(t *testing.T) {
 		replace := types.DatabaseRequest{Name: "default", CopyOf: "before", Replace: list.Databases[0].ID}
 		s.wantSaid("CREATE ()", `"nodes_created":1`, "Idempotency-Key", "job")
 		expect(s.T, "the replacement", s.call(http.MethodPost, "/databases", replace), "")
-		s.wantSaid("CREATE ()", "REPLAYED_BEFORE_REPLACEMENT", "Idempotency-Key", "job")
+		s.wantSaid("CREATE ()", "dropped, replaced or restored", "Idempotency-Key", "job")
 		s.run("CREATE (), ()")
 		expect(s.T, "its repetition", s.call(http.MethodPost, "/databases", replace), refusal.Conflict)
 		s.wantCount(countNodes, 2)
@@ -290,7 +290,7 @@ func TestCheckpoint_AMoveKeepsTheLineageAndTheWarningOfAReplay(t *testing.T) {
 		time.Sleep(time.Second)
 		shop.run(goBack)
 		s.move(account.ID, east)
-		shop.wantSaid("CREATE ()", "REPLAYED_BEFORE_REPLACEMENT", "Idempotency-Key", "job")
+		shop.wantSaid("CREATE ()", "dropped, replaced or restored", "Idempotency-Key", "job")
 		if after := createdAt(); after != before {
 			t.Errorf("the database was created at %s, and now at %s", before, after)
 		}
@@ -298,7 +298,7 @@ func TestCheckpoint_AMoveKeepsTheLineageAndTheWarningOfAReplay(t *testing.T) {
 }
 
 // A step of the clock lets the log's time run ahead of the elapsed time, by which requests arrive.
-func TestCheckpoint_AfterAMoveALaterWriteIsReplayedWithoutAWarning(t *testing.T) {
+func TestCheckpoint_AfterAMoveALaterWriteIsReplayed(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		account, key := s.tenantIn(home, "shop", "home")
 		shop := shopper{t, home, account.ID, key.Key}
@@ -310,7 +310,7 @@ func TestCheckpoint_AfterAMoveALaterWriteIsReplayedWithoutAWarning(t *testing.T)
 			s.move(account.ID, to)
 			shop.must(t, key.Key, "CREATE ()", "Idempotency-Key", "in-"+to.name)
 			for _, job := range []string{"before-east", "in-east", "before-" + to.name, "in-" + to.name} {
-				if r := shop.query(0, key.Key, "CREATE ()", "Idempotency-Key", job); !r.ok() || strings.Contains(r.String(), "REPLAYED_BEFORE") {
+				if r := shop.query(0, key.Key, "CREATE ()", "Idempotency-Key", job); !r.ok() {
 					t.Errorf("%s in %s: got %s", job, to.name, r)
 				}
 			}
