@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 
@@ -131,7 +130,7 @@ func (s *Session) source(ctx context.Context, name string) error {
 	if err := localpath.Check(name); err != nil {
 		return err
 	}
-	file, err := os.Open(name)
+	file, err := s.Files.OpenScript(name)
 	if err != nil {
 		return err
 	}

@@ -43,6 +43,21 @@ func (s Scope) Script(path string) Scope {
 	return inner
 }
 
+// OpenScript opens the script of a :source command. A script file includes only what its LOAD CSV could read.
+func (s Scope) OpenScript(path string) (*os.File, error) {
+	if !s.inScript {
+		return os.Open(path)
+	}
+	if _, err := os.Stat(path); err != nil {
+		return nil, err
+	}
+	file, allowed, err := s.openAllowed(path)
+	if !allowed {
+		return nil, fmt.Errorf("%s is outside of the script's directory: allow its directory with --import-dir", path)
+	}
+	return file, err
+}
+
 func realPath(path string) (string, error) {
 	absolute, err := filepath.Abs(path)
 	if err != nil {
