@@ -99,7 +99,7 @@ func deleteRelations(w *work, a arguments) (*result, error) {
 	return deletedResult("Relations", deleted, err)
 }
 
-// deletedResult has the reference server's message only if everything was found.
+// deletedResult has the reference server's message only if everything was found and deleted.
 func deletedResult(what string, d memory.Deleted, err error) (*result, error) {
 	if err != nil {
 		return nil, err
@@ -113,6 +113,13 @@ func deletedResult(what string, d memory.Deleted, err error) (*result, error) {
 			missing[i] = m.String()
 		}
 		message = fmt.Sprintf("Deleted %s. %d not found: %s", counts, d.NotFoundCount, strings.Join(missing, ", "))
+		text = escapeText(message)
+	}
+	if d.KeptCount > 0 {
+		if d.NotFoundCount == 0 {
+			message = "Deleted " + counts
+		}
+		message += fmt.Sprintf(". %d kept: %s", d.KeptCount, strings.Join(d.Kept, "; "))
 		text = escapeText(message)
 	}
 	done, err := resultOf(struct {

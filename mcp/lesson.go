@@ -83,6 +83,12 @@ func (r *reader) lesson(a arguments) memory.Lesson {
 			ID: m.text("id"),
 		})
 	}
+	if a.has("position") {
+		l.Position = new(int(a.integer("position", 0)))
+		if l.Episode == "" || len(l.Messages) == 0 {
+			r.refuse("position is the place of messages in an episode: pass both of those, or leave it out")
+		}
+	}
 	if len(l.Entities)+len(l.Relations)+len(l.Messages) == 0 {
 		r.refuse("pass entities or relations, or messages")
 	}
@@ -112,7 +118,7 @@ func (r *reader) entity(a arguments) memory.Entity {
 
 func (r *reader) relation(a arguments) memory.Relation {
 	p := a.further(lessonRelation.fields)
-	for _, name := range []string{"episode", "speaker", "said_at", "valid_from", "valid_to", "memory_entry", "memory_statements"} {
+	for _, name := range []string{"episode", "speaker", "said_at", "valid_from", "valid_to", "memory_entry", "memory_statements", "memory_fields"} {
 		if _, has := p[name]; has {
 			r.refuse("%s cannot be a property: valid_from and valid_to are fields of a relation; episode, speaker and said_at are arguments of the call", name)
 		}

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -52,7 +53,8 @@ func TestManual_Clients(t *testing.T) {
 		t.Skip("run by make mcp-clients")
 	}
 	w := newWorld(t)
-	model := httptest.NewServer(scriptedModel(blocks(t, "json")))
+	examples := blocks(t, "json")
+	model := httptest.NewServer(scriptedModel([]string{examples[0], examples[slices.IndexFunc(examples, func(e string) bool { return strings.Contains(e, `"query"`) })]}))
 	defer model.Close()
 	for _, program := range blocks(t, "js") {
 		if err := os.WriteFile(filepath.Join(folder, strings.Fields(program)[1]), []byte(program), 0o600); err != nil {

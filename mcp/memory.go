@@ -83,6 +83,13 @@ func recall(w *work, a arguments) (*result, error) {
 func forget(w *work, a arguments) (*result, error) {
 	var r reader
 	s := memory.Selection{Entities: a.texts("entities"), Facts: a.texts("facts"), Episode: a.text("episode"), Preview: a.flag("preview"), Limit: a.limit(reportLines)}
+	s.Mentions = memory.Choice{Made: a.has("mentions") || a.has("mention_ids"), All: a.text("mentions") == "all", IDs: a.texts("mention_ids")}
+	switch {
+	case s.Mentions.Made && len(s.Entities) == 0:
+		r.refuse("mentions and mention_ids decide about the names in entities: pass entities, or leave them out")
+	case a.has("mentions") && len(s.Mentions.IDs) > 0:
+		r.refuse("pass either mentions or mention_ids")
+	}
 	span := r.ordered(memory.Span{From: r.span(a, "from").From, To: r.span(a, "to").To})
 	if a.text("by") == "valid_from" {
 		s.Began = span
@@ -97,7 +104,7 @@ func forget(w *work, a arguments) (*result, error) {
 		if len(s.Entities)+len(s.Facts) > 0 || s.Episode != "" || span != (memory.Span{}) {
 			return nil, refusal.New(refusal.BadRequest, "everything cannot be combined with other conditions. Nothing was changed")
 		}
-		return answered(w.memory(a).EraseScope(w.context, s.Preview))
+		return answered(w.memory(a).EraseScope(w.context, s.Preview, s.Limit))
 	}
 	return answered(w.memory(a).Forget(w.context, s))
 }

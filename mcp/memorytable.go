@@ -58,7 +58,7 @@ var (
 var memoryTools = []tool{
 	{
 		own(tenancy.FunctionMCPRemember), "Remember",
-		"Store any number of facts. Entities are matched by name, alias and spelling, or created; a known fact is not stored twice. A fact that ends is kept as history. " +
+		"Store any number of facts. Entities are matched by exact name or alias, or created; a known fact is not stored twice. A fact that ends is kept as history. " +
 			"Times are ISO 8601: a year, month, day or moment. The answer says what changed, and which names may be the same.",
 		adding, []field{
 			{name: "entities", kind: listOf(lessonEntity)},
@@ -67,6 +67,7 @@ var memoryTools = []tool{
 				field{name: "speaker", kind: memoryName, required: true}, field{name: "text", kind: factText, required: true},
 				field{name: "id", kind: kind{name: "string", max: 200}, description: "Makes it safe to send again."}, field{name: "said_at", kind: instant}, fieldEmbedding,
 			))},
+			{name: "position", kind: integer(0, 1_000_000_000), description: "Turns of the episode before the first message. Needed to continue one without ids."},
 			{name: "episode", kind: name, description: "The conversation or document that the facts come from."},
 			{name: "speaker", kind: name, description: "Who said them."},
 			{name: "said_at", kind: instant, description: "When; by default now."},
@@ -78,7 +79,7 @@ var memoryTools = []tool{
 			{name: "facts_known", kind: count, required: true},
 			{name: "facts_ended", kind: count, required: true},
 			{name: "forgotten_skipped", kind: count},
-			{name: "merged", kind: listOf(text), description: "Names that were taken for a known entity."},
+			{name: "merged", kind: listOf(text), description: "Aliases, each with its entity."},
 			{name: "similar", kind: listOf(text), description: "New entities that may be known ones."},
 		}, remember,
 	},
@@ -104,10 +105,12 @@ var memoryTools = []tool{
 	},
 	{
 		own(tenancy.FunctionMCPForget), "Forget",
-		"Erase for good, with history: entities and all that mentions them, facts, an episode or a span of time. Several conditions narrow each other. " +
+		"Erase for good, with history: entities with their facts, facts, an episode or a span of time. Several conditions narrow each other. " +
 			"For a fact that merely ended, use remember.",
 		removing, []field{
-			{name: "entities", kind: listUpTo(maxRows, memoryName), description: "Names.", narrows: true},
+			{name: "entities", kind: listUpTo(maxRows, memoryName), description: "Exact names.", narrows: true},
+			{name: "mentions", kind: oneOf("all", "none"), description: "Which facts of other entities with these names to erase. Without it or mention_ids, they are listed and nothing is erased."},
+			{name: "mention_ids", kind: listOf(name), description: "Only these of them."},
 			{name: "facts", kind: listOf(factText), description: "Ids from recall, or whole texts.", narrows: true},
 			{name: "episode", kind: name, narrows: true},
 			{name: "from", kind: instant, description: "The first year, month, day or moment of the span.", narrows: true},

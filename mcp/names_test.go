@@ -3,6 +3,7 @@ package mcp_test
 import (
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -53,23 +54,26 @@ func (w *world) freshScopes() func(*rapid.T) func(string, object) called {
 
 func allFacts() object { return object{"history": true, "limit": 500, "max_characters": 50_000} }
 
-func TestForget_ChangesNoFactOfAnother(t *testing.T) {
+// Forgetting asks about every fact of another entity that contains a name, erases just those that the caller chooses, and lists those that stay.
+func TestForget_ErasesOnlyChosenMentions(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	start := w.freshScopes()
 	seed.Check(t, func(r *rapid.T) {
-		call, about := start(r), map[string]string{}
+		call, hasName := start(r), map[string]bool{}
 		var targets []string
 		var messages []object
-		for _, language := range languages {
+		for _, language := range rapid.SliceOfNDistinct(rapid.SampledFrom(languages), 1, 4, func(l []string) string { return l[0] }).Draw(r, "languages") {
 			people := rapid.SliceOfNDistinct(rapid.SampledFrom(language), 2, len(language), rapid.ID).Draw(r, "people")
-			form := rapid.SampledFrom([]norm.Form{norm.NFC, norm.NFD}).Draw(r, "form")
+			form := rapid.SampledFrom([]func(string) string{norm.NFC.String, norm.NFD.String, strings.ToUpper, strings.ToLower}).Draw(r, "form")
 			for i, person := range people {
 				fields := strings.Split(person, "|")
-				own := fmt.Sprint("#", len(about))
-				messages, about[own] = append(messages, object{"speaker": fields[0], "text": own}), fields[0]
-				for _, sentence := range fields[1:] {
-					messages, about[form.String(sentence)] = append(messages, object{"speaker": "me", "text": form.String(sentence)}), fields[0]
+				messages = append(messages, object{"speaker": fields[0], "text": "#"})
+				for _, sentence := range append(fields[1:], "x"+fields[0]+"x") {
+					messages = append(messages, object{"speaker": "0", "text": form(sentence)})
+					if i == 0 {
+						hasName[form(sentence)] = strings.Contains(sentence, fields[0])
+					}
 				}
 				if i == 0 {
 					targets = append(targets, fields[0])
@@ -77,25 +81,32 @@ func TestForget_ChangesNoFactOfAnother(t *testing.T) {
 			}
 		}
 		call("remember", object{"messages": messages})
-		facts := func() []memory.Fact {
-			list := decoded[memory.Recalled](t, call("recall", allFacts())).Facts
-			for i := range list {
-				list[i].InReplyTo = ""
-			}
-			return list
-		}
+		facts := func() []memory.Fact { return decoded[memory.Recalled](t, call("recall", allFacts())).Facts }
+		lists := func(lines []string, f memory.Fact) bool { return strings.Contains(fmt.Sprint(lines), "["+f.ID+"]") }
 		before := facts()
-		told := decoded[memory.Forgotten](t, call("forget", object{"entities": targets, "limit": 500}))
-		after := facts()
-		if len(before) != len(messages) || told.Counts.Entities != len(targets) {
-			r.Fatalf("%d of %d facts were stored, and %d of %d entities erased", len(before), len(messages), told.Counts.Entities, len(targets))
-		}
+		asked := decoded[memory.Forgotten](t, call("forget", object{"entities": targets, "limit": 500, "preview": true}))
+		chosen := []string{}
 		for _, f := range before {
-			switch forgotten, kept := slices.Contains(targets, about[f.Text]), slices.Contains(after, f); {
-			case !forgotten && !kept:
-				r.Errorf("forgetting %v changed %+v", targets, f)
-			case forgotten && kept && !strings.Contains(fmt.Sprint(told.Kept), "["+f.ID+"]"):
-				r.Errorf("forgetting %v neither erased nor listed %+v (%d lines omitted)", targets, f, told.Omitted)
+			if hasName[f.Text] && !lists(asked.Undecided, f) {
+				r.Errorf("forgetting %v does not ask about %+v", targets, f)
+			}
+			if f.Entity == "0" && lists(asked.Undecided, f) && rapid.Bool().Draw(r, "chosen") {
+				chosen = append(chosen, f.ID)
+			}
+		}
+		preview := decoded[memory.Forgotten](t, call("forget", object{"entities": targets, "limit": 500, "mention_ids": chosen, "preview": true}))
+		told := decoded[memory.Forgotten](t, call("forget", object{"entities": targets, "limit": 500, "mention_ids": chosen}))
+		if preview.Preview = false; !reflect.DeepEqual(preview, told) || told.Counts.Entities != len(targets) {
+			r.Errorf("forgetting %v: got %+v after the preview %+v", targets, told, preview)
+		}
+		after := facts()
+		for _, f := range before {
+			goes := slices.Contains(targets, f.Entity) || slices.Contains(chosen, f.ID)
+			if kept := slices.ContainsFunc(after, func(o memory.Fact) bool { return o.ID == f.ID }); kept == goes || lists(told.Facts, f) != goes {
+				r.Errorf("forgetting %v with %v: %+v is kept: %t", targets, chosen, f, kept)
+			}
+			if !goes && hasName[f.Text] && !lists(told.MayMention, f) {
+				r.Errorf("forgetting %v does not list %+v", targets, f)
 			}
 		}
 	})
@@ -116,7 +127,7 @@ func TestMerge_UndoRestoresEveryFact(t *testing.T) {
 		for i := range rapid.IntRange(1, 6).Draw(r, "lessons") {
 			who := func() string { return pick("A", "B", "Bee", "C", "D") }
 			call("remember", object{
-				"said_at": fmt.Sprint(2000 + i), "episode": "talk",
+				"said_at": fmt.Sprint(2000 + i), "episode": "talk", "position": i,
 				"entities":  []object{{"name": who(), "observations": []string{pick("p", "q")}, "properties": object{"city": pick("Oslo", "Bonn")}}},
 				"relations": []object{{"from": who(), "relationType": "likes", "to": who(), "replaces": rapid.Bool().Draw(r, "replaces")}},
 				"messages":  []object{{"speaker": who(), "text": pick("Yes", "No")}},
@@ -163,8 +174,10 @@ func TestRecall_GivesAQuestionItsOwnReply(t *testing.T) {
 		for i, topic := range topics {
 			messages = append(messages, object{"speaker": "bot", "text": topic + mark}, object{"speaker": "user", "text": replies[i]})
 		}
+		sent := 0
 		for part := range slices.Chunk(messages, rapid.IntRange(1, len(messages)).Draw(r, "turns in a call")) {
-			call("remember", object{"episode": "call", "messages": part, "said_at": at})
+			call("remember", object{"episode": "call", "messages": part, "said_at": at, "position": sent})
+			sent += len(part)
 		}
 		for i, topic := range topics {
 			facts := slices.DeleteFunc(decoded[memory.Recalled](t, call("recall", object{"query": topic})).Facts, func(f memory.Fact) bool { return f.Entity == "bot" })
@@ -178,7 +191,7 @@ func TestRecall_GivesAQuestionItsOwnReply(t *testing.T) {
 func TestRemember_TurnsAtOnceDoNotMingle(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	const exchange = `{"episode":"e","said_at":"2024","messages":[{"speaker":"bot","text":"%[1]d?"},{"speaker":"user","text":"%[1]d"}]}`
+	const exchange = `{"episode":"e","said_at":"2024","messages":[{"id":"q%[1]d","speaker":"bot","text":"%[1]d?"},{"id":"a%[1]d","speaker":"user","text":"%[1]d"}]}`
 	w.works(w.keyA, "remember", fmt.Sprintf(exchange, 8))
 	var agents sync.WaitGroup
 	for i := range 8 {

@@ -67,7 +67,7 @@ func (w *work) execute(a arguments, text string, parameters *value.Map, limit in
 
 // executeOnce is execute under an idempotency key, which may be "".
 func (w *work) executeOnce(a arguments, key, text string, parameters *value.Map, limit int) (*queryResult, error) {
-	out := &queryResult{rowSink: rowSink{limit: limit, stopsEarly: w.reads}, notes: w.notes}
+	out := &queryResult{rowSink: rowSink{limit: limit, stopsEarly: w.reads, embeddings: a.flag(fieldEmbeddings.name)}, notes: w.notes}
 	w.Told.Rows = 0 // none yet
 	request := w.request(a)
 	request.Query, request.Parameters = text, parameters
@@ -77,7 +77,9 @@ func (w *work) executeOnce(a arguments, key, text string, parameters *value.Map,
 	if err != nil {
 		return nil, err
 	}
-	out.summary = summary
+	if out.summary = summary; out.omitted {
+		out.notes = append(out.notes, embeddingsOmitted)
+	}
 	w.Told.Rows = int64(summary.Rows)
 	return out, nil
 }

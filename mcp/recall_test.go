@@ -89,9 +89,9 @@ func TestRemember_AtOnce(t *testing.T) {
 			`{"entities":[{"name":"hub","properties":{"Last_user":"%[1]s"}}]}`,
 		} {
 			var agents sync.WaitGroup
-			for agent, name := range []string{"Jürgen %d", "JÜRGEN %d", "juergen-%d"} {
+			for agent := range 3 {
 				agents.Go(func() {
-					if got := doors[agent].call(w.keyA, "remember", fmt.Sprintf(lesson, fmt.Sprintf(name, i))); got.failed {
+					if got := doors[agent].call(w.keyA, "remember", fmt.Sprintf(lesson, fmt.Sprint("Jürgen ", i))); got.failed {
 						t.Error(got.text)
 					}
 				})
@@ -101,7 +101,7 @@ func TestRemember_AtOnce(t *testing.T) {
 	}
 	for pattern, want := range map[string]int{
 		"(:Entity)": rounds + 1, "({text: 'Is here'})": rounds, "()-[:uses]->()": rounds,
-		"({topic: 'Last_user'})": 3 * rounds, "(f {topic: 'Last_user'}) WHERE f.valid_to IS NULL": 1,
+		"({topic: 'Last_user'})": rounds, "(f {topic: 'Last_user'}) WHERE f.valid_to IS NULL": 1,
 	} {
 		if got := fmt.Sprint(firstCell(w.cypher(w.keyA, "MATCH "+pattern+" RETURN count(*)"))); got != fmt.Sprint(want) {
 			t.Errorf("%s: got %s, want %d", pattern, got, want)

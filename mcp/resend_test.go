@@ -25,10 +25,7 @@ func TestRemember_ResendingChangesNothing(t *testing.T) {
 		var turns []object
 		var want []string
 		for i := range rapid.IntRange(1, 8).Draw(t, "turns") {
-			turn := object{"speaker": []string{"user", "doctor"}[i%2], "text": fmt.Sprint("Question ", i)}
-			if i%2 == 0 || ids { // real repetitions
-				turn["text"] = rapid.SampledFrom([]string{"Yes", "No"}).Draw(t, "text")
-			}
+			turn := object{"speaker": []string{"user", "doctor"}[i%2], "text": rapid.SampledFrom([]string{"Yes", "No"}).Draw(t, "text")}
 			if ids {
 				turn["id"] = fmt.Sprint("m", i)
 			}
@@ -42,12 +39,12 @@ func TestRemember_ResendingChangesNothing(t *testing.T) {
 			if !episode {
 				from = min(from, max(0, stored-1)) // only a known id joins two calls
 			}
-			if !ids && times != "message" && from > 0 && (from == stored-1 || to-from == 1) {
-				from = max(0, stored-2) // one turn may be a repetition
-			}
 			arguments := object{"messages": turns[from:to]}
 			if episode {
 				arguments["episode"] = "intake"
+			}
+			if !ids {
+				arguments["position"] = from
 			}
 			if times == "call" {
 				arguments["said_at"] = fmt.Sprintf("2024-01-%02d", to)
@@ -70,26 +67,17 @@ func TestRemember_ResendingChangesNothing(t *testing.T) {
 			}
 		}
 		check("at the end")
-		if times == "call" && !ids { // a transcript with nothing new and another time is said again
-			return
-		}
 		arguments, skipped := object{"messages": turns}, 0
 		if episode {
 			arguments["episode"] = "intake"
 		}
+		if !ids {
+			arguments["position"] = 0
+		}
 		for range rapid.IntRange(1, len(turns)).Draw(t, "forgotten") {
 			at := rapid.IntRange(0, len(want)-1).Draw(t, "turn")
-			forget := object{"facts": []any{stored("'f' + id(f)")[at]}}
-			call("forget", forget)
+			call("forget", object{"facts": []any{stored("'f' + id(f)")[at]}})
 			want, skipped = slices.Delete(want, at, at+1), skipped+1
-			if len(want) == 0 && !ids && times == "none" { // nothing tells the transcript from a new exchange of its length
-				arguments["scope"] = forget["scope"]
-				if answer := w.call(w.keyA, "remember", string(must(json.Marshal(arguments)))); !strings.Contains(answer.text, "Nothing was changed") {
-					t.Fatalf("after the whole episode was forgotten: got %s", answer.text)
-				}
-				check("after the whole episode was sent again")
-				return
-			}
 			if answer := call("remember", arguments); !strings.Contains(answer.text, fmt.Sprintf(`"forgotten_skipped":%d`, skipped)) {
 				t.Fatalf("with %d forgotten turns: got %s", skipped, answer.text)
 			}
@@ -104,7 +92,7 @@ func TestForget_LeavesTombstonesAtAFullQuota(t *testing.T) {
 	id, key := w.tenant("full")
 	var turns []object
 	for i := range 100 {
-		turns = append(turns, object{"speaker": "Al", "text": fmt.Sprint("Turn ", i)})
+		turns = append(turns, object{"id": fmt.Sprint(i), "speaker": "Al", "text": fmt.Sprint("Turn ", i)})
 	}
 	transcript := string(must(json.Marshal(object{"messages": turns})))
 	w.call(key, "remember", transcript)

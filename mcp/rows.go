@@ -25,6 +25,8 @@ type rowSink struct {
 	rows       []json.RawMessage
 	bytes      int
 	truncated  bool
+	// embeddings says that nodes and relationships keep theirs. omitted says that one has lost some.
+	embeddings, omitted bool
 }
 
 // Columns implements query.Sink.
@@ -35,6 +37,11 @@ func (r *rowSink) Columns(names []string) error {
 
 // Row implements query.Sink.
 func (r *rowSink) Row(encoded []byte) error {
+	if !r.embeddings && !r.truncated {
+		if shorter, omitted := withoutEmbeddings(encoded); omitted {
+			encoded, r.omitted = shorter, true
+		}
+	}
 	escaped := escapeJSON(encoded)
 	if r.truncated || len(r.rows) >= r.limit || r.bytes+len(escaped) > maxAnswerBytes {
 		r.truncated = true

@@ -37,7 +37,7 @@ func TestRecall_IndexesAgreeWithAScan(t *testing.T) {
 		case 1:
 			lesson["relations"] = []object{{"from": pick("A", "B"), "relationType": pick("likes", "owes"), "to": pick("C", "D"), "valid_from": from, "valid_to": to}}
 		default:
-			lesson["messages"] = []object{{"speaker": pick("Zoë", "Al"), "text": pick("tea", "green tea", "chess")}}
+			lesson["messages"] = []object{{"id": fmt.Sprint(i), "speaker": pick("Zoë", "Al"), "text": pick("tea", "green tea", "chess")}}
 		}
 		if both("remember", lesson); i%20 == 19 {
 			both("forget", object{"scope": scope, "episode": "a"})

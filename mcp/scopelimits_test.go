@@ -32,7 +32,7 @@ func TestScopeLimits_AreExact(t *testing.T) {
 		case 1:
 			arguments["relations"] = relations
 		case 2:
-			arguments["messages"] = []object{{"speaker": fmt.Sprint("guest", i/6), "text": who(), "embedding": []int{1, i}}}
+			arguments["messages"] = []object{{"id": fmt.Sprint(i), "speaker": fmt.Sprint("guest", i/6), "text": who(), "embedding": []int{1, i}}}
 		case 3:
 			tool, arguments = "create_entities", object{"entities": []object{{"name": who(), "entityType": "t", "observations": []string{who()}, fmt.Sprint("k", i): i}}}
 		case 4:

@@ -8,7 +8,7 @@ import (
 
 // Arguments and fields that several tools share.
 var (
-	cypherFields = []field{fieldQuery, fieldValues, fieldDatabase, fieldLimit, fieldTimeout, fieldBookmark}
+	cypherFields = []field{fieldQuery, fieldValues, fieldDatabase, fieldLimit, fieldEmbeddings, fieldTimeout, fieldBookmark}
 	nodeKey      = []field{
 		{name: "label", kind: name, required: true, description: "The label of the node."},
 		{name: "key", kind: anyObject, required: true, description: "The properties that identify the node, such as {\"email\": \"a@b\"}."},
@@ -113,13 +113,13 @@ var table = slices.Concat([]tool{
 			{name: "text_index", kind: name, description: "The full-text index to search; get_schema lists the indexes."},
 			{name: "vector", kind: listUpTo(maxVector, anyValue), description: "The embedding to search for, as numbers. Needs vector_index."},
 			{name: "vector_index", kind: name, description: "The vector index to search."},
-			fieldLimit, fieldSkip, fieldDatabase, fieldBookmark,
+			fieldLimit, fieldSkip, fieldEmbeddings, fieldDatabase, fieldBookmark,
 		}, answerNodes, findNodes,
 	},
 	{
 		own(tenancy.FunctionMCPGetNeighbors), "Neighbours",
 		"List the relationships of a node and the nodes they connect it to.",
-		reading, []field{fieldID, fieldDirection, fieldTypes, fieldLimit, fieldSkip, fieldDatabase, fieldBookmark}, answerNeighbors, getNeighbors,
+		reading, []field{fieldID, fieldDirection, fieldTypes, fieldLimit, fieldSkip, fieldEmbeddings, fieldDatabase, fieldBookmark}, answerNeighbors, getNeighbors,
 	},
 	{
 		own(tenancy.FunctionMCPFindPath), "Shortest path",
@@ -127,7 +127,7 @@ var table = slices.Concat([]tool{
 		reading, []field{
 			fieldFrom, fieldTo, fieldDirection, fieldTypes,
 			{name: "max_hops", kind: integer(1, maxHops), description: "Maximum number of relationships in the path: 1 to 10, by default 10."},
-			fieldDatabase, fieldBookmark,
+			fieldEmbeddings, fieldDatabase, fieldBookmark,
 		}, answerPath, findPath,
 	},
 	{

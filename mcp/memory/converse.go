@@ -8,32 +8,27 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// Programs repeat calls, and many send their whole transcript after each message, but people also say the same words twice. A
-// message is a stored turn if it has that turn's id. Otherwise only its surroundings can tell: a call resends turns as far as it
-// begins with the whole conversation, or with two or more turns that end it.
-//
-// With Hi, Smoker?, No stored, the call [Smoker?, No, Allergies?] adds one turn, and the call [No] adds a second No.
-//
-// A forgotten turn has no text to compare, so any message in its position resends it. It counts as one of the two turns only if the
-// call goes on: a program that sends each exchange by itself may get the same reply to a new question.
+// Programs repeat calls, and many send their whole transcript after each message, but people also say the same words twice. So a text
+// never shows that a message is a stored turn. Only its id or the position of its call does.
 
 // maxNamedSkips bounds the messages that the note about forgotten turns names.
 const maxNamedSkips = 10
 
-// utterance is a message of a lesson on its way into a conversation. Its subject is nil while its speaker is unknown.
+// utterance is a message of a lesson on its way into a conversation. Its subject is nil until its speaker is resolved.
 type utterance struct {
 	*fact
+	index int // in the lesson
 	// at is its time, or the time of the message before it; zero if the lesson has none.
-	at      time.Time
-	instant position
+	at time.Time
 	// stored is the turn that it repeats, or that turn's tombstone; nil for none.
 	stored *fact
+	// repeats is an earlier message of the lesson with the same id; nil for none.
+	repeats *utterance
 }
-
-func (u *utterance) wasForgotten() bool { return u.stored != nil && u.stored.isTombstone() }
 
 // timePart returns the part of a position that holds a time.
 func timePart(at time.Time) position { return position(at.UTC().Format(positionTime) + "/") }
@@ -43,182 +38,163 @@ func (l *learner) converse(lesson Lesson) error {
 	if len(lesson.Messages) == 0 {
 		return nil
 	}
-	if lesson.Episode != "" {
-		l.forgotten = l.relyOnTombstones(episodeKey(l.scope, lesson.Episode))
-	} else {
-		l.forgotten = l.relyOnTombstones(movedConversations(l.scope))
+	conversation := episodeKey(l.scope, lesson.Episode)
+	if lesson.Episode == "" {
+		conversation = unnamedConversations(l.scope)
 	}
-	given := l.utterances(lesson)
-	said := withoutRepeatedIDs(slices.Clone(given), &l.report)
-	slices.SortStableFunc(said, func(a, b *utterance) int { return cmp.Compare(timePart(a.at), timePart(b.at)) })
-	conversation, timed := l.conversationOf(lesson, given, said), !said[0].at.IsZero()
-	if err := l.checkNotAllForgotten(said, conversation); err != nil {
+	l.forgotten = l.relyOnTombstones(conversation)
+	said := l.utterances(lesson)
+	if lesson.Episode == "" {
+		conversation = l.conversationOf(said)
+	} else if err := l.align(said, conversation, lesson.Position); err != nil {
 		return err
 	}
-	latest := l.lastPlace(conversation + positionEnd).instant()
+	l.turnsAfter = conversation
+	if lesson.Episode != "" && lesson.Position == nil && !said[0].at.IsZero() {
+		l.turnsAfter = max(conversation, l.lastTurn(conversation+timePart(said[0].at)+positionEnd))
+	}
+	var skipped []string
+	last, end := position(""), l.lastPlace(conversation+positionEnd)
 	for _, u := range said {
-		if u.instant = conversation + timePart(u.at); !timed {
-			u.instant = max(conversation+timePart(l.now), latest)
+		instant := conversation + timePart(u.at)
+		if u.at.IsZero() {
+			instant = max(conversation+timePart(l.now), end.instant())
+		}
+		var err error
+		switch {
+		case u.stored != nil && u.stored.isTombstone():
+			skipped = append(skipped, fmt.Sprintf("messages[%d]", u.index))
+		case u.repeats != nil:
+			l.report.Known++
+			err = u.checkID(u.repeats.fact)
+		case u.stored != nil:
+			if err = u.checkID(u.stored); err == nil {
+				l.confirmTurn(u)
+			}
+		case lesson.Position != nil && instant < end.instant():
+			err = refusal.New(refusal.BadRequest, "By its position messages[%d] follows the stored turns, but its said_at is before that of the last one. "+
+				"Correct said_at, or leave it out. Nothing was changed", u.index)
+		default:
+			if last.instant() != instant {
+				last = max(last, l.lastPlace(instant+positionEnd))
+			}
+			last = instant.numbered(last.number() + 1)
+			err = l.addTurn(u, last)
+		}
+		if err != nil {
+			return err
 		}
 	}
-	if l.turnsAfter = conversation; lesson.Episode != "" { // else forgetting may move all its turns meanwhile
-		l.turnsAfter = max(conversation, l.lastTurn(said[0].instant+positionEnd))
-	}
-	// The time of a call says when it was sent, unless the call has nothing new: then the words were said again.
-	resent := false
-	if ownTimes := slices.ContainsFunc(lesson.Messages, func(m Message) bool { return !m.SaidAt.IsZero() }); !ownTimes && said[0].instant >= latest {
-		resent = l.matchEnd(said, conversation, timed && said[0].instant > latest)
-	}
-	instants := byInstant(said)
-	if !resent && timed {
-		l.matchInstants(instants)
-	}
-	if err := l.resolveSpeakers(lesson, given); err != nil {
-		return err
-	}
-	var last position
-	for _, group := range instants {
-		last = l.storeTurns(group, last)
-	}
-	l.reportSkipped(given)
+	l.reportSkipped(skipped)
 	return nil
 }
 
-func byInstant(said []*utterance) (groups [][]*utterance) {
-	for len(said) > 0 {
-		n := 1
-		for n < len(said) && said[n].instant == said[0].instant {
-			n++
-		}
-		groups, said = append(groups, said[:n]), said[n:]
-	}
-	return groups
-}
-
-// utterances returns the messages of a lesson, with the turns or tombstones that have their ids.
+// utterances returns the messages of a lesson in the order of their times, with the turns or tombstones that have their ids.
 func (l *learner) utterances(lesson Lesson) (said []*utterance) {
 	prefix := episodeKey(l.scope, lesson.Episode)
 	forgotten := map[string]*fact{}
-	at := lesson.SaidAt
 	for _, t := range l.forgotten {
 		forgotten[t.message] = t
 	}
+	at := lesson.SaidAt
 	for _, m := range lesson.Messages {
 		at = cmp.Or(at, m.SaidAt)
 	}
-	for _, m := range lesson.Messages {
+	for i, m := range lesson.Messages {
 		at = cmp.Or(m.SaidAt, at)
-		u := &utterance{at: at, fact: &fact{
-			subject: l.knownSpeaker(m.Speaker), text: m.Text, embedding: m.Embedding, Source: Source{lesson.Episode, m.Speaker, cmp.Or(m.SaidAt, l.source.SaidAt)},
-		}}
-		if said = append(said, u); m.ID != "" {
+		u := &utterance{index: i, at: at, fact: &fact{text: m.Text, embedding: m.Embedding, Source: Source{lesson.Episode, m.Speaker, cmp.Or(m.SaidAt, l.source.SaidAt)}}}
+		if m.ID != "" {
 			u.message = string(prefix) + m.ID
 			u.stored = cmp.Or(l.turnOf(u.message), forgotten[u.message])
+		}
+		said = append(said, u)
+	}
+	slices.SortStableFunc(said, func(a, b *utterance) int { return cmp.Compare(timePart(a.at), timePart(b.at)) })
+	byID := map[string]*utterance{}
+	for _, u := range said {
+		if u.repeats = byID[u.message]; u.repeats == nil && u.message != "" {
+			byID[u.message] = u
 		}
 	}
 	return said
 }
 
-// knownSpeaker returns the only entity that answers to a name, or nil. It creates none: the speaker of a forgotten turn may be forgotten too.
-func (l *learner) knownSpeaker(name string) *entity {
-	if e := l.exactly(name); e != nil {
-		return e
+// conversationOf returns the prefix of the positions of messages without an episode: that of a turn which has one of their ids, or a new one.
+func (l *learner) conversationOf(said []*utterance) position {
+	for _, u := range said {
+		if u.stored != nil && u.stored.turn != "" {
+			return u.stored.turn.conversation()
+		}
 	}
-	if found := l.answering(name, ""); len(found) == 1 {
-		return found[0]
+	return newConversation(l.scope)
+}
+
+// align gives the messages that continue an episode the turns at their positions. Without a position, ids must tell all of them apart.
+func (l *learner) align(said []*utterance, episode position, from *int) error {
+	places := l.placesOf(episode)
+	if from == nil {
+		anonymous := slices.ContainsFunc(places, func(f *fact) bool { return f.message == "" })
+		if len(places) > 0 && slices.ContainsFunc(said, func(u *utterance) bool { return u.message == "" || anonymous && u.stored == nil }) {
+			return refusal.New(refusal.BadRequest, "This episode has %d turns, and since they or these messages lack ids, nothing shows which messages are new. "+
+				"Pass position: %[1]d if all are new, 0 if they begin with the episode's first turn, or else the number of turns before messages[0]. Nothing was changed", len(places))
+		}
+		return nil
+	}
+	if *from > len(places) {
+		return refusal.New(refusal.BadRequest, "position is %d, but this episode has only %d turns. Send the missing turns too, or pass position: %[2]d. Nothing was changed", *from, len(places))
+	}
+	rest := places[*from:]
+	for _, u := range said {
+		switch {
+		case u.repeats != nil:
+			u.stored = u.repeats.stored
+		case len(rest) == 0 && u.stored == nil:
+		case len(rest) == 0, u.stored != nil && u.stored.turn != rest[0].turn, u.message != "" && rest[0].message != "" && u.message != rest[0].message:
+			return refusal.New(refusal.BadRequest, "The id of messages[%d] contradicts position. The episode has %d turns: pass position: %[2]d with only the new messages. Nothing was changed", u.index, len(places))
+		default:
+			u.stored, rest = cmp.Or(l.factAt(graph.NodeID(rest[0].id)), rest[0]), rest[1:]
+			if !u.stored.isTombstone() && !u.is(u.stored) {
+				return refusal.New(refusal.BadRequest, "messages[%d] differs from the turn at its position: %s. If all messages are new, pass position: %d. Nothing was changed",
+					u.index, u.stored.line(), len(places))
+			}
+		}
 	}
 	return nil
 }
 
-// resolveSpeakers gives the messages that are not skipped their subjects, and refuses an id that belongs to another message.
-func (l *learner) resolveSpeakers(lesson Lesson, said []*utterance) (err error) {
-	given := map[string]*utterance{}
-	for i, m := range lesson.Messages {
-		u, earlier := said[i], given[m.ID]
-		if earlier != nil && earlier.wasForgotten() {
-			u.stored = earlier.stored
-		}
-		if m.ID != "" {
-			given[m.ID] = u
-		}
-		if u.wasForgotten() {
-			continue
-		}
-		if u.subject, err = l.resolve(Entity{Name: m.Speaker}); err != nil {
-			return err
-		}
-		u.statements()[0].names[0] = u.subject.otherName(m.Speaker)
-		other := u.stored
-		if other == nil && earlier != nil {
-			other = earlier.fact
-		}
-		if m.ID != "" && other != nil && (other.subject != u.subject || other.text != m.Text) {
-			return refusal.New(refusal.BadRequest, "The id %q belongs to another message of this episode: %s. Use a new id or another episode. Nothing was changed",
-				shorten(m.ID, maxLine), other.line())
-		}
+// is reports whether a message has the speaker and the text of a turn.
+func (u *utterance) is(turn *fact) bool {
+	return turn.text == u.text && (turn.Speaker == u.Speaker || turn.subject != nil && turn.subject.answersTo(u.Speaker))
+}
+
+// checkID refuses a message that has the id of another one.
+func (u *utterance) checkID(turn *fact) error {
+	if u.is(turn) {
+		return nil
 	}
+	return refusal.New(refusal.BadRequest, "The id of messages[%d] belongs to another message of this episode: %s. Use a new id or another episode. Nothing was changed",
+		u.index, shorten(turn.Speaker+": "+turn.text, maxLine))
+}
+
+func (l *learner) addTurn(u *utterance, at position) (err error) {
+	if u.subject, err = l.resolve(Entity{Name: u.Speaker}); err != nil {
+		return err
+	}
+	u.turn = at
+	u.statements()[0].names[0] = u.subject.otherName(u.Speaker)
+	l.add(u.fact)
+	l.report.Added++
 	return nil
 }
 
 // reportSkipped counts and names the messages that resend forgotten turns.
-func (l *learner) reportSkipped(given []*utterance) {
-	var names []string
-	for i, u := range given {
-		if u.wasForgotten() {
-			names = append(names, fmt.Sprintf("messages[%d]", i))
-		}
-	}
+func (l *learner) reportSkipped(names []string) {
 	if l.report.Skipped = len(names); len(names) > maxNamedSkips {
 		names = append(names[:maxNamedSkips], "more")
 	}
 	if len(names) > 0 {
-		l.note("skipped, as they have the id or position of a forgotten turn: %s. If one is new, send it alone with a new id", strings.Join(names, ", "))
-	} else if l.mayResendForgotten {
-		l.note("stored as new, although one message equals the neighbour of a forgotten turn. If they repeat that turn, forget it again, and give messages ids")
+		l.note("skipped, as they have the id or position of a forgotten turn: %s. If one is new, send it with a new id, or at the end of the episode", strings.Join(names, ", "))
 	}
-}
-
-func withoutRepeatedIDs(said []*utterance, report *Remembered) []*utterance {
-	seen := map[string]bool{}
-	return slices.DeleteFunc(said, func(u *utterance) bool {
-		repeated := seen[u.message]
-		if seen[u.message] = u.message != ""; repeated && !u.wasForgotten() {
-			report.Known++
-		}
-		return repeated
-	})
-}
-
-// storeTurns adds the new ones among messages of one instant, after the position last, and returns the position of the last one. One that
-// was erased without a tombstone, by Cypher or an earlier release, gets its place again.
-func (l *learner) storeTurns(said []*utterance, last position) position {
-	var next position
-	for _, u := range slices.Backward(said) {
-		switch {
-		case u.stored != nil:
-			next = u.stored.turn
-		case next != "" && next.number()-1 > l.lastPlace(next).number():
-			u.turn = next.numbered(next.number() - 1)
-			next, l.turnsAfter = u.turn, min(l.turnsAfter, max(u.turn.conversation(), l.lastTurn(u.turn)))
-		}
-	}
-	last = max(last, l.lastPlace(said[0].instant+positionEnd))
-	for _, u := range said {
-		if u.wasForgotten() {
-			continue
-		}
-		if u.stored != nil {
-			l.confirmTurn(u)
-			continue
-		}
-		if u.turn == "" {
-			last = u.instant.numbered(last.number() + 1)
-			u.turn = last
-		}
-		l.add(u.fact)
-		l.report.Added++
-	}
-	return last
 }
 
 // confirmTurn gives a stored turn the id and the embedding with which it was resent.

@@ -36,6 +36,7 @@ const (
 	tombstonesChanged   check = "WITH row WHERE row.count <> COUNT { MATCH (f:" + labelTombstone + ") WHERE f." + propertyTurn + " > row.low AND f." + propertyTurn + " < row.high }"
 	messageTaken        check = "MATCH (:MemoryFact {" + propertyMessage + ": row})"
 	entityChanged       check = "MATCH (n) WHERE id(n) = row.id AND properties(n) <> row.properties"
+	nodeGrew            check = "MATCH (n) WHERE id(n) = row.id WITH row, n WHERE size(labels(n)) + size(keys(n)) + COUNT { (n)-->() } + COUNT { (n)<--() } <> row.size"
 	nodeChanged         check = "WITH row WHERE NOT EXISTS { MATCH (f) WHERE id(f) = row.id AND properties(f) = row.properties }"
 	relationshipChanged check = "WITH row WHERE NOT EXISTS { " + matchRelationship + "AND properties(f) = row.properties }"
 )
@@ -59,19 +60,21 @@ const (
 	createRelationship step = matchFrom + matchTo + "CREATE (n)-[f:$(row.type)]->(o) SET f = row.set"
 	setRelationship    step = matchRelationship + "SET f += row.set"
 	deleteRelationship step = matchRelationship + "DELETE f"
+	releaseNode        step = "MATCH (f)-[r:" + typeAbout + "]->(:Entity) WHERE id(f) = row.id DELETE r SET f += row.set REMOVE f:MemoryFact:MemoryRelation"
 	deleteNode         step = "MATCH (f) WHERE id(f) = row DETACH DELETE f"
 	deleteEntity       step = "MATCH (n) WHERE id(n) = row OPTIONAL MATCH (n)<-[:" + typeAbout + "]-(f:MemoryFact|MemoryRelation) DETACH DELETE f, n"
-	deleteUnmentioned  step = "MATCH (n:MentionedOnly) WHERE id(n) = row AND NOT (n)--() DELETE n"
+	deleteUnmentioned  step = "MATCH (n:MentionedOnly) WHERE id(n) = row AND NOT (n)--() AND size(labels(n)) = 2 " +
+		"AND all(key IN keys(n) WHERE key IN ['name', '" + propertyScope + "', '" + propertyFields + "']) DELETE n"
 )
 
 // The order in an update.
 var (
 	allChecks = []check{
 		nameTaken, nameClaimed, scopeGrew, scopeWritten, entityGone, slotFilled, statementsChanged, turnsChanged, tombstonesChanged, messageTaken,
-		entityChanged, nodeChanged, relationshipChanged,
+		entityChanged, nodeGrew, nodeChanged, relationshipChanged,
 	}
 	allSteps = []step{
-		deleteRelationship, deleteNode, deleteEntity, setNode, relabel, editList, createNode, createTombstone, createRelationship, setRelationship, deleteUnmentioned,
+		deleteRelationship, releaseNode, deleteNode, deleteEntity, setNode, relabel, editList, createNode, createTombstone, createRelationship, setRelationship, deleteUnmentioned,
 	}
 )
 
@@ -133,7 +136,7 @@ func (p *plan) update() update {
 			p.writeEntity(s, r)
 		} else {
 			p.guard(s, r)
-			s.edit(r)
+			p.edit(s, r)
 		}
 	}
 	for _, f := range p.added {
@@ -161,10 +164,10 @@ func (p *plan) guardNames(s update) {
 		}
 		return
 	}
-	options := Properties{"limit": value.Int(maxCandidates), "analyzer": value.String(verbatim)}.value()
+	options := Properties{"limit": value.Int(maxAliased), "analyzer": value.String(verbatim)}.value()
 	for _, name := range p.claimed {
-		if query := nameQuery(name); query != "" {
-			seen := value.List(each(p.find(query, maxCandidates), idValue))
+		if query := aliasQuery(name); query != "" {
+			seen := value.List(each(p.find(query, maxAliased), idValue))
 			s.check(nameClaimed, Properties{"query": value.String(query), "options": options, "seen": seen}.value())
 		}
 	}
@@ -185,12 +188,14 @@ func (p *plan) writeEntity(s update, r *record) {
 	if len(r.aliases) > 0 {
 		r.set["aliases"] = listOf(r.aliases)
 	}
+	r.set[propertyFields] = listOf(r.newFields)
 	s.do(createEntity, Properties{"labels": listOf(labels), "set": p.marked(r.set)}.value())
 }
 
-func (s update) edit(r *record) {
+func (p *plan) edit(s update, r *record) {
 	id := idValue(r.id)
 	if r.erased {
+		p.guardSize(s, r.id)
 		s.do(deleteEntity, id)
 		return
 	}
@@ -208,6 +213,9 @@ func (s update) edit(r *record) {
 	}
 	if len(r.newAliases) > 0 {
 		edit("aliases", r.newAliases, nil)
+	}
+	if len(r.newFields) > 0 {
+		edit(propertyFields, r.newFields, nil)
 	}
 	if len(r.newEpisodes)+len(r.erasedEpisodes) > 0 {
 		edit(propertyEpisodes, r.newEpisodes, r.erasedEpisodes)
@@ -307,7 +315,7 @@ func (p *plan) writeErased(s update, f *fact) {
 		p.guardFact(s, f)
 	}
 	if id, found := p.indexed(f); found {
-		s.do(deleteNode, idValue(id))
+		p.deleteFactNode(s, id)
 	}
 	if f.form != asRelationship {
 		return

@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // Counts are numbers of entities and facts.
@@ -28,6 +30,9 @@ type Deleted struct {
 	Counts        Counts    `json:"deleted"`
 	NotFound      []Missing `json:"not_found,omitempty"`
 	NotFoundCount int       `json:"not_found_count,omitempty"`
+	// Kept has the entities and relations that stay, because an application has added to them.
+	Kept      []string `json:"kept_for_application,omitempty"`
+	KeptCount int      `json:"kept_for_application_count,omitempty"`
 }
 
 // deletion is a plan that erases.
@@ -37,6 +42,7 @@ type deletion struct {
 	report Deleted
 	// traceless is set for a whole episode or scope, whose turns leave no tombstones.
 	traceless bool
+	kept      map[any]bool // the entities, and the keys of the facts, in report.Kept
 }
 
 func (m Memory) delete(ctx context.Context, limit int, choose func(*deletion)) (report Deleted, err error) {
@@ -57,6 +63,55 @@ func (d *deletion) lacks(describe func() Missing) {
 	}
 }
 
+// keep reports an entity or a fact that stays because of an application's additions.
+func (d *deletion) keep(key any, what string, additions []string) {
+	if d.kept == nil {
+		d.kept = map[any]bool{}
+	}
+	if !d.kept[key] {
+		d.kept[key], d.bytes = true, d.bytes+itemBytes
+		d.report.Kept = append(d.report.Kept, shorten(what+", because the memory's tools did not write "+strings.Join(additions, ", "), 3*maxLine))
+	}
+}
+
+// keeps reports a relation that must stay.
+func (d *deletion) keeps(f *fact) bool {
+	additions := f.added.additions()
+	if len(additions) > 0 {
+		d.keep(f.key(), f.cited()+" stays", additions)
+	}
+	return len(additions) > 0
+}
+
+// remove erases a fact, unless it is a relation with an application's additions.
+func (d *deletion) remove(f *fact) {
+	if !d.keeps(f) {
+		d.erase(f)
+	}
+}
+
+// removeEntity erases an entity with its facts, and reports whether its node goes. One with an application's additions keeps those, its name and its type.
+func (d *deletion) removeEntity(e *entity) bool {
+	additions := d.additionsToEntity(e)
+	if len(additions) == 0 {
+		d.eraseEntity(e)
+		return true
+	}
+	d.keep(e, "the entity "+shorten(e.name, maxLine)+" loses its facts but stays", additions)
+	for _, f := range d.facts(e) {
+		d.remove(f)
+	}
+	r := d.record(e)
+	fields := slices.DeleteFunc(textsOf(d.property(e.id, propertyFields)), func(name string) bool { return slices.Contains(ownProperties, name) })
+	for _, name := range append(fields, "aliases", "embedding", propertyEpisodes, propertyMerged) {
+		r.set[name] = value.Null
+	}
+	if !d.property(e.id, propertyFields).IsNull() {
+		r.set[propertyFields] = listOf(nil)
+	}
+	return false
+}
+
 func (d *deletion) finish(m Memory) Deleted {
 	if !d.traceless {
 		d.leaveTombstones()
@@ -71,6 +126,8 @@ func (d *deletion) finish(m Memory) Deleted {
 			d.report.Counts.count(f)
 		}
 	}
+	d.report.KeptCount = len(d.report.Kept)
+	m.trim(d.limit, &d.report.Kept)
 	d.report.NotFound = fitting(m, d.report.NotFound, maxListBytes)
 	return d.report
 }

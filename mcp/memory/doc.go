@@ -5,11 +5,12 @@
 //
 //	Memory     one call's access to a database: it reads versions and runs statements
 //	view       reads entities and facts from one version
-//	names      finds an entity by name, alias or another spelling, and similar ones
-//	spelling   says which names are the same; mentions finds them in texts
-//	turns      keeps messages in the order of their conversation; converse tells new ones from resent ones; replies pairs them with what they answer;
+//	names      finds an entity by its exact name or alias, and similar ones
+//	spelling   says which names are alike; mentions finds them in texts
+//	turns      keeps messages in the order of their conversation; converse tells new ones from resent ones by id or position; replies pairs them with what they answer;
 //	           tombstones keeps erased ones from returning
 //	plan       the changes that a call wants, made on a view: remember, plain, forget, merge, unmerge
+//	ownership  tells what an application has added to the memory with Cypher, which no tool deletes
 //	statement  one occasion on which a fact was said; timeline derives from all of them when facts held;
 //	           revision loads the statements that a change concerns, and makes the stored facts match
 //	update     writes a plan with one query, which first checks that nobody has changed what the plan relies on
@@ -22,7 +23,7 @@
 // Invariants: a fact is stored in one place. A call changes all or nothing. Only forgetting erases, and leaves no hash of a turn's text.
 // What is not stored as
 // it was given is reported. A timeline depends only on the set of its statements. A view sees one scope.
-// An inexact match may rank and suggest, but never merges, discards or erases.
+// An inexact match may rank, suggest and cause a question, but never merges, discards or erases.
 // No caller's text becomes a part of a query, except a plain type of relations in the definition of its index.
 //
 // It must never know tenants, keys or the protocol.

@@ -102,6 +102,7 @@ type fact struct {
 	turn            position // "" unless it is a turn of a conversation
 	message         string   // the value of propertyMessage
 	embedding       value.Value
+	added           provenance // of a relation
 	Source
 	Span
 
@@ -203,7 +204,10 @@ func (f *fact) stored() Properties {
 			p["embedding"] = f.embedding
 		}
 	}
-	return p.with(f.properties)
+	if p = p.with(f.properties); f.form == asRelationship {
+		p[propertyFields] = f.fields()
+	}
+	return p
 }
 
 // load is the reverse of stored, for one property. A value of an unexpected type is an ordinary property.

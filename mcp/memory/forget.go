@@ -3,6 +3,8 @@ package memory
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -12,8 +14,10 @@ import (
 
 // Selection says what to forget: the facts that meet all conditions that are given. Entities alone go themselves too.
 type Selection struct {
-	// Entities selects their facts and those that mention them.
+	// Entities selects their facts, and those mentions that the caller has chosen.
 	Entities []string
+	// Mentions decides about the facts of other entities that contain a name of Entities.
+	Mentions Choice
 	// Facts are ids or whole texts.
 	Facts   []string
 	Episode string
@@ -22,6 +26,12 @@ type Selection struct {
 	Preview     bool
 	// Limit bounds each list of the report.
 	Limit int
+}
+
+// Choice picks some facts of a list. The zero value has not decided.
+type Choice struct {
+	Made, All bool
+	IDs       []string
 }
 
 func (s *Selection) narrows() bool { return len(s.Facts) > 0 || s.picksStatements() }
@@ -48,9 +58,12 @@ type Forgotten struct {
 	Retracted int `json:"statements_removed,omitempty"`
 	// Unsourced counts facts that stay, without the speaker or episode that named a forgotten entity.
 	Unsourced int `json:"sources_removed,omitempty"`
-	// Kept may mean a forgotten entity, or something else.
-	Kept    []string `json:"kept_but_may_mention,omitempty"`
-	Omitted int      `json:"omitted,omitempty"`
+	// Undecided has the mentions about which the caller must decide before anything is erased. Only a preview has it.
+	Undecided []string `json:"undecided_mentions,omitempty"`
+	Note      string   `json:"note,omitempty"`
+	// MayMention stays, and has a name of a forgotten entity or a part of one.
+	MayMention []string `json:"kept_but_may_mention,omitempty"`
+	Omitted    int      `json:"omitted,omitempty"`
 }
 
 // Forget erases facts of all times.
@@ -61,37 +74,50 @@ func (m Memory) Forget(ctx context.Context, s Selection) (report Forgotten, err 
 	choose := func(p *plan) error {
 		f := &forgetting{deletion: deletion{plan: p, limit: s.Limit}, revision: newRevision(p), Selection: s, episode: episodeKey(p.scope, s.Episode), wanted: map[string][]*fact{}}
 		p.erases = true
-		err := f.choose()
+		if err := f.choose(); err != nil {
+			return err
+		}
+		if len(f.told.Undecided) > 0 {
+			report, err = f.ask(m)
+			return err
+		}
 		report = f.told
 		report.Deleted, report.Preview = f.finish(m), s.Preview
 		erased := slices.DeleteFunc(slices.Clone(p.erased), func(f *fact) bool { return f.joined })
 		report.Facts = each(first(erased, s.Limit), (*fact).cited)
 		report.Omitted = len(erased) - len(report.Facts)
-		return err
+		return nil
 	}
 	if s.Preview {
 		err = m.read(func(v *view) error { return choose(newPlan(v)) })
 	} else {
 		err = m.write(ctx, choose)
 	}
-	report.Omitted += m.trim(s.Limit, &report.Entities, &report.Facts, &report.Kept)
+	report.Omitted += m.trim(s.Limit, &report.Entities, &report.Facts, &report.Undecided, &report.MayMention)
 	return report, err
 }
 
 type forgetting struct {
 	deletion
 	Selection
-	revision *revision
-	episode  position // the prefix of the turns of Episode
-	told     Forgotten
-	targets  []*entity
-	mentions mentions
-	wanted   map[string][]*fact // what each of Facts has selected, by textKey
+	revision       *revision
+	episode        position // the prefix of the turns of Episode
+	told           Forgotten
+	targets        []*entity
+	mentions       mentions           // of the targets' names
+	unknown        mentions           // of the names that no entity has
+	chosen         map[string]bool    // the ids of Mentions; true once one has turned out to be a mention
+	erasedEpisodes map[string]bool    // the names of episodes that were removed from facts
+	wanted         map[string][]*fact // what each of Facts has selected, by textKey
 }
 
 func (f *forgetting) choose() error {
 	if err := f.findTargets(); err != nil {
 		return err
+	}
+	f.chosen, f.erasedEpisodes = map[string]bool{}, map[string]bool{}
+	for _, id := range f.Mentions.IDs {
+		f.chosen[id] = false
 	}
 	for _, text := range f.Facts {
 		f.wanted[textKey(text)] = nil
@@ -102,6 +128,11 @@ func (f *forgetting) choose() error {
 	}
 	for candidate := range candidates {
 		f.consider(candidate)
+	}
+	for _, id := range f.Mentions.IDs {
+		if !f.chosen[id] {
+			return refusal.New(refusal.BadRequest, "mention_ids has %q, which is not the id of a selected fact with one of the names. Pass ids such as f12 from the list of mentions. Nothing was changed", shorten(id, maxLine))
+		}
 	}
 	for _, text := range f.Facts {
 		found := f.wanted[textKey(text)]
@@ -120,56 +151,61 @@ func (f *forgetting) choose() error {
 	if !f.narrows() {
 		f.unsourceEntities()
 		for _, e := range f.targets {
-			f.eraseEntity(e)
-			f.told.Entities = append(f.told.Entities, shorten(e.name, maxLine))
+			f.forgetEntity(e)
 		}
 	}
 	return nil
 }
 
+func (f *forgetting) forgetEntity(e *entity) {
+	if f.removeEntity(e) {
+		f.told.Entities = append(f.told.Entities, shorten(e.name, maxLine))
+	}
+}
+
+// maxAskedBytes is the room for the mentions in an error.
+const maxAskedBytes = 3000
+
+// ask returns the undecided mentions: in the report of a preview, or else in an error.
+func (f *forgetting) ask(m Memory) (Forgotten, error) {
+	all := f.told.Undecided
+	question := fmt.Sprintf(`Facts of other entities contain a name or alias of %q: %d in all. Call again with "mentions": "all" to erase them too, `+
+		`with "mentions": "none" to keep them, or with the ids of those to erase in "mention_ids"`, namesOf(first(f.targets, maxSimilar)), len(all))
+	if f.Preview {
+		return Forgotten{Preview: true, Undecided: all, Note: question}, nil
+	}
+	shown := fitting(m, first(all, f.Limit), maxAskedBytes)
+	if len(shown) < len(all) {
+		question += `. To see more of them, pass "preview": true and a higher "limit"`
+	}
+	return Forgotten{}, refusal.New(refusal.BadRequest, "%s. Nothing was changed.\n%s", question, strings.Join(shown, "\n"))
+}
+
 func (f *forgetting) findTargets() error {
-	f.mentions = newMentions()
+	f.mentions.step, f.unknown.step = f.step, f.step
 	for _, name := range f.Entities {
-		found := f.called(name)
-		switch {
+		switch found := f.called(name); {
 		case len(found) == 0:
 			f.lacks(func() Missing { return f.missing(name) })
-			f.mentions.addName(name, perhaps)
-		case len(found) > 1 && found[0].name != name:
+			f.unknown.add(name)
+		case len(found) > 1:
 			return ambiguous(name, found)
-		}
-		for _, e := range found {
-			if !slices.Contains(f.targets, e) {
-				f.targets = append(f.targets, e)
-				for _, own := range e.names() {
-					f.mentions.addName(own, surely)
-				}
+		case !slices.Contains(f.targets, found[0]):
+			f.targets = append(f.targets, found[0])
+			for _, own := range found[0].names() {
+				f.mentions.add(own)
 			}
 		}
 	}
-	if len(f.targets) == 0 {
+	if len(f.targets) == 0 || f.narrows() {
 		return nil
 	}
-	var namesakes []string
 	for id := range f.nodes(labelEntity) {
-		if e := f.entity(id); !slices.Contains(f.targets, e) {
-			for _, name := range e.names() {
-				if f.mentions.in(name) != never {
-					namesakes = append(namesakes, name)
-					for _, t := range f.targets {
-						if t.kind == "" || e.kind == "" || typeKey(t.kind) == typeKey(e.kind) {
-							f.mentions.share(name, t.names())
-						}
-					}
-				}
-			}
-			if !f.narrows() && f.mentions.wholeIn(strings.Join(e.names(), "; ")+"; "+f.extras(e).String()) {
-				f.told.Kept = append(f.told.Kept, "the entity "+shorten(e.name, maxLine))
-			}
+		e := f.entity(id)
+		texts := slices.Concat(e.names(), textsOf(f.property(id, propertyEpisodes)), []string{e.kind, f.extras(e).String()})
+		if !slices.Contains(f.targets, e) && slices.ContainsFunc(texts, f.mentions.in) {
+			f.told.MayMention = append(f.told.MayMention, "the entity "+shorten(e.name, maxLine))
 		}
-	}
-	for _, name := range namesakes {
-		f.mentions.addNamesake(name)
 	}
 	return nil
 }
@@ -182,33 +218,95 @@ func (f *forgetting) consider(c *fact) {
 	if len(f.Facts) > 0 && !named {
 		return
 	}
-	certainty := surely
-	if len(f.Entities) > 0 && !slices.Contains(f.targets, c.subject) && !slices.Contains(f.targets, c.object) {
-		certainty = f.mentions.inFact(c)
-	}
-	switch certainty {
-	case surely:
-		if f.forget(c); named {
-			f.wanted[key] = append(f.wanted[key], c)
-		}
+	own := len(f.Entities) == 0 || slices.Contains(f.targets, c.subject) || slices.Contains(f.targets, c.object)
+	if !own && !f.considerMention(c) {
 		return
-	case perhaps:
-		f.told.Kept = append(f.told.Kept, c.cited())
 	}
+	if f.forget(c); named {
+		f.wanted[key] = append(f.wanted[key], c)
+	}
+}
+
+// considerMention reports whether a fact of other entities is to be erased. From one that stays, it removes the sources that are to go.
+func (f *forgetting) considerMention(c *fact) bool {
+	text := c.content()
+	inText := f.mentions.in(text)
+	var certain, doubtful []*string
 	if !f.narrows() {
-		f.unsource(c, certainty == never)
+		certain, doubtful = f.sourcesWithNames(c)
 	}
+	line := c.cited()
+	if !inText && len(doubtful) > 0 {
+		line += fmt.Sprintf(" (the fact would stay, and lose only its source %q)", shorten(*doubtful[0], maxLine))
+	}
+	mentioned := inText || len(doubtful) > 0
+	resembles := mentioned || f.mentions.partlyIn(text) || f.unknown.in(text)
+	_, listed := f.chosen[c.handle()]
+	if listed && resembles {
+		f.chosen[c.handle()] = true
+	}
+	switch chosen := listed || mentioned && f.Mentions.All; {
+	case mentioned && !f.Mentions.Made:
+		f.told.Undecided, f.bytes = append(f.told.Undecided, line), f.bytes+itemBytes
+		return false
+	case chosen && (inText || !mentioned):
+		return true
+	case chosen:
+		certain = append(certain, doubtful...)
+	case resembles:
+		f.told.MayMention, f.bytes = append(f.told.MayMention, c.cited()), f.bytes+itemBytes
+	}
+	for _, source := range certain {
+		f.change(c)
+		f.erasedEpisodes[*source] = true
+		*source, f.told.Unsourced = "", len(f.changed)
+	}
+	return false
+}
+
+// sourcesWithNames returns the speakers of a fact that are forgotten entities, and its other sources that contain one of their names.
+func (f *forgetting) sourcesWithNames(c *fact) (certain, doubtful []*string) {
+	sources := []*Source{&c.Source}
+	for _, s := range c.statements() {
+		sources = append(sources, &s.Source)
+	}
+	for _, s := range sources {
+		if f.mentions.in(s.Episode) {
+			doubtful = append(doubtful, &s.Episode)
+		}
+		if !f.mentions.in(s.Speaker) {
+			continue
+		}
+		if found := f.called(s.Speaker); len(found) == 1 && slices.Contains(f.targets, found[0]) {
+			certain = append(certain, &s.Speaker)
+		} else {
+			doubtful = append(doubtful, &s.Speaker)
+		}
+	}
+	return certain, doubtful
+}
+
+// content returns all that a fact says, without the names of its entities.
+func (f *fact) content() string {
+	texts := []string{f.text, f.topic}
+	for _, name := range slices.Sorted(maps.Keys(f.properties)) {
+		texts = append(append(texts, name), textsOf(f.properties[name])...)
+	}
+	return strings.Join(texts, "\x00")
 }
 
 // forget erases a fact, or those of its statements that are selected.
 func (f *forgetting) forget(c *fact) {
 	if !f.picksStatements() {
-		f.erase(c)
+		f.remove(c)
 		return
 	}
 	f.peek(c.subject, c.identity())
 	c = f.known[c.key()]
 	picked := slices.DeleteFunc(slices.Clone(c.statements()), func(s *statement) bool { return !f.picks(c, s, f.episode) })
+	if len(picked) == len(c.statements()) && f.keeps(c) {
+		return
+	}
 	for _, s := range picked {
 		f.revision.retract(c, s)
 	}
@@ -217,28 +315,11 @@ func (f *forgetting) forget(c *fact) {
 	}
 }
 
-// unsource removes the names of forgotten entities from the sources of a fact that stays. With tell, it reports doubtful ones.
-func (f *forgetting) unsource(c *fact, tell bool) {
-	sources := []*string{&c.Speaker, &c.Episode}
-	for _, s := range c.statements() {
-		sources = append(sources, &s.Speaker, &s.Episode)
-	}
-	for _, source := range sources {
-		switch found := f.mentions.inSource(*source); {
-		case found == surely:
-			f.change(c)
-			*source, f.told.Unsourced = "", len(f.changed)
-		case found == perhaps && tell:
-			f.told.Kept, tell = append(f.told.Kept, c.cited()+" (from "+shorten(*source, maxLine)+")"), false
-		}
-	}
-}
-
-// unsourceEntities removes the names of forgotten entities from propertyEpisodes.
+// unsourceEntities removes from propertyEpisodes the names that facts have lost, and with Mentions.All each that contains a name.
 func (f *forgetting) unsourceEntities() {
 	for id := range f.nodes(labelEntity) {
 		for _, episode := range textsOf(f.property(id, propertyEpisodes)) {
-			if f.mentions.inSource(episode) == surely {
+			if f.erasedEpisodes[episode] && episode != "" || f.Mentions.All && f.mentions.in(episode) {
 				r := f.record(f.entity(id))
 				r.erasedEpisodes, r.newEpisodes = append(r.erasedEpisodes, episode), []string{""}
 			}

@@ -8,22 +8,12 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 )
 
-// meant returns an observation like the one that a statement ends: that with the id or the text, or else the last turn with the
-// text, or else the only text that differs in letter case.
+// meant returns an observation like the one that a statement ends: that with the id or the text, or else the last turn with the text.
 func (l *learner) meant(e *entity, text string) *fact {
 	if old := l.byHandle(text); old != nil && old.subject == e {
 		return &fact{subject: e, text: old.text, turn: old.turn, topic: old.topic}
 	}
-	like := l.observationOrTurn(e, text)
-	if len(l.peek(e, like.identity())) > 0 {
-		return like
-	}
-	near := l.peek(e, wording(text))
-	if l.byKey[place{e, like.identity()}] == nil && len(near) > 0 && near[0].text != text &&
-		!slices.ContainsFunc(near, func(f *fact) bool { return f.text != near[0].text }) {
-		return l.observationOrTurn(e, near[0].text)
-	}
-	return like
+	return l.observationOrTurn(e, text)
 }
 
 // observationOrTurn returns an observation like that with a text; if the entity has none, like its last turn with the text.

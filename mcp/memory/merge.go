@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -37,9 +38,9 @@ func (m Memory) Merge(ctx context.Context, into string, names []string, limit in
 				}
 			}
 		}
-		g.merge()
+		err = g.merge()
 		report = g.report
-		return nil
+		return err
 	})
 	report.Omitted = m.trim(limit, &report.Notes)
 	return report, err
@@ -62,10 +63,10 @@ func (g *merger) note(format string, arguments ...any) {
 	g.report.Notes = append(g.report.Notes, shorten(fmt.Sprintf(format, arguments...), 3*maxLine))
 }
 
-func (g *merger) merge() {
+func (g *merger) merge() error {
 	if g.report.Moved.Entities = len(g.sources); len(g.sources) == 0 {
 		g.note("these names already mean %s", g.target.name)
-		return
+		return nil
 	}
 	g.confirm(g.target)
 	g.namedIn(g.target, "")
@@ -77,10 +78,13 @@ func (g *merger) merge() {
 	g.moveFacts()
 	for _, e := range g.sources {
 		g.eraseEntity(e)
-		g.takeNode(e)
+		if err := g.takeNode(e); err != nil {
+			return err
+		}
 		g.takeForeignLinks(e)
 	}
 	g.record(g.target).set[propertyMerged] = mergedValue(g.merged)
+	return nil
 }
 
 // takeNames gives the target the names of an entity.
@@ -95,8 +99,8 @@ func (g *merger) takeNames(e *entity) {
 	g.takenFrom[e] = was
 }
 
-// takeNode gives the target the properties of a node. A value that it has no place for becomes an observation.
-func (g *merger) takeNode(e *entity) {
+// takeNode gives the target the properties of a node. A value that it has no place for becomes an observation, if the tools wrote it.
+func (g *merger) takeNode(e *entity) error {
 	was := g.takenFrom[e]
 	if g.target.kind == "" {
 		was.Properties["entityType"] = true
@@ -110,9 +114,16 @@ func (g *merger) takeNode(e *entity) {
 		r.set["embedding"], was.Properties["embedding"] = embedding, true
 	}
 	own := g.extras(g.target).with(r.set)
+	fields := textsOf(g.property(e.id, propertyFields))
 	for name, v := range g.extras(e) {
 		if adds, contradicts := own.compare(Properties{name: v}); adds {
 			r.set[name], was.Properties[name] = v, true
+			if slices.Contains(fields, name) {
+				r.newFields = append(r.newFields, name)
+			}
+		} else if contradicts && !slices.Contains(fields, name) {
+			return refusal.New(refusal.BadRequest, "%s and %s have different values of the property %s, which the memory's tools did not write. "+
+				"Remove one of them with Cypher first. Nothing was changed", shorten(e.name, maxLine), g.report.Into, shorten(name, maxLine))
 		} else if contradicts {
 			text := Properties{name: v}.String()
 			was.Items[fingerprint(text)] = len(g.addItems(g.target, []Observation{{Text: text}})) > 0
@@ -121,15 +132,17 @@ func (g *merger) takeNode(e *entity) {
 			was.Properties[name] = false
 		}
 	}
+	return nil
 }
 
 // takeForeignLinks moves the relationships between a node and nodes that are no part of the memory.
 func (g *merger) takeForeignLinks(e *entity) {
 	for x := range g.links(e, graph.Both) {
-		if o := x.Other(); g.is(o, labelEntity) || g.is(o, labelFact) || g.is(o, labelEntry) {
+		if g.is(x.Other(), labelEntity) || g.isAbout(x, labelFact) || g.isAbout(x, labelEntry) {
 			continue
 		}
 		f := &fact{form: asRelationship, subject: g.target, object: &entity{id: x.Other()}, text: g.g.TypeName(x.Type()), properties: Properties{}}
+		f.added.external = true
 		g.g.VisitRelationshipProperties(x.Relationship(), func(key graph.PropertyKey, v value.Value) bool {
 			f.properties[g.g.PropertyKeyName(key)] = v
 			return true
@@ -151,7 +164,7 @@ func (g *merger) moveFacts() {
 			return e, name
 		}
 		// An alias that the target has too could not tell the two apart.
-		if !slices.ContainsFunc(was.Aliases, func(alias string) bool { return sameName(alias, name) }) {
+		if !slices.Contains(was.Aliases, name) {
 			name = e.name
 		}
 		return g.target, g.target.otherName(name)

@@ -16,6 +16,8 @@ const (
 	maxWordBytes  = 64 // longer words are not searched for with typing errors
 	maxCandidates = 20
 	maxSimilar    = 3
+	// maxAliased is the most entities that are looked at whose aliases have the words of a name.
+	maxAliased = 5000
 )
 
 func setOf(words string) map[string]bool {
@@ -28,25 +30,40 @@ func setOf(words string) map[string]bool {
 
 func wordsOf(text string) []string { return slices.Collect(fulltext.Split(fulltext.Fold(text))) }
 
-// nameQuery finds the entities that may answer to a name.
-func nameQuery(name string) string {
-	var parts []string
-	for _, key := range []string{core(name), core(spellUmlauts.Replace(caseless(name))), looseKey(name)} {
-		phrase := strings.Join(each(first(wordsOf(key), maxCandidates), fulltext.Stem), " ")
-		if part := `name:"` + phrase + `" aliases:"` + phrase + `"`; phrase != "" && !slices.Contains(parts, part) {
-			parts = append(parts, part)
-		}
+// aliasQuery finds the entities that may have a name as an alias. It is "" for a name without words.
+func aliasQuery(name string) string {
+	if words := first(wordsOf(name), maxCandidates); len(words) > 0 {
+		return `aliases:"` + strings.Join(each(words, fulltext.Stem), " ") + `"`
 	}
-	return strings.Join(parts, " ")
+	return ""
 }
 
-// called returns the entities with exactly this name, or else those that answer to it.
+// answersTo reports whether a name is exactly the entity's name or one of its aliases.
+func (e *entity) answersTo(name string) bool {
+	return e.name == name || slices.Contains(e.aliases, name)
+}
+
+// otherName returns the name under which something was said of the entity, or "" if that is its own.
+func (e *entity) otherName(name string) string {
+	if name == e.name {
+		return ""
+	}
+	return name
+}
+
+// called returns the entities with exactly this name, or else those with exactly this alias.
 func (v *view) called(name string) []*entity {
 	found := v.named(name)
 	if len(found) > 0 {
 		return found
 	}
-	for _, id := range v.find(nameQuery(name), maxCandidates) {
+	candidates := v.nodes(labelEntity)
+	if query := aliasQuery(name); query != "" {
+		if ids := v.find(query, maxAliased); len(ids) < maxAliased {
+			candidates = slices.Values(ids)
+		}
+	}
+	for id := range candidates {
 		if e := v.entity(id); e != nil && e.answersTo(name) {
 			found = append(found, e)
 		}
@@ -67,6 +84,10 @@ func (v *view) only(name string) (*entity, error) {
 }
 
 func ambiguous(name string, found []*entity) error {
+	if found[0].name == name {
+		return refusal.New(refusal.BadRequest, "%d entities have the name %q. If they are the same, call merge_entities with it as into and in names. "+
+			"Otherwise rename one with Cypher. Nothing was changed", len(found), shorten(name, maxLine))
+	}
 	return refusal.New(refusal.BadRequest, "%q can mean %q: use one of these names. Nothing was changed", shorten(name, maxLine), namesOf(found))
 }
 
@@ -105,11 +126,12 @@ func typos(word string) int {
 
 // similar returns entities with another name that may mean the same.
 func (v *view) similar(name string) (found []*entity) {
-	words := first(wordsOf(core(name)), maxNameWords)
+	words := coreWords(name)
 	if len(words) == 0 {
 		return nil
 	}
-	query := fulltext.Stem(strings.Join(words, ""))
+	respelled := slices.Concat(strings.Fields(looseKey(name)), coreWords(spellUmlauts.Replace(caseless(name))))
+	query := fulltext.Stem(strings.Join(words, "")) + " " + strings.Join(each(respelled, fulltext.Stem), " ")
 	for _, word := range words {
 		stem := fulltext.Stem(word)
 		if query += " " + stem; len(stem) > 2 && v.frequency(stem, nameFields) == 0 && typos(word+"x") > 0 {
@@ -118,7 +140,7 @@ func (v *view) similar(name string) (found []*entity) {
 	}
 	for _, id := range v.find("name:("+query+") aliases:("+query+")", maxCandidates) {
 		e := v.entity(id)
-		if e != nil && e.name != name && slices.ContainsFunc(e.names(), func(own string) bool { return resemble(words, wordsOf(own)) }) {
+		if e != nil && e.name != name && slices.ContainsFunc(e.names(), func(own string) bool { return resemble(words, wordsOf(own)) || looseKey(own) == looseKey(name) }) {
 			found = append(found, e)
 		}
 	}

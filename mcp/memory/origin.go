@@ -58,10 +58,9 @@ func (f *forgetting) forgetOrigins() {
 		e, episodes := f.entity(id), textsOf(stored)
 		others := slices.DeleteFunc(slices.Clone(episodes), func(episode string) bool { return episode == f.Episode })
 		switch named := len(others) < len(episodes); {
-		case len(others) == 0 && (named || lost[e]) && !gains[e] && f.isEmpty(e):
+		case len(others) == 0 && (named || lost[e]) && !gains[e] && f.isEmpty(e) && len(f.additionsToEntity(e)) == 0:
 			f.record(e).whole = true
-			f.eraseEntity(e)
-			f.told.Entities = append(f.told.Entities, shorten(e.name, maxLine))
+			f.forgetEntity(e)
 		case named:
 			f.record(e).erasedEpisodes = []string{f.Episode}
 		}

@@ -3,6 +3,7 @@ package memory
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/hivellm/nexus/api/refusal"
@@ -55,7 +56,7 @@ func (p *plan) createEntity(given Entity) Written {
 	for name, v := range given.Extras {
 		switch name {
 		case "aliases":
-		case "name", "entityType", "observations", propertyScope, propertyEpisodes, propertyMerged, propertyWrites: // the memory gives those a meaning
+		case "name", "entityType", "observations", propertyScope, propertyEpisodes, propertyMerged, propertyWrites, propertyFields: // the memory gives those a meaning
 			extras["properties."+name] = v
 		default:
 			extras[name] = v
@@ -64,6 +65,11 @@ func (p *plan) createEntity(given Entity) Written {
 	if adds, contradicts := p.extras(e).compare(extras); adds || contradicts {
 		r := p.record(e)
 		r.set, w.Properties = r.set.with(extras), brief(extras)
+		for _, name := range slices.Sorted(maps.Keys(extras)) {
+			if (e.fresh || p.property(e.id, name).IsNull()) && !slices.Contains(r.newFields, name) {
+				r.newFields = append(r.newFields, name)
+			}
+		}
 	}
 	return w
 }
@@ -165,7 +171,7 @@ func (m Memory) DeleteEntities(ctx context.Context, names []string, limit int) (
 				d.lacks(func() Missing { return d.missing(name) })
 			}
 			for _, e := range found {
-				d.eraseEntity(e)
+				d.removeEntity(e)
 			}
 		}
 	})
@@ -210,6 +216,6 @@ func (d *deletion) eraseLike(like *fact) {
 		d.lacks(func() Missing { return missingFact(like.sentence(), d.facts(like.subject)) })
 	}
 	for _, f := range found {
-		d.erase(f)
+		d.remove(f)
 	}
 }

@@ -14,7 +14,7 @@ type plan struct {
 	records    map[*entity]*record
 	touched    []*record // in order
 	created    int
-	newNames   map[string][]*entity // new names and aliases, by looseKey
+	newNames   map[string][]*entity // by their new names and aliases
 	claimed    []string             // names to which no further entity may answer
 	turnsAfter position             // after which its conversation must get no other turns
 	erases     bool                 // it is there to erase, which no limit prevents
@@ -36,6 +36,7 @@ type record struct {
 	newAliases, newLabels       []string
 	newItems, erasedItems       []string
 	newEpisodes, erasedEpisodes []string // of propertyEpisodes
+	newFields                   []string // of propertyFields
 	confirmed, erased, loaded   bool     // confirmed: it loses labelMentioned
 	slots                       map[slot][]*fact
 	turns                       []graph.NodeID // that are not in slots yet
@@ -209,14 +210,14 @@ func (p *plan) create(name string) *entity {
 }
 
 func (p *plan) register(e *entity, name string) {
-	if key := looseKey(name); !slices.Contains(p.newNames[key], e) {
-		p.newNames[key] = append(p.newNames[key], e)
+	if !slices.Contains(p.newNames[name], e) {
+		p.newNames[name] = append(p.newNames[name], e)
 	}
 }
 
 // exactly returns the stored or new entity with this name, or nil.
 func (p *plan) exactly(name string) *entity {
-	for _, e := range slices.Concat(p.named(name), p.newNames[looseKey(name)]) {
+	for _, e := range slices.Concat(p.named(name), p.newNames[name]) {
 		if e.name == name {
 			return e
 		}

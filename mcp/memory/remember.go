@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -58,6 +59,8 @@ type Lesson struct {
 	Entities  []Entity
 	Relations []Relation
 	Messages  []Message
+	// Position is how many turns of the episode come before the first message; nil if the caller does not say.
+	Position *int
 	Source
 }
 
@@ -106,10 +109,6 @@ type learner struct {
 	topics   map[*claim]string // of the observations of this lesson
 	// forgotten has the tombstones of its episode; without one, of all conversations that have none.
 	forgotten tombstones
-	// mayResendForgotten says that the messages fit such a turn, but too little shows that they resend it.
-	mayResendForgotten bool
-	// resendsOthers says that the messages of some time are stored turns.
-	resendsOthers bool
 }
 
 type wordedEntity struct {
@@ -148,10 +147,14 @@ func (m Memory) Remember(ctx context.Context, lesson Lesson, limit int) (Remembe
 // maxListBytes is the room for one list of a report.
 const maxListBytes = 4500
 
+// maxLongListBytes is the room for a list whose limit the caller has raised.
+const maxLongListBytes = 60_000
+
 // trim shortens the lists of a report, and returns how many lines it dropped.
 func (m Memory) trim(limit int, lists ...*[]string) (omitted int) {
+	room := min(max(maxListBytes, limit*maxLine), maxLongListBytes)
 	for _, list := range lists {
-		kept := fitting(m, first(*list, limit), maxListBytes)
+		kept := fitting(m, first(*list, limit), room)
 		omitted, *list = omitted+len(*list)-len(kept), kept
 	}
 	return omitted
@@ -173,7 +176,9 @@ func (l *learner) learn(lesson Lesson) error {
 		if err != nil {
 			return err
 		}
-		l.describe(e, given)
+		if err := l.describe(e, given); err != nil {
+			return err
+		}
 		l.listed = append(l.listed, e)
 		for _, o := range given.Observations {
 			if err := l.observe(e, given.Name, o); err != nil {
@@ -204,42 +209,44 @@ func (l *learner) note(format string, arguments ...any) {
 	l.report.Notes = append(l.report.Notes, shorten(fmt.Sprintf(format, arguments...), 3*maxLine))
 }
 
-// resolve returns the entity that is meant, which may be a new one.
+// resolve returns the entity that has exactly the given name or alias and no other type, or else a new one.
 func (l *learner) resolve(given Entity) (*entity, error) {
-	e := l.exactly(given.Name)
-	if e == nil {
-		found := l.answering(given.Name, given.Type)
-		for i := 0; len(found) == 0 && i < len(given.Aliases); i++ { // it may be known under one of its aliases
-			found = slices.DeleteFunc(l.answering(given.Aliases[i], given.Type), func(e *entity) bool {
-				return !sameName(e.name, given.Aliases[i]) || len(e.aliases) > 0 // Alex, once known to be Alex Kim, is not Alex Roe
-			})
-		}
-		if len(found) > 1 {
-			return nil, ambiguous(given.Name, found)
-		}
-		if len(found) == 0 {
-			return l.introduce(given), nil
-		}
-		if e = found[0]; l.resolved[given.Name] != e {
-			l.resolved[given.Name] = e
-			l.report.Merged = append(l.report.Merged, fmt.Sprintf("%s → %s", shorten(given.Name, maxLine), shorten(e.name, maxLine)))
-		}
-		if rest, form := cutLegalForm(given.Name); form != "" && len(e.legalFormsOf(rest)) == 0 {
-			l.alias(e, given.Name)
-		}
+	all := l.answering(given.Name)
+	found := slices.DeleteFunc(slices.Clone(all), func(e *entity) bool { return !e.mayBe(given.Type) })
+	named := slices.IndexFunc(all, func(e *entity) bool { return e.name == given.Name })
+	switch {
+	case len(found) > 1:
+		return nil, ambiguous(given.Name, found)
+	case len(found) == 0 && named >= 0:
+		name := shorten(given.Name, maxLine)
+		return nil, refusal.New(refusal.BadRequest, "%q is the name of an entity of the type %q. If you mean that one, leave out entityType. "+
+			"If you mean another, give it a name of its own, such as %q. Nothing was changed", name, shorten(all[named].kind, maxLine), name+" ("+shorten(given.Type, maxLine)+")")
+	case len(found) == 0:
+		return l.introduce(given), nil
+	}
+	e := found[0]
+	if e.name != given.Name && l.resolved[given.Name] != e {
+		l.resolved[given.Name] = e
+		l.report.Merged = append(l.report.Merged, fmt.Sprintf("%s → %s", shorten(given.Name, maxLine), shorten(e.name, maxLine)))
 	}
 	l.confirm(e)
 	return e, nil
 }
 
-// answering returns the stored and new entities that answer to a name. A name of one word needs the same type, if both
-// have one: Apple the company is not apple the fruit.
-func (l *learner) answering(name, kind string) (found []*entity) {
-	for _, e := range slices.Concat(l.called(name), l.newNames[looseKey(name)]) {
-		otherKind := kind != "" && e.kind != "" && typeKey(kind) != typeKey(e.kind) && len(wordsOf(name)) == 1 && !slices.Contains(e.aliases, name)
-		if e.answersTo(name) && !otherKind && !slices.Contains(found, e) {
+// mayBe reports whether the entity has a type, if both are known.
+func (e *entity) mayBe(kind string) bool {
+	return kind == "" || e.kind == "" || typeKey(kind) == typeKey(e.kind)
+}
+
+// answering is called for stored and new entities.
+func (l *learner) answering(name string) (found []*entity) {
+	for _, e := range slices.Concat(l.called(name), l.newNames[name]) {
+		if !slices.Contains(found, e) {
 			found = append(found, e)
 		}
+	}
+	if named := slices.DeleteFunc(slices.Clone(found), func(e *entity) bool { return e.name != name }); len(named) > 0 {
+		return named
 	}
 	return found
 }
@@ -257,16 +264,13 @@ func (l *learner) introduce(given Entity) *entity {
 	if l.report.EntitiesCreated > maxCompared {
 		return e
 	}
-	similar, words := l.similar(e.name), first(wordsOf(core(e.name)), maxNameWords)
+	similar, words := l.similar(e.name), coreWords(e.name)
 	for _, other := range l.fresh {
-		if l.step() && resemble(words, other.words) {
+		if l.step() && (resemble(words, other.words) || other.answersTo(e.name)) {
 			similar = append(similar, other.entity)
 		}
 	}
 	l.fresh = append(l.fresh, wordedEntity{e, words})
-	similar = slices.DeleteFunc(similar, func(o *entity) bool {
-		return given.Type != "" && o.kind != "" && typeKey(given.Type) != typeKey(o.kind) && !o.mayAnswerTo(e.name)
-	})
 	if len(similar) > 0 {
 		line := fmt.Sprintf("%s was stored as new; if it is %s, call merge_entities", shorten(e.name, maxLine), strings.Join(namesOf(first(similar, maxSimilar)), " or "))
 		l.report.Similar = append(l.report.Similar, line)
@@ -275,20 +279,17 @@ func (l *learner) introduce(given Entity) *entity {
 }
 
 // describe sets the type, aliases and embedding of an entity.
-func (l *learner) describe(e *entity, given Entity) {
-	if given.Type != "" && typeKey(given.Type) != typeKey(e.kind) {
-		if e.kind != "" {
-			l.note("the type of %s is now %s; it was %s", e.name, given.Type, e.kind)
-		}
+func (l *learner) describe(e *entity, given Entity) error {
+	if e.kind == "" && given.Type != "" {
 		l.setKind(e, given.Type)
 	}
-	if !e.answersTo(given.Name) {
-		l.alias(e, given.Name)
-	}
 	for _, alias := range given.Aliases {
-		others := slices.DeleteFunc(l.answering(alias, ""), func(o *entity) bool { return o == e })
+		others := slices.DeleteFunc(slices.Clone(l.answering(alias)), func(o *entity) bool { return o == e })
 		switch {
 		case !l.alias(e, alias):
+		case len(others) > 0 && others[0].name == alias:
+			return refusal.New(refusal.BadRequest, "The alias %q of %q is the name of another entity. Leave it out. If the two are the same, call merge_entities "+
+				"afterwards, which makes it an alias. Nothing was changed", shorten(alias, maxLine), shorten(e.name, maxLine))
 		case len(others) > 0:
 			l.note("the alias %s of %s also names %s; if they are the same, call merge_entities", alias, e.name, others[0].name)
 		case !e.fresh:
@@ -298,4 +299,5 @@ func (l *learner) describe(e *entity, given Entity) {
 	if !given.Embedding.IsNull() {
 		l.record(e).set["embedding"] = given.Embedding
 	}
+	return nil
 }

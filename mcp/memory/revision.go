@@ -300,6 +300,9 @@ func (r *revision) store(c *claim, periods []*period) (outcomes []outcome) {
 			if o.object != nil {
 				o.form = asRelationship
 			}
+			if moved := p.events[0].movedFrom; moved != nil {
+				o.added = moved.home.added
+			}
 		} else {
 			o.before, taken[home] = new(*home), true
 		}

@@ -217,22 +217,22 @@ func (v *view) nearestInScope(embedding []float32, limit int) (hits []graph.Hit)
 }
 
 // EraseScope erases all that the memory's scope has, or with preview only counts it.
-func (m Memory) EraseScope(ctx context.Context, preview bool) (report Forgotten, err error) {
+func (m Memory) EraseScope(ctx context.Context, preview bool, limit int) (report Forgotten, err error) {
 	if m.Scope == "" {
 		return report, refusal.New(refusal.BadRequest, "everything needs a scope. Nothing was changed")
 	}
 	choose := func(d *deletion) {
 		for id := range d.nodes(labelEntity) {
-			d.eraseEntity(d.entity(id))
+			d.removeEntity(d.entity(id))
 		}
 		d.traceless, d.tombstones.deleted = true, slices.Collect(d.withScope(labelTombstone, d.scope))
 	}
 	if report.Preview = preview; !preview {
-		report.Deleted, err = m.delete(ctx, 0, choose)
+		report.Deleted, err = m.delete(ctx, limit, choose)
 		return report, err
 	}
 	err = m.read(func(v *view) error {
-		d := &deletion{plan: newPlan(v)}
+		d := &deletion{plan: newPlan(v), limit: limit}
 		choose(d)
 		report.Deleted = d.finish(m)
 		return nil

@@ -48,7 +48,7 @@ func (m Memory) Search(text string, embedding []float32, paging Paging) (Page, e
 		exact := 0
 		for _, e := range r.subjects(loose) {
 			switch {
-			case e.answersTo(text):
+			case slices.ContainsFunc(e.names(), func(name string) bool { return sameSpelling(name, text) }):
 				best, exact = slices.Insert(best, 0, e.entity), exact+1
 			case e.mayAnswerTo(text):
 				best = slices.Insert(best, exact, e.entity)

@@ -14,8 +14,8 @@ import (
 // Programs send their transcript again, which would bring an erased turn back. So it leaves a tombstone: a node with its position and
 // its id, and nothing from which its text or speaker could be guessed. In Go a tombstone is a fact without a subject.
 //
-// The positions of a conversation without an episode begin with a hash of its texts. With its first tombstone it therefore moves to
-// a random prefix, which begins with the result of movedConversations.
+// A conversation without an episode has a random prefix. In earlier releases its prefix was a hash of its texts, so such a conversation
+// moves to a random prefix with its first tombstone.
 
 const (
 	// labelTombstone is the same in all scopes. Positions differ between them.
@@ -28,11 +28,18 @@ func (f *fact) isTombstone() bool { return f.subject == nil }
 
 func byPosition(a, b *fact) int { return cmp.Compare(a.turn, b.turn) }
 
-// The two parts of a moved conversation's prefix are together as long as a hash, so that erasing needs no room in the quota.
-const movedScopeLength, movedRandomLength = 14, 9
+// The two parts of a random prefix are together as long as a hash, so that erasing needs no room in the quota.
+const unnamedScopeLength, unnamedRandomLength = 14, 9
 
-// movedConversations returns the prefix of a scope's conversations that have tombstones and no episode.
-func movedConversations(scope string) position { return episodeKey(scope, "")[:movedScopeLength] + "-" }
+// unnamedConversations returns what the prefixes of a scope's conversations without an episode begin with.
+func unnamedConversations(scope string) position {
+	return episodeKey(scope, "")[:unnamedScopeLength] + "-"
+}
+
+// newConversation returns a random prefix.
+func newConversation(scope string) position {
+	return unnamedConversations(scope) + position(rand.Text()[:unnamedRandomLength]+"/")
+}
 
 // tombstones are sorted by position.
 type tombstones []*fact
@@ -125,9 +132,9 @@ func (p *plan) leaveTombstones() {
 	}
 	for _, conversation := range slices.Sorted(maps.Keys(erased)) {
 		turns, prefix := erased[conversation], conversation
-		if moved := strings.HasPrefix(string(conversation), string(movedConversations(p.scope))); moved || p.isHashed(conversation, turns) {
-			if !moved {
-				prefix = movedConversations(p.scope) + position(rand.Text()[:movedRandomLength]+"/")
+		if random := strings.HasPrefix(string(conversation), string(unnamedConversations(p.scope))); random || p.isHashed(conversation, turns) {
+			if !random {
+				prefix = newConversation(p.scope)
 			}
 			if p.moveTurns(conversation, prefix, turns) == 0 {
 				turns = p.keepOnlyIDs(conversation, turns)

@@ -42,6 +42,10 @@ func (p position) number() int {
 // numbered returns the position with a number at the same instant.
 func (p position) numbered(n int) position { return p.instant() + position(fmt.Sprintf("%08d", n)) }
 
+func episodeKey(scope, episode string) position {
+	return position(fingerprint(fmt.Sprintf("%q%q", scope, episode)) + "/")
+}
+
 func (v *view) positionOf(id graph.NodeID) position { return position(v.text(id, propertyTurn)) }
 
 // turnsBetween returns the nodes whose positions lie strictly between two.
@@ -125,6 +129,28 @@ func (v *view) lastTurn(below position) position {
 		return v.positionOf(id)
 	}
 	return ""
+}
+
+// lastPlace is lastTurn for turns and tombstones.
+func (l *learner) lastPlace(below position) position {
+	last := l.lastTurn(below)
+	if before := l.forgotten.between(below.conversation(), below); len(before) > 0 {
+		return max(last, before[len(before)-1].turn)
+	}
+	return last
+}
+
+// placesOf returns the turns and tombstones of an episode in their order, each with only its node, position and id.
+func (l *learner) placesOf(episode position) (places []*fact) {
+	for id := range l.turnsBetween(episode, episode+positionEnd, false) {
+		places = append(places, &fact{id: uint64(id), turn: l.positionOf(id), message: l.text(id, propertyMessage)})
+		l.bytes += itemBytes
+	}
+	if len(l.forgotten) > 0 {
+		places = append(places, l.forgotten...)
+		slices.SortStableFunc(places, byPosition)
+	}
+	return slices.CompactFunc(places, func(a, b *fact) bool { return a.turn == b.turn })
 }
 
 // guardTurns adds the check that nobody else has continued the conversation, whose turns would mingle with the plan's.

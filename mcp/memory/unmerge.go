@@ -1,7 +1,6 @@
 package memory
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -91,7 +90,7 @@ func (s *separation) separate(names []string) error {
 	return nil
 }
 
-// knownAs returns the stored spelling of a name that the target has besides its own; "" if it has none such.
+// knownAs returns a name if the target has it besides its own, and otherwise "".
 func (s *separation) knownAs(name string) string {
 	used := slices.ContainsFunc(s.facts, func(f *fact) bool {
 		return s.step() && slices.ContainsFunc(f.statements(), func(said *statement) bool {
@@ -101,7 +100,7 @@ func (s *separation) knownAs(name string) string {
 	if used || slices.Contains(s.target.names(), name) {
 		return s.target.otherName(name)
 	}
-	return cmp.Or(slices.DeleteFunc(slices.Clone(s.target.aliases), func(alias string) bool { return !sameName(alias, name) })...)
+	return ""
 }
 
 // restore makes an entity of a name, with the type, aliases, properties and list that it had before a merge.
@@ -147,7 +146,11 @@ func (s *separation) restore(given string) error {
 
 // giveBack returns to an entity its properties and the observations of its list.
 func (s *separation) giveBack(e *entity, was mergedEntity) {
+	fields := textsOf(s.property(s.target.id, propertyFields))
 	for name, alone := range was.Properties {
+		if slices.Contains(fields, name) {
+			s.record(e).newFields = append(s.record(e).newFields, name)
+		}
 		if s.record(e).set[name] = s.property(s.target.id, name); alone {
 			s.record(s.target).set[name] = value.Null
 		}

@@ -68,7 +68,7 @@ func (t *tally) use(names map[string]bool, name string) {
 
 // size returns the bytes of a property, and counts its name.
 func (t *tally) size(name string, v value.Value) (bytes int64) {
-	if v.IsNull() || name == propertyWrites || name == propertyScope {
+	if v.IsNull() || name == propertyWrites || name == propertyScope || name == propertyFields {
 		return 0
 	}
 	if t.use(t.keys, name); v.Kind() != value.KindList {
@@ -117,7 +117,7 @@ func (t *tally) growth(kind step, row value.Value) (bytes int64) {
 		return -storedBytes(t, t.g.VisitRelationshipProperties, graph.RelationshipID(member("id").Int()))
 	case editList:
 		return t.size(member("key").Str(), member("add")) - t.size(member("key").Str(), member("erase"))
-	case setNode:
+	case setNode, releaseNode:
 		old = t.g.NodeProperties(graph.NodeID(member("id").Int()))
 	case setRelationship:
 		old = t.g.RelationshipProperties(graph.RelationshipID(member("id").Int()))

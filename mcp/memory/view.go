@@ -119,7 +119,7 @@ func (v *view) entity(id graph.NodeID) *entity {
 }
 
 // ownProperties are those of an entity's node that the memory gives a meaning.
-var ownProperties = []string{"name", "entityType", "aliases", "observations", "embedding", propertyEpisodes, propertyScope, propertyMerged, propertyWrites}
+var ownProperties = []string{"name", "entityType", "aliases", "observations", "embedding", propertyEpisodes, propertyScope, propertyMerged, propertyWrites, propertyFields}
 
 // extras returns the other properties of an entity's node.
 func (v *view) extras(e *entity) Properties {
@@ -168,7 +168,7 @@ func (v *view) facts(e *entity) []*fact {
 
 // linked returns the fact behind a relationship of an entity's node, or nil.
 func (v *view) linked(e *entity, x *graph.Expansion) *fact {
-	if v.is(x.Other(), labelFact) {
+	if v.isAbout(x, labelFact) {
 		return v.observation(e, x.Other())
 	}
 	return v.relation(x.Relationship())
@@ -205,20 +205,30 @@ func (v *view) relation(id graph.RelationshipID) *fact {
 		return nil
 	}
 	f := &fact{form: asRelationship, id: uint64(id), subject: v.entity(r.Start), object: v.entity(r.End), text: v.g.TypeName(r.Type)}
+	fields := value.Null
 	v.g.VisitRelationshipProperties(id, func(key graph.PropertyKey, x value.Value) bool {
-		f.load(v.g.PropertyKeyName(key), x)
+		if name := v.g.PropertyKeyName(key); name == propertyFields {
+			fields = x
+		} else {
+			f.load(name, x)
+		}
 		return true
 	})
+	f.added = v.provenanceOf(f, fields)
 	return f
 }
 
 // factAt returns the fact that a node with labelFact or labelEntry stands for; nil if Cypher has deleted a part of it.
 func (v *view) factAt(id graph.NodeID) *fact {
-	about := v.g.Expand(id, graph.Outgoing, nil)
-	if !about.Next() || v.entity(about.Other()) == nil {
+	var e *entity
+	for about := v.g.Expand(id, graph.Outgoing, nil); e == nil && about.Next(); {
+		if v.g.TypeName(about.Type()) == typeAbout {
+			e = v.entity(about.Other())
+		}
+	}
+	if e == nil {
 		return nil
 	}
-	e := v.entity(about.Other())
 	if v.is(id, labelFact) {
 		return v.observation(e, id)
 	}

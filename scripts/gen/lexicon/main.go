@@ -33,9 +33,6 @@ func run(arguments []string) error {
 	if len(arguments) < 2 {
 		return errors.New("name the folder vocab of a model, and lists of words")
 	}
-	if arguments[0] == "proper" {
-		return writeProper(arguments[1:])
-	}
 	known, err := readModel(arguments[0])
 	if err != nil {
 		return err
@@ -149,4 +146,15 @@ func (v *vector) dot(other *vector) (sum float32) {
 func (v *vector) normalize() *vector {
 	v.add(v, float32(1/math.Sqrt(float64(v.dot(v))))-1)
 	return v
+}
+
+func readWords(paths []string) (words []string, err error) {
+	for _, path := range paths {
+		list, err := os.ReadFile(path)
+		if err != nil {
+			return nil, err
+		}
+		words = append(words, strings.Fields(string(list))...)
+	}
+	return words, nil
 }
