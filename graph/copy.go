@@ -18,6 +18,7 @@ type Copy struct {
 	phases []copyPhase // the remaining phases
 	// pending are the operations that complete a wide entity (copywide.go). They come before the next item of a phase.
 	pending []copyWrite
+	labels *labelOrder
 }
 
 // copyWrite records one operation. After an error it has changed nothing.
@@ -31,6 +32,7 @@ type copyPhase func(*Draft) (bool, error)
 func NewCopy(source *Graph, limits DraftLimits) *Copy {
 	limits.MaxBytes = cmp.Or(limits.MaxBytes, DefaultMaxBytes)
 	c := &Copy{source: source.Untracked(), made: Empty(), limits: limits}
+	c.labels = newLabelOrder(c.source)
 	c.phases = []copyPhase{c.schema(), c.nodes(), c.relationships(), c.lastIDs(), c.state()}
 	if c.requiresTooMuch() { // no piece could create such a relationship under its constraints
 		c.phases = []copyPhase{c.nodes(), c.relationships(), c.schema(), c.lastIDs(), c.state()}
@@ -101,7 +103,8 @@ func (c *Copy) schema() copyPhase {
 			if x.isRule() && d.m.g.meta.Expiry.Pause == ExpiryRuns {
 				return true, SetExpiryPause(d, PausedByCopy)
 			}
-			if _, err := d.copyIndex(x); err != nil {
+			create := func(d *Draft) error { _, err := d.copyIndex(x); return err }
+			if err := c.writeSchema(d, x.Entity, x.LabelsOrTypes, create); err != nil {
 				return true, err
 			}
 			indexes = indexes[1:]
@@ -114,7 +117,8 @@ func (c *Copy) schema() copyPhase {
 			if next < first {
 				return true, d.raiseIDs(0, 0, first)
 			}
-			if _, err := d.CreateConstraint(x); err != nil {
+			create := func(d *Draft) error { _, err := d.CreateConstraint(x); return err }
+			if err := c.writeSchema(d, x.Entity, []string{x.LabelOrType}, create); err != nil {
 				return true, err
 			}
 			constraints = constraints[1:]
@@ -136,8 +140,12 @@ func (c *Copy) nodes() copyPhase {
 		case uint64(id) > d.m.g.meta.NextNode+maxIDGap:
 			return true, d.raiseIDs(uint64(id), 0, 0)
 		}
-		d.UseIDs(uint64(id), 0)
-		_, err := d.CreateNode(c.source.LabelStrings(id), c.source.NodeProperties(id))
+		labels := LabelsInOrder(c.source, id)
+		err := c.labels.write(d, labels, id, func(d *Draft) error {
+			d.UseIDs(uint64(id), 0)
+			_, err := d.CreateNode(labels, c.source.NodeProperties(id))
+			return err
+		})
 		if tooWide(d, err) {
 			err = c.createWideNode(d, id)
 		}

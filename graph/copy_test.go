@@ -3,6 +3,8 @@ package graph_test
 import (
 	"errors"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/hivellm/nexus/graph"
@@ -34,6 +36,47 @@ func TestCopy_IsEqual(t *testing.T) {
 			}
 		}
 		wantCopied(t, seed, source.Meta(), target.Meta())
+	}
+}
+
+// TestCopy_KeepsTheOrderOfLabels frees the unused names after each piece, as a lane does.
+func TestCopy_KeepsTheOrderOfLabels(t *testing.T) {
+	for seed := range uint64(100) {
+		random, names := rand.New(rand.NewPCG(seed, 7)), strings.Fields("A B C D E F")
+		some := func(count int) []string {
+			random.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+			return names[:count]
+		}
+		draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+		first, err := draft.CreateNode(some(len(names)), nil)
+		for range 12 {
+			_, failed := draft.CreateNode(some(random.IntN(4)), value.NewMap([]string{"k"}, []value.Value{value.Int(1)}))
+			err = errors.Join(err, failed)
+		}
+		err = errors.Join(err, draft.DeleteNode(first))
+		_, failed := draft.CreateConstraint(graph.ConstraintDefinition{Name: "c", Kind: graph.Exists, LabelOrType: some(1)[0], Properties: []string{"k"}})
+		if err = errors.Join(err, failed); err != nil {
+			t.Fatal(err)
+		}
+		source, target := draft.Graph(), graph.Empty()
+		c := graph.NewCopy(source, graph.DraftLimits{MaxOperations: 3 + int(seed%9)})
+		for piece := uint64(1); ; piece++ {
+			changes, err := c.Next()
+			if err == nil && changes.Count == 0 {
+				break
+			}
+			draft := graph.NewDraft(target, graph.Stamp{Term: 3, Sequence: piece}, graph.DraftLimits{})
+			if err := errors.Join(err, draft.ReplayCopy(changes), draft.Check(), draft.FreeUnusedNames()); err != nil {
+				t.Fatalf("seed %d, piece %d: %v", seed, piece, err)
+			}
+			target = draft.Graph()
+		}
+		wantCopied(t, seed, source.Meta(), target.Meta())
+		for id := range graph.NodeID(12) {
+			if got, want := graph.LabelsInOrder(target, id+1), graph.LabelsInOrder(source, id+1); !slices.Equal(got, want) {
+				t.Fatalf("seed %d: node %d has %v, want %v", seed, id+1, got, want)
+			}
+		}
 	}
 }
 

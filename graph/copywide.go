@@ -81,7 +81,7 @@ func (c *Copy) createWideNode(d *Draft, id NodeID) error {
 		return err
 	}
 	c.pending = rest
-	for _, labels := range c.splitNames(c.source.LabelStrings(id)) {
+	for _, labels := range c.splitNames(LabelsInOrder(c.source, id)) {
 		c.pending = append(c.pending, func(d *Draft) error {
 			_, err := d.AddLabels(id, labels)
 			return err

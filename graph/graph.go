@@ -1,6 +1,8 @@
 package graph
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -104,6 +106,17 @@ func (g *Graph) NodeLabels(id NodeID, dst []Label) []Label {
 		dst = append(dst, l)
 	}
 	return dst
+}
+
+// LabelsInOrder returns the names of a node's labels in the order of their ids, which is that in which the database first saw them.
+func LabelsInOrder(g *Graph, id NodeID) []string {
+	labels := g.NodeLabels(id, make([]Label, 0, 8))
+	slices.Sort(labels)
+	names := make([]string, len(labels))
+	for i, label := range labels {
+		names[i] = g.LabelName(label)
+	}
+	return names
 }
 
 // LabelStrings returns the names of a node's labels, sorted by their UTF-8 bytes.

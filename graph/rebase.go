@@ -198,7 +198,7 @@ func (d entityCopier) copyEntity(from *Graph, kind EntityKind, id uint64) (err e
 	case exists && existed:
 		return d.copyContent(from, kind, id)
 	case exists && kind == NodeEntity:
-		_, err = d.CreateNode(from.LabelStrings(NodeID(id)), from.propertyMap(kind, id))
+		_, err = d.CreateNode(LabelsInOrder(from, NodeID(id)), from.propertyMap(kind, id))
 	case exists:
 		r, _ := from.relationshipAt(RelationshipID(id))
 		_, err = d.CreateRelationship(from.TypeName(r.Type), r.Start, r.End, from.propertyMap(kind, id))
@@ -214,8 +214,9 @@ func (d entityCopier) copyEntity(from *Graph, kind EntityKind, id uint64) (err e
 func (d entityCopier) copyContent(from *Graph, kind EntityKind, id uint64) error {
 	var labels []string
 	if kind == NodeEntity {
-		labels = from.LabelStrings(NodeID(id))
-		lost := slices.DeleteFunc(d.m.g.LabelStrings(NodeID(id)), func(l string) bool { _, has := slices.BinarySearch(labels, l); return has })
+		labels = LabelsInOrder(from, NodeID(id))
+		sorted := from.LabelStrings(NodeID(id))
+		lost := slices.DeleteFunc(d.m.g.LabelStrings(NodeID(id)), func(l string) bool { _, has := slices.BinarySearch(sorted, l); return has })
 		if _, err := d.RemoveLabels(NodeID(id), lost); err != nil {
 			return err
 		}

@@ -38,7 +38,7 @@ const (
 type Account struct {
 	// CreatedAtMs is when the tenant was created, in Unix milliseconds of log time.
 	CreatedAtMs int64 `msgpack:"created_at_ms"`
-	// Cypher is the dialect of the tenant's queries.
+	// Cypher is the form of the tenant's element ids.
 	Cypher Cypher `msgpack:"cypher,omitempty"`
 	// DefaultBurst means that a rate without a burst gets the default one (EnforcedLimits). Old data gets it after its raise.
 	DefaultBurst bool `msgpack:"default_burst,omitempty"`

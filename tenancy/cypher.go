@@ -2,7 +2,7 @@ package tenancy
 
 import "fmt"
 
-// Cypher is a tenant's setting cypher: whose rules its queries follow where Nexus and Neo4j differ. Its stored form omits the default.
+// Cypher is a tenant's setting cypher: the form of its element ids. Its stored form omits the default.
 type Cypher string
 
 // The values of Cypher.

@@ -80,7 +80,7 @@ func (w *writer) text(s string) {
 func (w *writer) node(id value.NodeID) {
 	w.identity('n', uint64(id))
 	w.dst = append(w.dst, `,"labels":[`...)
-	for i, label := range w.graph.labels(id) {
+	for i, label := range graph.LabelsInOrder(w.graph.Graph, id) {
 		w.comma(i)
 		w.text(label)
 	}

@@ -51,7 +51,7 @@ func TestAppendRow_ShapesOfTheInterface(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const ann = `{"id":0,"elementId":"n:0","labels":["Admin","Person"],"properties":{"age":42,"name":"Ann"}}`
+	const ann = `{"id":0,"elementId":"n:0","labels":["Person","Admin"],"properties":{"age":42,"name":"Ann"}}`
 	const bob = `{"id":1,"elementId":"n:1","labels":[],"properties":{}}`
 	const knows = `{"id":0,"elementId":"r:0","type":"KNOWS","startNodeId":0,"endNodeId":1,"properties":{"since":2.0}}`
 	want := `[` + ann + `,` + knows + `,{"nodes":[` + ann + `,` + bob + `],"relationships":[` + knows + `]},[` + bob +

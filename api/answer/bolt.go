@@ -2,6 +2,7 @@ package answer
 
 import (
 	"github.com/hivellm/nexus/api/packstream"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -91,7 +92,7 @@ func (w *boltWriter) elementID(kind byte, id uint64) {
 func (w *boltWriter) node(id value.NodeID) {
 	w.entity(packstream.TagNode, 3, 1)
 	w.id(uint64(id))
-	labels := w.graph.labels(id)
+	labels := graph.LabelsInOrder(w.graph.Graph, id)
 	w.dst = packstream.AppendListSize(w.dst, len(labels))
 	for _, label := range labels {
 		w.dst = packstream.AppendString(w.dst, label)

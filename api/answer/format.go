@@ -2,9 +2,9 @@ package answer
 
 import (
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // Format is the form of a row. The frontend that a request came through chooses it, and the node that computes a row writes it:
@@ -28,21 +28,29 @@ const (
 // Known reports whether this node can write the format.
 func (f Format) Known() bool { return f <= allContents.Format() }
 
-// AppendRow is Encoder.AppendRow in Nexus's dialect.
+// AppendRow is Encoder.AppendRow with short element ids.
 func (f Format) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
 	return Encoder{Format: f}.AppendRow(dst, g, row)
 }
 
-// Encoder encodes rows. The dialect decides the form of element ids and the order of labels.
+// Encoder encodes rows.
 type Encoder struct {
-	Format  Format
-	Dialect cypher.Dialect
+	Format Format
+	IDForm fn.IDForm
+}
+
+// IDForm returns the form of element ids that a tenant's setting chooses.
+func IDForm(setting tenancy.Cypher) fn.IDForm {
+	if setting == tenancy.CypherNeo4j {
+		return fn.Neo4jIDs
+	}
+	return fn.ShortIDs
 }
 
 // AppendRow appends one row. Entities are read in g, the version the row was computed on. The error is a
 // [*cypher.LimitError].
 func (e Encoder) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
-	from := source{g, e.Dialect}
+	from := source{g, e.IDForm}
 	switch f := e.Format; {
 	case f == JSON:
 		return appendJSONRow(dst, from, row)
@@ -59,17 +67,15 @@ func (e Encoder) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byt
 // source is the version from which a row's nodes and relationships are read.
 type source struct {
 	*graph.Graph
-	dialect cypher.Dialect
+	ids fn.IDForm
 }
-
-func (g source) labels(id value.NodeID) []string { return fn.Labels(g.Graph, g.dialect, id) }
 
 // appendElementID appends that of a node ('n') or a relationship ('r').
 func (g source) appendElementID(dst []byte, kind byte, id uint64) []byte {
 	if kind == 'n' {
-		return fn.AppendElementID(dst, g.dialect, value.KindNode, id)
+		return g.ids.Append(dst, value.KindNode, id)
 	}
-	return fn.AppendElementID(dst, g.dialect, value.KindRelationship, id)
+	return g.ids.Append(dst, value.KindRelationship, id)
 }
 
 // typeOf returns the type of a relationship, which is empty if that does not exist any more.

@@ -72,7 +72,7 @@ func (w *neo4jWriter) steps(p *value.Path, write func(value.Value)) {
 }
 
 func (w *neo4jWriter) labels(id value.NodeID) {
-	labels := w.graph.labels(id)
+	labels := graph.LabelsInOrder(w.graph.Graph, id)
 	w.array(len(labels), func(i int) { w.text(labels[i]) })
 }
 

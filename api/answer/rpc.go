@@ -2,6 +2,7 @@ package answer
 
 import (
 	"github.com/hivellm/nexus/api/tagged"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -29,7 +30,7 @@ func fieldsOf(g source, v value.Value) *value.Map {
 		id := v.NodeID()
 		return value.SortedMap(nodeFields, []value.Value{
 			value.String(string(g.appendElementID(nil, 'n', uint64(id)))), value.Int(int64(id)),
-			ListOf(g.labels(id), value.String), value.MapOf(g.NodeProperties(id)),
+			ListOf(graph.LabelsInOrder(g.Graph, id), value.String), value.MapOf(g.NodeProperties(id)),
 		})
 	case value.KindRelationship:
 		id := v.RelationshipID()

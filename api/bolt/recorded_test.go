@@ -30,8 +30,8 @@ func TestRecorded_EverybodyGetsNeo4jsAnswers(t *testing.T) {
 	replayRecorded(t, tenancy.CypherNexus, true, "everyone")
 }
 
-func TestRecorded_TheSettingGivesNeo4jsAnswers(t *testing.T) {
-	replayRecorded(t, tenancy.CypherNeo4j, true, "everyone", "dialect")
+func TestRecorded_TheSettingGivesNeo4jsElementIDs(t *testing.T) {
+	replayRecorded(t, tenancy.CypherNeo4j, true, "elementids")
 }
 
 func TestRecorded_ASampleOfTheDrawnCases(t *testing.T) {

@@ -35,15 +35,11 @@ func (q *firstQuery) note(run []byte) {
 	}
 }
 
-// mayCommit reports whether the query may have committed by itself. Which dialect its tenant has is not known here.
+// mayCommit reports whether the query may have committed by itself.
 func (q *firstQuery) mayCommit() bool {
 	if !q.sent {
 		return false
 	}
-	for _, dialect := range []cypher.Dialect{cypher.Nexus, cypher.Neo4j} {
-		if prepared, err := cypher.PrepareIn(dialect, q.text); err == nil {
-			return prepared.InTransactions()
-		}
-	}
-	return true
+	prepared, err := cypher.Prepare(q.text)
+	return err != nil || prepared.InTransactions()
 }

@@ -7,7 +7,7 @@ type TenantRequest struct {
 	Plan      string `json:"plan,omitempty" doc:"The name of a plan, by default unlimited."`
 	Limits    Limits `json:"limits,omitzero" doc:"Those that are given replace the plan's."`
 	Cell      string `json:"cell,omitempty" doc:"The name or a label of a cell. By default the cell with the most room."`
-	Cypher    string `json:"cypher,omitempty" enum:"nexus,neo4j" doc:"Whose rules the tenant's queries follow where the two differ. By default the node's compatibility.cypher."`
+	Cypher    string `json:"cypher,omitempty" enum:"nexus,neo4j" doc:"The form of the tenant's element ids: n:0 or 4:nexus:0. By default the node's compatibility.cypher."`
 	Isolation string `json:"isolation,omitempty" enum:"serializable,read-committed" doc:"What the tenant's transactions see of each other. By default the node's compatibility.isolation."`
 }
 
@@ -18,7 +18,7 @@ type TenantChange struct {
 	Status      *string   `json:"status,omitempty" enum:"active,suspended" doc:"active, or suspended if its requests are refused."`
 	Limits      *Limits   `json:"limits,omitzero" doc:"Those that are given override the plan's."`
 	ResetLimits *[]string `json:"reset_limits,omitempty" doc:"The names of limits whose overrides end, such as max_nodes."`
-	Cypher      *string   `json:"cypher,omitempty" enum:"nexus,neo4j" doc:"Whose rules the tenant's queries follow where the two differ."`
+	Cypher      *string   `json:"cypher,omitempty" enum:"nexus,neo4j" doc:"The form of the tenant's element ids: n:0 or 4:nexus:0."`
 	Isolation   *string   `json:"isolation,omitempty" enum:"serializable,read-committed" doc:"What the tenant's transactions see of each other."`
 }
 
@@ -34,7 +34,7 @@ type Tenant struct {
 	CreatedAt    *string `json:"created_at" doc:"When it was created."`
 	Cell         string  `json:"cell,omitempty" doc:"The cell that owns it. Absent in a single cluster."`
 	Overrides    Limits  `json:"overrides,omitzero" doc:"The limits that an operator or HiveHub has set apart from the plan."`
-	Cypher       string  `json:"cypher,omitempty" enum:"nexus,neo4j" doc:"Whose rules the tenant's queries follow where the two differ."`
+	Cypher       string  `json:"cypher,omitempty" enum:"nexus,neo4j" doc:"The form of the tenant's element ids: n:0 or 4:nexus:0."`
 	Isolation    string  `json:"isolation,omitempty" enum:"serializable,read-committed" doc:"What the tenant's transactions see of each other."`
 }
 

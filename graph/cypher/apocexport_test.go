@@ -61,7 +61,7 @@ func hostileGraph(t *testing.T) *graph.Graph {
 func TestExport_CypherRecreatesTheGraph(t *testing.T) {
 	contents := func(g *graph.Graph) (all string) {
 		for _, text := range []string{
-			`MATCH (n) RETURN labels(n), properties(n), valueType(n.v) ORDER BY n.id`,
+			`MATCH (n) RETURN coll.sort(labels(n)), properties(n), valueType(n.v) ORDER BY n.id`,
 			`MATCH (a)-[r]->(b) RETURN a.id, type(r), properties(r), b.id ORDER BY a.id`,
 			`SHOW INDEXES YIELD createStatement RETURN createStatement ORDER BY createStatement`,
 			`SHOW CONSTRAINTS YIELD createStatement RETURN createStatement ORDER BY createStatement`,

@@ -4,7 +4,6 @@ import (
 	"math"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -26,9 +25,9 @@ func embeddingProcedures() []*fn.Procedure {
 	}
 }
 
-// prepareEmbedding checks the vector among the arguments, and rounds its numbers if the dialect does.
+// prepareEmbedding checks the vector among the arguments, and rounds its numbers to 32 bits.
 func prepareEmbedding(c *fn.Context, args []value.Value) error {
-	if err := checkEmbedding(c, args); err != nil || !c.Dialect.Has(dialect.SinglePrecision) {
+	if err := checkEmbedding(args); err != nil {
 		return err
 	}
 	rounded, ok := fn.Floats(args[2])
@@ -40,10 +39,10 @@ func prepareEmbedding(c *fn.Context, args []value.Value) error {
 	return err
 }
 
-// checkEmbedding refuses what is no vector, if the dialect does.
-func checkEmbedding(c *fn.Context, args []value.Value) error {
+// checkEmbedding refuses what is no vector.
+func checkEmbedding(args []value.Value) error {
 	v := args[2]
-	if !c.Dialect.Has(dialect.EmbeddingChecks) || v.Kind() == value.KindVector {
+	if v.Kind() == value.KindVector {
 		return nil
 	}
 	valid := !args[0].IsNull() && !v.IsNull() && v.Len() > 0

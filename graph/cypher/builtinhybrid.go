@@ -45,7 +45,7 @@ func searchBoth(c *fn.Context, args []value.Value, yield func([]value.Value) err
 	limit := int(args[4].Int())
 	find := func(depth int) ([]fused, bool, error) { return fuse(c, args, depth) }
 	return widen(limit, max(hybridDepth*limit, leastDepth), find, func(f fused) uint64 { return f.id }, func(f fused) error {
-		return yield([]value.Value{value.Node(value.NodeID(f.id)), value.Float(c.Dialect.Score(f.score)), f.vector, f.text})
+		return yield([]value.Value{value.Node(value.NodeID(f.id)), fn.Score(f.score), f.vector, f.text})
 	})
 }
 
@@ -66,14 +66,14 @@ func fuse(c *fn.Context, args []value.Value, depth int) (all []fused, more bool,
 	at := make(map[uint64]int, len(byVector)) // looked up only
 	for rank, h := range byVector {
 		at[h.ID] = len(all)
-		all = append(all, fused{id: h.ID, score: 1 / float64(rankOffset+rank+1), vector: value.Float(c.Dialect.Score(h.Score))})
+		all = append(all, fused{id: h.ID, score: 1 / float64(rankOffset+rank+1), vector: fn.Score(h.Score)})
 	}
 	for rank, h := range byText {
 		i, both := at[h.ID]
 		if !both {
 			i, all = len(all), append(all, fused{id: h.ID})
 		}
-		all[i].text, all[i].score = value.Float(c.Dialect.Score(h.Score)), all[i].score+1/float64(rankOffset+rank+1)
+		all[i].text, all[i].score = fn.Score(h.Score), all[i].score+1/float64(rankOffset+rank+1)
 	}
 	slices.SortFunc(all, func(a, b fused) int { return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(a.id, b.id)) })
 	return all, len(byVector) == depth || len(byText) == depth, nil

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/internal/schemagraph"
 	"github.com/hivellm/nexus/graph/describe"
 	"github.com/hivellm/nexus/graph/value"
@@ -93,7 +92,7 @@ func textValues(list []string) []value.Value {
 
 // typeNames returns the function that names the type of a property.
 func typeNames(c *fn.Context) func(value.Value) string {
-	if c.Dialect.Has(dialect.Listings) {
+	if c.Cypher25 {
 		valueType, _ := fn.Lookup("valueType")
 		return func(v value.Value) string {
 			name, err := valueType.Eval(c, []value.Value{v})

@@ -120,7 +120,7 @@ func queryVectors(entity graph.EntityKind) func(*fn.Context, []value.Value, func
 func hitRows(c *fn.Context, entity graph.EntityKind, yield func([]value.Value) error) func(graph.Hit) error {
 	row := make([]value.Value, 2)
 	return func(h graph.Hit) error {
-		row[0], row[1] = entityOf(entity, h.ID), value.Float(c.Dialect.Score(h.Score))
+		row[0], row[1] = entityOf(entity, h.ID), fn.Score(h.Score)
 		return yield(row)
 	}
 }

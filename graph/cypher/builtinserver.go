@@ -68,7 +68,7 @@ func databaseInfo(c *fn.Context) []value.Value {
 
 // listed returns a procedure that yields columns of a SHOW command. "a=b" is the column b under the name a.
 func listed(name, description, listing string, columns ...string) *fn.Procedure {
-	shown, _ := show.Lookup(listing)
+	shown, _ := show.Lookup(listing, false)
 	p := &fn.Procedure{Name: name, Description: description, Server: true}
 	from := make([]int, len(columns))
 	for i, column := range columns {

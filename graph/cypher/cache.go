@@ -14,32 +14,22 @@ type Cache struct {
 
 	mu      sync.RWMutex // guards the fields below
 	bytes   int64
-	entries map[cacheKey]*list.Element
+	entries map[string]*list.Element
 	order   *list.List // elements are *Query. The last is evicted next, unless it is marked: then it goes to the front
 }
 
-type cacheKey struct {
-	dialect Dialect
-	text    string
-}
-
-func (q *Query) key() cacheKey { return cacheKey{q.Dialect(), q.Text()} }
-
 // NewCache returns a cache of about maxBytes. With 0 or less, it caches nothing.
 func NewCache(maxBytes int64) *Cache {
-	return &Cache{maxBytes: maxBytes, entries: map[cacheKey]*list.Element{}, order: list.New()}
+	return &Cache{maxBytes: maxBytes, entries: map[string]*list.Element{}, order: list.New()}
 }
 
 // Prepare is the package's Prepare with caching. Queries with errors are not cached.
-func (c *Cache) Prepare(text string) (*Query, error) { return c.PrepareIn(Nexus, text) }
-
-// PrepareIn is Prepare for a dialect.
-func (c *Cache) PrepareIn(d Dialect, text string) (*Query, error) {
-	if q := c.find(cacheKey{d, text}); q != nil {
+func (c *Cache) Prepare(text string) (*Query, error) {
+	if q := c.find(text); q != nil {
 		return q, nil
 	}
 	began := time.Now()
-	q, err := c.prepareNew(d, strings.Clone(text)) // the text may be a part of a script
+	q, err := c.prepareNew(strings.Clone(text)) // the text may be a part of a script
 	if err != nil {
 		return nil, err
 	}
@@ -57,10 +47,10 @@ func (c *Cache) Len() int {
 }
 
 // find returns a cached query, or nil. A hit only marks the query, so that requests do not wait for each other.
-func (c *Cache) find(key cacheKey) *Query {
+func (c *Cache) find(text string) *Query {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	element, ok := c.entries[key]
+	element, ok := c.entries[text]
 	if !ok {
 		return nil
 	}
@@ -80,7 +70,7 @@ func (c *Cache) touchTemplate(q *Query) bool {
 	}
 	template := q.instance.template
 	template.markUsed()
-	element := c.entries[template.key()]
+	element := c.entries[template.Text()]
 	return element != nil && element.Value == template
 }
 
@@ -93,13 +83,13 @@ func (q *Query) markUsed() {
 func (c *Cache) keep(q *Query) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if known := c.entries[q.key()]; known != nil {
+	if known := c.entries[q.Text()]; known != nil {
 		if c.touchTemplate(known.Value.(*Query)) {
 			return
 		}
 		c.evict(known)
 	}
-	q.cache, c.entries[q.key()] = c, c.order.PushFront(q)
+	q.cache, c.entries[q.Text()] = c, c.order.PushFront(q)
 	c.touchTemplate(q)
 	c.count(q)
 }
@@ -115,7 +105,7 @@ func (c *Cache) recount(q *Query) {
 func (c *Cache) count(q *Query) {
 	weight := q.weight()
 	more := weight - q.counted.Swap(weight)
-	element := c.entries[q.key()]
+	element := c.entries[q.Text()]
 	if element == nil || element.Value != q { // evicted while it ran
 		return
 	}
@@ -134,6 +124,6 @@ func (c *Cache) count(q *Query) {
 
 func (c *Cache) evict(element *list.Element) {
 	q := c.order.Remove(element).(*Query)
-	delete(c.entries, q.key())
+	delete(c.entries, q.Text())
 	c.bytes -= q.counted.Load()
 }

@@ -56,7 +56,7 @@ type urlSink struct {
 func (s *urlSink) collect(ctx context.Context, q *Query, opts Options) error {
 	for _, one := range q.bound.URLQueries() {
 		s.indirect = one.ReadsFiles
-		_, err := runWith(ctx, &Query{bound: one.Query}, graph.Empty(), nil, opts.inputs(q.bound.Dialect), s)
+		_, err := runWith(ctx, &Query{bound: one.Query}, graph.Empty(), nil, opts.inputs(), s)
 		if err != nil && !errors.As(err, new(*Error)) {
 			return err
 		}

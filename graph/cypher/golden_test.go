@@ -163,9 +163,7 @@ func TestRun_APOC(t *testing.T) { scenarios(t, "apoc.txt") }
 // TestRun_Cypher5 does the same with what Cypher 5 adds to openCypher.
 func TestRun_Cypher5(t *testing.T) { scenarios(t, "cypher5.txt") }
 
-func scenarios(t *testing.T, name string) { scenariosIn(t, cypher.Nexus, name) }
-
-func scenariosIn(t *testing.T, dialect cypher.Dialect, name string) {
+func scenarios(t *testing.T, name string) {
 	golden(t, name, func(t *testing.T, input string) string {
 		statements := strings.Split(input, "\n")
 		if strings.HasPrefix(statements[0], "//") {
@@ -174,7 +172,7 @@ func scenariosIn(t *testing.T, dialect cypher.Dialect, name string) {
 		values, statements := parameters(t, statements)
 		last := len(statements) - 1
 		g := write(t, graph.Empty(), values, statements[:last]...)
-		q, err := cypher.PrepareIn(dialect, statements[last])
+		q, err := cypher.Prepare(statements[last])
 		if err != nil {
 			return describe(err, statements[last])
 		}

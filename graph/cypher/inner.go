@@ -14,7 +14,6 @@ const maxInnerBytes = 1 << 20
 
 // innerQueries prepares the queries that run inside one run, and keeps them, since each row often runs the same one.
 type innerQueries struct {
-	dialect    Dialect
 	procedures fn.Procedures
 	kept       map[string]*exec.Prepared
 	bytes      int64
@@ -24,7 +23,7 @@ func (i *innerQueries) prepare(text string, given []string) (*exec.Prepared, err
 	if known := i.kept[text]; known != nil && sees(known.Query, given) {
 		return known, nil
 	}
-	tree, err := parse.ParseIn(i.dialect, text)
+	tree, err := parse.Parse(text)
 	if err != nil {
 		return nil, err
 	}

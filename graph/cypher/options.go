@@ -31,6 +31,8 @@ type Options struct {
 	Server fn.Server
 	// Projections holds the projected graphs of the database; nil makes their use fail.
 	Projections fn.Projections
+	// IDForm is the form of element ids.
+	IDForm fn.IDForm
 	// Files gives LOAD CSV its files; nil makes it fail.
 	Files Files
 	// Basis, if set, replaces the planner's rules and statistics. Planned, if set, is told the basis of the plan before it runs.
@@ -84,17 +86,17 @@ type Summary struct {
 	Plan *PlanNode `msgpack:"-"`
 }
 
-func (o *Options) inputs(d Dialect) exec.Inputs {
+func (o *Options) inputs() exec.Inputs {
 	in := exec.Inputs{
 		Parameters: o.Parameters, Procedures: o.Procedures, Clock: o.Clock, Random: o.Random,
 		Seed: o.Seed, MaxRows: o.Limits.MaxRows, MaxMemoryBytes: o.Limits.MaxMemoryBytes, Pacer: o.Pacer, Server: o.Server, PlanOnly: o.PlanOnly,
-		Files: o.Files, Projections: o.Projections,
+		Files: o.Files, Projections: o.Projections, IDForm: o.IDForm,
 		Basis: o.Basis, Planned: o.Planned,
 	}
 	if in.Procedures == nil {
 		in.Procedures = builtins
 	}
-	in.Prepare = (&innerQueries{dialect: d, procedures: in.Procedures}).prepare
+	in.Prepare = (&innerQueries{procedures: in.Procedures}).prepare
 	if !o.Now.IsZero() {
 		now := value.Instant{EpochSeconds: o.Now.Unix(), Nano: int32(o.Now.Nanosecond())}
 		if in.Clock.Statement == (value.Instant{}) {

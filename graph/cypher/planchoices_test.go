@@ -90,8 +90,8 @@ func TestSearch_BeginsWithTheCheaperOfFilterAndIndex(t *testing.T) {
 }
 
 // profiled returns the rows and the hits of a query.
-func profiled(t *testing.T, g *graph.Graph, d cypher.Dialect, text string, parameters map[string]value.Value) (rows string, hits uint64) {
-	q, err := cypher.PrepareIn(d, "PROFILE "+text)
+func profiled(t *testing.T, g *graph.Graph, text string, parameters map[string]value.Value) (rows string, hits uint64) {
+	q, err := cypher.Prepare("PROFILE " + text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,11 +120,11 @@ func TestOrderedStart_TheLastPageOfAShortListIsCheap(t *testing.T) {
 	for _, status := range []string{
 		"(:Status {name: 'open'})", "(:Status {k: 1})", "(s:Status) WHERE s.k < 2", "(s:Status) WHERE id(s) = $open", "(s:Status) WHERE s.name = 'open' OR s.name = 'new'",
 	} {
-		open, _ := profiled(t, g, cypher.Nexus, "MATCH (s:Status {k: 1}) RETURN id(s)", nil)
+		open, _ := profiled(t, g, "MATCH (s:Status {k: 1}) RETURN id(s)", nil)
 		id, _ := strconv.ParseInt(open, 10, 64)
 		page := "MATCH (t:Ticket)-[:IS]->" + status + " RETURN t.id ORDER BY t.at DESC SKIP $skip LIMIT 20"
-		first, _ := profiled(t, g, cypher.Nexus, page, map[string]value.Value{"skip": value.Int(0), "open": value.Int(id)})
-		last, hits := profiled(t, g, cypher.Nexus, page, map[string]value.Value{"skip": value.Int(20), "open": value.Int(id)})
+		first, _ := profiled(t, g, page, map[string]value.Value{"skip": value.Int(0), "open": value.Int(id)})
+		last, hits := profiled(t, g, page, map[string]value.Value{"skip": value.Int(20), "open": value.Int(id)})
 		ids := slices.Compact(slices.Sorted(strings.FieldsSeq(first + " " + last)))
 		if len(ids) != 31 || !strings.HasSuffix(last, " 7") || hits > 2000 {
 			t.Errorf("%s: the pages are %s and %s, and the last one takes %d hits", status, first, last, hits)
@@ -136,51 +136,8 @@ func TestGuard_LeavesTheIndexToItsCondition(t *testing.T) {
 	g := write(t, graph.Empty(), nil, "CREATE INDEX FOR (d:D) ON (d.id)", "UNWIND range(1, 2000) AS i CREATE (:D {id: i})")
 	const text = "MATCH (d:D) WHERE $id IS NULL OR d.id = $id AND apoc.util.validatePredicate(NOT $allowed, 'forbidden', []) RETURN d.id"
 	for id, want := range map[int64]string{7: "7", -1: ""} {
-		if rows, hits := profiled(t, g, cypher.Nexus, text, map[string]value.Value{"id": value.Int(id), "allowed": value.Bool(id > 0)}); rows != want || hits > 100 {
+		if rows, hits := profiled(t, g, text, map[string]value.Value{"id": value.Int(id), "allowed": value.Bool(id > 0)}); rows != want || hits > 100 {
 			t.Errorf("for %d: got %q in %d hits, want %q", id, rows, hits, want)
-		}
-	}
-}
-
-func TestElementID_EqualsAStoredOneOfEitherForm(t *testing.T) {
-	g := write(t, graph.Empty(), nil, "CREATE INDEX FOR (l:Link) ON (l.target)", "CREATE INDEX FOR (d:D) ON (d.id)",
-		"UNWIND range(1, 1000) AS i CREATE (d:D {id: i}) CREATE (:Link {id: i, target: elementId(d)}), (:Link {id: -i, target: '4:nexus:' + id(d)})",
-		"CREATE INDEX FOR (l:Link) ON (l.id)", "CREATE INDEX FOR (u:U) ON (u.a, u.b, u.c)",
-		"CREATE INDEX FOR (w:W) ON (w.t, w.k)", "MATCH (h:D {id: 1}), (d:D) CREATE (:W {t: ['n:', '4:nexus:'][d.id % 2] + id(h), k: d.id})",
-		"MATCH (h:D {id: 1}), (d:D) CREATE (:U {a: elementId(h), b: '4:nexus:' + id(d), c: 1})",
-		"MATCH (d:D {id: 5}) CREATE (d)-[:R {n: 1, to: elementId(d)}]->(), (d)-[:R {n: 2, to: '4:nexus:' + id(d)}]->(), (d)-[:R {n: 3}]->()")
-	for _, d := range []cypher.Dialect{cypher.Nexus, cypher.Neo4j} {
-		for text, want := range map[string]string{
-			"MATCH (d:D {id: 5}) MATCH (l:Link) WHERE l.target = elementId(d) RETURN l.id ORDER BY l.id":                                                                            "-5 5",
-			"MATCH (d:D {id: 5}) MATCH (l:Link {target: elementId(d)}) RETURN l.id ORDER BY l.id":                                                                                   "-5 5",
-			"MATCH (d:D {id: 5}) WITH elementId(d) AS id MATCH (l:Link {target: id}) RETURN count(*)":                                                                               "2",
-			"MATCH (d:D {id: 5}) WITH elementId(d) AS id MATCH (l:Link) WHERE id = l.target RETURN count(*)":                                                                        "2",
-			"MATCH (d:D) WHERE d.id IN [5, 6] WITH collect(elementId(d)) AS ids MATCH (l:Link) WHERE l.target IN ids RETURN count(*)":                                               "4",
-			"MATCH (d:D {id: 5}) WITH [x IN [d] | elementId(x)] AS ids MATCH (l:Link {id: -5}) RETURN NOT l.target IN ids, any(i IN ids WHERE i = l.target)":                        "false | true",
-			"MATCH (d:D {id: 5}), (l:Link) WHERE l.id IN [5, -5] RETURN sum(CASE l.target WHEN elementId(d) THEN 1 END), sum(CASE elementId(d) WHEN l.target THEN 1 END)":           "2 | 2",
-			"MATCH (d:D {id: 5}), (h:D {id: 1}) MATCH (u:U {a: elementId(h), b: elementId(d), c: 1}) RETURN count(*)":                                                               "1",
-			"MATCH (d:D {id: 5}), (l:Link {id: -5}) RETURN CASE l.target WHEN 'root' THEN 2 WHEN elementId(d) THEN 1 END, CASE elementId(d) WHEN 'root', l.target THEN 1 END":       "1 | 1",
-			"MATCH (h:D {id: 1}) MATCH (w:W {t: elementId(h)}) WHERE 3 <= w.k < 5 RETURN w.k ORDER BY w.k":                                                                          "3 4",
-			"MATCH (h:D {id: 1}) MATCH (w:W {t: elementId(h)}) WHERE w.k IN [7, 2] RETURN w.k ORDER BY w.k":                                                                         "2 7",
-			"MATCH (h:D {id: 1}) MATCH (w:W {t: elementId(h)}) WHERE w.k > 3 RETURN w.k ORDER BY w.k LIMIT 3":                                                                       "4 5 6",
-			"MATCH (d:D {id: 5}), (:Link {target: elementId(d)}) RETURN count(*)":                                                                                                   "2",
-			"MATCH (d:D {id: 5}) RETURN COUNT { (d)-[{to: elementId(d)}]->() }, size([(d)-[r {to: elementId(d)} WHERE r.n > 1]->() | 1])":                                           "2 | 1",
-			"MATCH (l:Link) WHERE l.id IN [5, -6] MATCH (d) WHERE elementId(d) = l.target RETURN d.id ORDER BY d.id":                                                                "5 6",
-			"MATCH (d:D {id: 5}) MATCH (l:Link) WHERE l.target IN [elementId(d), 'none', 7, null] RETURN count(*)":                                                                  "2",
-			"MATCH (d:D {id: 5}), (l:Link) WHERE l.id IN [5, -5] AND NOT l.target IN [elementId(d), 'none'] RETURN count(*)":                                                        "0",
-			"MATCH (d:D {id: 5}) MATCH (l:Link) WHERE l.target = elementId(d) OR l.id = 6 RETURN count(*)":                                                                          "3",
-			"MATCH (h:D {id: 1}) MATCH (w:W {t: elementId(h)}) RETURN w.k ORDER BY w.k DESC LIMIT 3":                                                                                "1000 999 998",
-			"MATCH (l:Link) WHERE l.target = head(COLLECT { MATCH (d:D {id: 5}) RETURN elementId(d) }) AND l.id IN [5, -5] RETURN count(*)":                                         "2",
-			"MATCH (d:D {id: 5}) MATCH (l:Link {target: coalesce(elementId(d), 'none')}) RETURN count(*)":                                                                           "2",
-			"MATCH (d:D {id: 5}), (o:Link {id: -6}) MATCH (l:Link) WHERE l.target IN [elementId(d)] + o.target RETURN count(*)":                                                     "4",
-			"MATCH (d:D {id: 5}) UNWIND ['x', elementId(d), 3] AS id MATCH (l:Link {target: id}) RETURN count(*)":                                                                   "2",
-			"MATCH (d:D {id: 5}) WITH coalesce(d.id, elementId(d)) AS key MATCH (l:Link {id: key}) RETURN count(*)":                                                                 "1",
-			"MATCH (d:D {id: 5}) WITH reduce(s = [], x IN [d] | s + elementId(x)) AS ids MATCH (l:Link) WHERE l.target = head(ids) RETURN count(*)":                                 "2",
-			"MATCH (d:D {id: 5}), (l:Link) WHERE l.id IN [5, -5] RETURN sum(CASE l.target WHEN IN [elementId(d)] THEN 1 END), sum(CASE elementId(d) WHEN IN [l.target] THEN 1 END)": "2 | 2",
-		} {
-			if rows, hits := profiled(t, g, d, text, nil); rows != want || hits > 100 {
-				t.Errorf("%s: got %q in %d hits, want %q", text, rows, hits, want)
-			}
 		}
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/parse"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 )
@@ -27,12 +26,6 @@ const (
 	KindSchemaWrite             // creates or drops an index or a constraint
 	KindDatabase                // creates or drops a database
 )
-
-// Dialect chooses between the rules of Nexus and those of Neo4j where programs may rely on either (docs/CYPHER.md).
-type Dialect = dialect.Dialect
-
-// The dialects.
-const Nexus, Neo4j = dialect.Nexus, dialect.Neo4j
 
 // Query is a prepared query. It is safe for concurrent use.
 type Query struct {
@@ -55,16 +48,9 @@ type Query struct {
 // Prepare parses and checks a query. Errors are *Error.
 func Prepare(text string) (*Query, error) { return PrepareWith(text, builtins) }
 
-// PrepareIn is Prepare for a dialect.
-func PrepareIn(d Dialect, text string) (*Query, error) { return prepare(d, text, builtins) }
-
 // PrepareWith is Prepare with other procedures instead of the built-in ones.
 func PrepareWith(text string, procedures fn.Procedures) (*Query, error) {
-	return prepare(Nexus, text, procedures)
-}
-
-func prepare(d Dialect, text string, procedures fn.Procedures) (*Query, error) {
-	tree, err := parse.ParseIn(d, text)
+	tree, err := parse.Parse(text)
 	if err != nil {
 		return nil, convertError(err)
 	}
@@ -76,7 +62,7 @@ func (q *Query) AsNeo4j() (*Query, error) {
 	if !q.bound.FewerColumns {
 		return q, nil
 	}
-	tree, err := parse.ParseIn(q.Dialect(), q.Text())
+	tree, err := parse.Parse(q.Text())
 	if err != nil {
 		return nil, convertError(err)
 	}
@@ -152,9 +138,6 @@ func (q *Query) Parameters() []string {
 	return q.bound.Parameters
 }
 
-// Dialect returns the dialect in which the query was prepared.
-func (q *Query) Dialect() Dialect { return q.bound.Dialect.In25(false) }
-
 // Text returns the text of the query.
 func (q *Query) Text() string {
 	if q.instance != nil {
@@ -190,7 +173,7 @@ func Write(ctx context.Context, q *Query, d *graph.Draft, opts Options, sink Sin
 }
 
 func run(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, opts Options, sink Sink) (Summary, error) {
-	summary, err := runWith(ctx, q, g, d, opts.inputs(q.bound.Dialect), sink)
+	summary, err := runWith(ctx, q, g, d, opts.inputs(), sink)
 	if err == nil && opts.WarnOfUnknownNames && !q.bound.Updates && !q.bound.ReadsSchema {
 		summary.Notifications = appendUnknownNames(summary.Notifications, q, g, d)
 	}

@@ -7,11 +7,10 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // Java's driver refuses to read a number as a float unless it fits exactly.
-func TestScores_Have32BitsOnlyWithNeo4j(t *testing.T) {
+func TestScores_Have32Bits(t *testing.T) {
 	g := shelf(t)
 	for _, text := range []string{
 		`CALL db.index.vector.queryNodes('likeness', 1, [0.6, 0.3]) YIELD score RETURN score`,
@@ -26,19 +25,17 @@ func TestScores_Have32BitsOnlyWithNeo4j(t *testing.T) {
 		`CREATE (n) WITH n CALL db.create.setNodeVectorProperty(n, 'e', [0.1]) RETURN n.e[0]`,
 		`CREATE ()-[r:R]->() WITH r CALL db.create.setRelationshipVectorProperty(r, 'e', vector([0.1], 1, FLOAT64)) RETURN r.e[0]`,
 	} {
-		for _, d := range []cypher.Dialect{dialect.Nexus, dialect.Neo4j} {
-			q, err := cypher.PrepareIn(d, text)
-			if err != nil {
-				t.Fatal(err)
-			}
-			var out lines
-			if _, err := cypher.Write(t.Context(), q, graph.NewDraft(g, graph.Stamp{Term: 9}, graph.DraftLimits{}), cypher.Options{}, &out); err != nil {
-				t.Fatalf("%s: %v", text, err)
-			}
-			_, row, _ := strings.Cut(strings.TrimSpace(out.String()), "\n")
-			if x, err := strconv.ParseFloat(row, 64); err != nil || (float64(float32(x)) == x) != (d == dialect.Neo4j) {
-				t.Errorf("%s in dialect %b: got %s", text, d, row)
-			}
+		q, err := cypher.Prepare(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var out lines
+		if _, err := cypher.Write(t.Context(), q, graph.NewDraft(g, graph.Stamp{Term: 9}, graph.DraftLimits{}), cypher.Options{}, &out); err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+		_, row, _ := strings.Cut(strings.TrimSpace(out.String()), "\n")
+		if x, err := strconv.ParseFloat(row, 64); err != nil || float64(float32(x)) != x {
+			t.Errorf("%s: got %s", text, row)
 		}
 	}
 }

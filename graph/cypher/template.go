@@ -22,8 +22,8 @@ type instance struct {
 }
 
 // prepareNew prepares a text that is not cached, as an instance of a cached template if it can be one.
-func (c *Cache) prepareNew(d Dialect, text string) (*Query, error) {
-	tree, err := parse.ParseIn(d, text)
+func (c *Cache) prepareNew(text string) (*Query, error) {
+	tree, err := parse.Parse(text)
 	if err != nil {
 		return nil, convertError(err)
 	}
@@ -31,10 +31,10 @@ func (c *Cache) prepareNew(d Dialect, text string) (*Query, error) {
 	if values == nil || c.maxBytes <= 0 {
 		return bindQuery(tree, builtins)
 	}
-	template := c.find(cacheKey{d, templateText})
+	template := c.find(templateText)
 	if template == nil {
 		// An error must speak of the text, and so must whatever stores the query or its errors.
-		if template, err = PrepareIn(d, templateText); err != nil || template.showsText() {
+		if template, err = Prepare(templateText); err != nil || template.showsText() {
 			return bindQuery(tree, builtins)
 		}
 		c.keep(template)

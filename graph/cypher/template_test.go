@@ -41,26 +41,24 @@ func TestCache_SharesPlansAmongLiterals(t *testing.T) {
 		"UNWIND [{x: 1}] AS m RETURN m.x = #, count(*) ORDER BY m.x = #":               false,
 		"EXPLAIN MATCH (n {x: #}) RETURN n":                                            false,
 	} {
-		for _, dialect := range []cypher.Dialect{cypher.Nexus, cypher.Neo4j} {
-			cache := cypher.NewCache(1 << 30)
-			for _, v := range values {
-				text := strings.ReplaceAll(text, "#", v)
-				answer := func(q *cypher.Query, err error) []any {
-					var rows printedRows
-					var summary cypher.Summary
-					if err == nil {
-						draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
-						summary, err = cypher.Write(t.Context(), q, draft, cypher.Options{Parameters: parameters, WarnOfUnknownNames: true}, &rows)
-					}
-					return []any{rows.String(), summary, err}
+		cache := cypher.NewCache(1 << 30)
+		for _, v := range values {
+			text := strings.ReplaceAll(text, "#", v)
+			answer := func(q *cypher.Query, err error) []any {
+				var rows printedRows
+				var summary cypher.Summary
+				if err == nil {
+					draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+					summary, err = cypher.Write(t.Context(), q, draft, cypher.Options{Parameters: parameters, WarnOfUnknownNames: true}, &rows)
 				}
-				if got, want := answer(cache.PrepareIn(dialect, text)), answer(cypher.PrepareIn(dialect, text)); !reflect.DeepEqual(got, want) {
-					t.Errorf("%s: got %v, want %v", text, got, want)
-				}
+				return []any{rows.String(), summary, err}
 			}
-			if (cache.Len() == len(values)+1) != shared || cache.Len() > len(values)+1 {
-				t.Errorf("%s: %d queries are cached for %d texts; want a template: %v", text, cache.Len(), len(values), shared)
+			if got, want := answer(cache.Prepare(text)), answer(cypher.Prepare(text)); !reflect.DeepEqual(got, want) {
+				t.Errorf("%s: got %v, want %v", text, got, want)
 			}
+		}
+		if (cache.Len() == len(values)+1) != shared || cache.Len() > len(values)+1 {
+			t.Errorf("%s: %d queries are cached for %d texts; want a template: %v", text, cache.Len(), len(values), shared)
 		}
 	}
 }

@@ -17,7 +17,7 @@ type BatchError = exec.BatchError
 // subquery reads g. After an error, what was committed stays. Errors are *Error, *LimitError, or come from the sink or the
 // transactions.
 func Transact(ctx context.Context, q *Query, g *graph.Graph, opts Options, transactions Transactions, sink Sink) (Summary, error) {
-	in := opts.inputs(q.bound.Dialect)
+	in := opts.inputs()
 	in.Transactions = converting{transactions}
 	return runWith(ctx, q, g, nil, in, sink)
 }

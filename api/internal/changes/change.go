@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -20,7 +19,7 @@ type Change struct {
 
 // Renderer gives changes the form that Neo4j's db.cdc.query has.
 type Renderer struct {
-	Dialect cypher.Dialect
+	IDForm fn.IDForm
 	// DatabaseName and DatabaseID are as SHOW DATABASES has them.
 	DatabaseName, DatabaseID string
 
@@ -92,7 +91,7 @@ func (r *Renderer) renderNode(n *graph.EventEntity) object {
 }
 
 func (r *Renderer) elementID(kind value.Kind, id uint64) value.Value {
-	return value.String(string(fn.AppendElementID(nil, r.Dialect, kind, id)))
+	return value.String(string(r.IDForm.Append(nil, kind, id)))
 }
 
 func renderState(entity graph.EntityKind, s *graph.EventState) value.Value {

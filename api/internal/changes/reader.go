@@ -13,7 +13,6 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -123,8 +122,8 @@ func (p *page) scan(registry *fsm.Registry) (complete bool, err error) {
 		return false, err
 	}
 	renderer := Renderer{DatabaseName: databases.DisplayName(database.Name), DatabaseID: databases.ID(registry, at)}
-	if account, ok := registry.Account(at.Tenant); ok && account.Cypher == tenancy.CypherNeo4j {
-		renderer.Dialect = cypher.Neo4j
+	if account, ok := registry.Account(at.Tenant); ok {
+		renderer.IDForm = answer.IDForm(account.Cypher)
 	}
 	defer p.Load.Yield()
 	for scanner.At != scanner.Current() && !complete {

@@ -63,9 +63,6 @@ var statuses = map[subject]status{
 	condition(ast.ConditionWrongArgument):  {statementError + "ArgumentError", ""},
 	condition(ast.ConditionInvalidRegex):   {statementError + "SemanticError", "Invalid Regex: {message}"},
 	condition(ast.ConditionUnreadableText): {statementError + "SyntaxError", "Text cannot be parsed: {message}"},
-	condition(ast.ConditionEmptyName):      {schemaError + "TokenNameError", ""},
-	condition(ast.ConditionRepeatedKey):    {schemaError + "RepeatedPropertyInCompositeSchema", ""},
-	condition(ast.ConditionRepeatedLabel):  {schemaError + "RepeatedLabelInSchema", ""},
 
 	condition(ast.ConditionOverflow):       {statementError + "ArithmeticError", "long overflow: {message}"},
 	condition(ast.ConditionNotStorable):    {"", "Property values can only be of primitive types or arrays thereof. Encountered: {0}. ({message})"},

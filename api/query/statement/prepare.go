@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/activity"
@@ -17,7 +18,6 @@ import (
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/raft"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 // planCacheBytes bounds the cache of prepared queries, which holds query texts and plans but no data.
@@ -62,16 +62,12 @@ func NewPreparer(c Config) *Preparer {
 // CachedPlans returns the number of prepared queries in the cache.
 func (pr *Preparer) CachedPlans() int { return pr.plans.Len() }
 
-// Parse returns the prepared query of a request in its tenant's dialect, from the cache if possible. It authorizes nothing.
+// Parse returns the prepared query of a request, from the cache if possible. It authorizes nothing.
 func (pr *Preparer) Parse(request Request) (*cypher.Query, error) {
-	d := cypher.Nexus
-	if account, ok := pr.machine.Registry().Account(request.Principal.Tenant()); ok && account.Cypher == tenancy.CypherNeo4j {
-		d = cypher.Neo4j
-	}
 	if request.IsImportStep() {
-		return pr.plans.PrepareIn(d, importStepQuery)
+		return pr.plans.Prepare(importStepQuery)
 	}
-	return pr.plans.PrepareIn(d, request.Query)
+	return pr.plans.Prepare(request.Query)
 }
 
 // Prepare parses the query, authorizes its plan, finds the database, sets the limits and waits for an execution slot. The
@@ -129,7 +125,7 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 		ctx: ctx, preparer: pr, principal: request.Principal, database: r.Database, system: r.System, inBatches: query.InTransactions(),
 		function: request.Function, metadata: request.Metadata, running: r.Running, notifications: &r.Notifications,
 	}
-	r.Options.Server = &r.server
+	r.Options.Server, r.Options.IDForm = &r.server, answer.IDForm(account.Cypher)
 	if !r.System && (query.UsesProjections() || query.Writes()) { // both run on the leader; a write may call gds in an inner query
 		r.projections = projection.Session{Catalog: pr.catalog, Place: r.Place(), Limit: int64(r.Options.Limits.MaxMemoryBytes)}
 		r.Options.Projections = &r.projections
@@ -183,7 +179,7 @@ func (r *Run) parseImported(text string) (*cypher.Query, error) {
 	if query := r.imported[text]; query != nil {
 		return query, nil
 	}
-	query, err := cypher.PrepareIn(r.Query.Dialect(), text)
+	query, err := cypher.Prepare(text)
 	if err == nil && len(text) <= maxImportedBytes {
 		if r.imported == nil || len(r.imported) == maxImported {
 			r.imported = map[string]*cypher.Query{}

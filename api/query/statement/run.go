@@ -60,7 +60,7 @@ func (r *Run) End() {
 
 // Encoder returns what encodes the rows of the run.
 func (r *Run) Encoder() answer.Encoder {
-	return answer.Encoder{Format: r.Input.Format, Dialect: r.Query.Dialect()}
+	return answer.Encoder{Format: r.Input.Format, IDForm: r.Options.IDForm}
 }
 
 // Place returns the tenant and the database of the run.

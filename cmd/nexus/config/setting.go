@@ -80,7 +80,7 @@ var settings = []setting{
 	{"cell.await_join", kindBool, "create no tenant until this cluster has joined as a cell (default false)", boolean(func(c *Config) *bool { return &c.AwaitJoin })},
 	{"raft.read_lease", kindBool, "serve strong reads under a leader lease, which relies on bounded clock drift (default true)", boolean(func(c *Config) *bool { return &c.ReadLease })},
 	{"raft.timeout_factor", kindNumber, "factor for Raft's timeouts, 0.1 to 100", factor(func(c *Config) *float64 { return &c.TimeoutFactor })},
-	{"compatibility.cypher", kindText, `whose rules queries follow, "nexus" (default) or "neo4j": standalone, and in new tenants`, oneOf(func(c *Config) *string { return &c.Cypher }, "nexus", "neo4j")},
+	{"compatibility.cypher", kindText, `the form of element ids, "nexus" (default) or "neo4j": standalone, and in new tenants`, oneOf(func(c *Config) *string { return &c.Cypher }, "nexus", "neo4j")},
 	{"compatibility.isolation", kindText, `isolation of transactions, "serializable" (default) or "read-committed": standalone, and in new tenants`, oneOf(func(c *Config) *string { return &c.Isolation }, "serializable", "read-committed")},
 	{"transactions.lock_wait", kindDuration, `how long a statement waits for the locks of transactions, or "off" (default 5s)`, lockWait},
 	{"load_csv.dir", kindText, "directory with a directory for each tenant, named by its id, that LOAD CSV may read (default: none)", path(func(c *Config) *string { return &c.LoadCSV.Dir })},

@@ -2,20 +2,14 @@ package apoc
 
 import (
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// followsAPOC is true in the query of a procedure under the rule dialect.APOC, which gives this function an answer for null.
-const followsAPOC = `apoc.map.values(null) IS NOT NULL`
+// mustCount is the condition on a property that is added to. One that is missing counts as 0.
+const mustCount = `WITH * WHERE apoc.util.validatePredicate(NOT oldValue IS :: INTEGER | FLOAT, 'the property %s is not a number', [property]) `
 
-// The conditions on the property that is changed. Without the rule, one that is missing counts as 0, or as empty.
-const (
-	mustExist = `WITH * WHERE apoc.util.validatePredicate(container IS NOT NULL AND oldValue IS NULL AND ` + followsAPOC + `, 'there is no property %s', [property]) `
-	mustCount = `WITH * WHERE apoc.util.validatePredicate(NOT oldValue IS :: INTEGER | FLOAT, 'the property %s is not a number', [property]) `
-	// amount keeps an integer property an integer under the rule.
-	amount = `CASE WHEN oldValue IS :: INTEGER NOT NULL AND ` + followsAPOC + ` THEN toInteger(number) ELSE number END`
-)
+// amount keeps an integer property an integer, unless that would drop a fraction.
+const amount = `CASE WHEN oldValue IS :: INTEGER NOT NULL AND toIntegerOrNull(number) = number THEN toInteger(number) ELSE number END`
 
 // atomicProcedures change a property by its own value. No other write can come between reading and setting it.
 func atomicProcedures() []*fn.Procedure {
@@ -24,7 +18,7 @@ func atomicProcedures() []*fn.Procedure {
 		return &fn.Procedure{
 			Name: name, Description: description, Params: append(params, fn.Param{Name: "times", Types: fn.Integer}), Optional: 1, Writes: true,
 			Columns: []string{"container", "property", "oldValue", "newValue"},
-			Query:   `WITH *, propertyName AS property, container[propertyName] AS oldValue ` + mustExist + change + ` RETURN container, property, oldValue, container[property] AS newValue`,
+			Query:   `WITH *, propertyName AS property, container[propertyName] AS oldValue ` + change + ` RETURN container, property, oldValue, container[property] AS newValue`,
 		}
 	}
 	const set, list = `SET container[property] = `, `WITH *, coalesce(apoc.convert.toList(oldValue), []) AS list `
@@ -38,8 +32,7 @@ func atomicProcedures() []*fn.Procedure {
 		atomic("apoc.atomic.insert", "inserts a value into a property, which becomes a list",
 			list+`CALL apoc.util.validate(coalesce(position, -1) < 0, 'the position must be 0 or more', []) `+set+`list[..position] + [value] + list[position..]`, position, anyValue),
 		atomic("apoc.atomic.remove", "removes an item from a property that is a list",
-			list+`CALL apoc.util.validate(NOT oldValue IS :: LIST<ANY> AND `+followsAPOC+`, 'the property %s is not a list', [property]) `+
-				`CALL apoc.util.validate(NOT 0 <= coalesce(position, -1) < size(list), 'Position %s is out of range for array of length %d', [position, size(list)]) `+
+			list+`CALL apoc.util.validate(NOT 0 <= coalesce(position, -1) < size(list), 'Position %s is out of range for array of length %d', [position, size(list)]) `+
 				set+`list[..position] + list[position + 1..]`, position),
 		update,
 	}
@@ -52,8 +45,8 @@ func atomicUpdate(c *fn.Context, args []value.Value, yield func([]value.Value) e
 	property := "n." + quoted(args[1].Str())
 	text := "WITH n, " + property + " AS old SET " + property + " = " + args[2].Str() + "\nRETURN old, " + property
 	return c.Queries.Run(text, record("n", args[0]).Map(), func(_ []string, row []value.Value) error {
-		if (itemAt(row, 0).IsNull() || itemAt(row, 1).IsNull()) && c.Dialect.Has(dialect.APOC) {
-			return invalid("there is no property %s", args[1].Str())
+		if itemAt(row, 1).IsNull() {
+			return invalid("the operation gives null for the property %s: use REMOVE to remove it, or coalesce() if it may be missing", args[1].Str())
 		}
 		return yield([]value.Value{args[0], args[1], itemAt(row, 0), itemAt(row, 1)})
 	})

@@ -2,7 +2,6 @@ package apoc
 
 import (
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -41,13 +40,8 @@ func indexOf(c *fn.Context, args []value.Value) (value.Value, error) {
 	return value.Int(int64(at)), err
 }
 
-// equalsNothing reports whether a value is null, and no list contains that.
-func equalsNothing(c *fn.Context, v value.Value) bool {
-	return v.IsNull() && c.Dialect.Has(dialect.APOC)
-}
-
 func position(c *fn.Context, list []value.Value, v value.Value) (int, error) {
-	if equalsNothing(c, v) {
+	if v.IsNull() { // no list contains it
 		return -1, nil
 	}
 	for i, item := range list {

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -27,10 +26,8 @@ const perPatternByte = 256
 // weeks begin on Sunday.
 func Format(c *fn.Context, args []value.Value) (value.Value, error) {
 	v := args[0]
-	if len(args) == 1 && c.Dialect.Has(dialect.Fractions) {
+	if len(args) == 1 {
 		return value.String(fn.ShortTemporal(v)), c.Charge(perPatternByte)
-	} else if len(args) == 1 {
-		return value.String(value.FormatTemporal(v)), c.Charge(perPatternByte)
 	}
 	if err := c.Charge(perPatternByte * min(len(args[1].Str()), maxPattern)); err != nil {
 		return value.Null, err

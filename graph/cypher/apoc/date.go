@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -102,7 +101,7 @@ func formatDate(c *fn.Context, args []value.Value) (value.Value, error) {
 
 // written returns a temporal value in a format; with simple, one of SimpleDateFormat.
 func written(c *fn.Context, v value.Value, format string, simple bool) (value.Value, error) {
-	pattern, err := writingPattern(c, format, simple)
+	pattern, err := writingPattern(format, simple)
 	if err != nil {
 		return value.Null, err
 	}
@@ -234,7 +233,7 @@ func fromISO8601(_ *fn.Context, args []value.Value) (value.Value, error) {
 	return since(v, value.String("ms"))
 }
 
-func convertFormat(c *fn.Context, args []value.Value) (value.Value, error) {
+func convertFormat(_ *fn.Context, args []value.Value) (value.Value, error) {
 	if args[0].Str() == "" {
 		return value.Null, nil
 	}
@@ -247,11 +246,10 @@ func convertFormat(c *fn.Context, args []value.Value) (value.Value, error) {
 	if err != nil {
 		return value.Null, err
 	}
-	pattern, err := writingPattern(c, args[2].Str(), false)
+	pattern, err := parsePattern(args[2].Str(), false)
 	switch {
 	case err != nil:
 		return value.Null, err
-	case !c.Dialect.Has(dialect.APOC):
 	case formatName(args[2].Str()) == "iso_instant":
 		return asInstant(v), nil
 	case local:

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -18,8 +17,8 @@ type param struct {
 	otherwise value.Value
 	// strict: the default stands only for an argument that is left out, and null gives a null result.
 	strict bool
-	// inAPOC is the result for null under the rule dialect.APOC.
-	inAPOC value.Value
+	// forNull is the result if the argument is null.
+	forNull value.Value
 }
 
 // need is a required parameter. If it is null, so is the result.
@@ -48,7 +47,7 @@ func strictly(p param) param {
 
 // giving names APOC's result if a required parameter is null.
 func giving(result value.Value, p param) param {
-	p.inAPOC = result
+	p.forNull = result
 	return p
 }
 
@@ -76,7 +75,7 @@ func define(name, description string, result fn.Types, run fn.Body, params ...pa
 			switch {
 			case !all[i].IsNull() || p.takesNull:
 			case p.otherwise.IsNull() || p.strict && i < len(args):
-				return when(c.Dialect.Has(dialect.APOC), p.inAPOC, value.Null), nil
+				return p.forNull, nil
 			default:
 				all[i] = p.otherwise
 			}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/regex"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -47,7 +46,7 @@ func mergeRules(c *fn.Context, given value.Value) ([]mergeRule, error) {
 	var rules []mergeRule
 	for i := range given.Map().Len() {
 		key, v := given.Map().At(i)
-		if v.IsNull() && c.Dialect.Has(dialect.APOC) {
+		if v.IsNull() {
 			return nil, invalid("the mode for %q cannot be null", key)
 		}
 		mode, err := mergeMode(v)

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -20,7 +19,7 @@ var isoPatterns = map[string]string{
 	"rfc_1123_date_time": "EEE, d MMM yyyy HH:mm:ss g",
 }
 
-// plainPatterns take their place where a value is written without the rule dialect.APOC, where the rest of a text is ignored,
+// plainPatterns take their place where a value is written as by SimpleDateFormat, where the rest of a text is ignored,
 // and for durations.
 var plainPatterns = map[string]string{
 	"iso_date": "yyyy-MM-dd", "basic_iso_date": "yyyyMMdd", "iso_ordinal_date": "yyyy-DDD", "iso_time": "HH:mm:ssf",
@@ -36,8 +35,8 @@ func plainPattern(format string, simple bool) (datePattern, error) {
 }
 
 // writingPattern compiles a pattern or a named format to write with.
-func writingPattern(c *fn.Context, format string, simple bool) (datePattern, error) {
-	return when(simple || !c.Dialect.Has(dialect.APOC), plainPattern, parsePattern)(format, simple)
+func writingPattern(format string, simple bool) (datePattern, error) {
+	return when(simple, plainPattern, parsePattern)(format, simple)
 }
 
 // asInstant writes a date and time in UTC.

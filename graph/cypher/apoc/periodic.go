@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -120,11 +119,6 @@ func iterate(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 		return invalid("both queries must be texts")
 	}
 	s := settings{m: mapOrEmpty(args[2])}
-	for _, key := range [...]string{"batchSize", "params"} {
-		if v, given := s.m.Lookup(key); given && v.IsNull() && c.Dialect.Has(dialect.APOC) {
-			return invalid("the setting %s of apoc.periodic.iterate cannot be null: leave it out for the default", key)
-		}
-	}
 	i := &iteration{
 		context: c, action: args[1].Str(), params: mapOrEmpty(s.get("params", fn.Map)), size: s.number("batchSize", defaultBatch), changes: noChanges,
 		retries: s.number("retries", 0), failedParams: s.number("failedParams", -1),

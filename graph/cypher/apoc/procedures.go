@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -67,7 +66,7 @@ func splitList(c *fn.Context, args []value.Value, yield func([]value.Value) erro
 			if err := cmp.Or(c.Poll(i), c.Worked(list[i])); err != nil {
 				return err
 			}
-			if !value.Equivalent(list[i], args[1]) || args[1].IsNull() && c.Dialect.Has(dialect.APOC) {
+			if !value.Equivalent(list[i], args[1]) || args[1].IsNull() {
 				continue
 			}
 		}

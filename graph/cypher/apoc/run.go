@@ -2,7 +2,6 @@ package apoc
 
 import (
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -114,21 +113,19 @@ func errNullCondition() error {
 
 func runWhen(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	text := args[2]
-	if args[0].IsNull() && c.Dialect.Has(dialect.APOC) {
+	if args[0].IsNull() {
 		return errNullCondition()
-	} else if args[0].Kind() == value.KindBool && args[0].Bool() {
+	} else if args[0].Bool() {
 		text = args[1]
 	}
 	return runChosen(c, text, args[3], yield)
 }
 
 func runCase(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
-	var pairs []value.Value
-	if !args[0].IsNull() {
-		pairs = args[0].List()
-	} else if c.Dialect.Has(dialect.APOC) {
+	if args[0].IsNull() {
 		return invalid("conditionals cannot be null")
 	}
+	pairs := args[0].List()
 	if len(pairs)%2 != 0 {
 		return invalid("conditionals must be a list of conditions and queries in turn, found %d items", len(pairs))
 	}
@@ -137,9 +134,9 @@ func runCase(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 		if !condition.IsNull() && condition.Kind() != value.KindBool || text.Kind() != value.KindString {
 			return invalid("conditionals must be a list of conditions and queries in turn, found %s and %s", condition.Kind(), text.Kind())
 		}
-		if condition.IsNull() && c.Dialect.Has(dialect.APOC) {
+		if condition.IsNull() {
 			return errNullCondition()
-		} else if !condition.IsNull() && condition.Bool() {
+		} else if condition.Bool() {
 			return runChosen(c, text, args[2], yield)
 		}
 	}

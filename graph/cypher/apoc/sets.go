@@ -66,7 +66,7 @@ func containsAll(ifEmpty bool) fn.Body {
 			return value.Null, err
 		}
 		for i, v := range args[1].List() {
-			if set.count(v) == 0 || equalsNothing(c, v) {
+			if set.count(v) == 0 || v.IsNull() {
 				return value.Bool(false), nil
 			}
 			if err := c.Poll(i); err != nil {
@@ -262,7 +262,7 @@ func frequenciesAsMap(c *fn.Context, args []value.Value) (value.Value, error) {
 func occurrences(c *fn.Context, args []value.Value) (value.Value, error) {
 	count := int64(0)
 	for i, v := range args[0].List() {
-		if value.Equivalent(v, args[1]) && !equalsNothing(c, v) {
+		if value.Equivalent(v, args[1]) && !v.IsNull() {
 			count++
 		}
 		if err := c.Poll(i); err != nil {

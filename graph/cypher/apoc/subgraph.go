@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -102,7 +101,7 @@ func relationshipsAmong(c *fn.Context, nodes []value.Value) ([]value.Value, erro
 
 func deleteAndReconnect(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	s := settings{m: mapOrEmpty(args[2])}
-	if given, has := s.m.Lookup("relationshipSelectionStrategy"); has && given.IsNull() && c.Dialect.Has(dialect.APOC) {
+	if given, has := s.m.Lookup("relationshipSelectionStrategy"); has && given.IsNull() {
 		return invalid("relationshipSelectionStrategy cannot be null")
 	}
 	strategy := s.choice("relationshipSelectionStrategy", "incoming", "outgoing", "merge")
@@ -162,7 +161,7 @@ func categorize(c *fn.Context, args []value.Value, _ func([]value.Value) error) 
 	if slices.ContainsFunc(args[:5], value.Value.IsNull) {
 		return invalid("sourceKey, type, outgoing, label and targetKey cannot be null")
 	}
-	if c.Dialect.Has(dialect.APOC) && slices.ContainsFunc(args[5].List(), value.Value.IsNull) {
+	if !args[5].IsNull() && slices.ContainsFunc(args[5].List(), value.Value.IsNull) {
 		return invalid(nullKey)
 	}
 	link := "-[:" + quoted(args[1].Str()) + "]-"

@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -167,7 +166,7 @@ const seenBytes = 24
 func (w *walk) repeats(b *branch) bool {
 	switch w.unique {
 	case unlimited: // Neo4j never turns back along the last relationship
-		return w.context.Dialect.Has(dialect.APOC) && b.before.before != nil && b.before.via == b.via
+		return b.before.before != nil && b.before.via == b.via
 	case nodeGlobal, relationshipGlobal, nodeLevel, relationshipLevel:
 		id := uint64(b.node)
 		if w.unique == relationshipGlobal || w.unique == relationshipLevel {

@@ -32,9 +32,6 @@ const (
 	ConditionWrongArgument  = "WrongArgument"
 	ConditionInvalidRegex   = "InvalidRegex"
 	ConditionUnreadableText = "UnreadableText" // of a temporal value
-	ConditionEmptyName      = "EmptyName"
-	ConditionRepeatedKey    = "RepeatedKey"
-	ConditionRepeatedLabel  = "RepeatedLabel"
 
 	ConditionOverflow       = "Overflow"
 	ConditionNotStorable    = "NotStorable"    // what was found, as Neo4j writes it

@@ -1,9 +1,5 @@
 package ast
 
-import (
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
-)
-
 // Mode says whether a query is run, explained or profiled.
 type Mode uint8
 
@@ -25,8 +21,8 @@ type Query struct {
 	Statement Statement
 	// Unbatched is true if USING PERIODIC COMMIT is written, but could not become CALL { … } IN TRANSACTIONS.
 	Unbatched bool
-	// Dialect is the one in which the text was read, and knows its prefix CYPHER 25.
-	Dialect dialect.Dialect
+	// Cypher25 is true if the text has the prefix CYPHER 25.
+	Cypher25 bool
 }
 
 // RegularQuery is one or more single queries joined by UNION. The parser rejects a mix of UNION and UNION ALL.

@@ -5,7 +5,7 @@ import (
 )
 
 func (p *printer) query(q *Query) {
-	if q.Dialect.Is25() {
+	if q.Cypher25 {
 		p.write("CYPHER 25 ")
 	}
 	switch q.Mode {

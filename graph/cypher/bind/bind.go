@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -21,8 +20,6 @@ type binder struct {
 	grouping *grouping
 	// enclosing describes the query around the clauses that are being bound.
 	enclosing enclosing
-	// correlated is true directly in EXISTS, COUNT or COLLECT that uses an outer variable, if the dialect cares.
-	correlated bool
 	// shows is true after SHOW, showsGraph if a listing needs the graph, and showsServer if one is not about the schema.
 	// listsTransactions is the last one that is about transactions, or nil.
 	shows, showsGraph, showsServer bool
@@ -62,7 +59,7 @@ func Bind(tree *ast.Query, procedures fn.Procedures, given ...string) (*Query, e
 	b := &binder{
 		text: tree.Text, procedures: procedures, firstAt: map[string]int{},
 		query: &Query{
-			Text: tree.Text, Dialect: tree.Dialect, Mode: tree.Mode, Use: tree.Use, Refs: map[*ast.Variable]*Symbol{}, Slots: map[ast.Expr]int{},
+			Text: tree.Text, Cypher25: tree.Cypher25, Mode: tree.Mode, Use: tree.Use, Refs: map[*ast.Variable]*Symbol{}, Slots: map[ast.Expr]int{},
 			Patterns: map[ast.Expr]*PatternUse{}, Subqueries: map[*ast.Subquery]*Union{}, Dynamic: map[*ast.LabelDynamic]int{},
 		},
 	}
@@ -167,9 +164,9 @@ func (b *binder) schema(tree *ast.Query) (*Query, error) {
 	var err error
 	switch s := tree.Statement.(type) {
 	case *ast.CreateIndex:
-		err = cmp.Or(b.exprs(&scope{}, s.Options), b.checkRepetitions(&s.Target))
+		err = b.exprs(&scope{}, s.Options)
 	case *ast.CreateConstraint:
-		err = cmp.Or(b.exprs(&scope{}, s.Options), b.checkRepetitions(&s.Target))
+		err = b.exprs(&scope{}, s.Options)
 	case *ast.CreateDatabase, *ast.AlterDatabase, *ast.DropDatabase:
 		if tree.Mode != ast.ModeRun {
 			err = b.unsupported(tree, "EXPLAIN and PROFILE of a database command", "")
@@ -344,9 +341,7 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 		}
 		s = next
 		if p, ok := bound.(*Project); ok && (at == placeExpression || at == placeScoped) {
-			if err := b.checkShadows(p, clause, outer); err != nil {
-				return nil, err
-			}
+			b.checkShadows(p, outer)
 			s = &scope{symbols: s.symbols, parent: outer}
 			if at == placeScoped {
 				s.imported = outer

@@ -16,8 +16,8 @@ func (b *binder) callQuery(c *ast.Call, p *fn.Procedure, args Arguments, s *scop
 		return nil, fmt.Errorf("the procedure %s: %w", p.Name, err)
 	}
 	b.query.InlinedBytes += len(p.Query)
-	outside, correlated := b.inProcedure, b.correlated
-	b.inProcedure, b.correlated = true, false
+	outside := b.inProcedure
+	b.inProcedure = true
 	b.gather(root)
 	given, inner := &Given{Arguments: args}, &scope{}
 	for _, param := range p.Params {
@@ -29,7 +29,7 @@ func (b *binder) callQuery(c *ast.Call, p *fn.Procedure, args Arguments, s *scop
 	if sub.Query, err = b.union(root, inner, placeScoped); err != nil {
 		return nil, err
 	}
-	b.inProcedure, b.correlated = outside, correlated
+	b.inProcedure = outside
 	if columns := sub.Query.Parts[0].Columns; !slices.Equal(columns, p.Columns) {
 		return nil, fmt.Errorf("the procedure %s returns %v instead of %v", p.Name, columns, p.Columns)
 	}

@@ -173,10 +173,7 @@ func (b *binder) callSubquery(c *ast.CallSubquery, s *scope) (Clause, error) {
 		at = placeScoped
 	}
 	var err error
-	correlated := b.correlated
-	b.correlated = false
 	sub.Query, err = b.union(c.Query, outer, at)
-	b.correlated = correlated
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // projected returns the map projection that names an item after its subject, or nil.
@@ -29,7 +28,7 @@ type columnNames struct {
 // or if the query uses that text as a variable.
 func (c *columnNames) name(item *ast.ReturnItem) string {
 	name := item.Column(c.text)
-	if !c.returns || projected(item) == nil || c.query.Dialect.Has(dialect.ProjectionColumns) {
+	if !c.returns || projected(item) == nil {
 		return name
 	}
 	if c.uses == nil {
@@ -38,7 +37,7 @@ func (c *columnNames) name(item *ast.ReturnItem) string {
 			c.uses[other.Column(c.text)]++
 		}
 	}
-	if text := item.Source.Text(c.text); c.of.Star || c.uses[name] > 1 || c.projectionTexts[text] {
+	if text := item.Source.Text(c.text); c.uses[name] > 1 || c.projectionTexts[text] {
 		return text
 	}
 	return name
@@ -47,7 +46,7 @@ func (c *columnNames) name(item *ast.ReturnItem) string {
 // renameProjections names the map projections that a subquery returns by their text, if the outer query has their subjects.
 func (b *binder) renameProjections(part *ast.SingleQuery, columns []*Symbol, outer *scope) {
 	last, ok := part.Clauses[len(part.Clauses)-1].(*ast.Return)
-	if !ok || len(last.Items) != len(columns) || b.query.Dialect.Has(dialect.ProjectionColumns) {
+	if !ok || len(last.Items) != len(columns) {
 		return
 	}
 	for i, item := range last.Items {
@@ -68,7 +67,7 @@ func (b *binder) noteProjectionText(v *ast.Variable) {
 	b.projectionTexts[v.Name] = true
 }
 
-// projectedColumn is a column of RETURN that a map projection names after its subject. In ORDER BY the name means the map, as
+// projectedColumn is a map projection whose column has the name of its subject. In ORDER BY the name means the map, as
 // in Neo4j, except where it reads what the map cannot have: `RETURN m{.title} ORDER BY m.year, id(m)`.
 type projectedColumn struct {
 	of           *ast.MapProjection
@@ -78,8 +77,8 @@ type projectedColumn struct {
 // sortedBySubject returns the columns whose subjects the sort keys may need. out has the symbols of the items.
 func (b *binder) sortedBySubject(c *ast.Projection, out []*Symbol) (columns []projectedColumn) {
 	for i, item := range c.Items {
-		m := projected(item)
-		if m == nil || out[i].Name != m.Subject.Name {
+		m, ok := item.Expr.(*ast.MapProjection)
+		if !ok || out[i].Name != m.Subject.Name {
 			continue
 		}
 		column, needed := projectedColumn{m, b.query.Refs[m.Subject], out[i]}, false

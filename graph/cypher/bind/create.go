@@ -155,7 +155,6 @@ func (b *binder) merge(c *ast.Merge, s *scope) (Clause, error) {
 		return nil, err
 	}
 	m := &Merge{Create: k.create, Live: s.all(), At: c, Pattern: b.mergePattern(c.Path, k.create)}
-	m.FormBits = b.query.noteMergedIDs(m.Pattern, s)
 	laterParts := map[ast.SetItem]bool{}
 	for _, item := range c.LaterParts {
 		laterParts[item] = true

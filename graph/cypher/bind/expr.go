@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"cmp"
 	"math"
 	"strings"
 
@@ -80,7 +79,7 @@ func (b *binder) expr(e ast.Expr, s *scope) (Type, error) {
 	case *ast.Index:
 		return b.index(x, s)
 	case *ast.Slice:
-		return b.query.followIDs(x, s)(b.slice(x, s))
+		return b.slice(x, s)
 	case *ast.LabelTest:
 		t, err := b.expr(x.Target, s)
 		if err == nil {
@@ -94,13 +93,14 @@ func (b *binder) expr(e ast.Expr, s *scope) (Type, error) {
 	case *ast.Unary:
 		return b.unary(x, s)
 	case *ast.Binary:
-		return b.query.followIDs(x, s)(b.binary(x, s))
+		return b.binary(x, s)
 	case *ast.Chain:
 		return kinds(fn.Boolean), b.exprs(s, x.Operands...)
 	case *ast.IsNull:
 		return kinds(fn.Boolean), b.exprs(s, x.Operand)
 	case *ast.TypeTest:
-		return kinds(fn.Boolean), cmp.Or(b.checkUnion(x), b.exprs(s, x.Operand))
+		b.checkUnion(x)
+		return kinds(fn.Boolean), b.exprs(s, x.Operand)
 	default:
 		return b.compound(e, s)
 	}
@@ -117,7 +117,7 @@ func NamedFloat(name string) (float64, bool) {
 func (b *binder) compound(e ast.Expr, s *scope) (Type, error) {
 	switch x := e.(type) {
 	case *ast.FunctionCall:
-		return b.query.followIDs(x, s)(b.function(x, s))
+		return b.function(x, s)
 	case *ast.CountStar:
 		return b.aggregate(x, fn.CountStar, false, nil, s)
 	case *ast.Case:
@@ -129,7 +129,7 @@ func (b *binder) compound(e ast.Expr, s *scope) (Type, error) {
 	case *ast.Quantifier:
 		return b.quantifier(x, s)
 	case *ast.Reduce:
-		return b.query.followIDs(x, s)(b.reduce(x, s))
+		return b.reduce(x, s)
 	case *ast.PatternComprehension:
 		return b.patternComprehension(x, s)
 	case *ast.PatternExpr:
@@ -211,7 +211,6 @@ func (b *binder) caseOf(x *ast.Case, s *scope) (Type, error) {
 	if err := b.exprs(s, x.Subject); err != nil {
 		return AnyType, err
 	}
-	b.query.noteCaseIDs(x, s)
 	if x.Operand != nil {
 		b.query.Slots[x.Operand] = b.symbol("", AnyType).Slot
 	}

@@ -19,7 +19,7 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 			return AnyType, b.unsupported(x, "DISTINCT in "+f.Name+"()", "use WITH DISTINCT before it")
 		}
 		b.query.Volatile, b.query.Projections = b.query.Volatile || f.Projections, b.query.Projections || f.Projections
-		return b.aggregate(x, f.In(b.query.Dialect), x.Distinct, x.Args, s)
+		return b.aggregate(x, f, x.Distinct, x.Args, s)
 	}
 	if strings.EqualFold(name, "exists") && len(x.Args) == 1 {
 		_, err := b.expr(x.Args[0], s)
@@ -76,7 +76,6 @@ func resultOf(f *fn.Function) Type {
 	case "labels", "keys", "split":
 		element = kinds(fn.Text)
 	default:
-		t.ElementID = f.Name == "elementId"
 		return t
 	}
 	t.Element = &element

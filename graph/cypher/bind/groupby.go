@@ -2,10 +2,8 @@ package bind
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // Without GROUP BY, the items without aggregates are the grouping keys. With it, a key is the name of an item, repeats one, or is no
@@ -89,39 +87,4 @@ func (b *binder) isImported(symbol *Symbol) bool {
 	}
 	outer := b.enclosing.scope.lookup(symbol.Name)
 	return outer != nil && (outer == symbol || symbol.source != nil && symbol.source == cmp.Or(outer.source, outer))
-}
-
-// givesNoRowForNone reports whether a projection without keys gives no row if it gets none. It is then grouped by a constant.
-func (g *grouping) givesNoRowForNone() bool {
-	p := g.project
-	switch {
-	case len(p.Aggregates) == 0:
-		return true
-	case g.correlated && !p.Returns: // Neo4j 5.26 groups by the outer variables
-		g.query.Warnings.Add(aggregateWithoutRow)
-		return true
-	}
-	return g.query.Dialect.Has(dialect.ImportedKeys) && slices.ContainsFunc(p.After, g.readsImported)
-}
-
-// readsImported reports whether an aggregating item reads a variable of the enclosing query outside of its aggregates. As in Neo4j, the condition of
-// a comprehension over an aggregate does not count.
-func (g *grouping) readsImported(item Item) (found bool) {
-	if !aggregates(item.Expr) {
-		return false
-	}
-	ignored := map[ast.Node]bool{}
-	ast.Walk(item.Expr, func(n ast.Node) bool {
-		if c, ok := n.(*ast.ListComprehension); ok && c.Where != nil && aggregates(c.List) {
-			ignored[c.Where] = true
-		}
-		if x, ok := n.(ast.Expr); ignored[n] || ok && isAggregate(x) {
-			return false
-		}
-		if symbol := g.symbolAt(n); symbol != nil {
-			found = found || symbol.Slot < g.enclosing.slots
-		}
-		return !found
-	})
-	return found
 }

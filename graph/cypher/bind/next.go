@@ -5,11 +5,10 @@ import (
 	"strconv"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // The names of variables that NEXT adds. No query without backticks can mention them.
-const tableName, rowName, inputName = " table", " row", " input"
+const tableName, rowName = " table", " row"
 
 // clauseAt binds clause i of a part, which may be NEXT or a query in braces beside it.
 func (b *binder) clauseAt(part *Part, clauses []ast.Clause, i int, s *scope, at place) (Clause, *scope, error) {
@@ -81,13 +80,13 @@ func (b *binder) scopeOf(columns []*Symbol) *scope {
 }
 
 // segment binds a union or a conditional query beside NEXT. Each part of a union gets all incoming rows at once, so that it can
-// aggregate or sort them. A conditional query runs for each row, and in Cypher 25 imports its columns as CALL (*) does.
+// aggregate or sort them. A conditional query runs for each row, and imports its columns as CALL (*) does.
 func (b *binder) segment(part *Part, c *ast.CallSubquery, s *scope, first bool, at place) (Clause, *scope, error) {
 	if at != placeExpression {
 		at = placeScoped
 	}
 	query, inner := *c.Query, s
-	if incoming := s.symbols; !first && len(incoming) > 0 && query.When != nil && b.query.Dialect.Has(dialect.ImportedKeys) {
+	if incoming := s.symbols; !first && len(incoming) > 0 && query.When != nil {
 		inner = b.scopeOf(incoming)
 		inner.incoming = true
 		for _, symbol := range incoming {
@@ -96,15 +95,10 @@ func (b *binder) segment(part *Part, c *ast.CallSubquery, s *scope, first bool, 
 	} else if !first && len(incoming) > 0 {
 		var prefix func() []ast.Clause
 		var err error
-		if query.When != nil {
-			inner, prefix, err = b.byRow(&query, incoming, s)
-		} else {
-			inner, prefix, err = b.byTable(part, c.Span, incoming, s)
-			s = inner
-		}
-		if err != nil {
+		if inner, prefix, err = b.byTable(part, c.Span, incoming, s); err != nil {
 			return nil, nil, err
 		}
+		s = inner
 		query.Parts = slices.Clone(query.Parts)
 		for i, single := range query.Parts {
 			query.Parts[i] = &ast.SingleQuery{Span: single.Span, Clauses: append(prefix(), single.Clauses...)}
@@ -120,25 +114,6 @@ func (b *binder) segment(part *Part, c *ast.CallSubquery, s *scope, first bool, 
 	}
 	sub := &CallSubquery{Query: u, Returns: len(u.Out) > 0 || at == placeExpression, Writes: u.writes(), Live: slices.Concat(s.all(), u.Out), Yields: u.Out}
 	return sub, b.scopeOf(u.Out), nil
-}
-
-// byRow binds the conditions and takes them out of the query. Its parts import the incoming columns under other names and
-// begin by giving them their own, so that they can drop or redefine them.
-func (b *binder) byRow(query *ast.RegularQuery, incoming []*Symbol, s *scope) (*scope, func() []ast.Clause, error) {
-	for _, condition := range query.When {
-		if err := b.predicate(condition, s); err != nil {
-			return nil, nil, err
-		}
-	}
-	query.When = nil
-	name := func(i int) string { return inputName + strconv.Itoa(i) }
-	aliases := make([]*Symbol, len(incoming))
-	for i, symbol := range incoming {
-		aliases[i] = b.alias(name(i), symbol, nil)
-	}
-	return b.scopeOf(aliases), func() []ast.Clause {
-		return []ast.Clause{restoring(query.Span, incoming, func(i int) ast.Expr { return &ast.Variable{Span: query.Span, Name: name(i)} })}
-	}, nil
 }
 
 // byTable collects the incoming rows in a list, which each part unwinds.

@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 func (b *binder) unary(x *ast.Unary, s *scope) (Type, error) {
@@ -35,13 +34,9 @@ func (b *binder) binary(x *ast.Binary, s *scope) (Type, error) {
 	if err != nil {
 		return AnyType, err
 	}
-	if x.Operator == ast.OpIn || x.Operator == ast.OpEqual || x.Operator == ast.OpNotEqual {
-		b.query.noteElementIDs(x.Operator, x.Left, left, x.Right)
-		b.query.noteElementIDs(x.Operator, x.Right, right, x.Left)
-	}
 	switch x.Operator {
 	case ast.OpIn:
-		if !isLiteral(x.Right) && !b.query.Dialect.Has(dialect.StaticTypes) { // any other single value counts as a list of one
+		if !isLiteral(x.Right) { // any other single value counts as a list of one
 			return kinds(fn.Boolean), nil
 		}
 		return kinds(fn.Boolean), b.requireType(x.Right, right, fn.List, "the expression after IN")

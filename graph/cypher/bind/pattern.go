@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // allHint is how to put a condition on the relationships of a variable-length one.
@@ -78,7 +77,7 @@ func (m *matcher) path(path *ast.PathPattern) error {
 		use.Nodes = append(use.Nodes, node.Symbol)
 	}
 	for i, r := range path.Relationships {
-		if path.Shortest != ast.ShortestNone && r.Length == nil && r.Where == nil && m.query.Dialect.Has(dialect.ShortestList) {
+		if path.Shortest != ast.ShortestNone && r.Length == nil && r.Where == nil {
 			once := *r
 			once.Length, r = &ast.Length{Min: new(int64(1)), Max: new(int64(1))}, &once
 		}
@@ -127,10 +126,7 @@ func (m *matcher) node(n *ast.NodePattern) (*Node, error) {
 		if err != nil {
 			return nil, err
 		}
-		tests, condition := m.query.withoutElementIDs(tests, node.Symbol, m.scope)
-		if node.Properties = append(node.Properties, tests...); condition != nil {
-			node.Wheres = append(node.Wheres, condition)
-		}
+		node.Properties = append(node.Properties, tests...)
 	}
 	if n.Where != nil {
 		node.Wheres = append(node.Wheres, n.Where)
@@ -228,10 +224,6 @@ func (m *matcher) relationship(r *ast.RelationshipPattern, left, right *Node) (*
 		}
 		if out.Properties = tests; out.Variable {
 			m.later = append(m.later, func() error { return m.refuseOwnVariables(r) })
-		} else {
-			var condition ast.Expr
-			out.Properties, condition = m.query.withoutElementIDs(tests, out.Symbol, m.scope)
-			out.Where = both(condition, out.Where)
 		}
 	}
 	if r.Where != nil {

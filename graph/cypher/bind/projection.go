@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 func (b *binder) with(c *ast.With, s *scope) (Clause, *scope, error) {
@@ -53,7 +52,7 @@ type afterItems struct {
 // withWhere binds the WHERE of a WITH, which sees the same names as ORDER BY.
 func (b *binder) withWhere(p *Project, where ast.Expr, sorted afterItems) error {
 	p.Where = where
-	if where == nil || sorted.redefinitions.readItem(where, false) {
+	if where == nil || sorted.redefinitions.readItem(where) {
 		return nil
 	}
 	defer sorted.redefinitions.readRenamed(where)
@@ -144,7 +143,7 @@ func (b *binder) items(g grouping, c *ast.Projection) error {
 	if err := g.aggregatingItems(c.Items, later, p.Out[first:]); err != nil {
 		return err
 	}
-	if keyless && g.givesNoRowForNone() {
+	if keyless && len(p.Aggregates) == 0 { // grouped by a constant, it gives no row if it gets none
 		p.Items = []Item{{Expr: &ast.BooleanLiteral{Value: true}, Out: b.symbol("", kinds(fn.Boolean))}}
 	}
 	return nil
@@ -178,10 +177,10 @@ func (b *binder) star(p *Project, c *ast.Projection, s *scope, returns bool, at 
 		return returns && b.enclosing.passed.has(symbol.Name) && s.lookup(symbol.Name) == symbol
 	}
 	symbols := s.all()
-	if b.enclosing.scope != nil && b.query.Dialect.Has(dialect.ImportedKeys) && slices.ContainsFunc(c.Items, func(item *ast.ReturnItem) bool { return aggregates(item.Expr) }) {
+	if b.enclosing.scope != nil && slices.ContainsFunc(c.Items, func(item *ast.ReturnItem) bool { return aggregates(item.Expr) }) {
 		symbols = slices.DeleteFunc(slices.Clone(symbols), func(symbol *Symbol) bool { return b.isImported(symbol) && !passed(symbol) })
 	}
-	if !b.shows || !b.query.Dialect.Has(dialect.ShowOrder) {
+	if !b.shows {
 		symbols = sortedByName(symbols)
 	}
 	for _, symbol := range symbols {
@@ -222,7 +221,7 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 		sorted.grouping, sorted.parent = g.forSorting()
 	}
 	var subjects []projectedColumn
-	if p.Returns && !grouped && !b.query.Dialect.Has(dialect.ProjectionColumns) {
+	if !grouped {
 		subjects = b.sortedBySubject(c, p.Out[len(p.Out)-len(c.Items):])
 	}
 	for _, out := range p.Out {
@@ -233,7 +232,7 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 	for _, key := range c.OrderBy {
 		var err error
 		switch {
-		case sorted.redefinitions.readItem(key.Expr, true):
+		case sorted.redefinitions.readItem(key.Expr):
 		case grouped:
 			_, err = sorted.grouping.sortKey(key.Expr, sorted.scope)
 		case aggregates(key.Expr):
@@ -250,6 +249,9 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 		}
 		sorted.redefinitions.readRenamed(key.Expr)
 		p.OrderBy = append(p.OrderBy, SortKey{Expr: key.Expr, Descending: key.Descending})
+	}
+	for _, column := range subjects { // WHERE reads the map
+		sorted.add(column.out)
 	}
 	return sorted, nil
 }

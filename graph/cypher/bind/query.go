@@ -3,7 +3,6 @@ package bind
 import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/show"
 )
 
@@ -21,9 +20,10 @@ type Symbol struct {
 
 // Query is a bound query.
 type Query struct {
-	Text    string
-	Dialect dialect.Dialect
-	Mode    ast.Mode
+	Text string
+	// Cypher25 is true if the text has the prefix CYPHER 25.
+	Cypher25 bool
+	Mode     ast.Mode
 	// Use is the database that the query names, or nil.
 	Use      *ast.SchemaName
 	Warnings Warnings
@@ -84,18 +84,6 @@ type Query struct {
 	// Repeated holds the parts of ORDER BY and WHERE that repeat an item with a redefined name. If the new value of that name has
 	// the wrong type for such a part, it means the column of the item.
 	Repeated map[ast.Expr]*Symbol
-	// ElementIDs holds the expressions that are compared with results of elementId(), and may have ids in the other dialect's form.
-	ElementIDs map[ast.Expr]bool
-	// FormsOf has, for some of those, a list that contains them if the comparison holds.
-	FormsOf map[ast.Expr]ast.Expr
-	// BothForms holds the expressions whose element ids are replaced by a list of both their forms, and whether that is only one id.
-	BothForms map[ast.Expr]bool
-	// MergedIDs holds the element ids in the property maps of MERGE, with their bits in fn.Context.OtherForms.
-	MergedIDs map[ast.Expr]uint
-	// CaseIDs holds the values and tests of CASE that accept both forms.
-	CaseIDs map[ast.Expr]bool
-	// readsElementIDs is set once a call of elementId() is bound.
-	readsElementIDs bool
 	// Patterns and Subqueries hold the bound form of patterns and subqueries in expressions.
 	Patterns   map[ast.Expr]*PatternUse
 	Subqueries map[*ast.Subquery]*Union
@@ -241,8 +229,6 @@ type Merge struct {
 	OnMatch  []Write
 	Live     []*Symbol
 	At       ast.Node
-	// FormBits is not 0 if the pattern has some of Query.MergedIDs. Without a match, it is looked for with their other forms too.
-	FormBits int
 }
 
 // Write is one item of SET or REMOVE.

@@ -2,7 +2,6 @@ package bind
 
 import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // A column may hide a variable that other items read. A sort key or a condition that repeats such an item, as in
@@ -19,8 +18,8 @@ type redefinitions struct {
 
 type redefinedItem struct {
 	out *Symbol
-	// asKey, asCondition and asPart say where a repetition means the item: as a whole sort key, as a whole condition, or within either.
-	asKey, asCondition, asPart bool
+	// asPart says that a repetition also means the item within a sort key or a condition.
+	asPart bool
 }
 
 func (g *grouping) redefinitions(c *ast.Projection) (found redefinitions) {
@@ -35,19 +34,15 @@ func (g *grouping) redefinitions(c *ast.Projection) (found redefinitions) {
 		return found
 	}
 	found = redefinitions{query: g.query, items: map[string]redefinedItem{}, renamed: map[*Symbol]*Symbol{}}
-	asNeo4j := g.query.Dialect.Has(dialect.ProjectionColumns)
 	for i, item := range c.Items {
-		var readsAliased, readsProjected, lacking bool // lacking: the new column cannot have a property that the item reads
+		var readsAliased, readsProjected bool
 		ast.Walk(item.Expr, func(n ast.Node) bool {
 			if at, hidden := hiding[g.symbolAt(n)]; hidden {
 				readsAliased, readsProjected = readsAliased || c.Items[at].Alias != nil, readsProjected || c.Items[at].Alias == nil
-			} else if read, ok := n.(*ast.Property); ok {
-				at, hidden = hiding[g.symbolAt(read.Target)]
-				lacking = lacking || hidden && !g.canReplace(Item{c.Items[at].Expr, columns[at]}, read.Key.Text)
 			}
 			return true
 		})
-		asPart := asNeo4j && !g.query.Dialect.Is25() && !readsAliased && !g.project.Returns
+		asPart := !g.query.Cypher25 && !readsAliased && !g.project.Returns
 		_, plain := item.Expr.(*ast.Variable)
 		if plain && readsProjected && asPart {
 			found.renamed[columns[hiding[g.symbolAt(item.Expr)]]] = columns[i]
@@ -55,23 +50,18 @@ func (g *grouping) redefinitions(c *ast.Projection) (found redefinitions) {
 		if plain || !readsAliased && !readsProjected {
 			continue
 		}
-		structure := ast.Structure(item.Expr, nameOf)
-		found.items[structure] = redefinedItem{
-			out: columns[i], asKey: asNeo4j || lacking || readsAliased && item.Alias != nil || found.items[structure].asKey, asCondition: asNeo4j || lacking,
-			asPart: asPart,
-		}
-		found.inParts = found.inParts || found.items[structure].asPart
+		found.items[ast.Structure(item.Expr, nameOf)] = redefinedItem{out: columns[i], asPart: asPart}
+		found.inParts = found.inParts || asPart
 	}
 	return found
 }
 
 // readItem makes a whole sort key or condition read the item that it repeats, and reports whether there is one.
-func (r redefinitions) readItem(e ast.Expr, isKey bool) bool {
+func (r redefinitions) readItem(e ast.Expr) bool {
 	if r.items == nil {
 		return false
 	}
-	item := r.items[ast.Structure(e, nameOf)]
-	repeats := isKey && item.asKey || !isKey && item.asCondition
+	item, repeats := r.items[ast.Structure(e, nameOf)]
 	if repeats {
 		r.query.Slots[e] = item.out.Slot
 	}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // After grouping, ORDER BY and WHERE may repeat an item whose variable a column has redefined, as in
@@ -92,8 +91,7 @@ func (g *grouping) scopeFor(e ast.Expr, s *scope) *scope {
 // readsColumnInPart reports whether a part of a condition reads a column although it repeats an item. In Neo4j it does, except for
 // a map projection without an alias in Cypher 5.
 func (g *grouping) readsColumnInPart(e ast.Expr, column Item) bool {
-	d := g.query.Dialect
-	return g.filtering && e != g.key && d.Has(dialect.ProjectionColumns) && (d.Is25() || column.Out.declaration != nil)
+	return g.filtering && e != g.key && (g.query.Cypher25 || column.Out.declaration != nil)
 }
 
 // canReplace reports whether a column can stand for the variable that it redefines, where a key is read of it, or for "" all of it.

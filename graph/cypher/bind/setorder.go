@@ -5,11 +5,10 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
-// In Neo4j the items of SET run from left to right, in groups. Adjacent items `x.key = …` or `x['key'] = …` of one target are a group, and are computed
-// together, so that they can swap values. Every other item is a group by itself. In Nexus's dialect a whole SET is one group.
+// The items of SET run from left to right, in groups. Adjacent items `x.key = …` or `x['key'] = …` of one target are a group, and are computed
+// together, so that they can swap values. Every other item is a group by itself.
 
 // WriteOrder says what an item of SET sees of the items before it.
 type WriteOrder uint8
@@ -113,9 +112,11 @@ func (b *binder) continues(before, w *Write) bool {
 		_, literal := w.KeyValue.(*ast.StringLiteral)
 		return w.Kind == SetProperty && (w.KeyValue == nil || literal)
 	}
-	if !named(before) || !named(w) {
-		return false
-	} else if symbol := b.symbolAt(w.Target); symbol != nil {
+	return named(before) && named(w) && b.sameTarget(before, w)
+}
+
+func (b *binder) sameTarget(before, w *Write) bool {
+	if symbol := b.symbolAt(w.Target); symbol != nil {
 		return symbol == b.symbolAt(before.Target)
 	}
 	return ast.Structure(w.Target, nameOf) == ast.Structure(before.Target, nameOf)
@@ -145,7 +146,7 @@ func readsIndirectly(w *Write) (found bool) {
 	return found
 }
 
-// orderWrites sets the order of the items that read what an earlier group writes, or write what it reads. In Nexus's dialect it warns of them instead.
+// orderWrites sets the order of the items that read what an earlier group writes, or write what it reads.
 func (b *binder) orderWrites(items []Write) {
 	if len(items) < 2 {
 		return
@@ -158,26 +159,27 @@ func (b *binder) orderWrites(items []Write) {
 	certain := func(s *Symbol) bool { return targets[s] || s.Type.Kinds != 0 && s.Type.is(fn.Entity) }
 	possible := func(s *Symbol) bool { return s.Type.can(fn.Entity | fn.List | fn.Path | fn.Map) }
 	var earlier, group, readEarlier, readInGroup access
-	first := 0
+	// first is where the group begins, and part where its SET does. several is true once that SET has had two targets.
+	first, part, several := 0, 0, false
 	for i := range items {
 		w := &items[i]
 		if w.Order != Together { // a later part of MERGE
 			earlier, group, readEarlier, readInGroup, first = access{}, access{}, access{}, access{}, i
+			part, several = i, false
 		} else if i > 0 && !b.continues(&items[i-1], w) {
 			earlier.include(&group)
 			readEarlier.include(&readInGroup)
 			group, readInGroup, first = access{}, access{}, i
+			several = several || !b.sameTarget(&items[part], w)
 		}
 		reads, writes := b.reads(w, certain), w.writes()
 		group.include(writes)
 		readInGroup.include(reads)
-		switch depends := reads.meets(&earlier); {
-		case !b.query.Dialect.Has(dialect.SetOrder):
-			if depends {
+		switch {
+		case reads.meets(&earlier) || writes.meets(&readEarlier):
+			if items[first].Order = AfterRows; several && !b.inProcedure {
 				b.query.Warnings.Add(setOrderMatters)
 			}
-		case depends || writes.meets(&readEarlier):
-			items[first].Order = AfterRows
 		case first > 0 && readsIndirectly(w), b.reads(w, possible).meets(&earlier):
 			items[first].Order = max(items[first].Order, AfterItems)
 		}
@@ -185,8 +187,8 @@ func (b *binder) orderWrites(items []Write) {
 }
 
 var setOrderMatters = Warning{
-	"SET_ORDER", "An item of SET reads what an earlier item writes",
-	"It gets the value from before the SET, and in Neo4j the new one. Give it a SET of its own, or set the tenant's cypher to neo4j",
+	"SET_ORDER", "Items of SET with different targets depend on each other",
+	"An item runs after the earlier ones have run for all rows. To swap values, read them in a WITH first. To go row by row, put the SET into FOREACH",
 }
 
 // appendClause appends a clause, or several for a SET with items in the order AfterRows.

@@ -169,7 +169,7 @@ func (s *sharing) aggregate(call ast.Expr) {
 		return
 	}
 	switch at := slices.IndexFunc(*s.collect, func(a Aggregate) bool { return a.Call == call && a.Slot == s.query.Slots[call] }); {
-	case s.query.Dialect.Is25() && at >= 0: // openCypher's tests demand the refusal otherwise
+	case s.query.Cypher25 && at >= 0: // openCypher's tests demand the refusal otherwise
 		s.added = append(s.added, (*s.collect)[at])
 	case s.filtering:
 		s.err = s.fail(call, ast.SyntaxError, "InvalidAggregation", "WHERE can only use aggregates that are also in its WITH, unless the query begins with CYPHER 25")

@@ -10,7 +10,7 @@ import (
 )
 
 func (b *binder) show(c *ast.Show, s *scope) (Clause, *scope, error) {
-	listing, ok := show.LookupIn(b.query.Dialect, c.Listing)
+	listing, ok := show.Lookup(c.Listing, b.query.Cypher25)
 	if !ok {
 		return nil, nil, b.unsupported(c, "SHOW "+c.Listing, "")
 	}

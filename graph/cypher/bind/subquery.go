@@ -1,11 +1,8 @@
 package bind
 
 import (
-	"slices"
-
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // patternExpr binds a pattern that declares no variables: as a predicate, or in a shortest-path function.
@@ -45,10 +42,10 @@ func (b *binder) patternComprehension(x *ast.PatternComprehension, s *scope) (Ty
 
 func (b *binder) subquery(x *ast.Subquery, s *scope) (Type, error) {
 	defer b.forbidAggregates()()
-	inAggregate, correlated := b.inAggregate, b.correlated
-	b.inAggregate, b.correlated = false, b.query.Dialect.Has(dialect.SubqueryAggregates) && usesAny(x.Query, s)
+	inAggregate := b.inAggregate
+	b.inAggregate = false
 	union, err := b.union(x.Query, b.patternScope(x, s), placeExpression)
-	b.inAggregate, b.correlated = inAggregate, correlated
+	b.inAggregate = inAggregate
 	if err != nil {
 		return AnyType, err
 	}
@@ -63,31 +60,4 @@ func (b *binder) subquery(x *ast.Subquery, s *scope) (Type, error) {
 		return AnyType, b.fail(x, ast.SyntaxError, "InvalidClauseComposition", "COLLECT { } must return exactly one column")
 	}
 	return listOf(union.Out[0].Type), nil
-}
-
-// usesAny reports whether a query has a name of a scope. A CALL has only those that it imports.
-func usesAny(query ast.Node, s *scope) (found bool) {
-	ast.Walk(query, func(n ast.Node) bool {
-		if c, ok := n.(*ast.CallSubquery); ok && !c.Braced && !c.ImportAll {
-			found = found || importsAny(c, s)
-			return false
-		}
-		v, ok := n.(*ast.Variable)
-		if !ok {
-			v = ast.PatternVariable(n)
-		}
-		found = found || v != nil && s.lookup(v.Name) != nil
-		return !found
-	})
-	return found
-}
-
-func importsAny(c *ast.CallSubquery, s *scope) bool {
-	if c.Scoped {
-		return slices.ContainsFunc(c.Imports, func(v *ast.Variable) bool { return usesAny(v, s) })
-	}
-	return slices.ContainsFunc(c.Query.Parts, func(part *ast.SingleQuery) bool {
-		with, imports := part.Clauses[0].(*ast.With)
-		return imports && (usesAny(with, s) || with.Star && usesAny(part, s))
-	})
 }

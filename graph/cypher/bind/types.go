@@ -8,14 +8,6 @@ type Type struct {
 	Kinds fn.Types
 	// Element is the type of a list's elements, nil if unknown.
 	Element *Type
-	// ElementID says that the value is a result of elementId().
-	ElementID bool
-	// someID says that the value, or an item of it, may be one.
-	someID bool
-}
-
-func (t Type) hasElementID() bool {
-	return t.ElementID || t.someID || t.Element != nil && t.Element.hasElementID()
 }
 
 // AnyType is the type of a value about which nothing is known.
@@ -34,17 +26,14 @@ func (t Type) is(k fn.Types) bool { return t.Kinds&^k == 0 }
 // element returns what is known about the elements of a list.
 func (t Type) element() Type {
 	if t.Element == nil || t.Kinds != fn.List {
-		return Type{Kinds: fn.Any, someID: t.hasElementID()}
+		return AnyType
 	}
-	element := *t.Element
-	element.someID = t.hasElementID()
-	return element
+	return *t.Element
 }
 
 // join returns what is known about a value that has one of two types.
 func join(a, b Type) Type {
-	joined := Type{Kinds: a.Kinds | b.Kinds, someID: a.hasElementID() || b.hasElementID()}
-	joined.ElementID = joined.Kinds != 0 && (a.ElementID || a.Kinds == 0) && (b.ElementID || b.Kinds == 0)
+	joined := Type{Kinds: a.Kinds | b.Kinds}
 	switch {
 	case joined.Kinds != fn.List:
 	case a.Kinds == 0:

@@ -270,10 +270,6 @@ func (c *compiler) mapProjection(x *ast.MapProjection) eval {
 				continue
 			}
 			m, err := propertiesOf(x, r.graph(), v)
-			if err != nil && isDeleted(r.graph(), v) {
-				r.projectedDeleted = true
-				continue
-			}
 			if err != nil {
 				return value.Null, err
 			}

@@ -6,7 +6,6 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -30,7 +29,7 @@ func (r *run) assign(w *write, target value.Value, key string, v value.Value) er
 	if !isEntity {
 		return w.set(r, target, key, v) // which fails
 	}
-	if v.IsNull() && r.fn.Dialect.Has(dialect.NullCounts) && w.Kind != bind.RemoveProperty && !hasProperty(r.draft.Peek(), target, key) {
+	if v.IsNull() && w.Kind != bind.RemoveProperty && !hasProperty(r.draft.Peek(), target, key) {
 		r.stats.PropertiesSet++
 	}
 	i := slices.IndexFunc(r.assigned, func(a assignment) bool { return a.target == target })
@@ -87,9 +86,7 @@ func (a *assignment) writeTogether(r *run) (bool, error) {
 	}
 	r.stats.PropertiesSet += uint64(count)
 	for i := range a.writes {
-		if err := r.checkStored(a.writes[i].Key, a.writes[i].Value); err != nil {
-			return false, convertError(a.items[i].At, err)
-		}
+		r.noteStored(a.writes[i].Key, a.writes[i].Value)
 	}
 	return true, nil
 }
@@ -143,7 +140,7 @@ func (r *run) store(target value.Value, key string, v value.Value) error {
 	changed, err := r.setProperty(target, key, v)
 	if changed || err == nil && !v.IsNull() {
 		r.stats.PropertiesSet++
-		return r.checkStored(key, v)
+		r.noteStored(key, v)
 	}
 	return err
 }

@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
@@ -12,14 +11,14 @@ import (
 )
 
 func (c *compiler) nodeByID(o *plan.NodeByID) stage {
-	return c.byID(o.Node.Symbol.Slot, o.Value, o.List, c.allNodes(&plan.AllNodes{Node: o.Node}), func(g *graph.Graph, v value.Value) (value.Value, bool) {
+	return c.byID(o.Node.Symbol.Slot, o.Value, o.List, o.Element, c.allNodes(&plan.AllNodes{Node: o.Node}), func(g *graph.Graph, v value.Value) (value.Value, bool) {
 		id, ok := entityID(v, o.Element, value.KindNode)
 		return value.Node(graph.NodeID(id)), ok && g.HasNode(graph.NodeID(id))
 	})
 }
 
 func (c *compiler) relationshipByID(o *plan.RelationshipByID) stage {
-	return c.byID(o.Relationship.Symbol.Slot, o.Value, o.List, allRelationships(o.Relationship.Symbol.Slot), func(g *graph.Graph, v value.Value) (value.Value, bool) {
+	return c.byID(o.Relationship.Symbol.Slot, o.Value, o.List, o.Element, allRelationships(o.Relationship.Symbol.Slot), func(g *graph.Graph, v value.Value) (value.Value, bool) {
 		id, ok := entityID(v, o.Element, value.KindRelationship)
 		if ok {
 			_, ok = g.Relationship(graph.RelationshipID(id))
@@ -37,7 +36,7 @@ func allRelationships(slot int) stage {
 
 // byID finds an entity by its id, or those of a list. The condition with the id is checked again on the row. scan
 // finds all entities, for an id that cannot be computed.
-func (c *compiler) byID(slot int, id ast.Expr, list bool, scan stage, find func(*graph.Graph, value.Value) (value.Value, bool)) stage {
+func (c *compiler) byID(slot int, id ast.Expr, list, element bool, scan stage, find func(*graph.Graph, value.Value) (value.Value, bool)) stage {
 	e := c.expr(id)
 	return func(next operator, p *pipe) operator {
 		return &pushFunc{through{next}, func(r *run) error {
@@ -48,6 +47,11 @@ func (c *compiler) byID(slot int, id ast.Expr, list bool, scan stage, find func(
 			}
 			if err != nil {
 				return err
+			}
+			if element {
+				if err := r.fn.CheckIDForm(v); err != nil {
+					return convertError(id, err)
+				}
 			}
 			if list && v.Kind() == value.KindList {
 				return eachByID(r, v.List(), slot, find, next)
@@ -112,33 +116,4 @@ func entityID(v value.Value, element bool, of value.Kind) (uint64, bool) {
 		return uint64(f), f >= 0 && f < maxID && f == float64(uint64(f))
 	}
 	return 0, false
-}
-
-// converted changes the form of the element ids that an expression gives.
-func (c *compiler) converted(e eval, convert func(*fn.Context, value.Value) (value.Value, error)) eval {
-	place := c.cachePlace()
-	return func(r *run) (value.Value, error) {
-		v, err := e(r)
-		if err != nil {
-			return v, err
-		} else if v.Kind() != value.KindList {
-			return convert(&r.fn, v)
-		}
-		last := r.cacheAt(place)
-		if v != last.given { // each row often has the same list
-			if last.converted, err = convert(&r.fn, v); err != nil {
-				v = value.Null
-			}
-			last.given = v
-		}
-		return last.converted, err
-	}
-}
-
-// holdsOfIDs reports whether a comparison is true of two values whose element ids are converted to the dialect's form.
-func holdsOfIDs(c *fn.Context, compare func(a, b value.Value) (value.Value, error), a, b value.Value) (bool, error) {
-	a, badA := c.OwnElementIDs(a)
-	b, badB := c.OwnElementIDs(b)
-	result, err := compare(a, b)
-	return result.Kind() == value.KindBool && result.Bool(), cmp.Or(badA, badB, err)
 }

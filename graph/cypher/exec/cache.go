@@ -25,8 +25,6 @@ type cache struct {
 	later  *laterNodes
 	// anchors has the most recently used one last.
 	anchors []*anchor
-	// given and converted are the last list whose element ids were converted, and the result.
-	given, converted value.Value
 	// hasNull is true if list has a null.
 	hasNull bool
 }

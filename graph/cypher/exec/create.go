@@ -7,7 +7,6 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -112,7 +111,7 @@ func (m *maker) properties(r *run, e eval, at ast.Node) (*value.Map, error) {
 		switch key, property := v.Map().At(i); {
 		case property.IsNull():
 			return nil, fail(at, ast.SemanticError, "MergeReadOwnWrites", "MERGE cannot use a property that is null: `%s`", key)
-		case property.Kind() == value.KindFloat && math.IsNaN(property.Float()) && r.fn.Dialect.Has(dialect.MergeNaN):
+		case property.Kind() == value.KindFloat && math.IsNaN(property.Float()):
 			return nil, fail(at, ast.SemanticError, "MergeReadOwnWrites", "MERGE cannot use a property that is NaN: `%s`", key)
 		}
 	}
@@ -193,7 +192,8 @@ func (m *maker) node(r *run, n *madeNode, properties *value.Map) error {
 	r.stats.LabelsAdded += uint64(distinctCount(labels))
 	r.stats.PropertiesSet += uint64(present(properties))
 	r.row[n.slot] = value.Node(id)
-	return convertError(n.at, r.checkAllStored(properties))
+	r.noteAllStored(properties)
+	return nil
 }
 
 func (m *maker) relationship(r *run, made *madeRelationship, properties *value.Map) error {
@@ -216,7 +216,8 @@ func (m *maker) relationship(r *run, made *madeRelationship, properties *value.M
 	r.stats.RelationshipsCreated++
 	r.stats.PropertiesSet += uint64(present(properties))
 	r.row[made.slot] = value.Relationship(id)
-	return convertError(made.at, r.checkAllStored(properties))
+	r.noteAllStored(properties)
+	return nil
 }
 
 func endOf(r *run, slot int, at ast.Node) (graph.NodeID, error) {

@@ -8,7 +8,6 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/library"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -57,22 +56,6 @@ func (c *compiler) expr(e ast.Expr) eval {
 	compiled := c.exprOf(e)
 	if item := c.query.Repeated[e]; item != nil {
 		compiled = orItem(compiled, item.Slot)
-	}
-	if c.query.ElementIDs[e] {
-		compiled = c.converted(compiled, (*fn.Context).OwnElementIDs)
-	} else if single, both := c.query.BothForms[e]; single {
-		compiled = c.converted(compiled, (*fn.Context).BothForms)
-	} else if both {
-		compiled = c.converted(compiled, (*fn.Context).BothFormsOfItems)
-	} else if bit := c.query.MergedIDs[e]; bit != 0 {
-		plain := compiled
-		compiled = func(r *run) (value.Value, error) {
-			v, err := plain(r)
-			if err != nil {
-				return v, err
-			}
-			return r.fn.SoughtElementID(bit, v)
-		}
 	}
 	if !c.nests(e) {
 		return compiled
@@ -253,25 +236,15 @@ func (c *compiler) caseOf(x *ast.Case) eval {
 	type branch struct {
 		when, then eval
 		test       bool // when is a condition, and not a value for the subject
-		// ids is set if either value may have an element id. It compares them once both are converted.
-		ids func(subject, v value.Value) (value.Value, error)
 	}
 	var branches []branch
 	for _, alternative := range x.Alternatives {
 		then := c.expr(alternative.Then)
 		if alternative.When != nil {
-			b := branch{when: c.expr(alternative.When), then: then, test: subject == nil}
-			if c.query.CaseIDs[alternative.When] {
-				b.ids = operation(&ast.Binary{Operator: ast.OpEqual}, c.query.Dialect)
-			}
-			branches = append(branches, b)
+			branches = append(branches, branch{when: c.expr(alternative.When), then: then, test: subject == nil})
 		}
 		for _, test := range alternative.Tests {
-			if b, ok := test.(*ast.Binary); ok && c.query.CaseIDs[test] {
-				branches = append(branches, branch{when: c.expr(b.Right), then: then, ids: operation(b, c.query.Dialect)})
-			} else {
-				branches = append(branches, branch{when: c.expr(test), then: then, test: true})
-			}
+			branches = append(branches, branch{when: c.expr(test), then: then, test: true})
 		}
 	}
 	operand, tested := c.query.Slots[x.Operand]
@@ -291,16 +264,12 @@ func (c *compiler) caseOf(x *ast.Case) eval {
 			}
 			var holds bool
 			switch {
-			case b.ids != nil:
-				if holds, err = holdsOfIDs(&r.fn, b.ids, of, v); err != nil {
-					return value.Null, err
-				}
 			case !b.test:
 				holds = value.Equal(of, v) == value.True
 			case v.Kind() == value.KindBool:
 				holds = v.Bool()
 			case !v.IsNull():
-				if holds, err = coerced(x, v); err != nil && r.fn.Dialect.Has(dialect.Conditions) {
+				if holds, err = coerced(x, v); err != nil {
 					return value.Null, err
 				}
 			}

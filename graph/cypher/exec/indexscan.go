@@ -15,7 +15,7 @@ type indexing struct {
 	relationship           bool
 	over                   int // the program's index of a label or type
 	keys                   []int
-	equal, then            []eval
+	equal                  []eval
 	in, starts             eval
 	from, to, inFrom, inTo func(r *run) (bound *graph.Bound, empty bool, err error)
 	order                  plan.Order
@@ -57,7 +57,7 @@ func (c *compiler) indexing(o *plan.IndexScan) *indexing {
 	x.reaching = c.pipeline(o.Reaching)
 	x.equal, x.looseOrder = c.exprs(o.Equal), o.In != nil || o.IfComplete
 	if o.In != nil {
-		x.in, x.then = c.expr(o.In), c.exprs(o.Then)
+		x.in = c.expr(o.In)
 		x.inFrom, x.inTo = c.bound(o.InFrom, 1), c.bound(o.InTo, -1)
 	}
 	if o.StartsWith != nil {
@@ -142,9 +142,9 @@ type part struct {
 	from, to *graph.Bound
 	text     string // the prefix, if texts is set
 	texts    bool
-	lists    [][]value.Value // for the properties that follow the ones in equal
-	empty    bool            // nothing can meet the conditions
-	all      bool            // the index cannot answer the conditions
+	list     []value.Value // for the property that follows the ones in equal; nil without IN
+	empty    bool          // nothing can meet the conditions
+	all      bool          // the index cannot answer the conditions
 }
 
 // part computes the values of a scan. If one fails, everything is scanned.
@@ -166,14 +166,11 @@ func (x *indexing) evaluate(r *run, buf []value.Value) (p part, err error) {
 		p.equal = append(p.equal, v)
 	}
 	if x.in != nil {
-		for _, e := range append([]eval{x.in}, x.then...) {
-			list, err := sortedList(r, e)
-			if err != nil || list == nil {
-				return part{all: true}, err
-			}
-			p.lists = append(p.lists, list)
+		list, err := sortedList(r, x.in)
+		if err != nil || list == nil {
+			return part{all: true}, err
 		}
-		if p.lists[0], err = x.withinBounds(r, p.lists[0]); err != nil {
+		if p.list, err = x.withinBounds(r, list); err != nil {
 			return p, err
 		}
 	}
@@ -266,18 +263,18 @@ func (c *compiler) bound(b *plan.Bound, tighter int) func(r *run) (bound *graph.
 	}
 }
 
-// each seeks every distinct combination of the values of the lists.
+// each seeks every distinct value of the list, if there is one.
 func (o *indexScan) each(r *run, index *graph.Index, p part) error {
-	if len(p.lists) == 0 {
+	if p.list == nil {
 		return unlessCutOff(o.walk(r, index, p))
 	}
-	list, next := p.lists[0], p
-	for i, item := range list {
-		if i > 0 && value.Equivalent(item, list[i-1]) {
+	next := p
+	for i, item := range p.list {
+		if i > 0 && value.Equivalent(item, p.list[i-1]) {
 			continue
 		}
-		next.equal, next.lists = append(slices.Clip(p.equal), item), p.lists[1:]
-		if err := o.each(r, index, next); err != nil {
+		next.equal, next.list = append(slices.Clip(p.equal), item), nil
+		if err := unlessCutOff(o.walk(r, index, next)); err != nil {
 			return err
 		}
 	}

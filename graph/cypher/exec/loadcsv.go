@@ -93,8 +93,8 @@ func (o *loadCSV) read(r *run, records *csv.Reader, name string) error {
 			if err := r.Charge(int64(len(columns.keys)) * valueBytes); err != nil {
 				return err
 			}
-			if r.longRow == "" && columns.leavesOut(fields) {
-				r.longRow = fmt.Sprintf("%s, line %d", name, records.Line())
+			if problem := columns.loses(fields); problem != "" {
+				return &csv.Error{Line: records.Line(), Problem: problem}
 			}
 			r.row[o.clause.Out.Slot] = columns.row(fields)
 		default:
@@ -128,22 +128,30 @@ const headerColumnBytes = 96
 type header struct {
 	keys   []string // sorted, and shared by all maps
 	fields []int    // for each key
-	width  int
+	// taken has, for each column, the field that its name stands for: its own, or that of a later column of the same name.
+	taken []int
 }
 
 func newHeader(names []value.Value) *header {
 	last := make(map[string]int, len(names))
 	for i, name := range names {
-		if name.IsNull() {
-			name = value.String("")
-		}
-		last[name.Str()] = i
+		last[columnName(name)] = i
 	}
-	h := &header{keys: slices.Sorted(maps.Keys(last)), width: len(names)}
+	h := &header{keys: slices.Sorted(maps.Keys(last))}
+	for _, name := range names {
+		h.taken = append(h.taken, last[columnName(name)])
+	}
 	for _, key := range h.keys {
 		h.fields = append(h.fields, last[key])
 	}
 	return h
+}
+
+func columnName(field value.Value) string {
+	if field.IsNull() {
+		return ""
+	}
+	return field.Str()
 }
 
 func (h *header) row(fields []value.Value) value.Value {
@@ -156,7 +164,16 @@ func (h *header) row(fields []value.Value) value.Value {
 	return value.MapOf(value.SortedMap(h.keys, values))
 }
 
-// leavesOut reports whether a record has a value beyond the last column.
-func (h *header) leavesOut(fields []value.Value) bool {
-	return len(fields) > h.width && slices.ContainsFunc(fields[h.width:], func(v value.Value) bool { return !v.IsNull() })
+// loses says which value of a record its row would lack, or returns "".
+func (h *header) loses(fields []value.Value) string {
+	for i, field := range fields {
+		switch {
+		case i < len(h.taken) && h.taken[i] == i, field.IsNull() || field.Str() == "":
+		case i >= len(h.taken):
+			return fmt.Sprintf("the row has %d fields, but the header has %d. Put a value with the field terminator in quotes, or read the file without WITH HEADERS", len(fields), len(h.taken))
+		case h.taken[i] >= len(fields) || !value.Equivalent(field, fields[h.taken[i]]):
+			return fmt.Sprintf("the fields %d and %d differ, but the header gives them one name. Rename a column, or read the file without WITH HEADERS", i+1, h.taken[i]+1)
+		}
+	}
+	return ""
 }

@@ -94,11 +94,11 @@ func repeatsScan(c *compiler, o *plan.IndexScan) bool {
 	return x.Operator == ast.OpIn && o.In == x.Right
 }
 
-// ofSmallIntegers reports whether the bounds and lists have only integers that a float holds exactly. But for NaN, an index then
+// ofSmallIntegers reports whether the bounds and the list have only integers that a float holds exactly. But for NaN, an index then
 // finds exactly what the comparison accepts.
 func (p *part) ofSmallIntegers() bool {
 	other := func(v value.Value) bool { return v.Kind() != value.KindInt || v.Int() > 1<<52 || v.Int() < -1<<52 }
-	return (p.from == nil || !other(p.from.Value)) && (p.to == nil || !other(p.to.Value)) && (p.lists == nil || !slices.ContainsFunc(p.lists[0], other))
+	return (p.from == nil || !other(p.from.Value)) && (p.to == nil || !other(p.to.Value)) && !slices.ContainsFunc(p.list, other)
 }
 
 // screen leaves out nodes that an equality with a string or an integer would drop. The zero value leaves out none.

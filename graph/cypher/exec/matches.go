@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
-	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/regex"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -22,7 +21,7 @@ func (c *compiler) heldPattern(e ast.Expr) *regex.Pattern {
 		return nil
 	}
 	before := c.regexBytes
-	pattern, err := regex.CompileWithin(fn.Regex(c.query.Dialect, literal.Value), func(bytes int) error {
+	pattern, err := regex.CompileWithin(literal.Value, func(bytes int) error {
 		if c.regexBytes += bytes; c.regexBytes > heldRegexBytes+heldRegexBytesPerByte*min(len(c.query.Text), regex.MaxExpression/8) {
 			return errNotHeld
 		}

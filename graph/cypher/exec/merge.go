@@ -20,7 +20,6 @@ type merging struct {
 	onCreate, onMatch updaters
 	found             []int // slots that a match sets
 	bound             []int // slots that must already contain a node
-	forms             uint  // the combinations of forms of element ids
 	searches          bool  // a property matches a pattern or runs a subquery
 }
 
@@ -28,7 +27,6 @@ func (c *compiler) merge(o *plan.Merge) stage {
 	m := &merging{
 		match: c.pipeline(o.Match), maker: c.maker(o.Clause.Create, true),
 		onCreate: c.updaters(o.Clause.OnCreate), onMatch: c.updaters(o.Clause.OnMatch), searches: patternSearches(o.Clause.Create),
-		forms: 1 << o.Clause.FormBits,
 	}
 	for _, node := range o.Clause.Pattern.Nodes {
 		if node.Bound {
@@ -74,11 +72,7 @@ func (o *merge) push(r *run) error {
 				return matches.add(r)
 			}
 		}
-		for mask := uint(0); mask < m.forms && err == nil && matches.count == 0; mask++ {
-			r.fn.OtherForms = mask
-			err = o.search(r, tail)
-		}
-		r.fn.OtherForms = 0
+		err = o.search(r, tail)
 	}
 	r.setGraph(began)
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -78,7 +77,7 @@ func (c *compiler) binary(x *ast.Binary) eval {
 		}
 	}
 	left, right := c.expr(x.Left), c.expr(x.Right)
-	compute, joins := operation(x, c.query.Dialect), x.Operator == ast.OpAdd || x.Operator == ast.OpConcat
+	compute, joins := operation(x), x.Operator == ast.OpAdd || x.Operator == ast.OpConcat
 	return func(r *run) (value.Value, error) {
 		before := r.built
 		a, err := left(r)
@@ -139,13 +138,10 @@ func isRejection(err error) bool {
 }
 
 // operation returns the function of a binary operator.
-func operation(x *ast.Binary, d dialect.Dialect) func(a, b value.Value) (value.Value, error) {
+func operation(x *ast.Binary) func(a, b value.Value) (value.Value, error) {
 	switch x.Operator {
 	case ast.OpAdd:
-		if d.Has(dialect.Fractions) {
-			return addWithShortFractions
-		}
-		return value.Add
+		return addWithShortFractions
 	case ast.OpConcat:
 		return func(a, b value.Value) (value.Value, error) { return concat(x, a, b) }
 	case ast.OpSubtract:
@@ -153,7 +149,7 @@ func operation(x *ast.Binary, d dialect.Dialect) func(a, b value.Value) (value.V
 	case ast.OpMultiply:
 		return value.Mul
 	case ast.OpDivide:
-		if d.Has(dialect.FloatByZero) && !isArithmeticOfLiterals(x) { // Neo4j computes that beforehand, by other rules
+		if !isArithmeticOfLiterals(x) { // Neo4j computes that beforehand, by other rules
 			return divideStrictly
 		}
 		return value.Div
@@ -171,7 +167,7 @@ func operation(x *ast.Binary, d dialect.Dialect) func(a, b value.Value) (value.V
 		return texts(strings.Contains)
 	}
 	operator := x.Operator
-	return func(a, b value.Value) (value.Value, error) { return compare(operator, a, b, d).Value(), nil }
+	return func(a, b value.Value) (value.Value, error) { return compare(operator, a, b).Value(), nil }
 }
 
 func addWithShortFractions(a, b value.Value) (value.Value, error) {
@@ -213,7 +209,7 @@ func texts(test func(s, t string) bool) func(a, b value.Value) (value.Value, err
 }
 
 // compare evaluates = <> < <= > >=.
-func compare(operator ast.Operator, a, b value.Value, d dialect.Dialect) value.Ternary {
+func compare(operator ast.Operator, a, b value.Value) value.Ternary {
 	switch operator {
 	case ast.OpEqual:
 		return value.Equal(a, b)
@@ -221,7 +217,7 @@ func compare(operator ast.Operator, a, b value.Value, d dialect.Dialect) value.T
 		return value.Equal(a, b).Not()
 	}
 	c, known := value.Less(a, b)
-	if known != value.True && d.Has(dialect.MapOrder) {
+	if known != value.True {
 		c, known = fn.LessWithMaps(a, b)
 	}
 	switch {
@@ -271,7 +267,7 @@ func (c *compiler) chain(x *ast.Chain) eval {
 			if err != nil {
 				return value.Null, err
 			}
-			all = all.And(compare(operator, left, right, r.fn.Dialect))
+			all = all.And(compare(operator, left, right))
 			left = right
 		}
 		return all.Value(), nil

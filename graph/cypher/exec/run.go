@@ -10,7 +10,6 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -27,6 +26,7 @@ type Inputs struct {
 	Pacer          Pacer
 	Server         fn.Server
 	Projections    fn.Projections
+	IDForm         fn.IDForm
 	// Transactions commits what CALL { … } IN TRANSACTIONS writes; nil where a query cannot commit by itself.
 	Transactions Transactions
 	PlanOnly     bool
@@ -191,11 +191,10 @@ func (r *run) begin(ctx context.Context, p *program, g *graph.Graph, d *graph.Dr
 		r.counts = make([]measure, len(p.profile)+1)
 		r.current = len(p.profile)
 	}
-	r.fn = fn.Context{Dialect: p.plan.Query.Dialect, Graph: g, Before: g, Clock: in.Clock, Random: in.Random, Budget: r, Server: in.Server, Projections: in.Projections, Procedures: in.Procedures}
-	if clock := &r.fn.Clock; r.fn.Dialect.Has(dialect.Milliseconds) {
-		clock.Statement.Nano -= clock.Statement.Nano % 1e6
-		clock.Transaction.Nano -= clock.Transaction.Nano % 1e6
-	}
+	r.fn = fn.Context{Cypher25: p.plan.Query.Cypher25, IDForm: in.IDForm, Graph: g, Before: g, Clock: in.Clock, Random: in.Random, Budget: r, Server: in.Server, Projections: in.Projections, Procedures: in.Procedures}
+	clock := &r.fn.Clock
+	clock.Statement.Nano -= clock.Statement.Nano % 1e6
+	clock.Transaction.Nano -= clock.Transaction.Nano % 1e6
 	if r.fn.Random == nil {
 		r.fn.Random = r.random
 	}
@@ -218,12 +217,9 @@ func (r *run) bindParameters(p *program, in *Inputs) error {
 		if !ok && !slices.Contains(p.plan.Query.Omissible, name) {
 			return missingParameter(name, p.paramAt[i])
 		}
-		r.params[i] = v
-		if r.fn.Dialect.Has(dialect.Points) {
-			var err error
-			if r.params[i], _, err = fn.CheckPoints(v); err != nil {
-				return convertError(nil, err)
-			}
+		var err error
+		if r.params[i], _, err = fn.CheckPoints(v); err != nil {
+			return convertError(nil, err)
 		}
 	}
 	return nil

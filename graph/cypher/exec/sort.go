@@ -3,7 +3,6 @@ package exec
 import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -20,7 +19,6 @@ type sorting struct {
 	skip, limit   eval
 	skipAt, limAt ast.Node
 	width         int // keys, then slots
-	mapsBySize    bool
 }
 
 // sorted keeps rows with their sort keys. With a limit, it keeps at most about twice as many as needed.
@@ -48,7 +46,7 @@ const topSlack = 1024
 const sortedRowOverhead = rowOverhead + 24
 
 func (c *compiler) sort(o *plan.Sort) stage {
-	s := &sorting{slots: c.liveness().After(o, o.Out), skipAt: o.Skip, limAt: o.Limit, mapsBySize: c.query.Dialect.Has(dialect.MapOrder)}
+	s := &sorting{slots: c.liveness().After(o, o.Out), skipAt: o.Skip, limAt: o.Limit}
 	for _, key := range o.Keys {
 		s.keys = append(s.keys, sortKey{c.expr(key.Expr), key.Descending})
 	}
@@ -163,7 +161,7 @@ func (o *sorted) order(r *run) error {
 func (o *sorted) compare(a, b []value.Value) int {
 	for i := range o.shared.keys {
 		var c int
-		if o.shared.mapsBySize && (fn.Map | fn.List).Has(a[i].Kind()) {
+		if (fn.Map | fn.List).Has(a[i].Kind()) {
 			c = fn.CompareWithMaps(a[i], b[i])
 		} else {
 			c = value.Compare(a[i], b[i])

@@ -1,8 +1,6 @@
 package exec
 
 import (
-	"slices"
-
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
@@ -20,8 +18,7 @@ func (o *soughtScan) push(r *run) error {
 	if !r.graph().Tracked() {
 		return o.scan.push(r)
 	}
-	var buffer [2]graph.Span
-	spans, ok := o.sought.spans(r, buffer[:0])
+	span, ok := o.sought.span(r)
 	if !ok {
 		return o.scan.push(r)
 	}
@@ -31,16 +28,13 @@ func (o *soughtScan) push(r *run) error {
 	if !known || !used { // this was recorded
 		return nil
 	}
-	var g *graph.Graph
-	for _, span := range spans {
-		g = r.graph().Look(label, key, span)
-	}
+	g := r.graph().Look(label, key, span)
 	cursor, nodes := g.NodesWithLabel(label), graph.NewNodeReader(g) // a version is not written while it is scanned
 	for id, ok := cursor.Next(); ok; id, ok = cursor.Next() {
 		if err := r.visit(); err != nil {
 			return err
 		}
-		if v := nodes.Property(id, key); !spans[0].Has(v) && !spans[len(spans)-1].Has(v) {
+		if !span.Has(nodes.Property(id, key)) {
 			continue
 		}
 		r.row[o.slot] = value.Node(id)
@@ -51,33 +45,28 @@ func (o *soughtScan) push(r *run) error {
 	return nil
 }
 
-// spans appends the values that meet the conditions on a single property: one span, or one for each form of an element id. It returns
-// false for any other condition, and for one that cannot be evaluated before there is a node.
-func (x *indexing) spans(r *run, to []graph.Span) ([]graph.Span, bool) {
+// span returns the values that meet the conditions on a single property. It returns false for any other condition, and for one that
+// cannot be evaluated before there is a node.
+func (x *indexing) span(r *run) (graph.Span, bool) {
 	var buffer [1]value.Value
 	switch p, err := x.part(r, buffer[:0]); {
-	case err != nil || p.all || x.in != nil && len(p.lists[0]) != 2:
-		return nil, false
+	case err != nil || p.all || x.in != nil:
+		return graph.Span{}, false
 	case p.empty:
-		return append(to, graph.Span{}), true
-	case x.in != nil:
-		return append(to, graph.SpanOf(p.lists[0][0]), graph.SpanOf(p.lists[0][1])), true
+		return graph.Span{}, true
 	case len(p.equal) == 1:
-		return append(to, graph.SpanOf(p.equal[0])), true
+		return graph.SpanOf(p.equal[0]), true
 	case p.texts:
-		return append(to, graph.SpanStartingWith(p.text)), true
+		return graph.SpanStartingWith(p.text), true
 	default:
-		return append(to, graph.SpanBetween(p.from, p.to)), true
+		return graph.SpanBetween(p.from, p.to), true
 	}
 }
 
 // seekIfComplete is a plan.IndexScan with IfComplete. A transaction reads all nodes with the first value, in the index or not,
 // since one can become a match without entering the part that is scanned.
 func (c *compiler) seekIfComplete(o *plan.IndexScan) stage {
-	sought := &plan.IndexScan{Node: o.Node, Over: o.Over, Keys: o.Keys[:1], In: o.In}
-	if len(o.Equal) > 0 {
-		sought.Equal, sought.In = o.Equal[:1], nil
-	}
+	sought := &plan.IndexScan{Node: o.Node, Over: o.Over, Keys: o.Keys[:1], Equal: o.Equal[:1]}
 	whole, first, scan := c.indexing(o), c.indexing(sought), c.labelScan(&plan.LabelScan{Node: o.Node, Label: o.Over, Sought: sought})
 	return func(next operator, p *pipe) operator {
 		seek := &indexScan{through{next}, whole}
@@ -92,7 +81,7 @@ func (c *compiler) seekIfComplete(o *plan.IndexScan) stage {
 				return scan(tailFunc(func(r *run) error { return unlessCutOff(next.push(r)) }), p).push(r)
 			}
 			if key, _ := r.key(whole.keys[0]); r.graph().Tracked() {
-				for _, v := range slices.Concat(append(leading.lists, leading.equal)...) {
+				for _, v := range leading.equal {
 					r.graph().Look(label, key, graph.SpanOf(v))
 					index.Seek([]value.Value{v})
 				}

@@ -3,7 +3,6 @@ package fn
 import (
 	"strings"
 
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -24,25 +23,6 @@ type Aggregate struct {
 	Fixed bool
 	// New returns the state of one group. With distinct, equivalent first arguments count once.
 	New func(distinct bool) Accumulator
-
-	// variant replaces the function in a dialect with the rule.
-	variant *Aggregate
-	rule    dialect.Dialect
-}
-
-// In returns the function as a dialect has it.
-func (a *Aggregate) In(d dialect.Dialect) *Aggregate {
-	if d.Has(a.rule) {
-		return a.variant
-	}
-	return a
-}
-
-// with gives a function a variant.
-func (a *Aggregate) with(rule dialect.Dialect, result Types, state func() Accumulator) *Aggregate {
-	a.rule, a.variant = rule, aggregate(a.Name, a.Params, result, state)
-	a.variant.Fixed = a.Fixed
-	return a
 }
 
 // Accumulator aggregates the rows of one group. It is not safe for concurrent use.
@@ -86,18 +66,12 @@ func allAggregates() []*Aggregate {
 		fixed("count", one, Integer, func() Accumulator { return &countRows{} }),
 		aggregate("collect", one, List, func() Accumulator { return &collect{} }),
 		fixed("sum", summable, Number|Duration, func() Accumulator { return &sum{} }),
-		fixed("avg", summable, Float|Duration, func() Accumulator { return &average{} }).
-			with(dialect.Aggregates, Float|Duration, func() Accumulator { return &average{carriesDays: true} }),
-		aggregate("min", one, Any, func() Accumulator { return &extreme{sign: -1} }).
-			with(dialect.MapOrder, Any, func() Accumulator { return &extreme{sign: -1, mapsBySize: true} }),
-		aggregate("max", one, Any, func() Accumulator { return &extreme{sign: 1} }).
-			with(dialect.MapOrder, Any, func() Accumulator { return &extreme{sign: 1, mapsBySize: true} }),
-		fixed("stDev", number, Float, func() Accumulator { return &deviation{sample: 1} }).
-			with(dialect.Aggregates, Float, func() Accumulator { return &deviation{sample: 1, nullIfEmpty: true} }),
-		fixed("stDevP", number, Float, func() Accumulator { return &deviation{} }).
-			with(dialect.Aggregates, Float, func() Accumulator { return &deviation{nullIfEmpty: true} }),
-		aggregate("percentileCont", percentile, Float, func() Accumulator { return &percentileCont{} }).
-			with(dialect.Aggregates, Number, func() Accumulator { return &percentileCont{keepsIntegers: true} }),
+		fixed("avg", summable, Float|Duration, func() Accumulator { return &average{} }),
+		aggregate("min", one, Any, func() Accumulator { return &extreme{sign: -1} }),
+		aggregate("max", one, Any, func() Accumulator { return &extreme{sign: 1} }),
+		fixed("stDev", number, Float, func() Accumulator { return &deviation{sample: 1} }),
+		fixed("stDevP", number, Float, func() Accumulator { return &deviation{} }),
+		aggregate("percentileCont", percentile, Number, func() Accumulator { return &percentileCont{} }),
 		aggregate("percentileDisc", percentile, Number, func() Accumulator { return &percentileDisc{} }),
 	}
 }

@@ -29,17 +29,13 @@ func (c *collect) Size() int64 { return c.bytes }
 
 // extreme keeps the smallest (sign -1) or largest (sign 1) value in Cypher's sort order.
 type extreme struct {
-	sign            int
-	any, mapsBySize bool
-	best            value.Value
+	sign int
+	any  bool
+	best value.Value
 }
 
 func (e *extreme) Add(args []value.Value) error {
-	compare := value.Compare
-	if e.mapsBySize {
-		compare = CompareWithMaps
-	}
-	if !e.any || compare(args[0], e.best)*e.sign > 0 {
+	if !e.any || CompareWithMaps(args[0], e.best)*e.sign > 0 {
 		e.any, e.best = true, args[0]
 	}
 	return nil

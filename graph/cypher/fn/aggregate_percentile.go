@@ -53,7 +53,6 @@ func (p *percentile) sorted() []value.Value {
 // percentileCont interpolates between the two nearest numbers.
 type percentileCont struct {
 	percentile
-	keepsIntegers bool
 }
 
 func (p *percentileCont) Result() (value.Value, error) {
@@ -64,18 +63,12 @@ func (p *percentileCont) Result() (value.Value, error) {
 	numbers := p.sorted()
 	at := p.place * float64(n-1)
 	below := int(math.Floor(at))
-	if p.keepsIntegers && at == float64(below) {
+	if at == float64(below) {
 		return numbers[below], nil
 	}
 	low, _ := numbers[below].Number()
-	if below+1 == n {
-		return value.Float(low), nil
-	}
 	high, _ := numbers[below+1].Number()
 	share := at - float64(below)
-	if share == 0 {
-		return value.Float(low), nil
-	}
 	return value.Float(low*(1-share) + high*share), nil
 }
 

@@ -56,8 +56,6 @@ type average struct {
 	floats   float64
 	scaled   float64 // the sum divided by meanScale, for sums beyond the largest float
 	duration value.Value
-	// carriesDays makes a day of each 24 hours in a mean of durations.
-	carriesDays bool
 }
 
 func (a *average) Add(args []value.Value) error {
@@ -114,13 +112,11 @@ func (a *average) Result() (value.Value, error) {
 	return value.Float(a.floats / float64(a.n)), nil
 }
 
+// durationMean makes a day of each 24 hours in the mean.
 func (a *average) durationMean() (value.Value, error) {
 	mean, err := value.Div(a.duration, value.Int(a.n))
 	if err != nil {
 		return value.Null, arithmetic("avg", err)
-	}
-	if !a.carriesDays {
-		return mean, nil
 	}
 	d := mean.Duration()
 	d.Days, d.Seconds = d.Days+d.Seconds/value.SecondsPerDay, d.Seconds%value.SecondsPerDay
@@ -132,9 +128,8 @@ func (a *average) Size() int64 { return 2 * valueBytes }
 // deviation is a standard deviation in one pass (Welford 1962). sample is 1 for that of a sample, 0 for that of a
 // population.
 type deviation struct {
-	sample, n   int64
-	mean, m2    float64
-	nullIfEmpty bool
+	sample, n int64
+	mean, m2  float64
 }
 
 func (d *deviation) Add(args []value.Value) error {
@@ -147,7 +142,7 @@ func (d *deviation) Add(args []value.Value) error {
 }
 
 func (d *deviation) Result() (value.Value, error) {
-	if d.n == 0 && d.nullIfEmpty {
+	if d.n == 0 {
 		return value.Null, nil
 	}
 	if d.n < 2 {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/regex"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -32,8 +31,10 @@ type Context struct {
 	// Before is the version that the statement began with, or nil. type(r) finds the type of a deleted relationship
 	// there.
 	Before *graph.Graph
-	// Dialect is that of the query.
-	Dialect dialect.Dialect
+	// Cypher25 is true if the query has the prefix CYPHER 25.
+	Cypher25 bool
+	// IDForm is the form of the tenant's element ids.
+	IDForm IDForm
 	// Clock holds the times of the statement.
 	Clock Clock
 	// Random returns 64 random bits; rand() and randomUUID() fail without it.
@@ -54,8 +55,6 @@ type Context struct {
 	Yielded  []int
 	finders  regexCache[regex.Finder]
 	patterns regexCache[regex.Pattern]
-	// OtherForms has a bit for each element id that MERGE now looks for in the form of the other dialect.
-	OtherForms uint
 	// vectors and short are scratch for the coordinates of two vectors.
 	vectors [2][]float64
 	short   [2][]float32

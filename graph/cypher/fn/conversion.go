@@ -11,7 +11,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -24,7 +23,7 @@ type conversion struct {
 	takes  Types
 	result Types
 	// convert converts a value of a kind in takes, or returns null if its text or number has no equivalent.
-	convert func(d dialect.Dialect, v value.Value) (value.Value, error)
+	convert func(v value.Value) (value.Value, error)
 }
 
 func conversions() []conversion {
@@ -55,7 +54,7 @@ func (k conversion) one(c *Context, args []value.Value) (value.Value, error) {
 	if err := k.reads(c, args[0]); err != nil {
 		return value.Null, err
 	}
-	return k.convert(c.Dialect, args[0])
+	return k.convert(args[0])
 }
 
 // reads charges for a long text that is about to be parsed: strconv copies invalid numbers into its error.
@@ -74,7 +73,7 @@ func (k conversion) orNull(c *Context, args []value.Value) (value.Value, error) 
 	if err := k.reads(c, args[0]); err != nil {
 		return value.Null, err
 	}
-	v, err := k.convert(c.Dialect, args[0])
+	v, err := k.convert(args[0])
 	if err != nil {
 		return value.Null, nil
 	}
@@ -84,7 +83,7 @@ func (k conversion) orNull(c *Context, args []value.Value) (value.Value, error) 
 func (k conversion) list(c *Context, args []value.Value) (value.Value, error) {
 	if args[0].Kind() == value.KindVector {
 		v := args[0].Vector()
-		return c.ListOf(v.Len(), func(i int) (value.Value, error) { return k.convert(c.Dialect, v.Number(i)) })
+		return c.ListOf(v.Len(), func(i int) (value.Value, error) { return k.convert(v.Number(i)) })
 	}
 	if args[0].Packed() != nil {
 		if first, _ := k.orNull(c, []value.Value{args[0].Item(0)}); first.Kind() == value.KindFloat {
@@ -95,7 +94,7 @@ func (k conversion) list(c *Context, args []value.Value) (value.Value, error) {
 	return c.ListOf(len(from), func(i int) (value.Value, error) { return k.orNull(c, from[i:i+1]) })
 }
 
-func toBoolean(_ dialect.Dialect, v value.Value) (value.Value, error) {
+func toBoolean(v value.Value) (value.Value, error) {
 	switch v.Kind() {
 	case value.KindInt:
 		return value.Bool(v.Int() != 0), nil
@@ -111,7 +110,7 @@ func toBoolean(_ dialect.Dialect, v value.Value) (value.Value, error) {
 	return v, nil
 }
 
-func toInteger(d dialect.Dialect, v value.Value) (value.Value, error) {
+func toInteger(v value.Value) (value.Value, error) {
 	switch v.Kind() {
 	case value.KindBool:
 		if v.Bool() {
@@ -119,23 +118,20 @@ func toInteger(d dialect.Dialect, v value.Value) (value.Value, error) {
 		}
 		return value.Int(0), nil
 	case value.KindFloat:
-		if math.IsNaN(v.Float()) && d.Has(dialect.IntegerConversion) {
-			return value.Int(0), nil
-		}
 		return truncated(v.Float())
 	case value.KindString:
-		if d.Has(dialect.IntegerConversion) {
-			return parseInteger(decimalIn25(d, strings.Map(asciiDigit, v.Str())))
+		if n, err := strconv.ParseInt(v.Str(), 10, 64); err == nil {
+			return value.Int(n), nil
 		}
-		return parseInteger(v.Str())
+		return parseInteger(decimal(strings.Map(asciiDigit, v.Str())))
 	}
 	return v, nil
 }
 
-// truncated drops the fraction of a float, or fails if the result is not a 64-bit integer.
+// truncated drops the fraction of a float, or fails if the result is not a 64-bit integer. NaN gives 0, as in Neo4j.
 func truncated(f float64) (value.Value, error) {
 	if math.IsNaN(f) {
-		return value.Null, nil
+		return value.Int(0), nil
 	}
 	if f >= -(1<<63) && f < 1<<63 {
 		return value.Int(int64(f)), nil
@@ -158,9 +154,9 @@ func asciiDigit(r rune) rune {
 // numberLiteral matches a number as a query has it. Its groups are the sign, and the digits in another base or in ten.
 var numberLiteral = regexp.MustCompile(`^(?:(-)\s*)?(?:(0x(?:_?[0-9a-fA-F])+|0o(?:_?[0-7])+)|((?:\d(?:_?\d)*)?(?:\.(?:_?\d)+)?(?:[eE][-+]?\d(?:_?\d)*)?))$`)
 
-// decimalIn25 returns the plain decimal form of a text that Neo4j 2026 reads as a literal, if the dialect does too.
-func decimalIn25(d dialect.Dialect, text string) string {
-	if !d.Is25() || !d.Has(dialect.IntegerConversion) || len(text) > maxNumberBytes {
+// decimal returns the plain decimal form of a text that is a number literal, and any other text as it is.
+func decimal(text string) string {
+	if len(text) > maxNumberBytes {
 		return text
 	}
 	text = strings.TrimSpace(text)
@@ -202,12 +198,16 @@ func parseInteger(text string) (value.Value, error) {
 // maxNumberBytes is the length up to which a number is read exactly.
 const maxNumberBytes = 400
 
-func toFloat(d dialect.Dialect, v value.Value) (value.Value, error) {
+func toFloat(v value.Value) (value.Value, error) {
 	switch v.Kind() {
 	case value.KindInt:
 		return value.Float(float64(v.Int())), nil
 	case value.KindString:
-		f, ok := parseFloat(decimalIn25(d, strings.TrimSpace(v.Str())))
+		text := strings.TrimSpace(v.Str())
+		f, ok := parseFloat(text)
+		if !ok {
+			f, ok = parseFloat(decimal(text))
+		}
 		if !ok {
 			return value.Null, nil
 		}
@@ -238,7 +238,7 @@ func parseFloat(text string) (float64, bool) {
 }
 
 // toText implements toString().
-func toText(d dialect.Dialect, v value.Value) (value.Value, error) {
+func toText(v value.Value) (value.Value, error) {
 	switch v.Kind() {
 	case value.KindString:
 		return v, nil
@@ -253,10 +253,7 @@ func toText(d dialect.Dialect, v value.Value) (value.Value, error) {
 	case value.KindVector:
 		return value.String(vectorText(v.Vector())), nil
 	}
-	if d.Has(dialect.Fractions) {
-		return value.String(ShortTemporal(v)), nil
-	}
-	return value.String(value.FormatTemporal(v)), nil
+	return value.String(ShortTemporal(v)), nil
 }
 
 // ShortTemporal is value.FormatTemporal without zeros at the end of a fraction.

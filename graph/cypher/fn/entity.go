@@ -1,6 +1,7 @@
 package fn
 
 import (
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -15,8 +16,8 @@ func entityFunctions() []*Function {
 		define("elementId", Text, entity, elementID),
 		define("labels", List, node, labels, reads),
 		define("type", Text, relationship, typeName, reads),
-		define("properties", Map, holder, unlessDeleted(properties, value.MapOf(nil)), reads),
-		define("keys", List, holder, unlessDeleted(keys, value.List(nil)), reads),
+		define("properties", Map, holder, properties, reads),
+		define("keys", List, holder, keys, reads),
 		define("startNode", Node, relationship, startNode, reads),
 		define("endNode", Node, relationship, endNode, reads),
 		define("nodes", List, path, nodes),
@@ -42,7 +43,7 @@ func labels(c *Context, args []value.Value) (value.Value, error) {
 	if !c.Graph.HasNode(node) {
 		return value.Null, Deleted(args[0])
 	}
-	names := Labels(c.Graph, c.Dialect, node)
+	names := graph.LabelsInOrder(c.Graph, node)
 	return c.ListOf(len(names), func(i int) (value.Value, error) { return value.String(names[i]), nil })
 }
 
@@ -58,17 +59,6 @@ func typeName(c *Context, args []value.Value) (value.Value, error) {
 		}
 	}
 	return value.Null, Deleted(args[0])
-}
-
-// unlessDeleted returns a body that gives none for a node or relationship that the statement has deleted.
-func unlessDeleted(run Body, none value.Value) Body {
-	return func(c *Context, args []value.Value) (value.Value, error) {
-		v, err := run(c, args)
-		if e, ok := err.(*Error); ok && e.Detail == DeletedEntityAccess {
-			return none, nil
-		}
-		return v, err
-	}
 }
 
 func properties(c *Context, args []value.Value) (value.Value, error) {

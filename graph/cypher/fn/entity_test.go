@@ -49,7 +49,7 @@ func TestEntityFunctions_Read(t *testing.T) {
 		arg  value.Value
 		want string
 	}{
-		{"labels", p.from, `["A","B"]`}, {"labels", p.to, `[]`},
+		{"labels", p.from, `["B","A"]`}, {"labels", p.to, `[]`},
 		{"type", p.relationship, `"R"`},
 		{"properties", p.from, `{"k":1}`}, {"properties", p.relationship, `{"w":2}`}, {"properties", p.to, `{}`},
 		{"keys", p.from, `["k"]`}, {"keys", p.relationship, `["w"]`},
@@ -87,13 +87,7 @@ func TestEntityFunctions_Read(t *testing.T) {
 func TestEntityFunctions_DeletedEntities(t *testing.T) {
 	p := newPair(t)
 	c := &Context{Graph: p.after, Before: p.before}
-	for name, none := range map[string]value.Value{"properties": value.MapOf(nil), "keys": value.List(nil)} {
-		f, _ := Lookup(name)
-		if got, err := f.Eval(c, []value.Value{p.from}); err != nil || !value.Equivalent(got, none) {
-			t.Errorf("%s of a deleted node: got %s, %v", name, show(got), err)
-		}
-	}
-	for name, arg := range map[string]value.Value{"labels": p.from, "startNode": p.relationship, "endNode": p.relationship} {
+	for name, arg := range map[string]value.Value{"labels": p.from, "properties": p.from, "keys": p.relationship, "startNode": p.relationship, "endNode": p.relationship} {
 		f, _ := Lookup(name)
 		_, err := f.Eval(c, []value.Value{arg})
 		if e, ok := err.(*Error); !ok || e.Type != EntityNotFound || e.Detail != DeletedEntityAccess {

@@ -1,7 +1,6 @@
 package fn
 
 import (
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/cypher/regex"
 )
 
@@ -19,7 +18,7 @@ func (k *regexCache[T]) get(c *Context, expression string, compile func(string, 
 		return known, nil
 	}
 	size := grownBytes
-	made, err := compile(Regex(c.Dialect, expression), func(bytes int) error {
+	made, err := compile(expression, func(bytes int) error {
 		size += bytes
 		return c.Charge(bytes)
 	})
@@ -41,12 +40,4 @@ func (c *Context) Finder(expression string) (*regex.Finder, error) {
 // Pattern is Finder for an expression that must match a whole string.
 func (c *Context) Pattern(expression string) (*regex.Pattern, error) {
 	return c.patterns.get(c, expression, regex.CompileWithin)
-}
-
-// Regex returns a regular expression with the flags that a dialect implies.
-func Regex(d dialect.Dialect, expression string) string {
-	if d.Has(dialect.CaseFolding) || len(expression) > regex.MaxExpression { // one that will be refused is not copied
-		return expression
-	}
-	return regex.UnicodeCase + expression
 }

@@ -5,7 +5,6 @@ import (
 	"math"
 	"strings"
 
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -34,15 +33,6 @@ func makePoint(c *Context, args []value.Value) (value.Value, error) {
 	if err != nil {
 		return value.Null, err
 	}
-	strict := c.Dialect.Has(dialect.Points)
-	if strict {
-		all, err := PropertiesOf(c, args[0])
-		for i := 0; err == nil && i < all.Len(); i++ {
-			if _, v := all.At(i); v.IsNull() {
-				return value.Null, nil
-			}
-		}
-	}
 	geographic := has(m, "longitude") || has(m, "latitude")
 	names := [3]string{"x", "y"}
 	if geographic {
@@ -69,14 +59,11 @@ func makePoint(c *Context, args []value.Value) (value.Value, error) {
 	if err != nil {
 		return value.Null, err
 	}
-	return checkedPoint(value.Point{SRID: srid, X: at[0], Y: at[1], Z: at[2]}, strict)
+	return checkedPoint(value.Point{SRID: srid, X: at[0], Y: at[1], Z: at[2]})
 }
 
-// checkedPoint refuses a latitude out of range, and wraps a longitude around. With finite, it refuses infinity and NaN too.
-func checkedPoint(p value.Point, finite bool) (value.Value, error) {
-	if finite && math.IsNaN(0*p.X+0*p.Y+0*p.Z) {
-		return value.Null, invalidPoint("the coordinates must be finite")
-	}
+// checkedPoint refuses a latitude out of range, and wraps a longitude around.
+func checkedPoint(p value.Point) (value.Value, error) {
 	if isGeographic(p.SRID) && !(math.Abs(p.Y) <= 90) {
 		return value.Null, invalidPoint("latitude must be between -90 and 90, found %g", p.Y)
 	}
@@ -104,7 +91,7 @@ func CheckPoints(v value.Value) (checked value.Value, changed bool, err error) {
 	}
 	switch {
 	case v.Kind() == value.KindPoint:
-		checked, err = checkedPoint(v.Point(), true)
+		checked, err = checkedPoint(v.Point())
 		return checked, err == nil && checked.Point() != v.Point(), err
 	case v.Kind() == value.KindList && v.Packed() == nil:
 		if each(v.Len(), v.Item); items != nil {

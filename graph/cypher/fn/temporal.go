@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/internal/datepattern"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -51,7 +50,7 @@ func (k temporalKind) construct(c *Context, args []value.Value) (value.Value, er
 	if len(args) == 2 {
 		return byPattern(c, k.kind, args[0], args[1].Str())
 	}
-	if k.types()&(Time|DateTime) == 0 && args[0].Kind() == value.KindMap && c.Dialect.Has(dialect.ZoneBesideParts) {
+	if k.types()&(Time|DateTime) == 0 && args[0].Kind() == value.KindMap {
 		if m := args[0].Map(); m.Len() > 1 && has(m, "timezone") {
 			return value.Null, fault(TypeError, InvalidArgumentValue, "%s() takes a timezone only without other components", k.name)
 		}

@@ -5,7 +5,6 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -22,10 +21,7 @@ func trimFunctions() []*Function {
 // trimmer returns the body of a function that removes white space, or the given characters, from one or both ends.
 func trimmer(begin, end bool) Body {
 	return func(c *Context, args []value.Value) (value.Value, error) {
-		text, drop := args[0].Str(), unicode.IsSpace
-		if c.Dialect.Has(dialect.WhiteSpace) {
-			drop = isJavaSpace
-		}
+		text, drop := args[0].Str(), isJavaSpace
 		if len(args) == 2 {
 			among, err := c.among(args[1].Str())
 			if err != nil {

@@ -109,13 +109,13 @@ func cosineSimilarity(c *Context, args []value.Value) (value.Value, error) {
 	if lengths == 0 || math.IsInf(lengths, 0) {
 		return value.Null, fault(ArgumentError, InvalidArgumentValue, "vector.similarity.cosine() needs vectors whose length is neither zero nor infinite")
 	}
-	return value.Float(c.Dialect.Score((1 + max(-1, min(1, ab/lengths))) / 2)), nil
+	return Score((1 + max(-1, min(1, ab/lengths))) / 2), nil
 }
 
 func euclideanSimilarity(c *Context, args []value.Value) (value.Value, error) {
 	if a, b, ok := packedPair(args); ok {
 		if sum := a.SquaredDistance(b); finite(sum) {
-			return value.Float(c.Dialect.Score(1 / (1 + sum))), c.Poll(min(a.Len(), pollEvery) - 1)
+			return Score(1 / (1 + sum)), c.Poll(min(a.Len(), pollEvery) - 1)
 		}
 	}
 	a, b, err := c.pair("vector.similarity.euclidean", args)
@@ -126,5 +126,8 @@ func euclideanSimilarity(c *Context, args []value.Value) (value.Value, error) {
 	for i, x := range a {
 		sum += float64((x - b[i]) * (x - b[i]))
 	}
-	return value.Float(c.Dialect.Score(1 / (1 + sum))), nil
+	return Score(1 / (1 + sum)), nil
 }
+
+// Score returns a similarity or the score of a search. It has 32 bits, since Java's driver reads no other number as a float.
+func Score(x float64) value.Value { return value.Float(float64(float32(x))) }

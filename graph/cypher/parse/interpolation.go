@@ -84,7 +84,7 @@ func (p *parser) interpolated() ast.Expr {
 			text = text[:len(text)-1]
 		}
 		if text != "" || last && joined == nil {
-			join(&ast.StringLiteral{Span: p.spanOf(t), Value: unescape("'"+unescapeBraces.Replace(text)+"'", p.dialect)})
+			join(&ast.StringLiteral{Span: p.spanOf(t), Value: unescape("'" + unescapeBraces.Replace(text) + "'")})
 		}
 		if last {
 			return joined

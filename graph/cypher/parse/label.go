@@ -107,7 +107,7 @@ func (p *parser) dynamicLabel() *ast.LabelDynamic {
 // labelFollowsIs reports whether labels follow the IS after an operand. After a property, a word such as NUL or TRUE is more likely a
 // mistake, which only Cypher 25 takes for a label; so is a reserved word, unless the expression ends after it.
 func (p *parser) labelFollowsIs(operand ast.Expr) bool {
-	if _, variable := operand.(*ast.Variable); p.is(kindEnd) || !variable && !p.dialect.Is25() {
+	if _, variable := operand.(*ast.Variable); p.is(kindEnd) || !variable && !p.cypher25 {
 		return false
 	}
 	word, after := p.peek().keyword, p.peekAt(1)

@@ -4,8 +4,6 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
-
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // number reads an integer or a float. Letters directly after it make it invalid.
@@ -126,12 +124,9 @@ func (l *lexer) wordEnd(offset int) int {
 	return offset + end
 }
 
-// unicodeEscape returns the character of the \u or \U escape at the start of s, or of two that are a surrogate pair,
+// unicodeEscape returns the character of the \u escape at the start of s, or of two that are a surrogate pair,
 // and its length in bytes: 0 if it is invalid.
 func unicodeEscape(s string) (rune, int) {
-	if s[1] == 'U' {
-		return hexRune(s, 10)
-	}
 	r, size := hexRune(s, 6)
 	if size == 0 || r < 0xd800 || r > 0xdfff {
 		return r, size
@@ -159,7 +154,7 @@ func hexRune(s string, size int) (rune, int) {
 }
 
 // unescape returns the value of a string token, quotes included, that the lexer has checked.
-func unescape(token string, d dialect.Dialect) string {
+func unescape(token string) string {
 	body := token[1 : len(token)-1]
 	at := strings.IndexByte(body, '\\')
 	if at < 0 {
@@ -170,13 +165,7 @@ func unescape(token string, d dialect.Dialect) string {
 		value = append(value, body[:at]...)
 		body = body[at:]
 		size := 2
-		escape := body[1]
-		if escape == '`' || escape == 'U' {
-			if _, valid := hexRune(body, 10); d.Has(dialect.Escapes) || escape == 'U' && valid == 0 {
-				escape = 0
-			}
-		}
-		switch escape {
+		switch body[1] {
 		case 'b':
 			value = append(value, '\b')
 		case 'f':
@@ -187,11 +176,11 @@ func unescape(token string, d dialect.Dialect) string {
 			value = append(value, '\r')
 		case 't':
 			value = append(value, '\t')
-		case 'u', 'U':
+		case 'u':
 			var r rune
 			r, size = unicodeEscape(body)
 			value = utf8.AppendRune(value, r)
-		case '\\', '\'', '"', '`':
+		case '\\', '\'', '"':
 			value = append(value, body[1])
 		default: // no escape: the backslash stays, as regular expressions need it
 			value = append(value, body[:2]...)

@@ -63,7 +63,7 @@ func (p *parser) float(start int, negative bool) ast.Expr {
 
 func (p *parser) stringLiteral() ast.Expr {
 	t := p.step()
-	return &ast.StringLiteral{Span: p.spanOf(t), Value: unescape(p.text[t.start:t.end], p.dialect)}
+	return &ast.StringLiteral{Span: p.spanOf(t), Value: unescape(p.text[t.start:t.end])}
 }
 
 func (p *parser) parameter() *ast.Parameter {

@@ -5,7 +5,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // Limits of a query.
@@ -23,17 +22,14 @@ type Error = ast.Error
 
 // Parse returns the syntax tree of a query, or an error of type *Error. It is safe for concurrent use, its memory use
 // is a small multiple of the length of the text, and it never panics.
-func Parse(text string) (*ast.Query, error) { return ParseIn(dialect.Nexus, text) }
-
-// ParseIn is Parse for a dialect.
-func ParseIn(d dialect.Dialect, text string) (*ast.Query, error) {
-	p := parser{text: text, dialect: d}
+func Parse(text string) (*ast.Query, error) {
+	p := parser{text: text}
 	p.begin()
 	query := p.query()
 	if p.finish(); p.err != nil {
 		return nil, p.err
 	}
-	query.Dialect = p.dialect
+	query.Cypher25 = p.cypher25
 	return query, nil
 }
 

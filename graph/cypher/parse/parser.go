@@ -6,13 +6,12 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 )
 
 // parser reads tokens from left to right. After an error, err is set and the next token is the end.
 type parser struct {
 	text     string
-	dialect  dialect.Dialect
+	cypher25 bool
 	tokens   []token
 	at       int
 	err      *ast.Error

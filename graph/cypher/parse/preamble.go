@@ -43,7 +43,7 @@ func (p *parser) version() {
 		p.unsupported("Cypher "+p.text[p.peek().start:p.peek().end], "write CYPHER 5 or CYPHER 25")
 		return
 	}
-	p.dialect = p.dialect.In25(p.isText("25"))
+	p.cypher25 = p.isText("25")
 	p.step()
 }
 

@@ -111,11 +111,11 @@ func (p *parser) distinct() bool {
 			p.step()
 		}
 	case '*':
-		if after := p.peekAt(2); after.kind == kindEnd || after.kind == ',' || after.kind == ';' || after.kind == '}' || p.dialect.Is25() && !p.declared[keywordAll] {
+		if after := p.peekAt(2); after.kind == kindEnd || after.kind == ',' || after.kind == ';' || after.kind == '}' || p.cypher25 && !p.declared[keywordAll] {
 			p.step()
 		}
 	case '[', '{', '-', '+': // these can also follow a variable
-		if p.dialect.Is25() && !p.declared[keywordAll] {
+		if p.cypher25 && !p.declared[keywordAll] {
 			p.step()
 		}
 	}

@@ -34,16 +34,13 @@ type IndexScan struct {
 	In    ast.Expr
 	// InFrom and InTo are bounds on the property of In, or nil. Values outside of them are not sought.
 	InFrom, InTo *Bound
-	// Then has a list for each of some properties after the property of In, if In has the two forms of element ids. A prefix
-	// or bounds may then follow.
-	Then       []ast.Expr
-	StartsWith ast.Expr
-	From, To   *Bound
-	Order      Order
+	StartsWith   ast.Expr
+	From, To     *Bound
+	Order        Order
 	// Nulls also returns those without the property, at their place in the order. The index then has a single property.
 	Nulls bool
 	// IfComplete is true if a match may lack one of the later properties. The run uses the index only if it has all nodes with the
-	// label, and otherwise scans them, in no order. Equal is not empty, or In has the two forms of one element id.
+	// label, and otherwise scans them, in no order. Equal is not empty.
 	IfComplete bool
 	// Rivals are seeks that may replace this one. The run takes the most selective for each row, since the statement fills the indexes.
 	Rivals []*IndexScan
@@ -74,7 +71,7 @@ func (o *IndexScan) fixed() int {
 	if o.In == nil {
 		return len(o.Equal)
 	}
-	return len(o.Equal) + 1 + len(o.Then)
+	return len(o.Equal) + 1
 }
 
 // used returns the properties that restrict the scan.
@@ -204,7 +201,7 @@ func (o *ordering) indexUse(x indexed, d graph.IndexDefinition) (*IndexScan, flo
 			op.IfComplete = true
 		}
 	}
-	oneValue := o.seeksOneID(op) || len(op.Equal) > 0 && !o.draws(op.Equal[0])
+	oneValue := len(op.Equal) > 0 && !o.draws(op.Equal[0])
 	if op.IfComplete && (x.node == nil || !oneValue || !o.stats.isComplete(d)) {
 		return nil, 0
 	}
@@ -217,9 +214,6 @@ func (o *ordering) narrow(op *IndexScan, key string) {
 	if list := o.in(symbol, key); list != nil && o.rules.has(RuleIndexIn) {
 		if op.In = list; o.rules.has(RuleIndexRange) {
 			op.InFrom, op.InTo = o.bounds(symbol, key)
-		}
-		if _, ids := o.query.BothForms[list]; ids {
-			o.seekLaterKeys(op)
 		}
 		return
 	}
@@ -290,10 +284,9 @@ func (o *ordering) isProperty(e ast.Expr, symbol *bind.Symbol, key string) bool 
 	return of == symbol && found == key
 }
 
-// propertyOf returns the symbol and the key of a property, or nil for any other expression. A property that is compared
-// with elementId() is converted first, so it is not what an index or a column has.
+// propertyOf returns the symbol and the key of a property, or nil for any other expression.
 func (p *planner) propertyOf(e ast.Expr) (*bind.Symbol, string) {
-	if x, ok := e.(*ast.Property); ok && !p.query.ElementIDs[e] {
+	if x, ok := e.(*ast.Property); ok {
 		if v, ok := x.Target.(*ast.Variable); ok {
 			return p.ref(v), x.Key.Text
 		}

@@ -116,7 +116,7 @@ func (p *planner) normalConjuncts(where ast.Expr) (list []ast.Expr) {
 			list = append(list, p.comparisons(simple)...)
 		}
 	}
-	return p.withStoredElementIDs(list)
+	return list
 }
 
 // beforeGuard returns the terms of a simplified condition before its first guard that cannot fail. They follow from the written

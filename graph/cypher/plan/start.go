@@ -221,7 +221,7 @@ func (o *ordering) sought(node *bind.Node, label string) (best *IndexScan) {
 				return op
 			}
 			o.narrow(op, of.key)
-			if best == nil && (op.In == nil || o.seeksOneID(op)) && len(op.used()) > 0 {
+			if best == nil && op.In == nil && len(op.used()) > 0 {
 				best = op
 			}
 		}

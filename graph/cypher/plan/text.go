@@ -123,7 +123,7 @@ func (o *IndexScan) line() string {
 	text := o.word() + " " + name(o.symbol()) + ":" + o.Over + "(" + strings.Join(o.Keys, ", ") + ")"
 	values := slices.Clone(o.Equal)
 	if o.In != nil {
-		values = append(append(values, o.In), o.Then...)
+		values = append(values, o.In)
 	}
 	if o.StartsWith != nil {
 		values = append(values, o.StartsWith)

@@ -131,7 +131,7 @@ func (o *ordering) forOneOf(names int) *ordering {
 // under returns an ordering whose only condition is one alternative of an OR.
 func (o *ordering) under(alternative ast.Expr) *ordering {
 	one := o.alone(nil)
-	one.conditions(o.withStoredElementIDs(o.comparisons(alternative)))
+	one.conditions(o.comparisons(alternative))
 	return one
 }
 

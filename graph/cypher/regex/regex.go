@@ -37,9 +37,6 @@ type Pattern struct {
 	back   *backtracker       // nil if linear serves all texts
 }
 
-// UnicodeCase before an expression makes the flag i ignore the case of all letters. It does not count towards MaxExpression.
-const UnicodeCase = "(?u)"
-
 // isOneLine reports whether translation.oneLine serves a text.
 func isOneLine(text string) bool { return text != "" && !strings.ContainsAny(text, lineEnds) }
 
@@ -67,14 +64,13 @@ func CompileWithin(expression string, charge func(bytes int) error) (*Pattern, e
 
 // prepare translates an expression, and charges for that and for parsing the translation.
 func prepare(expression string, whole bool, charge func(int) error) (t translation, err error) {
-	expression, unicodeCase := strings.CutPrefix(expression, UnicodeCase)
 	if len(expression) > MaxExpression {
 		return t, &SyntaxError{fmt.Errorf("longer than %d bytes", MaxExpression)}
 	}
 	if err := charge(translationBytes * len(expression)); err != nil {
 		return t, err
 	}
-	if t, err = translate(expression, flags{unicodeCase: unicodeCase}, whole); err != nil {
+	if t, err = translate(expression, flags{}, whole); err != nil {
 		return t, &SyntaxError{err}
 	}
 	return t, invalidIfComplex(regexcost.ReserveParse(t.oneLine, charge))

@@ -10,7 +10,7 @@ import (
 
 // The listings have the columns of Cypher 25 and the values of Cypher 5. A query sees them through in5 or in25.
 
-// columnsOf25 are the columns that Cypher 5 lacks. YIELD can name them in any dialect.
+// columnsOf25 are the columns that Cypher 5 lacks. YIELD can name them without the prefix too.
 var columnsOf25 = []string{
 	"enforcedLabel", "classification", "currentQueryProgress",
 	"currentPropertyShardReplicas", "requestedPropertyShardReplicas", "shardTxnLag", "graphShards", "propertyShards", "defaultLanguage",

@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -30,12 +29,9 @@ type Listing struct {
 }
 
 // Lookup finds a listing by the words after SHOW, in upper case and in the plural.
-func Lookup(name string) (*Listing, bool) { return LookupIn(dialect.Nexus, name) }
-
-// LookupIn is Lookup for a dialect.
-func LookupIn(d dialect.Dialect, name string) (*Listing, bool) {
+func Lookup(name string, cypher25 bool) (*Listing, bool) {
 	l, ok := listings[name]
-	if ok && d.Has(dialect.Listings) {
+	if ok && cypher25 {
 		return l.in25(), true
 	} else if ok {
 		return l.in5(), true

@@ -21,7 +21,7 @@ func TestManual_HasTheColumnsOfEveryListing(t *testing.T) {
 	section, _, _ = strings.Cut(section, "\n## ")
 	documented := map[string]bool{}
 	for _, row := range regexp.MustCompile("(?m)^\\| `SHOW ([A-Z ]+)` \\| (.+?) \\| (.*?) ?\\|$").FindAllStringSubmatch(section, -1) {
-		l, ok := Lookup(row[1])
+		l, ok := Lookup(row[1], false)
 		if !ok {
 			t.Errorf("%s documents SHOW %s, which does not exist", manual, row[1])
 			continue

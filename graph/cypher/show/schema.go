@@ -7,7 +7,6 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/dialect"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -66,17 +65,13 @@ func allIndexes(c *fn.Context) []shownIndex {
 	for _, x := range c.Graph.Indexes() {
 		all = append(all, shownIndex{x, owners[x.OwningConstraint]})
 	}
-	if c.Dialect.Has(dialect.ShowOrder) {
-		slices.SortFunc(all, func(a, b shownIndex) int { return strings.Compare(a.Name, b.Name) })
-	}
+	slices.SortFunc(all, func(a, b shownIndex) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }
 
 func allConstraints(c *fn.Context) []graph.ConstraintDefinition {
 	all := slices.Clone(c.Graph.Constraints())
-	if c.Dialect.Has(dialect.ShowOrder) {
-		slices.SortFunc(all, func(a, b graph.ConstraintDefinition) int { return strings.Compare(a.Name, b.Name) })
-	}
+	slices.SortFunc(all, func(a, b graph.ConstraintDefinition) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }
 

@@ -57,6 +57,13 @@ var (
 var allowances = slices.Concat(cypherAllowances, apocAllowances)
 
 var cypherAllowances = []allowance{
+	allow("statements that would drop data", `.*`, says(`was deleted in this statement`), mentions(`(?s)DELETE .*(properties\(|keys\(|\.\*)`)),
+	allow("statements that would drop data", `.*`, says(`has no such day|needs a time of day without gaps|needs an offset, and not|needs a sign of its own`)),
+	allow("aggregates in subqueries", `.*`, rows, mentions(`(?s)(EXISTS|COUNT|COLLECT|CALL \([^)]*\)) \{.*(WITH|RETURN) [^{}]*(count|sum|collect|min|max|avg)\(`), givenCase),
+	allow("numbers in texts", `to(Integer|Float)(OrNull|List)?`, rows, mentions(`' +[-\d.]+ *'|'-?0[xo]|'\d+_\d`)),
+	allowWrite("what Neo4j does not store", "they are stored", `.*`,
+		neo4jSays(`non-finite coordinate|includes a \w+( \w+)? more than once|not a valid token name|homogeneous list|mixed types|Collections containing mixed`)),
+	allow("what Neo4j does not compile", `.*`, is(Accepted), neo4jRefuses(`expected List<T> but was`)),
 	allow("ids", `id|apoc\.(node|rel)\.id`, equalAfter(anyInteger)),
 	allow("ids", `elementId|apoc\.convert\.toJson`, equalAfter(idsInText, sortedWords)),
 	allow("ids", `apoc\.(convert\.toTree|paths\.toJsonTree)`, equalAfter(without(treeIDs))),
@@ -144,6 +151,7 @@ var apocAllowances = []allowance{
 	allow("bugs of APOC", `apoc\.meta\.nodes\.count`, rows, argument(`\['A', ('New'|null)\]`), returns(`[2]`)),
 	allow("bugs of APOC", `apoc\.meta\.(node|rel)TypeProperties`, equalAfter(inNeo4j(countedForEachLabel))),
 	allow("bugs of APOC", `apoc\.stats\.degrees`, rows, returns(`["None","BOTH",0,0,0,0,0,0,0,0,0,0.0]`), argument(`'None'`)),
+	allowWrite("mixed types", "keep the fraction", `apoc\.atomic\.(add|subtract)`, is(OtherGraph, OtherRows), argument(`-?\d+\.\d*[1-9]`)),
 	allow("mixed types", `apoc\.coll\.max`, rows, argument(`\['.*, 1.*`)),
 	allow("mixed types", `apoc\.atomic\.concat`, equalAfter(inNexus(oldValueAsText))),
 	allowWrite("mixed types", "appends to a list", `apoc\.atomic\.concat`, is(OtherGraph, OtherRows), argument(`'tags'`), writes(`"tags":\["x","y","[^"]*"\]`)),

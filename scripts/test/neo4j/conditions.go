@@ -37,6 +37,12 @@ func neo4jSays(pattern string) condition {
 	return func(o outcome) bool { return o.how == AcceptedWrite && matches(o.want.Message) }
 }
 
+// neo4jRefuses holds if Neo4j's error matches.
+func neo4jRefuses(pattern string) condition {
+	matches := regexp.MustCompile(pattern).MatchString
+	return func(o outcome) bool { return matches(o.want.Message) }
+}
+
 // writes holds if what Nexus has changed matches.
 func writes(pattern string) condition {
 	matches := regexp.MustCompile(pattern).MatchString

@@ -62,7 +62,7 @@ func TestNeo4j_GivesTheRecordedAnswers(t *testing.T) {
 	if running.SpeaksCypher25() {
 		t.Skip("the answers are those of 5.26")
 	}
-	for _, name := range []string{"everyone", "dialect"} {
+	for _, name := range []string{"everyone", "elementids"} {
 		cases, err := neo4j.ReadCases("testdata/" + name + ".jsonl")
 		if err != nil || len(cases) == 0 {
 			t.Fatalf("%s: %d cases, %v", name, len(cases), err)

@@ -41,7 +41,7 @@ func (w *world) freedNames() []string {
 
 func canBeRenamed(t *tenant) bool { return t.hasName() && t.movingTo == nil }
 
-// rename gives a tenant a new name, or one that another has had. It also sets its dialect of Cypher and its isolation.
+// rename gives a tenant a new name, or one that another has had. It also sets its form of element ids and its isolation.
 func rename(s step) {
 	t, name := s.working(canBeRenamed), choose(s, "to", append(s.freedNames(), s.name("r"))...)
 	arguments := []string{"tenant", "set", t.argument(), "--name", name}

@@ -15,17 +15,17 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// wantCypher checks on each node of a cell which rules a key's reads and writes follow.
+// wantCypher checks on each node of a cell which element ids a key's reads and writes get.
 func (c *cell) wantCypher(t *testing.T, key string, want tenancy.Cypher) {
 	t.Helper()
 	time.Sleep(time.Second)
 	for at := range c.Nodes {
 		for text, neo4j := range map[string]string{
-			"CREATE (n) SET n = {a: '1'}, n.a = toInteger(n.a) + 11 RETURN n.a": "[[12]]",
+			"CREATE (n) RETURN elementId(n)": `"4:nexus:`,
 			"MATCH (n) RETURN n LIMIT 1":                                        `"4:nexus:`,
 		} {
 			if got := c.query(at, key, text); !got.ok() || strings.Contains(string(got.body), neo4j) != (want == tenancy.CypherNeo4j) {
-				t.Errorf("%s on node %d: %s, want the rules of %s", text, at, got, want)
+				t.Errorf("%s on node %d: %s, want the ids of %s", text, at, got, want)
 			}
 		}
 	}

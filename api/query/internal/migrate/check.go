@@ -56,7 +56,7 @@ func (c *call) checkStatement(text string) (writes bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	tree, err := parse.ParseIn(query.Dialect(), text)
+	tree, err := parse.Parse(text)
 	switch {
 	case err != nil:
 		return false, err

@@ -231,6 +231,6 @@ func (r *importRun) compareCounts(ctx context.Context, download *boltcopy.Downlo
 			"Neither may be written to during a copy", has, download.Read, gained)}
 	}
 	fmt.Fprintf(r.notes, "the counts agree: %s\n", has)
-	fmt.Fprintln(r.notes, "programs that were written for Neo4j need two settings of the tenant:\n  nexus tenant set TENANT --cypher neo4j --isolation read-committed")
+	fmt.Fprintln(r.notes, "programs that rely on Neo4j's isolation level need this setting:\n  nexus tenant set TENANT --isolation read-committed")
 	return nil
 }

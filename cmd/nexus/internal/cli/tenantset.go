@@ -88,7 +88,7 @@ func (f overrideFlag) Set(text string) error {
 }
 
 const (
-	cypherHelp    = `"nexus" or "neo4j": whose rules queries follow where the two differ`
+	cypherHelp    = `the form of element ids: "nexus" for n:0, or "neo4j" for 4:nexus:0`
 	isolationHelp = `"serializable" or "read-committed": what transactions see of each other`
 )
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -13,7 +12,6 @@ import (
 	apiclient "github.com/hivellm/nexus/api/client"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -119,18 +117,10 @@ type Job struct {
 	options Options
 }
 
-// NewJob returns an error if the script cannot run in the dialect of some tenant, or with the options.
+// NewJob returns an error if the script cannot run with the options.
 func NewJob(s Script, tenants []types.Tenant, o Options) (*Job, error) {
-	usesNeo4j := func(t types.Tenant) bool { return t.Cypher == string(tenancy.CypherNeo4j) }
-	if slices.ContainsFunc(tenants, usesNeo4j) {
-		if err := s.check(cypher.Neo4j, &o); err != nil {
-			return nil, err
-		}
-	}
-	if len(tenants) == 0 || slices.ContainsFunc(tenants, func(t types.Tenant) bool { return !usesNeo4j(t) }) {
-		if err := s.check(cypher.Nexus, &o); err != nil {
-			return nil, err
-		}
+	if err := s.check(&o); err != nil {
+		return nil, err
 	}
 	j := &Job{script: s, tenants: tenants, options: o}
 	j.visit = j.runScript

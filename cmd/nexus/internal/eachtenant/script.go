@@ -34,18 +34,18 @@ func ReadScript(name string, in io.Reader) (s Script, err error) {
 	return s, nil
 }
 
-// check returns an error for the first statement that cannot run in a dialect, or with these options.
-func (s *Script) check(d cypher.Dialect, o *Options) (err error) {
+// check returns an error for the first statement that cannot run with these options.
+func (s *Script) check(o *Options) (err error) {
 	for i, statement := range s.Statements {
-		if s.kinds[i], err = checkStatement(statement.Text, d, o); err != nil {
+		if s.kinds[i], err = checkStatement(statement.Text, o); err != nil {
 			return fmt.Errorf("the statement in line %d: %w", statement.Line, err)
 		}
 	}
 	return nil
 }
 
-func checkStatement(text string, d cypher.Dialect, o *Options) (k kind, err error) {
-	query, err := cypher.PrepareIn(d, text)
+func checkStatement(text string, o *Options) (k kind, err error) {
+	query, err := cypher.Prepare(text)
 	if err != nil {
 		return k, err
 	}
@@ -57,7 +57,7 @@ func checkStatement(text string, d cypher.Dialect, o *Options) (k kind, err erro
 	if k = (kind{query.InTransactions()}); o.Once == "" {
 		return k, nil
 	}
-	tree, err := parse.ParseIn(d, text)
+	tree, err := parse.Parse(text)
 	switch {
 	case err != nil:
 	case k.commits:

@@ -7,7 +7,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// cases have a part of the error after "!". The values are those of Neo4j 2026.08.
+// cases have a part of the error after "!". The values are those of Neo4j 2026.08, unless it drops a part of the text.
 var cases = []struct {
 	kind                value.Kind
 	text, pattern, want string
@@ -16,7 +16,12 @@ var cases = []struct {
 	{value.KindDate, "20270131", "yyyyMMdd", "2027-01-31"},
 	{value.KindDate, "3 Sep 21", "d MMM yy", "2021-09-03"},
 	{value.KindDate, "3 sep 21", "d MMM yy", "!does not match"},
-	{value.KindDate, "2021-02-31", "yyyy-MM-dd", "2021-02-28"},
+	{value.KindDate, "2021-02-31", "yyyy-MM-dd", "!no such day"},
+	{value.KindDate, "2024-02-29", "yyyy-MM-dd", "2024-02-29"},
+	{value.KindDate, "2021-02-03 03:15", "yyyy-MM-dd hh:mm", "2021-02-03"},
+	{value.KindLocalDateTime, "2021-02-03 03:15", "yyyy-MM-dd hh:mm", "!needs a time of day"},
+	{value.KindDateTime, "2021-02-03 03 20", "yyyy-MM-dd HH ss", "!needs a time of day"},
+	{value.KindDateTime, "2021-02-03 PM", "yyyy-MM-dd a", "!needs a time of day"},
 	{value.KindDate, "2021-02-32", "yyyy-MM-dd", "!out of range"},
 	{value.KindDate, "2021-2-03", "yyyy-MM-dd", `!at "2-03"`},
 	{value.KindDate, "2021 366", "yyyy D", "!contradict"},
@@ -36,16 +41,17 @@ var cases = []struct {
 	{value.KindLocalTime, "10 in the morning", "h B", `!"B" in a pattern is not supported`},
 	{value.KindLocalTime, "101112123", "HHmmssSSS", "10:11:12.123"},
 	{value.KindTime, "10 GMT-5:30", "HH O", "10:00-05:30"},
-	{value.KindTime, "10 Asia/Tokyo", "HH VV", "10:00Z"},
+	{value.KindTime, "10 Asia/Tokyo", "HH VV", "!needs an offset"},
 	{value.KindLocalDateTime, "2021-02-03 24:00", "yyyy-MM-dd HH:mm", "2021-02-04T00:00"},
 	{value.KindLocalDateTime, "2021-02-03 24:01", "yyyy-MM-dd HH:mm", "!out of range"},
-	{value.KindDateTime, "2021-02-03 +01", "yyyy-MM-dd X", "2021-02-03T00:00Z"},
+	{value.KindDateTime, "2021-02-03 +01", "yyyy-MM-dd X", "2021-02-03T00:00+01:00"},
 	{value.KindDateTime, "2021-02-03 10 +05 Europe/Berlin", "yyyy-MM-dd HH X VV", "2021-02-03T06:00+01:00[Europe/Berlin]"},
 	{value.KindDateTime, "2021-07-03 10 PST", "yyyy-MM-dd HH z", "2021-07-03T10:00-07:00[America/Los_Angeles]"},
 	{value.KindDateTime, "2021-10-31 02:30 CET", "yyyy-MM-dd HH:mm z", "2021-10-31T02:30+01:00[Europe/Paris]"},
 	{value.KindDuration, "1 2 3 4 5 6 7", "y M w d h m s", "P1Y2M25DT5H6M7S"},
 	{value.KindDuration, "100:200", "hh:mm", "PT103H20M"},
-	{value.KindDuration, "-1.5", "s.SSS", "PT-0.5S"},
+	{value.KindDuration, "-1.5", "s.SSS", "!a sign of its own"},
+	{value.KindDuration, "-1:-30", "h:m", "PT-1H-30M"},
 	{value.KindDuration, "1 2", "d D", "!the days twice"},
 	{value.KindDuration, "1m", "h'h'", "!does not match"},
 	{value.KindDuration, "1", "E", "!no unit"},

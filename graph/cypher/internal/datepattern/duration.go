@@ -1,6 +1,7 @@
 package datepattern
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -18,6 +19,9 @@ var unitOfLetter = map[byte]string{
 	'A': "milliseconds", 'N': "nanoseconds", 'S': fraction, 'n': fraction,
 }
 
+// errSign refuses "-1:30", which may be 30 or 90 minutes back.
+var errSign = errors.New("after a negative number, each further one needs a sign of its own")
+
 // parseDuration adds the amounts in a text. Each has a sign of its own.
 func parseDuration(text, pattern string) (value.Value, error) {
 	tokens, err := tokenize(pattern, "")
@@ -26,7 +30,7 @@ func parseDuration(text, pattern string) (value.Value, error) {
 	}
 	s := scanner{rest: text}
 	sum := value.DurationOf(value.Duration{})
-	seen := map[string]bool{}
+	seen, negative := map[string]bool{}, false
 	for _, t := range tokens {
 		unit, isUnit := unitOfLetter[t.letter]
 		switch {
@@ -43,10 +47,16 @@ func parseDuration(text, pattern string) (value.Value, error) {
 			return value.Null, fmt.Errorf("the pattern has the %s twice", unit)
 		}
 		seen[unit] = true
+		signed := strings.HasPrefix(s.rest, "-") || strings.HasPrefix(s.rest, "+")
+		minus := strings.HasPrefix(s.rest, "-")
 		n, ok := s.amount(unit == fraction)
 		if !ok {
 			return value.Null, mismatch(text, pattern, s.rest)
 		}
+		if negative && !signed && n != 0 {
+			return value.Null, errSign
+		}
+		negative = negative || minus
 		if sum, err = addAmount(sum, unit, n); err != nil {
 			return value.Null, err
 		}

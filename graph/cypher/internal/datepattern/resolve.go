@@ -2,6 +2,7 @@ package datepattern
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/hivellm/nexus/graph/value"
@@ -11,13 +12,15 @@ var (
 	errRange    = errors.New("a field is out of range")
 	errConflict = errors.New("its fields contradict each other")
 	errNoDate   = errors.New("it needs a whole date, such as a year, a month and a day")
-	errNoTime   = errors.New("it needs a time of day, with the hour from 0 to 23 or with AM or PM")
+	errNoDay    = errors.New("that month has no such day")
+	errRegion   = errors.New("a time without a date needs an offset, and not the name of a region")
+	errNoTime   = errors.New("it needs a time of day without gaps: HH for the hour from 0 to 23, or hh with a for AM or PM")
 )
 
 // julianDayOf1970 is the modified Julian day of 1 January 1970.
 const julianDayOf1970 = 40587
 
-// resolve makes a value of the fields. Fields that are too few for a date or a time of day are ignored.
+// resolve makes a value of the fields. If the value has a time of day, the fields must have a whole one, or none.
 func (f *fields) resolve(kind value.Kind) (value.Value, error) {
 	date, hasDate, err := f.date()
 	if err != nil {
@@ -27,8 +30,10 @@ func (f *fields) resolve(kind value.Kind) (value.Value, error) {
 	switch isTime := kind == value.KindTime || kind == value.KindLocalTime; {
 	case err != nil:
 		return value.Null, err
-	case isTime && !hasTime:
+	case !hasTime && (isTime || kind != value.KindDate && slices.Contains(f.given[afternoon:offset], true)):
 		return value.Null, errNoTime
+	case kind == value.KindTime && !f.given[offset] && !f.zone.abbreviated && !slices.Contains([]string{"", "UTC", "GMT"}, f.zone.name):
+		return value.Null, errRegion
 	case isTime:
 		return f.timeOf(kind, nanos%value.NanosPerDay), nil
 	case !hasDate:
@@ -39,19 +44,19 @@ func (f *fields) resolve(kind value.Kind) (value.Value, error) {
 		return value.Null, errRange
 	}
 	local := value.LocalDateTimeOf(value.LocalDateTime{EpochSeconds: moment.Unix(), Nano: int32(moment.Nanosecond())})
-	if kind == value.KindDateTime && hasTime {
+	if kind == value.KindDateTime {
 		return f.zoned(local)
 	}
 	return value.MakeTemporal(kind, local, value.Instant{})
 }
 
-// timeOf returns a time of day. The name of a region gives it no offset.
+// timeOf returns a time of day.
 func (f *fields) timeOf(kind value.Kind, nanos int64) value.Value {
 	if kind == value.KindLocalTime {
 		return value.LocalTimeOf(value.LocalTime{NanoOfDay: nanos})
 	}
 	seconds := f.values[offset]
-	if !f.given[offset] && f.zone.fixed {
+	if !f.given[offset] {
 		seconds = f.zone.offset
 	}
 	return value.TimeOf(value.Time{NanoOfDay: nanos, OffsetSeconds: int32(seconds)})
@@ -105,6 +110,9 @@ func (f *fields) date() (date time.Time, found bool, err error) {
 		!f.within(month, 1, 12) || !f.within(day, 1, 31) || !f.within(week, 1, 53) || !f.within(weekOfMonth, 0, 6) || !f.within(alignedWeek, 1, 5) {
 		return date, false, errRange
 	}
+	if f.has(year, month, day) && f.values[day] > int64(time.Date(int(f.values[year]), time.Month(f.values[month])+1, 0, 0, 0, 0, 0, time.UTC).Day()) {
+		return date, false, errNoDay
+	}
 	for _, which := range used {
 		f.given[which] = false
 	}
@@ -116,8 +124,8 @@ func (f *fields) date() (date time.Time, found bool, err error) {
 	return date, true, nil
 }
 
-// firstDate returns the date by the first set of fields that is complete, and the fields in that set that need not agree with it: the 31st of
-// a shorter month is its last day, and the week of a month may reach beyond it. used is nil if no set is complete.
+// firstDate returns the date by the first set of fields that is complete, and the fields in that set that need not agree with it: the week
+// of a month may reach beyond it. used is nil if no set is complete.
 func (f *fields) firstDate() (date time.Time, used []field) {
 	get := func(which field) int { return int(f.values[which]) }
 	dayIn := func(year, month, day int) time.Time {
@@ -134,7 +142,7 @@ func (f *fields) firstDate() (date time.Time, used []field) {
 	case f.has(year, month, weekOfMonth, weekday):
 		return inWeek(dayIn(get(year), get(month), 1), get(weekOfMonth)), []field{year, month, weekOfMonth}
 	case f.has(year, month, day):
-		return dayIn(get(year), get(month), min(get(day), dayIn(get(year), get(month)+1, 0).Day())), []field{day}
+		return dayIn(get(year), get(month), get(day)), []field{}
 	case f.has(year, month, alignedWeek, weekday):
 		first := dayIn(get(year), get(month), 1+7*(get(alignedWeek)-1))
 		return first.AddDate(0, 0, (get(weekday)+6-int(first.Weekday()))%7), []field{year, month, alignedWeek}
@@ -187,9 +195,6 @@ func (f *fields) mergeClock() error {
 func (f *fields) timeOfDay() (nanos int64, found bool, err error) {
 	if err := f.mergeClock(); err != nil {
 		return 0, false, err
-	}
-	if f.given[afternoon] && !f.given[hour] && !f.given[minute] && !f.given[second] && !f.given[nanosecond] {
-		f.set(hour, 12*f.values[afternoon]+6) // the middle of that half of the day
 	}
 	if !f.given[hour] || f.given[second] && !f.given[minute] || f.given[nanosecond] && !f.given[second] {
 		return 0, false, nil
