@@ -64,6 +64,9 @@ func TestPublished_AUsersLife(t *testing.T) {
 			if got := hub.reportedNodes(t, who.hubUser); got != quota+1 {
 				t.Errorf("%s: %d nodes reported, want %d", wayNames[who.way], got, quota+1)
 			}
+		}
+		time.Sleep(usageRound) // the reports have shown, so only a request has the users read again
+		for _, who := range callers {
 			hub.cancel(t, who.hubUser)
 		}
 		if waiting := old.Machine.Hub().Waiting(); waiting != 0 {
