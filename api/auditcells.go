@@ -37,7 +37,7 @@ func (s *Service) collectAudit(ctx context.Context, request auditRequest, encode
 }
 
 func (s *Service) collectOwnAudit(ctx context.Context, request auditRequest, encoded []byte) (own auditAnswers) {
-	answers, missing := members.Everyone(ctx, s.node, methodAudit, encoded, func(context.Context) (auditAnswer, error) { return s.readAudit(request) })
+	answers, missing := members.Everyone(ctx, s.node, methodAudit, encoded, func(context.Context) (auditAnswer, error) { return s.readAudit(ctx, request) })
 	for _, a := range answers {
 		own.Answers, a.inherited = append(own.Answers, a.inherited...), nil
 		own.Answers = append(own.Answers, a)

@@ -130,7 +130,7 @@ func (s *Service) AuditHeirs(ctx context.Context, p tenancy.Principal) (map[stri
 	if err != nil {
 		return nil, s.Explain(fmt.Errorf("encode a request for audit records: %w", err))
 	}
-	answers, missing := members.Everyone(ctx, s.node, methodAudit, encoded, func(context.Context) (auditAnswer, error) { return s.readAudit(request) })
+	answers, missing := members.Everyone(ctx, s.node, methodAudit, encoded, func(context.Context) (auditAnswer, error) { return s.readAudit(ctx, request) })
 	heirs, longest := map[string]string{}, map[string]uint64{}
 	if len(missing) > 0 {
 		return heirs, nil

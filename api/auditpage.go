@@ -12,6 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
@@ -22,6 +23,8 @@ const (
 	maxAuditPage = audit.MaxPage
 	// defaultAuditPage is the size of a page if the request names none.
 	defaultAuditPage = 100
+	// auditEntryBytes is the usual memory of a record in a page.
+	auditEntryBytes = 1 << 10
 	// maxCursor bounds the length of a cursor.
 	maxCursor = 16 << 10
 )
@@ -60,7 +63,7 @@ func (s *Service) Audit(ctx context.Context, p tenancy.Principal, q AuditQuery) 
 		return AuditPage{}, err
 	}
 	q.Tenant, q.TenantName = p.Tenant().String(), ""
-	return s.auditPage(ctx, q)
+	return s.auditPage(ctx, q, true)
 }
 
 // AuditAll returns records of all tenants, for administrators. Errors are *refusal.Error.
@@ -74,7 +77,7 @@ func (s *Service) AuditAll(ctx context.Context, p tenancy.Principal, q AuditQuer
 	if account, found := s.machine.Registry().AccountNamed(q.TenantName); found { // its former cells are asked by its id
 		q.Tenant = account.ID.String()
 	}
-	return s.auditPage(ctx, q)
+	return s.auditPage(ctx, q, false)
 }
 
 // auditRequest is sent to each node. From holds the sequence number to continue from, by node id.
@@ -88,7 +91,11 @@ type auditRequest struct {
 }
 
 // auditSearch is unknown to nodes of 0.23.0, so the node that asks applies it again to their answers.
-type auditSearch struct{ Action, TenantName string }
+type auditSearch struct {
+	Action, TenantName string
+	// ByTenant says that the tenant itself asks, so that each node reads in its time slices and bills it.
+	ByTenant bool
+}
 
 // Extension implements wire.Extended.
 func (r *auditRequest) Extension() any { return &r.search }
@@ -113,8 +120,8 @@ func (s *Service) tenantName(tenantID string) string {
 	return ""
 }
 
-func (s *Service) auditPage(ctx context.Context, q AuditQuery) (AuditPage, error) {
-	request := auditRequest{Tenant: q.Tenant, Limit: cmp.Or(q.Limit, defaultAuditPage), search: auditSearch{Action: q.Action, TenantName: q.TenantName}}
+func (s *Service) auditPage(ctx context.Context, q AuditQuery, byTenant bool) (AuditPage, error) {
+	request := auditRequest{Tenant: q.Tenant, Limit: cmp.Or(q.Limit, defaultAuditPage), search: auditSearch{Action: q.Action, TenantName: q.TenantName, ByTenant: byTenant}}
 	if request.Limit < 0 || request.Limit > maxAuditPage {
 		return AuditPage{}, refusal.New(refusal.BadRequest, "limit must be between 1 and %d", maxAuditPage)
 	}
@@ -174,11 +181,16 @@ func (s *Service) auditPage(ctx context.Context, q AuditQuery) (AuditPage, error
 }
 
 // readAudit reads this node's own chain, and those that it has inherited.
-func (s *Service) readAudit(q auditRequest) (auditAnswer, error) {
+func (s *Service) readAudit(ctx context.Context, q auditRequest) (auditAnswer, error) {
 	if s.audit == nil {
 		return auditAnswer{NodeID: s.node.Self().ID}, nil
 	}
-	filter := s.auditFilter(q)
+	filter, load := s.auditFilter(q), s.auditLoad(ctx, q)
+	defer load.Release()
+	if err := load.Grow(auditEntryBytes * int64(min(q.Limit, maxAuditPage))); err != nil {
+		return auditAnswer{}, err
+	}
+	filter.Pace = load.Pace
 	inherited := s.audit.Inherited()
 	read := func(id string, c audit.Chain) (auditAnswer, error) {
 		page, err := c.Read(q.From[id], filter, q.Limit, 1+len(inherited))
@@ -190,6 +202,9 @@ func (s *Service) readAudit(q auditRequest) (auditAnswer, error) {
 	}
 	answer, err := read(s.node.Self().ID, own)
 	for _, chain := range inherited {
+		if err := load.Pace(); err != nil {
+			return auditAnswer{}, err
+		}
 		if copied, err := read(chain.NodeID, chain); err != nil { // the page names it as lost
 			s.logger.Error("the inherited audit records of a node cannot be read", "node", chain.NodeID, "error", err)
 		} else {
@@ -200,12 +215,21 @@ func (s *Service) readAudit(q auditRequest) (auditAnswer, error) {
 	return answer, err
 }
 
-func (s *Service) serveAudit(_ context.Context, _ string, request []byte) ([]byte, error) {
+// auditLoad returns the account for a tenant's read of its records, and nil for an operator's.
+func (s *Service) auditLoad(ctx context.Context, q auditRequest) *running.Load {
+	tenant, err := tenancy.ParseID(q.Tenant)
+	if err != nil || !q.search.ByTenant {
+		return nil
+	}
+	return s.running.Load(ctx, running.Owner{Tenant: tenant, Job: tenancy.FunctionAuditRead.Name(), Free: s.machine.Registry().CheckOwned(tenant) != nil})
+}
+
+func (s *Service) serveAudit(ctx context.Context, _ string, request []byte) ([]byte, error) {
 	var q auditRequest
 	if err := wire.Unmarshal(request, &q); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed request for audit records: %v", err)
 	}
-	answer, err := s.readAudit(q)
+	answer, err := s.readAudit(ctx, q)
 	if err != nil {
 		return nil, err
 	}

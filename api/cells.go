@@ -25,7 +25,7 @@ func (s *Service) CellLink() *celllink.Link { return s.cells.Link }
 
 // LoadOf is Load for a request that another cell authenticates.
 func (s *Service) LoadOf(ctx context.Context, tenant tenancy.ID) *running.Load {
-	return s.running.Load(ctx, tenant)
+	return s.running.Load(ctx, running.Owner{Tenant: tenant, Free: true})
 }
 
 func (s *Service) cellFigures() []Figure {

@@ -11,6 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -153,18 +154,30 @@ func (s *Service) dropDatabase(ctx context.Context, p tenancy.Principal, name st
 	return struct{}{}, result.Index, err
 }
 
-// strongVersion pins the version of a database that a strong read sees now, if the principal may use the function.
-func (s *Service) strongVersion(ctx context.Context, p tenancy.Principal, function tenancy.Function, name string) (pinned fsm.Pinned, err error) {
+// inspect shows the version of a database that a strong read sees now, if the principal may use the function. look runs in time slices of
+// the tenant, must not block, and should call pace regularly. Errors are *refusal.Error.
+func (s *Service) inspect(ctx context.Context, p tenancy.Principal, function tenancy.Function, name string, look func(g *graph.Graph, pace func() error) error) error {
 	registry, err := s.gate.Registry(ctx, p, function)
 	if err != nil {
-		return pinned, err
+		return err
 	}
 	database, err := admission.FindDatabaseFor(registry, p, name)
 	if err != nil {
-		return pinned, s.Explain(err)
+		return s.Explain(err)
 	}
-	if pinned, err = s.machine.Pin(ctx, p.Tenant(), database.Number); err != nil {
-		return pinned, s.Explain(err)
+	pinned, err := s.machine.Pin(ctx, p.Tenant(), database.Number)
+	if err != nil {
+		return s.Explain(err)
 	}
-	return pinned, nil
+	defer pinned.Release()
+	load := s.Load(ctx, p)
+	defer load.Release()
+	load.Describe(function.Name(), database.Name)
+	if err = load.Hold(); err == nil {
+		err = look(pinned.Graph, load.Pace)
+	}
+	if err != nil {
+		return s.Explain(err)
+	}
+	return nil
 }

@@ -26,13 +26,12 @@ type Stats struct {
 }
 
 // Schema returns a database's schema as a strong read sees it. database "" = default.
-func (s *Service) Schema(ctx context.Context, p tenancy.Principal, database string) (Schema, error) {
-	pinned, err := s.strongVersion(ctx, p, tenancy.FunctionSchemaRead, database)
-	if err != nil {
-		return Schema{}, err
-	}
-	defer pinned.Release()
-	return schemaOf(pinned.Graph), nil
+func (s *Service) Schema(ctx context.Context, p tenancy.Principal, database string) (schema Schema, err error) {
+	err = s.inspect(ctx, p, tenancy.FunctionSchemaRead, database, func(g *graph.Graph, _ func() error) error {
+		schema = schemaOf(g)
+		return nil
+	})
+	return schema, err
 }
 
 func schemaOf(g *graph.Graph) Schema {
@@ -44,12 +43,15 @@ func schemaOf(g *graph.Graph) Schema {
 
 // Stats returns a database's counts as a strong read sees them. database "" = default.
 func (s *Service) Stats(ctx context.Context, p tenancy.Principal, database string) (Stats, error) {
-	pinned, err := s.strongVersion(ctx, p, tenancy.FunctionStatsRead, database)
-	if err != nil {
-		return Stats{}, err
-	}
-	defer pinned.Release()
-	return statsOf(pinned.Graph), nil
+	return s.stats(ctx, p, tenancy.FunctionStatsRead, database)
+}
+
+func (s *Service) stats(ctx context.Context, p tenancy.Principal, function tenancy.Function, database string) (stats Stats, err error) {
+	err = s.inspect(ctx, p, function, database, func(g *graph.Graph, _ func() error) error {
+		stats = statsOf(g)
+		return nil
+	})
+	return stats, err
 }
 
 func statsOf(g *graph.Graph) Stats {

@@ -159,7 +159,7 @@ func New(c Config) (*Service, error) {
 	s.txs.ChargeTo(s.running, replaced)
 	s.reads.ChargeTo(s.running, replaced)
 	s.reads.Open(tx.HereTerm)
-	s.lanes = lane.New(lane.Config{Machine: c.Machine, Node: c.Node, Logger: c.Logger, NowMs: c.Node.NowMs, LockWait: c.LockWait})
+	s.lanes = lane.New(lane.Config{Machine: c.Machine, Node: c.Node, Running: s.running, Logger: c.Logger, NowMs: c.Node.NowMs, LockWait: c.LockWait})
 	s.leader = leader.New(c.Node, c.Machine, s.lanes.Term, attribution.NewRecorder(s.recordEvent))
 	if err := s.openParts(c); err != nil {
 		return nil, err
@@ -214,6 +214,8 @@ func (s *Service) openParts(c Config) (err error) {
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Meter: s.ledger.Meter, Control: s.control, Tokens: s.tokens,
 		MaxStaleness: c.MaxStaleness, Explainer: s.Explainer,
 	})
+	s.running.BillTo(s.gate.CountTime)
+	s.running.ExplainBy(func(cause error) error { return s.Explain(cause) })
 	s.courier = handover.New(handover.Config{
 		Log: c.Audit, Node: c.Node, Machine: c.Machine, Cells: s.cells, Requests: func() int64 { return s.Group.Requests() }, Record: s.recordEvent, Logger: c.Logger,
 	})

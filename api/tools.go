@@ -6,6 +6,7 @@ import (
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/describe"
 	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
@@ -33,16 +34,12 @@ func (s *Service) ToolSchema(ctx context.Context, p tenancy.Principal, database 
 	if err := s.beginTool(ctx, p, tenancy.FunctionMCPGetSchema, database, charged); err != nil {
 		return describe.Description{}, err
 	}
-	pinned, err := s.strongVersion(ctx, p, tenancy.FunctionMCPGetSchema, database)
-	if err != nil {
-		return describe.Description{}, err
-	}
-	defer pinned.Release()
-	d, err := describe.Graph(pinned.Graph, ctx.Err)
-	if err != nil {
-		return describe.Description{}, s.Explain(err)
-	}
-	return d, nil
+	var d describe.Description
+	err := s.inspect(ctx, p, tenancy.FunctionMCPGetSchema, database, func(g *graph.Graph, pace func() error) (err error) {
+		d, err = describe.Graph(g, pace)
+		return err
+	})
+	return d, err
 }
 
 // ToolStats returns a database's counts for mcp.get_stats.
@@ -50,12 +47,7 @@ func (s *Service) ToolStats(ctx context.Context, p tenancy.Principal, database s
 	if err := s.beginTool(ctx, p, tenancy.FunctionMCPGetStats, database, charged); err != nil {
 		return Stats{}, err
 	}
-	pinned, err := s.strongVersion(ctx, p, tenancy.FunctionMCPGetStats, database)
-	if err != nil {
-		return Stats{}, err
-	}
-	defer pinned.Release()
-	return statsOf(pinned.Graph), nil
+	return s.stats(ctx, p, tenancy.FunctionMCPGetStats, database)
 }
 
 // ToolDatabases lists the principal's databases for mcp.list_databases.

@@ -15,6 +15,7 @@ import (
 //   - A copy never displaces, resumes or counts against the set of a restore, and never ignores a limit.
 //   - A swap replaces exactly the database that the tenant's statement has found under the name, or none.
 //   - A name has at most one retained set of a copy. It goes with the next replacement, with the database, or after a day.
+//   - The retained sets of a tenant's copies together are no larger than its storage quota, unless there is only one.
 //   - A prepared set of a copy ends with its term, and when its tenant begins to leave: nobody would fill it further.
 //
 // An example: "before" is database 3 and "default" is 0. Going back prepares database 4 in set 5, and expects 0. The swap makes 4
@@ -73,6 +74,9 @@ func (b *restoreBatch) prepareCopy(c *command.PrepareCopy) Result {
 	if _, refused := b.usageAfterSwap(t, &set, []tenancy.Usage{size}); refused != nil {
 		return Result{Err: refused}
 	}
+	if refused := b.checkReplacement(t, c.Name); refused != nil {
+		return Result{Err: refused}
+	}
 	t = b.cancelCopy(t) // the leader runs one at a time, so this one has failed
 	t, set.ID = b.takeSetID(t)
 	set.Members = []SetMember{{Number: tenancy.DatabaseID(t.nextDatabase), Bytes: c.Size.Bytes}}
@@ -126,10 +130,68 @@ func (b *restoreBatch) swapCopy(c *command.SwapCopy) Result {
 	if tooLarge != nil {
 		return Result{Err: tooLarge}
 	}
+	if refused := b.checkReplacement(t, set.Only); refused != nil {
+		return Result{Err: refused}
+	}
 	now := b.clock.timeOf(&c.Header)
 	t = b.discardReplaced(t, set.Only)
 	b.complete(t, set, &DatabaseSet{Only: set.Only, ReplacedBy: set.ID, AsOfMs: now, ExpiresAtMs: now + CopyKeepMs, Copy: true}, usage)
 	return b.record(t, c.Header, c.Idempotency, changedDatabase)
+}
+
+func (b *restoreBatch) checkReplacement(t *tenant, name string) error {
+	if !b.atLevel(command.LevelTenantBounds) {
+		return nil
+	}
+	return t.checkReplacement(name, func(d *database) uint64 { return d.current().meta.Bytes })
+}
+
+// CheckReplacement returns the error with which a copy under a name would be refused, because of what earlier copies have replaced.
+func (m *Machine) CheckReplacement(id tenancy.ID, name string) error {
+	t, ok := m.Registry().tenant(id)
+	if !ok || m.FeatureLevel() < command.LevelTenantBounds {
+		return nil
+	}
+	return t.checkReplacement(name, publishedBytes)
+}
+
+func publishedBytes(d *database) uint64 { return d.published.Load().meta.Bytes }
+
+// checkReplacement returns a quota error if the tenant cannot keep the live database of a name beside those that its copies have replaced.
+func (t *tenant) checkReplacement(name string, bytesOf func(*database) uint64) error {
+	live := t.byName(name)
+	if live == nil {
+		return nil
+	}
+	var others, before uint64
+	for _, set := range t.sets() {
+		if !set.Copy || !set.Retained() {
+			continue
+		}
+		if bytes := bytesOf(t.byNumber(set.Members[0].Number)); set.Only == name {
+			before = bytes
+		} else {
+			others += bytes
+		}
+	}
+	if refused := tenancy.CheckReplacement(t.account.Limits, others, before, bytesOf(live)); refused != nil {
+		return refused
+	}
+	return nil
+}
+
+// ReplacedBytes returns the size of the databases that a tenant's copies and an operator's restores have replaced, and that are still kept.
+func (r *Registry) ReplacedBytes(id tenancy.ID) (bytes uint64) {
+	t, ok := r.tenant(id)
+	if !ok {
+		return 0
+	}
+	for _, set := range t.sets() {
+		for i := 0; set.Retained() && i < len(set.Members); i++ {
+			bytes += publishedBytes(t.byNumber(set.Members[i].Number))
+		}
+	}
+	return bytes
 }
 
 // discardReplaced deletes what a copy has replaced under a name, and returns the changed tenant.

@@ -22,10 +22,13 @@ type Feed struct {
 	readers atomic.Int64
 
 	mu      sync.Mutex // acquired after apply; guards the next fields
-	changed map[Place]uint64
+	changed map[Place]listedStream
 	byIndex ordered.Set[FeedMark]
 	waiting map[tenancy.ID]*feedWaiters
 }
+
+// listedStream has the log index of a stream's last change, and the size of the events that it keeps.
+type listedStream struct{ index, bytes uint64 }
 
 // FeedMark is a database with the log index of its last change. Marks are equal on all nodes, and a later change has a higher one.
 type FeedMark struct {
@@ -49,7 +52,7 @@ func (m *Machine) Feed() *Feed { return &m.feed }
 func (f *Feed) reset() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.changed, f.byIndex = map[Place]uint64{}, ordered.NewSet(markedEarlier)
+	f.changed, f.byIndex = map[Place]listedStream{}, ordered.NewSet(markedEarlier)
 	f.machine.state.tenants.Scan(func(_ uint64, t *tenant) bool {
 		for _, d := range t.databases {
 			if d.stream != nil {
@@ -83,10 +86,10 @@ func (f *Feed) publish(b *streamBatch) {
 
 func (f *Feed) mark(d *database) {
 	at := Place{d.place.tenant, d.place.database}
-	f.byIndex.Delete(FeedMark{f.changed[at], at})
+	f.byIndex.Delete(FeedMark{f.changed[at].index, at})
 	delete(f.changed, at)
 	if !d.dropped {
-		f.changed[at] = d.stream.changed
+		f.changed[at] = listedStream{d.stream.changed, d.eventBytes(d.published.Load().meta)}
 		f.byIndex.Set(FeedMark{d.stream.changed, at})
 	}
 }
@@ -131,6 +134,20 @@ func (f *Feed) Lists(at Place) bool {
 	defer f.mu.Unlock()
 	_, marked := f.changed[at]
 	return marked
+}
+
+// EventBytes returns the size of the events that a tenant keeps, also in replaced databases.
+func (f *Feed) EventBytes(id tenancy.ID) (bytes uint64) {
+	t, ok := f.machine.Registry().tenant(id)
+	if !ok {
+		return 0
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, d := range t.databases {
+		bytes += f.changed[Place{id, d.Number}].bytes
+	}
+	return bytes
 }
 
 // ChangedDatabase is a live database with its position.

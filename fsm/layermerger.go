@@ -16,6 +16,8 @@ type LayerMerger struct {
 	// layered returns the databases that may have layers, or nil while the store is unreadable. Its caller holds apply.
 	layered func() []*database
 	work    chan struct{}
+	// next is the position in that list from which the next step looks, so that the databases take turns. The apply lock guards it.
+	next int
 }
 
 // Work returns a channel that is signalled when there may be layers to merge.
@@ -52,11 +54,16 @@ func (l *LayerMerger) step() (done bool, err error) {
 		return true, errClosed
 	}
 	layered := l.layered()
-	i := slices.IndexFunc(layered, func(d *database) bool { return d.layers != nil && len(d.layers.over) > 0 })
+	hasLayers := func(d *database) bool { return d.layers != nil && len(d.layers.over) > 0 }
+	if l.next >= len(layered) || !slices.ContainsFunc(layered[l.next:], hasLayers) {
+		l.next = 0
+	}
+	i := slices.IndexFunc(layered[l.next:], hasLayers)
 	if i < 0 {
 		return true, nil
 	}
-	d := layered[i]
+	d := layered[l.next+i]
+	l.next += i + 1
 	_, err = live.Fold(d.place.tenant, d.place.database, d.layers.over[0], mergeStepBytes, func(sys store.BatchSystem) {
 		d.layers.over = slices.Clone(d.layers.over[1:])
 		d.storeLayers(sys)

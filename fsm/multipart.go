@@ -10,8 +10,8 @@ import (
 
 // A write that is too large for one command is split into parts. Each part is applied on top of the previous ones, into
 // a store layer that readers do not see (store.View), so the last part costs no more than the others. The first part
-// checks the idempotency key, term and base version. Every part checks quotas, because staged data takes space too. If
-// any part is rejected, the whole write is. The database is unchanged until the last part is applied. The write is
+// checks the idempotency key, term and base version. The last part checks the quotas. The others check that the write could
+// still end within them, because staged data takes space too. If any part is rejected, the whole write is. The database is unchanged until the last part is applied. The write is
 // aborted by a new term, another write to the database, or a GiveUpWrite command.
 
 // partBatch stages, commits and aborts multi-part writes.
@@ -55,7 +55,7 @@ func (b *partBatch) apply(t *tenant, d *database, c *command.GraphWrite) Result 
 		b.abort(d)
 		return Result{Err: err}
 	}
-	next, refused := b.quotas.usageAfterWrite(t, d, made.meta)
+	next, refused := b.quotas.usageAfterWrite(t, d, c, made.meta)
 	if refused != nil {
 		b.abort(d)
 		return b.quotas.reject(t, c, refused)

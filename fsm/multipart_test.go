@@ -126,7 +126,7 @@ func TestParts_ARefusedPartEndsTheWrite(t *testing.T) {
 		want      func(error) bool
 	}{
 		"another write came first": {0, func(r *rig, id tenancy.ID) { r.must(r.write(id, 0, create(1, 0))) }, isError(ErrConflict)},
-		"a lower quota":            {1, func(r *rig, _ tenancy.ID) { r.limitNodes(6) }, overQuota},
+		"a lower quota":            {1, func(r *rig, _ tenancy.ID) { r.limitNodes(5) }, overQuota},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t)

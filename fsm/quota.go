@@ -19,13 +19,20 @@ type quotaBatch struct {
 	cluster     *clusterBatch
 }
 
-// usageAfterWrite returns the tenant's usage once a database has the given size, and an error if it may not grow to that.
-func (b *quotaBatch) usageAfterWrite(t *tenant, d *database, after graph.Meta) (tenancy.Usage, error) {
+// usageAfterWrite returns the tenant's usage once a write has given a database a size, and an error if it may not grow to that.
+func (b *quotaBatch) usageAfterWrite(t *tenant, d *database, c *command.GraphWrite, after graph.Meta) (tenancy.Usage, error) {
 	before, used := d.current().meta, t.usage.working
 	if set := t.setOf(d.Number); set != nil {
 		return used, checkPreparedSize(set.member(d.Number), after.Bytes)
 	}
 	next := replaced(used, usageOf(before), usageOf(after))
+	if c.Part != nil && !c.Part.Last && b.atLevel(command.LevelTenantBounds) {
+		// Later parts may still delete all that the database had, as a rename of a property does.
+		added := usageOf(after).Beyond(usageOf(before))
+		if b.check(t, used, replaced(used, usageOf(before), added), before.Bytes, added.Bytes) == nil {
+			return next, nil
+		}
+	}
 	return next, b.check(t, used, next, before.Bytes, after.Bytes)
 }
 

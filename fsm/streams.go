@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/fsm/internal/sysrecord"
@@ -15,7 +16,7 @@ import (
 )
 
 // Writes append events (graph/capture.go), and Apply deletes them again: when their stream has ended, when they are old, and when a
-// database has too many. That must not touch the meta record, so each stream has a record in the system space. Feed shows it to readers.
+// database or its tenant has too many. That must not touch the meta record, so each stream has a record in the system space. Feed shows it to readers.
 //
 // Invariants:
 //   - The events that are kept are the newest ones, without a gap, and begin with the first of a write.
@@ -156,6 +157,46 @@ func (b *streamBatch) follow(d *database, before, now graph.Capture) {
 			return now.Bytes-h.Offset > limit || now.Bytes-h.Offset > limit/8*7 && !newest
 		})
 	}
+	if b.atLevel(command.LevelTenantBounds) {
+		b.trimTenant(t, d, before.Bytes)
+	}
+}
+
+// trimTenant keeps the events of all databases of a tenant within its storage quota. The longest stream loses its oldest ones, so that a
+// busy database does not end the cursors of a quiet one. It spares the last write, which begins at an offset in the stream of written.
+func (b *streamBatch) trimTenant(t *tenant, written *database, lastWrite uint64) {
+	quota, limited := t.account.Limits.MaxStorageBytes.Number()
+	for limited {
+		var longest *database
+		var total, most uint64
+		for _, d := range t.databases {
+			bytes := d.eventBytes(d.current().meta)
+			total += bytes
+			if d == written {
+				bytes = lastWrite - min(lastWrite, d.stream.offset)
+			}
+			if bytes > most {
+				longest, most = d, bytes
+			}
+		}
+		if total <= quota || longest == nil {
+			return
+		}
+		offset := longest.stream.offset
+		keptFrom := offset + min(total-quota/8*7, (most+1)/2)
+		b.trim(longest, longest.current().meta.Capture, func(h graph.EventHead) bool { return h.Offset < keptFrom })
+		if longest.stream.offset <= offset { // its records are damaged on this node
+			return
+		}
+	}
+}
+
+// eventBytes returns the size of the events that a database keeps in a version. The caller holds apply.
+func (d *database) eventBytes(version graph.Meta) uint64 {
+	if d.stream == nil {
+		return 0
+	}
+	return version.Capture.Bytes - min(version.Capture.Bytes, d.stream.offset)
 }
 
 // exchange is called at a swap, before t shows it. A database takes over the listing of the one that it replaces, also if that has

@@ -82,7 +82,7 @@ func (b *writeBatch) write(t *tenant, d *database, c *command.GraphWrite) Result
 	if err != nil {
 		return Result{Err: err}
 	}
-	next, refused := b.quotas.usageAfterWrite(t, d, made.meta)
+	next, refused := b.quotas.usageAfterWrite(t, d, c, made.meta)
 	if refused != nil {
 		return b.quotas.reject(t, c, refused)
 	}
@@ -97,7 +97,7 @@ func (b *writeBatch) checkStatedSize(t *tenant, d *database, c *command.GraphWri
 	if c.Size == nil {
 		return nil
 	}
-	_, refused := b.quotas.usageAfterWrite(t, d, statedOutcome(d.current().meta, c).meta)
+	_, refused := b.quotas.usageAfterWrite(t, d, c, statedOutcome(d.current().meta, c).meta)
 	if refused != nil {
 		b.offers.take(d.place, c.Changes.Stamp)
 	}

@@ -1,6 +1,10 @@
 package graph
 
 import (
+	"slices"
+	"strings"
+	"unsafe"
+
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -104,7 +108,7 @@ type Event struct {
 // EventEntity identifies an entity.
 type EventEntity struct {
 	ID uint64
-	// Names are the labels, or the type.
+	// Names are the labels, or the type. Like all lists of names in an event, they are sorted.
 	Names []string
 	Keys  []EventKey
 }
@@ -117,35 +121,65 @@ type EventKey struct {
 
 // EventState has the labels and properties of an entity. In an update under CaptureDiff, it has only those that the other state lacks.
 type EventState struct {
-	Labels     []string
-	Properties *value.Map
+	Labels []string
+	// Properties are sorted by name. They stay encoded, since a value may take 24 times the size of its encoding.
+	Properties []EventProperty
 }
 
-// DecodeEvent decodes the joined pieces of an event. origin is nil unless the event is the first of its write. The results share no
-// memory with encoded.
-func DecodeEvent(head EventHead, encoded []byte) (e Event, origin *EventOrigin, err error) {
-	r := &frameReader{rest: encoded}
+// EventProperty is a property with the canonical encoding of its value.
+type EventProperty struct {
+	Name    string
+	Encoded []byte
+}
+
+// Lookup returns the encoding of a property, or nil. A nil state has none.
+func (s *EventState) Lookup(name string) []byte {
+	if s == nil {
+		return nil
+	}
+	at, found := slices.BinarySearchFunc(s.Properties, name, func(p EventProperty, name string) int { return strings.Compare(p.Name, name) })
+	if !found {
+		return nil
+	}
+	return s.Properties[at].Encoded
+}
+
+// Value decodes the property. The result shares memory with the encoding.
+func (p EventProperty) Value() value.Value { return decodeProperty(p.Encoded) }
+
+// DecodedBytes returns the most memory that Value takes, with the encoding.
+func (p EventProperty) DecodedBytes() int {
+	const valueBytes = int(unsafe.Sizeof(value.Value{}))
+	r := frameReader{rest: p.Encoded}
+	return valueBytes*r.array() + 4*len(p.Encoded)
+}
+
+// DecodeEvent decodes the joined pieces of an event. origin is nil unless the event is the first of its write. The states share
+// memory with encoded. reserve is called before memory is allocated, and its error ends the decoding.
+func DecodeEvent(head EventHead, encoded []byte, reserve func(bytes int) error) (e Event, origin *EventOrigin, err error) {
+	r := &eventReader{frameReader: frameReader{rest: encoded}, reserve: reserve}
 	if head.Sequence == 0 {
 		origin = &EventOrigin{StartMs: int64(r.uint()), CommitMs: head.CommitMs, Mode: CaptureMode(min(r.uint(), uint64(CaptureFull)))}
 		origin.User = r.text()
 		origin.Server = r.text()
 		origin.Connection = r.text()
-		if metadata := r.value(); metadata.Kind() == value.KindMap {
-			origin.Metadata = metadata.Map()
-		}
+		origin.Metadata = r.metadata()
 	}
 	e.Entity, e.Operation = EntityKind(r.byte()), EventOperation(r.byte())
-	e.Subject = r.eventEntity()
+	e.Subject = r.entity()
 	if e.Entity == RelationshipEntity {
-		e.Start, e.End = r.eventEntity(), r.eventEntity()
-		e.OtherLabels = [2][]string{r.texts(), r.texts()}
+		e.Start, e.End = r.entity(), r.entity()
+		e.OtherLabels = [2][]string{r.names(), r.names()}
 		r.bad = r.bad || len(e.Subject.Names) != 1
 	}
 	if e.Operation != EventCreate {
-		e.Before = &EventState{r.texts(), r.namedValues()}
+		e.Before = &EventState{r.names(), r.properties()}
 	}
 	if e.Operation != EventDelete {
-		e.After = &EventState{r.texts(), r.namedValues()}
+		e.After = &EventState{r.names(), r.properties()}
+	}
+	if r.refused != nil {
+		return Event{}, nil, r.refused
 	}
 	if r.bad || len(r.rest) > 0 || e.Entity > RelationshipEntity {
 		return Event{}, nil, malformed("an event")
@@ -153,28 +187,89 @@ func DecodeEvent(head EventHead, encoded []byte) (e Event, origin *EventOrigin, 
 	return e, origin, nil
 }
 
-func (r *frameReader) eventEntity() EventEntity {
-	e := EventEntity{ID: r.uint(), Names: r.texts()}
+// eventReader reads the fields of an event. It is bad also once a reservation was refused.
+type eventReader struct {
+	frameReader
+	reserve func(bytes int) error
+	refused error
+}
+
+func (r *eventReader) grow(bytes int) (granted bool) {
+	if !r.bad && bytes > 0 {
+		r.refused = r.reserve(bytes)
+		r.bad = r.refused != nil
+	}
+	return !r.bad
+}
+
+func (r *eventReader) entity() EventEntity {
+	e := EventEntity{ID: r.uint(), Names: r.names()}
 	for left := r.array(); left > 0 && !r.bad; left-- {
-		e.Keys = append(e.Keys, EventKey{r.text(), r.namedValues()})
+		name := r.text()
+		var values value.MapBuilder
+		for _, p := range r.properties() {
+			if r.grow(p.DecodedBytes()) {
+				values.Set(p.Name, p.Value())
+			}
+		}
+		e.Keys = append(e.Keys, EventKey{name, values.Map()})
 	}
 	return e
 }
 
-// namedValues reads an array of names and values in turn.
-func (r *frameReader) namedValues() *value.Map {
-	var values value.MapBuilder
-	for left := r.array() / 2; left > 0 && !r.bad; left-- {
-		values.Set(r.text(), r.value())
+// itemBytes is the memory of a name or a property in a list, without its text.
+const itemBytes = 48
+
+// names reads an array of names, and sorts it. The ids of labels, and so their order in a version, change with a move.
+func (r *eventReader) names() []string {
+	count := r.array()
+	if !r.grow(itemBytes * count) {
+		return nil
 	}
-	return values.Map()
+	list := make([]string, count)
+	for i := range list {
+		list[i] = r.text()
+	}
+	slices.Sort(list)
+	return list
 }
 
-func (r *frameReader) value() value.Value {
-	if r.bad {
-		return value.Null
+// properties reads an array of names and values in turn, and sorts it.
+func (r *eventReader) properties() []EventProperty {
+	count := r.array() / 2
+	if !r.grow(itemBytes * count) {
+		return nil
 	}
-	v, rest, err := value.Decode(r.rest)
-	r.rest, r.bad = rest, err != nil
-	return v
+	list := make([]EventProperty, count)
+	for i := range list {
+		list[i] = EventProperty{r.text(), r.encoded()}
+	}
+	slices.SortFunc(list, func(a, b EventProperty) int { return strings.Compare(a.Name, b.Name) })
+	return list
+}
+
+func (r *eventReader) encoded() []byte {
+	if r.bad {
+		return nil
+	}
+	rest, err := value.SkipEncoded(r.rest)
+	if r.bad = err != nil; r.bad {
+		return nil
+	}
+	size := len(r.rest) - len(rest)
+	encoded := r.rest[:size:size]
+	r.rest = rest
+	return encoded
+}
+
+func (r *eventReader) metadata() *value.Map {
+	encoded := r.encoded()
+	if !r.grow(itemBytes * len(encoded)) {
+		return nil
+	}
+	v, _, err := value.Decode(encoded)
+	if r.bad = err != nil; r.bad || v.Kind() != value.KindMap {
+		return nil
+	}
+	return v.Map()
 }

@@ -22,8 +22,8 @@ type eventGroup struct {
 const (
 	// maxKeptEventBytes is how much of a write's records is kept while their size is added up. A larger write encodes them again.
 	maxKeptEventBytes = 1 << 20
-	// eventsPerPause is how many events are encoded between two calls of the draft's pause.
-	eventsPerPause = 256
+	// eventBytesPerPause is how many bytes of events are encoded between two calls of the draft's pause.
+	eventBytesPerPause = 32 << 10
 )
 
 // eventWriter encodes the differences between two versions.
@@ -93,6 +93,7 @@ func (w *eventWriter) findChanged() {
 // eachRecord visits the records in order, until visit returns false or an error. A record is valid only during the call.
 func (w *eventWriter) eachRecord(visit func(record []byte) (bool, error)) error {
 	head := EventHead{CommitMs: w.origin.CommitMs, Offset: w.offset}
+	unpaused := 0
 	for i, group := range eventOrder {
 		for _, id := range w.ids[i] {
 			if w.event = w.event[:0]; head.Sequence == 0 {
@@ -110,7 +111,9 @@ func (w *eventWriter) eachRecord(visit func(record []byte) (bool, error)) error 
 				rest = rest[n:]
 				head.Back++
 			}
-			if head.Sequence++; head.Sequence%eventsPerPause == 0 && w.pause != nil {
+			head.Sequence++
+			if unpaused += len(w.event); unpaused >= eventBytesPerPause && w.pause != nil {
+				unpaused = 0
 				if err := w.pause(); err != nil {
 					return err
 				}

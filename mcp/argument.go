@@ -193,7 +193,7 @@ type arguments struct{ members *value.Map }
 func readArguments(raw json.RawMessage, fields []field, grow func(int64) error) (_ arguments, err error) {
 	v := value.Null
 	if len(raw) > 0 {
-		if v, err = value.FromJSON(raw); err != nil {
+		if v, err = value.FromJSONWith(raw, func() error { return grow(0) }); err != nil {
 			return arguments{}, fmt.Errorf("arguments: %w", err)
 		}
 	}

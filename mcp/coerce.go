@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -32,8 +33,10 @@ func coerceArguments(v value.Value, fields []field, grow func(int64) error) (val
 			if err := grow(parsedSize(given.Str())); err != nil {
 				return value.Null, err
 			}
-			if parsed, err := value.FromJSON([]byte(given.Str())); err == nil {
+			if parsed, err := value.FromJSONWith([]byte(given.Str()), func() error { return grow(0) }); err == nil {
 				coerced = parsed
+			} else if !errors.Is(err, value.ErrJSON) {
+				return value.Null, err
 			}
 		}
 		if n, whole := coerced.Whole(); whole && want == value.KindInt {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"io"
 	"log/slog"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/mcp/embedding"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -113,16 +115,8 @@ type Caller struct {
 	// ArrivedMs is when the request arrived, in Unix milliseconds.
 	ArrivedMs int64
 	Told      *api.ToolReport
-	// Grow reserves memory beyond that of the body; its errors are the service's. Nil means no limit.
-	Grow func(bytes int64) error
-}
-
-// grow calls Grow if it is set.
-func (c Caller) grow(bytes int64) error {
-	if c.Grow == nil {
-		return nil
-	}
-	return c.Grow(bytes)
+	// Load accounts for the request's memory and processor time; nil for no accounting.
+	Load *running.Load
 }
 
 // caller carries a Caller through the SDK in the context, which is all that the SDK passes to handlers.
@@ -135,6 +129,8 @@ type caller struct {
 	idempotencyKey string          // "" for none
 	answer         *errorWriter
 	body           []byte
+	// decoded ends the time slice in which the SDK decodes the body. Any goroutine may call it, and only the first call counts.
+	decoded func()
 }
 
 type callerKey struct{}
@@ -153,8 +149,19 @@ var ErrBatch = errors.New("batches are not supported: send each message in a req
 // sdkCopies is how many copies of a body the SDK holds while it decodes the body and runs a tool.
 const sdkCopies = 4
 
+// largeBody is the size from which the work on a message is scheduled like a query.
+const largeBody = 16 << 10
+
+// holdFor waits for a time slice in which to work on a large body without blocking. c.Load.Yield must follow.
+func (c Caller) holdFor(body []byte) error {
+	if len(body) < largeBody {
+		return nil
+	}
+	return c.Load.Hold()
+}
+
 // Serve handles a request that was authenticated and admitted. The body was read from r.Body before. If it returns an
-// error, nothing has been sent: the request is invalid, its token lacks a scope, or the error is that of c.Grow.
+// error, nothing has been sent: the request is invalid, its token lacks a scope, or the error is that of c.Load.
 func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Caller) error {
 	if trimmed := bytes.TrimLeft(body, " \t\r\n"); len(trimmed) > 0 && trimmed[0] == '[' {
 		return ErrBatch
@@ -167,8 +174,8 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 	if err != nil {
 		return err
 	}
-	if err := c.grow(sdkCopies * int64(len(body))); err != nil {
-		return err
+	if err := c.Load.Grow(sdkCopies * int64(len(body))); err != nil {
+		return d.service.Explain(err)
 	}
 	if err := d.Cancel(r.Context(), c.Principal, body); err != nil {
 		return err
@@ -177,8 +184,13 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 	defer cancel()
 	acceptsJSON, acceptsEvents := accepted(r.Header)
 	streamed := acceptsEvents && d.wantsStream(body)
-	answer := &errorWriter{ResponseWriter: w}
-	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx, chosen, scope, r.URL.Query().Get("database"), r.Header.Get("Idempotency-Key"), answer, body}))
+	decoded := sync.OnceFunc(c.Load.Yield)
+	defer decoded()
+	if err := c.holdFor(body); err != nil {
+		return d.service.Explain(err)
+	}
+	answer := &errorWriter{ResponseWriter: w, decoded: decoded}
+	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx, chosen, scope, r.URL.Query().Get("database"), r.Header.Get("Idempotency-Key"), answer, body, decoded}))
 	inside.Body = io.NopCloser(bytes.NewReader(body))
 	if acceptsJSON {
 		inside.Header = maps.Clone(r.Header)
@@ -192,7 +204,8 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 	if refused := answer.withheld.Load(); refused != nil {
 		return refused
 	}
-	answer.finish(body)
+	decoded()
+	answer.finish(body, c.Load)
 	return nil
 }
 
@@ -236,9 +249,32 @@ func (d *Door) toolHandler(t *tool) mcp.ToolHandler {
 			return nil, err
 		}
 		defer d.reportProgress(ctx, request)()
-		a, err := readArguments(request.Params.Arguments, t.fields, c.grow)
+		defer c.Load.Yield()
+		a, err := d.readArguments(c, t, request.Params.Arguments)
 		return d.run(ctx, c, t, a, err), nil
 	}
+}
+
+// readArguments reads the arguments of a call. For large ones it leaves the caller with a time slice, in which the tool prepares its
+// first query.
+func (d *Door) readArguments(c caller, t *tool, raw json.RawMessage) (a arguments, err error) {
+	var stopped error
+	charge := func(bytes int64) error {
+		if stopped = c.Load.Grow(bytes); stopped == nil {
+			stopped = c.Load.Pace()
+		}
+		return stopped
+	}
+	if stopped = c.holdFor(raw); stopped == nil {
+		a, err = readArguments(raw, t.fields, charge)
+	}
+	if c.Load.Yield(); stopped == nil && err == nil && len(raw) >= largeBody {
+		stopped = c.Load.Pace()
+	}
+	if stopped != nil {
+		return a, d.service.Explain(stopped)
+	}
+	return a, err
 }
 
 // run runs a tool. invalid is the error of reading its arguments, if any.

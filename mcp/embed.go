@@ -32,8 +32,8 @@ func (w *work) embed(a arguments, each func(visit func(text string, embedding *v
 	if len(texts) > maxList {
 		return refusal.New(refusal.BadRequest, "the call needs %d embeddings, but at most %d are allowed: split it", len(texts), maxList)
 	}
-	if err := w.grow(int64(len(texts)) * 4 * maxVector); err != nil {
-		return err
+	if err := w.Load.Grow(int64(len(texts)) * 4 * maxVector); err != nil {
+		return w.service.Explain(err)
 	}
 	// The service costs its operator, so the call is admitted and charged first.
 	if err := (database{w, a}).View(func(*graph.Graph, func(int64) error) error { return nil }); err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -19,12 +20,15 @@ type errorWriter struct {
 	http.ResponseWriter
 	status int // of a replaced response; 0 for others
 	text   strings.Builder
+	// decoded is called before anything is sent, which may block.
+	decoded func()
 	// withheld is set before the SDK responds, if Serve returns this error in place of that response.
 	withheld atomic.Pointer[refusal.Error]
 }
 
 // forbidStoring must be called before the header is sent. A proxy must not transform, and so buffer, an event stream.
 func (s *errorWriter) forbidStoring() {
+	s.decoded()
 	control := "no-store"
 	if s.Header().Get("Content-Type") == "text/event-stream" {
 		control = "no-store, no-transform"
@@ -59,6 +63,7 @@ func (s *errorWriter) FlushError() error {
 	if s.withheld.Load() != nil {
 		return nil
 	}
+	s.decoded()
 	return http.NewResponseController(s.ResponseWriter).Flush()
 }
 
@@ -70,14 +75,15 @@ const unknownMethod = "JSON RPC not handled"
 
 // finish sends the JSON-RPC error, if there is one. An unknown method gets status 200, an unknown notification 202
 // without a body.
-func (s *errorWriter) finish(body []byte) {
+func (s *errorWriter) finish(body []byte, load *running.Load) {
 	if s.status == 0 {
 		return
 	}
 	s.Header().Del("Content-Type")
 	s.Header().Del("X-Content-Type-Options")
 	status, code, text := s.status, int64(jsonrpc.CodeInvalidRequest), strings.TrimSpace(s.text.String())
-	message, err := value.FromJSON(body)
+	message, err := value.FromJSONWith(body, load.Pace)
+	load.Yield()
 	id := member(message, "id")
 	switch {
 	case err != nil:

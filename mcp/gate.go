@@ -22,6 +22,7 @@ func (d *Door) gate(next mcp.MethodHandler) mcp.MethodHandler {
 		if err != nil {
 			return nil, err
 		}
+		c.decoded()
 		defer func() {
 			if thrown := recover(); thrown != nil {
 				d.logger.Error("panic in a tool", "method", method, "panic", thrown, "stack", string(debug.Stack()))

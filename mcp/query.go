@@ -57,6 +57,7 @@ func (w *work) request(a arguments) statement.Request {
 		Database: w.database(a), DatabaseIsFixed: w.connected != "", Target: &w.Told.Database, Bookmark: a.text("bookmark"),
 		Timeout: time.Duration(a.integer("timeout_ms", 0)) * time.Millisecond,
 		Route:   route, ArrivedMs: w.ArrivedMs, Charge: w.Told.Charge, Paid: w.requests > 1, RequestID: w.RequestID, TraceID: w.TraceID,
+		Load: w.Load,
 	}
 }
 

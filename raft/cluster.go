@@ -55,6 +55,12 @@ func (n *Node) CheckDisks() error { return n.monitor.CheckDisks() }
 // CheckOverwrites returns a *DiskError while data must not be replaced either: see reserve.Reserve.Tight.
 func (n *Node) CheckOverwrites() error { return n.monitor.CheckOverwrites() }
 
+// UnclaimedRoomBytes returns the largest size that ClaimRoom would accept now.
+func (n *Node) UnclaimedRoomBytes() uint64 { return n.monitor.RoomBytes() }
+
+// ClaimRoom announces bytes that every disk will take, and returns a *DiskError if one of them needs that room to get smaller.
+func (n *Node) ClaimRoom(sizeBytes uint64) error { return n.monitor.ClaimRoom(sizeBytes) }
+
 // BootstrapRefusal returns the reason why this node can neither create nor join a cluster. It is nil once the node is
 // in one, and while nothing is wrong.
 func (n *Node) BootstrapRefusal() error { return n.discovery.Obstacle() }

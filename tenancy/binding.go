@@ -144,6 +144,9 @@ func (b Binding) limit(bits functionBits) functionBits {
 	return bits
 }
 
+// Permits reports whether a key with the binding can have a function.
+func (b Binding) Permits(f Function) bool { return b.limit(tenantBits).has(f) }
+
 // CheckFunctions returns an error if a set lists a function that would reach past the binding.
 func (b Binding) CheckFunctions(set FunctionSet) error {
 	for _, name := range set.names {

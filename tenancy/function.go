@@ -44,6 +44,12 @@ func (f Function) Charged() bool { return f.row().charged }
 // plan.
 func (f Function) Writes() bool { return f.row().writes }
 
+// MayWrite is Writes, and also true for the functions that allow writes depending on the plan.
+func (f Function) MayWrite() bool { return f.Writes() || f == FunctionMCPExecuteCypher }
+
+// Erases reports whether the function is that of a tool which only removes from the agents' memory.
+func (f Function) Erases() bool { return f.row().erases }
+
 // Memory reports whether the function is that of a tool of the agents' memory, which stays within one scope.
 func (f Function) Memory() bool { return f.row().memory }
 

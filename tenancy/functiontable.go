@@ -11,6 +11,7 @@ type functionRow struct {
 	charged        bool
 	writes         bool
 	memory         bool
+	erases         bool
 }
 
 // The functions of tenants.
@@ -145,15 +146,15 @@ var functionTable = [...]functionRow{
 	{name: "mcp.create_entities", authenticator: ByKey, charged: true, writes: true, memory: true},
 	{name: "mcp.create_relations", authenticator: ByKey, charged: true, writes: true, memory: true},
 	{name: "mcp.add_observations", authenticator: ByKey, charged: true, writes: true, memory: true},
-	{name: "mcp.delete_entities", authenticator: ByKey, charged: true, writes: true, memory: true},
-	{name: "mcp.delete_observations", authenticator: ByKey, charged: true, writes: true, memory: true},
-	{name: "mcp.delete_relations", authenticator: ByKey, charged: true, writes: true, memory: true},
+	{name: "mcp.delete_entities", authenticator: ByKey, charged: true, writes: true, memory: true, erases: true},
+	{name: "mcp.delete_observations", authenticator: ByKey, charged: true, writes: true, memory: true, erases: true},
+	{name: "mcp.delete_relations", authenticator: ByKey, charged: true, writes: true, memory: true, erases: true},
 	{name: "mcp.read_graph", authenticator: ByKey, charged: true, memory: true},
 	{name: "mcp.search_nodes", authenticator: ByKey, charged: true, memory: true},
 	{name: "mcp.open_nodes", authenticator: ByKey, charged: true, memory: true},
 	{name: "mcp.remember", authenticator: ByKey, charged: true, writes: true, memory: true},
 	{name: "mcp.recall", authenticator: ByKey, charged: true, memory: true},
-	{name: "mcp.forget", authenticator: ByKey, charged: true, writes: true, memory: true},
+	{name: "mcp.forget", authenticator: ByKey, charged: true, writes: true, memory: true, erases: true},
 	{name: "mcp.merge_entities", authenticator: ByKey, charged: true, writes: true, memory: true},
 	{name: "mcp.connect", authenticator: ByKey, charged: true, memory: true},
 	{name: "mcp.list_scopes", authenticator: ByKey, charged: true},

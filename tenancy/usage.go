@@ -11,6 +11,8 @@ const (
 	QuotaRelationships Quota = "relationships"
 	QuotaStorageBytes  Quota = "storage_bytes"
 	QuotaDatabases     Quota = "databases"
+	// QuotaReplacedBytes bounds the databases that a tenant's copies have replaced, by its max_storage_bytes.
+	QuotaReplacedBytes Quota = "replaced_bytes"
 	// QuotaResidentBytes is the cluster's max_database_bytes (R21), and in a node's answers its memory.budget.
 	QuotaResidentBytes Quota = "resident_bytes"
 )
@@ -34,6 +36,16 @@ func (u Usage) Plus(other Usage) Usage {
 	}
 }
 
+// Beyond returns by how much each figure of a usage exceeds that of another, or 0.
+func (u Usage) Beyond(other Usage) Usage {
+	return Usage{
+		Nodes:         u.Nodes - min(u.Nodes, other.Nodes),
+		Relationships: u.Relationships - min(u.Relationships, other.Relationships),
+		Bytes:         u.Bytes - min(u.Bytes, other.Bytes),
+		Databases:     u.Databases - min(u.Databases, other.Databases),
+	}
+}
+
 // QuotaError means that a change would exceed a limit. Nothing of the change was applied.
 type QuotaError struct {
 	Quota Quota
@@ -50,6 +62,9 @@ type QuotaError struct {
 // Error implements error.
 func (e *QuotaError) Error() string {
 	text := fmt.Sprintf("the quota %s would be exceeded: limit %d, used %d, with this change %d", e.Quota, e.Limit, e.Used, e.Wanted)
+	if e.Quota == QuotaReplacedBytes {
+		text += ". A replaced database is kept for a day, or until its name is dropped or replaced again"
+	}
 	if e.ExpiryPaused {
 		text += ". Expiry is paused in a database of the tenant: CALL db.expiry.status() shows what is overdue"
 	}
@@ -76,6 +91,16 @@ func CheckGrowth(limits Limits, before, after Usage) *QuotaError {
 // allowed, as in CheckGrowth.
 func CheckDatabaseGrowth(maxDatabaseBytes Limit, before, after uint64) *QuotaError {
 	return checkGrowth(QuotaResidentBytes, maxDatabaseBytes, before, after)
+}
+
+// CheckReplacement returns an error if the replaced databases of a tenant would outgrow their allowance. others is the size of those
+// under other names, and before and after are the sizes of the one under this name. A single one is always allowed, so that a tenant
+// above its quota can go back to a smaller copy. nil means allowed, as in CheckGrowth.
+func CheckReplacement(limits Limits, others, before, after uint64) *QuotaError {
+	if others == 0 {
+		return nil
+	}
+	return checkGrowth(QuotaReplacedBytes, limits.MaxStorageBytes, others+before, others+after)
 }
 
 func checkGrowth(quota Quota, limit Limit, before, after uint64) *QuotaError {

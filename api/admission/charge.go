@@ -75,6 +75,15 @@ func (g *Gate) Charge(ctx context.Context, p tenancy.Principal, writes bool, cha
 	return err
 }
 
+// ChargeEssential is Charge for a write that a tenant must be able to make when the month's writes are used up, such as an erasure. It
+// then costs only a request.
+func (g *Gate) ChargeEssential(ctx context.Context, p tenancy.Principal, charged *Charge) error {
+	if g.Charge(ctx, p, true, charged) == nil {
+		return nil
+	}
+	return g.Charge(ctx, p, false, charged)
+}
+
 // ChargeMore is Charge for a request that costs more than once. It adds to charged, which only one caller may do at a time.
 func (g *Gate) ChargeMore(ctx context.Context, p tenancy.Principal, writes bool, charged *Charge) error {
 	cost, err := g.spend(ctx, p, writes)
@@ -127,19 +136,24 @@ func addLimit(standing meter.QuotaStatus, e *refusal.Error) *refusal.Error {
 
 // Count records the traffic of a request, whatever its outcome.
 func (g *Gate) Count(p tenancy.Principal, traffic Traffic) {
-	g.count(p, meter.RequestCost{BytesIn: traffic.BytesIn, BytesOut: traffic.BytesOut})
+	g.count(p.Tenant(), meter.RequestCost{BytesIn: traffic.BytesIn, BytesOut: traffic.BytesOut})
 }
 
 // CountWork records the rows that a query has returned, and the time for which it ran.
 func (g *Gate) CountWork(p tenancy.Principal, rows uint64, ran time.Duration) {
-	g.count(p, meter.RequestCost{RowsOut: rows, ComputeUs: uint64(ran.Microseconds())})
+	g.count(p.Tenant(), meter.RequestCost{RowsOut: rows, ComputeUs: uint64(ran.Microseconds())})
 }
 
-func (g *Gate) count(p tenancy.Principal, done meter.RequestCost) {
-	if p.Tenant().IsZero() || done == (meter.RequestCost{}) {
+// CountTime records processor time that a tenant has used on this node.
+func (g *Gate) CountTime(tenant tenancy.ID, ran time.Duration) {
+	g.count(tenant, meter.RequestCost{ComputeUs: uint64(ran.Microseconds())})
+}
+
+func (g *Gate) count(tenant tenancy.ID, done meter.RequestCost) {
+	if tenant.IsZero() || done == (meter.RequestCost{}) {
 		return
 	}
-	if t, err := g.config.Meter.Tenant(p.Tenant()); err == nil { // otherwise the tenant is gone, and nobody is billed
+	if t, err := g.config.Meter.Tenant(tenant); err == nil { // otherwise the tenant is gone, and nobody is billed
 		t.Count(done)
 	}
 }

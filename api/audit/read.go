@@ -17,6 +17,8 @@ const (
 	maxPageBytes = 2 << 20
 	// glancesPerScan is how many lines can be passed over without parsing in the time that one takes to parse.
 	glancesPerScan = 32
+	// linesPerStep is how many lines are read between two calls of Filter.Pace.
+	linesPerStep = 64
 )
 
 // Filter selects records.
@@ -30,6 +32,8 @@ type Filter struct {
 	Action string
 	// Since selects records from this time on; zero selects all.
 	Since time.Time
+	// Pace, unless it is nil, is called regularly while lines are read. Its error ends the read.
+	Pace func() error
 }
 
 // Takes reports whether the filter selects an entry.
@@ -77,7 +81,7 @@ func (l *Log) Read(from uint64, filter Filter, limit int) (Page, error) {
 // Read is Log.Read for one of so many chains that are read for the same page.
 func (c Chain) Read(from uint64, filter Filter, limit, chains int) (Page, error) {
 	page, list, mark := Page{Next: max(from, 1)}, c.files, filter.mark()
-	var scanned, glanced, size int
+	var scanned, glanced, size, lines int
 	limit = min(max(limit, 1), MaxPage)
 	if page.Next > c.Last {
 		return page, nil
@@ -91,6 +95,11 @@ func (c Chain) Read(from uint64, filter Filter, limit, chains int) (Page, error)
 		_, _, err := s.lines(func(line []byte) error {
 			if len(page.Entries) == limit || scanned+glanced/glancesPerScan >= maxScanned/chains || size >= maxPageBytes/chains || page.Next > c.Last {
 				return errPageFull
+			}
+			if lines++; lines%linesPerStep == 1 && filter.Pace != nil {
+				if err := filter.Pace(); err != nil {
+					return err
+				}
 			}
 			if skip > 0 {
 				skip--

@@ -144,6 +144,7 @@ func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *gr
 	if replayed := l.replay(m); replayed {
 		return m, nil
 	}
+	defer t.work.end()
 	err := l.runLocking(m, current, draft)
 	if large.begun() {
 		large.member, large.err = m, err
@@ -159,7 +160,7 @@ func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *gr
 		return l.stageViolation(m, current, l.nextStamp(current.Stamp()), err)
 	case err != nil:
 		m.result, m.err = Result{}, err
-		if t.ctx.Err() != nil { // a cancelled job can be answered now, because its error does not depend on uncommitted writes
+		if t.work.end(); t.ctx.Err() != nil { // a cancelled job can be answered now, because its error does not depend on uncommitted writes
 			t.answer(Result{}, err)
 		}
 		return m, nil
@@ -184,6 +185,9 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 		}
 	}
 	err := l.evaluate(m, current, draft)
+	if err == nil {
+		err = l.paceRest(m.ticket, draft, current)
+	}
 	if err == nil && step != nil {
 		err = step.Write(current, draft)
 	} else if err == nil {
@@ -196,7 +200,9 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 		err = graph.NoteExpiry(draft)
 	}
 	if err == nil {
-		err = graph.CaptureChanges(draft, func() (graph.EventOrigin, uint64) { return l.describe(m.ticket.job) })
+		err = graph.CaptureChanges(draft, func() (graph.EventOrigin, uint64) {
+			return l.describe(m.ticket.job), l.maxEventBytes(m.ticket.job, current, draft)
+		})
 	}
 	if err != nil {
 		return err
@@ -204,8 +210,8 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 	return draft.FreeUnusedNames()
 }
 
-// describe returns the origin of a job's events, and how many bytes of them its database keeps.
-func (l *lane) describe(job *Job) (origin graph.EventOrigin, maxBytes uint64) {
+// describe returns the origin of a job's events.
+func (l *lane) describe(job *Job) (origin graph.EventOrigin) {
 	if job.Origin != nil {
 		origin = job.Origin()
 	}
@@ -213,10 +219,7 @@ func (l *lane) describe(job *Job) (origin graph.EventOrigin, maxBytes uint64) {
 	if origin.StartMs == 0 || origin.StartMs > origin.CommitMs {
 		origin.StartMs = origin.CommitMs
 	}
-	if account, ok := l.set.config.Machine.Registry().Account(l.place.Tenant); ok {
-		maxBytes = fsm.EventLimit(account.Limits)
-	}
-	return origin, maxBytes
+	return origin
 }
 
 // evaluate writes the job's changes to the draft, and stores its result in m.
@@ -230,16 +233,21 @@ func (l *lane) evaluate(m *member, current *graph.Graph, draft *graph.Draft) err
 		if job.FreeIDs != nil {
 			*job.FreeIDs = l.freeIDs(current.Meta())
 		}
+		if job.Owner.Job != "" {
+			l.beginWork(m.ticket)
+			if err := l.paceRest(m.ticket, draft, current); err != nil {
+				return err
+			}
+		}
 		summary, err := runDraft(job, current, draft)
 		m.result = Result{Summary: summary}
 		return err
 	}
 	l.skipReserved(draft, current.Meta())
 	rows := NewRowBuffer(job.Encode, job.Options.Limits.MaxMemoryBytes)
-	began := time.Now()
 	summary, err := runQuery(m.ticket, draft, rows)
 	m.result = rows.Result()
-	m.result.Summary, m.result.Compute = summary, time.Since(began)
+	m.result.Summary = summary
 	return err
 }
 
@@ -260,24 +268,18 @@ func (l *lane) stage(m *member, base *graph.Graph, draft *graph.Draft) (*member,
 		return m, nil
 	}
 	built := draft.Graph()
-	if err := l.checkCapacity(base, built); err != nil {
+	m.ticket.work.rest()
+	err := l.checkCapacity(base, base, built)
+	if err == nil {
+		err = m.ticket.work.pace()
+	}
+	if err != nil {
 		m.result, m.err = Result{}, err
 		return m, nil
 	}
 	write := l.command(m, draft.Changes())
 	addRows(m, write)
 	return l.dryRun(m, write, base, built)
-}
-
-// checkCapacity rejects a write that grows the database while a voter's disk (R28) or this node's memory (R21) is full. Its events
-// count too, unless it deletes data.
-func (l *lane) checkCapacity(base, built *graph.Graph) error {
-	before, after := base.Meta(), built.Meta()
-	grows := after.Bytes > before.Bytes || after.Bytes == before.Bytes && after.Capture.Bytes > before.Capture.Bytes
-	if err := l.set.config.Node.CheckDisks(); err != nil && grows {
-		return err
-	}
-	return l.set.config.Machine.Indexer().AwaitRoom(l.alive, l.place, base, built)
 }
 
 // addRows stores the result rows in the command if another node may need them: to replay an idempotent request, or to

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -94,13 +95,16 @@ type Job struct {
 	AwaitLocks func(context.Context) error
 	// Origin, if not nil, says who writes, for the events of a database that captures its changes. It is called after the job has run.
 	Origin func() graph.EventOrigin
+	// Owner, unless it is zero, lists, schedules and bills a job whose Options have no running query as their Pacer.
+	Owner running.Owner
 	// Background makes a large write use small parts and pauses from its start, so that it does not delay other requests.
 	Background bool
 
-	locks       *lock.Owner // Locks, or a single statement's own; nil if the job takes none
-	locked      bool        // the last execution was stopped by a lock conflict
-	reservation *reservation
-	releasesIDs bool // the job writes nothing and only releases the ids in Unused
+	locks         *lock.Owner // Locks, or a single statement's own; nil if the job takes none
+	locked        bool        // the last execution was stopped by a lock conflict
+	reservation   *reservation
+	withoutEvents bool // the disks had no room for the events of an earlier execution
+	releasesIDs   bool // the job writes nothing and only releases the ids in Unused
 }
 
 // Result is the outcome of a successful write. Its rows are in the format that Job.Encode produced.
@@ -116,14 +120,13 @@ type Result struct {
 	RecordedAt uint64
 	// RecordedIn is the origin of the database that took that write, or nil if the record lacks it.
 	RecordedIn *uint32
-	// Compute is the duration of the query's last execution, with its waits for time slices. It is zero for a replayed result.
-	Compute time.Duration
 }
 
 // ticket tracks a job from the moment it is queued until it is answered. done is closed once result and err are final.
 type ticket struct {
 	ctx  context.Context
 	job  *Job
+	work work
 	done chan struct{}
 	// proposed is closed just before the job's command, or a command on which its result depends, is proposed to Raft.
 	proposed chan struct{}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
@@ -30,6 +31,8 @@ const (
 type Config struct {
 	Machine *fsm.Machine
 	Node    *raft.Node
+	// Running accounts for the jobs that have an Owner.
+	Running *running.Table
 	Logger  *slog.Logger
 	// NowMs returns the wall clock in Unix milliseconds. It is the timestamp of the commands that this leader proposes
 	// (R29).

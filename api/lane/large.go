@@ -102,12 +102,16 @@ func (w *largeWrite) end() {
 	if err == nil {
 		err = w.drain(0)
 	}
+	l, m, last := w.lane, w.member, graph.Part{}
+	if err == nil {
+		last = w.draft.LastPart()
+		err = l.claimForEvents(w.base.Meta(), last.On.Meta(), last.Built.Meta())
+	}
 	if err != nil {
 		w.abort()
-		w.failed(w.member, err)
+		w.failed(m, err)
 		return
 	}
-	l, m, last := w.lane, w.member, w.draft.LastPart()
 	write := l.command(m, last.Changes)
 	write.Part = &command.Part{Number: w.number, Last: true}
 	addRows(m, write)
@@ -123,9 +127,9 @@ func (w *largeWrite) end() {
 // limits of the next part.
 func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 	machine, l, pace := w.lane.set.config.Machine, w.lane, w.pace()
-	if pacer := w.ticket.job.Options.Pacer; pacer != nil {
-		pacer.Over() // release the time slice while waiting for Raft
-	}
+	l.beginWork(w.ticket)
+	work := w.ticket.work
+	work.rest() // while waiting for Raft
 	if err := w.ticket.job.tryLocks(); err != nil {
 		return next, err
 	}
@@ -135,7 +139,10 @@ func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 	if err := w.pause(pace); err != nil {
 		return next, err
 	}
-	if err := l.checkCapacity(w.base, p.Built); err != nil {
+	if err := l.checkCapacity(w.base, p.On, p.Built); err != nil {
+		return next, err
+	}
+	if err := work.pace(); err != nil {
 		return next, err
 	}
 	write := &command.GraphWrite{
@@ -154,12 +161,13 @@ func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 		return next, err
 	}
 	machine.Offers().Offer(dryRun)
+	work.rest()
 	w.pending = append(w.pending, l.set.config.Node.ProposeAll(l.alive, [][]byte{encoded}, l.term)...)
 	w.number++
 	if wrote := w.ticket.job.Wrote; wrote != nil {
 		wrote(p.Changes.Count)
 	}
-	return pace.part, nil
+	return pace.part, work.pace()
 }
 
 // pause sleeps for a multiple of the time that the previous part took, to leave processor time to other writes.

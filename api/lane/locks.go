@@ -62,6 +62,10 @@ func (l *Lanes) Run(ctx context.Context, term uint64, place fsm.Place, job *Job)
 	}
 	for {
 		result, err := l.runOnce(ctx, term, place, job)
+		if errors.Is(err, errNoRoomForEvents) && !job.withoutEvents {
+			job.withoutEvents = true
+			continue
+		}
 		if err != errLocked {
 			return result, err
 		}

@@ -82,7 +82,7 @@ func (b *batches) Commit(write func(d *graph.Draft) error) (name string, g *grap
 		Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 			return cypher.Summary{}, write(draft)
 		},
-		Request: id, Wrote: b.run.Running.Wrote, NewIDs: true, Patience: relay.OutcomeWait, Waiter: b.engine.transactions.WaiterOf(b.run), Origin: b.run.Origin,
+		Options: cypher.Options{Pacer: b.run.Running}, Request: id, Wrote: b.run.Running.Wrote, NewIDs: true, Patience: relay.OutcomeWait, Waiter: b.engine.transactions.WaiterOf(b.run), Origin: b.run.Origin,
 	})
 	if err != nil {
 		return name, nil, b.failed(err)

@@ -143,5 +143,5 @@ func (e *Engine) Plans() int { return e.preparer.CachedPlans() }
 
 // Load starts to account for the memory and processor time that a request uses outside of its query. The caller must release it.
 func (e *Engine) Load(ctx context.Context, p tenancy.Principal) *running.Load {
-	return e.running.Load(ctx, p.Tenant())
+	return e.running.Load(ctx, running.RequestOf(p))
 }

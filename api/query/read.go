@@ -125,7 +125,7 @@ func (e *Engine) evaluate(ctx context.Context, r *statement.Run, index uint64, s
 	} else if err != nil {
 		return statement.Summary{}, err
 	}
-	summary.Rows, summary.Compute = done.Rows, r.Running.Ran()
+	summary.Rows, summary.Compute = done.Rows, r.Running.TakeTime()
 	summary.Stats, summary.Notifications, summary.Plan = done.Stats, done.Notifications, done.Plan
 	summary.Bookmark = e.consistency.Bookmark(r.Input.Principal.Tenant(), max(index, pinned.Index))
 	summary.Leader = e.leader.Name()

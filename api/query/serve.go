@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
@@ -46,7 +47,7 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 	if err != nil {
 		return statement.Summary{}, err
 	}
-	load, since := e.running.Load(ctx, principal.Tenant()), time.Now()
+	load, since := e.running.Load(ctx, running.RequestOf(principal)), time.Now()
 	defer load.Release()
 	forward.MarkSends(sink, load.AwaitClient)
 	parameters, err := relay.DecodeParameters(remote.Parameters, load)
@@ -88,7 +89,6 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 	}
 	summary, err := e.runForwarded(ctx, r, remote, sink)
 	if err != nil {
-		r.BillFailure(err)
 		return statement.Summary{}, r.EndCause(ctx, err)
 	}
 	summary.Notifications = append(summary.Notifications, r.Notifications...)

@@ -31,10 +31,8 @@ func (e *Engine) View(ctx context.Context, request statement.Request, view Viewe
 		err = e.view(ctx, r, view)
 	}
 	if err != nil {
-		r.BillFailure(err)
 		return e.Explain(r.EndCause(ctx, err))
 	}
-	e.gate.CountWork(request.Principal, 0, r.Running.Ran())
 	return nil
 }
 

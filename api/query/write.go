@@ -124,7 +124,7 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Si
 		Consistency: statement.Strong,
 		Replayed:    result.Replayed,
 		Rows:        uint64(len(result.Rows)),
-		Compute:     r.Running.Ran(),
+		Compute:     r.Running.TakeTime(),
 		More:        more,
 	}, nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -25,13 +26,13 @@ type Agent struct {
 	ArrivedMs int64
 	Body      []byte
 	Told      *api.ToolReport
-	// Grow reserves memory beyond that of the body. Its errors are [*api.Error].
-	Grow func(bytes int64) error
+	// Load accounts for the request's memory and processor time. The handler must have yielded it when it returns.
+	Load *running.Load
 	// Refused says that the request is beyond its tenant's rate. The handler must send nothing, and only act on a cancellation.
 	Refused bool
 }
 
-// Agents handles requests to the MCP endpoint. An error means that nothing was sent yet: it is that of Grow, a token
+// Agents handles requests to the MCP endpoint. An error means that nothing was sent yet: it is that of Load, a token
 // lacks a scope, or the request was invalid.
 type Agents func(w http.ResponseWriter, r *http.Request, a Agent) error
 
@@ -68,15 +69,9 @@ func (s *Server) agents(c *call) error {
 	if err != nil {
 		return err
 	}
-	grow := func(bytes int64) error {
-		if err := c.load.Grow(bytes); err != nil {
-			return s.refusalOf(c.echo, err)
-		}
-		return nil
-	}
 	report := api.ToolReport{Charge: &c.charge, Rows: -1}
 	err = s.config.Agents(c.response, c.request, Agent{
-		Principal: c.principal, RequestID: c.requestID, TraceID: c.traceID, ArrivedMs: c.arrivedMs, Body: text, Told: &report, Grow: grow,
+		Principal: c.principal, RequestID: c.requestID, TraceID: c.traceID, ArrivedMs: c.arrivedMs, Body: text, Told: &report, Load: c.load,
 	})
 	recorded := lifecycleOf(c.echo)
 	if !report.Function.IsZero() {

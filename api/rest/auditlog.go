@@ -92,7 +92,7 @@ func (c *call) answerAudit(page api.AuditPage, chained bool) error {
 		}
 		gaps = append(gaps, row)
 	}
-	return c.answer(http.StatusOK, types.AuditPage{Records: rows, Next: page.Next, More: page.More, Missing: orEmpty(page.Missing), Gaps: gaps, Stale: c.stale()})
+	return c.answerRead(types.AuditPage{Records: rows, Next: page.Next, More: page.More, Missing: orEmpty(page.Missing), Gaps: gaps, Stale: c.stale()})
 }
 
 // heads is GET /admin/audit/heads: what "nexus audit verify" compares a node's files with.

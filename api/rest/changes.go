@@ -48,7 +48,7 @@ func (h changeHandlers) read(c *call) error {
 		return err
 	}
 	lifecycleOf(c.echo).Rows = int64(len(page.Events))
-	return c.answer(http.StatusOK, page)
+	return c.answerRead(page)
 }
 
 // list is GET /admin/changes.

@@ -48,7 +48,7 @@ func (h migrationHandlers) apply(c *call) error {
 // record is GET /migrations.
 func (h migrationHandlers) record(c *call) error {
 	return c.answerRecord(func(database string) (*migration.Record, bool, error) {
-		return h.migrations.Record(c.context, c.principal, database)
+		return h.migrations.Record(c.context, c.principal, database, c.load)
 	})
 }
 
@@ -70,5 +70,5 @@ func (c *call) answerRecord(read func(database string) (record *migration.Record
 			Name: e.Name, Applied: e.Applied, Statements: e.Statements, Checksum: e.Checksum, UpdatedAt: timestamp(e.TimeMs), Unordered: e.Unordered,
 		}
 	}
-	return c.answer(http.StatusOK, answer)
+	return c.answerRead(answer)
 }

@@ -15,22 +15,54 @@ import (
 
 // writeJSON sends a response that fits in memory.
 func writeJSON(w http.ResponseWriter, status int, mediaType string, answer any) error {
+	encoded, err := encodeJSON(answer)
+	if err != nil {
+		return err
+	}
+	return writeEncoded(w, status, mediaType, encoded)
+}
+
+func encodeJSON(answer any) ([]byte, error) {
 	var out bytes.Buffer
 	encoder := json.NewEncoder(&out)
 	encoder.SetEscapeHTML(false)
 	if err := encoder.Encode(answer); err != nil {
-		return fmt.Errorf("encode a response: %w", err)
+		return nil, fmt.Errorf("encode a response: %w", err)
 	}
+	return out.Bytes(), nil
+}
+
+func writeEncoded(w http.ResponseWriter, status int, mediaType string, encoded []byte) error {
 	w.Header().Set(echo.HeaderContentType, mediaType)
-	w.Header().Set(echo.HeaderContentLength, strconv.Itoa(out.Len()))
+	w.Header().Set(echo.HeaderContentLength, strconv.Itoa(len(encoded)))
 	w.WriteHeader(status)
-	_, err := w.Write(out.Bytes())
+	_, err := w.Write(encoded)
 	return err
 }
 
 // answer sends a JSON response.
 func (c *call) answer(status int, answer any) error {
 	return writeJSON(c.response, status, echo.MIMEApplicationJSON, answer)
+}
+
+// answerRead is answer for a tenant's request that has changed nothing, and whose response may be large. The encoding takes a time slice,
+// and its result counts as the request's memory for as long as the client takes to read it.
+func (c *call) answerRead(answer any) error {
+	if c.principal.Operator() {
+		return c.answer(http.StatusOK, answer)
+	}
+	var encoded []byte
+	err := c.load.Hold()
+	if err == nil {
+		encoded, err = encodeJSON(answer)
+	}
+	if c.load.Yield(); err == nil {
+		err = c.load.SetScratch(int64(len(encoded)))
+	}
+	if err != nil {
+		return err
+	}
+	return writeEncoded(c.response, http.StatusOK, echo.MIMEApplicationJSON, encoded)
 }
 
 // done sends a response without content.

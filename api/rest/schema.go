@@ -1,8 +1,6 @@
 package rest
 
 import (
-	"net/http"
-
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph/describe"
@@ -19,7 +17,7 @@ func (h databaseHandlers) schema(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, types.Schema{
+	return c.answerRead(types.Schema{
 		Labels: nameCounts(schema.Labels), RelationshipTypes: nameCounts(schema.RelationshipTypes),
 		PropertyKeys: listOf(schema.PropertyKeys), Indexes: indexRows(schema), Constraints: constraintRows(schema),
 	})
@@ -30,7 +28,7 @@ func (h databaseHandlers) schemaLabels(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, types.LabelList{Labels: nameCounts(schema.Labels)})
+	return c.answerRead(types.LabelList{Labels: nameCounts(schema.Labels)})
 }
 
 func (h databaseHandlers) schemaTypes(c *call) error {
@@ -38,7 +36,7 @@ func (h databaseHandlers) schemaTypes(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, types.TypeList{RelationshipTypes: nameCounts(schema.RelationshipTypes)})
+	return c.answerRead(types.TypeList{RelationshipTypes: nameCounts(schema.RelationshipTypes)})
 }
 
 func (h databaseHandlers) schemaIndexes(c *call) error {
@@ -46,7 +44,7 @@ func (h databaseHandlers) schemaIndexes(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, types.IndexList{Indexes: indexRows(schema), Constraints: constraintRows(schema)})
+	return c.answerRead(types.IndexList{Indexes: indexRows(schema), Constraints: constraintRows(schema)})
 }
 
 // stats is GET /stats. Its objects are sorted by name.
@@ -56,7 +54,7 @@ func (h databaseHandlers) stats(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, types.DatabaseStats{
+	return c.answerRead(types.DatabaseStats{
 		NodeCount: stats.Nodes, RelationshipCount: stats.Relationships,
 		Labels: countsByName(stats.Labels), RelationshipTypes: countsByName(stats.RelationshipTypes),
 		PropertyKeys: stats.PropertyKeys, Indexes: stats.Indexes, StorageBytes: stats.StorageBytes,

@@ -43,6 +43,7 @@ func usageRowOf(found tenants.Usage) types.Usage {
 		TenantID: found.Account.ID.String(), TenantName: found.Account.Name, Plan: found.Account.Plan, Status: string(found.Account.Status),
 		Storage: types.Storage{
 			Used: state.Bytes, Limit: limitToWire(limits.MaxStorageBytes), Remaining: remaining(state.Bytes, limits.MaxStorageBytes),
+			Replaced: found.ReplacedBytes, Events: found.EventBytes,
 		},
 		Nodes:         quotaRowOf(state.Nodes, limits.MaxNodes),
 		Relationships: quotaRowOf(state.Relationships, limits.MaxRelationships),

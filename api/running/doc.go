@@ -10,9 +10,9 @@
 //	Query.Block     releases the slot while the query waits for locks
 //	Table.Kill      cancels a query by its number
 //	Table.Watch     cancels queries whose tenant, database or API key has been removed or restricted (R20)
-//	Query.End       releases the slot
-//	Table.Load      accounts for the rest of a request: memory for its body, parameters and response, and the processor
-//	                time to decode them
+//	Query.End       releases the slot, and bills the processor time
+//	Table.Load      does the same for all other work for a tenant, without a slot: a request's body, parameters and
+//	                response, a read of changes, a list of migrations, the rest of a write in its lane
 //	Load.AwaitClient marks the waits for a slow client, which are not processor time
 //	Table.Retain    accounts for memory that outlives a request
 //

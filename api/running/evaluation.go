@@ -17,7 +17,7 @@ type evaluation struct {
 	tenant    *tenant
 	// neverWaits marks work that never blocks, so its time slice is not revoked when it goes long without a checkpoint.
 	neverWaits bool
-	// used sums the processor time of a query, as a time.Duration; nil for other work.
+	// used sums the processor time of a query or a load, as a time.Duration.
 	used *atomic.Int64
 
 	began   time.Time          // time of the first checkpoint; zero while the evaluation is stopped

@@ -19,32 +19,56 @@ const (
 // ErrRequestMemory is the ErrMemory of a request that would not fit on this node even if it were the only one.
 var ErrRequestMemory = fmt.Errorf("%w: this request alone needs more than all may hold; send or return fewer rows at once, or have memory.budget raised", ErrMemory)
 
-// Load accounts for the resources that a request uses outside of query evaluation: memory for its body, the decoded
-// body and a buffered response, and processor time for decoding. The memory counts towards the same limit as query
-// memory: when the node is over that limit, tenants above their share get no more. Long decoding is scheduled in time
-// slices, like a long query.
+// Owner says for whom a Load works.
+type Owner struct {
+	Tenant tenancy.ID
+	// KeyID and AuthVersion identify the API key whose end, or whose tenant's suspension, stops the work; "" for none.
+	KeyID       string
+	AuthVersion uint64
+	// Job and Database are shown in lists of queries. Work without a Job is not listed: it is part of a query that is.
+	Job, Database string
+	// Free means that the processor time is not billed.
+	Free bool
+}
+
+// requestJob is the Job of a request until its handler names another.
+const requestJob = "request"
+
+// RequestOf returns the owner of a principal's request. An operator's has no tenant, and is neither listed nor billed.
+func RequestOf(p tenancy.Principal) Owner {
+	if p.Tenant().IsZero() {
+		return Owner{Free: true}
+	}
+	return Owner{Tenant: p.Tenant(), KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Job: requestJob}
+}
+
+// Load accounts for all work for a tenant outside of the evaluation of a query: reading and decoding a request, building its response, and
+// jobs such as a read of changes or a batch of expiry. Its memory counts towards the same limit as query memory: when the node is over that
+// limit, tenants above their share get no more. From its first Pace on it is treated as a running query, except that it needs no slot: it
+// takes time slices, is listed while it has or awaits one, can be killed, ends with its API key, and is billed.
 //
 // A Load is not safe for concurrent use. A nil Load is valid and accounts for nothing.
 type Load struct {
-	table    *Table
-	tenantID tenancy.ID
-	context  context.Context
+	table   *Table
+	owner   Owner // written under the table's lock
+	context context.Context
 
-	tenant *tenant     // nil until the request has allocated more than smallRequest
-	wanted int64       // bytes that the request has allocated
-	held   int64       // bytes that are charged to the tenant
-	work   *evaluation // scheduling state; nil before the first Pace and after Yield
+	tenant  *tenant     // nil until the request has allocated more than smallRequest
+	wanted  int64       // bytes that the request has allocated
+	scratch int64       // the part of them that SetScratch has reserved
+	held    int64       // bytes that are charged to the tenant
+	entry   *loadEntry  // nil before the first Pace; written under the table's lock
+	work    *evaluation // scheduling state; nil before the first Pace and after Yield; written under the table's lock
 	// delivering is the query whose rows are being sent; nil during AwaitClient.
 	delivering *Query
-
 	// evict is set while the request can give its memory back, and evicted once it was told to. The table guards both.
 	evict   *func() // a pointer, so that a Load is comparable
 	evicted bool
 }
 
-// Load returns the resource account for one request of a tenant. Its methods stop waiting when ctx ends.
-func (t *Table) Load(ctx context.Context, of tenancy.ID) *Load {
-	return &Load{table: t, tenantID: of, context: ctx}
+// Load returns the resource account for one request or job. Its methods stop waiting when ctx ends. The caller must call Release.
+func (t *Table) Load(ctx context.Context, owner Owner) *Load {
+	return &Load{table: t, owner: owner, context: ctx}
 }
 
 // Grow charges memory that the caller is about to allocate. It returns ErrMemory, and charges nothing, if the node is
@@ -53,7 +77,7 @@ func (l *Load) Grow(bytes int64) error {
 	if l == nil || bytes <= 0 {
 		return nil
 	}
-	if l.wanted+bytes <= smallRequest {
+	if l.wanted+bytes <= max(smallRequest, l.held) {
 		l.wanted += bytes
 		return nil
 	}
@@ -61,7 +85,7 @@ func (l *Load) Grow(bytes int64) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if l.tenant == nil {
-		l.tenant = t.tenantEntry(l.tenantID)
+		l.tenant = t.tenantEntry(l.owner.Tenant)
 	}
 	more := l.wanted + bytes - l.held
 	t.charge(l.tenant, more)
@@ -78,6 +102,32 @@ func (l *Load) Grow(bytes int64) error {
 		t.idleLoads[l] = struct{}{}
 	}
 	return nil
+}
+
+// SetScratch reserves working memory for the next step of a request, in place of that for the step before. It fails like Grow.
+func (l *Load) SetScratch(bytes int64) error {
+	if l == nil {
+		return nil
+	}
+	if bytes < l.scratch {
+		l.shrink(l.scratch - bytes)
+	} else if err := l.Grow(bytes - l.scratch); err != nil {
+		return err
+	}
+	l.scratch = bytes
+	return nil
+}
+
+func (l *Load) shrink(bytes int64) {
+	l.wanted -= bytes
+	if l.held-l.wanted <= smallRequest { // the next step is likely to need it
+		return
+	}
+	l.table.mu.Lock()
+	defer l.table.mu.Unlock()
+	kept := max(l.wanted, 1) // the table keeps the entry of a tenant that has memory
+	l.table.charge(l.tenant, kept-l.held)
+	l.held = kept
 }
 
 // Evictable marks a request that waits, for its client or for a token, until Settle or Release. When other tenants need its memory,
@@ -135,68 +185,14 @@ func (l *Load) Arrived(bytes int) error {
 	}
 }
 
-// Pace is a checkpoint in long-running work, like Query.Pace. It returns nil when the work may continue, or the reason
-// to stop. The same goroutine must call Yield when the work is done.
-func (l *Load) Pace() error {
-	if l == nil {
-		return nil
-	}
-	if err := context.Cause(l.context); err != nil {
-		return err
-	}
-	if l.work == nil {
-		l.begin()
-	}
-	if now := time.Now(); l.work.due(now) {
-		return l.work.await(l.context, now)
-	}
-	return nil
-}
-
-func (l *Load) begin() {
-	l.table.mu.Lock()
-	defer l.table.mu.Unlock()
-	l.work = &evaluation{scheduler: &l.table.scheduler, tenant: l.table.tenantEntry(l.tenantID)}
-	l.work.tenant.loads++
-}
-
-// RunUninterrupted waits for a time slice and runs work, which has no checkpoints, to completion in it. If it returns
-// an error, work did not run.
-func (l *Load) RunUninterrupted(work func()) error {
-	if l == nil {
-		work()
-		return nil
-	}
-	l.Yield()
-	l.begin()
-	defer l.Yield()
-	l.work.neverWaits = true
-	if err := l.Pace(); err != nil {
-		return err
-	}
-	work()
-	return nil
-}
-
-// Yield releases the time slice that Pace acquired. Call it before blocking, and before starting work that is scheduled
-// separately, such as a query.
-func (l *Load) Yield() {
-	if l == nil || l.work == nil {
-		return
-	}
-	l.work.stop()
-	l.table.mu.Lock()
-	defer l.table.mu.Unlock()
-	l.work.tenant.loads--
-	l.work = nil
-}
-
 // Release releases the time slice and all memory charged to the request.
 func (l *Load) Release() {
 	if l == nil {
 		return
 	}
 	l.Yield()
+	l.unlist()
+	l.wanted, l.scratch = 0, 0
 	if l.tenant == nil {
 		return
 	}
@@ -204,5 +200,5 @@ func (l *Load) Release() {
 	defer l.table.mu.Unlock()
 	l.table.charge(l.tenant, -l.held)
 	delete(l.table.idleLoads, l)
-	l.tenant, l.held, l.wanted, l.evict = nil, 0, 0, nil
+	l.tenant, l.held, l.evict = nil, 0, nil
 }

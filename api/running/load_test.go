@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/scripts/test/bubble"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // TestLoad_LargeBodiesComeAtATenantsRate: all clients of a tenant share the rate, and another tenant has its own.
@@ -16,7 +17,7 @@ func TestLoad_LargeBodiesComeAtATenantsRate(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		table, began := NewTable(Config{MemoryBytes: 1 << 30}), time.Now()
 		send := func(tenant uint64, bodyBytes int) time.Duration {
-			load := table.Load(t.Context(), tenantOf(t, tenant))
+			load := table.Load(t.Context(), Owner{Tenant: tenantOf(t, tenant)})
 			defer load.Release()
 			if err := load.Grow(int64(bodyBytes)); err != nil {
 				t.Error(err)
@@ -51,7 +52,7 @@ func TestLoad_OnlyAWaitingRequestOverItsShareIsEvicted(t *testing.T) {
 		go table.Watch(t.Context(), func() bool { return false }, nil)
 		var evictions atomic.Int32
 		wait := func(tenant uint64, bytes int64) *Load {
-			load := table.Load(t.Context(), tenantOf(t, tenant))
+			load := table.Load(t.Context(), Owner{Tenant: tenantOf(t, tenant)})
 			t.Cleanup(load.Release)
 			load.Evictable(func() { evictions.Add(1) })
 			if err := load.Grow(bytes); err != nil {
@@ -77,7 +78,7 @@ func TestLoad_EndsWithItsRequest(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		load := NewTable(Config{MemoryBytes: 1 << 30}).Load(ctx, tenantOf(t, 1))
+		load := NewTable(Config{MemoryBytes: 1 << 30}).Load(ctx, Owner{Tenant: tenantOf(t, 1)})
 		defer load.Release()
 		if err := load.Grow(2 * arrivalRate); err != nil {
 			t.Fatal(err)
@@ -87,6 +88,36 @@ func TestLoad_EndsWithItsRequest(t *testing.T) {
 		}
 		if err := load.RunUninterrupted(func() { t.Error("work ran after the request's end") }); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("the wait for a time slice: %v", err)
+		}
+	})
+}
+
+func TestLoad_IsListedStoppedAndBilledLikeAQuery(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		table, billed := NewTable(Config{}), time.Duration(0)
+		table.BillTo(func(_ tenancy.ID, ran time.Duration) { billed += ran })
+		work := func(owner Owner) *Load {
+			load := table.Load(t.Context(), owner)
+			t.Cleanup(load.Release)
+			if err := load.Hold(); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(time.Second)
+			return load
+		}
+		killed := work(Owner{Tenant: tenantOf(t, 1), Job: "request"})
+		if list := table.List(); len(list) != 1 || list[0].Job != "request" || !table.Kill(list[0].Number, ErrKilled) || killed.Pace() != ErrKilled {
+			t.Errorf("got the list %+v and %v, want one request that can be killed", list, killed.Stopped())
+		}
+		killed.Yield()
+		work(Owner{Tenant: tenantOf(t, 1), Job: "expiry", Free: true}).Yield()
+		suspended, errSuspended := work(Owner{Tenant: tenantOf(t, 2), KeyID: "key", Job: "request"}), errors.New("suspended")
+		suspended.Yield()
+		if table.recheckLoads(func(Spec) error { return errSuspended }); suspended.Stopped() != errSuspended || len(table.List()) > 0 {
+			t.Errorf("got %v and the list %+v, want a load that has stopped and rests", suspended.Stopped(), table.List())
+		}
+		if billed != 2*time.Second {
+			t.Errorf("%v were billed, want 2s", billed)
 		}
 	})
 }

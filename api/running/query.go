@@ -85,6 +85,7 @@ type Query struct {
 	rows, memory atomic.Int64
 	changes      atomic.Int64
 	used, peak   atomic.Int64                // processor time, as a time.Duration, and the most memory
+	taken        atomic.Int64                // the part of used that TakeTime has returned
 	version      atomic.Pointer[Version]     // the pinned graph version; nil before PinVersion
 	pinned       atomic.Int64                // bytes charged for the pinned version
 	blocked      atomic.Pointer[lock.Owner]  // non-nil while the query waits for locks
@@ -146,6 +147,9 @@ func (q *Query) Pace(rows uint64, memory int64) error {
 	return q.work.await(q.context.Context, now)
 }
 
+// Checkpoint is Pace for work that follows the evaluation, and changes neither its rows nor its memory.
+func (q *Query) Checkpoint() error { return q.Pace(uint64(q.rows.Load()), q.memory.Load()) }
+
 // Processors returns how many goroutines of a query can run at once.
 func (q *Query) Processors() int { return q.table.scheduler.processors }
 
@@ -170,15 +174,19 @@ func (q *Query) Over() { q.work.stop() }
 // State returns the query's current activity.
 func (q *Query) State() State { return State(q.state.Load()) }
 
-// Ran returns the query's processor time, without its waits for time slices or anything else. Over must have followed its last checkpoint.
-func (q *Query) Ran() time.Duration { return time.Duration(q.used.Load()) }
+// TakeTime returns the query's processor time since the last call, without its waits for time slices or anything else, for a caller that
+// bills it. End bills the rest. Over must have followed the last checkpoint.
+func (q *Query) TakeTime() time.Duration {
+	used := q.used.Load()
+	return time.Duration(used - q.taken.Swap(used))
+}
 
 // Cost returns when the query began, its processor time so far, and the most memory that a checkpoint has seen.
 func (q *Query) Cost() (began time.Time, processor time.Duration, peakBytes int64) {
 	return q.started, time.Duration(q.used.Load()), q.peak.Load()
 }
 
-// End releases the query's slot and memory. Call it exactly once.
+// End releases the query's slot and memory, and bills its time whatever its outcome. Call it exactly once.
 func (q *Query) End() { q.table.end(q) }
 
 // Info describes a query in progress.
@@ -187,6 +195,7 @@ type Info struct {
 	Tenant      tenancy.ID
 	KeyID       string
 	Function    tenancy.Function
+	Job         string // of a Load, which has no Function
 	Database    string
 	Fingerprint string
 	Started     time.Time

@@ -31,7 +31,7 @@ func TestTable_OtherTenantsAreNotVisited(t *testing.T) {
 			t.Fatalf("query %d has waited longest, but got no place", i)
 		}
 	}
-	small, large := table.Load(t.Context(), tenantOf(t, 1)), table.Load(t.Context(), tenantOf(t, 2))
+	small, large := table.Load(t.Context(), Owner{Tenant: tenantOf(t, 1)}), table.Load(t.Context(), Owner{Tenant: tenantOf(t, 2)})
 	if err := errors.Join(large.Grow(3*smallRequest), small.Grow(2*smallRequest)); err != nil {
 		t.Errorf("within the tenants' shares: %v", err)
 	}

@@ -1,6 +1,7 @@
 package running
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -44,17 +45,21 @@ type Table struct {
 	config    Config
 	scheduler scheduler
 	batched   batched.Writes
+	bill      func(tenancy.ID, time.Duration) // may be nil
+	explain   func(error) error
 
 	mu        sync.Mutex // guards the fields below, except counts
 	queries   []*Query   // each at its position
 	tenants   map[tenancy.ID]*tenant
 	retained  map[*Retained]struct{} // those with bytes
 	idleLoads map[*Load]struct{}     // those with bytes that can be evicted
+	loads     map[*Load]struct{}     // those that have taken processor time
 	eligible  eligible
 	holding   int64  // number of tenants that have memory charged
 	queued    int    // number of queries that wait for a slot
 	blocked   int    // number of queries that released their slots to wait for locks
-	last      uint64 // the most recently assigned query number
+	last      uint64 // the most recently assigned number of a query or a load
+	started   uint64 // queries so far
 	held      int64  // bytes charged to all queries
 
 	counts counts
@@ -92,7 +97,7 @@ func NewTable(c Config) *Table {
 	}
 	return &Table{
 		config: c, scheduler: scheduler{processors: c.Processors},
-		tenants: map[tenancy.ID]*tenant{}, retained: map[*Retained]struct{}{}, idleLoads: map[*Load]struct{}{},
+		tenants: map[tenancy.ID]*tenant{}, retained: map[*Retained]struct{}{}, idleLoads: map[*Load]struct{}{}, loads: map[*Load]struct{}{},
 	}
 }
 
@@ -101,6 +106,20 @@ func (t *Table) MemoryLimit() int64 { return t.config.MemoryBytes }
 
 // CountProcessorTime makes the table report the time that each tenant's work runs. Call it before the first query.
 func (t *Table) CountProcessorTime(recorder *recent.Recorder) { t.scheduler.recent = recorder }
+
+// BillTo makes the table bill the processor time of loads, and that of queries which nobody has taken with Query.TakeTime. Call it before
+// the first query.
+func (t *Table) BillTo(bill func(tenancy.ID, time.Duration)) { t.bill = bill }
+
+// ExplainBy gives the table what turns the reason for stopping a load into a client's error. Loads are paced in too many places for
+// each to do that. Call it before the first query.
+func (t *Table) ExplainBy(explain func(error) error) { t.explain = explain }
+
+func (t *Table) billFor(tenant tenancy.ID, ran time.Duration) {
+	if ran > 0 && t.bill != nil {
+		t.bill(tenant, ran)
+	}
+}
 
 // ticket is a query's entry in its tenant's queue.
 type ticket struct {
@@ -144,6 +163,7 @@ func (t *Table) enter(q *Query) (*ticket, error) {
 		return nil, ErrFull
 	}
 	t.last++
+	t.started++
 	q.number = t.last
 	q.position = len(t.queries)
 	t.queries = append(t.queries, q)
@@ -195,6 +215,7 @@ func (t *Table) end(q *Query) {
 	if t.scheduler.busy.Load() { // q.Over would race with a lane that still evaluates a write whose client already has an answer
 		t.scheduler.release(&q.work, time.Now())
 	}
+	t.billFor(q.spec.Tenant, q.TakeTime())
 	t.leave(q)
 }
 
@@ -277,20 +298,22 @@ func (t *Table) overMemory(of *tenant) error {
 	return ErrMemory
 }
 
-// Kill cancels a query with ErrKilled or ErrTerminated as the cause. It returns false if no query has the number, or if
+// Kill cancels a query or a load with ErrKilled or ErrTerminated as the cause. It returns false if no query has the number, or if
 // the query was forwarded to another node.
 func (t *Table) Kill(number uint64, cause error) bool {
 	all := t.all()
 	at := slices.IndexFunc(all, func(q *Query) bool { return q.number == number })
-	if at < 0 || all[at].State() == Elsewhere {
+	switch {
+	case at >= 0 && all[at].State() != Elsewhere:
+		all[at].context.cancel(cause)
+	case !t.killLoad(number, cause):
 		return false
 	}
 	t.counts.killed.Add(1)
-	all[at].context.cancel(cause)
 	return true
 }
 
-// List returns the queries that run on this node, the oldest first.
+// List returns the queries and loads that run on this node, the oldest first.
 func (t *Table) List() []Info {
 	list := make([]Info, 0)
 	for _, q := range t.all() {
@@ -298,6 +321,8 @@ func (t *Table) List() []Info {
 			list = append(list, q.info())
 		}
 	}
+	list = append(list, t.listLoads()...)
+	slices.SortFunc(list, func(a, b Info) int { return cmp.Compare(a.Number, b.Number) })
 	return list
 }
 
@@ -352,7 +377,7 @@ func (t *Table) Figures() Figures {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	f.Queued, f.MemoryBytes = t.queued, t.held
-	f.Started = t.last
+	f.Started = t.started
 	f.Running = len(t.queries) - t.queued
 	return f
 }
@@ -375,6 +400,7 @@ func (t *Table) Watch(ctx context.Context, changed func() bool, check func(Spec)
 		}
 		if changed() {
 			t.recheck(check)
+			t.recheckLoads(check)
 		}
 		for _, q := range t.all() {
 			q.context.arm()

@@ -4,10 +4,14 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/exec"
 )
+
+// Up to these operations and bytes, a commit without events takes less time than scheduling it would.
+const smallCommit, smallCommitBytes = 64, 4 << 10
 
 // Commit freezes the transaction and returns the job for its lane, which gets the unused ids. The job may still run when
 // nobody waits for it any more. arrivedMs is when the request arrived, in Unix milliseconds; if a commit is sent again, the
@@ -25,6 +29,9 @@ func (t *Table) Commit(transaction *Transaction, arrivedMs int64) (*lane.Job, er
 	c := &commit{base: transaction.base, mode: transaction.mode, written: transaction.draft.Freeze(), stats: transaction.stats}
 	job := &lane.Job{
 		Draft: c.draft, Request: transaction.id.Request(), Idempotency: transaction.id.IdempotencyKey(transaction.arrivedMs), Unused: transaction.draft.TakeUnused(),
+	}
+	if c.written.Changes.Count > smallCommit || len(c.written.Changes.Ops) > smallCommitBytes || c.base.Meta().Capture.Mode != graph.CaptureOff {
+		job.Owner = running.Owner{Tenant: transaction.Place().Tenant, Job: "commit", Database: transaction.Database()}
 	}
 	origin := transaction.origin
 	job.Origin = func() graph.EventOrigin { return origin }

@@ -41,6 +41,8 @@ type Storage struct {
 	Used      uint64  `json:"used_bytes" doc:"How much the tenant has."`
 	Limit     Limit   `json:"limit_bytes" doc:"How much it may have; null for no limit."`
 	Remaining *uint64 `json:"remaining_bytes" doc:"How much it may add; null for no limit."`
+	Replaced  uint64  `json:"replaced_bytes" doc:"The size of the replaced databases that are still kept. Those that its own copies have replaced may take limit_bytes too."`
+	Events    uint64  `json:"event_bytes" doc:"The size of the events of its change streams. They may take limit_bytes too; beyond that, old ones go."`
 }
 
 // Rate is a tenant's rate limit.

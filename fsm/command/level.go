@@ -106,6 +106,9 @@ const (
 	LevelRequestRecords = 24
 	// LevelHubSDK adds HubUpdate, and keys that HiveHub has generated.
 	LevelHubSDK = 24
+	// LevelTenantBounds bounds the events of all databases of a tenant together and what its copies have replaced, and judges a write
+	// in parts by its result.
+	LevelTenantBounds = 24
 
 	// MinServedLevel is the lowest level at which a node serves. Only Apply knows the levels below it: a cluster that opens at one
 	// replays its log, and is raised to this level through the log before it accepts a request.

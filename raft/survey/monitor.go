@@ -57,6 +57,8 @@ type Monitor struct {
 	peers    *network.Network
 	progress *replication.Tracker
 
+	claims claims
+
 	last   atomic.Pointer[Status]    // nil before the first periodic survey
 	agreed atomic.Pointer[agreement] // nil until a majority's clocks have agreed
 }
@@ -72,6 +74,7 @@ func (m *Monitor) Run(asLeader func(Status)) {
 	for {
 		status := m.CompareClocks()
 		m.last.Store(&status)
+		m.claims.age()
 		pause := followerSurveyEvery
 		switch status.Leader {
 		case m.config.NodeID:

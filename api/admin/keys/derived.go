@@ -27,15 +27,24 @@ type DerivedSpec struct {
 }
 
 // Derive creates an expiring key with a part of the principal's rights. It costs a write, which is stored in charged, which
-// may be nil. Errors are *refusal.Error.
+// may be nil. A key that only reads is also derived when the month's writes are used up. Errors are *refusal.Error.
 func (a *Admin) Derive(ctx context.Context, p tenancy.Principal, spec DerivedSpec, charged *admission.Charge) (Issued, error) {
 	if err := a.config.Gate.Allow(p, tenancy.FunctionKeyDerive); err != nil {
 		return Issued{}, err
 	}
-	if _, err := a.derivedRecord(p, spec); err != nil {
+	record, err := a.derivedRecord(p, spec)
+	if err != nil {
 		return Issued{}, a.config.Gate.Explain(err)
 	}
-	if err := a.config.Gate.Charge(ctx, p, true, charged); err != nil {
+	derived := p.Within(record.AllowedFunctions)
+	if slices.ContainsFunc(tenancy.Functions(), func(f tenancy.Function) bool {
+		return f.MayWrite() && derived.Allows(f) && record.Narrowing.Binding.Permits(f)
+	}) {
+		err = a.config.Gate.Charge(ctx, p, true, charged)
+	} else {
+		err = a.config.Gate.ChargeEssential(ctx, p, charged)
+	}
+	if err != nil {
 		return Issued{}, a.config.Gate.Explain(err)
 	}
 	return a.derive.Do(ctx, p, spec)

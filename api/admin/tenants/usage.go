@@ -14,6 +14,8 @@ import (
 type Usage struct {
 	Account tenancy.Account
 	Usage   tenancy.Usage
+	// ReplacedBytes and EventBytes are what the tenant keeps beside its live data.
+	ReplacedBytes, EventBytes uint64
 	// Months lists the periods, the current one last. It is never empty.
 	Months []MonthUsage
 	// Credits are those that HiveHub showed last; nil if it shows none.
@@ -71,6 +73,8 @@ func (a *Admin) strongUsage(ctx context.Context, p tenancy.Principal, function t
 func (a *Admin) usage(registry *fsm.Registry, account *tenancy.Account) Usage {
 	view := a.config.Machine.Ledger()
 	found := Usage{Account: *account, Usage: registry.Usage(account.ID)}
+	found.ReplacedBytes = registry.ReplacedBytes(account.ID)
+	found.EventBytes = a.config.Machine.Feed().EventBytes(account.ID)
 	if figures, ok := a.config.Machine.Hub().Figures(account.UserID); ok && !a.config.Machine.Hub().CameFromFeeds() {
 		found.Credits = &figures.Credits
 	}

@@ -1,8 +1,6 @@
 package changes
 
 import (
-	"slices"
-
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
@@ -15,6 +13,8 @@ type Change struct {
 	// Cursor is the one after the event. Write is the number of its write's first record, and Sequence its place in that write.
 	Cursor          graph.Cursor
 	Write, Sequence uint64
+
+	budget Budget
 }
 
 // Renderer gives changes the form that Neo4j's db.cdc.query has.
@@ -28,11 +28,25 @@ type Renderer struct {
 }
 
 // Row returns the columns id, txId, seq, metadata and event.
-func (r *Renderer) Row(c *Change) []value.Value {
+func (r *Renderer) Row(c *Change) ([]value.Value, error) {
+	before, err := c.renderState(c.Before)
+	if err != nil {
+		return nil, err
+	}
+	after, err := c.renderState(c.After)
+	if err != nil {
+		return nil, err
+	}
+	event := r.renderEvent(&c.Event)
+	event["state"] = object{"before": before, "after": after}.value()
+	return []value.Value{value.String(FormatCursor(c.Cursor)), value.Int(int64(c.Write)), value.Int(int64(c.Sequence)), r.metadataOf(c), event.value()}, nil
+}
+
+func (r *Renderer) metadataOf(c *Change) value.Value {
 	if r.origin != c.Origin {
 		r.origin, r.metadata = c.Origin, r.renderOrigin(c.Origin)
 	}
-	return []value.Value{value.String(FormatCursor(c.Cursor)), value.Int(int64(c.Write)), value.Int(int64(c.Sequence)), r.metadata, r.renderEvent(&c.Event)}
+	return r.metadata
 }
 
 // object is a map that is being made.
@@ -58,7 +72,8 @@ func (r *Renderer) renderOrigin(o *graph.EventOrigin) value.Value {
 	}.value()
 }
 
-func (r *Renderer) renderEvent(e *graph.Event) value.Value {
+// renderEvent returns all fields of an event but its states.
+func (r *Renderer) renderEvent(e *graph.Event) object {
 	var event object
 	if e.Entity == graph.NodeEntity {
 		event = r.renderNode(&e.Subject)
@@ -74,8 +89,7 @@ func (r *Renderer) renderEvent(e *graph.Event) value.Value {
 		}
 	}
 	event["operation"] = value.String(string(e.Operation))
-	event["state"] = object{"before": renderState(e.Entity, e.Before), "after": renderState(e.Entity, e.After)}.value()
-	return event.value()
+	return event
 }
 
 func (r *Renderer) renderNode(n *graph.EventEntity) object {
@@ -94,22 +108,31 @@ func (r *Renderer) elementID(kind value.Kind, id uint64) value.Value {
 	return value.String(string(r.IDForm.Append(nil, kind, id)))
 }
 
-func renderState(entity graph.EntityKind, s *graph.EventState) value.Value {
+// propertyBytes is the memory of an entry of a map that is being built.
+const propertyBytes = 96
+
+func (c *Change) renderState(s *graph.EventState) (value.Value, error) {
 	if s == nil {
-		return value.Null
+		return value.Null, nil
 	}
-	state := object{"properties": value.MapOf(s.Properties)}
-	if entity == graph.NodeEntity {
+	var properties value.MapBuilder
+	for _, p := range s.Properties {
+		if err := c.budget.Charge(propertyBytes + p.DecodedBytes() - len(p.Encoded)); err != nil {
+			return value.Null, err
+		}
+		properties.Set(p.Name, p.Value())
+	}
+	state := object{"properties": value.MapOf(properties.Map())}
+	if c.Entity == graph.NodeEntity {
 		state["labels"] = texts(s.Labels)
 	}
-	return state.value()
+	return state.value(), nil
 }
 
-// texts returns labels in a sorted list. Their ids, and so their order in a version, change with a move.
-func texts(labels []string) value.Value {
-	list := make([]value.Value, len(labels))
-	for i, label := range slices.Sorted(slices.Values(labels)) {
-		list[i] = value.String(label)
+func texts(names []string) value.Value {
+	list := make([]value.Value, len(names))
+	for i, name := range names {
+		list[i] = value.String(name)
 	}
 	return value.List(list)
 }

@@ -11,6 +11,7 @@
 //   - Each record must be at the very cursor to which those before it have led. So a reader gets every later event once, or an error.
 //   - A reader registers before it looks, so no write falls between its look and its wait.
 //   - Nothing here loads a database.
+//   - Every event is read, matched and rendered for a Budget, which is charged before memory is allocated (budget.go).
 //
 // An example: a reader's cursor is after event 7, and the stream has 5 to 9. It gets 8 and 9, and the cursor after 9. With that one it
 // finds nothing, and waits until Apply has stored event 10. Had the stream been trimmed to begin at 9, the first read would have

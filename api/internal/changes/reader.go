@@ -24,6 +24,8 @@ const (
 	maxAnswerBytes, maxScannedBytes = 4 << 20, 8 << 20
 	// maxScanTime ends an answer too, since many selectors multiply the work for each byte.
 	maxScanTime = 100 * time.Millisecond
+	// answerCopies is how often an event is in memory until it is sent: in the page, and in the JSON encoder. The response is charged by itself.
+	answerCopies = 2
 	// maxRestarts bounds the scans of one read from the earliest event.
 	maxRestarts = 8
 	// catchUpTimeout bounds the strong read with which a request begins.
@@ -72,21 +74,21 @@ func (r *Reader) Read(ctx context.Context, request Request) (types.ChangePage, e
 
 func (r *Reader) read(ctx context.Context, request *Request) (none types.ChangePage, err error) {
 	p, gate := request.Principal, r.config.Gate
-	page := &page{Request: request, machine: r.config.Machine}
+	page := &page{Request: request, machine: r.config.Machine, budget: loadBudget{load: request.Load}}
+	request.Load.Describe(tenancy.FunctionDataExport.Name(), p.Binding().Resolve(request.Database))
 	page.Next, page.Events = request.After, []types.Change{}
-	if page.selectors, err = ParseSelectors(request.Selectors); err != nil {
+	page.selectors, err = ParseSelectors(request.Selectors, &page.budget)
+	if request.Load.Yield(); err != nil {
 		return none, err
 	}
-	err = r.follow(ctx, p, tenancy.FunctionDataExport, request.Wait, page.fill)
+	err = r.follow(ctx, p, tenancy.FunctionDataExport, request.Wait, request.Load, page.fill)
 	if err == nil && len(page.Events) > 0 {
 		err = gate.Charge(ctx, p, false, request.Charge)
 	}
 	if err != nil {
 		return none, err
 	}
-	if page.scanned > 0 {
-		gate.CountWork(p, uint64(len(page.Events)), page.ran)
-	}
+	gate.CountWork(p, uint64(len(page.Events)), 0) // the load has billed the time
 	return page.ChangePage, nil
 }
 
@@ -97,7 +99,9 @@ type page struct {
 	machine        *fsm.Machine
 	selectors      Selectors
 	bytes, scanned int
-	ran            time.Duration
+	budget         loadBudget
+	// ran is the processor time of the earlier scans.
+	ran time.Duration
 }
 
 // fill adds the events that the database has now, and reports whether the answer is complete.
@@ -125,16 +129,18 @@ func (p *page) scan(registry *fsm.Registry) (complete bool, err error) {
 	if account, ok := registry.Account(at.Tenant); ok {
 		renderer.IDForm = answer.IDForm(account.Cypher)
 	}
-	defer p.Load.Yield()
+	began := p.Load.Ran()
+	defer func() {
+		_ = scanner.Close() // the next scan meets its error again
+		p.Load.Yield()
+		p.ran += p.Load.Ran() - began
+	}()
 	for scanner.At != scanner.Current() && !complete {
-		if err := p.Load.Pace(); err != nil {
-			return false, err
-		}
 		if err := p.addNext(scanner, &renderer); err != nil {
 			return false, err
 		}
 		complete = len(p.Events) == cmp.Or(p.Limit, defaultLimit) || p.bytes >= maxAnswerBytes || p.scanned+scanner.Bytes >= maxScannedBytes ||
-			p.ran >= maxScanTime
+			p.ran+p.Load.Ran()-began >= maxScanTime
 	}
 	p.Next, p.More = FormatCursor(scanner.At), scanner.At != scanner.Current()
 	p.scanned += scanner.Bytes
@@ -160,32 +166,26 @@ func (p *page) open(at fsm.Place) (*Scanner, error) {
 	default:
 		from, err = ParseCursor(p.Next)
 	}
-	return stream.Scan(from), err
+	return stream.Scan(from, &p.budget), err
 }
 
 func (p *page) addNext(scanner *Scanner, renderer *Renderer) error {
-	defer func(began time.Time) { p.ran += time.Since(began) }(time.Now())
 	change, err := scanner.Next()
-	if err != nil || !p.selectors.Match(change) {
+	if err != nil {
 		return err
 	}
-	row := renderer.Row(change)
-	metadata, badMetadata := encode(row[3])
-	event, badEvent := encode(row[4])
-	size := len(metadata) + len(event)
-	if err := cmp.Or(badMetadata, badEvent, p.Load.Grow(2*int64(size))); err != nil { // the response is a copy
+	if chosen, err := p.selectors.Match(change); err != nil || !chosen {
 		return err
 	}
-	p.Events = append(p.Events, types.Change{ID: row[0].Str(), TxID: row[1].Int(), Seq: row[2].Int(), Metadata: metadata, Event: event})
+	rendered, err := renderer.JSON(change)
+	if err != nil {
+		return err
+	}
+	size := len(rendered.Metadata) + len(rendered.Event)
+	if err := cmp.Or(scanner.Close(), p.Load.Grow(answerCopies*int64(size))); err != nil {
+		return err
+	}
+	p.Events = append(p.Events, rendered)
 	p.bytes += size
 	return nil
-}
-
-// encode returns the JSON that a query's result has for a value.
-func encode(v value.Value) ([]byte, error) {
-	row, err := answer.JSON.AppendRow(nil, graph.Empty(), []value.Value{v})
-	if err != nil {
-		return nil, err
-	}
-	return row[1 : len(row)-1], nil
 }

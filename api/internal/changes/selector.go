@@ -1,6 +1,7 @@
 package changes
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 
@@ -13,17 +14,26 @@ import (
 // maxSelectors bounds the selectors of one read. @neo4j/graphql sends one for each label of its schema.
 const maxSelectors = 4096
 
+// The memory of a selector, and of a name in one of its lists.
+const selectorBytes, nameBytes = 512, 96
+
 // Selectors choose the changes that match any of them. Without any they choose all.
 type Selectors []selector
 
 // selector has the conditions that a change must all meet.
 type selector []func(*Change) bool
 
-// Match reports whether the selectors choose a change.
-func (list Selectors) Match(c *Change) bool {
-	return len(list) == 0 || slices.ContainsFunc(list, func(s selector) bool {
-		return !slices.ContainsFunc(s, func(holds func(*Change) bool) bool { return !holds(c) })
-	})
+// Match reports whether the selectors choose a change. Each may look at all of it, so there is a checkpoint between two.
+func (list Selectors) Match(c *Change) (bool, error) {
+	for _, s := range list {
+		if !slices.ContainsFunc(s, func(holds func(*Change) bool) bool { return !holds(c) }) {
+			return true, nil
+		}
+		if err := c.budget.Charge(0); err != nil {
+			return false, err
+		}
+	}
+	return len(list) == 0, nil
 }
 
 // The fields that each kind of selector may have, besides select, and the fields of a relationship's start and end.
@@ -36,14 +46,16 @@ var (
 )
 
 // ParseSelectors reads Neo4j's selectors. A null field is refused, since it would silently select more.
-func ParseSelectors(list []value.Value) (Selectors, error) {
+func ParseSelectors(list []value.Value, budget Budget) (Selectors, error) {
 	if len(list) > maxSelectors {
 		return nil, refusal.New(refusal.BadRequest, "A read of changes can have %d selectors, not %d", maxSelectors, len(list))
 	}
 	selectors := make(Selectors, len(list))
 	for i, item := range list {
-		var p selectorParser
-		p.parse(item)
+		p := selectorParser{budget: budget, refused: budget.Charge(selectorBytes)}
+		if p.parse(item); p.refused != nil {
+			return nil, p.refused
+		}
 		if p.fault != "" {
 			return nil, refusal.New(refusal.BadRequest, "Selector %d is invalid: %s", i+1, p.fault)
 		}
@@ -55,6 +67,8 @@ func ParseSelectors(list []value.Value) (Selectors, error) {
 type selectorParser struct {
 	conditions selector
 	fault      string
+	budget     Budget
+	refused    error // by the budget
 }
 
 func (p *selectorParser) fail(fault string) {
@@ -104,7 +118,7 @@ func (p *selectorParser) field(name string, v value.Value) {
 		p.require(func(c *Change) bool { return contains(c.Origin.Metadata, wanted) })
 	case "type":
 		wanted := p.textOf(name, v)
-		p.require(func(c *Change) bool { return slices.Contains(c.Subject.Names, wanted) })
+		p.require(func(c *Change) bool { return has(c.Subject.Names, wanted) })
 	case "labels":
 		labels := p.textsOf(name, v)
 		p.require(func(c *Change) bool { return c.Entity == graph.NodeEntity && c.hasLabels(labels) })
@@ -134,8 +148,8 @@ func (p *selectorParser) end(name string, v value.Value, of func(*Change) *graph
 			if name == "end" {
 				other = c.OtherLabels[1]
 			}
-			return all(labels, func(label string) bool { return slices.Contains(of(c).Names, label) }) ||
-				all(labels, func(label string) bool { return slices.Contains(other, label) })
+			return all(labels, func(label string) bool { return has(of(c).Names, label) }) ||
+				all(labels, func(label string) bool { return has(other, label) })
 		})
 	})
 }
@@ -176,16 +190,34 @@ func (p *selectorParser) oneOf(name string, v value.Value, words ...string) stri
 	return v.Str()
 }
 
+// textsOf returns the distinct items of a list.
 func (p *selectorParser) textsOf(name string, v value.Value) (list []string) {
-	if v.Kind() != value.KindList || slices.ContainsFunc(v.List(), func(item value.Value) bool { return item.Kind() != value.KindString }) {
+	if v.Kind() != value.KindList {
 		p.fail("`" + name + "` must be a list of strings")
 		return nil
 	}
+	seen := map[string]bool{}
 	for _, item := range v.List() {
-		list = append(list, item.Str())
+		switch {
+		case p.refused != nil:
+			return nil
+		case item.Kind() != value.KindString:
+			p.fail("`" + name + "` must be a list of strings")
+			return nil
+		case seen[item.Str()]:
+			p.refused = p.budget.Charge(0)
+		default:
+			p.refused = p.budget.Charge(nameBytes)
+			seen[item.Str()] = true
+			list = append(list, item.Str())
+		}
 	}
-	slices.Sort(list)
-	return slices.Compact(list)
+	return list
+}
+
+func has(sorted []string, name string) bool {
+	_, found := slices.BinarySearch(sorted, name)
+	return found
 }
 
 func (p *selectorParser) mapOf(name string, v value.Value) *value.Map {
@@ -224,25 +256,16 @@ func matches(v, wanted value.Value) bool {
 
 // changes reports whether the event has set, changed or removed a property.
 func (c *Change) changes(key string) bool {
-	var encoded [2]string
-	for i, state := range [...]*graph.EventState{c.Before, c.After} {
-		if state == nil {
-			continue
-		}
-		if v, found := state.Properties.Lookup(key); found {
-			encoded[i] = string(value.AppendEncoded(nil, v)) // 1 and 1.0 differ, as for the store
-		}
-	}
-	return encoded[0] != encoded[1]
+	return !bytes.Equal(c.Before.Lookup(key), c.After.Lookup(key)) // 1 and 1.0 differ, as for the store
 }
 
 // hasLabels reports whether a node has had all of some labels before the event, or has them after it.
 func (c *Change) hasLabels(labels []string) bool {
-	had := func(label string) bool { return slices.Contains(c.Subject.Names, label) }
+	had := func(label string) bool { return has(c.Subject.Names, label) }
 	if all(labels, had) {
 		return true
 	}
 	return c.Operation == graph.EventUpdate && all(labels, func(label string) bool {
-		return slices.Contains(c.After.Labels, label) || had(label) && !slices.Contains(c.Before.Labels, label)
+		return has(c.After.Labels, label) || had(label) && !has(c.Before.Labels, label)
 	})
 }

@@ -12,6 +12,9 @@ import (
 // A stream is read in pages, which grow from the first size to the second.
 const firstPageBytes, maxPageBytes = 4 << 10, 256 << 10
 
+// recordCopies is the memory of a record as a multiple of its size: joined with the others of its event, and the names in it decoded.
+const recordCopies = 2
+
 // Stream is the change stream of a database, up to one of its applied versions.
 type Stream struct {
 	machine *fsm.Machine
@@ -70,6 +73,9 @@ type Scanner struct {
 	At    graph.Cursor
 	Bytes int
 
+	// event has the charges for the last event.
+	event tab
+
 	page      []graph.StoredEvent
 	pageBytes int
 	// origin belongs to the write whose first record has the number write.
@@ -78,21 +84,21 @@ type Scanner struct {
 }
 
 // Scan returns a scanner that is at a cursor.
-func (s Stream) Scan(from graph.Cursor) *Scanner {
-	return &Scanner{Stream: s, At: from, pageBytes: firstPageBytes}
+func (s Stream) Scan(from graph.Cursor, budget Budget) *Scanner {
+	return &Scanner{Stream: s, At: from, event: tab{budget: budget}, pageBytes: firstPageBytes}
 }
 
-// Next returns the next event, or nil at the end of the stream.
+// Next returns the next event, or nil at the end of the stream. The event and its rendering are charged until the next call, or Close.
 func (s *Scanner) Next() (*Change, error) {
-	if s.At == s.capture.End {
-		return nil, nil
+	if err := s.Close(); err != nil || s.At == s.capture.End {
+		return nil, err
 	}
 	number := s.At.Number
 	head, encoded, err := s.pieces()
 	if err != nil {
 		return nil, err
 	}
-	event, origin, err := graph.DecodeEvent(head, encoded)
+	event, origin, err := graph.DecodeEvent(head, encoded, s.event.Charge)
 	if err != nil {
 		return nil, err
 	}
@@ -103,8 +109,11 @@ func (s *Scanner) Next() (*Change, error) {
 			return nil, err
 		}
 	}
-	return &Change{Event: event, Origin: s.origin, Cursor: s.At, Write: s.write, Sequence: head.Sequence}, nil
+	return &Change{Event: event, Origin: s.origin, Cursor: s.At, Write: s.write, Sequence: head.Sequence, budget: &s.event}, nil
 }
+
+// Close releases the charges for the last event.
+func (s *Scanner) Close() error { return s.event.release() }
 
 // pieces reads the records of one event, and joins them.
 func (s *Scanner) pieces() (first graph.EventHead, encoded []byte, err error) {
@@ -119,6 +128,9 @@ func (s *Scanner) pieces() (first graph.EventHead, encoded []byte, err error) {
 			return first, nil, errGap
 		}
 		record := s.page[0]
+		if err := s.event.Charge(recordCopies * len(record.Record)); err != nil {
+			return first, nil, err
+		}
 		if more = record.Head().More; piece == 0 {
 			first, encoded = record.Head(), record.Piece()
 		} else {
@@ -138,7 +150,7 @@ func (s *Scanner) readOrigin(write uint64) error {
 	} else if len(records) == 0 || records[0].Head().Back != 0 {
 		return errGap
 	}
-	first, err := s.Scan(records[0].At).Next()
+	first, err := s.Scan(records[0].At, &s.event).Next()
 	if err == nil {
 		s.origin, s.write = first.Origin, write
 	}

@@ -1,10 +1,12 @@
 package changes
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -17,8 +19,8 @@ type Wait struct {
 }
 
 // follow calls look with the registry of a strong read, and again after each change, until look is done or the wait is over. The wait
-// also ends when the principal's tenant or this node is about to leave.
-func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenancy.Function, wait Wait, look func(*fsm.Registry) (done bool, err error)) error {
+// also ends when the principal's tenant or this node is about to leave, and fails when load is stopped or evicted. load may be nil.
+func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenancy.Function, wait Wait, load *running.Load, look func(*fsm.Registry) (done bool, err error)) error {
 	machine, gate := r.config.Machine, r.config.Gate
 	next, stop := machine.Feed().Watch(p.Tenant())
 	defer stop()
@@ -38,15 +40,21 @@ func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenan
 	}
 	ended := r.waiters.enter()
 	defer r.waiters.leave()
+	ctx, evict := context.WithCancel(ctx)
+	defer evict()
 	for {
+		load.Evictable(evict)
+		woken := false
 		select {
 		case <-changed:
+			woken = true
 		case <-timer.C:
-			return nil
 		case <-ended:
-			return nil
 		case <-ctx.Done():
-			return nil
+		case <-load.Done():
+		}
+		if err := cmp.Or(load.Settle(), load.Stopped()); err != nil || !woken {
+			return err
 		}
 		changed, registry = next(), machine.Registry()
 		if residence, _ := registry.Residence(p.Tenant()); !p.Tenant().IsZero() && residence.Phase != tenancy.PhaseGone && !residence.Phase.Serves() {

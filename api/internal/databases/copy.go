@@ -43,8 +43,6 @@ type copying struct {
 	source    *graph.Graph
 	set       uint32
 	target    fsm.Place
-	// ran is the time spent on computing pieces.
-	ran time.Duration
 }
 
 func (a *Admin) copyOnLeader(ctx context.Context, p tenancy.Principal, order copyOrder) (Outcome, uint64, error) {
@@ -91,7 +89,6 @@ func (a *Admin) copyOnLeader(ctx context.Context, p tenancy.Principal, order cop
 	if err != nil {
 		return Outcome{}, 0, err
 	}
-	c.Gate.CountWork(p, 0, c.ran)
 	outcome := outcomeOf(result)
 	outcome.ExpiryPaused, outcome.MoreWrites = c.source.Meta().Expiry.Rules > 0, c.moreWrites()
 	return outcome, result.Index, nil
@@ -242,13 +239,18 @@ func (c *copying) writePiece(ctx context.Context, pieces *graph.Copy) (bool, err
 		return false, err
 	}
 	began := time.Now()
-	changes, err := pieces.NextOn(target.Graph, pieceBytes)
-	c.ran += time.Since(began)
+	owner := running.Owner{Tenant: c.target.Tenant, Job: "copy", Database: c.order.Name}
+	load := c.Running.Load(ctx, owner)
+	var changes graph.Changes
+	if err = load.Hold(); err == nil {
+		changes, err = pieces.NextOn(target.Graph, pieceBytes)
+	}
+	load.Release()
 	target.Release()
 	if err != nil || changes.Count == 0 {
 		return false, err
 	}
-	job := &lane.Job{Request: leader.NewRequestID(), Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
+	job := &lane.Job{Request: leader.NewRequestID(), Owner: owner, Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 		return cypher.Summary{}, draft.ReplayCopy(changes)
 	}}
 	if _, err := c.Lanes.Run(ctx, c.term, c.target, job); err != nil || changes.Count < pieceOperations/2 && len(changes.Ops) < pieceBytes/2 {

@@ -1,6 +1,7 @@
 package databases
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/hivellm/nexus/api/admission"
@@ -120,5 +121,5 @@ func (a *Admin) checkRoom(tenant tenancy.ID, order *copyOrder) error {
 	if refused := tenancy.CheckGrowth(account.Limits, used, next); refused != nil {
 		return refused
 	}
-	return a.config.Node.CheckDisks()
+	return cmp.Or(machine.CheckReplacement(tenant, order.Name), a.config.Node.CheckDisks())
 }

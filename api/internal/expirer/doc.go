@@ -8,7 +8,9 @@
 //
 // Invariants:
 //   - A batch goes by the earlier of settled time and the agreed time, and reads the cluster's pause after that time.
-//   - At most maxWorking batches run at once. A batch that waits for a lock does not count, and gives up after lockWait.
+//   - At most maxWorking batches have a turn, and one of each tenant. A batch loses its turn when it waits for its lane or a lock, so
+//     that no tenant delays another's expiry. It gives up a lock after maxLockWait.
+//   - A batch takes time slices and is listed like a query, but is not billed.
 //   - A cold database is loaded at most once in coldEvery, and one at a time. No run counts as a use of its tenant.
 //
 // An example: a session is due at 17:00, and a transaction renews it at 17:00:03. The batch of 17:00:05 finds the session locked,

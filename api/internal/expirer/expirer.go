@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,8 +27,8 @@ const (
 	coldEvery = time.Hour - time.Minute
 	// coldTurn is how long the next cold database waits for the run of one.
 	coldTurn = time.Minute
-	// maxWorking bounds the batches that run at once, and maxRuns the databases that take turns at that.
-	maxWorking, maxRuns = 2, 1024
+	// maxWorking bounds the batches that have a turn at once.
+	maxWorking = 2
 )
 
 // Config holds what an Expirer depends on. All fields are required.
@@ -56,18 +57,17 @@ func New(c Config) *Expirer { return &Expirer{config: c} }
 // leading is an Expirer in one term.
 type leading struct {
 	*Expirer
-	term uint64
-	// working has a token for each batch that runs, and runs one for each run. Those who wait for one are served in order.
-	working, runs chan struct{}
-	owned         sync.WaitGroup
+	term  uint64
+	turns *turns
+	owned sync.WaitGroup
 
 	mu     sync.Mutex
-	active map[fsm.Place]bool // have a run; guarded by mu
+	active map[fsm.Place]bool // have a run, and so are in memory or being loaded; guarded by mu
 }
 
 // Lead serves the databases that are due, until ctx ends with the term.
 func (e *Expirer) Lead(ctx context.Context, term uint64) {
-	l := &leading{Expirer: e, term: term, working: make(chan struct{}, maxWorking), runs: make(chan struct{}, maxRuns), active: map[fsm.Place]bool{}}
+	l := &leading{Expirer: e, term: term, turns: newTurns(), active: map[fsm.Place]bool{}}
 	defer l.owned.Wait()
 	l.owned.Go(func() {
 		loaded := map[fsm.Place]coldLoad{}
@@ -77,7 +77,7 @@ func (e *Expirer) Lead(ctx context.Context, term uint64) {
 	})
 	for sleep.For(ctx, lookEvery) {
 		for _, d := range l.due() {
-			if l.resident(d.Place) && acquire(ctx, l.runs) {
+			if l.resident(d.Place) {
 				l.start(ctx, d.Place)
 			}
 		}
@@ -117,8 +117,8 @@ func (l *leading) serveCold(ctx context.Context, loaded map[fsm.Place]coldLoad) 
 	maps.DeleteFunc(loaded, func(at fsm.Place, last coldLoad) bool {
 		return time.Since(last.at) >= coldEvery || l.requests(at.Tenant) != last.requests
 	})
-	for _, d := range l.due() {
-		if _, lately := loaded[d.Place]; lately || l.resident(d.Place) || isMoving(l.config.Machine, d.Tenant) || !acquire(ctx, l.runs) {
+	for _, d := range byTurns(l.due()) {
+		if _, lately := loaded[d.Place]; lately || l.resident(d.Place) || isMoving(l.config.Machine, d.Tenant) || ctx.Err() != nil {
 			continue
 		}
 		loaded[d.Place] = coldLoad{time.Now(), l.requests(d.Tenant)}
@@ -129,17 +129,28 @@ func (l *leading) serveCold(ctx context.Context, loaded map[fsm.Place]coldLoad) 
 	}
 }
 
-// start begins a run, unless the database has one. It takes over a token of runs, and closes ended when it returns that.
+// byTurns orders databases so that each tenant's first one precedes any tenant's second one, and so on.
+func byTurns(due []fsm.DueDatabase) []fsm.DueDatabase {
+	counts, rounds := map[tenancy.ID]int{}, map[fsm.Place]int{}
+	for _, d := range due {
+		rounds[d.Place] = counts[d.Tenant]
+		counts[d.Tenant]++
+	}
+	slices.SortStableFunc(due, func(a, b fsm.DueDatabase) int { return rounds[a.Place] - rounds[b.Place] })
+	return due
+}
+
+// start begins a run, unless the database has one. It closes ended when no run that it has begun is left.
 func (l *leading) start(ctx context.Context, at fsm.Place) (ended chan struct{}) {
 	ended = make(chan struct{})
-	isNew := !l.setActive(at, true)
-	l.owned.Go(func() {
-		if isNew {
-			l.run(ctx, at)
-			l.setActive(at, false)
-		}
-		<-l.runs
+	if l.setActive(at, true) {
 		close(ended)
+		return ended
+	}
+	l.owned.Go(func() {
+		defer close(ended)
+		l.run(ctx, at)
+		l.setActive(at, false)
 	})
 	return ended
 }
@@ -153,14 +164,4 @@ func (l *leading) setActive(at fsm.Place, active bool) (was bool) {
 		delete(l.active, at)
 	}
 	return was
-}
-
-// acquire puts a token into a channel, and returns false if ctx ends first.
-func acquire(ctx context.Context, tokens chan<- struct{}) bool {
-	select {
-	case tokens <- struct{}{}:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

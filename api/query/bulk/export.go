@@ -55,8 +55,7 @@ func (x *Transfers) export(ctx context.Context, t Transfer, what export.Export, 
 	client := &yieldingWriter{out: out, query: q}
 	items, err := what.Write(ctx, client, pinned.Graph, func() error { return q.Pace(0, 0) })
 	if err == nil || refusal.CodeOf(err) == refusal.QueryLimitExceeded {
-		q.Over()
-		x.gate.CountWork(p, items, q.Ran())
+		x.gate.CountWork(p, items, 0)
 	}
 	return items, err
 }

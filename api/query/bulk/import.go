@@ -98,7 +98,6 @@ func (x *Transfers) sendStep(ctx context.Context, t Transfer, s step.Step) (rece
 	}
 	summary, err := x.write(ctx, r, new(lastRow))
 	if err != nil {
-		r.BillFailure(err)
 		return receipt, r.EndCause(ctx, err)
 	}
 	x.gate.CountWork(t.Principal, 0, summary.Compute)

@@ -41,6 +41,9 @@ func (x *Transfers) Ingest(ctx context.Context, t Transfer, in Ingestion) (trans
 	if err == nil {
 		return report, nil
 	}
+	if stopped := in.Load.Stopped(); stopped != nil && !errors.As(err, new(*refusal.Error)) {
+		err = x.explainer.Explain(stopped)
+	}
 	refused := x.explainIngestion(ctx, err)
 	if report.Steps > 0 {
 		detail := fmt.Sprintf("%s. Before that, %d steps with %d nodes, %d relationships and %d statements were written, and they are not rolled back",

@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/query/staging"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -168,7 +169,7 @@ func IsFileError(err error) bool { return refusal.CodeOf(err) == refusal.QuerySe
 func (f *Files) copy(parent context.Context, url string, fill func(context.Context, io.Writer) error) (*io.SectionReader, error) {
 	ctx, cancel := f.withStagingTimeout(parent)
 	defer cancel()
-	load := f.store.running.Load(ctx, f.principal.Tenant())
+	load := f.store.running.Load(ctx, running.RequestOf(f.principal))
 	defer load.Release()
 	if err := load.Grow(stagingBytes); err != nil {
 		return nil, err

@@ -72,7 +72,7 @@ func (s *serverInfo) Changes(c *fn.Context, from string, selectors []value.Value
 	if err != nil {
 		return err
 	}
-	chosen, err := changes.ParseSelectors(selectors)
+	chosen, err := changes.ParseSelectors(selectors, c)
 	if err != nil || from == "" { // that stands for the current cursor
 		return err
 	}
@@ -84,15 +84,20 @@ func (s *serverInfo) Changes(c *fn.Context, from string, selectors []value.Value
 		return err
 	}
 	renderer := changes.Renderer{IDForm: c.IDForm, DatabaseName: databases.DisplayName(s.database.Name), DatabaseID: databases.ID(s.preparer.machine.Registry(), s.place())}
-	for scanner := stream.Scan(cursor); ; {
+	for scanner := stream.Scan(cursor, c); ; {
 		change, err := scanner.Next()
-		if err == nil {
-			err = c.Charge(0)
-		}
-		if err == nil && change != nil && chosen.Match(change) {
-			err = yield(renderer.Row(change))
-		}
 		if err != nil || change == nil {
+			return err
+		}
+		matches, err := chosen.Match(change)
+		var row []value.Value
+		if matches {
+			row, err = renderer.Row(change)
+		}
+		if matches && err == nil {
+			err = yield(row)
+		}
+		if err != nil {
 			return err
 		}
 	}

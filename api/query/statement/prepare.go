@@ -62,8 +62,8 @@ func NewPreparer(c Config) *Preparer {
 // CachedPlans returns the number of prepared queries in the cache.
 func (pr *Preparer) CachedPlans() int { return pr.plans.Len() }
 
-// Parse returns the prepared query of a request, from the cache if possible. It authorizes nothing.
-func (pr *Preparer) Parse(request Request) (*cypher.Query, error) {
+// prepareText returns the prepared query of a request, from the cache if possible.
+func (pr *Preparer) prepareText(request Request) (*cypher.Query, error) {
 	if request.IsImportStep() {
 		return pr.plans.Prepare(importStepQuery)
 	}
@@ -189,9 +189,6 @@ func (r *Run) parseImported(text string) (*cypher.Query, error) {
 	return query, err
 }
 
-// longQueryBytes is the length from which parsing a query takes so long that it must be scheduled like execution.
-const longQueryBytes = 16 << 10
-
 // importStepQuery is prepared in place of an import step, to give it the plan of a write without rows. It never runs.
 const importStepQuery = "CREATE ()"
 
@@ -199,11 +196,7 @@ func (pr *Preparer) parseRequest(request Request) (query *cypher.Query, err erro
 	if request.IsImportStep() {
 		return pr.Parse(request)
 	}
-	if len(request.Query) < longQueryBytes {
-		query, err = pr.Parse(request)
-	} else if rejected := request.Load.RunUninterrupted(func() { query, err = pr.Parse(request) }); rejected != nil {
-		return nil, rejected
-	}
+	query, err = pr.Parse(request)
 	if err != nil || !request.expectsNeo4j() {
 		return query, err
 	}

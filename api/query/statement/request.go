@@ -143,7 +143,8 @@ type Summary struct {
 	Replayed      bool
 	// Plan is the plan of EXPLAIN or PROFILE; nil for other queries and for a replayed result.
 	Plan *cypher.PlanNode
-	// Rows is the number of rows returned; Compute is how long the query itself ran, without waiting.
+	// Rows is the number of rows returned; Compute is how long the query itself ran, without waiting. The client's node
+	// bills it. An error cannot carry it, so the node that ran a failed query bills that (running.Query.End).
 	Rows    uint64
 	Compute time.Duration
 	// Databases is how many databases the query created or dropped. Such a query is not forwarded as a query.

@@ -16,12 +16,11 @@ import (
 // Each run adds its processor time to the statistics, and exactly one calls Count: for a statement of a transaction the one that
 // evaluates it, and for any other the one on the client's node.
 
-// Count makes the run count as a call of its statement, with an outcome. It includes BillFailure.
+// Count makes the run count as a call of its statement, with an outcome.
 func (r *Run) Count(summary *Summary, err error) {
 	if r.Input.Repeated || errors.Is(err, leader.ErrNotTaken) { // the statement goes on to the next leader
 		return
 	}
-	r.BillFailure(err)
 	s := &r.sample
 	if s.Figures.Count, s.Figures.Rows, s.Planned = 1, summary.Rows, err == nil; err != nil {
 		s.Figures.Failures = 1

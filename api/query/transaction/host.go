@@ -226,7 +226,7 @@ func (h *host) runPrepared(ctx context.Context, r *statement.Run, transaction *t
 		transaction.SetOrigin(r.Origin())
 	}
 	return statement.Summary{
-		Rows: done.Rows, Compute: r.Running.Ran(),
+		Rows: done.Rows, Compute: r.Running.TakeTime(),
 		Stats: done.Stats, Notifications: append(done.Notifications, r.Notifications...), Plan: done.Plan,
 		Node: h.node.Self().Name, Leader: h.leader.Name(),
 	}, nil

@@ -98,7 +98,7 @@ func (s *server) begin(ctx context.Context, p tenancy.Principal, step TxHop) (Tx
 }
 
 func (s *server) execute(ctx context.Context, p tenancy.Principal, step TxHop, sink statement.Sink, database *string) (statement.Summary, error) {
-	load := s.running.Load(ctx, p.Tenant())
+	load := s.running.Load(ctx, running.RequestOf(p))
 	defer load.Release()
 	forward.MarkSends(sink, load.AwaitClient)
 	request, err := s.decodeStatement(p, step, load)
@@ -116,7 +116,7 @@ func (s *server) execute(ctx context.Context, p tenancy.Principal, step TxHop, s
 
 // runFirst begins a held transaction that moves here from another node.
 func (s *server) runFirst(ctx context.Context, p tenancy.Principal, from origin, step TxHop, sink statement.Sink) (stepResponse, error) {
-	load := s.running.Load(ctx, p.Tenant())
+	load := s.running.Load(ctx, running.RequestOf(p))
 	defer load.Release()
 	forward.MarkSends(sink, load.AwaitClient)
 	request, err := s.decodeStatement(p, step, load)

@@ -40,10 +40,33 @@ type Statement struct {
 	checksum, markerChecksum string
 }
 
+// statementBytes is the memory of a statement without its text, with what the reader and the check of a list need for it.
+const statementBytes = 512
+
+// Memory returns the most that the Script of a text takes, and how much more Read needs for a while.
+func Memory(text string) (kept, passing int64) {
+	const lineCopies = 4
+	longest := 0
+	for line := range strings.Lines(text) {
+		longest = max(longest, len(line))
+	}
+	return int64(len(text) + statementBytes*(1+strings.Count(text, ";"))), int64(lineCopies * min(longest, script.MaxBytes))
+}
+
+// tokensPerStep is how many tokens are hashed between two checkpoints.
+const tokensPerStep = 1024
+
 // Read splits a script in UTF-8 into its statements.
-func Read(name string, in io.Reader) (s Script, err error) {
+func Read(name string, in io.Reader) (Script, error) {
+	return ReadPaced(name, in, func() error { return nil })
+}
+
+// ReadPaced is Read with a checkpoint, whose error it returns.
+func ReadPaced(name string, in io.Reader, pace func() error) (s Script, err error) {
 	s.Name = name
 	reader := script.NewReader(in)
+	reader.SetPace(pace)
+	hashed := 0
 	tokens := sha256.New()
 	texts := sha256.New()
 	size := 0
@@ -62,6 +85,11 @@ func Read(name string, in io.Reader) (s Script, err error) {
 			return s, fmt.Errorf("the script has more than %d MiB: use nexus import for data", MaxScriptBytes>>20)
 		}
 		for token := range parse.Tokens(next.Text) {
+			if hashed++; hashed%tokensPerStep == 0 {
+				if err := pace(); err != nil {
+					return s, err
+				}
+			}
 			token = strings.ReplaceAll(token, "\r\n", "\n") // in a string, as a checkout on Windows has it
 			fmt.Fprintf(tokens, "%d:%s", len(token), token)
 		}
@@ -81,10 +109,18 @@ func (s *Script) MarkerChecksum(applied int) string {
 	return s.Statements[applied-1].markerChecksum
 }
 
+// CheckCount returns an error unless a list may have so many scripts.
+func CheckCount(scripts int) error {
+	if scripts == 0 || scripts > MaxScripts {
+		return fmt.Errorf("a list needs 1 to %d scripts, and this one has %d", MaxScripts, scripts)
+	}
+	return nil
+}
+
 // CheckNames returns an error unless the scripts can be in one record.
 func CheckNames(scripts []Script) error {
-	if len(scripts) == 0 || len(scripts) > MaxScripts {
-		return fmt.Errorf("a list needs 1 to %d scripts, and this one has %d", MaxScripts, len(scripts))
+	if err := CheckCount(len(scripts)); err != nil {
+		return err
 	}
 	seen := map[string]bool{}
 	for _, s := range scripts {

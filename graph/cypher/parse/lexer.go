@@ -17,6 +17,8 @@ type lexer struct {
 	// open has the interpolated strings around the offset, and resumes says that the text of the last one goes on there.
 	open    []interpolation
 	resumes bool
+	// skims says that errors need no position, which takes as long to find as the text before it.
+	skims bool
 }
 
 // bytesPerToken is a low estimate of the length of a token and the space around it. It sizes the slice of tokens, with
@@ -137,6 +139,9 @@ func (l *lexer) bad(start, end int, detail, message, hint string) {
 
 // badAt is bad with an error that points inside the token.
 func (l *lexer) badAt(at, start, end int, detail, message, hint string) {
+	if l.skims {
+		at = 0
+	}
 	l.err = ast.NewError(l.text, at, detail, message)
 	l.err.Hint = hint
 	l.add(kindBad, start, end)

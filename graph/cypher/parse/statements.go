@@ -6,19 +6,28 @@ import "strings"
 // string, a comment or a name in backticks. Invalid tokens stay in their statement, for [Parse] to report. The zero
 // value is ready for use. It reads each line once, however many lines a statement has.
 type Statements struct {
+	// Proceed, unless it is nil, is called regularly within a long line. Once it has returned false, the results are incomplete.
+	Proceed func() bool
+
 	text   strings.Builder // the open statement so far
 	begun  bool            // a statement is open: it has a token
 	within byte            // see Within
 	open   []interpolation // the interpolated strings that have not ended
 }
 
+// tokensPerStep is how many tokens are read between two calls of Proceed.
+const tokensPerStep = 1024
+
 // Add takes one or more lines, each with its line end but for the last one of the text, and returns the statements that
 // they end, each from its first token up to its semicolon.
 func (s *Statements) Add(lines string) (ended []string) {
-	l := lexer{text: lines}
+	l, tokens := lexer{text: lines, skims: true}, 0
 	from := 0 // where the open statement starts or continues in lines
 	s.skipWithin(&l)
 	for s.skipText(&l); l.skipSpace(); s.skipText(&l) {
+		if tokens++; tokens%tokensPerStep == 0 && s.Proceed != nil && !s.Proceed() {
+			return nil
+		}
 		start := l.offset
 		last := s.next(&l)
 		switch {

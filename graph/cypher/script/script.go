@@ -94,7 +94,7 @@ func (s *Splitter) Flush() (Statement, bool) {
 		return command.statement(), true
 	}
 	open := strings.TrimSpace(s.statements.Open())
-	s.statements = parse.Statements{}
+	s.statements = parse.Statements{Proceed: s.statements.Proceed}
 	return Statement{Text: open, Line: s.began.Line, Column: s.began.Column}, open != ""
 }
 
@@ -105,6 +105,9 @@ type Reader struct {
 	ended    []Statement
 	// unix is true if the first line ends without a carriage return.
 	unix bool
+	// pace is nil unless SetPace was called, and stopped is its error.
+	pace    func() error
+	stopped error
 }
 
 // NewReader returns a reader that holds one line and one statement at a time.
@@ -116,21 +119,33 @@ func NewReader(r io.Reader) *Reader {
 	return reader
 }
 
+// SetPace sets a checkpoint that the reader calls for each line, and regularly within a long one. Next returns its error.
+func (r *Reader) SetPace(pace func() error) {
+	r.pace, r.splitter.statements.Proceed = pace, r.proceed
+}
+
+func (r *Reader) proceed() bool {
+	if r.pace != nil && r.stopped == nil {
+		r.stopped = r.pace()
+	}
+	return r.stopped == nil
+}
+
 // scanLine is bufio.ScanLines, except that a quoted name keeps a carriage return if the script's lines do not end with one.
 func (r *Reader) scanLine(data []byte, atEOF bool) (advance int, line []byte, err error) {
 	advance, line, err = bufio.ScanLines(data, atEOF && r.lines.Err() == nil) // a line that an error has cut off must not run
 	switch crlf := advance == len(line)+2; {
 	case r.splitter.line == 0:
 		r.unix = !crlf
-	case crlf && r.unix && endsInName(r.splitter.Within(), line):
+	case crlf && r.unix && r.endsInName(r.splitter.Within(), line):
 		line = data[:advance-1]
 	}
 	return advance, line, err
 }
 
 // endsInName reports whether a line that begins within something, as by Splitter.Within, ends between backticks.
-func endsInName(within byte, line []byte) bool {
-	var trial parse.Statements
+func (r *Reader) endsInName(within byte, line []byte) bool {
+	trial := parse.Statements{Proceed: r.proceed}
 	trial.Add(map[byte]string{'`': "`", '"': `"`, '\'': "'", '*': "/* "}[within] + string(line) + "\n")
 	return trial.Within() == '`'
 }
@@ -141,7 +156,10 @@ func (r *Reader) Next() (Statement, error) {
 		if !r.lines.Scan() {
 			return r.last()
 		}
-		r.ended = r.splitter.Add(r.lines.Text())
+		if r.ended = r.splitter.Add(r.lines.Text()); !r.proceed() {
+			r.ended = nil
+			return Statement{}, r.stopped
+		}
 		if r.splitter.openBytes() > MaxBytes {
 			return Statement{}, fmt.Errorf("line %d: %w", r.splitter.began.Line, ErrTooLong)
 		}

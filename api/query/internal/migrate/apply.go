@@ -77,6 +77,7 @@ type call struct {
 func (x *Runner) Apply(ctx context.Context, list List) (types.MigrationReport, error) {
 	c := &call{Runner: x, List: list, writes: map[*migration.Statement]bool{}, report: types.MigrationReport{Applied: []string{}}}
 	statement.NoteDatabase(&statement.Request{Principal: list.Principal, Target: list.Target}, list.Database)
+	list.Load.Describe(tenancy.FunctionSchemaWrite.Name(), list.Principal.Binding().Resolve(list.Database))
 	err := c.apply(ctx)
 	if err == nil {
 		return c.report, nil
@@ -101,7 +102,7 @@ func (c *call) apply(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	record, err := c.whole(ctx, at)
+	record, err := c.whole(ctx, at, c.Load)
 	var doubt doubt
 	for attempts := 0; err == nil; attempts++ {
 		expected, failed := c.attempt(ctx, record)
@@ -158,13 +159,16 @@ func (c *call) readAgain(ctx context.Context, at fsm.Place) (*migration.Record, 
 	} else if now != at {
 		return nil, errReplaced
 	}
-	return c.whole(ctx, at)
+	return c.whole(ctx, at, c.Load)
 }
 
 // attempt applies what a record lacks. If a write fails, it returns the version of the record for which that was planned.
 func (c *call) attempt(ctx context.Context, record *migration.Record) (expected *migration.Version, err error) {
-	plan, err := record.Plan(c.scripts, c.Options)
-	if err != nil {
+	var plan *migration.Plan
+	if err = c.Load.Hold(); err == nil {
+		plan, err = record.Plan(c.scripts, c.Options)
+	}
+	if c.Load.Yield(); err != nil {
 		return nil, err
 	}
 	c.planned = true
@@ -205,7 +209,7 @@ func (c *call) count(work *migration.Work) {
 // write runs a statement together with its step. One that only reads has no effect to repeat, and so runs before its step.
 func (c *call) write(ctx context.Context, work *migration.Work) error {
 	in := statement.Input{Request: statement.Request{
-		Principal: c.Principal, Database: c.Database, Parameters: c.Parameters, RequestID: c.RequestID, TraceID: c.TraceID, Paid: true,
+		Principal: c.Principal, Database: c.Database, Parameters: c.Parameters, RequestID: c.RequestID, TraceID: c.TraceID, Paid: true, Load: c.Load,
 	}}
 	writes := c.writes[work.Statement]
 	if err := c.admit(ctx); err != nil {

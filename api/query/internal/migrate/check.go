@@ -1,10 +1,12 @@
 package migrate
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/migration"
@@ -14,21 +16,44 @@ import (
 
 // read splits the scripts of the list.
 func (c *call) read() error {
+	defer c.Load.Yield()
+	if err := migration.CheckCount(len(c.Scripts)); err != nil {
+		return refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error()))
+	}
 	for _, given := range c.Scripts {
-		var script migration.Script
-		var err error
-		if rejected := c.Load.RunUninterrupted(func() {
-			script, err = migration.Read(given.Name, strings.NewReader(strings.TrimPrefix(given.Text, "\uFEFF")))
-		}); rejected != nil {
-			return rejected
-		} else if err != nil {
-			return c.failure(&script, nil, refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error())))
+		if err := c.readScript(given); err != nil {
+			return err
 		}
-		c.scripts = append(c.scripts, script)
+	}
+	if err := c.Load.SetScratch(0); err != nil {
+		return err
 	}
 	if err := migration.CheckNames(c.scripts); err != nil {
 		return refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error()))
 	}
+	return nil
+}
+
+func (c *call) readScript(given types.MigrationScript) error {
+	if err := c.Load.Pace(); err != nil {
+		return err
+	}
+	kept, passing := migration.Memory(given.Text)
+	if err := cmp.Or(c.Load.Grow(kept), c.Load.SetScratch(passing)); err != nil {
+		return err
+	}
+	var stopped error
+	script, err := migration.ReadPaced(given.Name, strings.NewReader(strings.TrimPrefix(given.Text, "\uFEFF")), func() error {
+		stopped = c.Load.Pace()
+		return stopped
+	})
+	switch {
+	case stopped != nil:
+		return stopped
+	case err != nil:
+		return c.failure(&script, nil, refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error())))
+	}
+	c.scripts = append(c.scripts, script)
 	return nil
 }
 
@@ -41,9 +66,7 @@ func (c *call) check(plan *migration.Plan) error {
 				continue
 			}
 			var err error
-			if rejected := c.Load.RunUninterrupted(func() { c.writes[s], err = c.checkStatement(s.Text) }); rejected != nil {
-				return rejected
-			} else if err != nil {
+			if c.writes[s], err = c.checkStatement(s.Text); err != nil {
 				return c.failure(missing.Script, s, err)
 			}
 		}
@@ -52,7 +75,14 @@ func (c *call) check(plan *migration.Plan) error {
 }
 
 func (c *call) checkStatement(text string) (writes bool, err error) {
-	query, err := c.config.Preparer.Parse(statement.Request{Principal: c.Principal, Query: text})
+	defer c.Load.Yield()
+	if err := c.Load.Pace(); err != nil {
+		return false, err
+	}
+	query, err := c.config.Preparer.Parse(statement.Request{Principal: c.Principal, Query: text, Load: c.Load})
+	if err == nil {
+		err = c.Load.Hold()
+	}
 	if err != nil {
 		return false, err
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/tenancy"
@@ -19,6 +20,9 @@ type Config struct {
 	Query func(context.Context, statement.Input, statement.Sink) (statement.Summary, error)
 }
 
+// entryBytes is the most memory of an entry of a record, with its part of an answer.
+const entryBytes = 2 << 10
+
 // Runner applies migrations. It is safe for concurrent use, and its errors are or wrap *refusal.Error.
 type Runner struct{ config Config }
 
@@ -26,10 +30,10 @@ type Runner struct{ config Config }
 func New(c Config) *Runner { return &Runner{c} }
 
 // Record returns the record of one of the principal's databases, as a strong read sees it, and whether that database is empty. It loads nothing.
-func (x *Runner) Record(ctx context.Context, p tenancy.Principal, database string) (r *migration.Record, empty bool, err error) {
+func (x *Runner) Record(ctx context.Context, p tenancy.Principal, database string, load *running.Load) (r *migration.Record, empty bool, err error) {
 	at, err := x.find(ctx, p, tenancy.FunctionSchemaRead, database)
 	if err == nil {
-		r, empty, err = x.stored(at)
+		r, empty, err = x.stored(at, load)
 	}
 	if err != nil {
 		return nil, false, x.config.Gate.Explain(err)
@@ -49,7 +53,7 @@ func (x *Runner) RecordOfTenant(ctx context.Context, p tenancy.Principal, tenant
 		found, err = admission.FindDatabase(registry, account.ID, database)
 	}
 	if err == nil {
-		r, empty, err = x.stored(fsm.Place{Tenant: account.ID, Database: found.Number})
+		r, empty, err = x.stored(fsm.Place{Tenant: account.ID, Database: found.Number}, nil)
 	}
 	if err != nil {
 		return nil, false, x.config.Gate.Explain(err)
@@ -67,21 +71,27 @@ func (x *Runner) find(ctx context.Context, p tenancy.Principal, function tenancy
 	return fsm.Place{Tenant: p.Tenant(), Database: found.Number}, err
 }
 
-func (x *Runner) stored(at fsm.Place) (r *migration.Record, empty bool, err error) {
+func (x *Runner) stored(at fsm.Place, load *running.Load) (r *migration.Record, empty bool, err error) {
 	if err := x.config.Machine.Registry().CheckOwned(at.Tenant); err != nil {
+		return nil, false, err
+	}
+	defer load.Yield()
+	if err := load.Hold(); err != nil {
 		return nil, false, err
 	}
 	meta, state, err := x.config.Machine.DatabaseState(at)
 	if err != nil {
 		return nil, false, err
 	}
-	r, err = migration.RecordIn(state)
+	if r, err = migration.RecordIn(state); err == nil {
+		err = load.SetScratch(entryBytes * int64(len(r.Entries)))
+	}
 	return r, err == nil && !r.Exists() && meta.Digest == state.Digest(), err
 }
 
 // whole returns all that a plan depends on. That takes the graph if it has no record, and may have markers.
-func (x *Runner) whole(ctx context.Context, at fsm.Place) (*migration.Record, error) {
-	r, empty, err := x.stored(at)
+func (x *Runner) whole(ctx context.Context, at fsm.Place, load *running.Load) (*migration.Record, error) {
+	r, empty, err := x.stored(at, load)
 	if err != nil || empty || r.Exists() {
 		return r, err
 	}

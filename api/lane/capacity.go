@@ -1,0 +1,60 @@
+package lane
+
+import (
+	"errors"
+
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
+)
+
+// A write is admitted by all that it adds to a disk (R28). Its events may be far larger than its change, and those of a delete hold all
+// that it deletes. A delete must get through nevertheless, so it goes without its events if they do not fit, and their stream ends.
+//
+// An example: a disk has 20 MiB left, and a tenant deletes 60 MiB of documents. The write ends the stream, which also frees its earlier
+// events. Readers get CURSOR_INVALID. An update with as many events would have been refused, and the stream would go on.
+
+// eventCopies is how often a disk holds an event at first: in the Raft log, and in the store before and after a compaction.
+const eventCopies = 3
+
+// errNoRoomForEvents means that the disks have filled while a delete wrote its events. Run executes it again without them.
+var errNoRoomForEvents = errors.New("the disks have no room for the events of the write")
+
+// checkCapacity rejects a write, or its next part, that does not fit on a voter's disk or into this node's memory (R21). The write has
+// begun on base, and the part leads from on to built.
+func (l *lane) checkCapacity(base, on, built *graph.Graph) error {
+	before, after := base.Meta(), built.Meta()
+	grows := after.Bytes > before.Bytes || after.Bytes == before.Bytes && after.Capture.Bytes > before.Capture.Bytes
+	if err := l.set.config.Node.CheckDisks(); err != nil && grows {
+		return err
+	}
+	if err := l.claimForEvents(before, on.Meta(), after); err != nil {
+		return err
+	}
+	return l.set.config.Machine.Indexer().AwaitRoom(l.alive, l.place, base, built)
+}
+
+// claimForEvents claims room for the events that a write or its part appends between two versions.
+func (l *lane) claimForEvents(base, from, to graph.Meta) error {
+	if to.Capture.Bytes <= from.Capture.Bytes || to.Capture.First != from.Capture.First && from.Capture.Mode != graph.CaptureOff {
+		return nil // a move that begins a stream anew takes over its source's count
+	}
+	err := l.set.config.Node.ClaimRoom(eventCopies * (to.Capture.Bytes - from.Capture.Bytes))
+	if err != nil && to.Bytes < base.Bytes {
+		return errNoRoomForEvents
+	}
+	return err
+}
+
+// maxEventBytes returns the size of events beyond which a job's write to base goes without them.
+func (l *lane) maxEventBytes(job *Job, base *graph.Graph, draft *graph.Draft) uint64 {
+	account, ok := l.set.config.Machine.Registry().Account(l.place.Tenant)
+	switch {
+	case !ok:
+		return 0
+	case draft.Graph().Meta().Bytes >= base.Meta().Bytes:
+		return fsm.EventLimit(account.Limits)
+	case job.withoutEvents:
+		return 0
+	}
+	return min(fsm.EventLimit(account.Limits), l.set.config.Node.UnclaimedRoomBytes()/eventCopies)
+}

@@ -1,0 +1,62 @@
+package lane
+
+import (
+	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/graph"
+)
+
+// smallWriteBytes is the size of changes up to which what follows their evaluation takes less time than scheduling it would.
+const smallWriteBytes = 4 << 10
+
+// work schedules and bills what a lane does for a job beside evaluating its query: events, the dry run and the encoding. It uses the job's
+// running query, or else a load of the job's Owner. Only the lane's goroutine uses it, from begin to end. The zero value does nothing.
+type work struct {
+	query *running.Query
+	load  *running.Load
+}
+
+// beginWork starts to account for a job, unless that has begun.
+func (l *lane) beginWork(t *ticket) {
+	if t.work != (work{}) {
+		return
+	}
+	if query, ok := t.job.Options.Pacer.(*running.Query); ok {
+		t.work.query = query
+	} else if t.job.Owner.Job != "" {
+		t.work.load = l.set.config.Running.Load(t.ctx, t.job.Owner)
+	}
+}
+
+// paceRest begins the work that follows the evaluation of a job, if that may take long.
+func (l *lane) paceRest(t *ticket, draft *graph.Draft, base *graph.Graph) error {
+	if draft.Bytes() > smallWriteBytes || base.Meta().Capture.Mode != graph.CaptureOff {
+		l.beginWork(t)
+	}
+	if t.work == (work{}) {
+		return nil
+	}
+	draft.OnLongWork(t.work.pace)
+	return t.work.pace()
+}
+
+// pace waits for a time slice if one is needed, or returns the reason to stop.
+func (w work) pace() error {
+	if w.query != nil {
+		return w.query.Checkpoint()
+	}
+	return w.load.Pace()
+}
+
+// rest releases the time slice before a wait.
+func (w work) rest() {
+	if w.query != nil {
+		w.query.Over()
+	}
+	w.load.Yield()
+}
+
+func (w *work) end() {
+	w.rest()
+	w.load.Release()
+	*w = work{}
+}

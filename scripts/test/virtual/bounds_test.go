@@ -1,0 +1,212 @@
+package virtual
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/raft/reserve"
+)
+
+func (s shopper) storage() types.Storage {
+	var usage types.Usage
+	s.call(http.MethodGet, "/cluster/stats/self", nil).into(s.T, &usage)
+	return usage.Storage
+}
+
+func (s shopper) runIn(database string, statements ...string) {
+	s.Helper()
+	for _, text := range statements {
+		expect(s.T, text, s.call(http.MethodPost, "/cypher", map[string]any{"query": text, "database": database}), "")
+	}
+}
+
+// atEachLevel runs a test in a cluster that still decides as the previous release, and in a current one.
+func atEachLevel(t *testing.T, test func(s shopper, bounded bool)) {
+	for _, level := range []uint32{command.LevelTenantBounds - 1, command.LevelTenantBounds} {
+		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
+			withShopper(t, 1, func(s shopper) { test(s, level >= command.LevelTenantBounds) }, func(o *apitest.Options) { o.Born = level })
+		})
+	}
+}
+
+func documents(count, bytes int) string {
+	return fmt.Sprintf("UNWIND range(1, %d) AS i CREATE (:Document {body: apoc.text.repeat('x', %d)})", count, bytes)
+}
+
+func TestBounds_ADeleteGoesWithoutEventsThatDoNotFit(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		const roomy = 1 << 30
+		var free atomic.Uint64
+		tight := s.Nodes[2]
+		tight.Stop(s.T)
+		tight.FreeBytes = free.Load
+		free.Store(roomy)
+		s.restart(s.T, 2)
+		time.Sleep(10 * time.Second)
+		s.run(documents(20, 100_000), "CREATE (:Note)", capture("FULL"))
+		cursor := s.cursor()
+		free.Store(1 << 20)
+		time.Sleep(5 * time.Second)
+		expect(s.T, "an update with large events", s.query(0, s.key, "MATCH (d:Document) SET d.seen = 1"), refusal.Overloaded)
+		s.run("MATCH (n:Note) DELETE n")
+		if events := s.eventsAfter(cursor, 0); len(events) != 1 {
+			s.Errorf("got %d events, want that of the small delete", len(events))
+		}
+		s.run("MATCH (d:Document) DELETE d")
+		s.wantGap("before a delete whose events do not fit", cursor)
+		cursor = s.cursor()
+		s.run("CREATE (:Note)")
+		if len(s.eventsAfter(cursor, 0)) != 1 || s.storedEvents() != 1 {
+			s.Errorf("the new stream has %d records, want 1", s.storedEvents())
+		}
+	})
+}
+
+func TestBounds_ExpiryGoesOnWithCaptureOnATightDisk(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run(typeSessions, sessionRule("PT30S"), capture("DIFF"), "UNWIND range(1, 600) AS k CREATE (:Session {seen: datetime(), text: apoc.text.repeat('x', 1000)})")
+		cursor := s.cursor()
+		s.Nodes[0].SetDisk(s.T, reserve.Low)
+		time.Sleep(30*time.Second + expiryLag)
+		s.wantCount(countSessions, 0)
+		s.wantGap("before the expiry", cursor)
+	})
+}
+
+func TestBounds_SlowWritesDelayNoOtherExpiry(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		busy := s.neighbour("busy")
+		busy.setLimit("max_query_ms", 600_000)
+		var writes sync.WaitGroup
+		const databases, queued = 4, 150
+		for i := range databases {
+			name := fmt.Sprint("db", i)
+			busy.run("CREATE DATABASE " + name)
+			busy.runIn(name, typeSessions, sessionRule("PT5S"), "CREATE (:Session {seen: datetime()})")
+		}
+		for i := range databases * queued {
+			const slow = "CREATE (:Report) WITH 1 AS one CALL apoc.util.sleep(1000) RETURN one"
+			writes.Go(func() {
+				busy.call(http.MethodPost, "/cypher", map[string]any{"query": slow, "database": fmt.Sprint("db", i%databases)})
+			})
+		}
+		time.Sleep(20 * time.Second)
+		s.run(typeSessions, sessionRule("PT1S"), "CREATE (:Session {seen: datetime()})")
+		time.Sleep(expiryLag)
+		left := s.must(s.T, s.key, countSessions).Rows[0][0]
+		if writes.Wait(); left != 0 {
+			s.Error("the session has outlasted a minute")
+		}
+	})
+}
+
+func TestBounds_ASuspensionEndsAWaitForEvents(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.run(capture("FULL"))
+		waiting, began := s.wait(0, s.cursor()), time.Now()
+		expect(s.T, "the suspension", s.send(0, s.OperatorKey, http.MethodPost, "/admin/tenants/"+s.id+"/suspend", nil), "")
+		if expect(s.T, "the reader", <-waiting, refusal.TenantSuspended); time.Since(began) > time.Second {
+			s.Errorf("the reader has waited for %v", time.Since(began))
+		}
+	})
+}
+
+func TestBounds_ReplacedStatesHaveAnAllowance(t *testing.T) {
+	atEachLevel(t, func(s shopper, bounded bool) {
+		s.setLimit("max_storage_bytes", 100_000)
+		replace := func(name string) response {
+			s.run("CREATE DATABASE " + name + " IF NOT EXISTS")
+			s.runIn(name, documents(6, 10_000))
+			return s.query(0, s.key, "CREATE OR REPLACE DATABASE "+name+" AS COPY OF neo4j")
+		}
+		expect(s.T, "the first replacement", replace("first"), "")
+		expect(s.T, "another one under that name", replace("first"), "")
+		if storage := s.storage(); storage.Used != 0 || storage.Replaced < 60_000 || storage.Replaced > 61_000 {
+			s.Errorf("got %+v, want one replaced state", storage)
+		}
+		second := replace("second")
+		if !bounded {
+			expect(s.T, "a second name", second, "")
+			return
+		}
+		if expect(s.T, "a second name", second, refusal.StorageQuotaExceeded); !strings.Contains(string(second.body), `"replaced_bytes"`) {
+			s.Errorf("%s does not name the quota", second)
+		}
+		s.wantCount("USE second MATCH (d) RETURN count(d)", 6)
+		s.run("DROP DATABASE first", "CREATE OR REPLACE DATABASE second AS COPY OF neo4j")
+	})
+}
+
+func TestBounds_EventsOfAllDatabasesFollowTheQuota(t *testing.T) {
+	atEachLevel(t, func(s shopper, bounded bool) {
+		const quota = 100_000
+		s.setLimit("max_storage_bytes", quota)
+		s.run(capture("FULL"))
+		quiet := s.cursor()
+		s.run("CREATE (:Quiet)")
+		for i := range 4 {
+			name := fmt.Sprint("db", i)
+			s.run("CREATE DATABASE " + name + " OPTIONS {txLogEnrichment: 'FULL'}")
+			for range 10 {
+				s.runIn(name, documents(1, 4000), "MATCH (d) DELETE d")
+			}
+		}
+		if kept := s.storage().Events; kept < quota*3/4 || bounded != (kept <= quota) {
+			s.Errorf("the tenant keeps %d bytes of events", kept)
+		}
+		if events := s.eventsAfter(quiet, 0); len(events) != 1 {
+			s.Errorf("the quiet database has %d events, want 1", len(events))
+		}
+	})
+}
+
+func TestBounds_AWriteInPartsIsJudgedByItsResult(t *testing.T) {
+	atEachLevel(t, func(s shopper, bounded bool) {
+		const rename = "MATCH (d:Document) SET d.text = d.body REMOVE d.body"
+		s.run(documents(100, 100_000))
+		s.setLimit("max_storage_bytes", 11_000_000)
+		expect(s.T, "a copy of a property", s.query(0, s.key, "MATCH (d:Document) SET d.text = d.body"), refusal.StorageQuotaExceeded)
+		if !bounded {
+			expect(s.T, "a rename", s.query(0, s.key, rename), refusal.StorageQuotaExceeded)
+			return
+		}
+		expect(s.T, "far too much on the way", s.query(0, s.key, documents(300, 100_000)+" WITH count(*) AS made MATCH (d:Document) DELETE d"), refusal.StorageQuotaExceeded)
+		s.setLimit("max_storage_bytes", 1_000_000)
+		s.run(rename)
+		s.wantCount("MATCH (d:Document) RETURN count(d.text) - count(d.body)", 100)
+	})
+}
+
+func TestBounds_UsedUpWritesAllowErasingAndReaders(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		tool := func(name string, arguments map[string]any) bool {
+			r := s.call(http.MethodPost, "/mcp", map[string]any{"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": map[string]any{"name": name, "arguments": arguments}},
+				"Content-Type", "application/json", "Accept", "application/json")
+			return r.ok() && !strings.Contains(string(r.body), `"isError":true`)
+		}
+		lesson := map[string]any{"scope": "ann", "entities": []any{map[string]any{"name": "Ann", "observations": []string{"likes tea"}}}}
+		if !tool("remember", lesson) {
+			s.Fatal("nothing was remembered")
+		}
+		s.setLimit("writes_per_month", 1)
+		derive := func(functions ...string) response {
+			return s.call(http.MethodPost, "/keys/derived", map[string]any{"name": "login", "allowed_functions": functions})
+		}
+		expect(s.T, "a key that reads", derive("cypher.read", "mcp.recall"), "")
+		expect(s.T, "a key that may write", derive("cypher.read", "mcp.execute_cypher"), refusal.QuotaExceeded)
+		expect(s.T, "a key with all permissions", derive(), refusal.QuotaExceeded)
+		if tool("remember", lesson) || !tool("forget", map[string]any{"scope": "ann", "everything": true}) {
+			s.Error("want only forget to work")
+		}
+		s.wantCount("MATCH (n {name: 'Ann'}) RETURN count(n)", 0)
+	})
+}
