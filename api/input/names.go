@@ -1,6 +1,7 @@
 package input
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -20,15 +21,26 @@ var aliases = map[string]string{
 	"cp874": "windows-874", "cp932": "shift_jis", "cp936": "gbk", "cp949": "euc-kr", "cp950": "big5",
 }
 
+// labelOf returns the name that the Encoding Standard or IANA has for an encoding.
+func labelOf(name string) string {
+	return cmp.Or(aliases[strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(name))], name)
+}
+
+func isUTF16(name string) bool {
+	named, err := htmlindex.Get(labelOf(name))
+	if err != nil {
+		return false
+	}
+	canonical, _ := htmlindex.Name(named) // every encoding of the index has one
+	return strings.HasPrefix(canonical, "utf-16")
+}
+
 // decoderOf returns the decoder for a name of the Encoding Standard or of IANA, which has the code pages of DOS.
 func decoderOf(name string) (transform.Transformer, error) {
 	if name == "" {
 		return transform.Nop, nil
 	}
-	label, isAlias := aliases[strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(name))]
-	if !isAlias {
-		label = name
-	}
+	label := labelOf(name)
 	named, err := htmlindex.Get(label)
 	if err != nil {
 		named, err = ianaindex.IANA.Encoding(label)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
@@ -49,7 +50,7 @@ func (f Format) NewReader(r io.Reader) (io.Reader, error) {
 }
 
 func newReader(r io.Reader, unmarked transform.Transformer, f Format, advice string) io.Reader {
-	decoder := strict{Transformer: unicode.BOMOverride(unmarked), allowNUL: f.AllowNUL}
+	decoder := &strict{Transformer: unicode.BOMOverride(unmarked), allowNUL: f.AllowNUL, wide: isUTF16(f.Encoding)}
 	// The validator comes last, because the mark of UTF-8 bypasses all decoders.
 	text := transform.NewReader(r, transform.Chain(decoder, encoding.UTF8Validator))
 	return &reader{text: text, encoding: cmp.Or(f.Encoding, "UTF-16"), advice: advice}
@@ -64,19 +65,36 @@ var (
 type strict struct {
 	transform.Transformer
 	allowNUL bool
+	// wide is set for UTF-16, and begun once the place of a byte order mark has been read.
+	wide, begun bool
 }
 
 // Transform implements transform.Transformer.
-func (s strict) Transform(to, from []byte, atEOF bool) (written, read int, err error) {
+func (s *strict) Transform(to, from []byte, atEOF bool) (written, read int, err error) {
 	written, read, err = s.Transformer.Transform(to, from, atEOF)
 	copied := bytes.HasSuffix(from[:read], to[:written]) // UTF-8 is passed through, so a U+FFFD in it is the text's own
-	if at := bytes.Index(to[:written], []byte("\ufffd")); at >= 0 && !copied {
+	if !s.begun && read > 0 {
+		s.begun, s.wide = true, s.wide || bytes.HasPrefix(from, []byte("\xff\xfe")) || bytes.HasPrefix(from, []byte("\xfe\xff"))
+	}
+	if at := bytes.Index(to[:written], replacement); at >= 0 && !copied && bytes.Count(to[:written], replacement) > s.ownReplacements(from[:read]) {
 		written, err = at, errReplaced
 	}
 	if at := bytes.IndexByte(to[:written], 0); at >= 0 && !s.allowNUL {
 		written, err = at, errNUL
 	}
 	return written, read, err
+}
+
+var replacement = []byte("\ufffd")
+
+// ownReplacements counts the characters U+FFFD that a text in UTF-16 has itself, in either byte order.
+func (s *strict) ownReplacements(encoded []byte) (count int) {
+	for unit := range slices.Chunk(encoded, 2) {
+		if s.wide && (string(unit) == "\xfd\xff" || string(unit) == "\xff\xfd") {
+			count++
+		}
+	}
+	return count
 }
 
 // reader counts lines, to name the one with a bad byte.

@@ -57,7 +57,6 @@ type Report struct {
 	Relationships uint64                `json:"relationships" doc:"The number of relationships, counted in the same way."`
 	Statements    uint64                `json:"statements" doc:"The number of Cypher statements."`
 	Merged        uint64                `json:"merged,omitempty" doc:"The nodes and relationships that existed, and that a merge has updated. A dry run counts them with the others."`
-	OldLinks      uint64                `json:"old_links,omitempty" doc:"The earlier links that a merge has left beside those of their rows. A dry run does not count them."`
 	Steps         uint64                `json:"steps" doc:"The number of steps that were written, each atomically."`
 	Replayed      uint64                `json:"replayed_steps" doc:"Those of them that an earlier attempt had written."`
 	BadLines      uint64                `json:"bad_lines" doc:"The number of faults in the input."`
@@ -134,7 +133,7 @@ func ParseOnError(text string) (skip bool, err error) {
 	return text == "skip", nil
 }
 
-// Check finds the bad lines and counts the others. Of a stream it reads the head, unless this is a dry run, which no Write follows.
+// Check finds the bad lines, counts the others, and refuses a merge that needs a decision. Of a stream it reads the head, unless this is a dry run, which no Write follows.
 func (im *Import) Check(ctx context.Context, dryRun bool) (Report, error) {
 	return im.check(ctx, dryRun, func(*record.Record) {})
 }
@@ -152,7 +151,8 @@ func (im *Import) check(ctx context.Context, dryRun bool, see func(*record.Recor
 		kept = &spool{file: im.config.Spool, room: im.config.SpoolBytes, open: &batch{}}
 	}
 	counts := [...]*uint64{record.Node: &report.Nodes, record.Relationship: &report.Relationships, record.Statement: &report.Statements, record.Schema: &report.Statements}
-	err := im.read(ctx, read, func(e entry) error {
+	found := &conflicts{ctx: ctx, im: im, probes: map[probeShape]*probe{}, linked: map[string][]linkedProperty{}}
+	err := im.read(ctx, read, found, func(e entry) error {
 		*counts[cmp.Or(e.merges, e.Record).Kind]++
 		report.Records++
 		see(e.Record)
@@ -166,6 +166,9 @@ func (im *Import) check(ctx context.Context, dryRun bool, see func(*record.Recor
 		kept = nil
 		return nil
 	})
+	if err == nil && (report.BadLines == 0 || im.config.Skip || dryRun) {
+		err = found.finish()
+	}
 	if err == nil {
 		im.kept = kept
 	}

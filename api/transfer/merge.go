@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/transfer/record"
-	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -96,7 +95,7 @@ func (m *merger) check(e *entry) *record.Fault {
 // merge passes on the statements for an entity that check has accepted, and returns the memory that it keeps for it.
 func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
 	s, key := &m.statement, keyOf(e.Record)
-	text, end := "", " RETURN x"
+	text := ""
 	if e.Kind == record.Node {
 		by, err := m.index(e, good)
 		if err != nil {
@@ -119,54 +118,69 @@ func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
 		// An end that is missing fails the MERGE, where MATCH would leave the relationship out without a word.
 		text, bytes = m.matchEnd("a", e.ends[0])+m.matchEnd("b", e.ends[1]), mergedRelationshipBytes
 		text += m.mergeClauses("(a)-[", &mergeKey{e.Names[0], e.MergeKey}, "]->(b)", key)
-		if e.kept != nil {
-			end = m.oldLinksClauses(e)
-		}
 	}
 	keys, values := e.Keys, e.Values
 	if at, found := slices.BinarySearch(keys, e.MergeKey); found {
 		keys, values = slices.Concat(keys[:at], keys[at+1:]), slices.Concat(values[:at], values[at+1:])
 	}
+	if empty := emptyOf(e.Record); e.DeletesEmpty && len(empty) > 0 {
+		keys, values = slices.Clone(keys), slices.Clone(values)
+		for _, name := range empty {
+			if at, found := slices.BinarySearch(keys, name); !found {
+				keys, values = slices.Insert(keys, at, name), slices.Insert(values, at, value.Null)
+			}
+		}
+	}
 	s.Set("properties", value.MapOf(value.SortedMap(keys, values)))
-	s.Names = append(s.Names, text+end)
+	s.Names = append(s.Names, text+" RETURN x")
 	return bytes, good(entry{Record: s, file: e.file, merges: e.Record})
 }
 
-// oldLinksClauses returns the end of a link's statement, which deletes or counts the relationships that record.OldLinks selects.
-func (m *merger) oldLinksClauses(e entry) string {
-	var ids, keys []value.Value
-	for _, n := range e.kept {
-		if n == e.ends[1] { // the statement has it as b, so that most have no list to send
-			continue
-		}
-		if n&stored != 0 {
-			ids = append(ids, value.Int(int64(n&^stored)))
-			continue
-		}
-		end := m.nodes[n]
-		keys = append(keys, value.List([]value.Value{value.String(end.key.label), value.String(end.key.property), end.value, twinOf(end.value)}))
+// emptyOf returns a copy of Record.Empty, without the properties for which another column has a value.
+func emptyOf(r *record.Record) []string {
+	return slices.DeleteFunc(slices.Clone(r.Empty), func(name string) bool {
+		at, found := slices.BinarySearch(r.Keys, name)
+		return found && !(r.Values[at].Kind() == value.KindString && r.Values[at].Str() == "")
+	})
+}
+
+// find returns how the database finds a node: by a key, or with the zero mergeKey by its id.
+func (m *merger) find(n node) (mergeKey, value.Value) {
+	if n&stored != 0 {
+		return mergeKey{}, value.Int(int64(n &^ stored))
 	}
-	m.statement.Set("other_ids", value.List(ids))
-	m.statement.Set("other_keys", value.List(keys))
-	labels, ends := m.labels[e.To.Space], "o"
+	return *m.nodes[n].key, m.nodes[n].value
+}
+
+// endLabels returns the labels of the nodes to which old links lead, as they follow a variable in a pattern.
+func (m *merger) endLabels(e entry) (pattern string) {
+	labels, separator := m.labels[e.To.Space], ":"
 	if e.Replaces.Label != "" {
 		labels = []string{e.Replaces.Label}
 	}
-	separator := ":"
 	for _, label := range labels {
-		ends, separator = ends+separator+ast.QuoteName(label), "|"
+		pattern, separator = pattern+separator+ast.QuoteName(label), "|"
 	}
-	other := "o <> b"
-	if e.ends[1]&stored == 0 { // several nodes may have the key, and each of them is b in one row
-		by := m.nodes[e.ends[1]].key
-		other = fmt.Sprintf("NOT (o:%s AND coalesce(o.%s = b.%[2]s, false))", ast.QuoteName(by.label), ast.QuoteName(by.property))
+	return pattern
+}
+
+// deleteOldLinks returns the statement that deletes the relationships that record.OldLinks selects.
+func (m *merger) deleteOldLinks(e entry) entry {
+	var ids, keys []value.Value
+	for _, n := range e.kept {
+		if by, key := m.find(n); by.label == "" {
+			ids = append(ids, key)
+		} else {
+			keys = append(keys, value.List([]value.Value{value.String(by.label), value.String(by.property), key, twinOf(key)}))
+		}
 	}
-	old := "[(a)-[r:" + ast.QuoteName(e.Names[0]) + "]->(" + ends + ") WHERE " + other + " AND NOT id(o) IN $other_ids AND " +
-		"none(k IN $other_keys WHERE k[0] IN labels(o) AND coalesce(o[k[1]] IN k[2..], false)) | r]"
-	if e.Replaces.Delete {
-		return " FOREACH (old IN " + old + " | DELETE old) RETURN x"
-	}
-	return " RETURN x, size(" + old + ") AS " + step.OldLinksColumn
+	s := &m.statement
+	s.Reset(record.Statement, e.Line)
+	s.Names = append(s.Names, m.matchEnd("a", e.ends[0])+"MATCH (a)-[r:"+ast.QuoteName(e.Names[0])+"]->(o"+m.endLabels(e)+") WHERE NOT id(o) IN $kept_ids AND "+
+		"none(k IN $kept_keys WHERE k[0] IN labels(o) AND coalesce(o[k[1]] IN k[2..], false)) DELETE r")
+	s.Set("kept_ids", value.List(ids))
+	s.Set("kept_keys", value.List(keys))
+	return entry{Record: s, file: e.file}
 }
 
 func (k *mergeKey) pattern(expression string) string {

@@ -17,7 +17,7 @@ type entry struct {
 	*record.Record
 	file         string
 	ends         [2]node // of a relationship
-	kept         []node  // by Record.Replaces; nil if no old links are looked for
+	kept         []node  // by Record.Replaces
 	storageBytes int
 	// merges is the node or relationship that a statement merges; nil for any other record.
 	merges *record.Record
@@ -39,13 +39,15 @@ type pass struct {
 	nodes  node
 	bytes  int64   // of the spaces and the merger
 	merger *merger // nil unless the import merges
+	// conflicts is nil unless the pass compares a merge with the database.
+	conflicts *conflicts
 	// holdsMarkers is set from the first node of "nexus tenant each --once" on.
 	holdsMarkers bool
 }
 
-func (im *Import) read(ctx context.Context, read func(source.Part, source.Sink) error, good func(entry) error, bad func(*record.Fault) error) error {
+func (im *Import) read(ctx context.Context, read func(source.Part, source.Sink) error, c *conflicts, good func(entry) error, bad func(*record.Fault) error) error {
 	defer im.config.Rest()
-	p := &pass{Import: im, ctx: ctx, good: good, bad: bad, spaces: maps.Clone(im.stored)}
+	p := &pass{Import: im, ctx: ctx, conflicts: c, good: good, bad: bad, spaces: maps.Clone(im.stored)}
 	if im.plan.Merge {
 		p.merger = newMerger()
 	}
@@ -106,10 +108,10 @@ func (p *pass) take(r *record.Record) error {
 		if e.ends[0], found = p.space(r.Table).find(rowOf(r)); !found {
 			return nil
 		}
-		e.ends[1], fault = p.find(r.Line, r.To)
 		if r.Replaces != nil {
-			e.kept = p.findAll(r.Replaces.Kept)
+			return p.takeOldLinks(e)
 		}
+		e.ends[1], fault = p.find(r.Line, r.To)
 	case r.Kind == record.Relationship:
 		if e.ends[0], fault = p.find(r.Line, r.From); fault == nil {
 			e.ends[1], fault = p.find(r.Line, r.To)
@@ -127,6 +129,11 @@ func (p *pass) take(r *record.Record) error {
 	}
 	if !merged {
 		return p.good(e)
+	}
+	if p.conflicts != nil {
+		if err := p.conflicts.addEntity(p.merger, e); err != nil {
+			return err
+		}
 	}
 	bytes, err := p.merger.merge(e, p.good)
 	p.bytes += int64(bytes)
@@ -184,16 +191,22 @@ func (p *pass) find(line int, key record.Key) (node, *record.Fault) {
 	}
 }
 
-// findAll returns nil if a node is missing, which is a bad line of its own.
-func (p *pass) findAll(keys []record.Key) (nodes []node) {
-	for _, key := range keys {
-		n, fault := p.find(0, key)
-		if fault != nil {
+// takeOldLinks deletes the links that a row no longer has, or has them looked for.
+func (p *pass) takeOldLinks(e entry) error {
+	for _, key := range e.Replaces.Kept {
+		n, fault := p.find(e.Line, key)
+		if fault != nil { // which is a bad line of its own
 			return nil
 		}
-		nodes = append(nodes, n)
+		e.kept = append(e.kept, n)
 	}
-	return nodes
+	switch {
+	case e.Replaces.Delete:
+		return p.good(p.merger.deleteOldLinks(e))
+	case p.conflicts != nil:
+		return p.conflicts.addLinks(p.merger, e)
+	}
+	return nil
 }
 
 func among(key record.Key) string {

@@ -41,19 +41,6 @@ func (im *Import) adoptTypes(ctx context.Context) error {
 	if !can {
 		return nil
 	}
-	err := im.plan.CheckLabels(func(label string) (properties []string, err error) {
-		row, err := target.Inspect(ctx, fmt.Sprintf("MATCH (e:%s) WITH e LIMIT %d UNWIND keys(e) AS k RETURN collect(DISTINCT k)", ast.QuoteName(label), typeSample))
-		if refused, ok := errors.AsType[*refusal.Error](err); ok && slices.Contains(beyondTheKey, refused.Code) {
-			im.plan.Notes = append(im.plan.Notes, fmt.Sprintf("the columns were not compared with the properties of %s: %s", label, refused.Detail))
-			return nil, nil
-		} else if err == nil {
-			err = json.Unmarshal(row, &[]any{&properties})
-		}
-		return properties, err
-	})
-	if err != nil {
-		return err
-	}
 	return im.plan.AdoptTypes(func(o source.Owner, properties []string) (map[string][]value.Kind, error) {
 		kinds, err := storedKinds(ctx, target, o, properties)
 		if refused, ok := errors.AsType[*refusal.Error](err); ok && slices.Contains(beyondTheKey, refused.Code) {

@@ -38,11 +38,6 @@ func (im *Import) Write(ctx context.Context) (Report, error) {
 		}
 	}
 	w.report.Mapping, w.report.Notes = im.plan.Mapping, slices.Clip(im.plan.Notes)
-	if n := w.report.OldLinks; n == 1 {
-		w.report.Notes = append(w.report.Notes, "1 earlier link stays beside the new one, because its column has changed; --old-links delete replaces it")
-	} else if n > 1 {
-		w.report.Notes = append(w.report.Notes, fmt.Sprintf("%d earlier links stay beside the new ones, because their columns have changed; --old-links delete replaces them", n))
-	}
 	if w.pausedExpiry {
 		w.report.Notes = append(w.report.Notes, NotePausedExpiry)
 	}
@@ -63,7 +58,7 @@ func (im *Import) fill(ctx context.Context, batches chan<- *batch) error {
 		im.kept = nil
 		return kept.replay(ctx, send)
 	}
-	err := im.read(ctx, source.Part.Read, func(e entry) error {
+	err := im.read(ctx, source.Part.Read, nil, func(e entry) error {
 		if next := b.add(e, im.config.StepSize); next != b {
 			send(b)
 			b = next
@@ -117,7 +112,6 @@ func (w *writer) write(ctx context.Context, b *batch) error {
 	r := &w.report
 	if b.records[0].merges {
 		r.Merged += receipt.Statements - min(receipt.Statements, receipt.Nodes+receipt.Relationships)
-		r.OldLinks += receipt.OldLinks
 		receipt.Statements = 0
 	}
 	r.Nodes, r.Relationships, r.Statements = r.Nodes+receipt.Nodes, r.Relationships+receipt.Relationships, r.Statements+receipt.Statements

@@ -72,14 +72,9 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id command.Req
 	s, sent := stepOf(r), 0
 	in := step.Lane{Pace: func() error { return r.Running.Pace(0, 0) }, PartsSent: func() int { return sent }}
 	var ids footprinter
-	var oldLinks uint64
 	in.Created = ids.create
 	in.Run = func(text string, parameters *value.Map) (cypher.Stats, error) {
-		row := &mergedRow{ids: &ids}
-		stats, err := w.runStatement(ctx, r, in.Draft, text, parameters, row)
-		if err == nil {
-			oldLinks += row.oldLinks
-		}
+		stats, err := w.runStatement(ctx, r, in.Draft, text, parameters, &mergedRow{ids: &ids})
 		ids.relabels = ids.relabels || stats.LabelsRemoved > 0
 		return stats, err
 	}
@@ -101,13 +96,11 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id command.Req
 			return cypher.Summary{}, errImportRestored
 		}
 		in.Draft = draft
-		ids = footprinter{}
-		oldLinks = 0 // the lane may run a job again
+		ids = footprinter{} // the lane may run a job again
 		receipt, err := step.Apply(s, in)
 		if err != nil {
 			return cypher.Summary{}, err
 		}
-		receipt.OldLinks = oldLinks
 		if err := holdExpiry(before, draft, importNumber(r), s.More, w.latestMs()); err != nil {
 			return cypher.Summary{}, err
 		}
@@ -172,20 +165,14 @@ func (w *StepWriter) runStatement(ctx context.Context, r *statement.Run, draft *
 }
 
 // mergedRow drops the rows of a statement, but notes a node or relationship with which they begin: the statements of an import
-// that merges return what they have found, and how many old links.
+// that merges return what they have found.
 type mergedRow struct {
 	ids  *footprinter
 	seen bool
-	// counts is set if the second column is step.OldLinksColumn.
-	counts   bool
-	oldLinks uint64
 }
 
 // Columns implements cypher.Sink.
-func (m *mergedRow) Columns(names []string) error {
-	m.counts = len(names) == 2 && names[1] == step.OldLinksColumn
-	return nil
-}
+func (*mergedRow) Columns([]string) error { return nil }
 
 // Row implements cypher.Sink.
 func (m *mergedRow) Row(_ *graph.Graph, row []value.Value) error {
@@ -195,9 +182,6 @@ func (m *mergedRow) Row(_ *graph.Graph, row []value.Value) error {
 		m.ids.merge(graph.NodeEntity, uint64(row[0].NodeID()))
 	case row[0].Kind() == value.KindRelationship:
 		m.ids.merge(graph.RelationshipEntity, uint64(row[0].RelationshipID()))
-	}
-	if m.counts && !m.seen && row[1].Kind() == value.KindInt {
-		m.oldLinks = uint64(max(0, row[1].Int()))
 	}
 	m.seen = true
 	return nil

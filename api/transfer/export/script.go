@@ -3,7 +3,6 @@ package export
 import (
 	"bytes"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -96,7 +95,7 @@ func (s *script) properties(properties *value.Map, before string) {
 	for i := range properties.Len() {
 		key, v := properties.At(i)
 		named := fmt.Appendf(s.text, "%s%s: ", before, ast.QuoteName(key))
-		text, written := appendLiteral(named, v)
+		text, written := record.AppendLiteral(named, v)
 		if !written || len(text) > literalBytes {
 			name := "p" + strconv.Itoa(i)
 			s.parameters.Set(name, v)
@@ -134,33 +133,4 @@ func (s *script) end(dst []byte) []byte {
 		dst = fmt.Appendf(dst, "MATCH (n:%s) WHERE n.%[1]s >= %d REMOVE n:%[1]s, n.%[1]s;\n", s.mark, from)
 	}
 	return fmt.Appendf(dst, "DROP CONSTRAINT %s;\n%s%s\n", s.mark, s.last, record.ScriptLast)
-}
-
-// appendLiteral appends an expression for a value, or returns false: Cypher has none for bytes.
-func appendLiteral(dst []byte, v value.Value) (_ []byte, written bool) {
-	switch v.Kind() {
-	case value.KindBytes:
-		return dst, false
-	case value.KindBool, value.KindInt, value.KindString:
-		return value.AppendJSON(dst, v), true
-	case value.KindFloat:
-		if f := v.Float(); math.IsNaN(f) || math.IsInf(f, 0) {
-			return fmt.Appendf(dst, "toFloat('%s')", value.FormatFloat(f)), true
-		}
-		return value.AppendJSON(dst, v), true
-	case value.KindList:
-		dst, written = append(dst, '['), true
-		for i := 0; written && i < len(v.List()); i++ {
-			if i > 0 {
-				dst = append(dst, ", "...)
-			}
-			dst, written = appendLiteral(dst, v.List()[i])
-		}
-		return append(dst, ']'), written
-	case value.KindVector:
-		return fmt.Appendf(dst, "vector(%s, %d, %s)", value.AppendJSON(nil, v), v.Vector().Len(), v.Vector().Type()), true
-	case value.KindPoint:
-		return fmt.Appendf(dst, "point(%s)", record.TypeOf(v).Format(v)), true
-	}
-	return fmt.Appendf(dst, "%s('%s')", record.TypeOf(v), value.FormatTemporal(v)), true
 }

@@ -65,8 +65,12 @@ type Record struct {
 	Implied bool
 	// MergeKey is the property by which the entity is found in the database, to merge it or to tell that it is there already.
 	MergeKey string
-	// Replaces is set in a row's last link of a type and label, if a merge looks for the links that the node had before.
+	// Replaces makes a relationship a request to compare the links of a row with those that its node has. Nothing is written for it, and To has only a Space.
 	Replaces *OldLinks
+	// Empty names the properties for which a merged entity has an empty cell or a null. DeletesEmpty deletes their stored values. Without it,
+	// a stored value stops the import.
+	Empty        []string
+	DeletesEmpty bool
 	// Names are the labels, the type, or the text of a statement.
 	Names []string
 	// Keys are sorted; with Values they are the properties, or a statement's parameters.
@@ -86,13 +90,13 @@ type OldLinks struct {
 	Label string
 	// Kept are the ends of the row's links of that type.
 	Kept []Key
-	// Delete deletes them. Otherwise they are counted.
+	// Delete deletes them. Otherwise one of them stops the import.
 	Delete bool
 }
 
 // Reset empties the record for another line.
 func (r *Record) Reset(kind Kind, line int) {
-	*r = Record{Kind: kind, Line: line, Names: r.Names[:0], Keys: r.Keys[:0], Values: r.Values[:0]}
+	*r = Record{Kind: kind, Line: line, Names: r.Names[:0], Keys: r.Keys[:0], Values: r.Values[:0], Empty: r.Empty[:0]}
 }
 
 // Set adds a property, in the order of the keys. Null is left out.

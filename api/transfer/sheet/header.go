@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"math/bits"
 	"regexp"
 	"slices"
 	"strings"
@@ -9,26 +10,26 @@ import (
 
 // sampled is the shape of a row.
 type sampled struct {
-	line, width, filled int
-	header, indexed     bool
-	comment             bool // it begins with #
-	reach               int  // the number of its last filled cell
-	// data is set if a cell has a number other than a year, or a date; caption, if one ends with a colon.
-	data, caption bool
-	// numbers has a bit for each of the first 64 cells that has such data, and words for each that has something else.
+	line, end       int // a quote may span lines
+	width, filled   int
+	header, indexed bool
+	// comment is set if it begins with #, and prose if a space follows that.
+	comment, prose bool
+	reach          int // the number of its last filled cell
+	// numbers has a bit for each of the first 64 cells that has a date or a number other than a year, and words for each that has something else.
 	numbers, words uint64
 }
 
 var year = regexp.MustCompile(`^(?:19|20)\d\d$`)
 
 func shapeOf(line int, cells []Cell) sampled {
-	s := sampled{line: line, filled: filled(cells), indexed: indexed(cells)}
+	s := sampled{line: line, end: line, width: len(cells), filled: filled(cells), indexed: indexed(cells)}
 	for at, cell := range cells {
 		if text := cell.Text; text != "" {
-			s.reach, s.caption = at+1, s.caption || strings.HasSuffix(text, ":")
+			s.reach = at + 1
 			if digits(strings.TrimPrefix(text, "-")) > 0 && strings.Trim(text, "0123456789.,-/:T") == "" && !year.MatchString(text) {
-				s.data, s.numbers = true, s.numbers|1<<at
-			} else {
+				s.numbers |= 1 << at
+			} else if !slices.Contains([]string{"NA", "NULL", "null", `\N`, "NaN", "nan"}, text) {
 				s.words |= 1 << at
 			}
 		}
@@ -36,8 +37,15 @@ func shapeOf(line int, cells []Cell) sampled {
 	return s
 }
 
-// FindHeader returns the position of the first row that is no title, among the first rows of a worksheet. Empty rows count.
-func FindHeader(rows [][]string) int {
+// Header says in which line a table's header is.
+type Header struct {
+	Line int
+	// Rival is another line that may be the header, so that the user must decide; 0 for none.
+	Rival int
+}
+
+// FindHeader finds the header among the first rows of a worksheet, which count from 1. Empty rows count.
+func FindHeader(rows [][]string) Header {
 	shapes := make([]sampled, len(rows))
 	for i, row := range rows {
 		cells := make([]Cell, len(row))
@@ -46,7 +54,7 @@ func FindHeader(rows [][]string) int {
 		}
 		shapes[i] = shapeOf(i+1, cells)
 	}
-	return findHeader(shapes) - 1
+	return findHeader(shapes)
 }
 
 // indexed reports whether only the first cells of a row are empty, as in the header that pandas and R write above row names.
@@ -55,109 +63,84 @@ func indexed(cells []Cell) bool {
 	return first > 0 && filled(cells) == len(cells)-first
 }
 
-// findHeader returns the line of the first row that is no title. A title fills at most half of the columns, or not all of them
-// if an empty row sets it apart.
-func findHeader(rows []sampled) int {
+// A title has at most blockRows lines with several cells, such as "Author, Bob".
+const blockRows = 4
+
+// findHeader returns the first row with several cells below the comments. If that row is narrower than the table, it is a title if an empty
+// row sets it apart, and otherwise in doubt.
+func findHeader(rows []sampled) Header {
 	width, _ := usualWidth(rows)
-	// Several lines that begin with # are comments. One may be a header, as "#,name" is.
-	if first := slices.IndexFunc(rows, func(r sampled) bool { return !r.comment }); first > 1 || first == 1 && rows[0].width != width {
-		rows = rows[first:]
+	rows = slices.DeleteFunc(slices.Clone(rows), func(r sampled) bool { return r.filled == 0 })
+	if at := slices.IndexFunc(rows, func(r sampled) bool { return r.header }); at >= 0 {
+		return Header{Line: rows[at].line}
 	}
-	full := 1
-	for _, row := range rows {
-		if row.width == width {
-			full = max(full, row.filled)
+	if at := slices.IndexFunc(rows, func(r sampled) bool { return !r.comment }); at > 0 {
+		switch last := rows[at-1]; {
+		case last.width != width || width == 1 && last.prose:
+			rows = rows[at:]
+		case at > 1 || last.prose:
+			return Header{last.line, rows[at].line}
 		}
 	}
-	first := slices.IndexFunc(rows, func(r sampled) bool { return r.header || r.filled >= full })
-	if first >= 0 && (rows[first].header || first > 0 && rows[first-1].filled == 0) {
-		return rows[headerAbove(rows, first)].line
+	if len(rows) == 0 {
+		return Header{Line: 1}
 	}
-	for i, row := range rows[:min(len(rows), titleRows)] {
-		if 2*row.filled > full || row.indexed && row.width == width && 2*row.filled == full {
-			return rows[headerAbove(rows, i)].line
+	first := slices.IndexFunc(rows, func(r sampled) bool { return r.filled > 1 || r.indexed && r.width == 2 })
+	if first < 0 {
+		return Header{Line: rows[0].line}
+	}
+	row, below := rows[first], rows[first+1:]
+	if first > 0 && !apart(rows, first) && !mostly(below, func(r sampled) bool { return r.filled > 1 }) || first >= titleRows {
+		return Header{rows[0].line, row.line} // a table of one column may have a remark
+	}
+	if len(below) > 1 && 2*row.filled <= below[0].filled && !row.indexed && below[0].numbers == 0 && below[0].namesNumbers(below[1:]) {
+		return Header{Line: below[0].line} // the row above it names groups of columns
+	}
+	for at := first + 1; at <= first+blockRows && at < len(rows); at++ {
+		if next := rows[at]; apart(rows, at) && next.numbers == 0 && next.filled > 1 {
+			isTable := at > first+2 && row.namesNumbers(rows[first+1:at])
+			switch after := rows[at+1:]; {
+			case !isTable && next.filled > row.filled && mostly(after, row.isNarrowerThan) && (next.filled > row.filled+1 || next.namesNumbers(after)):
+				return Header{Line: next.line}
+			case next.filled > row.filled, next.namesNumbers(after):
+				return Header{row.line, next.line}
+			}
+			break
 		}
 	}
-	return 1
+	if at := slices.IndexFunc(below, row.isNarrowerThan); at >= 0 && (mostly(below, row.isNarrowerThan) || at == 0 && below[0].numbers == 0) {
+		return Header{row.line, below[at].line}
+	}
+	if len(below) > 1 && below[0].numbers == 0 { // it may be the header below a title, or a row of units
+		if named := below[0].namedNumbers(below[1:]); named > 1 || named == 1 && row.filled < below[0].filled && !row.indexed {
+			return Header{row.line, below[0].line}
+		}
+	}
+	return Header{Line: row.line}
 }
 
-// headerAbove returns the header of the table that a wide row belongs to, or that row if only a title is above it. A row of data
-// is wider than its header if it has a remark beside it, or if the header lacks a name.
-func headerAbove(rows []sampled, wide int) int {
-	if rows[wide].header {
-		return wide
-	}
-	for at, row := range rows[:wide] {
-		if row.filled < 2 || row.data || row.caption || row.comment {
-			continue
-		}
-		_, between := countWithin(rows[at+1:wide], row)
-		fitting, below := countWithin(rows[wide+1:], row)
-		nearlyFull := 2*row.filled > rows[wide].filled
-		switch {
-		case numbersBelow(rows[at:wide]) >= tableRows:
-			return at
-		case isTitleBlock(rows[at:]):
-		case (between > 0 || rows[wide].data) && 2*fitting >= below: // the table goes on below the wide row
-			return at
-		case row.filled > 2 && row.filled+1 == rows[wide].filled && below > 0 && fitting == below && numbersBelow(rows[wide:]) == 0: // the first row has the remark
-			return at
-		case nearlyFull && (rows[wide].data || row.filled > 2 && at+1 < wide && rows[at+1].filled >= row.filled):
-			return at
-		}
-	}
-	return wide
+// apart reports whether an empty row precedes one of the rows that are not empty.
+func apart(rows []sampled, at int) bool { return rows[at].line > rows[at-1].end+1 }
+
+// isNarrowerThan reports whether a row, as a header, would leave the last cell of another without a name, or half of its cells.
+func (s sampled) isNarrowerThan(other sampled) bool {
+	return other.reach > s.reach || 2*s.filled <= other.filled && !s.indexed
 }
 
-// From tableRows rows of numbers below a name, a block is a table. A title has at most blockRows lines such as "Author, Bob".
-const tableRows, blockRows = 3, 12
+func (s sampled) namesNumbers(below []sampled) bool { return s.namedNumbers(below) > 0 }
 
-// numbersBelow counts the rows after the first, if all of them have a number below one of its words. Empty rows do not count.
-func numbersBelow(rows []sampled) (count int) {
-	columns := rows[0].words
-	for _, row := range rows[1:] {
-		if row.filled > 0 {
-			columns, count = columns&row.numbers, count+1
-		}
-	}
-	if columns == 0 {
-		return 0
-	}
-	return count
-}
-
-// isTitleBlock reports whether a wider header follows the first empty row. Two of three signs tell one from a row with a remark: it is
-// wider by several cells, later rows are wider too, and it has a word above a column of numbers.
-func isTitleBlock(rows []sampled) bool {
-	at := slices.IndexFunc(rows, func(r sampled) bool { return r.filled == 0 })
-	if at < 0 || at > blockRows {
-		return false
-	}
-	at += max(0, slices.IndexFunc(rows[at:], func(r sampled) bool { return r.filled > 0 }))
-	title, header := rows[0], rows[at]
-	if header.data || header.filled <= title.filled {
-		return false
-	}
+// namedNumbers counts the words of a row above columns in which the other rows have only numbers.
+func (s sampled) namedNumbers(below []sampled) int {
 	var numbers, words uint64
-	for _, row := range rows[at+1:] {
+	for _, row := range below {
 		numbers, words = numbers|row.numbers, words|row.words
 	}
-	fitting, all := countWithin(rows[at+1:], title)
-	wider, used, named := header.filled > title.filled+1, fitting < all, header.words&numbers&^words != 0
-	return wider && (used || named) || used && named
+	return bits.OnesCount64(s.words & numbers &^ words)
 }
 
-// countWithin counts the rows that stay within the columns of a header, and all that are not empty.
-func countWithin(rows []sampled, header sampled) (fitting, all int) {
-	for _, row := range rows {
-		if row.filled == 0 {
-			continue
-		}
-		if all++; row.reach <= header.reach && row.filled <= header.filled {
-			fitting++
-		}
-	}
-	return fitting, all
+// mostly reports whether more than half of the rows meet a condition.
+func mostly(rows []sampled, meets func(sampled) bool) bool {
+	return 2*len(slices.DeleteFunc(slices.Clone(rows), meets)) < len(rows)
 }
 
 // Fold returns the letters and digits of a name in lower case, so that "Order ID" equals "order_id".

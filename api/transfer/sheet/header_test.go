@@ -35,8 +35,9 @@ func TestFindHeader_BetweenTitlesAndUntidyRows(t *testing.T) {
 					rows = slices.Insert(rows, gap, nil)
 				}
 				rows = append(grid(title), rows...)
-				if got, want := FindHeader(rows), len(grid(title)); got != want {
-					t.Errorf("%q: got row %d, want %d", rows, got, want)
+				got, want := FindHeader(rows), len(grid(title))+1
+				if tidy := places == 0 && !strings.Contains(table, ", "); got.Line != want && got.Rival != want || tidy && got.Rival > 0 {
+					t.Errorf("%q: got %+v, want %d", rows, got, want)
 				}
 			}
 		}
@@ -44,7 +45,7 @@ func TestFindHeader_BetweenTitlesAndUntidyRows(t *testing.T) {
 }
 
 func TestFindHeader_ATableIsNoTitleOfAWiderOne(t *testing.T) {
-	if got := FindHeader(grid("name,age a,1 b,2 c,3 , city,land,size x,y,1 u,v,2")); got != 0 {
-		t.Errorf("got row %d", got)
+	if got := FindHeader(grid("name,age a,1 b,2 c,3 , city,land,size x,y,1 u,v,2")); got.Line != 1 {
+		t.Errorf("got %+v", got)
 	}
 }

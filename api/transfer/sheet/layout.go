@@ -3,6 +3,7 @@ package sheet
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -28,6 +29,28 @@ type Layout struct {
 	Names []string
 	// IsHeader recognizes a cell that only a header has. The rows below such a header are never mended.
 	IsHeader func(cell string) bool
+	// Quotes says whether a double quote at the beginning of a cell opens a quoted text. Comments says whether a line such as "#tea #cake" is a
+	// comment where Spaces separate the cells.
+	Quotes, Comments Choice
+	// NamesColumns recognizes the words of a comment that stands for a header. It may be nil.
+	NamesColumns func(words []string) bool
+}
+
+// Choice is the user's answer to a question. With the zero Choice, a file for which the answer matters is refused.
+type Choice uint8
+
+// The answers.
+const (
+	Yes Choice = iota + 1
+	No
+)
+
+// QuotesAdvice ends a message about quotes that may be ordinary characters.
+const QuotesAdvice = "say --quotes none if the file has no quoting, or else --quotes double"
+
+// MayLackQuotes reports whether nothing says that the file has quoting. RFC 4180 gives it to commas, and Excel to semicolons.
+func (l Layout) MayLackQuotes() bool {
+	return l.Quotes == 0 && l.Separator != ',' && l.Separator != ';'
 }
 
 // separatorLine tells Excel the separator.
@@ -49,10 +72,11 @@ func Open(text io.Reader, l Layout) (*Reader, error) {
 	if l.Names != nil {
 		return l.openNamed(in)
 	}
+	r := &Reader{lines: Lines(in), Separator: l.Separator, layout: l}
 	if l.HeaderLine == 0 {
-		l.HeaderLine = findHeader(l.sample(head, l.Separator))
+		found := findHeader(l.sample(head, l.Separator))
+		l.HeaderLine, r.Rival = found.Line, found.Rival
 	}
-	r := &Reader{lines: Lines(in), Separator: l.Separator}
 	for err = nil; err == nil && r.read < l.HeaderLine-1; {
 		_, err = r.line()
 	}
@@ -74,7 +98,7 @@ func Open(text io.Reader, l Layout) (*Reader, error) {
 
 // openNamed returns a reader of a table whose names are given.
 func (l Layout) openNamed(in io.Reader) (*Reader, error) {
-	r := &Reader{lines: Lines(in), Separator: l.Separator, Header: l.Names, Line: l.HeaderLine}
+	r := &Reader{lines: Lines(in), Separator: l.Separator, Header: l.Names, Line: l.HeaderLine, layout: l}
 	for r.read < l.HeaderLine {
 		if _, err := r.line(); err == io.EOF {
 			return nil, fmt.Errorf("line %d has no header", l.HeaderLine)
@@ -109,7 +133,7 @@ func joinOptions(cells []Cell) (joined []Cell) {
 }
 
 func (l Layout) sample(head []byte, separator byte) (rows []sampled) {
-	r := &Reader{lines: Lines(bytes.NewReader(head)), Separator: separator}
+	r := &Reader{lines: Lines(bytes.NewReader(head)), Separator: separator, layout: Layout{Quotes: l.Quotes, Comments: cmp.Or(l.Comments, Yes)}}
 	for len(rows) < sampleRows {
 		if err := r.row(); errors.As(err, new(*record.Fault)) {
 			continue
@@ -120,7 +144,8 @@ func (l Layout) sample(head []byte, separator byte) (rows []sampled) {
 			header := len(rows) < titleRows && slices.ContainsFunc(joinOptions(r.cells), func(c Cell) bool { return l.IsHeader(c.Text) })
 			comment := len(r.cells) > 0 && !r.cells[0].Quoted && strings.HasPrefix(r.cells[0].Text, "#")
 			shape := shapeOf(r.Line, r.cells)
-			shape.width, shape.header, shape.comment = len(r.cells), header, comment
+			shape.end, shape.header, shape.comment = r.read, header, comment
+			shape.prose = comment && strings.HasPrefix(r.cells[0].Text, "# ")
 			rows = append(rows, shape)
 		}
 	}
@@ -135,15 +160,16 @@ func (l Layout) findSeparator(head []byte) byte {
 		rows := l.sample(head, separator)
 		width, count := usualWidth(rows)
 		header, unsplit := findHeader(rows), 0
-		if slices.ContainsFunc(rows, func(r sampled) bool { return r.line == header && r.width == 1 }) {
+		top := max(header.Line, header.Rival)
+		if slices.ContainsFunc(rows, func(r sampled) bool { return r.line == top && r.width == 1 }) {
 			continue
 		}
 		for _, row := range rows {
-			if row.line >= header && row.width == 1 {
+			if row.line >= top && row.width == 1 {
 				unsplit += row.filled
 			}
 		}
-		if rank := []int{-unsplit, -header, count * width}; width > 1 && slices.Compare(rank, highest) > 0 {
+		if rank := []int{-unsplit, -top, count * width}; width > 1 && slices.Compare(rank, highest) > 0 {
 			best, highest = separator, rank
 		}
 	}

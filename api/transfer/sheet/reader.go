@@ -3,6 +3,7 @@ package sheet
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -94,7 +95,13 @@ type Reader struct {
 	HeaderQuoted []bool
 	// Unterminated says that the last line that was read had no line end.
 	Unterminated bool
+	// Rival is another line that may be the header; 0 for none.
+	Rival int
+	// Comments counts the comments below the first row; FirstComment is the line of the first.
+	Comments, FirstComment int
 
+	layout   Layout
+	begun    bool // Next has found a row
 	lines    *bufio.Scanner
 	block    strings.Builder // holds the latest lines
 	read     int             // lines
@@ -107,34 +114,66 @@ type Reader struct {
 // *record.Fault reading can go on.
 func (r *Reader) Next() ([]Cell, error) {
 	for {
-		if err := r.row(); err != nil {
-			return nil, err
-		}
-		if filled(r.cells) == 0 || len(r.cells) == 1 && r.cells[0].Text == fence {
+		err := r.row()
+		if err == nil && (filled(r.cells) == 0 || len(r.cells) == 1 && r.cells[0].Text == fence) {
 			continue
 		}
-		if len(r.cells) > len(r.Header) && r.joins {
-			r.join()
+		if r.begun = true; err == nil {
+			err = r.fit()
 		}
-		return r.fit()
+		fault, isFault := err.(*record.Fault)
+		switch {
+		case err == nil:
+			if r.read > r.Line {
+				err = r.checkSpan()
+			}
+			return r.cells[:len(r.Header)], err
+		case isFault && r.read > r.Line:
+			fault.Message = fmt.Sprintf("a quote joins the lines %d to %d, and %s", r.Line, r.read, fault.Message)
+			if !strings.Contains(fault.Message, noQuotes) {
+				fault.Message += noQuotes
+			}
+		}
+		return nil, err
 	}
+}
+
+// noQuotes ends the message about a row whose quotes are wrong.
+const noQuotes = "; --quotes none reads a file that has no quoting"
+
+// checkSpan refuses a quoted text that has as many separators as a row, if the file may have no quoting: the text may be several rows.
+func (r *Reader) checkSpan() error {
+	for at, cell := range r.cells {
+		separators := strings.Count(cell.Text, string(r.Separator))
+		if r.Separator == Spaces {
+			separators += strings.Count(cell.Text, "\t")
+		}
+		if r.layout.MayLackQuotes() && strings.ContainsAny(cell.Text, "\r\n") && separators >= len(r.Header)-1 {
+			return fmt.Errorf("line %d, column %d: a quote joins the lines up to %d, which may be rows of their own: %s", r.Line, at+1, r.read, QuotesAdvice)
+		}
+	}
+	return nil
 }
 
 // fence stands around a table that was copied from Markdown.
 const fence = "```"
 
-func (r *Reader) fit() ([]Cell, error) {
+// fit gives the row at least one cell for each column.
+func (r *Reader) fit() error {
 	width := len(r.Header)
+	if len(r.cells) > width && r.joins {
+		r.join()
+	}
 	switch {
 	case len(r.cells) > width && filled(r.cells[width:]) > 0:
-		return nil, record.Faultf(r.Line, width+1, "the row has %d fields, the header %d: a text with %q in it needs quotes", len(r.cells), width, r.Separator)
+		return record.Faultf(r.Line, width+1, "the row has %d fields, the header %d: a text with %q in it needs quotes", len(r.cells), width, r.Separator)
 	case len(r.cells) < width && strings.Join(r.Header[len(r.cells):], "") != "":
-		return nil, record.Faultf(r.Line, len(r.cells)+1, "the row has %d fields, the header %d", len(r.cells), width)
+		return record.Faultf(r.Line, len(r.cells)+1, "the row has %d fields, the header %d", len(r.cells), width)
 	}
 	for len(r.cells) < width {
 		r.cells = append(r.cells, Cell{})
 	}
-	return r.cells[:width], nil
+	return nil
 }
 
 // join mends a row with a text such as `24, place Kléber` that lacks its quotes: if it has exactly as many fields too many as
@@ -196,8 +235,9 @@ func (r *Reader) row() error {
 	}
 	for err == nil {
 		cell := Cell{spaced: strings.HasPrefix(rest, " ")}
-		if rest, cell.Quoted = strings.CutPrefix(strings.TrimLeft(rest, " "), `"`); cell.Quoted {
-			if cell.Text, rest, err = r.quoted(rest); err != nil {
+		rest = strings.TrimLeft(rest, " ")
+		if cell.Quoted = r.layout.Quotes != No && strings.HasPrefix(rest, `"`); cell.Quoted {
+			if cell.Text, rest, err = r.quoted(rest[1:]); err != nil {
 				break
 			}
 		}
@@ -208,7 +248,7 @@ func (r *Reader) row() error {
 		if text := strings.TrimSpace(rest[:end]); !cell.Quoted {
 			cell.Text = text
 		} else if text != "" {
-			return record.Faultf(r.Line, len(r.cells)+1, "%.20q follows the closing quote in line %d: a quote within quotes is written twice", text, r.read)
+			return record.Faultf(r.Line, len(r.cells)+1, "%.20q follows the closing quote in line %d: a quote within quotes is written twice"+noQuotes, text, r.read)
 		}
 		if r.cells = append(r.cells, cell); end == len(rest) {
 			break
@@ -220,11 +260,12 @@ func (r *Reader) row() error {
 	return err
 }
 
-// words reads a row whose cells are separated by spaces or tabs. A line that begins with # or % is a comment. A cell that begins
+// words reads a row whose cells are separated by spaces or tabs. A cell that begins
 // with a brace takes the rest of the line, as the attributes in an edge list of NetworkX do.
 func (r *Reader) words(rest string) (err error) {
-	if rest = strings.TrimSpace(rest); IsComment(rest) {
-		return nil
+	rest = strings.TrimSpace(rest)
+	if r.layout.IsComment(rest) {
+		return r.comment(rest)
 	}
 	for ; rest != ""; rest = strings.TrimSpace(rest) {
 		var cell Cell
@@ -232,7 +273,7 @@ func (r *Reader) words(rest string) (err error) {
 		switch {
 		case len(r.cells) == maxCells:
 			return record.Faultf(r.Line, maxCells, "the row has too many fields")
-		case rest[0] == '"':
+		case rest[0] == '"' && r.layout.Quotes != No:
 			if cell.Text, rest, err = r.quoted(rest[1:]); err != nil {
 				return err
 			}
@@ -248,7 +289,27 @@ func (r *Reader) words(rest string) (err error) {
 }
 
 // IsComment reports whether a line is a comment where Spaces separate the cells.
-func IsComment(line string) bool { return strings.HasPrefix(line, "#") || strings.HasPrefix(line, "%") }
+func (l Layout) IsComment(line string) bool {
+	return (strings.HasPrefix(line, "#") || strings.HasPrefix(line, "%")) && (l.Comments != No || !mayBeRow(line))
+}
+
+// mayBeRow reports whether the sign of a comment may be the first character of a value.
+func mayBeRow(comment string) bool {
+	return len(comment) > 1 && !strings.ContainsAny(comment[1:2], " \t#%")
+}
+
+// comment counts a comment, and refuses one that may be a row.
+func (r *Reader) comment(line string) error {
+	words := strings.Fields(line)
+	fits := len(words) == len(r.Header) || len(words) > len(r.Header) && strings.ContainsAny(line, `{"`)
+	if r.layout.Comments == 0 && mayBeRow(line) && fits && (r.begun || r.layout.NamesColumns == nil || !r.layout.NamesColumns(words)) {
+		return fmt.Errorf("line %d: %.40q may be a comment or a row: say --comments skip or --comments keep", r.Line, line)
+	}
+	if r.begun {
+		r.Comments, r.FirstComment = r.Comments+1, cmp.Or(r.FirstComment, r.Line)
+	}
+	return nil
+}
 
 // quoted reads from after an opening quote to after the closing one.
 func (r *Reader) quoted(from string) (text, rest string, err error) {
@@ -268,7 +329,7 @@ func (r *Reader) quoted(from string) (text, rest string, err error) {
 			continue
 		}
 		if from, err = r.line(); err == io.EOF || r.rowBytes > MaxRowBytes {
-			return "", "", fmt.Errorf("line %d, column %d: the quote is never closed", r.Line, len(r.cells)+1)
+			return "", "", fmt.Errorf("line %d, column %d: the quote is never closed"+noQuotes, r.Line, len(r.cells)+1)
 		} else if err != nil {
 			return "", "", err
 		}

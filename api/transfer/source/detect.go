@@ -28,6 +28,9 @@ var extensions = map[string]string{
 // neutralExtensions say nothing about a format. In a folder such a file is imported if its content is clearly data.
 var neutralExtensions = []string{"", ".txt", ".tab", ".dat", ".psv"}
 
+// containerExtensions are those of compressed files, and of tables that the caller decodes.
+var containerExtensions = []string{".gz", ".zip", ".parquet", ".pq", ".snappy", ".xlsx", ".xlsm"}
+
 // foreignExtensions name the formats whose content does not always show them.
 var foreignExtensions = map[string]string{
 	".sql": "SQL", ".ttl": "RDF (Turtle)", ".n3": "RDF (N3)", ".nt": "RDF (N-Triples)", ".nq": "RDF (N-Quads)", ".trig": "RDF (TriG)", ".sparql": "SPARQL",

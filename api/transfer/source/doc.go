@@ -5,14 +5,15 @@
 //
 // The content of a file shows its format (detect.go). A table is read once to find the types and styles of its columns (survey.go),
 // gets its meaning from its header (header.go, dialect.go) or from options and guesses (mapping.go), and is then read row by row
-// (rows.go). retype.go gives a property one type in all files and in the database. Plain records in JSON, Parquet and worksheets are tables whose cells have types (typed.go). GraphML and APOC's JSON say
+// (rows.go). cells.go decides what quotes and texts for no value mean, and strays.go finds rows that are no data.
+// retype.go gives a property one type in all files and in the database. Plain records in JSON, Parquet and worksheets are tables whose cells have types (typed.go). GraphML and APOC's JSON say
 // themselves what is a node (graph.go). The old statements of a dump are translated (legacy.go).
 //
 // To add an option, add a row to Options: the command line and POST /ingest both take theirs from it. Call use where it takes
 // effect, for one that never does is refused.
 //
 // Invariants: the same files and options give the same records in the same order; resuming depends on it. What is not imported is
-// named in a note.
+// a bad line, or is named in a note. A file that can be read in two ways is refused with the option that decides.
 //
 // It must never know where records go.
 package source

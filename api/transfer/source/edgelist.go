@@ -18,11 +18,11 @@ type edgeLines struct {
 	tabs    bool
 }
 
-func splitEdgeLines(start []byte) (l edgeLines) {
+func (in *input) edgeLines(start []byte) (l edgeLines) {
 	for line := range strings.FieldsFuncSeq(string(wholeLines(start)), func(r rune) bool { return r == '\n' || r == '\r' }) {
 		switch line = strings.TrimSpace(line); {
 		case line == "":
-		case !sheet.IsComment(line):
+		case !(sheet.Layout{Comments: in.given.comments()}).IsComment(line):
 			ends, _, attributes := strings.Cut(line, " {")
 			row := strings.Fields(ends)
 			if attributes {
@@ -42,12 +42,18 @@ func (l edgeLines) hasHeader() bool {
 }
 
 func namesEnds(from, to string) bool {
-	return !strings.ContainsAny(from+to, ",;|") && slices.Contains(endNames, [2]string{sheet.Fold(from), sheet.Fold(to)})
+	among := func(words []string, name string) bool {
+		return slices.ContainsFunc(words, func(word string) bool {
+			rest, found := strings.CutPrefix(sheet.Fold(name), word)
+			return found && slices.Contains([]string{"", "id", "node", "nodeid"}, rest)
+		})
+	}
+	return !strings.ContainsAny(from+to, ",;|") && among(startWords, from) && among(endWords, to)
 }
 
 // isEdgeList recognizes an edge list by rows of equal width that begin with two integers, or by its comments, header or attributes.
 func (in *input) isEdgeList(start []byte) bool {
-	l := splitEdgeLines(start)
+	l := in.edgeLines(start)
 	if len(l.rows) == 0 || in.given.one("delimiter") != "" || in.given.one("header-line") != "" {
 		return false
 	}
@@ -73,8 +79,8 @@ func (in *input) isEdgeList(start []byte) bool {
 }
 
 // edgeListNames returns the names of the columns, or nil if the list has a header.
-func edgeListNames(start []byte) []string {
-	l := splitEdgeLines(start)
+func (in *input) edgeListNames(start []byte) []string {
+	l := in.edgeLines(start)
 	if l.hasHeader() {
 		return nil
 	}
@@ -92,10 +98,8 @@ func edgeListNames(start []byte) []string {
 // positionName is what a column without a name is called.
 func positionName(at int) string { return "column" + strconv.Itoa(at+1) }
 
-// endNames are the names by which the columns of a relationship's ends are recognized.
-var endNames = [][2]string{
-	{"source", "target"}, {"sourceid", "targetid"}, {"src", "dst"}, {"from", "to"}, {"fromid", "toid"}, {"startid", "endid"},
-	{"fromnodeid", "tonodeid"}, {"fromnode", "tonode"}, {"sourcenode", "targetnode"}, {"startnode", "endnode"}, {"source", "destination"},
-	{"source", "dest"}, {"src", "destination"},
-	{"src", "dest"}, {"src", "tgt"}, {"src", "target"}, {"node1", "node2"}, {"id1", "id2"}, {"numericid1", "numericid2"},
-}
+// The names by which the columns of a relationship's ends are recognized, also with "id", "node" or both after them.
+var (
+	startWords = strings.Fields("source src from startid startnode node1 id1 numericid1")
+	endWords   = strings.Fields("target dst destination dest tgt to endid endnode node2 id2 numericid2")
+)

@@ -2,7 +2,9 @@ package source
 
 import (
 	"cmp"
+	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -13,13 +15,10 @@ import (
 )
 
 // Names such as source and target only suggest that a table lists edges. Where that is doubtful, or several tables could have
-// the nodes, the first values of both columns are looked for among the keys of all tables.
+// the nodes, the first values of both columns are looked for among the keys of all tables. If they are not there, the user must decide.
 
 // An end is sampled in the first sampledEnds rows; a sample takes about sampleBytes.
 const sampledEnds, sampleBytes = 200, 80
-
-// edgeWords are in the names of files that list edges.
-var edgeWords = []string{"Edge", "Edges", "Edgelist", "Link", "Rel", "Relation", "Relationship", "Arc", "Connection", "Route"}
 
 // endSamples has, by the hash of a key, the columns that have it.
 type endSamples map[uint64][]*column
@@ -28,14 +27,14 @@ type endSamples map[uint64][]*column
 func (p *Plan) weighEnds() error {
 	labels := map[string]bool{}
 	for _, t := range p.tables {
-		if from, _ := t.endColumns(); t.likelyKey() != nil && (from == nil || t.looksLikeNodes()) {
+		if from, _ := t.endColumns(); t.likelyKey() != nil && from == nil {
 			labels[t.likelyLabel()] = true
 		}
 	}
 	var weighed []*table
 	samples := endSamples{}
 	for _, t := range p.tables {
-		if from, _ := t.edgeList(); !t.plain || from == nil || t.rows == 0 || len(labels) < 2 && t.likelyKey() == nil && !t.looksLikeNodes() {
+		if from, _ := t.edgeList(); !t.plain || from == nil || t.rows == 0 || len(labels) < 2 && !t.mayBeNodes() {
 			continue
 		}
 		weighed = append(weighed, t)
@@ -48,11 +47,6 @@ func (p *Plan) weighEnds() error {
 	}
 	for _, t := range p.tables {
 		if err := samples.findAmongKeys(t); err != nil {
-			return err
-		}
-	}
-	for _, t := range weighed {
-		if err := t.doubtEdges(samples, len(labels) > 1 || len(labels) == 1 && !labels[t.likelyLabel()]); err != nil {
 			return err
 		}
 	}
@@ -108,62 +102,37 @@ func (s endSamples) findAmongKeys(t *table) error {
 	})
 }
 
-// looksLikeNodes reports whether the columns around the ends speak against edges: the ends are no pair, or the rows have an id
-// and a text that describes them.
-func (t *table) looksLikeNodes() bool {
+// mayBeNodes reports whether a table with columns that are named like ends also has a sign of nodes, and no option says what it is.
+func (t *table) mayBeNodes() bool {
 	from, to := t.endColumns()
-	key, ordered := t.likelyKey(), t.typed == nil || t.Table != nil // the fields of JSON are sorted
-	first, named := t.columns[0], t.column("name", "title") != nil
-	kind := t.column("type", "label", "kind", "relation", "relationship", "interaction")
-	describes := func(c *column) bool {
-		return c != key && c != from && c != to && c != kind && c.typ.Kind == value.KindString
-	}
+	said := slices.ContainsFunc([]string{"type", "type-column", "from", "to", "ends"}, func(name string) bool { return t.given.one(name) != "" })
 	switch {
-	case !namesEnds(from.name, to.name):
-		return key != nil || named || ordered && (to.at < from.at || first != from && namedLike(first.name, identifierWords))
-	case key == nil:
+	case said, t.edgeListed, t.holdsLinks():
 		return false
-	case isNumber(from.typ.Kind) != isNumber(to.typ.Kind):
-		return slices.ContainsFunc(t.columns, describes)
+	case t.typed != nil && t.Table == nil: // the fields of JSON are sorted
+		return t.likelyKey() != nil || t.column("name", "title") != nil
 	}
-	return named || ordered && slices.ContainsFunc(t.columns[:max(from.at, to.at)], describes)
+	return slices.ContainsFunc(t.columns[:max(from.at, to.at)], func(c *column) bool {
+		return c != from && c != to && c != t.column("type") && (c == t.likelyKey() || c.typ.Kind == value.KindString || idName.MatchString(c.name))
+	})
 }
 
-// saidToBeEdges reports whether the format, the name or the options of a table say that it lists edges.
-func (t *table) saidToBeEdges() bool {
-	from, to := t.endColumns()
-	return t.edgeListed || slices.ContainsFunc(t.words(), func(word string) bool { return slices.Contains(edgeWords, word) }) ||
-		slices.ContainsFunc([]string{"type", "type-column", "from", "to", "ends"}, func(name string) bool {
-			return t.ownOption(name) || t.given.one(name) != "" && namesEnds(from.name, to.name)
-		})
-}
-
-// doubtEdges makes the rows nodes if their ends are not among the keys. Where no table has keys, a graph shows itself by a value
-// that is at both ends.
-func (t *table) doubtEdges(samples endSamples, othersHaveKeys bool) error {
-	from, to := t.endColumns()
+// doubtEdges refuses a table that may have nodes or edges, unless the values of its ends are keys of other tables.
+func (t *table) doubtEdges() error {
+	from, to := t.edgeList()
 	elsewhere := func(c *column) bool { return len(c.foundIn) > 1 || len(c.foundIn) == 1 && !c.foundIn[t] }
-	if t.saidToBeEdges() || len(from.foundIn) > 0 && len(to.foundIn) > 0 {
+	if !t.plain || from == nil || t.rows == 0 || !t.mayBeNodes() || elsewhere(from) && elsewhere(to) {
 		return nil
 	}
-	if othersHaveKeys {
-		t.notEdges = t.looksLikeNodes() || t.likelyKey() != nil && !elsewhere(from) && !elsewhere(to)
-	} else if t.looksLikeNodes() {
-		connected := false
-		err := t.scan(func(_ int, cells []sheet.Cell) error {
-			if connected = slices.Contains(samples[xxhash.Sum64String(t.keyIn(to, cells).Text)], from); connected {
-				return io.EOF
-			}
-			return nil
-		})
-		if t.notEdges = !connected; err != nil {
-			return err
-		}
+	return fmt.Errorf("each row may be a relationship from %s to %s, or a node: say --type %sTYPE or --label %[3]sLABEL", from.name, to.name, t.optionScope())
+}
+
+// optionScope returns what limits an option to the file.
+func (f File) optionScope() string {
+	if f.Name == "" {
+		return ""
 	}
-	if t.notEdges {
-		t.note("each row is a node, because the values of %s and %s are not the ids of nodes; with --from %[1]s --to %[2]s it is a relationship", from.name, to.name)
-	}
-	return nil
+	return filepath.Base(f.Name) + "="
 }
 
 // foundLabel returns the label of the tables that have values of an end among their keys; "" if there are several, or none.

@@ -77,13 +77,13 @@ func TestTable_AGuessChangesNoValue(t *testing.T) {
 		`1.5 "1,5" 1.234`:                      "may have a decimal mark",
 		"13/01/2024 01/13/2024 01/02/2024 1/3/2024": "may begin with the day",
 	} {
-		one("a.csv", "k,x\nk,"+strings.ReplaceAll(cells, " ", "\nk,")+"\n", "", want).check(t)
+		one("a.csv", "key,x\nk,"+strings.ReplaceAll(cells, " ", "\nk,")+"\n", "", want).check(t)
 	}
 	checkAll(t,
 		one("a.csv", "lat,lines,ip\n48.137,\"1,05\",192.168.178.101\n", "", "lat:double=48.137"),
 		one("a.csv", "a,b\n31/01/2024,01/02/2024\n", "", "b: \"01/02/2024\" may begin with the day"),
 		one("a.csv", "ip;x\n192.168.178.101;1.234.567\n", "decimal=comma", "ip:string=192.168.178.101 x:long=1234567"),
-		one("a.csv", "k,x\nk,\"1,2\"\n", "", "--column x:double converts it"),
+		one("a.csv", "key,x\nk,\"1,2\"\n", "", "--column x:double converts it"),
 		one("a.csv", "k,d\n1,01.02.2024\n2,01.31.2024\n", "dates=mdy", "d:date=2024-01-02", "d:date=2024-01-31"),
 		one("a.csv", "k,rdfs:label\n1,x\n", "", "[A] k:long=1 rdfs:label:string=x"),
 	)
@@ -109,6 +109,42 @@ func TestTable_OfOtherPrograms(t *testing.T) {
 			[]string{`[a b]1 at:datetime=2024-01-02T03:04:05Z id:string=1 t:json=["x;y","z"]` + "\n[route]1>1 id:string=e1 w:long=3"}},
 		one("all.csv", `"_id","_labels","kids","n","_start","_end","_type","n"`+"\n"+`"0",":A:B","[""a""]","1,234",,,,`+"\n"+`"1","","","",,,,`+"\n"+`,,,,"0","1","R","5"`+"\n", "",
 			"[A B]0 kids:string[]=a n:string=1,234\n[]1\n[R]0>1 n:long=5\n"),
+	)
+}
+
+func TestTable_AsksWhereTwoReadingsDiffer(t *testing.T) {
+	const swallows = "id\ttitle\tyear\nr2\t\"Unfinished\t1991\nr3\tRemix 12\"\t1993\n"
+	checkAll(t,
+		one("a.tsv", swallows, "", "refused", "--quotes none"),
+		one("a.tsv", swallows, "quotes=none", `title:string="Unfinished year:long=1991`, `title:string=Remix 12" year`),
+		one("a.tsv", "id\ttitle\n1\t\"Heroes\"\n2\tLow\n", "", "refused", "--quotes none"),
+		one("a.tsv", "id\ttitle\n1\t\"Oh, no\"\n2\t\"a\nb\"\n3\tLow\n", "", "title:string=Oh, no\n"),
+		one("a.csv", "id,a\n1,\"x\n2,y\"z\n3,w\n", "", "a quote joins the lines 2 to 3", "[A]3"),
+		one("a.csv", "id,a,b,c\n1,\"NULL\",\" 47 \",\"\"\n2,NULL,5,\n", "", `[A]1 a:string=NULL b:string= 47  c:json="" id:long=1`, "[A]2 b:string=5 id"),
+		one("a.csv", "\"id\",\"a\"\n\"1\",\"\"\n\"2\",\"x\"\n", "", "[A]1 id:long=1\n"),
+		one("a.csv", "id,n\n1,\"NULL\"\n2,5\n", "", "--null 'NULL'"),
+		one("a.csv", "\"code\",\"n\"\nNA,1\nDE,\n", "", "code:string=NA"),
+		one("a.csv", "code,n\nNA,1\nDE,NA\n", "", "--null NA or --column code:string"),
+		one("a.csv", "code,n\nNA,1\nDE,NA\n", "column=code:string", "code:string=NA n:long=1", "code:string=DE\n"),
+		one("a.csv", "item,n\nA,5\nTotal:,5\nITEM,N\nB,1\nTotal sales,6\n", "", `line 3, column 1: the row begins with "Total:"`, "line 4: the row repeats the header", "line 6, column 1"),
+		one("a.csv", "item,n\nA,5\nTotal,5\n", "totals=skip", "left out: line 3"),
+		one("a.csv", "item,n\nA,5\nTotal,5\n", "totals=keep", "item:string=Total"),
+		one("a.csv", "id,python\n1,3.9\n2,3.10\n", "", "--column python:string"),
+		one("a.csv", "id,price,lat\n1,3.90,1.2340\n2,3.10,1.5\n", "", "lat:double=1.234 price:double=3.9"),
+		one("a.tsv", "/a/x\t/is\t/b/y\n/a/y\t/has\t/b/z\n", "", "--names"),
+		one("a.csv", "u1,tea\nu2,jam\n", "", "--names"),
+		one("a.csv", "Ada,knows,Bob\nBob,likes,Cy\n", "", "--names"),
+		one("a.csv", "kind,height\n1,fern,20\n2,moss,2\n", "", "--names"),
+		one("a.csv", "Company,ACME\n\nname,age\nAda,3\n", "", "--header-line 3"),
+		one("a.csv", "x y\n1.5 2\n", "", "--delimiter space"),
+		one("a.csv", "Who,,What,\nid,name,n,m\n1,a,2,3\n", "", "[A]1 id:long=1 m"),
+		one("a.csv", "w,h\nkg,cm\n1,2\n", "", "--header-line 2"),
+		one("a.csv", "src_id,dst_id\n1,2\n", "", "[A]1>2"),
+		one("a.csv", "\x00i\x00d\x00\n\x001\x00\n", "encoding=utf-16le", "refused", "utf-16be"),
+		one("a.txt", "a b\n#tea #cake\n", "format=edgelist", "--comments keep"),
+		one("a.txt", "1 2\n# the end\n", "", "left out: 1 comments"),
+		one("store_42.csv", "id\n1\n", "merge=id", "--label store_42.csv=LABEL"),
+		one("knows (2).csv", "source,target\n1,2\n", "merge=true", "--type knows (2).csv=TYPE"),
 	)
 }
 

@@ -23,7 +23,11 @@ var graphOptions = []string{"label", "type", "label-column", "type-column", "mer
 // add adds the file's parts: two if a node follows a relationship, which may refer to it. ordered says that this is known not
 // to happen.
 func (g graphFile) add(ordered bool) error {
-	g.plan.graphs++
+	if g.plan.graphs++; g.plan.Merge {
+		if err := g.useEmpty(); err != nil {
+			return g.named(err)
+		}
+	}
 	order := &orderWatcher{}
 	if !ordered || slices.ContainsFunc(graphOptions, func(name string) bool { return g.given[name] != nil }) {
 		if err := g.look(func(text io.Reader) error { return g.shaped(text, order) }); err != nil {
@@ -119,6 +123,7 @@ func (s *shaper) Record(r *record.Record) error {
 		}
 	}
 	if r.Kind <= record.Relationship {
+		s.file.settleEmpty(r)
 		if r.MergeKey = s.mergeKey; s.file.plan.Merge && slices.Contains(r.Keys, s.mergeKey) {
 			s.file.use("merge")
 		} else if r.Kind == record.Node {

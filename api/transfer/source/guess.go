@@ -9,6 +9,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/hivellm/nexus/api/transfer/sheet"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -46,20 +48,19 @@ func (t *table) guessNodes() {
 
 // endColumns returns the columns that are named like the ends of relationships, or nil.
 func (t *table) endColumns() (from, to *column) {
-	if t.notEdges {
-		return nil, nil
-	}
 	if t.edgeListed && len(t.columns) > 1 {
 		return t.columns[0], t.columns[1]
 	}
-	for _, names := range endNames {
-		if c := t.column(names[0]); c != nil && (names[0] != "from" || c.holdsKeys()) {
-			for _, others := range endNames {
-				if d := t.column(others[1]); d != nil && (others[1] != "to" || d.holdsKeys()) {
-					return c, d
-				}
+	named := func(words []string, vague string) *column {
+		for _, word := range words {
+			if c := t.column(word, word+"id", word+"node", word+"nodeid"); c != nil && (sheet.Fold(c.name) != vague || c.holdsKeys()) {
+				return c
 			}
 		}
+		return nil
+	}
+	if from, to = named(startWords, "from"), named(endWords, "to"); from != nil && to != nil {
+		return from, to
 	}
 	return nil, nil
 }
@@ -187,10 +188,13 @@ func (t *table) guessType(edgeList bool) {
 	}
 }
 
+// numbering has the characters of a number at the end of a file's name.
+const numbering = "0123456789-_ ()"
+
 // stem returns the words of the file's name, without a number at its end.
 func (t *table) stem() []string {
-	stem, _, _ := strings.Cut(t.tableName(), ".")
-	return strings.FieldsFunc(strings.TrimRight(t.text(stem), "0123456789-_ ()"), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	stem, _ := t.nameParts()
+	return strings.FieldsFunc(strings.TrimRight(norm.NFC.String(stem), numbering), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }
 
 // words returns the stem with capitals, and in the singular.

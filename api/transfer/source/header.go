@@ -26,8 +26,11 @@ type table struct {
 	nulls           []string
 	separator       string // of lists
 	dialect         dialect
-	// marked is set for an export that must end with the mark of its last row; quotesText, if the writer puts all texts in quotes.
-	marked, quotesText bool
+	// marked is set for an export that must end with the mark of its last row.
+	marked bool
+	// quotedHeader is set if all names stand in quotes, hasBare if some cell below them does not, and ignoresQuotes if such a cell has a quote or a comma.
+	quotedHeader, hasBare, ignoresQuotes bool
+	bareNull                             bool // a text for no value stands without quotes
 	// edgeListed is set for the format edgelist. names stand for the header of such a file, and of one with typed rows.
 	edgeListed bool
 	names      []string
@@ -35,14 +38,12 @@ type table struct {
 	typed     typedRows
 	cells     []Cell
 	worksheet bool
-	// doubt is set if the header may be in either of two lines; wordsLine, if the first row could be one.
-	doubt     error
-	wordsLine int
-	rows      int // as far as the survey has counted them
+	// doubt is set if the header may be in either of two lines.
+	doubt          error
+	echo           string // the first name of the header that is a value too
+	rows, lastLine int    // as far as the survey has read
 	// partition has the cells that the file's directories add to each row, after those of names.
 	partition []sheet.Cell
-	// notEdges is set if the values show that the columns that are named like ends are none.
-	notEdges bool
 	// nodeKey is the id of the nodes in a node-link document that have no field id.
 	nodeKey *column
 	// numbered is set if the last of names is no field, but the position of each record.
@@ -77,13 +78,10 @@ type column struct {
 	nested   bool    // a note has told of its objects
 	// asWritten is set if numbers are kept as the text that the file shows; byValue, if as keys they are still compared as numbers.
 	asWritten, byValue bool
-	// identifier is set if the numbers must not be rewritten.
-	identifier bool
 	// becomes is the kind of its property, if another file or the database has decided that.
 	becomes value.Kind
-	// seen has the first spelling of each number, while equal ones are looked for in all files.
-	seen map[string]string
 	findings
+	quoting
 	kinds     kindTally
 	spellings spellings
 	tally     sheet.Tally
@@ -96,8 +94,6 @@ type column struct {
 	foundIn map[*table]bool
 	// implied is set if the nodes that it names are created where no file has them.
 	implied *impliedNode
-	// notedEmpty is set once noteEmptyLink has spoken of this link.
-	notedEmpty bool
 }
 
 var (
@@ -124,7 +120,7 @@ func (t *table) readHeader(header []string, quoted []bool) error {
 	id := slices.IndexFunc(header, func(cell string) bool { return strings.EqualFold(cell, record.ColumnID) })
 	t.exported = !t.plain && id >= 0 && t.dialect == neo4jAdmin
 	t.marked = t.exported && quoted != nil && quoted[id] && !quoted[0]
-	t.quotesText = t.plain && quoted != nil && !slices.Contains(quoted, false)
+	t.quotedHeader = quoted != nil && !slices.Contains(quoted, false)
 	t.separator = cmp.Or(t.given.one("array-delimiter"), record.Separator)
 	if t.nulls = t.given["null"]; t.nulls == nil && t.typed == nil && t.dialect != apocCSV {
 		t.nulls = []string{"NULL", "null", `\N`}
@@ -146,7 +142,7 @@ func (t *table) readHeader(header []string, quoted []bool) error {
 		case t.plain && t.typed != nil && !t.worksheet:
 			c.name, c.property = cell, cell
 		default:
-			err = t.readField(c, t.text(cell))
+			err = t.readField(c, t.name(cell))
 		}
 		if err != nil {
 			return record.Faultf(t.layout.HeaderLine, at+1, "%v", err)
@@ -188,13 +184,18 @@ func (t *table) numberRepeats() {
 
 // text returns what a cell stands for.
 func (t *table) text(cell string) string {
-	switch {
-	case t.exported:
+	if t.exported {
 		return record.Undefuse(cell)
-	case t.plain && t.typed == nil:
-		return norm.NFC.String(strings.ReplaceAll(strings.TrimSpace(cell), "\r\n", "\n"))
 	}
 	return cell
+}
+
+// name returns what a cell of the header stands for.
+func (t *table) name(cell string) string {
+	if t.isPlainText() {
+		return norm.NFC.String(strings.ReplaceAll(strings.TrimSpace(cell), "\r\n", "\n"))
+	}
+	return t.text(cell)
 }
 
 func (t *table) readField(c *column, cell string) error {

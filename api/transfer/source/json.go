@@ -2,14 +2,12 @@ package source
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"path"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/value"
@@ -218,7 +216,7 @@ const columnBytes = 1 << 10
 // plainRecords reads objects as rows, given the position of each field.
 func (t *table) plainRecords(items jsonItems, positions map[string]int) typedRows {
 	return func(text io.Reader, row func(int, []Cell) error, bad func(*record.Fault) error) error {
-		cells, identifiers := make([]Cell, len(positions)), t.likelyIdentifiers()
+		cells := make([]Cell, len(positions))
 		return items(text, func(line int, text []byte) error {
 			object, fault := parseJSON(line, text)
 			if fault == nil && object.Kind() != value.KindMap {
@@ -227,42 +225,18 @@ func (t *table) plainRecords(items jsonItems, positions map[string]int) typedRow
 			if fault != nil {
 				return bad(fault)
 			}
-			clear(cells)
+			for at := range cells {
+				cells[at] = Cell{absent: true}
+			}
 			for i := range object.Map().Len() {
 				name, v := object.Map().At(i)
 				at, known := positions[name]
 				if !known {
 					return bad(record.Faultf(line, 0, "no record at the beginning of the stream has the field %.40q: use nexus import", name))
 				}
-				cells[at].Value = v
+				cells[at] = Cell{Value: v}
 			}
-			addSpellings(cells, identifiers, text)
 			return row(line, cells)
 		})
-	}
-}
-
-// likelyIdentifiers returns the columns in which the spelling of a number may matter, by their names and by the options.
-func (t *table) likelyIdentifiers() []*column {
-	named := map[*column]bool{}
-	for _, text := range slices.Concat(t.given["id"], t.given["merge"], t.given["link"], t.given["from"], t.given["to"]) {
-		name, _, _ := strings.Cut(text, ":")
-		named[t.column(name)] = true
-	}
-	return slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool {
-		isEnd := slices.ContainsFunc(endNames, func(names [2]string) bool {
-			return strings.EqualFold(c.name, names[0]) || strings.EqualFold(c.name, names[1])
-		})
-		return !named[c] && !isEnd && !(c.declared && c.typ == stringType) && !namedLike(c.name, identifierWords) && !namedLike(c.name, referenceWords)
-	})
-}
-
-// addSpellings gives the floats in some columns the text that their record has for them.
-func addSpellings(cells []Cell, columns []*column, object []byte) {
-	var fields map[string]json.RawMessage
-	for _, c := range columns {
-		if c.at < len(cells) && cells[c.at].Value.Kind() == value.KindFloat && (fields != nil || json.Unmarshal(object, &fields) == nil) {
-			cells[c.at].Text = string(fields[c.name])
-		}
 	}
 }

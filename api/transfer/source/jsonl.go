@@ -196,7 +196,9 @@ func takeJSONProperties(r *record.Record, properties, tags value.Value) (string,
 		if err != nil {
 			return key, err
 		}
-		r.Set(key, v)
+		if r.Set(key, v); v.IsNull() {
+			r.Empty = append(r.Empty, key)
+		}
 	}
 	return "", nil
 }

@@ -48,9 +48,9 @@ func (t *table) tallyTyped(c *column, line int) {
 			k.texts = new(sheet.Tally)
 		}
 		k.texts.Add(line, strings.TrimSpace(cell.Value.Str()))
-	case isNumber(kind) && (t.worksheet || t.Table == nil):
-		c.spellings.add(cell.written())
-		if t.worksheet && cell.Text != "" && k.code == "" {
+	case isNumber(kind) && t.worksheet:
+		c.spellings.add(line, cell.written())
+		if cell.Text != "" && k.code == "" {
 			k.addShown(cell.Text)
 		}
 	}

@@ -18,22 +18,15 @@ func (t *table) readLinks(text io.Reader, sink Sink) error {
 	var keys []record.Key
 	name := t.linkSpace()
 	row := 0
-	seeksOld := t.plan.Merge && t.given.one("old-links") != "keep" && rivalOfLinks(t) == ""
 	return t.each(text, func(line int, cells []sheet.Cell) error {
 		if row++; t.checkCells(line) != nil {
 			return nil
 		}
-		for at, c := range t.links {
+		for _, c := range t.links {
 			keys, _ = t.appendLinked(keys[:0], c, cells) // a bad line has none
-			if seeksOld && len(keys) == 0 {
-				noteEmptyLink(t, c, cells, line)
-			}
-			for i, key := range keys {
+			for _, key := range keys {
 				r.Reset(record.Relationship, line)
 				r.Table, r.Row, r.To, r.Names = name, row, key, append(r.Names, c.linkType)
-				if seeksOld && i == len(keys)-1 {
-					r.Replaces = t.oldLinks(at, cells)
-				}
 				if err := c.implied.give(sink, &end, line, key); err != nil {
 					return err
 				}
@@ -46,64 +39,57 @@ func (t *table) readLinks(text io.Reader, sink Sink) error {
 	}, ignoreFault)
 }
 
-// oldLinks selects what a link of a row replaces. It returns nil if a link with the same type and label comes later, or has no
-// end: an empty cell changes nothing, and no relationship tells its column.
+// readOldLinks gives, for each type and label of a row's links, the ends that the row has now.
+func (t *table) readOldLinks(text io.Reader, sink Sink) error {
+	var r record.Record
+	name, row := t.linkSpace(), 0
+	return t.each(text, func(line int, cells []sheet.Cell) error {
+		row++
+		for at, c := range t.links {
+			if old := t.oldLinks(at, cells); old != nil {
+				r.Reset(record.Relationship, line)
+				r.Table, r.Row, r.To.Space, r.Names, r.Replaces = name, row, c.space, append(r.Names, c.linkType), old
+				if err := sink.Record(&r); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	}, ignoreFault)
+}
+
+// oldLinks selects what a link of a row replaces. It returns nil if a link with the same type and label comes later, or says nothing about its
+// end: no relationship tells its column.
 func (t *table) oldLinks(at int, cells []sheet.Cell) *record.OldLinks {
 	link := t.links[at]
-	old := &record.OldLinks{Label: link.endLabel, Delete: t.deletesOldLinks()}
+	old := &record.OldLinks{Label: link.endLabel, Delete: t.given.one("old-links") == "delete"}
 	for i, c := range t.links {
-		if c.linkType != link.linkType {
+		if c.linkType != link.linkType || c.endLabel != link.endLabel && c.endLabel != "" && link.endLabel != "" {
 			continue
 		}
-		before := len(old.Kept)
-		old.Kept, _ = t.appendLinked(old.Kept, c, cells) // a bad line has none
-		sameEnds := c.endLabel == link.endLabel || c.endLabel == "" || link.endLabel == ""
-		if sameEnds && (i > at && c.endLabel == link.endLabel || len(old.Kept) == before) {
+		silent := t.isAbsent(c) || t.given.one("empty") == "keep" && t.cell(t.columns[c.at], cells) == ""
+		if silent || i > at && c.endLabel == link.endLabel {
 			return nil
 		}
+		old.Kept, _ = t.appendLinked(old.Kept, c, cells) // a bad line has none
 	}
 	return old
 }
 
-// noteEmptyLink says once that a row without an end keeps its links, where the user may expect them to go.
-func noteEmptyLink(t *table, link *column, cells []sheet.Cell, line int) {
-	if link.notedEmpty {
-		return
-	}
-	_, isList, _ := t.linkedItems(link, cells) // a bad line is reported by itself
-	hidesOthers := slices.ContainsFunc(t.links, func(c *column) bool { return c != link && c.linkType == link.linkType })
-	if isList || hidesOthers || t.deletesOldLinks() {
-		link.notedEmpty = true
-		t.note("rows in which %s is empty, as in line %d, keep the links %s that they have", link.name, line, link.linkType)
-	}
-}
-
-func (t *table) deletesOldLinks() bool { return t.plan.Merge && t.given.one("old-links") == "delete" }
-
-// noteUnlinkedKeys names the columns of a merge that were perhaps links in an earlier import, which had their tables too.
-func noteUnlinkedKeys(t *table) error {
-	if !t.plan.Merge || !t.plain || t.from != nil || t.key == nil || t.given.one("old-links") == "keep" || slices.Contains(t.given["link"], none) {
-		return nil
-	}
-	for _, c := range t.columns {
-		linked := slices.ContainsFunc(t.links, func(link *column) bool { return link.at == c.at })
-		if c != t.key && c.property != "" && !linked && (idName.MatchString(c.name) || isNamedLikeKey(c, t.key)) {
-			t.note("%s is only a property here, so any links that were made from it stay as they are; --link %[1]s:TYPE:LABEL.KEY follows it", c.name)
-		}
-	}
-	return nil
+// SeeksLinks reports whether a merge may change a property of some nodes with a label, without being told about their links of a type.
+func (p *Plan) SeeksLinks(label, linkType string) bool {
+	return slices.ContainsFunc(p.tables, func(t *table) bool {
+		return t.plain && t.from == nil && (t.labelled || slices.Contains(t.labels, label)) && t.given.one("old-links") != "keep" &&
+			!slices.ContainsFunc(t.links, func(c *column) bool { return c.linkType == linkType })
+	})
 }
 
 func refuseRivalLinks(t *table) error {
-	if !t.plan.Merge || t.given.one("old-links") == "keep" {
+	if !t.plan.Merge || t.given.one("old-links") != "delete" {
 		return nil
 	}
-	switch rival := rivalOfLinks(t); {
-	case rival == "":
-	case t.deletesOldLinks():
+	if rival := rivalOfLinks(t); rival != "" {
 		return fmt.Errorf("--old-links delete could delete %s: give the links another type with --link", rival)
-	default:
-		t.note("a link whose column has changed stays beside the new one. Such links are not counted, as they look like %s", rival)
 	}
 	return nil
 }
@@ -229,12 +215,4 @@ func (t *table) checkEnds(line int) *record.Fault {
 		return nil
 	}
 	return record.Faultf(line, c.at+1, "%s has a list or an object, and a relationship has one node at each end: --label and --link make one for each item of a list", c.name)
-}
-
-// isNamedLikeKey reports whether a column has "id" joined to its name as the table's key has: agentid beside ticketid.
-func isNamedLikeKey(c, key *column) bool {
-	joined := func(name string) bool {
-		return len(name) > len("paid") && strings.HasSuffix(strings.ToLower(name), "id") && !idName.MatchString(name)
-	}
-	return key != nil && joined(key.name) && joined(c.name)
 }

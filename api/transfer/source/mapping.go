@@ -36,11 +36,11 @@ func (p *Plan) addTables() (first error) {
 			}
 		}
 	}
-	run((*table).refuseHeaderFile, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships, (*table).refuseDoubts)
+	run((*table).refuseHeaderFile, (*table).doubtEdges, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships, (*table).refuseDoubts)
 	p.joinSpellings()
 	run((*table).settleValues, (*table).settle)
 	first = cmp.Or(first, p.alignTypes())
-	run((*table).findTargets, refuseRivalLinks, noteUnlinkedKeys)
+	run((*table).findTargets, refuseRivalLinks)
 	if p.tables = all; first != nil {
 		return first
 	}
@@ -245,8 +245,11 @@ func (t *table) settleMerge() error {
 		}
 		return nil
 	}
-	if len(t.links) > 0 {
+	if t.from == nil || t.key != nil {
 		t.use("old-links")
+	}
+	if err := t.useEmpty(); err != nil {
+		return err
 	}
 	switch c := t.column(t.mergeKey()); {
 	case c != nil && c.property != "":
@@ -317,6 +320,9 @@ func (t *table) addParts() {
 	t.input.addParts(t.readRows, t.from != nil && t.key != nil && !t.exported, t.from != nil && t.key == nil)
 	if len(t.links) > 0 {
 		p.Parts = append(p.Parts, Part{t.input, relationships, t.readLinks})
+	}
+	if len(t.links) > 0 && p.Merge && t.given.one("old-links") != "keep" {
+		p.Parts = append(p.Parts, Part{t.input, oldLinks, t.readOldLinks})
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 
 	"github.com/hivellm/nexus/api/transfer/record"
@@ -90,6 +91,9 @@ func elementData(items jsonItems, edges bool) jsonItems {
 	}
 }
 
+// mayBeKey matches the names of fields to which the links of a document may refer. It only causes a question.
+var mayBeKey = regexp.MustCompile(`(?i)(id|key|code|no|nr|num|number|ref|name|label)$`)
+
 // positionField is what D3 calls the position of a node in its array.
 const positionField = "index"
 
@@ -157,7 +161,7 @@ func (t *table) findNodeKey(links *table) error {
 		}
 	}
 	if from.typ.Kind != value.KindInt || slices.ContainsFunc(t.columns, func(c *column) bool {
-		return c.typ == from.typ && (namedLike(c.name, identifierWords) || namedLike(c.name, referenceWords))
+		return c.typ == from.typ && mayBeKey.MatchString(c.name)
 	}) {
 		return nil
 	}

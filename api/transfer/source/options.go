@@ -1,6 +1,7 @@
 package source
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/sheet"
 )
 
@@ -25,12 +27,16 @@ var Options = []Option{
 	{"sheet", "`NAME` of a workbook's sheet to import; may be repeated (default: all visible ones)", nil, "workbooks that have this sheet"},
 	{"encoding", "`NAME` of the encoding, such as windows-1252 or shift_jis (default: by the byte order mark, else UTF-8)", nil, "text files"},
 	{"delimiter", "`CHARACTER` between fields, tab, or space for any run of spaces and tabs (default: as found)", nil, "CSV"},
+	{"quotes", "`KIND` of quotes around fields: double, or none if a quote is an ordinary character (default: double; a file that may have none is refused)",
+		[]string{"double", "none"}, "CSV and edge lists"},
+	{"comments", "`WHAT` to do about a line of an edge list such as \"#tea #cake\": skip it as a comment, or keep it as a row", []string{"skip", "keep"}, "tables with spaces between their fields"},
+	{"totals", "`WHAT` to do about a row that begins with a word such as Total: skip or keep (default: it is a bad line)", []string{"skip", "keep"}, "CSV and worksheets"},
 	{"array-delimiter", "`TEXT` between the items of a list (default: a semicolon)", nil, "columns of labels and of lists, such as --column tags:string[]"},
 	{"header-line", "`NUMBER` of the line with the column names (default: the first below a title)", nil, "CSV and worksheets"},
 	{"names", "`NAME,NAME`: the header of a file that has none", nil, "CSV, edge lists and worksheets"},
 	{"decimal", "decimal `MARK`: point or comma (default: as found)", []string{"point", "comma"}, "numbers in the text of a table"},
 	{"dates", "`ORDER` of dates such as 01/02/2024: dmy or mdy (default: as found)", []string{"dmy", "mdy"}, "dates in the text of a table"},
-	{"null", "`TEXT` that means no value; may be repeated (default: NULL, null and \\N)", nil, "tables"},
+	{"null", "`TEXT` that means no value; may be repeated (default: NULL, null and \\N without quotes)", nil, "tables"},
 	{"label", "nodes get `LABEL[:LABEL]` (default: from the file's name)", nil, "nodes that a file lists; --from and --to give the labels of ends"},
 	{"label-column", "`COLUMN` or property that has the labels of the nodes", nil, "nodes with this column or property"},
 	{"id", "`COLUMN` by which relationships find these nodes, or none", nil, "tables of nodes"},
@@ -44,8 +50,10 @@ var Options = []Option{
 	{"column", "`COLUMN:TYPE[:PROPERTY]`: a column's type, auto or ignore, and its property; may be repeated", nil, "columns, and no table has this column"},
 	{"merge", "update the nodes that have the same label and `KEY`, and the relationships between them, instead of adding them (default key: the id)", nil,
 		"nodes and relationships with this column or property, and not to scripts"},
-	{"old-links", "`WHAT` --merge does with a node's other relationships of a link's type to its label: keep or delete (default: keep, and count them)",
-		[]string{"keep", "delete"}, "tables of nodes with links, together with --merge"},
+	{"empty", "`WHAT` --merge does with a stored value for which the file has an empty cell or a null: keep or delete (default: stop before writing)",
+		[]string{"keep", "delete"}, "nodes and relationships, together with --merge"},
+	{"old-links", "`WHAT` --merge does with a node's links that its row no longer has: keep or delete (default: stop before writing)",
+		[]string{"keep", "delete"}, "tables of nodes, together with --merge"},
 }
 
 // repeatable are the options of which each value counts; of the others only the last does.
@@ -161,6 +169,22 @@ func (g Given) merges() bool {
 	return slices.ContainsFunc(g["merge"], func(text string) bool { return text != "false" })
 }
 
+// useEmpty notes that --empty applies to the file. Only the head of a stream is compared with the database, so there it must be given.
+func (in *input) useEmpty() error {
+	if in.use("empty"); in.Head != nil && in.given.one("empty") == "" {
+		return errors.New("the body is too large to be compared with the database before it is written: say --empty keep or --empty delete")
+	}
+	return nil
+}
+
+// settleEmpty applies --empty to a record.
+func (in *input) settleEmpty(r *record.Record) {
+	choice := in.given.one("empty")
+	if r.DeletesEmpty = choice == "delete"; !in.plan.Merge || choice == "keep" {
+		r.Empty = r.Empty[:0]
+	}
+}
+
 func isMergeKey(text string) bool { return text != "" && text != "true" && text != "false" }
 
 // mergeKey returns the column or property that --merge names for the file, or "".
@@ -193,6 +217,9 @@ func (g Given) one(name string) string {
 
 func (g Given) layout() (l sheet.Layout, err error) {
 	l.IsHeader = hasRole
+	l.NamesColumns = func(words []string) bool { return len(words) > 1 && namesEnds(words[0], words[1]) }
+	l.Quotes = map[string]sheet.Choice{"double": sheet.Yes, "none": sheet.No}[g.one("quotes")]
+	l.Comments = g.comments()
 	switch text := g.one("delimiter"); {
 	case strings.EqualFold(text, "tab"), text == `\t`:
 		l.Separator = '\t'
@@ -214,6 +241,10 @@ func (g Given) layout() (l sheet.Layout, err error) {
 		}
 	}
 	return l, nil
+}
+
+func (g Given) comments() sheet.Choice {
+	return map[string]sheet.Choice{"skip": sheet.Yes, "keep": sheet.No}[g.one("comments")]
 }
 
 func (g Given) style() sheet.Style {

@@ -94,6 +94,7 @@ const (
 	firstScripts phase = iota
 	nodes
 	relationships
+	oldLinks
 	lastScripts
 )
 
@@ -202,7 +203,7 @@ func (in *input) add() error {
 	case "jsonl":
 		return in.addJSON()
 	case "edgelist":
-		p.tables = append(p.tables, &table{input: in, edgeListed: true, names: edgeListNames(start)})
+		p.tables = append(p.tables, &table{input: in, edgeListed: true, names: in.edgeListNames(start)})
 	default:
 		p.tables = append(p.tables, &table{input: in})
 	}

@@ -42,6 +42,14 @@ func (t *table) sample(cells []sheet.Cell) {
 	}
 }
 
+// samplesOf returns the first values of a column; none if the plan has too many columns.
+func (t *table) samplesOf(c *column) []string {
+	if t.preview.samples == nil {
+		return nil
+	}
+	return t.preview.samples[c.at]
+}
+
 // listsColumns reports whether the plan has room to show the table's columns, and takes that room.
 func (t *table) listsColumns() bool {
 	if t.preview.samples == nil && t.plan.mappedColumns+len(t.columns) <= maxMappedColumns {

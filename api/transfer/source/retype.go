@@ -65,12 +65,12 @@ func (p *Plan) families() (families [][]member) {
 // joinSpellings lets each column know how the others of its family write their numbers.
 func (p *Plan) joinSpellings() {
 	for _, family := range p.families() {
-		all, seen := spellings{}, map[string]string{}
+		var all spellings
 		for _, m := range family {
 			all.join(&m.spellings)
 		}
 		for _, m := range family {
-			m.spellings, m.seen = all, seen
+			m.spellings.join(&all)
 		}
 	}
 }
@@ -105,7 +105,6 @@ func (p *Plan) alignTypes() error {
 			default:
 				common, by = value.KindString, m.t.Name
 			}
-			m.seen = nil
 		}
 		family = slices.DeleteFunc(family, func(m member) bool { return !m.open() })
 		for _, m := range family {

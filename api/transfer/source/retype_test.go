@@ -58,7 +58,7 @@ func TestFiles_SplitReorderedOrMergedGiveTheSameRecords(t *testing.T) {
 		// A merge of some of the rows must find the values as they are.
 		if found := regexp.MustCompile(`id:long=\d+ \w+:(\w+)=`).FindStringSubmatch(strings.Join(want, "")); refused == nil && found != nil {
 			stored, _ := record.ParseType(found[1])
-			got, err := imported("merge=true", []value.Kind{stored.Kind}, parts[0])
+			got, err := imported("merge=true&label=Item", []value.Kind{stored.Kind}, parts[0])
 			if err == nil && slices.ContainsFunc(got, func(line string) bool { return !slices.Contains(want, line) }) {
 				t.Fatalf("merging %q gives %q, but the database has %q", parts[0], got, want)
 			}

@@ -5,9 +5,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
+
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/sheet"
@@ -37,12 +38,18 @@ func (t *table) scan(row rowFunc) error {
 
 func (t *table) eachOf(r *sheet.Reader, row func(line int, cells []sheet.Cell) error, bad func(*record.Fault) error) (err error) {
 	ended := false // the last row of an export has been read
+	row = withoutStrays(t, row, bad)
 	for ; err == nil; t.plan.memory.next() {
 		var cells []sheet.Cell
 		if cells, err = r.Next(); err == nil {
 			if t.marked && cells[t.id.at].Quoted {
 				if ended = true; r.Unterminated { // its last cell may be cut
 					return bad(record.Faultf(r.Line, 0, "the export is incomplete: its last line has no end"))
+				}
+			}
+			for at, cell := range cells {
+				if t.plain && !cell.Quoted {
+					cells[at].Text = norm.NFC.String(cell.Text)
 				}
 			}
 			err = row(r.Line, append(cells, t.partition...))
@@ -185,7 +192,11 @@ func (t *table) takeRelationship(r *record.Record, cells []sheet.Cell) *record.F
 
 func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fault {
 	for _, c := range t.properties {
-		if t.isNull(c, cells[c.at]) {
+		isNull, isBlank := t.isNull(c, cells[c.at]), t.isPlainText() && cells[c.at].Text == ""
+		if t.plan.Merge && (isNull || isBlank) && !t.isAbsent(c) {
+			r.Empty = append(r.Empty, c.property)
+		}
+		if isNull || isBlank && t.given.one("empty") == "keep" {
 			continue
 		}
 		v, err := t.parse(c, cells[c.at].Text)
@@ -194,15 +205,21 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 			return record.Faultf(r.Line, c.at+1, "%s: %v", c.name, err)
 		case err != nil:
 			return record.Faultf(r.Line, c.at+1, "%s: %v like the rest of the column: correct it, or say --null TEXT or --column %[1]s:string", c.name, err)
-		case c.identifier && t.Head != nil && v.Kind() == value.KindFloat && isPadded(cells[c.at].Text): // the head had no such value
+		case t.Head != nil && t.typed == nil && !c.declared && c.spellings.padded == "" && v.Kind() == value.KindFloat && isPadded(cells[c.at].Text): // the head had no such value
 			return record.Faultf(r.Line, c.at+1, "%s: %.40s would lose its last digit as a number: say --column %[1]s:string or --column %[1]s:double", c.name, cells[c.at].Text)
 		case len(r.Keys) > 0 && r.Keys[len(r.Keys)-1] == c.property:
 			return record.Faultf(r.Line, c.at+1, "%s has a value in two columns", c.name)
 		}
 		r.Set(c.property, v)
 	}
+	if t.plan.Merge {
+		t.settleEmpty(r)
+	}
 	return nil
 }
+
+// isAbsent reports whether the current row is a record in JSON that lacks a field.
+func (t *table) isAbsent(c *column) bool { return t.typed != nil && t.cells[c.at].absent }
 
 // parseOwn returns the value of a cell that is not null, in the type of its column.
 func (t *table) parseOwn(c *column, text string) (value.Value, error) {
@@ -232,27 +249,6 @@ func (t *table) parseTyped(c *column, text string) (value.Value, error) {
 	}
 	return c.typ.Parse(t.text(text), t.separator, c.plain)
 }
-
-// isNull reports whether a cell has no value. As for neo4j-admin, "" and NULL are texts in a column of strings under its header.
-func (t *table) isNull(c *column, cell sheet.Cell) bool {
-	if t.typed != nil && !c.declared && c.property != "" {
-		return t.cells[c.at].Value.IsNull() || slices.Contains(t.nulls, cell.Text)
-	}
-	if t.quotesText && !cell.Quoted && cell.Text == missingInR && t.given["null"] == nil {
-		return true
-	}
-	exact := (!t.plain || t.typed != nil) && c.typ.Kind == value.KindString
-	if cell.Quoted && !exact {
-		cell.Text = strings.TrimSpace(cell.Text)
-	}
-	if cell.Text == "" {
-		return !exact || !cell.Quoted || c.typ.List || t.exported || t.dialect == apocCSV
-	}
-	return slices.Contains(t.nulls, cell.Text) && (!exact || t.given["null"] != nil)
-}
-
-// missingInR is how R writes a missing value. It puts texts in quotes.
-const missingInR = "NA"
 
 // cell returns the text in a column that the table may lack.
 func (t *table) cell(c *column, cells []sheet.Cell) string {

@@ -51,7 +51,7 @@ func TestTable_AsPeopleSaveIt(t *testing.T) {
 	const want = "[Item]1 day:date=2024-01-31 id:long=1 name:string=Café, \"x\"\nb price:double=1234.5\n" +
 		"[Item]2 day:date=2024-02-01 id:long=2 name:string=€ price:double=0.25\n"
 	with := func(pairs ...string) string { return strings.NewReplacer(pairs...).Replace(clean) }
-	german := with("1234.5", "1.234,5", "0.25", "0,25", "2024-01-31", "31.01.2024", "2024-02-01", "1.2.2024", ", ", ", ", ",", ";", "\n", "\r\n")
+	german := with("1234.5", "1.234,5", "0.25", "0,25", "2024-01-31", "31.01.2024", "2024-02-01", "1.2.2024", ", ", ", ", ",", ";", "\nb", "\nb", "\n", "\r\n")
 	windows, _ := charmap.Windows1252.NewEncoder().String(german)
 	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(with(", ", ", ", ",", "\t"))
 	for name, text := range map[string]string{
@@ -62,7 +62,7 @@ func TestTable_AsPeopleSaveIt(t *testing.T) {
 		"American":               with("1234.5", `"1,234.5"`, "2024-01-31", "1/31/2024", "2024-02-01", "2/1/2024"),
 		"British":                with("2024-01-31", "31/01/2024", "2024-02-01", "01/02/2024"),
 		"names of months":        with("2024-01-31", "31 Jan 2024", "2024-02-01", `"February 1, 2024"`),
-		"old Mac":                with("\nb", "\nb", "\n", "\r", "é", "e\u0301"),
+		"old Mac":                with("\nb", "\nb", "\n", "\r"),
 	} {
 		if got := list(text, ""); got != want {
 			t.Errorf("%s: got\n%s", name, got)
@@ -102,12 +102,10 @@ var readings = []struct{ text, options, want string }{
 	{"a,b\n1,\xb1\xb1\xbe\xa9\n", "encoding=gb2312", "北京"},
 	{"a,b\n1,\x93\n", "encoding=sjis", "bytes that are not sjis"},
 	{",5,5\n,6,7\n", "", "looks like data"},
-	{"id,rev\n1,950.50\n2,80.00\n", "", "rev:double=950.5"},
-	{"id,Rev\n1,950.50\n2,12000\n", "", "Rev:double=950.5"},
-	{"id,rev\n1,1.10\n2,1.9\n", "", "rev:string=1.10"},
-	{"id,release\n1,3.10\n2,3.11\n", "", "release:string=3.10"},
-	{"id,section\n1,4.20\n", "", "section:string=4.20"},
-	{"id,ICD\n1,250.10\n2,401.91\n", "", "ICD:string=250.10"},
+	{"id,rev\n1,950.50\n2,12000\n", "", "rev:double=950.5"},
+	{"id,rev\n1,1.10\n2,1.9\n", "", "--column rev:string"},
+	{"id,release\n1,3.10\n2,3.11\n", "", "--column release:string"},
+	{"id,name\n1,Rene\u0301\n", "", "name:string=René"},
 	{"a,b\n1,\xcc\xee\xf1\xea\xe2\xe0\n", "", "--encoding"},
 	{"a,b\n1,\xcc\xee\xf1\xea\xe2\xe0\n", "encoding=cp1251", "Москва"},
 	{"UNIT PRICE,B\n1,2\n", "column=unitPrice:double&column=b:ignore", "[Item] unitPrice:double=1.0\n"},

@@ -17,16 +17,12 @@ import (
 // styled are the kinds whose spelling depends on the country.
 var styled = []value.Kind{value.KindInt, value.KindFloat, value.KindDate, value.KindLocalDateTime, value.KindDateTime}
 
-// totals are the words with which a row of totals begins.
-var totals = []string{"total", "totals", "subtotal", "grandtotal", "sum", "summe", "gesamt"}
-
 // directions are the values of the column Type in Gephi's tables of edges.
 var directions = []string{"directed", "undirected", "mixed", "mutual"}
 
 // findings count what the cells of a column show beside their type.
 type findings struct {
 	empty, nullTexts, directions, json int
-	echoes                             int // of the column's name
 }
 
 // survey reads the header, and all rows if the type or the style of a column depends on them.
@@ -49,14 +45,14 @@ func (t *table) survey() error {
 	case t.rows == 0 && t.Head == nil:
 		t.note("the table has no rows")
 	}
-	return t.named(cmp.Or(t.doubt, t.checkHeader(), t.settleTypes()))
+	return t.named(cmp.Or(t.checkHeader(), t.settleTypes()))
 }
 
 func (t *table) surveyText(text io.Reader) (err error) {
 	if t.layout, err = t.given.layout(); err != nil {
 		return err
 	}
-	for _, name := range []string{"delimiter", "header-line", "names", "decimal", "dates"} {
+	for _, name := range []string{"delimiter", "quotes", "totals", "header-line", "names", "decimal", "dates"} {
 		t.use(name)
 	}
 	if t.edgeListed {
@@ -70,10 +66,22 @@ func (t *table) surveyText(text io.Reader) (err error) {
 		return err
 	}
 	t.layout.Separator, t.layout.HeaderLine, t.names = r.Separator, r.Line, r.Header
+	if r.Unterminated && t.layout.Names == nil && len(r.Header) == 1 && t.given.one("encoding") != "" {
+		return fmt.Errorf("read as %s, the file has no line end: check --encoding, as UTF-16 has the two byte orders utf-16le and utf-16be", t.given.one("encoding"))
+	}
 	if err := t.readHeader(r.Header, r.HeaderQuoted); err != nil {
 		return err
 	}
+	if r.Rival > 0 {
+		t.doubtHeader(r.Rival)
+	}
+	if r.Separator == sheet.Spaces {
+		t.use("comments")
+	}
 	err = t.tally(func(row rowFunc) error { return t.eachOf(r, row, ignoreFault) })
+	if r.Comments > 0 {
+		t.note("left out: %d comments among the rows, from line %d on", r.Comments, r.FirstComment)
+	}
 	if r.Joined > 0 {
 		t.note("%d rows, from line %d on, have a text with a comma but no quotes: there a comma before a space is read as text", r.Joined, r.FirstJoined)
 	}
@@ -89,7 +97,7 @@ func (t *table) tally(each func(rowFunc) error) error {
 		if c == t.typeColumn {
 			return t.given.one("type") == ""
 		}
-		return c.property == "" || c.declared && !slices.Contains(styled, c.typ.Kind)
+		return !t.isPlainText() && (c.property == "" || c.declared && !slices.Contains(styled, c.typ.Kind))
 	})
 	for _, c := range open {
 		c.tally.Hints = sheet.Hints{
@@ -97,24 +105,24 @@ func (t *table) tally(each func(rowFunc) error) error {
 			Given: t.given.style(), CommaSeparated: t.layout.Separator == ',',
 		}
 	}
-	types, first, last, matrix, repeated, totalled := t.column("type"), "", 0, 0, false, false
+	types, matrix, names := t.column("type"), 0, map[string]bool{}
+	for _, name := range t.names {
+		names[name] = name != ""
+	}
 	err := each(func(line int, cells []sheet.Cell) error {
 		t.sample(cells)
-		t.weighFirstRow(line, cells)
 		if t.rows++; len(open) == 0 && !t.plain {
 			return io.EOF
 		}
-		if first, last = firstText(cells), line; t.rows < len(t.names) && cells[0].Text == t.names[t.rows] {
+		if t.lastLine = line; t.rows < len(t.names) && cells[0].Text == t.names[t.rows] {
 			matrix++
 		}
-		totalled = totalled || t.worksheet && t.noteTotals(line, first) // a sheet may have subtotals, or remarks below its totals
-		if !repeated && len(t.names) > 1 && slices.EqualFunc(cells[:len(t.names)], t.names, func(c sheet.Cell, name string) bool { return c.Text == name }) {
-			repeated = true
-			t.note("line %d repeats the header, and is read like any other: delete it", line)
-		}
 		for _, c := range open {
-			if t.tallyCell(c, line, cells[c.at]); cells[c.at].Text == c.name {
-				c.echoes++
+			t.tallyCell(c, line, cells[c.at])
+		}
+		for at := 0; at < len(t.names) && t.rows <= echoRows; at++ {
+			if text := cells[at].Text; names[text] && t.echo == "" {
+				t.echo = strings.Clone(text)
 			}
 		}
 		if types != nil && slices.Contains(directions, strings.ToLower(cells[types.at].Text)) {
@@ -122,8 +130,8 @@ func (t *table) tally(each func(rowFunc) error) error {
 		}
 		return nil
 	})
-	if !totalled {
-		t.noteTotals(last, first)
+	if t.Head != nil {
+		t.lastLine = 0
 	}
 	if matrix > 1 && matrix == t.rows && matrix == len(t.names)-1 && t.names[0] == "" && t.names[1] != "0" && t.given.one("label") == "" {
 		return errors.New("this is an adjacency matrix, which is not read: save it as a list of edges, or say --label to get a node for each row")
@@ -131,42 +139,24 @@ func (t *table) tally(each func(rowFunc) error) error {
 	return err
 }
 
-// weighFirstRow doubts a header that lacks a name, if a full row of words follows it, and then a number: it may be a title.
-func (t *table) weighFirstRow(line int, cells []sheet.Cell) {
-	numeric := func(cell sheet.Cell) bool { return cell.Text != "" && strings.Trim(cell.Text, "0123456789.,-") == "" }
-	switch {
-	case t.rows == 0 && t.plain && (t.typed == nil || t.worksheet) && t.given.one("header-line")+t.given.one("names") == "":
-		if t.names[0] != "" && slices.Contains(t.names, "") && !slices.ContainsFunc(cells, func(cell sheet.Cell) bool { return cell.Text == "" || numeric(cell) }) {
-			t.wordsLine = line
-		}
-	case t.rows == 1 && t.wordsLine > 0 && slices.ContainsFunc(cells, numeric):
-		t.doubt = record.Faultf(t.wordsLine, 0, "this row may be the header, as line %d lacks a name: say --header-line %[1]d or --header-line %d", t.layout.HeaderLine, t.wordsLine)
-	}
-}
+// echoRows is how many rows are compared with the names in the header.
+const echoRows = 100_000
 
-// noteTotals tells of a row whose first text suggests totals, and reports whether it is one.
-func (t *table) noteTotals(line int, first string) bool {
-	found := slices.Contains(totals, sheet.Fold(first))
-	if found {
-		t.note("line %d begins with %q, and is read like any other: delete it if it holds totals", line, first)
-	}
-	return found
-}
-
-func firstText(cells []sheet.Cell) string {
-	for _, cell := range cells {
-		if cell.Text != "" {
-			return cell.Text
-		}
-	}
-	return ""
+// doubtHeader refuses a table whose header may be in another line.
+func (t *table) doubtHeader(rival int) {
+	line := t.layout.HeaderLine
+	t.doubt = record.Faultf(line, 0, "the header may be in this line or in line %d: say --header-line %d or --header-line %[1]d. "+
+		"If it lacks a name, as above the row names of R, give all with --names too", rival, line)
 }
 
 func (t *table) tallyCell(c *column, line int, cell sheet.Cell) {
+	if t.isPlainText() && (!t.tallyQuotes(c, line, cell) || c.property == "" || c.declared && !slices.Contains(styled, c.typ.Kind)) {
+		return
+	}
 	switch text := strings.TrimSpace(cell.Text); {
 	case text == "":
 		c.empty++
-	case slices.Contains(t.nulls, text), t.quotesText && text == missingInR && t.isNull(c, cell):
+	case slices.Contains(t.nulls, text):
 		c.nullTexts++
 	case t.typed != nil && !c.declared:
 		t.tallyTyped(c, line)
@@ -180,7 +170,7 @@ func (t *table) tallyCell(c *column, line int, cell sheet.Cell) {
 		}
 	default:
 		c.tally.Add(line, text)
-		c.spellings.add(text)
+		c.spellings.add(line, text)
 	}
 }
 
@@ -188,14 +178,15 @@ const headerAdvice = "give the names with --names, or name the line of the heade
 
 // checkHeader refuses a first row that was taken for the header and seems to be something else.
 func (t *table) checkHeader() error {
-	if !t.plain || t.typed != nil && !t.worksheet || t.edgeListed || t.given.one("header-line")+t.given.one("names") != "" {
-		return nil
+	if t.doubt != nil || !t.plain || t.typed != nil && !t.worksheet || t.edgeListed || t.given.one("header-line")+t.given.one("names") != "" {
+		return t.doubt
 	}
 	if first := t.names[0]; len(t.names) == 1 && t.typed == nil && FormatOf(t.Name)+t.given.one("format")+t.given.one("delimiter") == "" && !oneName.MatchString(first) {
 		return fmt.Errorf("the format is unknown: line %d has %.40q, and no columns. If it is a table, say --format csv, --format edgelist or --delimiter", t.layout.HeaderLine, first)
 	}
-	if len(t.names) == 1 && t.typed == nil && strings.Contains(t.names[0], " ") && t.given.one("delimiter") == "" {
-		t.note("the table has one column, %.40q; --delimiter space divides it", t.names[0])
+	if words := len(strings.Fields(t.names[0])); len(t.names) == 1 && t.typed == nil && words > 1 && t.given.one("delimiter") == "" &&
+		slices.ContainsFunc(t.samplesOf(t.columns[0]), func(text string) bool { return len(strings.Fields(text)) > 1 || strings.HasSuffix(text, "…") }) {
+		return record.Faultf(t.layout.HeaderLine, 0, "%.40q may be one name or several: say --delimiter space, or --delimiter , for one column", t.names[0])
 	}
 	years := 0
 	for _, name := range t.names {
@@ -203,38 +194,60 @@ func (t *table) checkHeader() error {
 			years++
 		}
 	}
+	proven := false // a word stands above numbers, dates or truth values
 	for at, name := range t.names {
-		repeated := name != "" && t.columns[at].repeats != nil
-		if (t.names[0] != "" || repeated) && (at == 0 && strings.Trim(name, "0123456789.-") == "" || !(years > 1 && year.MatchString(name)) && t.columns[at].fits(name)) {
-			return record.Faultf(t.layout.HeaderLine, at+1, "%.40q looks like data, not like a column's name: %s", name, headerAdvice)
+		c := t.columns[at]
+		numbered := t.names[0] == "" && c.repeats == nil || years > 1 && year.MatchString(name) && !slices.ContainsFunc(t.samplesOf(c), year.MatchString)
+		kind, own := c.likelyKind(), kindOf(name)
+		if !numbered && own != value.KindString && (at == 0 || own == kind || isNumber(own) && isNumber(kind)) {
+			return looksLikeData(t, at)
+		}
+		proven = proven || kind != value.KindString && own == value.KindString && name != "" && name != missingInR && !slices.Contains(t.nulls, name) && !resemblesValues(name, t.samplesOf(c))
+	}
+	for at, name := range t.names {
+		if !proven && name != "" && kindOf(name) == value.KindString && (name == t.echo || resemblesValues(name, t.samplesOf(t.columns[at]))) {
+			return looksLikeData(t, at)
 		}
 	}
 	return nil
 }
 
+func looksLikeData(t *table, at int) error {
+	return record.Faultf(t.layout.HeaderLine, at+1, "%.40q looks like data, not like a column's name: %s", t.names[at], headerAdvice)
+}
+
 var (
-	oneName     = regexp.MustCompile(`^[\pL_][\pL\pN_.-]*(?::[\w\[\]]+)?$`)
-	mailAddress = regexp.MustCompile(`^[\w.+-]+@[\w-]+\.[\w.-]+$`)
+	oneName = regexp.MustCompile(`^[\pL_][\pL\pN_.-]*(?::[\w\[\]]+)?$`)
+	// address matches mail addresses, URLs and paths.
+	address  = regexp.MustCompile(`^[\w.+-]+@[\w-]+\.|://|^/`)
+	digitRun = regexp.MustCompile(`\d+`)
 	// year is the name of a column in a table that has one for each year.
 	year = regexp.MustCompile(`^(?:19|20)\d\d$`)
 )
 
-// fits reports whether the column's name is one of its frequent values, a mail address, or a number, a date or a truth value like
-// the others.
-func (c *column) fits(text string) bool {
-	if text == "" {
-		return false
-	}
-	if len(text) > 3 && c.echoes > 1 && 10*c.echoes >= c.tally.Cells() || mailAddress.MatchString(text) {
-		return true
-	}
+// resemblesValues reports whether a name is an address, or has digits like a value of its column: u1 above u2.
+func resemblesValues(name string, samples []string) bool {
+	form := digitRun.ReplaceAllString(name, "0")
+	return slices.ContainsFunc(samples, func(text string) bool {
+		return address.MatchString(name) && address.MatchString(text) || digitRun.MatchString(name) && digitRun.ReplaceAllString(text, "0") == form
+	})
+}
+
+// kindOf returns the kind of a text by itself.
+func kindOf(text string) value.Kind {
 	var alone sheet.Tally
-	alone.Add(1, text)
-	own, kind := alone.Kind(sheet.Style{}), c.tally.Kind(c.tally.Evidence())
-	if c.kinds.all > 0 {
-		kind = c.kinds.common(true)
+	if alone.Add(1, text); text != "" && strings.Trim(text, "0123456789") == "" {
+		return value.KindInt
 	}
-	return own != value.KindString && (own == kind || isNumber(own) && isNumber(kind))
+	return alone.Kind(sheet.Style{})
+}
+
+// likelyKind returns the kind of a column's values, whatever options say.
+func (c *column) likelyKind() value.Kind {
+	if c.kinds.all > 0 {
+		return c.kinds.common(true)
+	}
+	return c.tally.Kind(c.tally.Evidence())
 }
 
 // settleTypes gives each column its type and its style: the one that was given, else its own.
@@ -244,7 +257,7 @@ func (t *table) settleTypes() error {
 			t.note("column %d has no name, so its property is %s; --column %[2]s:auto:NAME names it, and --column %[2]s:ignore leaves it out", c.at+1, c.name)
 		}
 		if c.nullTexts > 0 && t.given["null"] == nil && t.plain {
-			t.note("%s has no value in %d cells that say NULL, \\N or, from R, NA; --null '' keeps them as text", c.name, c.nullTexts)
+			t.note("%s has no value in %d cells that say NULL, null or \\N; --null TEXT replaces these texts", c.name, c.nullTexts)
 		}
 		style := t.given.style().Or(c.tally.Evidence())
 		switch c.plain = style.Plain; {
@@ -254,6 +267,11 @@ func (t *table) settleTypes() error {
 		case t.typed != nil && slices.Contains(styled, c.typ.Kind):
 			t.use("decimal")
 			t.use("dates")
+		case !c.declared && c.spaced:
+			c.typ = stringType
+			if c.tally.Kind(style) != value.KindString {
+				t.note("%s is text, because quotes keep a space in a value; --column %[1]s:%s converts it", c.name, record.Type{Kind: c.tally.Kind(style)})
+			}
 		case !c.declared:
 			c.typ = record.Type{Kind: c.tally.Kind(style)}
 			t.noteType(c, style)
@@ -265,7 +283,7 @@ func (t *table) settleTypes() error {
 			return record.Faultf(line, c.at+1, "%s: %s", c.name, why)
 		}
 	}
-	return nil
+	return t.settleQuotes()
 }
 
 // noteType tells of a guess that may surprise.

@@ -36,6 +36,8 @@ type Cell struct {
 	Error bool
 	// FromAbove and FromLeft mark the parts of a merged cell that repeat its value.
 	FromAbove, FromLeft bool
+	// absent is set for a field that a record in JSON lacks, which unlike null says nothing about a stored value.
+	absent bool
 }
 
 // written returns the cell as its file shows it.
@@ -102,7 +104,7 @@ func cellText(v value.Value) string {
 
 // eachTyped reads typed rows as cells, whose text serves for keys, labels and declared types. t.cells has them as they were read.
 func (t *table) eachTyped(text io.Reader, row rowFunc, bad func(*record.Fault) error) error {
-	cells := make([]sheet.Cell, len(t.columns))
+	cells, row := make([]sheet.Cell, len(t.columns)), withoutStrays(t, row, bad)
 	t.cells = make([]Cell, len(t.columns))
 	return t.typed(text, func(line int, read []Cell) error {
 		clear(t.cells[copy(t.cells, read):])

@@ -19,6 +19,7 @@ func (t *table) findWorksheetHeader() error {
 	}
 	t.use("header-line")
 	t.use("names")
+	t.use("totals")
 	t.worksheet, t.layout.HeaderLine, t.names = true, given.HeaderLine, make([]string, max(t.Table.Width, len(given.Names)))
 	if given.Names != nil {
 		copy(t.names, given.Names)
@@ -31,7 +32,8 @@ func (t *table) findWorksheetHeader() error {
 	case top.rows == nil, given.HeaderLine > 0 && top.first != given.HeaderLine:
 		return fmt.Errorf("line %d has no header", given.HeaderLine)
 	case given.HeaderLine == 0:
-		t.layout.HeaderLine = top.first + sheet.FindHeader(top.rows)
+		found := sheet.FindHeader(top.rows)
+		t.layout.HeaderLine = top.first + found.Line - 1
 		for { // the last row of a header has the names, those above it group them
 			line := t.layout.HeaderLine
 			continues, doubtful := top.continues(line + 1 - top.first)
@@ -42,6 +44,9 @@ func (t *table) findWorksheetHeader() error {
 				break
 			}
 			t.layout.HeaderLine++
+		}
+		if rival := top.first + found.Rival - 1; found.Rival > 0 && rival > t.layout.HeaderLine {
+			t.doubtHeader(rival)
 		}
 	}
 	copy(t.names, top.rows[t.layout.HeaderLine-top.first])
@@ -150,7 +155,7 @@ func isMeasure(cell Cell) bool {
 }
 
 // worksheetRows is the typedRows of what stands below the header. It tells of rows that may not belong to the table.
-func (t *table) worksheetRows(_ io.Reader, row func(int, []Cell) error, _ func(*record.Fault) error) error {
+func (t *table) worksheetRows(_ io.Reader, row func(int, []Cell) error, bad func(*record.Fault) error) error {
 	previous, told, left := 0, map[string]bool{}, make([]bool, len(t.names)) // left: the column has left the cell of its name
 	tell := func(format string, line int) {
 		if !told[format] {
@@ -182,8 +187,7 @@ func (t *table) worksheetRows(_ io.Reader, row func(int, []Cell) error, _ func(*
 			case cell.FromLeft && t.names[at] == "": // the column only makes the one before it wider
 				cells[at] = Cell{}
 			case cell.FromLeft && heading:
-				tell("line %d has only a cell across several columns, which is read as a row with one value: delete it if it is a heading", line)
-				return row(line, cells[:at])
+				return bad(record.Faultf(line, 0, "the row has only a cell across several columns, as a heading has: delete it, or unmerge the cell"))
 			case cell.FromLeft, cell.FromAbove:
 				tell("a merged cell gives its value to each of its rows and columns, as in line %d", line)
 			}

@@ -12,9 +12,6 @@ import (
 // MediaType is the Content-Type of a step.
 const MediaType = "application/vnd.nexus.step"
 
-// OldLinksColumn is the second column of a statement that adds to Receipt.OldLinks.
-const OldLinksColumn = "__old_links"
-
 // Bounds of a step.
 const (
 	MaxRecords = 8192
@@ -48,7 +45,6 @@ type Receipt struct {
 	Nodes         uint64   `json:"nodes" doc:"The number of nodes written."`
 	Relationships uint64   `json:"relationships" doc:"The number of relationships written."`
 	Statements    uint64   `json:"statements" doc:"The number of statements that have run."`
-	OldLinks      uint64   `json:"old_links,omitempty" doc:"The earlier links that the statements of a merge have found beside those of their rows."`
 	PausedExpiry  bool     `json:"paused_expiry,omitempty" doc:"Expiry is paused in the database after this step."`
 	Skipped       []int    `json:"skipped,omitempty" doc:"The positions of the records that were left out, from 0."`
 	Reasons       []string `json:"reasons,omitempty" doc:"Why the first of them were left out."`

@@ -1,5 +1,5 @@
 // How a file is read. These fields decide what its columns are, so each change is checked at once.
-import type { Reading as Values, Table } from "./mapping";
+import { OF_MERGES, type Reading as Values, type Table } from "./mapping";
 import { Field } from "./TableEditor";
 import { FIELDS, type Option } from "./wording";
 
@@ -7,20 +7,30 @@ const CHOICES: Partial<Record<Option, Record<string, string>>> = {
   format: { csv: "CSV", edgelist: "edge list", json: "JSON", cypher: "Cypher", graphml: "GraphML" },
   decimal: { point: "point: 1,234.5", comma: "comma: 1.234,5" },
   dates: { dmy: "day first", mdy: "month first" },
+  quotes: { double: "enclose a text", none: "are ordinary characters" },
+  comments: { skip: "are comments", keep: "are rows" },
+  totals: { skip: "leave out", keep: "import" },
+  empty: { keep: "keep", delete: "delete" },
+  old_links: { keep: "keep", delete: "delete" },
 };
 
 const OF_CELLS: Option[] = ["decimal", "dates", "null", "array_delimiter"];
-const OF_TEXT: Option[] = ["header_line", "format", "encoding", "delimiter", ...OF_CELLS];
+const OF_TEXT: Option[] = ["header_line", "format", "encoding", "delimiter", "quotes", "totals", ...OF_CELLS];
 const BY_FORMAT: Record<string, Option[]> = {
   json: ["format", "encoding", ...OF_CELLS],
   parquet: OF_CELLS,
-  xlsx: ["header_line", ...OF_CELLS],
+  edgelist: [...OF_TEXT, "comments"],
+  xlsx: ["header_line", "totals", ...OF_CELLS],
 };
 /** For a file that has no table to edit. */
 const OF_GRAPHS: Option[] = ["label", "label_column", "type", "type_column", "from", "to"];
 
 const PLACEHOLDERS: Partial<Record<Option, string>> = {
   names: "for a file without a header: id,name,…",
+  comments: "ask if it matters",
+  totals: "ask if it matters",
+  empty: "ask if it matters",
+  old_links: "ask if it matters",
   encoding: "UTF-8, unless the file has a byte order mark",
 };
 
@@ -33,8 +43,10 @@ interface Props {
 
 export function Reading({ table, values, merges, onChange }: Props) {
   const offered = table ? (BY_FORMAT[table.format] ?? OF_TEXT) : [...OF_TEXT, ...OF_GRAPHS];
-  const given = (Object.keys(values) as Option[]).filter((option) => values[option] && !["names", "merge"].includes(option));
-  const advised = /--(format|encoding|delimiter|decimal|dates|null)/.test(table?.problem ?? "");
+  const given = (Object.keys(values) as Option[]).filter(
+    (option) => values[option] && option !== "names" && !OF_MERGES.includes(option),
+  );
+  const advised = /--(format|encoding|delimiter|quotes|comments|decimal|dates|null)/.test(table?.problem ?? "");
   const numbered = table?.columns?.map((_, i) => `column${i + 1}`).join(",");
   function field(option: Option) {
     const [label, choices, value = ""] = [FIELDS[option], CHOICES[option], values[option]];
@@ -75,7 +87,7 @@ export function Reading({ table, values, merges, onChange }: Props) {
         <summary>Format, numbers and dates</summary>
         <div class="spread">{[...new Set([...offered, ...given])].map(field)}</div>
       </details>
-      {merges && <div class="spread">{field("merge")}</div>}
+      {merges && <div class="spread">{OF_MERGES.map(field)}</div>}
     </div>
   );
 }

@@ -60,6 +60,9 @@ export interface Report {
 /** The options that say how one file is read. */
 export type Reading = Partial<Record<Option, string>>;
 
+/** Those of them that apply only if the import merges. */
+export const OF_MERGES: Option[] = ["merge", "empty", "old_links"];
+
 export interface Settings {
   merge: boolean;
   skip: boolean;
@@ -110,7 +113,7 @@ export function optionsOf(database: string, tables: Table[], readings: Map<strin
     for (const [name, value] of optionsOfTable(table)) query.append(name, scoped(table.path, value));
   for (const [path, reading] of readings)
     for (const [name, value] of Object.entries(reading))
-      if (value && (merge || name !== "merge")) query.append(name, scoped(path, value));
+      if (value && (merge || !OF_MERGES.includes(name as Option))) query.append(name, scoped(path, value));
   for (const [path, names] of sheets) for (const name of names) query.append("sheet", scoped(path, name));
   for (const line of more.split("\n").filter((text) => text.trim())) {
     const [, name, value] = /^\s*--([a-z-]+)(?:=|\s+)(.*?)\s*$/.exec(line) ?? [];

@@ -6,6 +6,9 @@ export const FIELDS = {
   format: "Format",
   encoding: "Encoding",
   delimiter: "Delimiter",
+  quotes: "Quotes",
+  comments: "Lines that begin with #",
+  totals: "Rows of totals",
   array_delimiter: "Between list items",
   header_line: "Header in line",
   names: "Column names",
@@ -23,6 +26,8 @@ export const FIELDS = {
   ends: "Create the nodes that no file has",
   column: "Columns",
   merge: "Update by",
+  empty: "Stored values of empty cells",
+  old_links: "Links that a row no longer has",
 };
 
 export type Option = keyof typeof FIELDS;

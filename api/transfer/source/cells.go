@@ -1,0 +1,123 @@
+package source
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/api/transfer/sheet"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// What a cell of plain CSV stands for depends on its quotes, and on how the rest of the file uses them.
+
+// missingInR is how R writes a missing value. It is also the code of Namibia.
+const missingInR = "NA"
+
+// place is where a column first has a cell of some sort. Its line is 0 if it has none.
+type place struct {
+	line int
+	text string
+}
+
+func (p *place) note(line int, text string) {
+	if p.line == 0 {
+		*p = place{line, strings.Clone(text)}
+	}
+}
+
+// quoting is what a column's cells show of their quotes.
+type quoting struct {
+	bare, quoted bool // whether some value stands without quotes, and in them
+	spaced       bool // whether quotes keep a space at an end of a text
+	// missing is a bare missingInR, and quotedNull a text for no value in quotes. The column's type does not depend on either.
+	missing, quotedNull place
+	// simple is a text in quotes that has no separator, quote or line end. needless has no comma either, for which Excel writes quotes.
+	simple, needless place
+	// missingIsNull is the decision about missing.
+	missingIsNull bool
+}
+
+func (t *table) isPlainText() bool { return t.plain && t.typed == nil }
+
+// tallyQuotes notes how a cell of plain CSV is written, and reports whether it counts for the type of its column.
+func (t *table) tallyQuotes(c *column, line int, cell sheet.Cell) bool {
+	text, defaults := cell.Text, t.given["null"] == nil
+	t.hasBare = t.hasBare || !cell.Quoted && c.at < len(t.names)
+	switch {
+	case text == "":
+		c.empty++
+	case slices.Contains(t.nulls, text) && (!cell.Quoted || !defaults):
+		c.nullTexts, t.bareNull = c.nullTexts+1, t.bareNull || !cell.Quoted
+	case defaults && text == missingInR && !cell.Quoted:
+		c.missing.note(line, text)
+	case defaults && (text == missingInR || slices.Contains(t.nulls, text)):
+		c.quotedNull.note(line, text)
+	case !cell.Quoted:
+		c.bare = true
+		t.ignoresQuotes = t.ignoresQuotes || t.mayLackQuotes() && strings.ContainsAny(text, `",`)
+		return true
+	default:
+		spaced := strings.TrimSpace(text) != text
+		c.quoted, c.spaced = true, c.spaced || spaced
+		if t.mayLackQuotes() && !strings.ContainsAny(text, "\"\r\n") && strings.IndexByte(text, t.layout.Separator) < 0 {
+			if c.simple.note(line, text); !spaced && !strings.Contains(text, ",") {
+				c.needless.note(line, text)
+			}
+		}
+		return true
+	}
+	return false
+}
+
+// mayLackQuotes reports whether a quote may be an ordinary character of the file.
+func (t *table) mayLackQuotes() bool {
+	return t.layout.MayLackQuotes() && t.layout.Separator != sheet.Spaces && !t.quotedHeader
+}
+
+// settleQuotes decides what missingInR means in each column, and refuses the cells that can be read in two ways. The columns have their types.
+func (t *table) settleQuotes() error {
+	isText := func(c *column) bool { return c.typ.Kind == value.KindString }
+	quotesText := t.quotedHeader && !slices.ContainsFunc(t.columns, func(c *column) bool { return isText(c) && c.bare })
+	// A file that writes no value in another way means a text by NA, unless that stands among numbers too.
+	meansText := slices.ContainsFunc(t.columns, func(c *column) bool { return !c.unnamed && c.empty+c.nullTexts > 0 }) &&
+		!slices.ContainsFunc(t.columns, func(c *column) bool { return !isText(c) && c.missing.line > 0 })
+	for _, c := range t.columns {
+		c.missingIsNull = c.missing.line > 0 && (!isText(c) || quotesText && (c.quoted || c.quotedNull.line > 0))
+		doubtful := c.needless
+		if t.ignoresQuotes {
+			doubtful = c.simple
+		}
+		switch {
+		case doubtful.line > 0 && isText(c) && (c.bare || t.ignoresQuotes):
+			return record.Faultf(doubtful.line, c.at+1, "%s: the quotes around %.40q may be a part of the text: %s", c.name, doubtful.text, sheet.QuotesAdvice)
+		case c.quotedNull.line > 0 && !isText(c):
+			return record.Faultf(c.quotedNull.line, c.at+1, "%s: %q stands in quotes among values of the type %s: say --null '%[4]s' if it means no value, or else --column %[1]s:string",
+				c.name, c.quotedNull.text, c.typ, c.quotedNull.text)
+		case c.quotedNull.line > 0 && !t.hasBare && !c.declared:
+			t.note("%s has the text %q in quotes, as in line %d; --null '%[2]s' reads that as no value", c.name, c.quotedNull.text, c.quotedNull.line)
+		case c.missingIsNull:
+			t.note("%s has no value where it says NA, as in line %d", c.name, c.missing.line)
+		case c.missing.line > 0 && !meansText && !c.declared && c.property != "":
+			return record.Faultf(c.missing.line, c.at+1, "%s: NA may be a text, or no value as R writes it: say --null NA or --column %[1]s:string", c.name)
+		}
+	}
+	return nil
+}
+
+// isNull reports whether a cell has no value. As for neo4j-admin, "" and NULL are texts in a column of strings under its header.
+func (t *table) isNull(c *column, cell sheet.Cell) bool {
+	if t.typed != nil && !c.declared && c.property != "" {
+		return t.cells[c.at].Value.IsNull() || slices.Contains(t.nulls, cell.Text)
+	}
+	isText, given := c.typ.Kind == value.KindString, t.given["null"] != nil
+	switch {
+	case cell.Text == "": // a file with all cells in quotes has no other way to write no value
+		return !isText || !cell.Quoted || c.typ.List || t.exported || t.dialect == apocCSV || t.isPlainText() && !t.hasBare
+	case !t.isPlainText():
+		return slices.Contains(t.nulls, cell.Text) && (given || !isText && (!cell.Quoted || t.typed != nil))
+	case cell.Quoted:
+		return given && !(isText && t.bareNull) && slices.Contains(t.nulls, cell.Text)
+	}
+	return slices.Contains(t.nulls, cell.Text) || cell.Text == missingInR && t.columns[c.at].missingIsNull
+}

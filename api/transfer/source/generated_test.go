@@ -1,0 +1,249 @@
+package source
+
+import (
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/text/encoding/unicode"
+	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
+)
+
+// drawnTable has an id in its first column. A cell is nil, a string, an int, a float64 or a time.Time.
+type drawnTable struct {
+	names, types []string
+	rows         [][]any
+}
+
+var drawnTexts = []string{
+	"Oslo", "NA", "NULL", `\N`, " a4711 ", " ", "007", "3.1", "3.10", "12", "a,b", "a;b", "a|b", "a\tb", "one\ntwo", "x\ty\nz\tw", "a\r\nb", "e\u0301",
+	`"Unfinished`, `12"`, `"Go" said he`, `"Heroes"`, "#tea", "Total", "\ufffd", "名前",
+}
+
+// savedAs is a dialect of CSV.
+type savedAs struct {
+	separator, lineEnd, quoting, header, title, date, missing string
+	comma, gaps, totals, wide                                 bool
+}
+
+func drawDialect(t *rapid.T) savedAs {
+	pick := func(label string, among ...string) string { return rapid.SampledFrom(among).Draw(t, label) }
+	d := savedAs{
+		separator: pick("separator", ",", ";", "\t", "|"), lineEnd: pick("line end", "\n", "\r\n", "\r"), quoting: pick("quoting", "minimal", "text", "all", "none"),
+		header: pick("header", "plain", "plain", "upper", "none", "row names"), title: pick("title", "", "", "Report\n", "Report\n\n", "# one\n# two\n"),
+		date: pick("date", "2006-01-02", "02.01.2006", "02/01/2006", "1/2/2006", "2 Jan 2006"), missing: pick("missing", "", "", "NULL", "NA"),
+		comma: rapid.Bool().Draw(t, "comma"), gaps: rapid.Bool().Draw(t, "gaps"), totals: rapid.Bool().Draw(t, "totals"), wide: rapid.Bool().Draw(t, "UTF-16"),
+	}
+	if d.separator == "," || d.separator == ";" {
+		d.quoting = strings.Replace(d.quoting, "none", "minimal", 1)
+	}
+	if d.header == "none" {
+		d.title = ""
+	}
+	if d.quoting == "all" {
+		d.missing = ""
+	}
+	d.comma = d.comma && d.separator != ","
+	return d
+}
+
+// needsQuotes reports whether a text without quotes would be read as something else in any dialect of its kind.
+func (d savedAs) needsQuotes(text string) bool {
+	return strings.ContainsAny(text, d.separator+"\r\n\u0301") || strings.TrimSpace(text) != text || slices.Contains([]string{"NULL", `\N`, d.missing}, text)
+}
+
+func drawTable(t *rapid.T, d savedAs) (table drawnTable) {
+	table.types = append([]string{"long"}, rapid.SliceOfN(rapid.SampledFrom([]string{"string", "string", "long", "double", "date"}), 1, 3).Draw(t, "types")...)
+	table.names = []string{"id", "alpha", "beta", "gamma"}[:len(table.types)]
+	texts := slices.DeleteFunc(slices.Clone(drawnTexts), func(text string) bool { return d.quoting == "none" && d.needsQuotes(text) })
+	for i := range rapid.IntRange(3, 7).Draw(t, "rows") {
+		row := []any{i + 1}
+		for _, typ := range table.types[1:] {
+			switch n := rapid.IntRange(1, 40).Draw(t, "number"); {
+			case i > 0 && n%5 == 0:
+				row = append(row, nil)
+			case typ == "string" && i == 0: // which shows the column's type, and that the file has texts
+				row = append(row, "Ada")
+			case typ == "string":
+				row = append(row, rapid.SampledFrom(texts).Draw(t, "text"))
+			case typ == "long":
+				row = append(row, n*n*n-50)
+			case typ == "double":
+				row = append(row, float64(n)+[]float64{0.5, 0.25, 0.125}[n%3])
+			default:
+				row = append(row, time.Date(2024, 1, 9*n, 0, 0, 0, 0, time.UTC))
+			}
+		}
+		table.rows = append(table.rows, row)
+	}
+	return table
+}
+
+func (d savedAs) cell(v any) string {
+	text, isText := v.(string)
+	switch v := v.(type) {
+	case nil:
+		text = d.missing
+	case int:
+		text = strconv.Itoa(v)
+	case float64:
+		if text = fmt.Sprint(v); d.comma {
+			text = strings.Replace(text, ".", ",", 1)
+		}
+	case time.Time:
+		text = v.Format(d.date)
+	}
+	if d.quoting == "all" || isText && (d.quoting == "text" || d.quoting == "minimal" && (d.needsQuotes(text) || strings.Contains(text, `"`))) {
+		return `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
+	}
+	return text
+}
+
+// save returns the file, and the options that describe it.
+func (d savedAs) save(table drawnTable) (string, Given) {
+	lines := strings.Split(d.title, "\n")
+	lines = lines[:len(lines)-1]
+	write := func(row []any) {
+		var cells []string
+		for _, v := range row {
+			cells = append(cells, d.cell(v))
+		}
+		lines = append(lines, strings.Join(cells, d.separator))
+	}
+	truth := Given{
+		"quotes": {"double"}, "totals": {"skip"}, "null": {d.missing}, "decimal": {"point"}, "dates": {"dmy"}, "names": {strings.Join(table.names, ",")},
+	}
+	if !slices.ContainsFunc(table.rows, func(row []any) bool { return slices.Contains(row, nil) }) {
+		delete(truth, "null")
+	}
+	var header []any
+	for i, name := range table.names {
+		if truth["column"] = append(truth["column"], name+":"+table.types[i]); d.header == "upper" {
+			name = strings.ToUpper(name)
+		}
+		header = append(header, name)
+	}
+	if d.header == "row names" {
+		header = header[1:]
+	}
+	if d.header != "none" {
+		write(header)
+		truth["header-line"] = []string{strconv.Itoa(len(lines))}
+	}
+	for i, row := range table.rows {
+		if write(row); d.gaps && i == 1 {
+			lines = append(lines, "")
+		}
+	}
+	if at := slices.Index(table.types[1:], "long"); d.totals && at >= 0 {
+		row := make([]any, len(table.types))
+		row[0], row[at+1] = "Total", 99
+		write(row)
+	}
+	for option, choice := range map[string]string{"quotes": d.quoting, "decimal": fmt.Sprint(d.comma), "dates": d.date} {
+		if other, differs := map[string]string{"none": "none", "true": "comma", "1/2/2006": "mdy"}[choice]; differs {
+			truth[option] = []string{other}
+		}
+	}
+	text := strings.Join(lines, d.lineEnd) + d.lineEnd
+	if d.wide {
+		text, _ = unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewEncoder().String(text)
+	}
+	return text, truth
+}
+
+func (table drawnTable) listing() string {
+	var l listing
+	for _, row := range table.rows {
+		r := record.Record{Names: []string{"Item"}, Key: record.Key{Text: fmt.Sprint(row[0])}}
+		for _, name := range slices.Sorted(slices.Values(table.names)) {
+			switch v := row[slices.Index(table.names, name)].(type) {
+			case string:
+				r.Set(name, value.String(v))
+			case int:
+				r.Set(name, value.Int(int64(v)))
+			case float64:
+				r.Set(name, value.Float(v))
+			case time.Time:
+				r.Set(name, value.DateOf(value.Date{EpochDays: v.Unix() / 86400}))
+			}
+		}
+		_ = l.Record(&r) // a strings.Builder does not fail
+	}
+	return l.String()
+}
+
+// faultless is a listing for which a bad line ends the reading.
+type faultless struct{ listing }
+
+func (*faultless) Fault(f *record.Fault) error { return f }
+
+var namedOption = regexp.MustCompile(`--([a-z-]+)`)
+
+// wantOrAsked reads a file, and answers each refusal with the options that it names. In the end the records must be the wanted ones.
+func wantOrAsked(t *rapid.T, name, text string, given, truth Given, want string) {
+	for {
+		plan, err := NewPlan([]File{{Name: name, Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(text)), nil }}}, given)
+		var got faultless
+		for i := 0; err == nil && i < len(plan.Parts); i++ {
+			err = plan.Parts[i].Read(&got)
+		}
+		if err == nil {
+			if got.String() != want {
+				t.Fatalf("%q with %v: got\n%q\nwant\n%q", text, given, got.String(), want)
+			}
+			return
+		}
+		before := len(given)
+		for _, named := range namedOption.FindAllStringSubmatch(err.Error(), -1) {
+			if values := truth[named[1]]; values != nil {
+				given[named[1]] = values
+			}
+		}
+		if len(given) == before {
+			t.Fatalf("%q with %v: the error names no option that helps: %v", text, given, err)
+		}
+	}
+}
+
+func TestTable_EqualsItsFileOrNamesTheOptionThatMakesItSo(t *testing.T) {
+	seed.Check(t, func(t *rapid.T) {
+		for range 10 {
+			d := drawDialect(t)
+			table := drawTable(t, d)
+			text, truth := d.save(table)
+			wantOrAsked(t, "items.csv", text, Given{}, truth, table.listing())
+		}
+	})
+}
+
+func TestEdgeList_EqualsItsFileOrNamesTheOptionThatMakesItSo(t *testing.T) {
+	seed.Check(t, func(t *rapid.T) {
+		separator := rapid.SampledFrom([]string{" ", "\t", "  "}).Draw(t, "separator")
+		text := rapid.SampledFrom([]string{"", "# A graph\n", "% sym\n", "#FromNodeId ToNodeId\n"}).Draw(t, "comment")
+		truth := Given{"comments": {"keep"}, "quotes": {"none"}}
+		names := []string{"tea", "jam", "7", "3.10", "#tea", "%x", `"a`, `b"`}
+		if strings.HasPrefix(text, "#From") {
+			truth["comments"], names = []string{"skip"}, names[:4]
+		}
+		var want strings.Builder
+		for i := range rapid.IntRange(1, 5).Draw(t, "edges") {
+			from, to := rapid.SampledFrom(names).Draw(t, "from"), rapid.SampledFrom(names).Draw(t, "to")
+			if i == 0 {
+				from, to = "ada", "bob"
+			}
+			text += from + separator + to + "\n" + rapid.SampledFrom([]string{"", "\n", "# a remark\n"}).Draw(t, "between")
+			fmt.Fprintf(&want, "[Node]%s id:string=%[1]s\n[Node]%s id:string=%[2]s\n[LIKES]%[1]s>%[2]s\n", from, to)
+		}
+		wantOrAsked(t, "likes.txt", text, Given{"format": {"edgelist"}}, truth, want.String())
+	})
+}
