@@ -32,7 +32,7 @@ func (d database) Run(statement string, parameters *value.Map) error {
 }
 
 func (w *work) memory(a arguments) memory.Memory {
-	return memory.Memory{Database: database{w, a}, Scope: w.scope, Size: sizeOf}
+	return memory.Memory{Database: database{w, a}, Scope: w.scope, Unmarked: memory.Unmarked(a.text(fieldUnmarked.name)), Size: sizeOf}
 }
 
 func (a arguments) limit(otherwise int64) int { return int(a.integer("limit", otherwise)) }

@@ -1,6 +1,9 @@
 package mcp
 
-import "github.com/hivellm/nexus/tenancy"
+import (
+	"github.com/hivellm/nexus/mcp/memory"
+	"github.com/hivellm/nexus/tenancy"
+)
 
 // Sizes of the memory's answers.
 const (
@@ -18,6 +21,7 @@ var (
 	instant  = kind{name: "string", min: 1, max: maxTemporalBytes}
 
 	fieldLines     = field{name: "limit", kind: integer(1, maxRows), description: "Most items in each list of the answer."}
+	fieldUnmarked  = field{name: "unmarked", kind: oneOf(string(memory.EraseUnmarked), string(memory.KeepUnmarked)), description: "Only when an error asks for it."}
 	fieldEmbedding = field{name: "embedding", kind: listUpTo(maxVector, kind{name: "number"})}
 	fieldEmbedder  = field{name: "embedder", kind: name, description: "A service that the operator allows, to compute embeddings."}
 	fieldValidFrom = field{name: "valid_from", kind: instant, description: "When it began to hold."}
@@ -118,7 +122,7 @@ var memoryTools = []tool{
 			{name: "by", kind: oneOf("said_at", "valid_from"), description: "The time that must be in the span; by default said_at."},
 			{name: "everything", kind: boolean, description: "Erase the whole scope."},
 			{name: "preview", kind: boolean, description: "Only show what would be erased."},
-			fieldLines, fieldScope, fieldDatabase,
+			fieldUnmarked, fieldLines, fieldScope, fieldDatabase,
 		}, []field{{name: "deleted", kind: anyObject, required: true, description: "Numbers of entities, observations and relations."}}, forget,
 	},
 	{

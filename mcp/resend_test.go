@@ -32,6 +32,9 @@ func TestRemember_ResendingChangesNothing(t *testing.T) {
 			if times == "message" {
 				turn["said_at"] = fmt.Sprintf("2024-01-%02d", 1+i)
 			}
+			if times == "message" && !ids { // the speakers' clocks differ
+				turn["said_at"] = fmt.Sprintf("2024-01-%02d", rapid.IntRange(1, 9).Draw(t, "day"))
+			}
 			turns, want = append(turns, turn), append(want, turn["text"].(string))
 		}
 		for stored := 0; stored < len(turns); {

@@ -173,7 +173,7 @@ var table = slices.Concat([]tool{
 	{
 		own(tenancy.FunctionMCPDeleteEntities), "Delete entities",
 		"Delete entities and their relations from the knowledge graph.",
-		removing, []field{{name: "entityNames", kind: listOf(text), required: true, description: "The names of the entities."}, fieldLines, fieldScope, fieldDatabase}, answerDone, deleteEntities,
+		removing, []field{{name: "entityNames", kind: listOf(text), required: true, description: "The names of the entities."}, fieldUnmarked, fieldLines, fieldScope, fieldDatabase}, answerDone, deleteEntities,
 	},
 	{
 		own(tenancy.FunctionMCPDeleteObservations), "Delete observations",

@@ -33,6 +33,11 @@ type utterance struct {
 // timePart returns the part of a position that holds a time.
 func timePart(at time.Time) position { return position(at.UTC().Format(positionTime) + "/") }
 
+// isOrderedByTime reports whether times decide where the messages go. Otherwise a position may have to find them again, so they keep their order.
+func (l Lesson) isOrderedByTime() bool {
+	return l.Position == nil && !slices.ContainsFunc(l.Messages, func(m Message) bool { return m.ID == "" })
+}
+
 // converse stores the messages of a lesson as turns.
 func (l *learner) converse(lesson Lesson) error {
 	if len(lesson.Messages) == 0 {
@@ -50,7 +55,7 @@ func (l *learner) converse(lesson Lesson) error {
 		return err
 	}
 	l.turnsAfter = conversation
-	if lesson.Episode != "" && lesson.Position == nil && !said[0].at.IsZero() {
+	if lesson.Episode != "" && lesson.isOrderedByTime() && !said[0].at.IsZero() {
 		l.turnsAfter = max(conversation, l.lastTurn(conversation+timePart(said[0].at)+positionEnd))
 	}
 	var skipped []string
@@ -58,7 +63,10 @@ func (l *learner) converse(lesson Lesson) error {
 	for _, u := range said {
 		instant := conversation + timePart(u.at)
 		if u.at.IsZero() {
-			instant = max(conversation+timePart(l.now), end.instant())
+			instant = conversation + timePart(l.now)
+		}
+		if u.at.IsZero() || !lesson.isOrderedByTime() {
+			instant = max(instant, end.instant(), last.instant())
 		}
 		var err error
 		switch {
@@ -71,9 +79,6 @@ func (l *learner) converse(lesson Lesson) error {
 			if err = u.checkID(u.stored); err == nil {
 				l.confirmTurn(u)
 			}
-		case lesson.Position != nil && instant < end.instant():
-			err = refusal.New(refusal.BadRequest, "By its position messages[%d] follows the stored turns, but its said_at is before that of the last one. "+
-				"Correct said_at, or leave it out. Nothing was changed", u.index)
 		default:
 			if last.instant() != instant {
 				last = max(last, l.lastPlace(instant+positionEnd))
@@ -89,7 +94,7 @@ func (l *learner) converse(lesson Lesson) error {
 	return nil
 }
 
-// utterances returns the messages of a lesson in the order of their times, with the turns or tombstones that have their ids.
+// utterances returns the messages of a lesson in the order of their turns, with the turns or tombstones that have their ids.
 func (l *learner) utterances(lesson Lesson) (said []*utterance) {
 	prefix := episodeKey(l.scope, lesson.Episode)
 	forgotten := map[string]*fact{}
@@ -109,7 +114,9 @@ func (l *learner) utterances(lesson Lesson) (said []*utterance) {
 		}
 		said = append(said, u)
 	}
-	slices.SortStableFunc(said, func(a, b *utterance) int { return cmp.Compare(timePart(a.at), timePart(b.at)) })
+	if lesson.isOrderedByTime() {
+		slices.SortStableFunc(said, func(a, b *utterance) int { return cmp.Compare(timePart(a.at), timePart(b.at)) })
+	}
 	byID := map[string]*utterance{}
 	for _, u := range said {
 		if u.repeats = byID[u.message]; u.repeats == nil && u.message != "" {

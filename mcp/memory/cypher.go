@@ -32,11 +32,13 @@ const (
 	statementsChanged check = "WITH row WHERE size(keys(row.facts)) <> COUNT { MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) " +
 		"WITH row, CASE WHEN o:MemoryFact THEN ['f' + id(o), o." + propertyStatements + "] ELSE ['r' + id(r), r." + propertyStatements + "] END AS f " +
 		"WHERE row.facts[f[0]] = CASE WHEN f[1] IS :: STRING NOT NULL THEN f[1] ELSE '' END RETURN 1 }"
-	turnsChanged        check = "WITH row WHERE row.count <> COUNT { MATCH (f:MemoryFact) WHERE f." + propertyTurn + " > row.low AND f." + propertyTurn + " < row.high }"
-	tombstonesChanged   check = "WITH row WHERE row.count <> COUNT { MATCH (f:" + labelTombstone + ") WHERE f." + propertyTurn + " > row.low AND f." + propertyTurn + " < row.high }"
-	messageTaken        check = "MATCH (:MemoryFact {" + propertyMessage + ": row})"
-	entityChanged       check = "MATCH (n) WHERE id(n) = row.id AND properties(n) <> row.properties"
-	nodeGrew            check = "MATCH (n) WHERE id(n) = row.id WITH row, n WHERE size(labels(n)) + size(keys(n)) + COUNT { (n)-->() } + COUNT { (n)<--() } <> row.size"
+	turnsChanged      check = "WITH row WHERE row.count <> COUNT { MATCH (f:MemoryFact) WHERE f." + propertyTurn + " > row.low AND f." + propertyTurn + " < row.high }"
+	tombstonesChanged check = "WITH row WHERE row.count <> COUNT { MATCH (f:" + labelTombstone + ") WHERE f." + propertyTurn + " > row.low AND f." + propertyTurn + " < row.high }"
+	messageTaken      check = "MATCH (:MemoryFact {" + propertyMessage + ": row})"
+	entityChanged     check = "MATCH (n) WHERE id(n) = row.id AND properties(n) <> row.properties"
+	nodeGrew          check = "MATCH (n) WHERE id(n) = row.id WITH row, n WHERE size(labels(n)) + size(keys(n)) + COUNT { (n)<--() } + " +
+		"reduce(sum = 0, own IN [(n)-[r]->() | 1 + size(keys(r))] | sum + own) <> row.size"
+	typeSet             check = "MATCH (n) WHERE id(n) = row AND n.entityType <> ''"
 	nodeChanged         check = "WITH row WHERE NOT EXISTS { MATCH (f) WHERE id(f) = row.id AND properties(f) = row.properties }"
 	relationshipChanged check = "WITH row WHERE NOT EXISTS { " + matchRelationship + "AND properties(f) = row.properties }"
 )
@@ -71,7 +73,7 @@ const (
 var (
 	allChecks = []check{
 		nameTaken, nameClaimed, scopeGrew, scopeWritten, entityGone, slotFilled, statementsChanged, turnsChanged, tombstonesChanged, messageTaken,
-		entityChanged, nodeGrew, nodeChanged, relationshipChanged,
+		entityChanged, typeSet, nodeGrew, nodeChanged, relationshipChanged,
 	}
 	allSteps = []step{
 		deleteRelationship, releaseNode, deleteNode, deleteEntity, setNode, relabel, editList, createNode, createTombstone, createRelationship, setRelationship, deleteUnmentioned,
@@ -148,6 +150,9 @@ func (p *plan) update() update {
 	for _, f := range p.erased {
 		p.writeErased(s, f)
 	}
+	for _, f := range p.copied {
+		p.guardFact(s, f)
+	}
 	p.writeTombstones(s)
 	return s
 }
@@ -214,7 +219,7 @@ func (p *plan) edit(s update, r *record) {
 	if len(r.newAliases) > 0 {
 		edit("aliases", r.newAliases, nil)
 	}
-	if len(r.newFields) > 0 {
+	if len(r.newFields) > 0 && p.isMarked(r.entity) {
 		edit(propertyFields, r.newFields, nil)
 	}
 	if len(r.newEpisodes)+len(r.erasedEpisodes) > 0 {
@@ -226,6 +231,9 @@ func (p *plan) edit(s update, r *record) {
 func (p *plan) guard(s update, r *record) {
 	id := idValue(r.id)
 	s.check(entityGone, id)
+	if r.typed && p.text(r.id, "entityType") == "" {
+		s.check(typeSet, id)
+	}
 	if len(r.statements) > 0 {
 		s.check(statementsChanged, Properties{"id": id, "facts": r.statements.value()}.value())
 	}
@@ -291,7 +299,9 @@ func (p *plan) writeChanged(s update, f *fact) {
 		set = setRelationship
 		p.writeEntry(s, f)
 		p.g.VisitRelationshipProperties(graph.RelationshipID(f.id), func(key graph.PropertyKey, _ value.Value) bool {
-			dropped[p.g.PropertyKeyName(key)] = value.Null
+			if name := p.g.PropertyKeyName(key); f.added.properties[name].IsNull() {
+				dropped[name] = value.Null
+			}
 			return true
 		})
 	}
@@ -311,7 +321,7 @@ func (p *plan) writeEntry(s update, f *fact) {
 }
 
 func (p *plan) writeErased(s update, f *fact) {
-	if slices.ContainsFunc(f.ends(), func(e *entity) bool { return p.records[e] != nil && p.records[e].whole }) {
+	if f.form == asRelationship || slices.ContainsFunc(f.ends(), func(e *entity) bool { return p.records[e] != nil && p.records[e].whole }) {
 		p.guardFact(s, f)
 	}
 	if id, found := p.indexed(f); found {

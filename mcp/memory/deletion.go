@@ -1,11 +1,13 @@
 package memory
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -33,13 +35,27 @@ type Deleted struct {
 	// Kept has the entities and relations that stay, because an application has added to them.
 	Kept      []string `json:"kept_for_application,omitempty"`
 	KeptCount int      `json:"kept_for_application_count,omitempty"`
+	// Placeholders counts the nodes with labelMentioned that go with their last relation.
+	Placeholders int `json:"mentioned_only_deleted,omitempty"`
 }
+
+// Unmarked decides about relations, properties and entities that an earlier release or an application may have written. With the
+// zero value, a call that would erase one is refused.
+type Unmarked string
+
+// The decisions.
+const (
+	EraseUnmarked Unmarked = "erase"
+	KeepUnmarked  Unmarked = "keep"
+)
 
 // deletion is a plan that erases.
 type deletion struct {
 	*plan
-	limit  int
-	report Deleted
+	limit    int
+	report   Deleted
+	unmarked Unmarked
+	doubt    string // the first thing about which unmarked does not decide
 	// traceless is set for a whole episode or scope, whose turns leave no tombstones.
 	traceless bool
 	kept      map[any]bool // the entities, and the keys of the facts, in report.Kept
@@ -47,11 +63,11 @@ type deletion struct {
 
 func (m Memory) delete(ctx context.Context, limit int, choose func(*deletion)) (report Deleted, err error) {
 	err = m.write(ctx, func(p *plan) error {
-		d := &deletion{plan: p, limit: limit}
+		d := &deletion{plan: p, limit: limit, unmarked: m.Unmarked}
 		p.erases = true
 		choose(d)
 		report = d.finish(m)
-		return nil
+		return d.undecided()
 	})
 	return report, err
 }
@@ -74,9 +90,28 @@ func (d *deletion) keep(key any, what string, additions []string) {
 	}
 }
 
+// mayKeep reports whether something of unknown provenance stays.
+func (d *deletion) mayKeep(what string) bool {
+	if d.unmarked == "" {
+		d.doubt = cmp.Or(d.doubt, what)
+	}
+	return d.unmarked == KeepUnmarked
+}
+
+func (d *deletion) undecided() error {
+	if d.doubt == "" {
+		return nil
+	}
+	return refusal.New(refusal.BadRequest, `%s may be from an earlier release of the memory, or from an application. Call again with "unmarked": "erase" `+
+		`if only the memory's tools write to its entities, or else with "unmarked": "keep". Nothing was changed`, d.doubt)
+}
+
 // keeps reports a relation that must stay.
 func (d *deletion) keeps(f *fact) bool {
 	additions := f.added.additions()
+	if f.added.unknown && d.mayKeep(f.cited()) {
+		additions = []string{"the relationship, as far as is known"}
+	}
 	if len(additions) > 0 {
 		d.keep(f.key(), f.cited()+" stays", additions)
 	}
@@ -92,8 +127,11 @@ func (d *deletion) remove(f *fact) {
 
 // removeEntity erases an entity with its facts, and reports whether its node goes. One with an application's additions keeps those, its name and its type.
 func (d *deletion) removeEntity(e *entity) bool {
-	additions := d.additionsToEntity(e)
+	additions := d.finder().additionsToEntity(e, d.unmarked == KeepUnmarked)
 	if len(additions) == 0 {
+		if unknown := d.finder().additionsToEntity(e, true); len(unknown) > 0 {
+			d.mayKeep(shorten("Of the entity "+e.name+", "+strings.Join(unknown, ", "), 3*maxLine))
+		}
 		d.eraseEntity(e)
 		return true
 	}
@@ -106,7 +144,7 @@ func (d *deletion) removeEntity(e *entity) bool {
 	for _, name := range append(fields, "aliases", "embedding", propertyEpisodes, propertyMerged) {
 		r.set[name] = value.Null
 	}
-	if !d.property(e.id, propertyFields).IsNull() {
+	if d.isMarked(e) {
 		r.set[propertyFields] = listOf(nil)
 	}
 	return false
@@ -121,9 +159,17 @@ func (d *deletion) finish(m Memory) Deleted {
 			d.report.Counts.Entities++
 		}
 	}
+	placeholders := map[*entity]bool{}
 	for _, f := range d.erased {
-		if !f.joined {
-			d.report.Counts.count(f)
+		if f.joined {
+			continue
+		}
+		d.report.Counts.count(f)
+		for _, e := range f.ends() {
+			if e.mentioned && !placeholders[e] && (d.records[e] == nil || !d.records[e].erased) && d.isEmpty(e) && len(d.finder().additionsToEntity(e, false)) == 0 {
+				d.report.Placeholders++
+			}
+			placeholders[e] = true
 		}
 	}
 	d.report.KeptCount = len(d.report.Kept)

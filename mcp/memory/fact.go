@@ -110,6 +110,7 @@ type fact struct {
 	said      []*statement // nil until statements is called
 	inherited []string     // see storedStatements
 	joined    bool         // the plan erases it because another fact has taken over its statements
+	moved     bool         // or because they are made about another entity
 }
 
 // setProperties sets properties of a relation outside of any statement.
@@ -161,8 +162,8 @@ func (f *fact) sentence() string {
 	if f.object != nil {
 		text = f.subject.name + " " + f.text + " " + f.object.name
 	}
-	if len(f.properties) > 0 {
-		text += " (" + f.properties.String() + ")"
+	if properties := f.allProperties(); len(properties) > 0 {
+		text += " (" + properties.String() + ")"
 	}
 	return text
 }
@@ -204,7 +205,7 @@ func (f *fact) stored() Properties {
 			p["embedding"] = f.embedding
 		}
 	}
-	if p = p.with(f.properties); f.form == asRelationship {
+	if p = p.with(f.properties); f.form == asRelationship && !f.added.external {
 		p[propertyFields] = f.fields()
 	}
 	return p

@@ -3,10 +3,7 @@ package memory
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
@@ -54,6 +51,8 @@ type Forgotten struct {
 	Preview  bool     `json:"preview,omitempty"`
 	Entities []string `json:"entities,omitempty"`
 	Facts    []string `json:"facts,omitempty"`
+	// Fields are the properties of other entities that were chosen as mentions.
+	Fields []string `json:"fields,omitempty"`
 	// Retracted counts the erased statements of facts that stay, because they were also said at another time.
 	Retracted int `json:"statements_removed,omitempty"`
 	// Unsourced counts facts that stay, without the speaker or episode that named a forgotten entity.
@@ -72,7 +71,7 @@ func (m Memory) Forget(ctx context.Context, s Selection) (report Forgotten, err 
 		return report, refusal.New(refusal.BadRequest, "say what to forget: entities, facts, an episode, or from and to")
 	}
 	choose := func(p *plan) error {
-		f := &forgetting{deletion: deletion{plan: p, limit: s.Limit}, revision: newRevision(p), Selection: s, episode: episodeKey(p.scope, s.Episode), wanted: map[string][]*fact{}}
+		f := &forgetting{deletion: deletion{plan: p, limit: s.Limit, unmarked: m.Unmarked}, revision: newRevision(p), Selection: s, episode: episodeKey(p.scope, s.Episode), wanted: map[string][]*fact{}}
 		p.erases = true
 		if err := f.choose(); err != nil {
 			return err
@@ -86,14 +85,14 @@ func (m Memory) Forget(ctx context.Context, s Selection) (report Forgotten, err 
 		erased := slices.DeleteFunc(slices.Clone(p.erased), func(f *fact) bool { return f.joined })
 		report.Facts = each(first(erased, s.Limit), (*fact).cited)
 		report.Omitted = len(erased) - len(report.Facts)
-		return nil
+		return f.undecided()
 	}
 	if s.Preview {
-		err = m.read(func(v *view) error { return choose(newPlan(v)) })
+		err = m.read(func(v *view) error { return newPlan(v).make(choose) })
 	} else {
 		err = m.write(ctx, choose)
 	}
-	report.Omitted += m.trim(s.Limit, &report.Entities, &report.Facts, &report.Undecided, &report.MayMention)
+	report.Omitted += m.trim(s.Limit, &report.Entities, &report.Facts, &report.Fields, &report.Undecided, &report.MayMention)
 	return report, err
 }
 
@@ -112,12 +111,12 @@ type forgetting struct {
 }
 
 func (f *forgetting) choose() error {
-	if err := f.findTargets(); err != nil {
-		return err
-	}
 	f.chosen, f.erasedEpisodes = map[string]bool{}, map[string]bool{}
 	for _, id := range f.Mentions.IDs {
 		f.chosen[id] = false
+	}
+	if err := f.findTargets(); err != nil {
+		return err
 	}
 	for _, text := range f.Facts {
 		f.wanted[textKey(text)] = nil
@@ -163,24 +162,6 @@ func (f *forgetting) forgetEntity(e *entity) {
 	}
 }
 
-// maxAskedBytes is the room for the mentions in an error.
-const maxAskedBytes = 3000
-
-// ask returns the undecided mentions: in the report of a preview, or else in an error.
-func (f *forgetting) ask(m Memory) (Forgotten, error) {
-	all := f.told.Undecided
-	question := fmt.Sprintf(`Facts of other entities contain a name or alias of %q: %d in all. Call again with "mentions": "all" to erase them too, `+
-		`with "mentions": "none" to keep them, or with the ids of those to erase in "mention_ids"`, namesOf(first(f.targets, maxSimilar)), len(all))
-	if f.Preview {
-		return Forgotten{Preview: true, Undecided: all, Note: question}, nil
-	}
-	shown := fitting(m, first(all, f.Limit), maxAskedBytes)
-	if len(shown) < len(all) {
-		question += `. To see more of them, pass "preview": true and a higher "limit"`
-	}
-	return Forgotten{}, refusal.New(refusal.BadRequest, "%s. Nothing was changed.\n%s", question, strings.Join(shown, "\n"))
-}
-
 func (f *forgetting) findTargets() error {
 	f.mentions.step, f.unknown.step = f.step, f.step
 	for _, name := range f.Entities {
@@ -201,10 +182,8 @@ func (f *forgetting) findTargets() error {
 		return nil
 	}
 	for id := range f.nodes(labelEntity) {
-		e := f.entity(id)
-		texts := slices.Concat(e.names(), textsOf(f.property(id, propertyEpisodes)), []string{e.kind, f.extras(e).String()})
-		if !slices.Contains(f.targets, e) && slices.ContainsFunc(texts, f.mentions.in) {
-			f.told.MayMention = append(f.told.MayMention, "the entity "+shorten(e.name, maxLine))
+		if e := f.entity(id); !slices.Contains(f.targets, e) {
+			f.considerEntity(e)
 		}
 	}
 	return nil
@@ -227,84 +206,16 @@ func (f *forgetting) consider(c *fact) {
 	}
 }
 
-// considerMention reports whether a fact of other entities is to be erased. From one that stays, it removes the sources that are to go.
-func (f *forgetting) considerMention(c *fact) bool {
-	text := c.content()
-	inText := f.mentions.in(text)
-	var certain, doubtful []*string
-	if !f.narrows() {
-		certain, doubtful = f.sourcesWithNames(c)
-	}
-	line := c.cited()
-	if !inText && len(doubtful) > 0 {
-		line += fmt.Sprintf(" (the fact would stay, and lose only its source %q)", shorten(*doubtful[0], maxLine))
-	}
-	mentioned := inText || len(doubtful) > 0
-	resembles := mentioned || f.mentions.partlyIn(text) || f.unknown.in(text)
-	_, listed := f.chosen[c.handle()]
-	if listed && resembles {
-		f.chosen[c.handle()] = true
-	}
-	switch chosen := listed || mentioned && f.Mentions.All; {
-	case mentioned && !f.Mentions.Made:
-		f.told.Undecided, f.bytes = append(f.told.Undecided, line), f.bytes+itemBytes
-		return false
-	case chosen && (inText || !mentioned):
-		return true
-	case chosen:
-		certain = append(certain, doubtful...)
-	case resembles:
-		f.told.MayMention, f.bytes = append(f.told.MayMention, c.cited()), f.bytes+itemBytes
-	}
-	for _, source := range certain {
-		f.change(c)
-		f.erasedEpisodes[*source] = true
-		*source, f.told.Unsourced = "", len(f.changed)
-	}
-	return false
-}
-
-// sourcesWithNames returns the speakers of a fact that are forgotten entities, and its other sources that contain one of their names.
-func (f *forgetting) sourcesWithNames(c *fact) (certain, doubtful []*string) {
-	sources := []*Source{&c.Source}
-	for _, s := range c.statements() {
-		sources = append(sources, &s.Source)
-	}
-	for _, s := range sources {
-		if f.mentions.in(s.Episode) {
-			doubtful = append(doubtful, &s.Episode)
-		}
-		if !f.mentions.in(s.Speaker) {
-			continue
-		}
-		if found := f.called(s.Speaker); len(found) == 1 && slices.Contains(f.targets, found[0]) {
-			certain = append(certain, &s.Speaker)
-		} else {
-			doubtful = append(doubtful, &s.Speaker)
-		}
-	}
-	return certain, doubtful
-}
-
-// content returns all that a fact says, without the names of its entities.
-func (f *fact) content() string {
-	texts := []string{f.text, f.topic}
-	for _, name := range slices.Sorted(maps.Keys(f.properties)) {
-		texts = append(append(texts, name), textsOf(f.properties[name])...)
-	}
-	return strings.Join(texts, "\x00")
-}
-
 // forget erases a fact, or those of its statements that are selected.
 func (f *forgetting) forget(c *fact) {
-	if !f.picksStatements() {
+	if !f.picksStatements() || c.added.external {
 		f.remove(c)
 		return
 	}
 	f.peek(c.subject, c.identity())
 	c = f.known[c.key()]
 	picked := slices.DeleteFunc(slices.Clone(c.statements()), func(s *statement) bool { return !f.picks(c, s, f.episode) })
-	if len(picked) == len(c.statements()) && f.keeps(c) {
+	if (len(picked) == len(c.statements()) || c.added.unknown && slices.ContainsFunc(picked, func(s *statement) bool { return len(s.properties) > 0 })) && f.keeps(c) {
 		return
 	}
 	for _, s := range picked {

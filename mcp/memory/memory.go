@@ -26,6 +26,8 @@ type Memory struct {
 	Database Database
 	// Scope names one of the database's separate memories; "" for the default one.
 	Scope string
+	// Unmarked is the caller's decision for a call that erases.
+	Unmarked Unmarked
 	// Size returns the length of an answer, or of a part of one, as the caller will get it.
 	Size func(any) int
 }
@@ -56,7 +58,7 @@ func (m Memory) write(ctx context.Context, f func(*plan) error) error {
 		err := m.read(func(v *view) error {
 			plannedAt = v.now
 			p := newPlan(v)
-			if err := f(p); err != nil {
+			if err := p.make(f); err != nil {
 				return err
 			}
 			s = p.update()
@@ -72,6 +74,14 @@ func (m Memory) write(ctx context.Context, f func(*plan) error) error {
 		time.Sleep(rand.N(min(time.Duration(attempt)*time.Millisecond, maxPause)))
 	}
 	return refusal.New(refusal.Conflict, "Others kept changing the same facts, and nothing was changed: call again")
+}
+
+// make fills the plan, and refuses it if it would lose what an application has added.
+func (p *plan) make(fill func(*plan) error) error {
+	if err := fill(p); err != nil {
+		return err
+	}
+	return p.checkAdditions()
 }
 
 // awaitTickAfter waits until a view has a later time than the given one, unless the clock was set back. A write can take less

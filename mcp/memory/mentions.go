@@ -15,6 +15,8 @@ import (
 type mentions struct {
 	step  func() bool // counts a comparison, and reports whether to go on
 	names []string    // as searchable returns them
+	// joined are the names without their spaces.
+	joined []string
 	// roots are the beginnings of the names' words, which inflection mostly leaves alone.
 	roots []string
 }
@@ -22,15 +24,15 @@ type mentions struct {
 const (
 	// A root lacks up to maxEnding letters of its word, and keeps at least minNameRoot.
 	maxEnding, minNameRoot = 2, 3
-	// minJoined is the length in bytes from which a name is also looked for without its spaces.
+	// minJoined is the length in bytes from which a name without its spaces may have an ending.
 	minJoined = 6
 )
 
 func (m *mentions) add(name string) {
 	for _, plain := range searchable(name) {
 		m.names = append(m.names, cmp.Or(plain, name))
-		if joined := strings.ReplaceAll(plain, " ", ""); joined != plain && len(joined) >= minJoined {
-			m.names = append(m.names, joined)
+		if plain != "" {
+			m.joined = append(m.joined, strings.ReplaceAll(plain, " ", ""))
 		}
 		for word := range strings.FieldsSeq(plain) {
 			if letters := []rune(word); len(word) >= minNameRoot && !affixes[word] {
@@ -42,7 +44,53 @@ func (m *mentions) add(name string) {
 
 // in reports whether a text contains one of the names, also within a longer word.
 func (m *mentions) in(text string) bool {
-	return len(m.names) > 0 && m.anyIn(m.names, append(searchable(text), text))
+	if len(m.names) == 0 {
+		return false
+	}
+	plain := searchable(text)
+	return slices.ContainsFunc(plain, m.dividedIn) || m.anyIn(m.names, append(plain, text))
+}
+
+// dividedIn reports whether a folded text has a name with other spaces: IBM in "i b m". A short name must fill whole words, unless its script has no spaces.
+func (m *mentions) dividedIn(plain string) bool {
+	squeezed := strings.ReplaceAll(plain, " ", "")
+	return slices.ContainsFunc(m.joined, func(name string) bool {
+		if !m.step() || !strings.Contains(squeezed, name) {
+			return false
+		}
+		if initial, _ := utf8.DecodeRuneInString(name); unicode.Is(unicode.Lo, initial) {
+			return true
+		}
+		words, at := strings.Fields(plain), 0
+		for i, word := range words {
+			if strings.HasPrefix(squeezed[at:], name) && (len(name) >= minJoined || endsWord(words[i:], len(name))) {
+				return true
+			}
+			at += len(word)
+		}
+		return len(name) >= minJoined && strings.Contains(plain, name)
+	})
+}
+
+// endsWord reports whether the first words have together exactly a length.
+func endsWord(words []string, length int) bool {
+	for ; length > 0; words = words[1:] {
+		length -= len(words[0])
+	}
+	return length == 0
+}
+
+// excerptBytes is the step of the windows in which excerpt looks for a name.
+const excerptBytes = 60
+
+// excerpt returns a part of a text that has one of the names; "" if it finds none.
+func (m *mentions) excerpt(text string) string {
+	for at := 0; at < len(text); at += excerptBytes {
+		if window := strings.ToValidUTF8(text[at:min(at+3*excerptBytes, len(text))], ""); m.in(window) {
+			return strings.ReplaceAll(window, "\x00", " ")
+		}
+	}
+	return ""
 }
 
 // partlyIn reports whether a word of a text begins like a word of one of the names.
@@ -73,10 +121,14 @@ func searchable(text string) []string {
 func folded(text string) string {
 	plain := strings.Map(func(r rune) rune {
 		switch {
-		case r != '#' && unicode.IsPunct(r): // C# is not C
+		case r != '#' && unicode.IsPunct(r), strings.ContainsRune("`ʼʻ", r): // C# is not C
 			return ' '
 		case r >= 0x590 && r <= 0x6ff && unicode.IsMark(r), unicode.In(r, unicode.Cf, unicode.Variation_Selector):
 			return -1
+		case r == 'ی': // Persian has its own forms of two Arabic letters
+			return 'ي'
+		case r == 'ک':
+			return 'ك'
 		}
 		return r
 	}, fulltext.Fold(text))

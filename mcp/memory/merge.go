@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -77,11 +78,11 @@ func (g *merger) merge() error {
 	}
 	g.moveFacts()
 	for _, e := range g.sources {
+		g.takeForeignLinks(e)
 		g.eraseEntity(e)
 		if err := g.takeNode(e); err != nil {
 			return err
 		}
-		g.takeForeignLinks(e)
 	}
 	g.record(g.target).set[propertyMerged] = mergedValue(g.merged)
 	return nil
@@ -102,7 +103,7 @@ func (g *merger) takeNames(e *entity) {
 // takeNode gives the target the properties of a node. A value that it has no place for becomes an observation, if the tools wrote it.
 func (g *merger) takeNode(e *entity) error {
 	was := g.takenFrom[e]
-	if g.target.kind == "" {
+	if g.target.kind == "" && e.kind != "" {
 		was.Properties["entityType"] = true
 		g.setKind(g.target, e.kind)
 	} else if e.kind != "" && typeKey(e.kind) != typeKey(g.target.kind) {
@@ -121,8 +122,8 @@ func (g *merger) takeNode(e *entity) error {
 			if slices.Contains(fields, name) {
 				r.newFields = append(r.newFields, name)
 			}
-		} else if contradicts && !slices.Contains(fields, name) {
-			return refusal.New(refusal.BadRequest, "%s and %s have different values of the property %s, which the memory's tools did not write. "+
+		} else if !value.Equivalent(own[name], v) && !slices.Contains(fields, name) {
+			return refusal.New(refusal.BadRequest, "%s and %s have different values of the property %s, which an application may have written. "+
 				"Remove one of them with Cypher first. Nothing was changed", shorten(e.name, maxLine), g.report.Into, shorten(name, maxLine))
 		} else if contradicts {
 			text := Properties{name: v}.String()
@@ -135,22 +136,27 @@ func (g *merger) takeNode(e *entity) error {
 	return nil
 }
 
-// takeForeignLinks moves the relationships between a node and nodes that are no part of the memory.
+// takeForeignLinks copies the relationships of a node that an application has created.
 func (g *merger) takeForeignLinks(e *entity) {
+	end := func(id graph.NodeID) *entity {
+		if slices.Contains(g.sources, g.entity(id)) {
+			return g.target
+		}
+		return cmp.Or(g.entity(id), &entity{id: id})
+	}
 	for x := range g.links(e, graph.Both) {
-		if g.is(x.Other(), labelEntity) || g.isAbout(x, labelFact) || g.isAbout(x, labelEntry) {
+		stored, _ := g.g.Relationship(x.Relationship())
+		original := &fact{form: asRelationship, id: uint64(x.Relationship()), subject: &entity{id: stored.Start}, object: &entity{id: stored.End}}
+		if f := g.relation(x.Relationship()); f != nil && !f.added.external || g.isAbout(x, labelFact) || g.isAbout(x, labelEntry) || g.gone[original.key()] {
 			continue
 		}
-		f := &fact{form: asRelationship, subject: g.target, object: &entity{id: x.Other()}, text: g.g.TypeName(x.Type()), properties: Properties{}}
-		f.added.external = true
+		g.gone[original.key()], g.copied = true, append(g.copied, original)
+		f := &fact{form: asRelationship, subject: end(stored.Start), object: end(stored.End), text: g.g.TypeName(x.Type()), properties: Properties{}}
 		g.g.VisitRelationshipProperties(x.Relationship(), func(key graph.PropertyKey, v value.Value) bool {
 			f.properties[g.g.PropertyKeyName(key)] = v
 			return true
 		})
-		if !x.Outgoing() {
-			f.subject, f.object = f.object, f.subject
-		}
-		g.add(f)
+		f.fresh, f.added.external, g.added = true, true, append(g.added, f)
 		g.report.Moved.Relations++
 	}
 }

@@ -3,50 +3,66 @@ package memory
 import (
 	"maps"
 	"slices"
+	"strings"
 
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
 
 // An application can add labels, properties and relationships to the memory's nodes with Cypher. The tools never delete those additions.
+// They mark what they write, and additions take no part in statements and timelines. A deletion leaves out what carries additions, and
+// checkAdditions refuses every other plan that would lose one.
 
-// propertyFields lists the properties of an entity or a relation that callers of the tools have named. Every entity that the tools
-// create has it. A relation has it unless it has a source and no such properties.
-const propertyFields = "memory_fields"
+// propertyFields marks an entity or a relation that the tools have created, and lists the properties that their callers have named. On a
+// relation it is unknownFields instead if the relation was copied from one that had no mark.
+const propertyFields, unknownFields = "memory_fields", "unknown"
 
 // factProperties are those that the memory sets on a node with labelFact or labelEntry.
 var factProperties = slices.Concat(sourceFields, []string{"text", "topic", "about", "embedding", "memory_entry", propertyTurn, propertyMessage, propertyScope})
 
-// provenance says what an application has written of a relation.
+// provenance says who has written a relation.
 type provenance struct {
-	external   bool // the relationship itself
-	properties []string
+	// external is set if an application has created the relationship. unknown is set if that may have been an earlier release too.
+	external, unknown bool
+	// properties are the application's. The fact's own do not include them.
+	properties Properties
 }
 
-// provenanceOf compares a relation with the value of its propertyFields. Between two entities without that property, which are of
-// earlier releases, nothing shows who wrote a relationship, and each is a relation of the memory.
-func (v *view) provenanceOf(f *fact, fields value.Value) (p provenance) {
-	if fields.IsNull() && v.property(f.subject.id, propertyFields).IsNull() && v.property(f.object.id, propertyFields).IsNull() {
-		return p
-	}
-	p.external = fields.IsNull() && (f.SaidAt.IsZero() || f.listed != "" && slices.ContainsFunc(f.statements(), (*statement).foreign))
-	own := textsOf(fields)
-	for name := range f.properties {
-		if !slices.Contains(own, name) {
-			p.properties = append(p.properties, name)
+func (v *view) isMarked(e *entity) bool { return e.fresh || !v.property(e.id, propertyFields).IsNull() }
+
+// separateAdditions sets the provenance of a stored relation, given the value of its propertyFields.
+func (v *view) separateAdditions(f *fact, fields value.Value) {
+	switch {
+	case fields.Kind() == value.KindList:
+		own := textsOf(fields)
+		for name, x := range f.properties {
+			if !slices.Contains(own, name) {
+				f.added.properties = f.added.properties.with(Properties{name: x})
+				delete(f.properties, name)
+			}
 		}
+	case fields.IsNull() && (v.isMarked(f.subject) || v.isMarked(f.object)):
+		f.added.external = true
+	default: // only remember writes a time of saying and nothing else
+		f.added.unknown = !fields.IsNull() || f.SaidAt.IsZero() || len(f.properties) > 0
 	}
-	slices.Sort(p.properties)
-	return p
 }
 
 // fields returns the value of a relation's propertyFields.
 func (f *fact) fields() value.Value {
-	own := slices.DeleteFunc(slices.Sorted(maps.Keys(f.properties)), func(name string) bool { return slices.Contains(f.added.properties, name) })
-	if f.added.external || len(own) == 0 && !slices.ContainsFunc(f.statements(), (*statement).foreign) {
-		return value.Null
+	if f.added.unknown {
+		return value.String(unknownFields)
 	}
-	return listOf(own)
+	return listOf(slices.Sorted(maps.Keys(f.properties)))
+}
+
+// allProperties returns those of a relation, whoever wrote them.
+func (f *fact) allProperties() Properties {
+	if f.added.properties == nil {
+		return f.properties
+	}
+	return f.added.properties.with(f.properties)
 }
 
 // additions names what an application has written of a relation.
@@ -54,11 +70,16 @@ func (p provenance) additions() []string {
 	if p.external {
 		return []string{"the relationship"}
 	}
-	return each(p.properties, func(name string) string { return "the property " + name })
+	return each(slices.Sorted(maps.Keys(p.properties)), func(name string) string { return "the property " + name })
 }
 
+// additionFinder names what an application has added to the nodes of a view.
+type additionFinder struct{ *view }
+
+func (p *plan) finder() additionFinder { return additionFinder{p.view} }
+
 // additionsTo names the labels and properties of a node besides some, and the types of its relationships that are not own.
-func (v *view) additionsTo(id graph.NodeID, labels, properties []string, own func(*graph.Expansion) bool) (found []string) {
+func (v additionFinder) additionsTo(id graph.NodeID, labels, properties []string, own func(*graph.Expansion) bool) (found []string) {
 	for _, label := range v.g.LabelStrings(id) {
 		if !slices.Contains(labels, label) {
 			found = append(found, "the label "+label)
@@ -79,21 +100,33 @@ func (v *view) additionsTo(id graph.NodeID, labels, properties []string, own fun
 	return append(found, slices.Sorted(maps.Keys(types))...)
 }
 
-// additionsToEntity names what an application has added to an entity or to its relations.
-func (v *view) additionsToEntity(e *entity) []string {
+// additionsToEntity names what an application has added to an entity or to its relations. What is unknown counts if keepsUnknown is set.
+func (v additionFinder) additionsToEntity(e *entity, keepsUnknown bool) []string {
 	properties := slices.Concat(ownProperties, textsOf(v.property(e.id, propertyFields)))
-	return v.additionsTo(e.id, []string{v.label(labelEntity), labelMentioned}, properties, func(x *graph.Expansion) bool {
+	if !v.isMarked(e) && !keepsUnknown {
+		properties = slices.AppendSeq(properties, maps.Keys(v.extras(e)))
+	}
+	found := v.additionsTo(e.id, []string{v.label(labelEntity), labelMentioned}, properties, func(x *graph.Expansion) bool {
 		if f := v.relation(x.Relationship()); f != nil {
-			return len(f.added.additions()) == 0
+			return len(f.added.additions()) == 0 && !(f.added.unknown && keepsUnknown)
 		}
 		return v.isAbout(x, labelFact) || v.isAbout(x, labelEntry)
 	})
+	if keepsUnknown && v.isBare(e) {
+		found = append(found, "the node")
+	}
+	return found
 }
 
-// additionsToFact names what an application has added to a node with labelFact or labelEntry.
-func (v *view) additionsToFact(id graph.NodeID) []string {
-	return v.additionsTo(id, []string{v.label(labelFact), v.label(labelEntry)}, factProperties, func(x *graph.Expansion) bool {
-		return x.Outgoing() && v.g.TypeName(x.Type()) == typeAbout && v.is(x.Other(), labelEntity)
+// isBare reports whether an entity's node lacks what the tools of every release give it.
+func (v additionFinder) isBare(e *entity) bool {
+	return !v.isMarked(e) && !e.mentioned && v.property(e.id, "observations").IsNull()
+}
+
+// additionsToFact names what an application has added to a node with labelFact, labelEntry or labelTombstone.
+func (v additionFinder) additionsToFact(id graph.NodeID) []string {
+	return v.additionsTo(id, []string{v.label(labelFact), v.label(labelEntry), labelTombstone}, factProperties, func(x *graph.Expansion) bool {
+		return v.g.TypeName(x.Type()) == typeAbout && (x.Other() == id || x.Outgoing() && v.is(x.Other(), labelEntity))
 	})
 }
 
@@ -102,15 +135,60 @@ func (v *view) isAbout(x *graph.Expansion, label string) bool {
 	return !x.Outgoing() && v.is(x.Other(), label) && v.g.TypeName(x.Type()) == typeAbout
 }
 
-// guardSize adds the check that nothing is added to a node which the plan deletes.
+// additionsToAbout names the properties of the relationships that tie a node to its entity, or a tombstone to itself.
+func (v additionFinder) additionsToAbout(id graph.NodeID) (found []string) {
+	for x := range v.links(&entity{id: id}, graph.Outgoing) {
+		if v.g.TypeName(x.Type()) == typeAbout && (x.Other() == id || v.is(x.Other(), labelEntity)) && v.g.RelationshipProperties(x.Relationship()).Len() > 0 {
+			found = append(found, "a property of its relationship "+typeAbout)
+		}
+	}
+	return found
+}
+
+// checkAdditions refuses a plan that would delete or overwrite an addition to a fact or a tombstone, or separate it from a fact that goes on.
+func (p *plan) checkAdditions() error {
+	refuse := func(what string, additions []string) error {
+		return refusal.New(refusal.BadRequest, "The call would delete or replace %s, of which the memory's tools did not write %s. Remove that with Cypher first. Nothing was changed",
+			what, shorten(strings.Join(additions, ", "), 2*maxLine))
+	}
+	for _, f := range p.erased {
+		additions := f.added.additions()
+		if id, found := p.indexed(f); found {
+			if additions = append(additions, p.finder().additionsToAbout(id)...); f.joined || f.moved {
+				additions = append(additions, p.finder().additionsToFact(id)...)
+			}
+		}
+		if len(additions) > 0 {
+			return refuse(f.cited(), additions)
+		}
+	}
+	for _, f := range p.changed {
+		for name := range f.added.properties {
+			if _, taken := f.properties[name]; taken {
+				return refuse(f.cited(), []string{"the property " + name})
+			}
+		}
+	}
+	for _, id := range p.tombstones.deleted {
+		if additions := append(p.finder().additionsToFact(id), p.finder().additionsToAbout(id)...); len(additions) > 0 {
+			return refuse("a node with the label "+labelTombstone, additions)
+		}
+	}
+	return nil
+}
+
+// guardSize adds the check that nothing is added to a node which the plan deletes, or to its outgoing relationships.
 func (p *plan) guardSize(s update, id graph.NodeID) {
-	size := uint64(len(p.g.LabelStrings(id))+p.g.NodeProperties(id).Len()) + p.g.Degree(id, graph.Outgoing, nil) + p.g.Degree(id, graph.Incoming, nil)
+	size := len(p.g.LabelStrings(id)) + p.g.NodeProperties(id).Len() + int(p.g.Degree(id, graph.Incoming, nil))
+	for x := range p.links(&entity{id: id}, graph.Outgoing) {
+		size += 1 + p.g.RelationshipProperties(x.Relationship()).Len()
+	}
 	s.check(nodeGrew, Properties{"id": idValue(id), "size": value.Int(int64(size))}.value())
 }
 
 // deleteFactNode deletes a node with labelFact or labelEntry. Of one with additions, it removes only what the memory has written.
 func (p *plan) deleteFactNode(s update, id graph.NodeID) {
-	if len(p.additionsToFact(id)) == 0 {
+	if len(p.finder().additionsToFact(id)) == 0 {
 		p.guardSize(s, id)
 		s.do(deleteNode, idValue(id))
 		return

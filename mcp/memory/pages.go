@@ -30,7 +30,7 @@ type Link struct {
 }
 
 func linkOf(f *fact) Link {
-	return Link{From: f.subject.name, To: f.object.name, Type: f.text, Properties: brief(f.properties)}
+	return Link{From: f.subject.name, To: f.object.name, Type: f.text, Properties: brief(f.allProperties())}
 }
 
 // maxShownValue is the most bytes of a property that are shown. Longer ones are mostly embeddings.

@@ -37,7 +37,7 @@ func (m Memory) CreateEntities(ctx context.Context, entities []Entity) (written 
 }
 
 func (p *plan) createEntity(given Entity) Written {
-	e := p.mention(given.Name)
+	e := p.mention(given.Name, given.Type)
 	w := Written{Merged: !e.mentioned}
 	p.confirm(e)
 	p.namedIn(e, "")
@@ -74,9 +74,14 @@ func (p *plan) createEntity(given Entity) Written {
 	return w
 }
 
-// mention returns the entity with a name, or a placeholder for it.
-func (p *plan) mention(name string) *entity {
+// mention returns the entity with a name, else the only one that has it as an alias and no other type, else a placeholder.
+func (p *plan) mention(name, kind string) *entity {
 	e := p.exactly(name)
+	if p.namesOnly = true; e == nil {
+		if found := p.called(name); len(found) == 1 && found[0].mayBe(kind) {
+			e = found[0]
+		}
+	}
 	if e == nil {
 		e = p.create(name)
 		e.mentioned = true
@@ -118,7 +123,7 @@ func (m Memory) CreateRelations(ctx context.Context, relations []Relation) (writ
 	err = m.write(ctx, func(p *plan) error {
 		written = nil
 		for _, r := range relations {
-			f := &fact{form: asRelationship, subject: p.mention(r.Subject), object: p.mention(r.Object), text: r.Type, properties: r.Properties}
+			f := &fact{form: asRelationship, subject: p.mention(r.Subject, ""), object: p.mention(r.Object, ""), text: r.Type, properties: r.Properties}
 			p.relyOn(f.subject, f.identity())
 			if known := p.current(f); len(known) == 0 {
 				p.add(f)
@@ -192,6 +197,7 @@ func (m Memory) DeleteObservations(ctx context.Context, entities []Entity, limit
 
 // DeleteRelations deletes relations that hold now.
 func (m Memory) DeleteRelations(ctx context.Context, relations []Relation, limit int) (Deleted, error) {
+	m.Unmarked = EraseUnmarked // the caller has named each of them
 	return m.delete(ctx, limit, func(d *deletion) {
 		for _, r := range relations {
 			if ends := []*entity{d.existing(r.Subject), d.existing(r.Object)}; !slices.Contains(ends, nil) {
@@ -212,6 +218,11 @@ func (d *deletion) existing(name string) *entity {
 
 func (d *deletion) eraseLike(like *fact) {
 	found := d.current(like)
+	if len(found) == 0 && like.object != nil { // an application's relationship is in no slot
+		found = slices.DeleteFunc(d.facts(like.subject), func(f *fact) bool {
+			return !f.added.external || f.subject != like.subject || f.object != like.object || f.text != like.text
+		})
+	}
 	if len(found) == 0 {
 		d.lacks(func() Missing { return missingFact(like.sentence(), d.facts(like.subject)) })
 	}

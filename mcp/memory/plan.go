@@ -25,6 +25,7 @@ type plan struct {
 	changed []*fact
 	noted   map[*fact]bool // those in changed
 	erased  []*fact
+	copied  []*fact // an application's relationships that go with a merged entity, after they were copied
 	gone    map[factKey]bool
 	known   map[factKey]*fact // so that a relation is the same from both ends
 }
@@ -37,6 +38,7 @@ type record struct {
 	newItems, erasedItems       []string
 	newEpisodes, erasedEpisodes []string // of propertyEpisodes
 	newFields                   []string // of propertyFields
+	typed                       bool     // it gets its first type
 	confirmed, erased, loaded   bool     // confirmed: it loses labelMentioned
 	slots                       map[slot][]*fact
 	turns                       []graph.NodeID // that are not in slots yet
@@ -161,7 +163,7 @@ func (p *plan) load(e *entity) *record {
 		if id := x.Other(); hasTurns && !p.g.NodeProperty(id, turn).IsNull() && (!hasStatements || p.g.NodeProperty(id, statements).IsNull()) && p.is(id, labelFact) {
 			r.turns = append(r.turns, id)
 			p.bytes += 8
-		} else if f := p.linked(e, x); f != nil {
+		} else if f := p.linked(e, x); f != nil && !f.added.external {
 			p.file(r, f)
 		}
 	}
@@ -233,7 +235,8 @@ func (p *plan) confirm(e *entity) {
 }
 
 func (p *plan) setKind(e *entity, kind string) {
-	e.kind, p.record(e).set["entityType"] = kind, value.String(kind)
+	r := p.record(e)
+	e.kind, r.set["entityType"], r.typed = kind, value.String(kind), true
 }
 
 // alias gives an entity another name, and reports whether that is new.

@@ -39,7 +39,7 @@ func (r *revision) reassign(facts []*fact, owner func(e *entity, name string) (*
 			}
 		}
 		if len(r.news) > before {
-			moved = append(moved, f)
+			moved, f.moved = append(moved, f), true
 		}
 	}
 	slices.SortStableFunc(r.news, func(a, b *event) int { return cmp.Compare(a.sequence, b.sequence) })

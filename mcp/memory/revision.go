@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -300,11 +301,12 @@ func (r *revision) store(c *claim, periods []*period) (outcomes []outcome) {
 			if o.object != nil {
 				o.form = asRelationship
 			}
-			if moved := p.events[0].movedFrom; moved != nil {
-				o.added = moved.home.added
-			}
 		} else {
 			o.before, taken[home] = new(*home), true
+		}
+		for _, e := range p.events { // what was said under an unknown provenance keeps it
+			from := cmp.Or(e.movedFrom, e).home
+			o.added.unknown = o.added.unknown || from != nil && from.added.unknown
 		}
 		o.take(p, topics[p.events[0].lane])
 		if !embedding.IsNull() && (home == nil || !value.Equivalent(embedding, r.embeddingOf(home))) {
@@ -312,7 +314,7 @@ func (r *revision) store(c *claim, periods []*period) (outcomes []outcome) {
 		}
 		if home == nil {
 			r.add(o.fact)
-		} else if o.updated() || o.Source != o.before.Source || o.encodeStatements() != o.listed {
+		} else if o.updated() || o.added.unknown != o.before.added.unknown || o.Source != o.before.Source || o.encodeStatements() != o.listed {
 			r.change(home)
 		}
 		outcomes = append(outcomes, o)

@@ -232,10 +232,12 @@ func (m Memory) EraseScope(ctx context.Context, preview bool, limit int) (report
 		return report, err
 	}
 	err = m.read(func(v *view) error {
-		d := &deletion{plan: newPlan(v), limit: limit}
-		choose(d)
-		report.Deleted = d.finish(m)
-		return nil
+		return newPlan(v).make(func(p *plan) error {
+			d := &deletion{plan: p, limit: limit, unmarked: m.Unmarked}
+			choose(d)
+			report.Deleted = d.finish(m)
+			return d.undecided()
+		})
 	})
 	return report, err
 }

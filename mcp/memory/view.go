@@ -214,7 +214,7 @@ func (v *view) relation(id graph.RelationshipID) *fact {
 		}
 		return true
 	})
-	f.added = v.provenanceOf(f, fields)
+	v.separateAdditions(f, fields)
 	return f
 }
 

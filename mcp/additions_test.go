@@ -1,0 +1,92 @@
+package mcp_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/hivellm/nexus/scripts/test/seed"
+)
+
+// Whatever the tools are called for, and whether they refuse, each thing that Cypher has added is still there exactly once.
+func TestMemory_KeepsEveryAddition(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	cases := 0
+	seed.Check(t, func(t *rapid.T) {
+		cases++
+		scope, pick := fmt.Sprint("case ", cases), func(among ...string) string { return rapid.SampledFrom(among).Draw(t, "") }
+		who, kind := func() string { return pick("Ann", "Bob", "Cy") }, func() string { return pick("pays", "visits") }
+		entity := func(variable string) string {
+			return fmt.Sprintf("(%s:ScopedEntity {memory_scope: '%s', name: '%s'})", variable, scope, who())
+		}
+		call := func(tool string, arguments object) {
+			arguments["scope"] = scope
+			if got := w.call(w.keyA, tool, string(must(json.Marshal(arguments)))); got.failed && !strings.HasPrefix(got.text, "BAD_REQUEST") && !strings.HasPrefix(got.text, "NOT_FOUND") {
+				t.Fatalf("%s %v: %s", tool, arguments, got.text)
+			}
+		}
+		relation := func() []object {
+			return []object{{"from": who(), "relationType": kind(), "to": who(), "role": pick("a", "b")}}
+		}
+		call("remember", object{"episode": "mon", "entities": []object{{"name": "Ann", "observations": []string{"x"}}, {"name": "Bob"}, {"name": "Cy"}}, "relations": relation()})
+		var added []string
+		for i := range 10 {
+			mark := fmt.Sprintf("added%d", i)
+			switch pick("add", "add", "remember", "remember", "relate", "merge", "episode", "entity", "delete") {
+			case "add":
+				query := pick("MATCH "+entity("x"), "MATCH "+entity("a")+"-[x]-()", "MATCH "+entity("a")+"<-[:ABOUT]-(x)", "MATCH "+entity("a")+", "+entity("b")+" CREATE (a)-[x:"+kind()+"]->(b)")
+				if firstCell(w.cypher(w.keyA, fmt.Sprintf("%s WITH x LIMIT 1 SET x.%s = '%s' RETURN count(x)", query, mark, scope))) == json.Number("1") {
+					added = append(added, mark)
+				}
+			case "remember":
+				call("remember", object{"episode": pick("mon", "tue"), "relations": relation(), "entities": []object{{"name": who(), "observations": []string{"x"}}}})
+			case "relate":
+				call("create_relations", object{"relations": relation()})
+			case "merge":
+				call("merge_entities", object{"into": who(), "names": []string{who()}, "undo": rapid.IntRange(0, 3).Draw(t, "undo") == 0})
+			case "episode":
+				call("forget", object{"episode": pick("mon", "tue")})
+			case "entity":
+				call("forget", object{"entities": []string{who()}, "mentions": "all"})
+			default:
+				call("delete_relations", object{"relations": relation()})
+			}
+		}
+		call("forget", object{"everything": true})
+		left := firstCell(w.cypher(w.keyA, "CALL () { MATCH (x) RETURN x UNION ALL MATCH ()-[x]->() RETURN x } UNWIND keys(x) AS key WITH x, key "+
+			"WHERE key STARTS WITH 'added' AND x[key] = '"+scope+"' WITH key ORDER BY key RETURN collect(key)"))
+		if fmt.Sprint(left) != fmt.Sprint(added) {
+			t.Fatalf("got %v, want %v", left, added)
+		}
+	})
+}
+
+func TestMemory_GuardsWhatItReadsAgainstAnotherWriter(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	for i := range 20 {
+		w.works(w.keyA, "remember", fmt.Sprintf(`{"entities":[{"name":"A%d"},{"name":"B"}]}`, i))
+		w.works(w.keyA, "remember", fmt.Sprintf(`{"episode":"e%d","relations":[{"from":"A%[1]d","relationType":"knows","to":"B"}]}`, i))
+		var writers sync.WaitGroup
+		var set called
+		for _, kind := range []string{"person", "country"} {
+			writers.Go(func() {
+				w.call(w.keyA, "remember", fmt.Sprintf(`{"entities":[{"name":"A%d","entityType":%q,"observations":[%[2]q]}]}`, i, kind))
+			})
+		}
+		writers.Go(func() { w.call(w.keyA, "forget", fmt.Sprintf(`{"episode":"e%d"}`, i)) })
+		writers.Go(func() {
+			set = w.call(w.keyA, "write_cypher", fmt.Sprintf(`{"query":"MATCH (:Entity {name: 'A%d'})-[r:knows]->() SET r.app = 1 RETURN 1"}`, i))
+		})
+		writers.Wait()
+		got := firstCell(w.cypher(w.keyA, fmt.Sprintf("MATCH (e:Entity {name: 'A%d'}) RETURN [COUNT { (e)<-[:ABOUT]-() }, COUNT { (e)-[:knows]->() }]", i)))
+		if want := fmt.Sprintf("[1 %v]", set.structured["row_count"]); fmt.Sprint(got) != want {
+			t.Fatalf("got %v observations and relations, want %s", got, want)
+		}
+	}
+}

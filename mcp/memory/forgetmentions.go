@@ -1,0 +1,132 @@
+package memory
+
+import (
+	"cmp"
+	"fmt"
+	"hash/crc32"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// A name in the facts of other entities may mean a forgotten entity or something else, so the caller decides about each.
+
+// maxAskedBytes is the room for the mentions in an error.
+const maxAskedBytes = 3000
+
+// ask returns the undecided mentions: in the report of a preview, or else in an error.
+func (f *forgetting) ask(m Memory) (Forgotten, error) {
+	all := f.told.Undecided
+	question := fmt.Sprintf(`Facts of other entities contain a name or alias of %q: %d in all. Call again with "mentions": "all" to erase them too, `+
+		`with "mentions": "none" to keep them, or with the ids of those to erase in "mention_ids"`, namesOf(first(f.targets, maxSimilar)), len(all))
+	if f.Preview {
+		return Forgotten{Preview: true, Undecided: all, Note: question}, nil
+	}
+	shown := fitting(m, first(all, f.Limit), maxAskedBytes)
+	if len(shown) < len(all) {
+		question += `. To see more of them, pass "preview": true and a higher "limit"`
+	}
+	return Forgotten{}, refusal.New(refusal.BadRequest, "%s. Nothing was changed.\n%s", question, strings.Join(shown, "\n"))
+}
+
+// considerEntity treats the fields of another entity like its facts, if the tools have written them. It lists one that has a name elsewhere.
+func (f *forgetting) considerEntity(e *entity) {
+	stays := slices.ContainsFunc(slices.Concat(e.names(), textsOf(f.property(e.id, propertyEpisodes)), []string{e.kind}), f.mentions.in)
+	extras := f.extras(e)
+	for _, name := range slices.Sorted(maps.Keys(extras)) {
+		text := name + ": " + strings.Join(textsOf(extras[name]), "\x00")
+		if !f.mentions.in(text) {
+			continue
+		}
+		id := fmt.Sprintf("p%d-%x", e.id, crc32.ChecksumIEEE([]byte(name)))
+		line := fmt.Sprintf("[%s] %s: %s", id, shorten(e.name, maxLine), cmp.Or(f.mentions.excerpt(text), shorten(name, maxLine)))
+		_, listed := f.chosen[id]
+		switch {
+		case !slices.Contains(textsOf(f.property(e.id, propertyFields)), name):
+			stays = true
+		case !f.Mentions.Made:
+			f.told.Undecided = append(f.told.Undecided, line)
+		case listed || f.Mentions.All:
+			f.chosen[id], f.record(e).set[name], f.told.Fields = true, value.Null, append(f.told.Fields, line)
+		default:
+			f.told.MayMention = append(f.told.MayMention, line)
+		}
+	}
+	if stays {
+		f.told.MayMention = append(f.told.MayMention, "the entity "+shorten(e.name, maxLine))
+	}
+}
+
+// considerMention reports whether a fact of other entities is to be erased. From one that stays, it removes the sources that are to go.
+func (f *forgetting) considerMention(c *fact) bool {
+	text := c.content()
+	inText := f.mentions.in(text)
+	var certain, doubtful []*string
+	if !f.narrows() && !c.added.external {
+		certain, doubtful = f.sourcesWithNames(c)
+	}
+	line := c.cited()
+	if inText && !f.mentions.in(strings.TrimPrefix(c.line(), c.subject.name)) {
+		line = shorten(line, maxLine/2) + " (has: " + f.mentions.excerpt(text) + ")"
+	} else if !inText && len(doubtful) > 0 {
+		line += fmt.Sprintf(" (the fact would stay, and lose only its source %q)", shorten(*doubtful[0], maxLine))
+	}
+	mentioned := inText || len(doubtful) > 0
+	resembles := mentioned || f.mentions.partlyIn(text) || f.unknown.in(text)
+	_, listed := f.chosen[c.handle()]
+	if listed && resembles {
+		f.chosen[c.handle()] = true
+	}
+	switch chosen := listed || mentioned && f.Mentions.All; {
+	case mentioned && !f.Mentions.Made:
+		f.told.Undecided, f.bytes = append(f.told.Undecided, line), f.bytes+itemBytes
+		return false
+	case chosen && (inText || !mentioned):
+		return true
+	case chosen:
+		certain = append(certain, doubtful...)
+	case resembles:
+		f.told.MayMention, f.bytes = append(f.told.MayMention, c.cited()), f.bytes+itemBytes
+	}
+	for _, source := range certain {
+		f.change(c)
+		f.erasedEpisodes[*source] = true
+		*source, f.told.Unsourced = "", len(f.changed)
+	}
+	return false
+}
+
+// sourcesWithNames returns the speakers of a fact that are forgotten entities, and its other sources that contain one of their names.
+func (f *forgetting) sourcesWithNames(c *fact) (certain, doubtful []*string) {
+	sources := []*Source{&c.Source}
+	for _, s := range c.statements() {
+		sources = append(sources, &s.Source)
+	}
+	for _, s := range sources {
+		if f.mentions.in(s.Episode) {
+			doubtful = append(doubtful, &s.Episode)
+		}
+		if !f.mentions.in(s.Speaker) {
+			continue
+		}
+		if found := f.called(s.Speaker); len(found) == 1 && slices.Contains(f.targets, found[0]) {
+			certain = append(certain, &s.Speaker)
+		} else {
+			doubtful = append(doubtful, &s.Speaker)
+		}
+	}
+	return certain, doubtful
+}
+
+// content returns all that a fact says, without the names of its entities.
+func (f *fact) content() string {
+	texts := []string{f.text, f.topic}
+	properties := f.allProperties()
+	for _, name := range slices.Sorted(maps.Keys(properties)) {
+		texts = append(append(texts, name), textsOf(properties[name])...)
+	}
+	return strings.Join(texts, "\x00")
+}
