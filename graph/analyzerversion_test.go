@@ -93,11 +93,15 @@ func TestFulltextIndex_HasTheDutchStemsOfItsVersion(t *testing.T) {
 }
 
 func TestFulltextIndex_GetsTheNewestVersionThatChangesItsAnalyzer(t *testing.T) {
-	for analyzer, want := range map[string]int64{"english": 3, "dutch": 4} {
-		x, err := newDraft(t).CreateIndex(graph.IndexDefinition{
+	for analyzer, want := range map[string]int64{"english": 3, "dutch": 4, "russian": 5} {
+		definition := graph.IndexDefinition{
 			Kind: graph.FulltextIndex, LabelsOrTypes: []string{"D"}, Properties: []string{"t"},
 			Settings: value.NewMap([]string{"fulltext.analyzer"}, []value.Value{value.String(analyzer)}),
-		})
+		}
+		if x, err := graph.CreateFormerIndex(newDraft(t), definition); err != nil || x.AnalyzerVersion() > 4 {
+			t.Errorf("%s for the previous release: got version %d and the error %v", analyzer, x.AnalyzerVersion(), err)
+		}
+		x, err := newDraft(t).CreateIndex(definition)
 		if err != nil || x.AnalyzerVersion() != want {
 			t.Errorf("%s: got version %d and the error %v, want version %d", analyzer, x.AnalyzerVersion(), err, want)
 		}

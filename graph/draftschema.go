@@ -9,14 +9,20 @@ import (
 // CreateIndex creates an index. Without a name it gets one derived from its definition. The result includes id,
 // name and state. The storage size of the entries is computed now; the entries themselves are built later (Build).
 func (d *Draft) CreateIndex(definition IndexDefinition) (IndexDefinition, error) {
+	return d.copyIndex(withAnalyzerVersion(definition, fulltext.NewestVersion))
+}
+
+// CreateFormerIndex is CreateIndex with the analysers of the previous release, for a cluster in which a node may run that.
+func CreateFormerIndex(d *Draft, definition IndexDefinition) (IndexDefinition, error) {
+	return d.copyIndex(withAnalyzerVersion(definition, fulltext.NewestVersion-1))
+}
+
+func withAnalyzerVersion(definition IndexDefinition, newest int64) IndexDefinition {
 	definition.analyzerVersion = 0
 	if definition.Kind == FulltextIndex {
-		definition.analyzerVersion = analyzerVersion
-		if fulltext.ChangesInVersion4(wordOf(definition.Settings, settingAnalyzer)) {
-			definition.analyzerVersion = 4
-		}
+		definition.analyzerVersion = fulltext.VersionOf(wordOf(definition.Settings, settingAnalyzer), newest)
 	}
-	return d.copyIndex(definition)
+	return definition
 }
 
 // copyIndex is CreateIndex with the version of the analysers that the definition has.

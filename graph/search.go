@@ -64,6 +64,7 @@ func (s Search) Definition() IndexDefinition { return s.x.definition.clone() }
 type Nearest struct {
 	Vector []float32
 	K      int
+	Exact  bool                  // whatever it costs
 	Keep   func(id uint64) bool  // nil: all; with it the search goes on until K are found or nothing is left
 	Charge func(bytes int) error // called regularly; its error ends the search; may be nil
 }
@@ -82,7 +83,7 @@ func (s Search) Nearest(n Nearest) ([]Hit, error) {
 		return nil, nil
 	}
 	hits, err := v.parts[i].search(vector.Query{
-		Vector: n.Vector, K: n.K, Keep: n.Keep, Charge: n.Charge, Fetch: func(id uint64, dst []float32) []float32 {
+		Vector: n.Vector, K: n.K, Exact: n.Exact, Keep: n.Keep, Charge: n.Charge, Fetch: func(id uint64, dst []float32) []float32 {
 			raw, _ := s.g.findProperty(s.x.definition.Entity, id, s.x.keys[0])
 			dst, _ = value.AppendFloats(dst, raw)
 			return dst
@@ -104,8 +105,7 @@ func (s Search) Similarity() vector.Similarity { return s.x.searched.(*vectors).
 type Words struct {
 	Query    string // in Lucene's syntax
 	Analyzer string // of the query; "" is that of the index
-	Skip     int
-	Limit    int // 0: all
+	Limit    int    // 0: all
 	Charge   func(bytes int) error
 }
 
@@ -120,7 +120,7 @@ func (s Search) Words(w Words) ([]Hit, error) {
 	if err != nil {
 		return nil, err
 	}
-	hits, err := index.Search(q, w.Skip, w.Limit, w.Charge)
+	hits, err := index.Search(q, w.Limit, w.Charge)
 	return hitsOf(hits, func(h fulltext.Hit) Hit { return Hit(h) }), err
 }
 

@@ -21,7 +21,11 @@ func exactCost(vectors, dimensions int) float64 {
 // Cost estimates the time of Nearest, in units of about 10 ns.
 func (s Search) Cost(n Nearest) float64 {
 	entries := int(s.x.searched.entries())
-	return float64(min(entries, maxCompared))*(1+float64(len(n.Vector))/roundedComponents) + exactCost(min(entries, 2*n.K), len(n.Vector))
+	compared := entries
+	if !n.Exact {
+		compared = min(entries, maxCompared)
+	}
+	return float64(compared)*(1+float64(len(n.Vector))/roundedComponents) + exactCost(min(entries, 2*n.K), len(n.Vector))
 }
 
 // NearestAmong is Nearest among the entities with some ids, which are sorted and replace n.Keep. Those that the index does not have

@@ -19,8 +19,7 @@ func newFulltext(d *IndexDefinition, fields []string) searched {
 		return &terms{fields: fields}
 	}
 	index, err := fulltext.New(fulltext.Config{
-		Analyzer: wordOf(d.Settings, settingAnalyzer), Fields: fields, Legacy: d.analyzerVersion == 0, Version3: d.analyzerVersion > 2,
-		Version4: d.analyzerVersion > 3,
+		Analyzer: wordOf(d.Settings, settingAnalyzer), Fields: fields, Legacy: d.analyzerVersion == 0, Version: d.analyzerVersion,
 	})
 	return &texts{index: index, fields: len(fields), unknown: err}
 }

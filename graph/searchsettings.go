@@ -180,12 +180,8 @@ func (d *IndexDefinition) settle() error {
 // noQuantizer is the type of quantization that switches it off.
 const noQuantizer = "NONE"
 
-// The version of a full-text index's analyser is stored after its settings. Users neither see nor give it. Only the analysers that
-// version 4 changes get that version.
-const (
-	settingVersion  = "fulltext.version"
-	analyzerVersion = 3
-)
+// The version of a full-text index's analyser is stored after its settings. Users neither see nor give it.
+const settingVersion = "fulltext.version"
 
 // storedSettings returns the settings as operations and records hold them.
 func (d *IndexDefinition) storedSettings() *value.Map {

@@ -193,10 +193,21 @@ func TestSession_RefusesWrongOptions(t *testing.T) {
 	c = w.login()
 	c.send(tagBegin, value.Int(1))
 	c.expect("FAILURE must be a map", "EOF")
-	c = w.login()
-	c.run("RETURN 1")
-	c.send(tagPull, options("n", 0))
-	c.expect("SUCCESS fields", "FAILURE at least one row")
+}
+
+func TestPull_AWrongRequestLeavesTheConnectionUsable(t *testing.T) {
+	c := newWorld(t, 1).login()
+	for _, tag := range []byte{tagPull, tagDiscard} {
+		for want, extra := range map[string]value.Value{"at least one row": options("n", 0), "no open result": options("n", 1, "qid", 99)} {
+			c.send(tagBegin, options())
+			c.run("CREATE (n) RETURN 1")
+			c.send(tag, extra)
+			c.send(tagCommit)
+			c.expect("SUCCESS", "SUCCESS fields", "FAILURE "+want, "IGNORED")
+			c.send(tagReset)
+			c.expect("SUCCESS")
+		}
+	}
 }
 
 func TestTransaction_HasAThousandOpenResultsAtMost(t *testing.T) {
@@ -275,7 +286,6 @@ func TestSession_RefusesBadMessages(t *testing.T) {
 		"unknown tag":     {func(c *rawClient) { c.send(0x55) }, "FAILURE no message 0x55"},
 		"wrong state":     {func(c *rawClient) { c.send(tagCommit) }, "FAILURE COMMIT cannot be sent now"},
 		"too few fields":  {func(c *rawClient) { c.send(tagRun, value.String("RETURN 1")) }, "FAILURE RUN has 3 fields"},
-		"no result":       {func(c *rawClient) { c.send(tagPull, options("n", 1)) }, "FAILURE no open result"},
 		"not PackStream":  {func(c *rawClient) { c.write([]byte{0, 2, 0xB3, tagRun, 0, 0}) }, "FAILURE ends within a value"},
 		"wrong option":    {func(c *rawClient) { c.send(tagBegin, options("db", 1)) }, "FAILURE option db"},
 		"wrong bookmark":  {func(c *rawClient) { c.send(tagBegin, options("bookmarks", value.List([]value.Value{value.Int(1)}))) }, "FAILURE list of strings"},

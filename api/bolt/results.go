@@ -93,10 +93,10 @@ func (s *session) rows(extra value.Value, name string, discard bool) error {
 	}
 	r := s.results.find(id)
 	if r == nil {
-		return broken(codeInvalid, "%s has no open result", name)
+		return &failure{codeInvalid, name + " has no open result"}
 	}
 	if n == 0 || n < everything {
-		return broken(codeInvalid, "%s must ask for at least one row, or -1 for all", name)
+		return &failure{codeInvalid, name + " must ask for at least one row, or -1 for all"}
 	}
 	s.usage.active = true
 	return r.request(n, discard)

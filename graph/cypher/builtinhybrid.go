@@ -9,12 +9,11 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// Reciprocal ranks: an entity scores 1/(rankOffset+rank) for its rank in each search. Of each search hybridDepth times as
-// many hits take part as are asked for, at least leastDepth.
+// Reciprocal ranks: a node scores 1/(rankOffset+rank) for each search that has it among its best fusedRanks. Any other node scores
+// that for its better rank alone, and so comes after those. No score depends on how many hits are asked for, so pages fit together.
 const (
-	rankOffset  = 60
-	hybridDepth = 4
-	leastDepth  = 100
+	rankOffset = 60
+	fusedRanks = 100
 )
 
 // hybridProcedure finds nodes by a vector and by words in one call.
@@ -31,7 +30,7 @@ func hybridProcedure() *fn.Procedure {
 	}
 }
 
-// fused is a node with its scores; those of a search that did not find it are null.
+// fused is a node with its scores; those of a search that does not count for it are null.
 type fused struct {
 	id           uint64
 	score        float64
@@ -44,7 +43,7 @@ func searchBoth(c *fn.Context, args []value.Value, yield func([]value.Value) err
 	}
 	limit := int(args[4].Int())
 	find := func(depth int) ([]fused, bool, error) { return fuse(c, args, depth) }
-	return widen(limit, max(hybridDepth*limit, leastDepth), find, func(f fused) uint64 { return f.id }, func(f fused) error {
+	return widen(limit, max(limit, fusedRanks), find, func(f fused) uint64 { return f.id }, func(f fused) error {
 		return yield([]value.Value{value.Node(value.NodeID(f.id)), fn.Score(f.score), f.vector, f.text})
 	})
 }
@@ -63,17 +62,24 @@ func fuse(c *fn.Context, args []value.Value, depth int) (all []fused, more bool,
 		return nil, false, err
 	}
 	all = make([]fused, 0, len(byVector)+len(byText))
-	at := make(map[uint64]int, len(byVector)) // looked up only
-	for rank, h := range byVector {
-		at[h.ID] = len(all)
-		all = append(all, fused{id: h.ID, score: 1 / float64(rankOffset+rank+1), vector: fn.Score(h.Score)})
-	}
-	for rank, h := range byText {
-		i, both := at[h.ID]
-		if !both {
-			i, all = len(all), append(all, fused{id: h.ID})
+	at := make(map[uint64]int, cap(all)) // looked up only
+	count := func(rank int, hits []graph.Hit, column func(*fused) *value.Value) {
+		if rank >= len(hits) {
+			return
 		}
-		all[i].text, all[i].score = fn.Score(h.Score), all[i].score+1/float64(rankOffset+rank+1)
+		i, known := at[hits[rank].ID]
+		if known && rank >= fusedRanks {
+			return
+		} else if !known {
+			i, all = len(all), append(all, fused{id: hits[rank].ID})
+			at[hits[rank].ID] = i
+		}
+		all[i].score += 1 / float64(rankOffset+rank+1)
+		*column(&all[i]) = fn.Score(hits[rank].Score)
+	}
+	for rank := range max(len(byVector), len(byText)) {
+		count(rank, byVector, func(f *fused) *value.Value { return &f.vector })
+		count(rank, byText, func(f *fused) *value.Value { return &f.text })
 	}
 	slices.SortFunc(all, func(a, b fused) int { return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(a.id, b.id)) })
 	return all, len(byVector) == depth || len(byText) == depth, nil
@@ -94,7 +100,7 @@ func vectorHits(c *fn.Context, index, vector value.Value, depth int) (hits []gra
 	if !ok {
 		return nil, invalid("the vector to search for must be a list of finite numbers")
 	}
-	hits, err = s.Nearest(graph.Nearest{Vector: floats, K: depth, Charge: c.Charge})
+	hits, err = s.Nearest(graph.Nearest{Vector: floats, K: depth, Exact: c.Paged, Charge: c.Charge})
 	return hits, searchFault(err)
 }
 

@@ -132,10 +132,12 @@ type prefilterer interface {
 
 // nearest yields the k nearest for which yield does not return fn.ErrLeftOut. Before each search of the whole index, it applies the
 // conditions first if that costs no more than the search. So it is never much slower than the better of the two orders.
+//
+// A page is searched exactly. An approximate search finds other hits for another k or on another node, so its pages would not fit together.
 func nearest(c *fn.Context, s graph.Search, vector []float32, k int, yield func(graph.Hit) error) error {
 	statement, filters := c.Queries.(prefilterer)
 	var among []uint64
-	filtered, n := false, graph.Nearest{Vector: vector, K: k, Charge: c.Charge}
+	filtered, n := false, graph.Nearest{Vector: vector, K: k, Exact: c.Paged, Charge: c.Charge}
 	find := func(int) (hits []graph.Hit, more bool, err error) {
 		if filters && !filtered {
 			if among, filtered, err = statement.Prefilter(s.Definition().LabelsOrTypes, s.Cost(n)); err != nil {
@@ -165,7 +167,7 @@ func queryTexts(entity graph.EntityKind) func(*fn.Context, []value.Value, func([
 		if args[1].IsNull() && !inSearch(c) {
 			return invalid("the query of a full-text search cannot be null")
 		}
-		w, err := textOptions(c, args[2])
+		w, skip, err := textOptions(c, args[2])
 		if err != nil {
 			return err
 		}
@@ -178,40 +180,46 @@ func queryTexts(entity graph.EntityKind) func(*fn.Context, []value.Value, func([
 			hits, err := s.Words(w)
 			return hits, depth > 0 && len(hits) == depth, searchFault(err)
 		}
+		if c.Skip = skip; w.Limit > 0 {
+			w.Limit += skip
+		}
 		return widen(w.Limit, w.Limit, find, func(h graph.Hit) uint64 { return h.ID }, hitRows(c, entity, yield))
 	}
 }
+
+// maxHits is more than any index has, and small enough to be added and widened.
+const maxHits = 1 << 48
 
 // noHits stands for the limit 0, which to a search means none.
 const noHits = -1
 
 // textOptions reads the options of a full-text search. Null is none.
-func textOptions(c *fn.Context, options value.Value) (w graph.Words, err error) {
+func textOptions(c *fn.Context, options value.Value) (w graph.Words, skip int, err error) {
 	if options.IsNull() {
-		return w, nil
+		return w, skip, nil
 	}
 	for i := range options.Map().Len() {
 		name, v := options.Map().At(i)
 		if v, err = c.Convert(v, fn.Integer); err != nil {
-			return w, err
+			return w, skip, err
 		}
 		switch {
 		case v.IsNull():
 		case name == "analyzer" && v.Kind() == value.KindString:
 			if w.Analyzer = v.Str(); w.Analyzer != "" && !fulltext.HasAnalyzer(w.Analyzer) {
-				return w, invalid("there is no analyzer %.64q: db.index.fulltext.listAvailableAnalyzers lists all", w.Analyzer)
+				return w, skip, invalid("there is no analyzer %.64q: db.index.fulltext.listAvailableAnalyzers lists all", w.Analyzer)
 			}
 		case name == "skip" && v.Kind() == value.KindInt && v.Int() >= 0:
-			w.Skip = int(v.Int())
+			skip = int(min(v.Int(), maxHits))
 		case name == "limit" && v.Kind() == value.KindInt && v.Int() > 0:
-			w.Limit = int(v.Int())
+			w.Limit = int(min(v.Int(), maxHits))
 		case name == "limit" && v.Kind() == value.KindInt && v.Int() == 0:
 			w.Limit = noHits
 		default:
-			return w, invalid("the options of a full-text search are `skip` and `limit`, which are integers, and `analyzer`, a string, not `%s`: %s", name, v.Kind())
+			return w, skip, invalid("the options of a full-text search are `skip` and `limit`, which are integers, and `analyzer`, a string, not `%s`: %s", name, v.Kind())
 		}
 	}
-	return w, nil
+	return w, skip, nil
 }
 
 func listAnalyzers(_ *fn.Context, _ []value.Value, yield func([]value.Value) error) error {

@@ -119,6 +119,7 @@ func TestOrderedStart_TheLastPageOfAShortListIsCheap(t *testing.T) {
 		 CREATE (:Ticket {id: i, at: i / 4})-[:IS]->(s)`)
 	for _, status := range []string{
 		"(:Status {name: 'open'})", "(:Status {k: 1})", "(s:Status) WHERE s.k < 2", "(s:Status) WHERE id(s) = $open", "(s:Status) WHERE s.name = 'open' OR s.name = 'new'",
+		"(s:Status) WHERE toLower(s.name) = 'open'", "(s:Status) WHERE coalesce(s.k, 0) = 1",
 	} {
 		open, _ := profiled(t, g, "MATCH (s:Status {k: 1}) RETURN id(s)", nil)
 		id, _ := strconv.ParseInt(open, 10, 64)
@@ -128,6 +129,14 @@ func TestOrderedStart_TheLastPageOfAShortListIsCheap(t *testing.T) {
 		ids := slices.Compact(slices.Sorted(strings.FieldsSeq(first + " " + last)))
 		if len(ids) != 31 || !strings.HasSuffix(last, " 7") || hits > 2000 {
 			t.Errorf("%s: the pages are %s and %s, and the last one takes %d hits", status, first, last, hits)
+		}
+	}
+	for _, page := range []string{"RETURN t.id ORDER BY t.at", "WHERE abs(t.id) >= 0 RETURN t.id ORDER BY t.at DESC", "RETURN t.id ORDER BY t.id"} {
+		for skip, want := range map[int64]int{9999: 1, 10000: 0} {
+			rows, hits := profiled(t, g, "MATCH (t:Ticket) "+page+" SKIP $skip LIMIT 20", map[string]value.Value{"skip": value.Int(skip)})
+			if len(strings.Fields(rows)) != want || want == 0 && hits > 10 {
+				t.Errorf("%s after %d rows: got %q in %d hits", page, skip, rows, hits)
+			}
 		}
 	}
 }

@@ -100,7 +100,7 @@ func BenchmarkAged(b *testing.B) {
 					turnover.Compare(b, &p.aged, &p.fresh, func(x *Index) {
 						parsed, err := x.ParseQuery(q[1], "")
 						if err == nil {
-							_, err = x.Search(parsed, 0, 10, nil)
+							_, err = x.Search(parsed, 10, nil)
 						}
 						if err != nil {
 							b.Fatal(err)

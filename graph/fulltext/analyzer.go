@@ -32,8 +32,10 @@ type analyzer struct {
 // Analyzers returns all analysers, sorted by name.
 func Analyzers() []AnalyzerInfo {
 	all := make([]AnalyzerInfo, 0, len(thirdAnalyzers))
+	table := (&Config{Version: NewestVersion}).analyzerTable()
 	for _, entry := range thirdAnalyzers {
-		info := entry.load().info
+		newest, _ := findAnalyzer(entry.name, table) // the table has each of these names
+		info := newest.info
 		info.StopWords = slices.Clone(info.StopWords)
 		all = append(all, info)
 	}
@@ -46,12 +48,29 @@ func (c *Config) analyzerTable() []analyzerEntry {
 	switch {
 	case c.Legacy:
 		return slices.Concat(legacyAnalyzers, analyzers)
-	case c.Version4:
+	case c.Version >= 5:
+		return slices.Concat(fifthAnalyzers, fourthAnalyzers, thirdAnalyzers)
+	case c.Version == 4:
 		return slices.Concat(fourthAnalyzers, thirdAnalyzers)
-	case c.Version3:
+	case c.Version == 3:
 		return thirdAnalyzers
 	}
 	return analyzers
+}
+
+// NewestVersion is the newest version of the analysers.
+const NewestVersion = 5
+
+// VersionOf returns the version for a new index: the last one up to newest that has changed its analyser, and at least the third.
+func VersionOf(name string, newest int64) int64 {
+	named := func(e analyzerEntry) bool { return e.name == name }
+	switch {
+	case newest >= 5 && slices.ContainsFunc(fifthAnalyzers, named):
+		return 5
+	case slices.ContainsFunc(fourthAnalyzers, named):
+		return 4
+	}
+	return 3
 }
 
 // HasAnalyzer reports whether the newest version has an analyser.

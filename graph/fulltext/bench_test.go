@@ -110,7 +110,7 @@ func BenchmarkSearch(b *testing.B) {
 				if err != nil {
 					b.Fatal(err)
 				}
-				hits, err := x.Search(parsed, 0, 10, nil)
+				hits, err := x.Search(parsed, 10, nil)
 				if err != nil || len(hits) == 0 {
 					b.Fatal(len(hits), err)
 				}

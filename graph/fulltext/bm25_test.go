@@ -101,22 +101,22 @@ func TestSearch_RanksByBM25(t *testing.T) {
 		for range rapid.IntRange(1, 6).Draw(rt, "query") {
 			query = append(query, drawWord(rt, vocabulary))
 		}
-		skip, limit := rapid.IntRange(0, 5).Draw(rt, "skip"), rapid.IntRange(0, 20).Draw(rt, "limit")
+		limit := rapid.IntRange(0, 20).Draw(rt, "limit")
 		for _, v := range append(kept, version{x, documents}) {
 			if v.index.Len() != uint64(len(v.documents)) {
 				rt.Fatalf("%d entities, want %d", v.index.Len(), len(v.documents))
 			}
-			checkScores(rt, &v.index, plainScores(v.documents, fields, query), strings.Join(query, " "), skip, limit)
+			checkScores(rt, &v.index, plainScores(v.documents, fields, query), strings.Join(query, " "), limit)
 		}
 	})
 }
 
-func checkScores(t *rapid.T, x *Index, want map[uint64]float64, query string, skip, limit int) {
+func checkScores(t *rapid.T, x *Index, want map[uint64]float64, query string, limit int) {
 	q, err := x.ParseQuery(query, "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	all, err := x.Search(q, 0, 0, nil)
+	all, err := x.Search(q, 0, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,15 +131,14 @@ func checkScores(t *rapid.T, x *Index, want map[uint64]float64, query string, sk
 			t.Fatalf("%s: %v is before %v", query, all[i-1], h)
 		}
 	}
-	some, err := x.Search(q, skip, limit, nil)
+	some, err := x.Search(q, limit, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	all = all[min(skip, len(all)):]
 	if limit > 0 {
 		all = all[:min(limit, len(all))]
 	}
 	if !slices.Equal(some, all) {
-		t.Fatalf("%s: from %d at most %d: got %v, want %v", query, skip, limit, some, all)
+		t.Fatalf("%s: at most %d: got %v, want %v", query, limit, some, all)
 	}
 }

@@ -39,8 +39,8 @@ func TestBuilder_MakesWhatMoveMakes(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			want, _ := moved.Search(q, 0, 0, nil)
-			if got, err := built.Search(q, 0, 0, nil); err != nil || len(got) == 0 || !slices.Equal(got, want) {
+			want, _ := moved.Search(q, 0, nil)
+			if got, err := built.Search(q, 0, nil); err != nil || len(got) == 0 || !slices.Equal(got, want) {
 				t.Errorf("%s, %s: %d hits (%v) differ from those %d after Move", analyzer, query, len(got), err, len(want))
 			}
 		}

@@ -30,14 +30,14 @@ func find(t interface {
 	if err != nil {
 		t.Fatalf("%s: %v", query, err)
 	}
-	hits, err := x.Search(q, 0, 0, nil)
+	hits, err := x.Search(q, 0, nil)
 	if err != nil {
 		t.Fatalf("%s: %v", query, err)
 	}
 	for _, limit := range []int{1, 3} {
-		some, err := x.Search(q, 1, limit, nil)
-		if want := hits[min(1, len(hits)):min(1+limit, len(hits))]; err != nil || !slices.Equal(some, want) {
-			t.Fatalf("%s: after 1 at most %d: got %v, want %v (%v)", query, limit, some, want, err)
+		some, err := x.Search(q, limit, nil)
+		if want := hits[:min(limit, len(hits))]; err != nil || !slices.Equal(some, want) {
+			t.Fatalf("%s: at most %d: got %v, want %v (%v)", query, limit, some, want, err)
 		}
 	}
 	ids := []uint64{}

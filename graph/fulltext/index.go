@@ -14,10 +14,9 @@ type Config struct {
 	Fields   []string // the names of the fields, as queries write them
 	// Legacy selects the first version of the analysers, in which emoji are no words and some keep other stop words.
 	Legacy bool
-	// Version3 selects the third version instead of the second. It keeps Thai and its neighbours, and has more languages.
-	Version3 bool
-	// Version4 selects the fourth version, which adds exceptions to the Dutch stemmer.
-	Version4 bool
+	// Version selects a later version than the second. The third keeps Thai and its neighbours, and has more languages. The fourth
+	// and the fifth correct some languages.
+	Version int64
 }
 
 // Text is a text of an entity. A field can have several, as from a list of strings.

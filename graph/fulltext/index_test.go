@@ -59,7 +59,7 @@ func TestIndex_HoldsWhatFollowsFromTheTexts(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if hits[i], err = x.Search(q, 0, 0, nil); err != nil || len(hits[i]) == 0 {
+			if hits[i], err = x.Search(q, 0, nil); err != nil || len(hits[i]) == 0 {
 				t.Fatalf("%s: %d hits, %v", query, len(hits[i]), err)
 			}
 		}
@@ -101,11 +101,11 @@ func TestSearch_EndsWithTheErrorOfCharge(t *testing.T) {
 			t.Fatal(err)
 		}
 		calls, bytes := 0, 0
-		if _, err := x.Search(q, 0, 0, func(n int) error { calls, bytes = calls+1, bytes+n; return nil }); err != nil || bytes == 0 {
+		if _, err := x.Search(q, 0, func(n int) error { calls, bytes = calls+1, bytes+n; return nil }); err != nil || bytes == 0 {
 			t.Errorf("%s: charged %d bytes, error %v", query, bytes, err)
 		}
 		left := calls
-		_, err = x.Search(q, 0, 0, func(int) error {
+		_, err = x.Search(q, 0, func(int) error {
 			if left--; left == 0 {
 				return enough
 			}
@@ -128,7 +128,7 @@ func TestIndex_CanBeSharedByGoroutines(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		want, err := base.Search(q, 0, 0, nil)
+		want, err := base.Search(q, 0, nil)
 		if err != nil || len(want) == 0 {
 			t.Fatalf("%s: %d hits, %v", c.name, len(want), err)
 		}
@@ -139,7 +139,7 @@ func TestIndex_CanBeSharedByGoroutines(t *testing.T) {
 				for i := range 100 {
 					own.Move(uint64(i), []Text{{0, fmt.Sprintf("%s %d", c.text, i%50)}}, []Text{{0, c.text + " other"}}, token)
 				}
-				if got, err := base.Search(q, 0, 0, nil); err != nil || !slices.Equal(got, want) {
+				if got, err := base.Search(q, 0, nil); err != nil || !slices.Equal(got, want) {
 					t.Errorf("%s: the shared version has other hits (%v)", c.name, err)
 				}
 			})

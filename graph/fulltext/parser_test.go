@@ -174,11 +174,11 @@ func FuzzParseQuery(f *testing.F) {
 		if err != nil {
 			return
 		}
-		all, err := x.Search(q, 0, 0, nil)
+		all, err := x.Search(q, 0, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		first, err := x.Search(q, 0, 1, nil)
+		first, err := x.Search(q, 1, nil)
 		if err != nil || fmt.Sprint(first) != fmt.Sprint(all[:min(1, len(all))]) {
 			t.Fatalf("%q: the first of %v is %v (%v)", query, all, first, err)
 		}

@@ -19,23 +19,19 @@ type search struct {
 	meter meter
 }
 
-// Search returns the hits of a query: the best first, and equal ones by their ids. It leaves out the first skip hits and
+// Search returns the hits of a query: the best first, and equal ones by their ids. It
 // returns at most limit (0: all). charge is told the bytes that the search is about to take, and is called with 0 while it
 // runs; its error ends the search. It may be nil.
-func (x *Index) Search(q *Query, skip, limit int, charge func(bytes int) error) ([]Hit, error) {
+func (x *Index) Search(q *Query, limit int, charge func(bytes int) error) ([]Hit, error) {
 	s := &search{index: x, meter: meter{charge: charge}}
-	skip, limit = max(skip, 0), max(limit, 0)
-	best := top{meter: &s.meter}
-	if limit > 0 && skip+limit > 0 {
-		best.most = skip + limit
-	}
+	best := top{meter: &s.meter, most: max(limit, 0)}
 	s.collect(q.root.scorer(s, 1), &best)
 	if s.meter.err != nil {
 		return nil, s.meter.err
 	}
 	hits := best.hits
 	slices.SortFunc(hits, better)
-	return hits[min(skip, len(hits)):], nil
+	return hits, nil
 }
 
 // collect adds all hits that can be among the best ones.

@@ -112,7 +112,7 @@ func TestSearch_Scores(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		hits, err := x.Search(q, 0, 0, nil)
+		hits, err := x.Search(q, 0, nil)
 		i := slices.IndexFunc(hits, func(h Hit) bool { return h.ID == c.id })
 		if err != nil || i < 0 || math.Abs(hits[i].Score-c.want) > 1e-9 {
 			t.Errorf("%s: got %v (%v), want %v for entity %d", c.query, hits, err, c.want, c.id)

@@ -8,18 +8,20 @@ import (
 )
 
 // fourthAnalyzers takes precedence over thirdAnalyzers in version 4.
-var fourthAnalyzers = []analyzerEntry{{"dutch", sync.OnceValue(func() *analyzer {
-	at := slices.IndexFunc(thirdAnalyzers, func(e analyzerEntry) bool { return e.name == "dutch" })
-	a := *thirdAnalyzers[at].load()
-	a.words.TokenFilters = slices.Clone(a.words.TokenFilters)
+var fourthAnalyzers = []analyzerEntry{revised("dutch", func(a *analyzer) {
 	last := &a.words.TokenFilters[len(a.words.TokenFilters)-1]
 	*last = withExceptions{stem: *last, stems: dutchStems}
-	return &a
-})}}
+})}
 
-// ChangesInVersion4 reports whether version 4 of an analyser differs from version 3.
-func ChangesInVersion4(name string) bool {
-	return slices.ContainsFunc(fourthAnalyzers, func(e analyzerEntry) bool { return e.name == name })
+// revised returns an analyser of version 3 with a change.
+func revised(name string, change func(*analyzer)) analyzerEntry {
+	return analyzerEntry{name, sync.OnceValue(func() *analyzer {
+		at := slices.IndexFunc(thirdAnalyzers, func(e analyzerEntry) bool { return e.name == name })
+		a := *thirdAnalyzers[at].load()
+		a.words.TokenFilters, a.forms = slices.Clone(a.words.TokenFilters), slices.Clone(a.forms)
+		change(&a)
+		return &a
+	})}
 }
 
 // dutchStems gives the nouns that Lucene's DutchAnalyzer treats as exceptions the stems of their plurals.

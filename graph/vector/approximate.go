@@ -22,6 +22,8 @@ const (
 	minLooked   = 2 << 10
 	lookedShare = 32
 	fewChanges  = 64 // the reciprocal of the share of the best that are few
+	// blurredShare is how many candidates a search may have left for each that it judges by.
+	blurredShare = 3
 	// shortRow is the size up to which signs tell too little and rows are compared at once.
 	shortRow = 64
 	// aheadBytes is how far before their turn signs and rows are asked of the memory.
@@ -33,7 +35,7 @@ const (
 func (s *search) near() error {
 	// After the rotation an error has no preferred direction: hardly more than a share of it changes a distance.
 	share := min(1, errorDeviations/math.Sqrt(float64(s.size)))
-	near := s.nearest(max(s.k+spare, minJudged), share)
+	near := s.nearest(s.judged(), share)
 	defer func() { s.dropBeyond(near.furthest) }()
 	looked, judged := 0, max(minLooked, int(s.root.places.Len()/lookedShare))
 	home, horizon := s.homeAt(s.order.items[0]), math.Inf(1)
@@ -67,6 +69,13 @@ func (s *search) near() error {
 	}
 	return nil
 }
+
+// judged returns by how many of the best a search judges whether it goes on.
+func (s *search) judged() int { return max(s.k+spare, minJudged) }
+
+// blurred reports whether the rows could not tell the nearest from many others, as in a small group far from the origin. Neither do
+// the partitions and the signs then say where the nearest are, so only an exact search finds them.
+func (s *search) blurred() bool { return len(s.found) > blurredShare*s.judged() }
 
 // compareLikely considers the vectors of a partition that may be near by their signs. distance is the squared distance of
 // its centre.

@@ -81,6 +81,13 @@ func (x *Index) search(q *Query, exact bool) ([]Hit, error) {
 	if err := look(); err != nil {
 		return nil, err
 	}
+	if !exact && s.blurred() {
+		s.found = s.found[:0]
+		s.rank()
+		if err := s.all(); err != nil {
+			return nil, err
+		}
+	}
 	return s.settle()
 }
 

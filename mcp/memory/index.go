@@ -171,7 +171,7 @@ func (v *view) find(query string, limit int) []graph.NodeID {
 	if v.fail(err); err != nil {
 		return nil
 	}
-	hits, err := index.Search(parsed, 0, limit, v.meter())
+	hits, err := index.Search(parsed, limit, v.meter())
 	v.fail(err)
 	return each(hits, func(h fulltext.Hit) graph.NodeID { return graph.NodeID(h.ID) })
 }

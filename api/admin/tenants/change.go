@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -58,6 +59,10 @@ func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Ch
 	if change.Status != nil && !slices.Contains([]tenancy.AccountStatus{tenancy.StatusActive, tenancy.StatusSuspended}, *change.Status) {
 		return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "status must be active or suspended, not %q", string(*change.Status))
 	}
+	if form := change.Settings.Cypher; form != nil && *form != account.Cypher && a.hasNodes(account.ID) {
+		return tenancy.Account{}, 0, refusal.New(refusal.Conflict,
+			"Tenant %s has nodes, so its setting cypher stays %s: element ids that were stored as text would no longer match", account.ID, account.Cypher)
+	}
 	if change.Name != nil {
 		if err := tenancy.CheckAccountName(*change.Name); err != nil {
 			return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "%s", err)
@@ -75,6 +80,17 @@ func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Ch
 		return err
 	})
 	return changed, index, err
+}
+
+// hasNodes reports whether a tenant has nodes, or may get some back by undoing a restore or a replacement.
+func (a *Admin) hasNodes(id tenancy.ID) bool {
+	registry := a.config.Machine.Registry()
+	return registry.Usage(id).Nodes > 0 || slices.ContainsFunc(registry.DatabaseSets(id), func(set fsm.DatabaseSet) bool {
+		return slices.ContainsFunc(set.Members, func(m fsm.SetMember) bool {
+			meta, _, err := a.config.Machine.DatabaseState(fsm.Place{Tenant: id, Database: m.Number})
+			return err != nil || meta.Nodes > 0
+		})
+	})
 }
 
 // command resolves the plan that a change needs.

@@ -126,6 +126,7 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 		function: request.Function, metadata: request.Metadata, running: r.Running, notifications: &r.Notifications,
 	}
 	r.Options.Server, r.Options.IDForm = &r.server, answer.IDForm(account.Cypher)
+	r.Options.FormerAnalyzers = !pr.machine.Features().OneCypher()
 	if !r.System && (query.UsesProjections() || query.Writes()) { // both run on the leader; a write may call gds in an inner query
 		r.projections = projection.Session{Catalog: pr.catalog, Place: r.Place(), Limit: int64(r.Options.Limits.MaxMemoryBytes)}
 		r.Options.Projections = &r.projections

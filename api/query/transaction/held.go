@@ -187,12 +187,13 @@ func (t *HeldTx) moveOrRead(ctx context.Context, query *cypher.Query, request st
 func (t *HeldTx) onLeader() bool { return t.leaderID.Text != "" }
 
 // readsLocally reports whether a statement can run on this node. If the transaction may still write, the statement must be one
-// that the leader can replay.
+// that the leader can replay. A leader of the previous release could answer it differently, and would then refuse every attempt.
 func (t *HeldTx) readsLocally(query *cypher.Query, request statement.Input) bool {
 	if t.outdated != nil {
 		return !query.Writes() && !query.UsesProjections()
 	}
-	return !query.Writes() && (t.spec.ReadOnly || !query.Volatile() && t.reading.hasRoom(request))
+	alike := t.readCommitted || t.coordinator.host.machine.Features().OneCypher()
+	return !query.Writes() && (t.spec.ReadOnly || alike && !query.Volatile() && t.reading.hasRoom(request))
 }
 
 // commitTimeout is how long a commit waits for its outcome before it reports that the outcome is unknown.

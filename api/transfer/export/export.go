@@ -129,7 +129,7 @@ func (w *walk) each(visit func(*item) error) error {
 	}
 	nodes, relationships := g.Nodes(), g.Relationships()
 	for id, more := nodes.Next(); more && err == nil && w.kinds[record.Node]; id, more = nodes.Next() {
-		next(item{kind: record.Node, id: uint64(id), names: g.LabelStrings(id), properties: g.NodeProperties(id)})
+		next(item{kind: record.Node, id: uint64(id), names: graph.LabelsInOrder(g, id), properties: g.NodeProperties(id)})
 	}
 	for id, more := relationships.Next(); more && err == nil && w.kinds[record.Relationship]; id, more = relationships.Next() {
 		r, _ := g.Relationship(id)

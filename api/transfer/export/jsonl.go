@@ -45,7 +45,7 @@ func (j *jsonLines) end(dst []byte) []byte {
 
 func (j *jsonLines) appendEnd(dst []byte, id uint64) []byte {
 	dst = strconv.AppendUint(append(dst, `{"id":"`...), id, 10)
-	return append(answer.AppendTexts(append(dst, `","labels":`...), j.graph.LabelStrings(graph.NodeID(id))), '}')
+	return append(answer.AppendTexts(append(dst, `","labels":`...), graph.LabelsInOrder(j.graph, graph.NodeID(id))), '}')
 }
 
 // appendHead opens an object with an item's type and id.

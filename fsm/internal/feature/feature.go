@@ -40,6 +40,9 @@ func (l Level) Limits(plan string, limits tenancy.Limits) tenancy.Limits {
 	return limits
 }
 
+// OneCypher reports whether all nodes answer a query alike, and have the same analysers.
+func (l Level) OneCypher() bool { return uint32(l) >= command.LevelOneCypher }
+
 // CheckDatabaseIDs returns a *LevelError unless all nodes check the id that a query expects of its database.
 func (l Level) CheckDatabaseIDs() error {
 	if has := uint32(l); has < command.LevelDatabaseIDs {

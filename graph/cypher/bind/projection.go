@@ -263,6 +263,7 @@ func (p *Project) all() []Item { return append(append([]Item(nil), p.Items...), 
 
 // skipAndLimit binds SKIP and LIMIT, which are computed before the first row.
 func (b *binder) skipAndLimit(c *ast.Projection) error {
+	b.query.Skips = b.query.Skips || c.Skip != nil
 	for _, e := range []ast.Expr{c.Skip, c.Limit} {
 		if e == nil {
 			continue

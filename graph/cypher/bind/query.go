@@ -23,7 +23,9 @@ type Query struct {
 	Text string
 	// Cypher25 is true if the text has the prefix CYPHER 25.
 	Cypher25 bool
-	Mode     ast.Mode
+	// Skips is true if a clause has SKIP.
+	Skips bool
+	Mode  ast.Mode
 	// Use is the database that the query names, or nil.
 	Use      *ast.SchemaName
 	Warnings Warnings

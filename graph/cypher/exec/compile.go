@@ -100,6 +100,9 @@ func (c *compiler) pipeline(p plan.Pipeline) pipeline {
 	linear, remaining := c.linear, c.remaining
 	defer func() { c.linear, c.remaining = linear, remaining }()
 	c.linear = true // a pipeline starts with the current row only
+	if guard := c.unlessAllSkipped(p); guard != nil {
+		l = append(l, guard)
+	}
 	for i, op := range p {
 		c.following = p[i+1:]
 		c.remaining = p[i:]

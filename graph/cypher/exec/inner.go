@@ -91,7 +91,7 @@ func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]str
 		defer s.release()
 	}
 	q, in, inner := prepared.Query, &s.inputs, &s.run
-	in.Parameters = parameters
+	in.Parameters, in.paged = parameters, r.fn.Paged
 	compiled, g, err := r.planInner(prepared, in)
 	if err != nil {
 		return err

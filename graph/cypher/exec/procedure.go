@@ -107,7 +107,7 @@ func (o *procedureCall) push(r *run) error {
 		return err
 	}
 	defer func(outer *prefilter) { r.prefilter = outer }(r.prefilter)
-	r.fn.Yielded = o.clause.Fields
+	r.fn.Yielded, r.fn.Skip = o.clause.Fields, 0
 	r.prefilter = o.prefilter
 	r.inSearch = o.clause.IsSearch()
 	if len(procedure.Columns) == 0 {
@@ -116,7 +116,11 @@ func (o *procedureCall) push(r *run) error {
 		}
 		return o.next.push(r)
 	}
+	skip := -1 // until the first row: later CALLs overwrite Context.Skip
 	err = r.procedure(procedure, args, func(row []value.Value) error {
+		if skip < 0 {
+			skip = r.fn.Skip
+		}
 		if err := r.step(); err != nil {
 			return err
 		}
@@ -125,6 +129,10 @@ func (o *procedureCall) push(r *run) error {
 		}
 		if err := o.verdict(r); err != nil {
 			return err
+		}
+		if skip > 0 {
+			skip--
+			return nil
 		}
 		return r.pass(o.next)
 	})

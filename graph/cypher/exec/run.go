@@ -27,6 +27,8 @@ type Inputs struct {
 	Server         fn.Server
 	Projections    fn.Projections
 	IDForm         fn.IDForm
+	// FormerAnalyzers gives a new full-text index the analysers of the previous release.
+	FormerAnalyzers bool
 	// Transactions commits what CALL { … } IN TRANSACTIONS writes; nil where a query cannot commit by itself.
 	Transactions Transactions
 	PlanOnly     bool
@@ -39,6 +41,8 @@ type Inputs struct {
 	Planned func(*plan.Basis)
 	// writes is true if the outermost query may write.
 	writes bool
+	// paged is true if a query around this one has a SKIP.
+	paged bool
 }
 
 // Prepared is a query with its plans.
@@ -191,7 +195,7 @@ func (r *run) begin(ctx context.Context, p *program, g *graph.Graph, d *graph.Dr
 		r.counts = make([]measure, len(p.profile)+1)
 		r.current = len(p.profile)
 	}
-	r.fn = fn.Context{Cypher25: p.plan.Query.Cypher25, IDForm: in.IDForm, Graph: g, Before: g, Clock: in.Clock, Random: in.Random, Budget: r, Server: in.Server, Projections: in.Projections, Procedures: in.Procedures}
+	r.fn = fn.Context{Cypher25: p.plan.Query.Cypher25, Paged: p.plan.Query.Skips || in.paged, IDForm: in.IDForm, Graph: g, Before: g, Clock: in.Clock, Random: in.Random, Budget: r, Server: in.Server, Projections: in.Projections, Procedures: in.Procedures}
 	clock := &r.fn.Clock
 	clock.Statement.Nano -= clock.Statement.Nano % 1e6
 	clock.Transaction.Nano -= clock.Transaction.Nano % 1e6

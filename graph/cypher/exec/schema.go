@@ -137,7 +137,11 @@ func createIndex(ctx context.Context, q *bind.Query, s *ast.CreateIndex, d *grap
 		rule := expiry.Creation{Definition: definition, IfNotExists: s.IfNotExists, Server: in.Server, Now: in.Clock.Statement, Pause: longWorkPause(ctx, in)}
 		return convertError(s, createRule(rule, d, result))
 	}
-	_, err = d.CreateIndex(definition)
+	if in.FormerAnalyzers {
+		_, err = graph.CreateFormerIndex(d, definition)
+	} else {
+		_, err = d.CreateIndex(definition)
+	}
 	return counted(s, err, s.IfNotExists, &result.Stats.IndexesAdded)
 }
 

@@ -33,6 +33,10 @@ type Context struct {
 	Before *graph.Graph
 	// Cypher25 is true if the query has the prefix CYPHER 25.
 	Cypher25 bool
+	// Paged is true if the statement has a SKIP, and so returns one of several pages.
+	Paged bool
+	// Skip is set by a ranked procedure before its first row. The CALL drops so many of the rows that meet its condition.
+	Skip int
 	// IDForm is the form of the tenant's element ids.
 	IDForm IDForm
 	// Clock holds the times of the statement.

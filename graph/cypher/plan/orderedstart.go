@@ -146,21 +146,21 @@ func (p *planner) planInOrder(q *queryGraph) Pipeline {
 		return other.ops
 	}
 	if scan, ok := start.scan.(*IndexScan); ok && scan.Node != nil && !p.query.Writes {
-		scan.Reaching = reaching(other.ops, scan.Node, p.isTotalFilter)
+		scan.Reaching = reaching(other.ops, scan.Node, p.harmless)
 	}
 	delete(p.weights, q.consumer) // the other plan may have counted branches
 	return o.ops
 }
 
 // reaching returns the start and the expansions by which a plan reaches a node; nil if it has another way. Of the conditions it
-// keeps those on the start that cannot fail.
-func reaching(ops Pipeline, node *bind.Node, cannotFail func(Op) bool) (way Pipeline) {
+// keeps those on the start that have a harmless form.
+func reaching(ops Pipeline, node *bind.Node, harmless func(Op) Op) (way Pipeline) {
 	expanded := false
 	for _, op := range ops {
 		switch o := op.(type) {
 		case *Filter, *PropertyFilter, *NodeFilter:
-			if way != nil && !expanded && cannotFail(op) {
-				way = append(way, op)
+			if test := harmless(op); way != nil && !expanded && test != nil {
+				way = append(way, test)
 			}
 		case *Expand:
 			if way == nil || o.Into {
@@ -190,14 +190,21 @@ func findsNodes(op Op) bool {
 	return is[*LabelScan](op) || is[*NodeByID](op)
 }
 
-func (p *planner) isTotalFilter(op Op) bool {
+// harmless returns a form of a filter that cannot fail and passes every row that may match, or nil.
+func (p *planner) harmless(op Op) Op {
 	switch o := op.(type) {
 	case *Filter:
-		return p.isTotalCondition(o.Expr)
+		if p.isTotalCondition(o.Expr) {
+			return op
+		} else if !searches(o.Expr) && !p.draws(o.Expr) {
+			return &Filter{Expr: o.Expr, Moved: true}
+		}
 	case *PropertyFilter:
-		return p.isTotal(o.Test.Value)
+		if p.isTotal(o.Test.Value) {
+			return op
+		}
 	}
-	return false
+	return nil
 }
 
 // prefersOrdered reports whether the ordering, which is planned from an ordered start, replaces another plan with a total cost.

@@ -90,10 +90,10 @@ func buildRust(t *testing.T) []string {
 	return []string{work + "/target/debug/shop"}
 }
 
-// movedTenant is a tenant with both settings for programs of Neo4j.
+// movedTenant is a tenant with Neo4j's isolation level.
 func movedTenant(t *testing.T, c *apitest.Cluster, name string) (key string) {
 	t.Helper()
-	_, key = c.TenantWith(t, tenants.Spec{Name: name, Settings: tenancy.Settings{Cypher: new(tenancy.CypherNeo4j), Isolation: new(tenancy.ReadCommitted)}})
+	_, key = c.TenantWith(t, tenants.Spec{Name: name, Settings: tenancy.Settings{Isolation: new(tenancy.ReadCommitted)}})
 	return key
 }
 

@@ -41,15 +41,13 @@ func (w *world) freedNames() []string {
 
 func canBeRenamed(t *tenant) bool { return t.hasName() && t.movingTo == nil }
 
-// rename gives a tenant a new name, or one that another has had. It also sets its form of element ids and its isolation.
+// rename gives a tenant a new name, or one that another has had. It also sets its isolation.
 func rename(s step) {
 	t, name := s.working(canBeRenamed), choose(s, "to", append(s.freedNames(), s.name("r"))...)
 	arguments := []string{"tenant", "set", t.argument(), "--name", name}
-	cypher, isolation := choose(s, "cypher", "neo4j", "neo4j", "nexus"), "serializable" // the model holds with either value
-	if cypher == "neo4j" {
-		isolation, t.readCommitted = "read-committed", true
-	}
-	arguments = append(arguments, "--cypher", cypher, "--isolation", isolation)
+	isolation := choose(s, "isolation", "read-committed", "read-committed", "serializable") // the model holds with either value
+	t.readCommitted = t.readCommitted || isolation == "read-committed"
+	arguments = append(arguments, "--isolation", isolation)
 	s.must(arguments...)
 	s.setName(t, name)
 }

@@ -22,7 +22,7 @@ func (c *cell) wantCypher(t *testing.T, key string, want tenancy.Cypher) {
 	for at := range c.Nodes {
 		for text, neo4j := range map[string]string{
 			"CREATE (n) RETURN elementId(n)": `"4:nexus:`,
-			"MATCH (n) RETURN n LIMIT 1":                                        `"4:nexus:`,
+			"MATCH (n) RETURN n LIMIT 1":     `"4:nexus:`,
 		} {
 			if got := c.query(at, key, text); !got.ok() || strings.Contains(string(got.body), neo4j) != (want == tenancy.CypherNeo4j) {
 				t.Errorf("%s on node %d: %s, want the ids of %s", text, at, got, want)
@@ -46,15 +46,21 @@ func TestCypher_TheSettingFollowsItsTenant(t *testing.T) {
 		if got := set("memgraph"); got.code != refusal.BadRequest {
 			t.Errorf("an unknown value: %s", got)
 		}
+		if got := set("neo4j"); got.code != refusal.Conflict || !set("nexus").ok() {
+			t.Errorf("with nodes, the other value gets %s, or the present one is refused", got)
+		}
+		home.must(t, key.Key, "MATCH (n) DELETE n")
 		if set("neo4j").into(t, &shop); shop.Cypher != "neo4j" {
 			t.Errorf("the tenant shows %q", shop.Cypher)
 		}
+		home.must(t, key.Key, "CREATE ()")
 		home.wantCypher(t, key.Key, tenancy.CypherNeo4j)
 		home.wantCypher(t, neighbour.Key, tenancy.CypherNexus)
 		s.move(shop.ID, east)
 		east.wantCypher(t, key.Key, tenancy.CypherNeo4j)
-		set("nexus").into(t, &shop)
-		east.wantCypher(t, key.Key, tenancy.CypherNexus)
+		if got := set("nexus"); got.code != refusal.Conflict {
+			t.Errorf("with nodes in another cell: %s", got)
+		}
 	})
 }
 

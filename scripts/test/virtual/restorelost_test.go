@@ -591,20 +591,22 @@ func TestEachTenant_SaysThatLostTenantsWereLeftOut(t *testing.T) {
 	})
 }
 
-func TestRestore_NamesTheSettingsThatItsTargetKeeps(t *testing.T) {
+func TestRestore_KeepsTheFormOfElementIDs(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
 		cli := commandLine{s: s, via: home}
-		s.tenantIn(home, "shop", "home")
+		_, key := s.createIn(home, "shop")
 		cli.run(0, "tenant", "set", "shop", "--cypher", "neo4j", "--isolation", "read-committed")
+		home.must(t, key.Key, "CREATE (n) SET n.self = elementId(n)")
 		export := cli.save("tenant", "export", "shop")
 		var target types.Tenant
 		s.operate(home, "POST", "/admin/tenants", map[string]string{"name": "target"}).into(t, &target)
 
 		_, notes := cli.run(0, "tenant", "import", export, "--into", "target")
-		wantNote(t, notes, "nexus tenant set id:"+target.ID+" --cypher neo4j --isolation read-committed")
-		cli.run(0, "tenant", "set", "target", "--cypher", "neo4j")
-		_, notes = cli.run(0, "tenant", "import", export, "--into", "target", "--replace")
+		wantNote(t, notes, "has taken the source's setting cypher, neo4j")
 		wantNote(t, notes, "nexus tenant set id:"+target.ID+" --isolation read-committed")
+		s.tenantIn(home, "used", "home")
+		_, notes = cli.run(refusal.ExitConflict, "tenant", "import", export, "--into", "used", "--replace")
+		wantNote(t, notes, "its setting cypher stays nexus")
 		if _, notes = cli.run(0, "tenant", "import", export, "--name", "copy"); strings.Contains(notes, "tenant set") {
 			t.Errorf("a copy: got %q, want no warning", notes)
 		}

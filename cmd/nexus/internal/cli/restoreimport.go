@@ -196,7 +196,10 @@ func (t *tenantImport) target(ctx context.Context, o tenantOptions) (to types.Te
 		if err := t.checkNotLost(ctx, to); err != nil {
 			return to, err
 		}
-		return to, t.checkUnused(ctx, to)
+		if err := t.checkUnused(ctx, to); err != nil {
+			return to, err
+		}
+		return to, t.takeIDForm(ctx, to)
 	}
 	if err := t.checkNotBilled(ctx, o); err != nil {
 		return to, err
@@ -299,7 +302,7 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 		return err
 	}
 	sourceOf(t.image.Machine, t.account.ID).noteRules(t.program)
-	t.noteSettings(to)
+	t.noteIsolation(to)
 	if t.account.UserID != "" && to.UserID == nil {
 		t.printer().Note("warning: the keys of HiveHub's user %s do not reach tenant %s. To give the user this data, import it with --into and the user's own tenant", t.account.UserID, to.ID)
 	}
@@ -308,17 +311,24 @@ func (t *tenantImport) fill(ctx context.Context, to types.Tenant, o tenantOption
 		"keys", []string{"tenant_id", "key_id", "name", "key"})
 }
 
-// noteSettings warns if the filled tenant runs queries by other rules than the source's did. A tenant that existed keeps its own, as
-// it keeps its limits.
-func (t *tenantImport) noteSettings(to types.Tenant) {
-	flags := ""
-	if had := t.account.Cypher.String(); to.Cypher != had {
-		flags += " --cypher " + had
+// takeIDForm gives an existing tenant the source's form of element ids, which the data may hold as text. The cluster refuses that if the
+// tenant has nodes.
+func (t *tenantImport) takeIDForm(ctx context.Context, to types.Tenant) error {
+	form := t.account.Cypher.String()
+	if to.Cypher == form {
+		return nil
 	}
+	if _, err := t.cluster.API().Admin().UpdateTenant(ctx, to.ID, types.TenantChange{Cypher: &form}); err != nil {
+		return fmt.Errorf("nothing was copied: the source's setting cypher is %s (--name restores it as a new tenant): %w", form, client.Adapt(err))
+	}
+	t.printer().Note("tenant %s has taken the source's setting cypher, %s", to.ID, form)
+	return nil
+}
+
+// noteIsolation warns if the filled tenant has another isolation level than the source. A tenant that existed keeps its own, as it
+// keeps its limits.
+func (t *tenantImport) noteIsolation(to types.Tenant) {
 	if had := t.account.Isolation.String(); to.Isolation != had {
-		flags += " --isolation " + had
-	}
-	if flags != "" {
-		t.printer().Note(`warning: tenant %s keeps its own settings, so its queries can behave differently: "nexus tenant set id:%[1]s%s" gives it those of the source`, to.ID, flags)
+		t.printer().Note(`warning: tenant %s keeps its own isolation level: "nexus tenant set id:%[1]s --isolation %s" gives it that of the source`, to.ID, had)
 	}
 }

@@ -46,6 +46,9 @@ func (t *tenantImport) replace(ctx context.Context, o tenantOptions) error {
 				t.account.ID, o.database, restore.Format(t.image.Time))}
 		}
 	}
+	if err := t.takeIDForm(ctx, to); err != nil {
+		return err
+	}
 	id, databases, err := t.prepare(ctx, from, to, request)
 	if err != nil {
 		t.printer().Note("tenant %s is unchanged", to.ID)
@@ -62,7 +65,7 @@ func (t *tenantImport) replace(ctx context.Context, o tenantOptions) error {
 		t.printer().Note("tenant %s is suspended, as %s was at last", to.ID, t.account.ID)
 	}
 	from.noteRules(t.program)
-	t.noteSettings(to)
+	t.noteIsolation(to)
 	what := fmt.Sprintf("tenant %s (%s)", to.ID, to.Name)
 	if o.database != "" {
 		what = fmt.Sprintf("database %s of %s", request.Database, what)

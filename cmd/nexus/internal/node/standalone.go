@@ -73,6 +73,9 @@ func prepareStandalone(ctx context.Context, c *config.Config, service *api.Servi
 	account, err := standaloneAccount(ctx, service, operator)
 	if settings := c.TenantSettings(); err == nil && settings.Apply(account) != account {
 		account, err = service.Components().Tenants.Update(ctx, operator, tenants.Change{ID: account.ID.String(), Settings: settings})
+		if err != nil {
+			err = fmt.Errorf("apply the settings of [compatibility]: %w", err)
+		}
 	}
 	if err != nil {
 		return rest.Open{}, err

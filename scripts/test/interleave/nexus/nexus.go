@@ -36,7 +36,7 @@ func Start(t *testing.T, random *rand.Rand) interleave.Server {
 	t.Helper()
 	s := &server{t: t, network: &apitest.Network{}, random: random}
 	s.cluster = apitest.StartWith(t, 3, apitest.Options{Network: s.network, Unaudited: true})
-	settings := tenancy.Settings{Isolation: new(tenancy.ReadCommitted), Cypher: new(tenancy.CypherNeo4j)}
+	settings := tenancy.Settings{Isolation: new(tenancy.ReadCommitted)}
 	_, s.key = s.cluster.TenantWith(t, tenants.Spec{Name: "acme", Settings: settings})
 	for _, n := range s.cluster.Nodes {
 		apitest.Authenticate(t, n, s.key)

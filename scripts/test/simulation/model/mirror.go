@@ -6,7 +6,6 @@ import (
 	"maps"
 	"reflect"
 	"slices"
-	"strings"
 )
 
 // Entity is a node or a relationship in a Mirror. Ends is empty for a node, and Names has the type of a relationship.
@@ -30,9 +29,6 @@ const DumpWithCursor = `CALL db.cdc.current() YIELD id RETURN id, null AS entity
 UNION ALL MATCH (n) RETURN elementId(n) AS id, {Names: labels(n), Properties: properties(n)} AS entity
 UNION ALL MATCH (a)-[r]->(b) RETURN elementId(r) AS id, {Names: [type(r)], Ends: [elementId(a), elementId(b)], Properties: properties(r)} AS entity`
 
-// plainID gives an element id one form, whatever the tenant's setting cypher is at the moment.
-var plainID = strings.NewReplacer("4:nexus:", "n:", "5:nexus:", "r:").Replace
-
 // LoadMirror returns the mirror that has the rows of DumpWithCursor.
 func LoadMirror(rows [][2]json.RawMessage) (*Mirror, error) {
 	m := &Mirror{Entities: map[string]Entity{}}
@@ -46,8 +42,7 @@ func LoadMirror(rows [][2]json.RawMessage) (*Mirror, error) {
 			m.Cursor = id
 		} else {
 			slices.Sort(e.Names)
-			e.Ends = [2]string{plainID(e.Ends[0]), plainID(e.Ends[1])}
-			m.Entities[plainID(id)] = *e
+			m.Entities[id] = *e
 		}
 	}
 	return m, nil
@@ -77,7 +72,7 @@ func (m *Mirror) Apply(c *Change) error {
 		return fmt.Errorf("event %d.%d follows %d.%d", c.TxID, c.Seq, m.txID, m.nextSeq-1)
 	}
 	m.Cursor, m.txID, m.nextSeq = c.ID, c.TxID, c.Seq+1
-	event, id := &c.Event, plainID(c.Event.ElementID)
+	event, id := &c.Event, c.Event.ElementID
 	e, exists := m.Entities[id]
 	if exists == (event.Operation == "c") {
 		return fmt.Errorf("%s gets the operation %s, and exists: %t", id, event.Operation, exists)
@@ -86,7 +81,7 @@ func (m *Mirror) Apply(c *Change) error {
 		e = Entity{Names: []string{}, Properties: map[string]any{}}
 	}
 	if !exists && event.Type != "" {
-		e.Names, e.Ends = []string{event.Type}, [2]string{plainID(event.Start.ElementID), plainID(event.End.ElementID)}
+		e.Names, e.Ends = []string{event.Type}, [2]string{event.Start.ElementID, event.End.ElementID}
 	}
 	if event.Type != "" && (m.Entities[e.Ends[0]].Properties == nil || m.Entities[e.Ends[1]].Properties == nil) {
 		return fmt.Errorf("%s lacks one of its nodes", id)
