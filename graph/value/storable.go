@@ -54,7 +54,7 @@ func Storable(v Value) error {
 }
 
 // Stored returns the value that a property holds. A list of integers and floats becomes a list of floats: programs in
-// JavaScript and others write 1.0 as 1.
+// JavaScript and others write 1.0 as 1. It stays as it is if that would change an integer.
 func Stored(v Value) Value {
 	if v.kind != KindList || v.Packed() != nil {
 		return v
@@ -63,6 +63,9 @@ func Stored(v Value) Value {
 	for _, item := range v.List() {
 		switch item.kind {
 		case KindInt:
+			if !isExactFloat(item) {
+				return v
+			}
 			ints++
 		case KindFloat:
 			floats++
@@ -82,6 +85,9 @@ func Stored(v Value) Value {
 	return List(list)
 }
 
+// isExactFloat reports whether a float can hold an integer.
+func isExactFloat(n Value) bool { return Equivalent(n, Float(float64(n.Int()))) }
+
 // AppendStoredFloats does the work of Stored, Storable and AppendEncoded in one pass if v is an embedding: a list of 16 to
 // 65 535 numbers that are not all integers. Otherwise it returns false.
 func AppendStoredFloats(dst []byte, v Value) ([]byte, bool) {
@@ -96,7 +102,7 @@ func AppendStoredFloats(dst []byte, v Value) ([]byte, bool) {
 	stored := binary.BigEndian.AppendUint16(append(slices.Grow(dst, 3+9*len(list)), 0xdc), uint16(len(list)))
 	for i := range list {
 		bits := list[i].number
-		if kind := list[i].kind; kind == KindInt {
+		if kind := list[i].kind; kind == KindInt && isExactFloat(list[i]) {
 			bits = math.Float64bits(float64(int64(bits)))
 		} else if kind != KindFloat {
 			return dst, false

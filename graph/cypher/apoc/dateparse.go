@@ -16,7 +16,9 @@ type dateReader struct {
 	region string
 	// afternoon is 12 after PM.
 	afternoon int64
-	half      bool
+	half      bool // the text has AM or PM
+	// twelve is true if the hour is 12 on a clock that goes from 1 to 12.
+	twelve bool
 	// shortYear is true if the year had two digits.
 	shortYear bool
 }
@@ -39,9 +41,16 @@ func (e dateElement) numeric() bool {
 	return e.letter == 'S' || numericComponents[e.letter] != "" && (e.count < 3 || e.letter != 'M' && e.letter != 'L')
 }
 
-// value returns the date and time that was read. What the pattern lacks is as in 1970-01-01T00:00. With now, it follows the rules
-// of SimpleDateFormat.
+// value returns the date and time that was read. What the pattern lacks is as in 1970-01-01T00:00. With now, it reads short years and
+// weeks as SimpleDateFormat does.
 func (r *dateReader) value(text string, now *value.Instant) (value.Value, error) {
+	has := func(name string) bool { _, ok := r.parts[name]; return ok }
+	if has("weekYear") && !has("week") && (has("month") || has("day")) {
+		return value.Null, invalid("%q is not a date and time: YYYY is the year of a week, so write yyyy", text)
+	}
+	if r.twelve && !r.half {
+		return value.Null, invalid("%q is not a date and time: hh without a does not say whether 12 is noon or midnight, so write HH", text)
+	}
 	week, byWeek := takeWeek(r.parts)
 	if byWeek && now == nil {
 		return value.Null, invalid("only apoc.date.parse can read weeks and their years")
@@ -49,7 +58,7 @@ func (r *dateReader) value(text string, now *value.Instant) (value.Value, error)
 	if _, ok := r.parts["year"]; !ok {
 		r.parts["year"] = 1970
 	}
-	if r.half {
+	if r.half && r.parts["hour"] <= 12 {
 		r.parts["hour"] = r.parts["hour"]%12 + r.afternoon
 	}
 	if _, byDay := r.parts["ordinalDay"]; !byDay {
@@ -67,6 +76,8 @@ func (r *dateReader) value(text string, now *value.Instant) (value.Value, error)
 		if byWeek {
 			week.setDay(r.parts)
 		}
+	}
+	if byWeek || r.parts["hour"] == 24 && now != nil {
 		r.parts = rolledOver(r.parts)
 	}
 	var b value.MapBuilder
@@ -174,8 +185,8 @@ func (r *dateReader) numberOf(e dateElement, exact bool) bool {
 		if r.shortYear = e.count == 2 && len(digits) == 2 && !negative; r.shortYear {
 			n += 2000
 		}
-	case 'h', 'K':
-		r.half = true
+	case 'h':
+		r.twelve = n == 12
 	case 'k':
 		n %= 24
 	}

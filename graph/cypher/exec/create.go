@@ -1,12 +1,12 @@
 package exec
 
 import (
-	"math"
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
+	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -111,8 +111,8 @@ func (m *maker) properties(r *run, e eval, at ast.Node) (*value.Map, error) {
 		switch key, property := v.Map().At(i); {
 		case property.IsNull():
 			return nil, fail(at, ast.SemanticError, "MergeReadOwnWrites", "MERGE cannot use a property that is null: `%s`", key)
-		case property.Kind() == value.KindFloat && math.IsNaN(property.Float()):
-			return nil, fail(at, ast.SemanticError, "MergeReadOwnWrites", "MERGE cannot use a property that is NaN: `%s`", key)
+		case hasNaN(property):
+			return nil, fail(at, ast.SemanticError, "MergeReadOwnWrites", "MERGE cannot use a property with NaN, which equals nothing: `%s`", key)
 		}
 	}
 	return v.Map(), nil
@@ -293,3 +293,8 @@ func (o *create) push(r *run) error {
 }
 
 func (o *create) finish(r *run) error { return o.open(r) }
+
+// hasNaN reports whether a value is NaN, or a list with one.
+func hasNaN(v value.Value) bool {
+	return (fn.Float | fn.List).Has(v.Kind()) && value.Equal(v, v) == value.False
+}

@@ -604,7 +604,8 @@ func TestRestore_KeepsTheFormOfElementIDs(t *testing.T) {
 		_, notes := cli.run(0, "tenant", "import", export, "--into", "target")
 		wantNote(t, notes, "has taken the source's setting cypher, neo4j")
 		wantNote(t, notes, "nexus tenant set id:"+target.ID+" --isolation read-committed")
-		s.tenantIn(home, "used", "home")
+		_, used := s.createIn(home, "used")
+		home.must(t, used.Key, "CREATE ()")
 		_, notes = cli.run(refusal.ExitConflict, "tenant", "import", export, "--into", "used", "--replace")
 		wantNote(t, notes, "its setting cypher stays nexus")
 		if _, notes = cli.run(0, "tenant", "import", export, "--name", "copy"); strings.Contains(notes, "tenant set") {

@@ -353,13 +353,13 @@ func TestFetch_CarriesOrListsEveryValue(t *testing.T) {
 		"map": map[string]any{"b": int64(1), "a": nil}, "nulls": list(nil), "zone": &dbtype.InvalidValue{Err: errors.New("unknown time zone")},
 	}
 	d := newDownload(t)
-	wantEach(t, "file", fetch(t, d, f)[:1], `"properties":{"ago":"PT-1.5S"},"types":{"ago":"duration"}}`)
-	wantEach(t, "omitted", lines(d.Omitted), `"big"`, `"huge"`, `"map" of a node is left out: it is a map or an enum, which --as-json keeps as text (node 1 and 1 more)`, `"nulls"`, "unknown time zone")
+	wantEach(t, "file", fetch(t, d, f)[:1], `"properties":{"ago":"PT-1.5S","big":[9007199254740993,0.5]},"types":{"ago":"duration"}}`)
+	wantEach(t, "omitted", lines(d.Omitted), `"huge"`, `"map" of a node is left out: it is a map or an enum, which --as-json keeps as text (node 1 and 1 more)`, `"nulls"`, "unknown time zone")
 
 	d = open(t, filepath.Join(t.TempDir(), "copy"), true)
-	wantEach(t, "file", fetch(t, d, f)[:1], `"big":"[9007199254740993,0.5]","map":"{\"a\":null,\"b\":1}","nulls":"[null]"`)
+	wantEach(t, "file", fetch(t, d, f)[:1], `"big":[9007199254740993,0.5],"map":"{\"a\":null,\"b\":1}","nulls":"[null]"`)
 	wantEach(t, "omitted", lines(d.Omitted), `"huge"`, `"zone"`)
-	wantEach(t, "notes", lines(d.Notes), `"big"`, `"map"`, `"nulls"`)
+	wantEach(t, "notes", lines(d.Notes), `"map"`, `"nulls"`)
 
 	f.memgraph, f.properties = false, map[string]any{"id": map[string]any{"originalType": "UUID", "reason": "UNKNOWN_TYPE"}}
 	d = open(t, filepath.Join(t.TempDir(), "copy"), true)

@@ -86,8 +86,6 @@ func formOf(v value.Value) string {
 		return "a map or an enum"
 	case errors.As(value.Storable(v), &refused) && refused.Size == 0:
 		return "a list with lists, maps or null"
-	case v.Kind() == value.KindList && !value.Equivalent(v, value.Stored(v)):
-		return "a list of floats and large integers"
 	}
 	return ""
 }
