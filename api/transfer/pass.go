@@ -43,6 +43,9 @@ type pass struct {
 	conflicts *conflicts
 	// holdsMarkers is set from the first node of "nexus tenant each --once" on.
 	holdsMarkers bool
+	part         source.Part
+	// formChecked says, by fn.IDForm, that an element id of that form was found.
+	formChecked [2]bool
 }
 
 func (im *Import) read(ctx context.Context, read func(source.Part, source.Sink) error, c *conflicts, good func(entry) error, bad func(*record.Fault) error) error {
@@ -52,7 +55,7 @@ func (im *Import) read(ctx context.Context, read func(source.Part, source.Sink) 
 		p.merger = newMerger()
 	}
 	for _, part := range im.plan.Parts {
-		p.file = part.File()
+		p.file, p.part = part.File(), part
 		if err := read(part, p); err != nil {
 			return err
 		}
@@ -87,6 +90,9 @@ func (p *pass) take(r *record.Record) error {
 		if _, known := p.space(r.Key.Space).find(r.Key.Text); known {
 			return nil
 		}
+	}
+	if err := p.checkElementIDs(r); err != nil {
+		return err
 	}
 	e := entry{Record: r, file: p.file}
 	fault, err := p.checkMarker(r)

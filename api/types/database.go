@@ -107,6 +107,7 @@ type ImportTarget struct {
 	NextNode         uint64 `json:"next_node,omitempty" doc:"A number above all node ids that the database has given."`
 	NextRelationship uint64 `json:"next_relationship,omitempty" doc:"A number above all relationship ids that the database has given."`
 	Migrations       bool   `json:"migrations,omitempty" doc:"The database has a record of migrations."`
+	Cypher           string `json:"cypher,omitempty" doc:"The tenant's setting cypher, which chooses the form of element ids."`
 }
 
 // WarningExpiryPaused is the code of the notification that a new expiry rule, or the rule of a copy, deletes nothing yet.

@@ -50,7 +50,7 @@ func (x *Transfers) ImportTarget(ctx context.Context, t Transfer, growth tenancy
 		Lineage:  hex.EncodeToString(lineage[:16]),
 		Origin:   registry.Origin(fsm.Place{Tenant: id, Database: database.Number}),
 		Epoch:    registry.Location(id).Epoch,
-		NextNode: meta.NextNode, NextRelationship: meta.NextRelationship, Migrations: migrations.Exists(),
+		NextNode: meta.NextNode, NextRelationship: meta.NextRelationship, Migrations: migrations.Exists(), Cypher: account.Cypher.String(),
 	}, nil
 }
 

@@ -152,6 +152,12 @@ func (t ingestTarget) IsNamed(_ context.Context, name string) (bool, error) {
 	return binding.Resolve(name) == binding.Resolve(t.Database), nil
 }
 
+// Cypher returns the setting cypher of the import's tenant.
+func (t ingestTarget) Cypher(ctx context.Context) (string, error) {
+	target, err := t.transfers.ImportTarget(ctx, t.Transfer, tenancy.Usage{})
+	return target.Cypher, err
+}
+
 // HasMigrations reports whether the import's database has a record of migrations.
 func (t ingestTarget) HasMigrations(ctx context.Context) (bool, error) {
 	target, err := t.transfers.ImportTarget(ctx, t.Transfer, tenancy.Usage{})

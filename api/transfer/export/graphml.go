@@ -18,8 +18,7 @@ type graphML struct{ positions map[column]int }
 const graphMLHead = xml.Header + `<graphml xmlns="http://graphml.graphdrawing.org/xmlns">
 <key id="labels" for="node" attr.name="labels" attr.type="string"/>
 <key id="label" for="edge" attr.name="label" attr.type="string"/>
-<key id="nexus.schema" for="graph" attr.name="nexus.schema" attr.type="string"/>
-`
+` + record.GraphMLSchemaKey + "\n"
 
 func beginGraphML(w *walk) (encoder, []byte, error) {
 	for _, name := range slices.Concat(w.graph.LabelNames(), w.graph.TypeNames(), w.graph.PropertyKeyNames()) {

@@ -131,6 +131,9 @@ func (f *Fault) Error() string {
 	return at + ": " + f.Message
 }
 
+// GraphMLSchemaKey declares a key that only an export has.
+const GraphMLSchemaKey = `<key id="nexus.schema" for="graph" attr.name="nexus.schema" attr.type="string"/>`
+
 // The columns that only an export has. neo4j-admin ignores them.
 const (
 	ColumnID     = "_id:IGNORE"

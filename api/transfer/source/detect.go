@@ -225,6 +225,7 @@ func (in *input) start() (start []byte, err error) {
 		start, err = io.ReadAll(io.LimitReader(text, startBytes))
 		return err
 	})
+	in.exported = isExport(start) || bytes.Contains(start, []byte(record.GraphMLSchemaKey))
 	return start, err
 }
 

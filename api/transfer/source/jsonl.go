@@ -61,6 +61,7 @@ func (in *input) readEntities(items jsonItems, text io.Reader, sink Sink) error 
 	err := items(text, func(line int, text []byte) error {
 		rest, last := bytes.CutSuffix(bytes.TrimSuffix(text, []byte("}")), []byte(record.JSONLast))
 		if bytes.HasSuffix(rest, []byte(record.JSONFirst)) {
+			in.exported = true
 			unended, foreign = unended+1, false
 		}
 		if last {

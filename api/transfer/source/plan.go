@@ -98,6 +98,9 @@ const (
 	lastScripts
 )
 
+// IsExport reports whether nexus export has written the part's file.
+func (p Part) IsExport() bool { return p.input.exported }
+
 // File returns the name of the part's file.
 func (p Part) File() string { return p.input.Name }
 
@@ -128,6 +131,8 @@ type input struct {
 	unwrapped bool
 	// saved says how the bytes of the file become text. start sets it.
 	saved textinput.Format
+	// exported is set for a file of nexus export, at the latest before its first record.
+	exported bool
 }
 
 // NewPlan is NewPlanWithin without a bound on memory.

@@ -86,6 +86,32 @@ func TestCypher_NewTenantsTakeTheNodesSetting(t *testing.T) {
 	})
 }
 
+func TestCypher_AnImportRefusesElementIDsOfTheOtherForm(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		home := s.cells[0]
+		s.addCell("east")
+		_, source := s.createIn(home, "source")
+		home.must(t, source.Key, "CREATE (n:B:A) SET n.links = [elementId(n)]")
+		for _, format := range []string{"jsonl", "csv", "cypher", "graphml"} {
+			export := home.Nodes[0].Do(http.MethodGet, "/export?format="+format, source.Key, "").Body.String()
+			for _, form := range []string{"nexus", "neo4j"} {
+				target, key := s.createIn(home, format+"-"+form)
+				s.operate(home, http.MethodPatch, "/admin/tenants/"+target.ID, map[string]any{"cypher": form}).into(t, &target)
+				got := home.Nodes[0].Do(http.MethodPost, "/ingest?format="+format, key.Key, export)
+				if refused := strings.Contains(got.Body.String(), "--cypher nexus"); refused != (form == "neo4j") {
+					t.Errorf("%s into %s: got %d %s", format, form, got.Code, got.Body)
+				} else if refused {
+					home.Nodes[0].Do(http.MethodPost, "/ingest?on_error=skip&format="+format, key.Key, export)
+				}
+				if got := home.query(0, key.Key, "MATCH (n) RETURN labels(n), n.links"); !strings.Contains(string(got.body), `[[["B","A"],["n:0"]]]`) {
+					t.Errorf("%s into %s: the tenant has %s", format, form, got)
+				}
+			}
+		}
+	})
+}
+
 // readsAgain reports whether a transaction of a key sees what was committed between two of its statements.
 func (c *cell) readsAgain(t *testing.T, key string) bool {
 	t.Helper()
