@@ -91,7 +91,7 @@ const TemporaryKeyName = "nexus tenant each"
 // Temporary reports whether the key is one that an operator has created in a tenant under TemporaryKeyName, and that expires.
 // Its record is deleted when it has ended. Apply decides by this, so it changes only with a feature level.
 func (r *KeyRecord) Temporary() bool {
-	return r.Name == TemporaryKeyName && r.Role == RoleTenant && r.ExpiresAtMs != 0 && r.Narrowing.Parent == ""
+	return r.Name == TemporaryKeyName && r.Role == RoleTenant && r.ExpiresAtMs != 0 && r.Narrowing.Parent == "" && r.Narrowing.HubID == ""
 }
 
 // Revoked returns the record after a revocation at atMs, which takes effect at once, whatever a node's clock says. It ends

@@ -36,7 +36,7 @@ func derivedPrincipal(record, parent *KeyRecord, account *Account, nowMs int64) 
 }
 
 func ownPrincipal(record *KeyRecord, account *Account, nowMs int64) (Principal, error) {
-	if !record.Live(nowMs) || !ownerLives(record, account) {
+	if !record.Live(nowMs) || !ownerLives(record, account) || record.withheld() {
 		return Principal{}, ErrInvalidToken
 	}
 	return Principal{
@@ -48,6 +48,13 @@ func ownPrincipal(record *KeyRecord, account *Account, nowMs int64) (Principal, 
 		binding:     record.Narrowing.Binding,
 		hubKeyID:    record.Narrowing.HubID,
 	}, nil
+}
+
+// withheld reports whether this is a key of HiveHub to which the hub gives no permission, as when it does not know the key. Such a key
+// is invalid like a revoked one, but only until the hub has it again.
+func (r *KeyRecord) withheld() bool {
+	var none functionBits
+	return r.Narrowing.HubID != "" && r.AllowedFunctions.effective(r.Role) == none
 }
 
 // ownerLives reports whether the key belongs to an operator, or to an existing tenant that is not deleted.

@@ -92,7 +92,7 @@ func (p *Plane) Faults() Faults {
 		return Faults{Limits: p.reconciler.LimitFaults()}
 	}
 	faults := p.poller.Faults()
-	return Faults{Limits: faults.Limits, Keys: faults.Keys}
+	return Faults{Limits: faults.Limits, Keys: cmp.Or(faults.Keys, faults.Revocations)}
 }
 
 // addPolling completes a status by what only the published contract has.

@@ -28,32 +28,49 @@ func (k *knownKey) endedHere(now time.Time) bool {
 	return k.record != nil && k.record.RevokedAtMs != 0 && now.UnixMilli() >= k.record.GraceUntilMs
 }
 
-// followKeys lists the hub's keys once for each poll, and passes revocations on to the hub, until ctx ends.
+// followKeys lists the hub's keys once for each poll, until ctx ends. It waits for nothing else, so that a key ends within a poll.
 func (t *term) followKeys(ctx context.Context) {
 	var listed time.Time
-	var listingErr error
 	for ctx.Err() == nil {
 		if time.Since(listed) >= t.RefreshAfter() {
 			listed = time.Now()
-			listingErr = t.followListing(ctx)
+			fault := t.keyFault(ctx, t.followListing(ctx))
+			t.setFaults(func(f *Faults) { f.Keys = fault })
+			signal(t.revoked) // the listing may show that the hub has missed a revocation
 		}
-		fault := ""
-		if err := cmp.Or(t.sendRevocations(ctx), listingErr); err != nil && ctx.Err() == nil {
-			t.Logger.Warn("the hub's keys were not all brought up to date", "error", err)
-			fault = err.Error()
-		}
-		t.setFaults(func(f *Faults) { f.Keys = fault })
 		_, changed := t.Schedule.Watch()
 		select {
 		case <-time.After(t.RefreshAfter() - time.Since(listed)):
-		case <-t.revoked:
 		case <-changed:
 		case <-ctx.Done():
 		}
 	}
 }
 
-// followListing brings all known keys up to date. A key that the listing lacks ends for good only by the answer about that key itself.
+// passRevocations tells the hub of the keys that are revoked here, until ctx ends.
+func (t *term) passRevocations(ctx context.Context) {
+	for {
+		select {
+		case <-t.revoked:
+			fault := t.keyFault(ctx, t.sendRevocations(ctx))
+			t.setFaults(func(f *Faults) { f.Revocations = fault })
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// keyFault logs an error, and returns it as the text of a fault; "" if there is none.
+func (t *term) keyFault(ctx context.Context, err error) string {
+	if err == nil || ctx.Err() != nil {
+		return ""
+	}
+	t.Logger.Warn("the hub's keys were not all brought up to date", "error", err)
+	return err.Error()
+}
+
+// followListing brings all known keys up to date. A key of a tenant ends for good only if the hub says that it is inactive. A 404 never
+// says so, since a hub that has lost its keys for a while answers the same: such a key is withheld.
 func (t *term) followListing(ctx context.Context) error {
 	if err := t.forgetUnusedCopies(ctx); err != nil {
 		return err
@@ -69,48 +86,32 @@ func (t *term) followListing(ctx context.Context) error {
 	}
 	var changes answers
 	var missing []string
+	deleted := map[string]bool{}
 	for hubID, key := range known {
 		if atHub, ok := listed[hubID]; ok {
 			t.followKey(key, &atHub, asked, &changes)
 		} else if key.endedHere(asked) {
 			t.followKey(key, &hivehub.AccessKey{ID: hubID}, asked, &changes)
+		} else if t.deletedKeys[hubID] && len(key.copies) == 0 {
+			deleted[hubID] = true
 		} else {
 			missing = append(missing, hubID)
 		}
 	}
+	t.deletedKeys = deleted
 	if err := t.proposeKeys(ctx, changes); err != nil {
 		return err
 	}
-	others := maps.Keys(listed)
+	witnesses := maps.Keys(listed)
 	if len(listed) == 0 {
-		others = maps.Keys(known)
+		witnesses = maps.Keys(known)
 	}
-	t.chooseWitnesses(missing, others)
-	return t.followMissing(ctx, missing)
-}
-
-// chooseWitnesses gives each key that has just gone missing the keys whose answers can confirm its 404. It keeps them while it is
-// missing, since a hub that has lost its keys still answers for one that it has generated later.
-func (t *term) chooseWitnesses(missing []string, others iter.Seq[string]) {
-	var fresh []string
-	for hubID := range others {
-		if fresh = append(fresh, hubID); len(fresh) > maxWitnesses { // one of them may be the missing key
-			break
-		}
-	}
-	before := t.witnesses
-	t.witnesses = map[string][]string{}
-	for _, hubID := range missing {
-		t.witnesses[hubID] = fresh
-		if earlier, wasMissing := before[hubID]; wasMissing && !t.worksUnlisted[hubID] {
-			t.witnesses[hubID] = earlier
-		}
-	}
+	return t.followMissing(ctx, missing, witnesses)
 }
 
 // followMissing withholds the keys that a listing lacks, and then asks for each of them, for one poll at most. A key whose own answer
 // has said that it works is withheld only when the next one does not.
-func (t *term) followMissing(ctx context.Context, missing []string) error {
+func (t *term) followMissing(ctx context.Context, missing []string, witnesses iter.Seq[string]) error {
 	var vouched, doubted []string
 	for _, hubID := range missing {
 		if t.worksUnlisted[hubID] {
@@ -123,13 +124,17 @@ func (t *term) followMissing(ctx context.Context, missing []string) error {
 	asking, cancel := context.WithTimeout(ctx, t.RefreshAfter())
 	defer cancel()
 	withheld := t.withholdKeys(ctx, doubted)
-	first := t.askForKeys(ctx, asking, vouched)
+	first := t.askForKeys(ctx, asking, vouched, witnesses)
 	lapsed := t.withholdKeys(ctx, slices.DeleteFunc(vouched, func(hubID string) bool { return t.worksUnlisted[hubID] }))
-	return cmp.Or(withheld, lapsed, first, t.askForKeys(ctx, asking, doubted))
+	if withheld != nil || lapsed != nil {
+		clear(t.deletedKeys) // one of them may still have its permissions
+		return cmp.Or(withheld, lapsed)
+	}
+	return cmp.Or(first, t.askForKeys(ctx, asking, doubted, witnesses))
 }
 
 // askForKeys makes keys follow their own answers, and notes those that work. It calls the hub until asking ends.
-func (t *term) askForKeys(ctx, asking context.Context, hubIDs []string) (first error) {
+func (t *term) askForKeys(ctx, asking context.Context, hubIDs []string, witnesses iter.Seq[string]) (first error) {
 	if len(hubIDs) == 0 {
 		return nil
 	}
@@ -140,10 +145,15 @@ func (t *term) askForKeys(ctx, asking context.Context, hubIDs []string) (first e
 		}
 		asked := time.Now()
 		atHub, err := t.Client.AccessKey(t.pacer.paced(asking, keyListing), hubID)
-		if errors.Is(err, hivehub.ErrNotFound) {
-			atHub, err = t.confirmMissingKey(asking, keyListing, hubID, slices.Values(t.witnesses[hubID]))
+		unknown := errors.Is(err, hivehub.ErrNotFound)
+		if unknown {
+			atHub, err = t.confirmMissingKey(asking, keyListing, hubID, witnesses)
 		}
 		if key := known[hubID]; err == nil && key != nil {
+			if unknown && !atHub.Active { // only the copies go, which the next request through the gateway would make again
+				key = &knownKey{copies: key.copies}
+				t.deletedKeys[hubID] = true
+			}
 			var changes answers
 			t.followKey(key, &atHub, asked, &changes)
 			t.worksUnlisted[hubID] = atHub.Works(asked)

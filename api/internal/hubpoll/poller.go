@@ -121,8 +121,8 @@ type term struct {
 
 	// worksUnlisted has the keys that the last listing lacked, and whether their own answers said that they work. Only followKeys uses it.
 	worksUnlisted map[string]bool
-	// witnesses has, for each key that the last listing lacked, the keys that existed when it went missing. Only followKeys uses it.
-	witnesses map[string][]string
+	// deletedKeys has the keys whose 404 was confirmed. They are not asked for again while the listing lacks them. Only followKeys uses it.
+	deletedKeys map[string]bool
 
 	behind idSet // users who store more than the hub has shown
 
@@ -138,6 +138,8 @@ type Faults struct {
 	Reports hivehub.ReportFaults
 	// Keys is why the last listing of keys failed, or left a key unconfirmed; "" if it did not.
 	Keys string
+	// Revocations is why the hub has not been told of a revocation; "" if it has.
+	Revocations string
 }
 
 // Run works until ctx ends, which must happen when this node's term ends. It waits for all that it started.
@@ -154,7 +156,7 @@ func (p *Poller) Run(ctx context.Context) {
 		work.Go(func() { t.pollUsers(ctx, idleUser, idle) })
 	}
 	work.Go(func() { t.findIdleUsers(ctx, idle) })
-	for _, loop := range []func(context.Context){t.pacer.run, t.writeAnswers, t.beginMonths, t.followKeys, t.reportUsage, t.keepContact} {
+	for _, loop := range []func(context.Context){t.pacer.run, t.writeAnswers, t.beginMonths, t.followKeys, t.passRevocations, t.reportUsage, t.keepContact} {
 		work.Go(func() { loop(ctx) })
 	}
 	p.current.Store(t)

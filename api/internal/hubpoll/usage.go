@@ -227,6 +227,9 @@ func (t *term) report(ctx context.Context, user *dueUser, stopped *atomic.Bool) 
 		return false, errNotServed
 	}
 	defer recorded()
+	if !database.Shown.Covers(counted) { // no later reading could tell whether this report has arrived, so it counts as sent from now on
+		t.recordReport(ctx, hivehub.Report{UserID: user.id, Counted: target})
+	}
 	if err := t.send(ctx, user, counted, target); err != nil {
 		if !notSent(ctx, err) && !errors.Is(err, errNotServed) {
 			t.count(func(c *hivehub.Counts) { c.ReportFailures++ })

@@ -53,7 +53,7 @@ func TestPublished_TheHubDecidesWhatAKeyMayDo(t *testing.T) {
 			permissions []string
 			allowed     string
 		}{
-			{[]string{"read"}, "RETURN 1"}, {[]string{"write"}, deleteNodes}, {[]string{"delete"}, dropDatabase}, {[]string{"admin"}, ""}, {nil, ""},
+			{[]string{"read"}, "RETURN 1"}, {[]string{"write"}, deleteNodes}, {[]string{"delete"}, dropDatabase}, {[]string{"admin"}, ""},
 		} {
 			for _, who := range callers[:2] {
 				hub.permit(t, who.keyID, step.permissions...)
@@ -75,13 +75,14 @@ func TestPublished_TheHubDecidesWhatAKeyMayDo(t *testing.T) {
 			}
 		}
 		c.wantDoctor(health.OK, "fresh")
-		for action, field := range map[string]string{"updateKey": "allowed_functions", "revokeKey": "revoked_at"} {
-			records := string(c.admin("GET", "/admin/audit?action="+action, "", http.StatusOK))
-			for _, id := range []string{callers[0].keyID, keyID(callers[1])} {
-				if !strings.Contains(records, fmt.Sprintf(`"object":"key %s","field":%q`, id, field)) {
-					t.Errorf("the audit log lacks the %s of key %s: %s", action, id, records)
-				}
+		updates := string(c.admin("GET", "/admin/audit?action=updateKey", "", http.StatusOK))
+		for _, id := range []string{callers[0].keyID, keyID(callers[1])} {
+			if !strings.Contains(updates, fmt.Sprintf(`"object":"key %s","field":"allowed_functions"`, id)) {
+				t.Errorf("the audit log lacks the change of key %s: %s", id, updates)
 			}
+		}
+		if ends := string(c.admin("GET", "/admin/audit?action=revokeKey", "", http.StatusOK)); !strings.Contains(ends, `"object":"key `+callers[0].keyID+`","field":"revoked_at"`) {
+			t.Errorf("the audit log lacks the end of key %s: %s", callers[0].keyID, ends)
 		}
 	})
 }
@@ -129,6 +130,32 @@ func TestPublished_AKeyEndsOnlyByItsOwnAnswer(t *testing.T) {
 			c.want(n, who, "RETURN 1", "")
 		}
 		c.wantDoctor(health.OK, "fresh")
+	})
+}
+
+// Telling the hub of many revocations takes several polls, and the listings go on meanwhile.
+func TestPublished_RevocationsHereDelayNoListing(t *testing.T) {
+	onMock(t, nil, func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
+		who := c.callerOf(hub.newUsers(t, 1)[0], byHubKey)
+		request := fmt.Sprintf(`{"name":"k","tenant_id":%q,"hub":true}`, c.account(n, who.hubUser).ID)
+		c.line.failWith(func(r *http.Request) int {
+			if r.Method == http.MethodDelete {
+				time.Sleep(hivehub.DefaultTimeout - time.Second)
+			}
+			return 0
+		})
+		var others []types.Key
+		for range 30 {
+			var key types.Key
+			check(t, json.Unmarshal(c.admin("POST", "/admin/keys", request, http.StatusCreated), &key))
+			others = append(others, key)
+		}
+		for _, key := range others {
+			c.admin("POST", "/admin/keys/"+key.KeyID+"/revoke", "", http.StatusOK)
+		}
+		hub.revoke(t, who.keyID)
+		time.Sleep(onePoll)
+		c.want(n, who, "RETURN 1", refusal.InvalidToken)
 	})
 }
 
@@ -246,10 +273,13 @@ func TestPublished_KeysDeletedInBulkEndWithinOnePoll(t *testing.T) {
 				}
 			}
 			time.Sleep(10 * onePoll)
+			before, _ := c.line.load()
+			time.Sleep(onePoll)
+			if after, _ := c.line.load(); after-before > len(deleted)/2 {
+				t.Errorf("%d calls in a poll: the deleted keys are still asked for", after-before)
+			}
 			for _, who := range deleted {
-				if key, _ := n.Machine.Registry().Key(keyID(who)); key.RevokedAtMs == 0 {
-					t.Fatalf("the deleted key %s was never revoked", who.keyID)
-				}
+				c.want(n, who, createNode, refusal.InvalidToken)
 			}
 		})
 }
@@ -300,8 +330,8 @@ func TestPublished_ARunningQueryEndsWithItsKey(t *testing.T) {
 			request.Header.Set("Accept", "application/x-ndjson")
 			time.AfterFunc(100*time.Millisecond, func() { hub.revoke(t, who.keyID) })
 			newEndpoint(t, n).ServeHTTP(got, request)
-			if text := got.Body.String(); got.Code != http.StatusOK || !strings.Contains(text, string(refusal.FunctionNotAllowed)) { // the key is withheld first
-				t.Errorf("got status %d and an answer that ends with %s, want rows and then %s", got.Code, text[max(0, len(text)-300):], refusal.FunctionNotAllowed)
+			if text := got.Body.String(); got.Code != http.StatusOK || !strings.Contains(text, string(refusal.InvalidToken)) {
+				t.Errorf("got status %d and an answer that ends with %s, want rows and then %s", got.Code, text[max(0, len(text)-300):], refusal.InvalidToken)
 			}
 		})
 }
