@@ -109,10 +109,8 @@ func (p *program) root() *cobra.Command {
 			if p.cell != "" && c.Parent() == c.Root() && slices.Contains([]string{"query", "shell", "mcp", "import", "export", "changes", "console"}, c.Name()) {
 				return usage("--cell is for operators' commands: a tenant's key finds its own cell")
 			}
-			for _, name := range []string{"database", "expires"} { // without them, a command reaches other data or makes a lasting key
-				if flag := c.Flags().Lookup(name); flag != nil && flag.Changed && strings.TrimSpace(flag.Value.String()) == "" {
-					return usage("--%s is empty: give it a value, or leave it out", name)
-				}
+			if err := checkEmptyFlags(c); err != nil {
+				return err
 			}
 			p.began = true
 			return checkPaths(c, arguments)

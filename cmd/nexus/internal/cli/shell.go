@@ -25,9 +25,6 @@ func (p *program) shellCommand() *cobra.Command {
 		Short: "Run Cypher queries interactively or from standard input; end each with a semicolon",
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) (err error) {
-			if c.Flags().Changed("file") && s.Name == "" {
-				return usage("--file is empty: name a script, or leave the flag out to read standard input")
-			}
 			s.FailAtEnd = s.FailAtEnd || !failFast
 			if s.Cluster, err = p.client(); err != nil {
 				return err

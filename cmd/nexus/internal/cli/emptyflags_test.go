@@ -1,0 +1,39 @@
+package cli
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+func TestFlags_RefuseAnEmptyValue(t *testing.T) {
+	tried := 0
+	var visit func(*cobra.Command)
+	visit = func(c *cobra.Command) {
+		c.LocalFlags().VisitAll(func(flag *pflag.Flag) {
+			if !strings.HasPrefix(flag.Value.Type(), "string") || takesEmptyValue(flag) {
+				return
+			}
+			root := (&program{out: new(bytes.Buffer), notes: new(bytes.Buffer)}).root()
+			command, _, err := root.Find(strings.Fields(c.CommandPath())[1:])
+			if err == nil {
+				err = command.ParseFlags([]string{"--" + flag.Name + "="})
+			}
+			if err == nil {
+				err = root.PersistentPreRunE(command, nil)
+			}
+			if tried++; err == nil || !strings.Contains(err.Error(), "is empty") {
+				t.Errorf("%s --%s: got %v", c.CommandPath(), flag.Name, err)
+			}
+		})
+		for _, inner := range c.Commands() {
+			visit(inner)
+		}
+	}
+	if visit((&program{}).root()); tried < 100 {
+		t.Errorf("only %d flags were tried", tried)
+	}
+}
