@@ -41,7 +41,7 @@ func (b *batch) takes(e entry, size int) bool {
 		return true
 	}
 	switch first := b.records[0].kind; {
-	case b.builder.Len() >= stepBytes, first == record.Schema, kind == record.Schema, (first == record.Statement) != (kind == record.Statement):
+	case e.BeginsStep, b.builder.Len() >= stepBytes, first == record.Schema, kind == record.Schema, (first == record.Statement) != (kind == record.Statement):
 		return false
 	case b.records[0].merges != (e.merges != nil):
 		return false

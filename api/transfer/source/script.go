@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -29,17 +30,26 @@ type scriptReader struct {
 	sink   Sink
 	record record.Record
 	rows   string // the value of $rows
+	begins bool   // the next record is the first of a transaction
 }
 
 // readScript reads Cypher statements. Steps take the place of the transactions that a dump asks for.
 func (in *input) readScript(text io.Reader, sink Sink) error {
 	reader := &scriptReader{input: in, translator: translator{indexes: map[string]bool{}}, sink: sink}
 	marks := watchScript(text)
+	var transactions Transactions
 	for statements := script.NewReader(marks); ; {
 		s, err := statements.Next()
+		if err == nil {
+			var first bool
+			first, err = transactions.Add(s)
+			reader.begins = reader.begins || first
+		}
 		switch {
 		case err == io.EOF && marks.unpaired():
 			return sink.Fault(cutFault(marks.lines))
+		case err == io.EOF:
+			return cmp.Or(transactions.End(), err)
 		case err != nil:
 			return err
 		case !s.Command:
@@ -74,6 +84,7 @@ func (r *scriptReader) statement(s script.Statement) error {
 	for _, whole := range translated {
 		for _, text := range divideUnwind(whole) {
 			r.record.Reset(record.Statement, s.Line)
+			r.record.BeginsStep, r.begins = r.begins, false
 			if err := give(r.sink, &r.record, takeStatement(&r.record, text, s.Column)); err != nil {
 				return err
 			}

@@ -120,8 +120,10 @@ var readings = []struct{ text, options, want string }{
 	{"\n" + `{"type":"node",x}`, "", "line 2, column 16"},
 	{`{"type":"node","properties":{"m":{}}}`, "", `line 1, column 30: "m"`},
 	{`{"type":"schema","statement":"MATCH (n) DELETE n"}`, "", "neither an index nor a constraint"},
-	{":begin\nCREATE (); RETURN x;\n:commit\n", "", "[CREATE ()]\nline 2, column 19"},
-	{"CREATE ();\n:rollback\n", "", "refused: items: line 2: the command :rollback"},
+	{":begin\nCREATE (); CREATE (x.);\n:commit\n", "", "[CREATE ()]\nline 2, column 21"},
+	{":begin\nMATCH (n) DELETE n;\n:commit\n", "", "refused: items: line 2: a script with transactions of its own"},
+	{":begin\nCREATE ();\n", "", "line 1: :begin has no :commit"},
+	{"CREATE ();\n:rollback\n", "", "refused: items: line 2: a script with transactions of its own"},
 	{`<graphml><key id="w" for="edge" attr.type="int"><default>1</default></key><graph><node id="a"/><edge source="a" target="a"/></graph></graphml>`, "", "[]a id:string=a\n[RELATED]a>a w:long=1\n"},
 }
 

@@ -230,6 +230,26 @@ func TestScripts_StopAtAFailedBatch(t *testing.T) {
 	w.expectOutcome(w.as(key, "query", fmt.Sprintf(iterate, "$_retry")), 0, "total") // a batch that succeeds at its second try is not lost
 }
 
+func TestImport_KeepsNothingOfATransactionThatFails(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	key, path := w.tenant("shop", "serializable"), filepath.Join(t.TempDir(), "script.cypher")
+	w.expect(key, "CREATE (:Order)", "[]")
+	almostAStep := strings.Repeat("MATCH (o:Order) SET o.a = 1;\n", 255)
+	for _, script := range []string{
+		":begin\nMATCH (n) DELETE n;\n", ":begin\nCREATE ();\n",
+		almostAStep + ":begin\nMATCH (n) DELETE n;\nCREATE ({a: 1 / 0});\n:commit\n", almostAStep + ":begin\nCREATE ();\nCREATE ({a: 1 / 0});\n:commit\n",
+	} {
+		if err := os.WriteFile(path, []byte(script), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if o := w.as(key, "import", path, "--restart"); o.exit == 0 {
+			t.Errorf("got %+v", o)
+		}
+		w.expect(key, "MATCH (n) RETURN labels(n)", `[[["Order"]]]`)
+	}
+}
+
 func TestMigrations_AdoptMarkers(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

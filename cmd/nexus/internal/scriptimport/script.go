@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/script"
@@ -122,7 +123,11 @@ func leavesTarget(s script.Statement, isTarget IsTarget) (bool, error) {
 
 // NeedsSession reports whether a script has a statement that no step of an import can hold. One that cannot be read has none.
 func (f Files) NeedsSession(path string, isTarget IsTarget) bool {
+	var transactions source.Transactions
 	return errStop == f.each(path, func(s script.Statement) error {
+		if _, err := transactions.Add(s); err != nil {
+			return errStop
+		}
 		if isParam(s) && !strings.HasPrefix(s.Text, apocBatch) {
 			return errStop
 		}
