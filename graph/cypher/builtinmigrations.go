@@ -31,5 +31,23 @@ func migrationProcedures() []*fn.Procedure {
 				return migration.Set(c.Graph, fn.AsList(args[0]).List(), c.Schema.(stateWriter).SetState)
 			},
 		},
+		{
+			Name: migration.StatementsProcedure, Description: "the two statements with which a copy carries the record of migrations; no rows without a record",
+			Columns: []string{"first", "last"},
+			Call: func(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
+				if err := c.CheckSchemaAccess(); err != nil {
+					return err
+				}
+				record, err := migration.RecordOf(c.Graph)
+				if err != nil || !record.Exists() {
+					return err
+				}
+				first, last := record.Statements()
+				if err := c.Charge(len(last)); err != nil {
+					return err
+				}
+				return yield([]value.Value{value.String(first), value.String(last)})
+			},
+		},
 	}
 }

@@ -27,6 +27,9 @@ func hashOf(entries []Entry) string {
 	return hex.EncodeToString(h.Sum(nil)[:checksumBytes])
 }
 
+// StatementsProcedure returns Statements to a client that copies a database over Bolt.
+const StatementsProcedure = "db.migrations.statements"
+
 // Statements returns the first and the last statement of an export. Both are "" without a record, and the last one during an import.
 func (r *Record) Statements() (first, last string) {
 	const expect = "CALL " + ExpectProcedure + "('%s')"

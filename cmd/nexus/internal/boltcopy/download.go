@@ -40,6 +40,8 @@ type Progress struct {
 	// Omitted is what cannot be carried. Notes is what is carried in another form.
 	Omitted Findings `json:"omitted"`
 	Notes   Findings `json:"notes"`
+	// SetMigrations is the last statement of the file, which stores the record of migrations; "" if the source has none.
+	SetMigrations string `json:"set_migrations,omitempty"`
 
 	Phase phase `json:"phase"`
 	// Next is the lowest id of the phase that has not been read.
@@ -131,6 +133,9 @@ func (d *Download) Fetch(ctx context.Context, s *Source, t Target) (err error) {
 		} else {
 			err = d.readEntities(ctx, s)
 		}
+		if err == nil && d.Phase+1 == complete {
+			err = d.writeStatement(d.SetMigrations)
+		}
 		if err != nil {
 			return err
 		}
@@ -160,6 +165,9 @@ func (d *Download) begin(ctx context.Context, s *Source, t Target) (err error) {
 	}
 	rules, err := read(ctx, s)
 	if err != nil {
+		return err
+	}
+	if err := d.expectMigrations(ctx, s); err != nil {
 		return err
 	}
 	return d.writeSchema(ctx, rules, existing)
