@@ -6,6 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // storedResult is what is kept of a tool's result. Text is empty if it equals Data.
@@ -24,6 +25,9 @@ func (w *work) once(t *tool, a arguments, key string) (*result, error) {
 		return t.run(w, a)
 	}
 	w.context = idempotency.Track(w.context)
+	if t.function != tenancy.FunctionDatabaseWrite { // also if the tool finds nothing to write
+		w.service.Idempotency().NoteDatabase(w.context, w.Principal, w.database(a))
+	}
 	claim, stored, err := w.service.Idempotency().Claim(w.context, w.Principal, key,
 		[]byte(route), []byte(t.name()), []byte(w.scope), []byte(w.database(a)), value.AppendEncoded(nil, value.MapOf(a.members)))
 	if err != nil {

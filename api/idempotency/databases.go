@@ -47,9 +47,9 @@ func Track(ctx context.Context) context.Context {
 	return context.WithValue(ctx, writtenKey{}, new(written))
 }
 
-// NoteWrite records that the request of ctx writes to the database that a name stands for now. Without Track, or without such a
+// NoteDatabase records that the request of ctx writes to, or reports on, the database that a name stands for now. Without Track, or without such a
 // database, it does nothing.
-func NoteWrite(ctx context.Context, registry *fsm.Registry, p tenancy.Principal, name string) {
+func NoteDatabase(ctx context.Context, registry *fsm.Registry, p tenancy.Principal, name string) {
 	w, tracked := ctx.Value(writtenKey{}).(*written)
 	if !tracked {
 		return
@@ -72,7 +72,7 @@ func (w *written) list() []uint32 {
 	return slices.Clone(w.origins)
 }
 
-// NoteWrite is the function of that name for a frontend.
-func (r *Records) NoteWrite(ctx context.Context, p tenancy.Principal, name string) {
-	NoteWrite(ctx, r.machine.Registry(), p, name)
+// NoteDatabase is the function of that name for a frontend.
+func (r *Records) NoteDatabase(ctx context.Context, p tenancy.Principal, name string) {
+	NoteDatabase(ctx, r.machine.Registry(), p, name)
 }

@@ -129,7 +129,9 @@ func (e *Engine) evaluate(ctx context.Context, r *statement.Run, index uint64, s
 	summary.Stats, summary.Notifications, summary.Plan = done.Stats, done.Notifications, done.Plan
 	summary.Bookmark = e.consistency.Bookmark(r.Input.Principal.Tenant(), max(index, pinned.Index))
 	summary.Leader = e.leader.Name()
-	summary.More.DatabaseID = r.DatabaseID()
+	if rows.AllFrom(pinned.Graph) { // the ids in a picture of the schema are not those of the database
+		summary.More.DatabaseID = r.DatabaseID()
+	}
 	return summary, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"mime"
 	"mime/multipart"
 	"net/http"
+	"strings"
 
 	"github.com/labstack/echo/v4"
 
@@ -60,6 +61,9 @@ func (c *call) queryForm(boundary string, limit messagesize.Limit) (body.Cypher,
 		part, err := form.NextPart()
 		if err != nil {
 			return "", nil, formError(err)
+		}
+		if scheme, _, isURL := strings.Cut(part.FormName(), ":"); !isURL || scheme == "" {
+			return "", nil, refusal.New(refusal.BadRequest, "The part %.64q of the form is not named by the URL of a file. The fields of the query belong in the part %q", part.FormName(), requestPart)
 		}
 		return part.FormName(), formPart{part}, nil
 	}, err

@@ -3,6 +3,7 @@ package rest
 import (
 	"net/http"
 
+	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
@@ -10,10 +11,13 @@ import (
 )
 
 // migrationHandlers serves migrations and their records.
-type migrationHandlers struct{ migrations *query.Migrations }
+type migrationHandlers struct {
+	migrations *query.Migrations
+	records    *idempotency.Records
+}
 
 func (migrationHandlers) From(s *Server) migrationHandlers {
-	return migrationHandlers{s.service.Migrations()}
+	return migrationHandlers{s.service.Migrations(), s.service.Idempotency()}
 }
 
 // apply is POST /migrations.
@@ -37,6 +41,7 @@ func (h migrationHandlers) apply(c *call) error {
 	if list.Database, err = c.databaseWith(list.Database); err != nil {
 		return err
 	}
+	h.records.NoteDatabase(c.context, c.principal, list.Database) // also if no script is pending
 	report, err := h.migrations.Apply(c.context, list)
 	c.allowDelivery()
 	if err != nil {

@@ -29,7 +29,7 @@ func neo4j(protocol neo4jhttp.Protocol, step neo4jhttp.Step) func(*Server, *call
 			Service: s.service, Lifecycle: lifecycleOf(c.echo), Load: c.load, Request: c.request, Response: c.response,
 			Body: c.body, Database: c.parameter("name"), TxID: c.parameter("id"),
 			IdempotencyKey: c.idempotencyKey(), Claim: func() error {
-				s.service.Idempotency().NoteWrite(c.context, c.principal, strings.ToLower(c.parameter("name")))
+				s.service.Idempotency().NoteDatabase(c.context, c.principal, strings.ToLower(c.parameter("name")))
 				return c.claim(s.service.Idempotency())
 			},
 		}

@@ -105,6 +105,8 @@ func TestKey_CoversEveryKindOfStatement(t *testing.T) {
 			return out.String(), parts.FormDataContentType()
 		}
 		body, mediaType := form("a")
+		stray := strings.Replace(body, `name="file:///a"`, `name="database"`, 1)
+		wantIn(w, w.refused(w.do("POST", "/cypher", w.keyA, stray, "Content-Type", mediaType), 400, "BAD_REQUEST"), "not named by the URL")
 		twice("/cypher", body, `"replayed":true`, "Content-Type", mediaType)
 		body, mediaType = form("a")
 		wantIn(w, w.want(w.do("POST", "/cypher", w.keyA, body, "Content-Type", mediaType, headerIdempotencyKey, "k"), 200), `"replayed":true`)
@@ -136,6 +138,7 @@ func TestKey_IsRefusedOnceItsDatabaseIsGone(t *testing.T) {
 	}
 	writes := [][2]string{
 		{"/migrations", `{"scripts":[{"name":"1","text":"CREATE ()"}]}`}, // first, since it needs an empty database
+		{"/migrations", `{"scripts":[{"name":"1","text":"CREATE ()"}]}`}, // it finds nothing to do
 		{"/cypher", `{"query":"CREATE ()"}`},
 		{"/cypher", `{"query":"CALL () { CREATE () } IN TRANSACTIONS"}`},
 		{"/data/nodes", `{"labels":["A"],"properties":{}}`},

@@ -164,6 +164,11 @@ func TestDatabaseParameter_ChoosesTheDatabase(t *testing.T) {
 	wantIn(w, w.want(w.tool("/mcp?database=staging", "write_cypher", `{"query":"USE neo4j CREATE ()"}`), 200), "remove one of them")
 	wantIn(w, w.refused(w.do("POST", "/cypher?database=staging", w.keyA, `{"query":"USE neo4j CREATE ()"}`), 400, "BAD_REQUEST"), "remove one of them")
 	w.want(w.do("POST", "/cypher?database=staging", w.keyA, `{"query":"USE Staging RETURN 1"}`), 200)
+	for query, real := range map[string]bool{"MATCH (n) RETURN n": true, "CALL db.schema.visualization()": false, "CALL apoc.meta.graph()": false} {
+		if _, has := w.want(w.do("POST", "/cypher?database=staging", w.keyA, `{"query":"`+query+`"}`), 200).fields["database_id"]; has != real {
+			t.Errorf("%s: the result has a database_id: %t", query, has)
+		}
+	}
 	wantIn(w, w.want(w.tool("/mcp", "create_node", `{"database":""}`), 200), "is empty")
 	wantIn(w, w.want(w.tool("/mcp", "remember", `{"scope":"","entities":[{"name":"Ann"}]}`), 200), "is empty")
 	wantIn(w, w.want(w.do("POST", "/cypher", w.keyA, "{\"query\":\"ALTER DATABASE `` SET OPTION txLogEnrichment 'FULL'\"}"), 400), "is empty")

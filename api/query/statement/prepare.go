@@ -112,7 +112,7 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 		return nil, nil, err
 	}
 	if query.Writes() && query.Kind() != cypher.KindDatabase {
-		idempotency.NoteWrite(ctx, pr.machine.Registry(), request.Principal, request.Database)
+		idempotency.NoteDatabase(ctx, pr.machine.Registry(), request.Principal, request.Database)
 	}
 	if err := checkZeroLimits(account.Limits); err != nil {
 		return nil, nil, err

@@ -50,6 +50,7 @@ type RowSink struct {
 	bytes       int // encoded so far
 	columnsSent bool
 	started     bool
+	from        *graph.Graph // that of the last row
 	// charged is the run that is charged for the version once bytes exceeds bufferedBytes; nil for none.
 	charged *Run
 	machine *fsm.Machine
@@ -72,6 +73,9 @@ func (r *RowSink) ChargeVersionTo(run *Run, machine *fsm.Machine) {
 // Started reports whether the query has produced a row.
 func (r *RowSink) Started() bool { return r.started }
 
+// AllFrom reports whether the entities in the rows were those of a version, and not of a graph that a procedure has made up.
+func (r *RowSink) AllFrom(g *graph.Graph) bool { return r.from == nil || r.from == g }
+
 // Columns implements cypher.Sink. It passes the columns on only once, even if the query restarts before its first row.
 func (r *RowSink) Columns(names []string) error {
 	if r.columnsSent {
@@ -84,6 +88,7 @@ func (r *RowSink) Columns(names []string) error {
 // Row implements cypher.Sink.
 func (r *RowSink) Row(g *graph.Graph, row []value.Value) error {
 	r.started = true
+	r.from = g
 	buffer := r.buffer[:0]
 	if r.direct != nil {
 		buffer = r.direct.BeginRow()

@@ -75,7 +75,7 @@ func (t *HeldTx) Cypher(ctx context.Context, request statement.Request, sink sta
 	}
 	t.joined = true
 	if query.Writes() {
-		idempotency.NoteWrite(ctx, t.coordinator.host.machine.Registry(), t.principal, t.spec.Database)
+		idempotency.NoteDatabase(ctx, t.coordinator.host.machine.Registry(), t.principal, t.spec.Database)
 	}
 	// Projections are on the leader, where a read-only transaction cannot move: it has recorded no reads to replay.
 	outside := query.UsesProjections() && t.spec.ReadOnly && !t.onLeader()

@@ -49,7 +49,7 @@ const MAX_EDITED_CHARACTERS = 100_000;
 async function about<Row>({ entity, target }: Props, clauses: string, parameters: Properties = {}) {
   if (!target.id)
     throw new Error(
-      "This result does not say which database it is from, so it cannot be edited. Run its query again, to its end. During an upgrade of the cluster, edit by a query.",
+      "This result does not say which database it is from, so it cannot be edited. A picture of the schema never does. Otherwise run its query again, to its end. During an upgrade of the cluster, edit by a query.",
     );
   const match = isNode(entity) ? "MATCH (e)" : "MATCH (a) WHERE id(a) = $start MATCH (a)-[e]->()";
   const start = isNode(entity) ? null : entity.startNodeId;

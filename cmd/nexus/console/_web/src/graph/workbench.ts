@@ -26,6 +26,8 @@ export interface Frame {
   text: string;
   /** Where its first statement ran. */
   target: Target;
+  /** The parameters when it began, as its commands have changed them. What is typed meanwhile is for the next run. */
+  parameters: Properties;
   steps: Step[];
   stopping: AbortController;
 }
@@ -65,9 +67,9 @@ export class Workbench {
     if (statements.length > MAX_STATEMENTS)
       throw new Error(`A script has at most ${number(MAX_STATEMENTS)} statements. Import a longer one as a file.`);
     statements.forEach(checkCommand);
-    this.readParameters();
+    const parameters = this.readParameters();
     const steps = statements.map((statement): Step => ({ statement, state: "waiting" }));
-    return { id: ++this.lastId, text, target, steps, stopping: new AbortController() };
+    return { id: ++this.lastId, text, target, parameters, steps, stopping: new AbortController() };
   }
 
   /** Runs the steps until one does not succeed. Each is a transaction of its own. */
@@ -120,18 +122,21 @@ export class Workbench {
     this.listener.changed();
     step.outcome = await COMMANDS[name](argument, {
       target,
-      parameters: this.readParameters(),
+      parameters: frame.parameters,
       readOnly: mode === "EXPLAIN",
       signal: frame.stopping.signal,
       use,
-      setParameters: (values) => this.setParameters(Object.keys(values).length ? JSON.stringify(values, null, 2) : ""),
+      setParameters: (values) => {
+        frame.parameters = values;
+        this.setParameters(Object.keys(values).length ? JSON.stringify(values, null, 2) : "");
+      },
       clear: () => this.remove((other) => other !== frame),
     });
   }
 
   private async query(frame: Frame, step: Step, target: Target, mode?: Mode) {
     const { text } = step.statement;
-    const parameters = this.readParameters();
+    const { parameters } = frame;
     const about = databaseCommand(text, parameters);
     let existed = about && !about.creates;
     if (about?.conditional) {
