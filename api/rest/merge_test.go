@@ -138,6 +138,7 @@ func testMergeAsksAboutRelationships(_ *testing.T, w *world) {
 		w.want(w.ingest(options+"&empty=delete", "source,target,k,w\n1,2,1,\n"), 200)
 	}
 	w.wantRows("MATCH ()-[r]->() RETURN count(r), count(r.w)", "[[4,0]]")
+	wantIn(w, w.refused(w.ingest("label=P&merge", "ID,Role\n1,x\n"), 400, "BAD_REQUEST"), "--column id:auto")
 	const node = `{"type":"node","labels":["Day"],"properties":{"day":"2024-01-31","role":%s},"types":{"day":"date"}}`
 	w.want(w.ingest("merge=day", fmt.Sprintf(node, "1")), 200)
 	wantIn(w, w.refused(w.ingest("merge=day", fmt.Sprintf(node, "null")), 400, "BAD_REQUEST"), "--empty delete")

@@ -156,23 +156,31 @@ func (c *conflicts) addLinks(m *merger, e entry) error {
 // linkedProperty says that the stored relationships of a type lead from a node to those whose key equals its property.
 type linkedProperty struct{ property, relationship, label, key string }
 
-// linkSample is how many relationships of a label's nodes show their linkedProperty.
-const linkSample = 500
+// linkSample is how many relationships of each type show a linkedProperty.
+const linkSample = 200
 
 // addLinkedProperties notes the links that an earlier import has made from a property, and that this one does not write.
 func (c *conflicts) addLinkedProperties(e entry, by mergeKey, key value.Value) error {
 	linked, known := c.linked[by.label]
-	if !known && c.im.plan.SeeksLinks(by.label, "") {
-		rows, err := c.query("--old-links keep", fmt.Sprintf("MATCH %s-[x]->(b) WITH a, x, b LIMIT %d WITH type(x) AS t, collect([a, b]) AS pairs UNWIND pairs AS pair "+
+	if e.KeepsLinks {
+		return nil
+	}
+	if !known {
+		rows, err := c.query("--old-links keep", fmt.Sprintf("MATCH %s-[x]->() WITH DISTINCT type(x) AS t "+
+			"CALL (t) { MATCH %[1]s-[:$(t)]->(b) WITH a, b LIMIT %d RETURN collect([a, b]) AS pairs } UNWIND pairs AS pair "+
 			"WITH t, size(pairs) AS total, pair[0] AS a, pair[1] AS b UNWIND keys(a) AS p WITH t, total, b, p, toStringList(([] + a[p])[..64]) AS own UNWIND keys(b) AS k "+
 			"WITH t, total, p, k, labels(b)[0] AS label WHERE toStringOrNull(b[k]) IN own WITH t, total, p, k, label, count(*) AS n WHERE 2 * n > total RETURN collect([p, t, label, k])",
 			by.node("a"), linkSample))
 		if err != nil {
 			return err
 		}
+		// Where a property equals the ids of the ends, others that equal something there do so by chance.
+		isID := func(row []value.Value) bool {
+			return strings.HasSuffix(strings.ToLower(spelling(row[3])), "id") && spelling(row[0]) != by.property
+		}
 		for _, row := range rows {
 			l := linkedProperty{spelling(row[0]), spelling(row[1]), spelling(row[2]), spelling(row[3])}
-			if l.label != "" && l.property != by.property && c.im.plan.SeeksLinks(by.label, l.relationship) {
+			if l.label != "" && l.property != by.property && !c.im.plan.WritesLinks(by.label, l.relationship) && (isID(row) || !slices.ContainsFunc(rows, func(other []value.Value) bool { return isID(other) && spelling(other[1]) == l.relationship })) {
 				linked = append(linked, l)
 			}
 		}

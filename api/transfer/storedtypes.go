@@ -62,7 +62,7 @@ func storedKinds(ctx context.Context, target inspector, o source.Owner, wanted [
 		for _, name := range wanted {
 			list = append(value.AppendJSON(list, value.String(name)), ',')
 		}
-		row, err := target.Inspect(ctx, fmt.Sprintf("WITH [%s] AS wanted MATCH %s WHERE any(k IN keys(e) WHERE k IN wanted) WITH e LIMIT %d "+
+		row, err := target.Inspect(ctx, fmt.Sprintf("WITH [k IN [%s] | toLower(k)] AS wanted MATCH %s WHERE any(k IN keys(e) WHERE toLower(k) IN wanted) WITH e LIMIT %d "+
 			"UNWIND keys(e) AS k RETURN count(DISTINCT e), collect(DISTINCT [k, valueType(e[k])])", list[:len(list)-1], pattern, typeSample))
 		if err != nil {
 			return kinds, err
@@ -73,13 +73,15 @@ func storedKinds(ctx context.Context, target inspector, o source.Owner, wanted [
 			return nil, fmt.Errorf("unexpected answer for the types of %s", o.Name)
 		}
 		before := len(wanted)
-		wanted = slices.DeleteFunc(wanted, func(name string) bool {
-			for _, k := range kindsByName {
-				if slices.ContainsFunc(found, func(pair [2]string) bool { return pair[0] == name && strings.HasPrefix(pair[1], k.name) }) {
-					kinds[name] = append(kinds[name], k.kind)
+		for _, k := range kindsByName {
+			for _, pair := range found {
+				if strings.HasPrefix(pair[1], k.name) && !slices.Contains(kinds[pair[0]], k.kind) {
+					kinds[pair[0]] = append(kinds[pair[0]], k.kind)
 				}
 			}
-			return slices.ContainsFunc(found, func(pair [2]string) bool { return pair[0] == name })
+		}
+		wanted = slices.DeleteFunc(wanted, func(name string) bool {
+			return slices.ContainsFunc(found, func(pair [2]string) bool { return strings.EqualFold(pair[0], name) })
 		})
 		if entities < typeSample || len(wanted) == before {
 			break

@@ -73,6 +73,8 @@ type Record struct {
 	// a stored value stops the import.
 	Empty        []string
 	DeletesEmpty bool
+	// KeepsLinks says that a merged node keeps the links which were made from a property that changes. Without it, such a link stops the import.
+	KeepsLinks bool
 	// Names are the labels, the type, or the text of a statement.
 	Names []string
 	// Keys are sorted; with Values they are the properties, or a statement's parameters.

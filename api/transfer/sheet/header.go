@@ -1,7 +1,6 @@
 package sheet
 
 import (
-	"math/bits"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,6 +11,8 @@ import (
 type sampled struct {
 	line, end       int // a quote may span lines
 	width, filled   int
+	spaced          bool // a space follows a separator, as one follows the comma of a sentence
+	keyed           bool // a cell matches keyName
 	header, indexed bool
 	// comment is set if it begins with #, and prose if a space follows that.
 	comment, prose bool
@@ -20,16 +21,21 @@ type sampled struct {
 	numbers, words uint64
 }
 
-var year = regexp.MustCompile(`^(?:19|20)\d\d$`)
+var (
+	year = regexp.MustCompile(`^(?:19|20)\d\d$`)
+	// keyName matches what most tables have a column for. A header without it only causes a question.
+	keyName = regexp.MustCompile(`^(?i:id|name)$|\p{Ll}I[dD]$|_(?i:id)$`)
+)
 
 func shapeOf(line int, cells []Cell) sampled {
 	s := sampled{line: line, end: line, width: len(cells), filled: filled(cells), indexed: indexed(cells)}
 	for at, cell := range cells {
 		if text := cell.Text; text != "" {
-			s.reach = at + 1
-			if digits(strings.TrimPrefix(text, "-")) > 0 && strings.Trim(text, "0123456789.,-/:T") == "" && !year.MatchString(text) {
+			s.keyed = s.keyed || line <= titleRows && keyName.MatchString(text)
+			s.reach, s.spaced = at+1, s.spaced || at > 0 && cell.spaced
+			if digits(strings.TrimLeft(text, "+-")) > 0 && strings.Trim(text, "0123456789.,+-/:T") == "" && !year.MatchString(text) {
 				s.numbers |= 1 << at
-			} else if !slices.Contains([]string{"NA", "NULL", "null", `\N`, "NaN", "nan"}, text) {
+			} else if !slices.Contains([]string{"NA", "NULL", "null", `\N`, "NaN", "nan", "inf"}, text) {
 				s.words |= 1 << at
 			}
 		}
@@ -46,9 +52,12 @@ type Header struct {
 
 // FindHeader finds the header among the first rows of a worksheet, which count from 1. Empty rows count.
 func FindHeader(rows [][]string) Header {
-	shapes := make([]sampled, len(rows))
+	shapes, width := make([]sampled, len(rows)), 0
+	for _, row := range rows {
+		width = max(width, len(row))
+	}
 	for i, row := range rows {
-		cells := make([]Cell, len(row))
+		cells := make([]Cell, width)
 		for at, text := range row {
 			cells[at].Text = text
 		}
@@ -66,8 +75,8 @@ func indexed(cells []Cell) bool {
 // A title has at most blockRows lines with several cells, such as "Author, Bob".
 const blockRows = 4
 
-// findHeader returns the first row with several cells below the comments. If that row is narrower than the table, it is a title if an empty
-// row sets it apart, and otherwise in doubt.
+// findHeader returns the first row with several cells below the comments. A row of words shortly below it may be the header too. That one is
+// taken if it is clearly wider, and otherwise the user must decide.
 func findHeader(rows []sampled) Header {
 	width, _ := usualWidth(rows)
 	rows = slices.DeleteFunc(slices.Clone(rows), func(r sampled) bool { return r.filled == 0 })
@@ -86,35 +95,31 @@ func findHeader(rows []sampled) Header {
 		return Header{Line: 1}
 	}
 	first := slices.IndexFunc(rows, func(r sampled) bool { return r.filled > 1 || r.indexed && r.width == 2 })
-	if first < 0 {
+	if first < 0 && len(rows) > 2 && apart(rows, 1) && !apart(rows, 2) && rows[1].numbers == 0 {
+		return Header{rows[0].line, rows[1].line}
+	} else if first < 0 {
 		return Header{Line: rows[0].line}
 	}
 	row, below := rows[first], rows[first+1:]
-	if first > 0 && !apart(rows, first) && !mostly(below, func(r sampled) bool { return r.filled > 1 }) || first >= titleRows {
-		return Header{rows[0].line, row.line} // a table of one column may have a remark
-	}
-	if len(below) > 1 && 2*row.filled <= below[0].filled && !row.indexed && below[0].numbers == 0 && below[0].namesNumbers(below[1:]) {
-		return Header{Line: below[0].line} // the row above it names groups of columns
-	}
 	for at := first + 1; at <= first+blockRows && at < len(rows); at++ {
-		if next := rows[at]; apart(rows, at) && next.numbers == 0 && next.filled > 1 {
-			isTable := at > first+2 && row.namesNumbers(rows[first+1:at])
-			switch after := rows[at+1:]; {
-			case !isTable && next.filled > row.filled && mostly(after, row.isNarrowerThan) && (next.filled > row.filled+1 || next.namesNumbers(after)):
-				return Header{Line: next.line}
-			case next.filled > row.filled, next.namesNumbers(after):
-				return Header{row.line, next.line}
-			}
-			break
+		next, after := rows[at], rows[at+1:]
+		if next.numbers != 0 || next.filled < 2 || at > first+1 && !apart(rows, at) {
+			continue
 		}
+		wider := next.filled > row.filled && mostly(after, row.isNarrowerThan) && !(at > first+2 && row.namesNumbers(rows[first+1:at]))
+		switch named := next.namesNumbers(after); {
+		case wider && apart(rows, at) && (named || next.filled > row.filled+1), named && 2*row.filled <= next.filled && at == first+1 && !row.indexed:
+			return Header{Line: next.line}
+		case named && !wider, next.filled > row.filled && apart(rows, at), at == first+1 && len(after) > 0 && (apart(rows, at) && !apart(rows, at+1) || row.spaced && !next.spaced):
+			return Header{row.line, next.line}
+		}
+	}
+	// Lines of one cell may be the table itself, unless an empty row, an id or the numbers below show its header.
+	if first > 0 && (!apart(rows, first) && !row.keyed && !row.namesNumbers(below) || !mostly(below, func(r sampled) bool { return r.filled > 1 })) && (len(below) > 0 || !apart(rows, first)) || first >= titleRows {
+		return Header{rows[0].line, row.line}
 	}
 	if at := slices.IndexFunc(below, row.isNarrowerThan); at >= 0 && (mostly(below, row.isNarrowerThan) || at == 0 && below[0].numbers == 0) {
 		return Header{row.line, below[at].line}
-	}
-	if len(below) > 1 && below[0].numbers == 0 { // it may be the header below a title, or a row of units
-		if named := below[0].namedNumbers(below[1:]); named > 1 || named == 1 && row.filled < below[0].filled && !row.indexed {
-			return Header{row.line, below[0].line}
-		}
 	}
 	return Header{Line: row.line}
 }
@@ -124,18 +129,16 @@ func apart(rows []sampled, at int) bool { return rows[at].line > rows[at-1].end+
 
 // isNarrowerThan reports whether a row, as a header, would leave the last cell of another without a name, or half of its cells.
 func (s sampled) isNarrowerThan(other sampled) bool {
-	return other.reach > s.reach || 2*s.filled <= other.filled && !s.indexed
+	return other.width > s.width || other.reach > s.reach || 2*s.filled <= other.filled && !s.indexed
 }
 
-func (s sampled) namesNumbers(below []sampled) bool { return s.namedNumbers(below) > 0 }
-
-// namedNumbers counts the words of a row above columns in which the other rows have only numbers.
-func (s sampled) namedNumbers(below []sampled) int {
+// namesNumbers reports whether a row has a word above a column in which the other rows have only numbers.
+func (s sampled) namesNumbers(below []sampled) bool {
 	var numbers, words uint64
 	for _, row := range below {
 		numbers, words = numbers|row.numbers, words|row.words
 	}
-	return bits.OnesCount64(s.words & numbers &^ words)
+	return s.words&numbers&^words != 0
 }
 
 // mostly reports whether more than half of the rows meet a condition.

@@ -36,7 +36,7 @@ func TestFindHeader_BetweenTitlesAndUntidyRows(t *testing.T) {
 				}
 				rows = append(grid(title), rows...)
 				got, want := FindHeader(rows), len(grid(title))+1
-				if tidy := places == 0 && !strings.Contains(table, ", "); got.Line != want && got.Rival != want || tidy && got.Rival > 0 {
+				if tidy := places == 0 && !strings.Contains(table, ", ") && title != "Report"; got.Line != want && got.Rival != want || tidy && got.Rival > 0 {
 					t.Errorf("%q: got %+v, want %d", rows, got, want)
 				}
 			}

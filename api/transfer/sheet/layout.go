@@ -25,6 +25,8 @@ const (
 type Layout struct {
 	Separator  byte
 	HeaderLine int
+	// Alone is the separator of a table in which none is found; by default a comma.
+	Alone byte
 	// Names stand for the header of a table that has none. If it has one, HeaderLine says where, and they replace it.
 	Names []string
 	// IsHeader recognizes a cell that only a header has. The rows below such a header are never mended.
@@ -100,7 +102,8 @@ func Open(text io.Reader, l Layout) (*Reader, error) {
 func (l Layout) openNamed(in io.Reader) (*Reader, error) {
 	r := &Reader{lines: Lines(in), Separator: l.Separator, Header: l.Names, Line: l.HeaderLine, layout: l}
 	for r.read < l.HeaderLine {
-		if _, err := r.line(); err == io.EOF {
+		var err error
+		if r.replaced, err = r.line(); err == io.EOF {
 			return nil, fmt.Errorf("line %d has no header", l.HeaderLine)
 		} else if err != nil {
 			return nil, err
@@ -136,11 +139,14 @@ func (l Layout) sample(head []byte, separator byte) (rows []sampled) {
 	r := &Reader{lines: Lines(bytes.NewReader(head)), Separator: separator, layout: Layout{Quotes: l.Quotes, Comments: cmp.Or(l.Comments, Yes)}}
 	for len(rows) < sampleRows {
 		if err := r.row(); errors.As(err, new(*record.Fault)) {
-			continue
+			if len(r.cells) > 0 {
+				continue
+			}
+			r.cells = []Cell{{Text: "?"}} // the separator does not divide it
 		} else if err != nil {
 			break
 		}
-		if r.Line >= l.HeaderLine {
+		if r.Line >= l.HeaderLine && !r.isFence() && (r.Line > 1 || !separatorLine.Match(head)) {
 			header := len(rows) < titleRows && slices.ContainsFunc(joinOptions(r.cells), func(c Cell) bool { return l.IsHeader(c.Text) })
 			comment := len(r.cells) > 0 && !r.cells[0].Quoted && strings.HasPrefix(r.cells[0].Text, "#")
 			shape := shapeOf(r.Line, r.cells)
@@ -155,7 +161,7 @@ func (l Layout) sample(head []byte, separator byte) (rows []sampled) {
 // findSeparator returns the one that makes the best table: without lines of one field below its header; of those the one that
 // begins first; of those the largest. If none makes a table, there is one column.
 func (l Layout) findSeparator(head []byte) byte {
-	best, highest := byte(','), []int(nil)
+	best, highest := cmp.Or(l.Alone, ','), []int(nil)
 	for _, separator := range []byte("\t;,|") {
 		rows := l.sample(head, separator)
 		width, count := usualWidth(rows)

@@ -100,6 +100,7 @@ type Reader struct {
 	// Comments counts the comments below the first row; FirstComment is the line of the first.
 	Comments, FirstComment int
 
+	replaced string // the line of a header that Layout.Names replaces
 	layout   Layout
 	begun    bool // Next has found a row
 	lines    *bufio.Scanner
@@ -115,9 +116,10 @@ type Reader struct {
 func (r *Reader) Next() ([]Cell, error) {
 	for {
 		err := r.row()
-		if err == nil && (filled(r.cells) == 0 || len(r.cells) == 1 && r.cells[0].Text == fence) {
+		if err == nil && (filled(r.cells) == 0 || r.isFence()) {
 			continue
 		}
+		first := !r.begun
 		if r.begun = true; err == nil {
 			err = r.fit()
 		}
@@ -128,6 +130,8 @@ func (r *Reader) Next() ([]Cell, error) {
 				err = r.checkSpan()
 			}
 			return r.cells[:len(r.Header)], err
+		case isFault && first && r.read == r.Line && len(r.cells) == 1 && r.layout.Names == nil:
+			fault.Message += "; --header-line and --names name another header"
 		case isFault && r.read > r.Line:
 			fault.Message = fmt.Sprintf("a quote joins the lines %d to %d, and %s", r.Line, r.read, fault.Message)
 			if !strings.Contains(fault.Message, noQuotes) {
@@ -148,15 +152,17 @@ func (r *Reader) checkSpan() error {
 		if r.Separator == Spaces {
 			separators += strings.Count(cell.Text, "\t")
 		}
-		if r.layout.MayLackQuotes() && strings.ContainsAny(cell.Text, "\r\n") && separators >= len(r.Header)-1 {
+		if r.layout.Quotes == 0 && r.Separator != ',' && strings.ContainsAny(cell.Text, "\r\n") && separators >= len(r.Header)-1 {
 			return fmt.Errorf("line %d, column %d: a quote joins the lines up to %d, which may be rows of their own: %s", r.Line, at+1, r.read, QuotesAdvice)
 		}
 	}
 	return nil
 }
 
-// fence stands around a table that was copied from Markdown.
-const fence = "```"
+// isFence reports whether the row is one of the lines around a table that was copied from Markdown.
+func (r *Reader) isFence() bool {
+	return len(r.cells) == 1 && strings.TrimSuffix(r.cells[0].Text, "csv") == "```" && !r.cells[0].Quoted
+}
 
 // fit gives the row at least one cell for each column.
 func (r *Reader) fit() error {
@@ -230,6 +236,9 @@ func (r *Reader) text(line []byte) string {
 func (r *Reader) row() error {
 	r.Line, r.cells, r.rowBytes = r.read+1, r.cells[:0], 0
 	rest, err := r.line()
+	if r.replaced != "" && strings.TrimSpace(rest) == strings.TrimSpace(r.replaced) && strings.TrimSpace(rest) != "" {
+		return record.Faultf(r.Line, 0, "the row repeats the header: delete it")
+	}
 	if r.Separator == Spaces && err == nil {
 		return r.words(rest)
 	}
@@ -302,7 +311,7 @@ func mayBeRow(comment string) bool {
 func (r *Reader) comment(line string) error {
 	words := strings.Fields(line)
 	fits := len(words) == len(r.Header) || len(words) > len(r.Header) && strings.ContainsAny(line, `{"`)
-	if r.layout.Comments == 0 && mayBeRow(line) && fits && (r.begun || r.layout.NamesColumns == nil || !r.layout.NamesColumns(words)) {
+	if r.layout.Comments == 0 && mayBeRow(line) && (r.begun || fits && (r.layout.NamesColumns == nil || !r.layout.NamesColumns(words))) {
 		return fmt.Errorf("line %d: %.40q may be a comment or a row: say --comments skip or --comments keep", r.Line, line)
 	}
 	if r.begun {

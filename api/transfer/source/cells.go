@@ -89,7 +89,7 @@ func (t *table) settleQuotes() error {
 			doubtful = c.simple
 		}
 		switch {
-		case doubtful.line > 0 && isText(c) && (c.bare || t.ignoresQuotes):
+		case doubtful.line > 0 && isText(c):
 			return record.Faultf(doubtful.line, c.at+1, "%s: the quotes around %.40q may be a part of the text: %s", c.name, doubtful.text, sheet.QuotesAdvice)
 		case c.quotedNull.line > 0 && !isText(c):
 			return record.Faultf(c.quotedNull.line, c.at+1, "%s: %q stands in quotes among values of the type %s: say --null '%[4]s' if it means no value, or else --column %[1]s:string",

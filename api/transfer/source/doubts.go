@@ -16,6 +16,10 @@ var (
 	qualifiedName = regexp.MustCompile(`^\p{Lu}\pL+\.\p{Ll}\pL+$`)
 	// anyExtension matches what may be the extension of an unknown format, as in iris.data.
 	anyExtension = regexp.MustCompile(`^[a-z]{1,4}$`)
+	// inContainer matches the name of a table in a workbook or an archive.
+	inContainer = regexp.MustCompile(`(?i)\.(xls[xm]|zip)/`)
+	// numberedName matches store_17.
+	numberedName = regexp.MustCompile(`\pL[-_ ]\d{1,6}$`)
 	// anyTable matches what programs call the file in the directory of each table. It only causes a question.
 	anyTable = regexp.MustCompile(`(?i)^(all|current|data|delta|dump|export|extract|full|latest|out(put)?|query|results?|rows|snapshot|table|\PL)+$`)
 )
@@ -40,17 +44,24 @@ func (t *table) refuseDoubts() error {
 		return nil
 	}
 	first, later := t.nameParts()
+	directory := filepath.Base(filepath.Dir(t.Name)) // or the workbook or document
 	option := fmt.Sprintf("--%s %s=%s", t.namedByFile, file, strings.ToUpper(t.namedByFile))
 	switch {
 	case strings.ContainsFunc(later, unicode.IsLetter) && (t.plan.Merge || !anyExtension.MatchString(later) || !strings.HasSuffix(t.Name, later)):
 		return fmt.Errorf("its name has several parts, of which any may name the table: say %s", option)
 	case !t.plan.Merge: // which under the wrong label overwrites the rows of another table
-	case later != "" || strings.TrimRight(first, numbering) != first:
-		return fmt.Errorf("a %s drops the numbers in its name, which may tell its table from another, and a merge would overwrite that one: say %s", t.namedByFile, option)
-	case anyTable.MatchString(first) && filepath.Base(filepath.Dir(t.Name)) != ".":
+	case later != "" || strings.TrimRight(first, numbering) != first || strings.ContainsFunc(first, isSign), numberedName.MatchString(directory),
+		directory != "." && t.document != nil, inContainer.MatchString(filepath.ToSlash(t.Name)):
+		return fmt.Errorf("a %s drops a part of its name, which may tell its table from another, and a merge would overwrite that one: say %s", t.namedByFile, option)
+	case anyTable.MatchString(first) && directory != ".":
 		return fmt.Errorf("its name could be that of any table, and its directory may name this one: say %s", option)
 	}
 	return nil
+}
+
+// isSign reports whether a character of a name is lost in a label, and is more than the space between two words.
+func isSign(r rune) bool {
+	return !unicode.In(r, unicode.Letter, unicode.Mark, unicode.Digit) && !strings.ContainsRune("-_ ", r)
 }
 
 // mayNameEnds reports whether a repeated column is named like a key, or like another table.

@@ -98,11 +98,11 @@ func TestTable_OfOtherPrograms(t *testing.T) {
 		one("a.csv", "Ada,36\nBob,41\n", "", `"36" looks like data`),
 		one("a.csv", "Tom,knows,Bill\nAl,knows,Bo\nCy,knows,Di\n", "", `"knows" looks like data`),
 		one("a.csv", "# by x, y\n# today\nid,name\n1,a\n", "", "[A]1 id:long=1 name:string=a", "line 3 is taken for the header"),
-		reading{[]string{"h.csv", "id,name\n", "part.csv", "a1,Ada\nb2,Bob\n"}, "", []string{"a header in a file of its own"}},
+		reading{[]string{"h.csv", "id,name\n", "part.csv", "a1,Ada\nb2,BOB\n"}, "", []string{"a header in a file of its own"}},
 		one("a.csv", "land,1990,1991\nx,1,2\n", "", "1990:long=1"),
 		one("a.csv", "Ada,36\nBob,41\n", "names=name,age", "age:long=36 name:string=Ada\n"),
 		one("a.csv", "a1,Ada\n", "names=id:ID,name", "[]a1 id:string=a1 name:string=Ada"),
-		reading{[]string{"part.csv", "a1,Ada\nb2,Bob\n", "h.csv", "id:ID,name\n"}, "", []string{`--names "part.csv=id:ID,name"`}},
+		reading{[]string{"part.csv", "a1,Ada\nb2,BOB\n", "h.csv", "id:ID,name\n"}, "", []string{`--names "part.csv=id:ID,name"`}},
 		one("a.csv", "id,kind\n1,Cat;Pet\n", "label-column=kind", "[Cat Pet]1 id:long=1\n"),
 		one("a.csv", ";A;B\nA;0;1\nB;1;0\n", "", "adjacency matrix"),
 		reading{[]string{"e.csv", "~id,~from,~to,~label,w:Int\ne1,1,1,route,3\n", "v.csv", "~id,~label,t:String(set)[],at:Date\n1,a;b,x\\;y;z,2024-01-02T03:04:05Z\n"}, "",
@@ -130,7 +130,7 @@ func TestTable_AsksWhereTwoReadingsDiffer(t *testing.T) {
 		one("a.csv", "item,n\nA,5\nTotal,5\n", "totals=skip", "left out: line 3"),
 		one("a.csv", "item,n\nA,5\nTotal,5\n", "totals=keep", "item:string=Total"),
 		one("a.csv", "id,python\n1,3.9\n2,3.10\n", "", "--column python:string"),
-		one("a.csv", "id,price,lat\n1,3.90,1.2340\n2,3.10,1.5\n", "", "lat:double=1.234 price:double=3.9"),
+		one("a.csv", "id,price,lat\n1,3.90,1.234\n2,3.10,1.0\n", "", "lat:double=1.234 price:double=3.9"),
 		one("a.tsv", "/a/x\t/is\t/b/y\n/a/y\t/has\t/b/z\n", "", "--names"),
 		one("a.csv", "u1,tea\nu2,jam\n", "", "--names"),
 		one("a.csv", "Ada,knows,Bob\nBob,likes,Cy\n", "", "--names"),
@@ -139,6 +139,20 @@ func TestTable_AsksWhereTwoReadingsDiffer(t *testing.T) {
 		one("a.csv", "x y\n1.5 2\n", "", "--delimiter space"),
 		one("a.csv", "Who,,What,\nid,name,n,m\n1,a,2,3\n", "", "[A]1 id:long=1 m"),
 		one("a.csv", "w,h\nkg,cm\n1,2\n", "", "--header-line 2"),
+		one("a.csv", "name\nSmith, John\nDoe, Jane\nRoe, Rick\n", "", "--header-line 1"),
+		one("a.csv", "Customers, by city\nname,city\nAda,Rome\nBob,Oslo\n", "", "--header-line 2"),
+		one("a.csv", "Exported by,Jane\n\nname,city\nAda,Rome\nBob,Oslo\n", "", "--header-line 3"),
+		one("a.csv", "alice,knows,bob\ncarol,likes,dave\n", "", "--names"),
+		one("a.csv", "a,b\nx,y\na,b\n", "header-line=1&names=c,d", "line 3: the row repeats the header"),
+		one("a.tsv", "title\n\"Weird Al\nHeat\nsingle 12\"\n", "", "--quotes none"),
+		one("a.csv", "id,v\n1,250.0\n2,250.00\n", "", "--column v:string"),
+		one("prices_€.csv", "id\n1\n", "merge=id", "--label"),
+		one("store_17/products.csv", "id\n1\n", "merge=id", "--label"),
+		one("berlin.json", `{"products":[{"id":1}],"staff":[{"id":1}]}`, "merge=id", "--label products=LABEL"),
+		one("a.csv", "Email\nx@y.z\n", "merge=email", "email:string=x@y.z"),
+		one("a.tsv", "id\tn\n1\t3.645\n2\t950\n", "", "--decimal comma"),
+		one("a.csv", "Staff\n\nname\nAda\nBob\n", "", "--header-line 3"),
+		one("a.zip/products.csv", "id\n1\n", "merge=id", "--label"),
 		one("a.csv", "src_id,dst_id\n1,2\n", "", "[A]1>2"),
 		one("a.csv", "\x00i\x00d\x00\n\x001\x00\n", "encoding=utf-16le", "refused", "utf-16be"),
 		one("a.txt", "a b\n#tea #cake\n", "format=edgelist", "--comments keep"),
@@ -217,7 +231,7 @@ func TestPlan_NamesAFormatThatItDoesNotRead(t *testing.T) {
 	} {
 		one("a.csv", text, "", "refused", name).check(t)
 	}
-	for _, header := range []string{"Match ID,Call date", "<TICKER>,<DATE>", "[id],[name]", "graph,digraph", "PAR1,b", "Create table,x"} {
+	for _, header := range []string{"Match ID,Call date", "<TICKER>,<DATE>", "[id],[name]", "graph,name", "PAR1,b", "Create table,x"} {
 		one("items", header+"\nu,v\n", "", "[Item]", "string=u").check(t)
 	}
 	one("a.sql", "select 1;\nselect 2;\n", "", "refused", "SQL").check(t)

@@ -39,7 +39,7 @@ func drawDialect(t *rapid.T) savedAs {
 	pick := func(label string, among ...string) string { return rapid.SampledFrom(among).Draw(t, label) }
 	d := savedAs{
 		separator: pick("separator", ",", ";", "\t", "|"), lineEnd: pick("line end", "\n", "\r\n", "\r"), quoting: pick("quoting", "minimal", "text", "all", "none"),
-		header: pick("header", "plain", "plain", "upper", "none", "row names"), title: pick("title", "", "", "Report\n", "Report\n\n", "# one\n# two\n"),
+		header: pick("header", "plain", "plain", "upper", "none", "row names"), title: pick("title", "", "", "Report\n", "Report\n\n", "Report, by month\n", "By,Jane\n\n", "# one\n# two\n"),
 		date: pick("date", "2006-01-02", "02.01.2006", "02/01/2006", "1/2/2006", "2 Jan 2006"), missing: pick("missing", "", "", "NULL", "NA"),
 		comma: rapid.Bool().Draw(t, "comma"), gaps: rapid.Bool().Draw(t, "gaps"), totals: rapid.Bool().Draw(t, "totals"), wide: rapid.Bool().Draw(t, "UTF-16"),
 	}

@@ -39,9 +39,9 @@ type table struct {
 	cells     []Cell
 	worksheet bool
 	// doubt is set if the header may be in either of two lines.
-	doubt          error
-	echo           string // the first name of the header that is a value too
-	rows, lastLine int    // as far as the survey has read
+	doubt error
+	echo  string // the first name of the header that is a value too
+	rows  int    // as far as the survey has read
 	// partition has the cells that the file's directories add to each row, after those of names.
 	partition []sheet.Cell
 	// nodeKey is the id of the nodes in a node-link document that have no field id.

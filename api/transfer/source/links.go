@@ -76,11 +76,10 @@ func (t *table) oldLinks(at int, cells []sheet.Cell) *record.OldLinks {
 	return old
 }
 
-// SeeksLinks reports whether a merge may change a property of some nodes with a label, without being told about their links of a type.
-func (p *Plan) SeeksLinks(label, linkType string) bool {
+// WritesLinks reports whether a table of nodes with a label has links of a type.
+func (p *Plan) WritesLinks(label, linkType string) bool {
 	return slices.ContainsFunc(p.tables, func(t *table) bool {
-		return t.plain && t.from == nil && (t.labelled || slices.Contains(t.labels, label)) && t.given.one("old-links") != "keep" &&
-			!slices.ContainsFunc(t.links, func(c *column) bool { return c.linkType == linkType })
+		return (t.labelled || slices.Contains(t.labels, label)) && slices.ContainsFunc(t.links, func(c *column) bool { return c.linkType == linkType })
 	})
 }
 

@@ -210,6 +210,9 @@ func (t *table) settle() error {
 		t.key.space = t.labels[0]
 	}
 	t.useOptions()
+	if t.plan.Merge {
+		t.spell(t.mergeKey())
+	}
 	if err := t.settleProperties(); err != nil {
 		return err
 	}
@@ -244,9 +247,6 @@ func (t *table) settleMerge() error {
 			t.mergeProperty = t.key.property
 		}
 		return nil
-	}
-	if t.from == nil || t.key != nil {
-		t.use("old-links")
 	}
 	if err := t.useEmpty(); err != nil {
 		return err

@@ -53,7 +53,7 @@ var Options = []Option{
 	{"empty", "`WHAT` --merge does with a stored value for which the file has an empty cell or a null: keep or delete (default: stop before writing)",
 		[]string{"keep", "delete"}, "nodes and relationships, together with --merge"},
 	{"old-links", "`WHAT` --merge does with a node's links that its row no longer has: keep or delete (default: stop before writing)",
-		[]string{"keep", "delete"}, "tables of nodes, together with --merge"},
+		[]string{"keep", "delete"}, "nodes, together with --merge"},
 }
 
 // repeatable are the options of which each value counts; of the others only the last does.
@@ -169,17 +169,22 @@ func (g Given) merges() bool {
 	return slices.ContainsFunc(g["merge"], func(text string) bool { return text != "false" })
 }
 
-// useEmpty notes that --empty applies to the file. Only the head of a stream is compared with the database, so there it must be given.
+// useEmpty notes that --empty and --old-links apply to the file. Only the head of a stream is compared with the database, so there it must be given.
 func (in *input) useEmpty() error {
+	if in.Table != nil && in.Table.Uncomputed != "" && in.given.one("empty") == "delete" {
+		return fmt.Errorf("--empty delete would take the formula in %s for an empty cell, as it has no stored result: save the workbook with a spreadsheet program", in.Table.Uncomputed)
+	}
+	in.use("old-links")
 	if in.use("empty"); in.Head != nil && in.given.one("empty") == "" {
 		return errors.New("the body is too large to be compared with the database before it is written: say --empty keep or --empty delete")
 	}
 	return nil
 }
 
-// settleEmpty applies --empty to a record.
+// settleEmpty applies --empty and --old-links to a record.
 func (in *input) settleEmpty(r *record.Record) {
 	choice := in.given.one("empty")
+	r.KeepsLinks = in.given.one("old-links") == "keep"
 	if r.DeletesEmpty = choice == "delete"; !in.plan.Merge || choice == "keep" {
 		r.Empty = r.Empty[:0]
 	}

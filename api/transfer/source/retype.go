@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -204,14 +205,14 @@ func converted(v value.Value, kind value.Kind) (_ value.Value, exact bool) {
 }
 
 // AdoptTypes gives the columns whose types were inferred those that the database has for their properties. stored returns these for
-// some properties of an owner; nil for those that it lacks.
+// some properties of an owner, in any letter case, and may return more.
 func (p *Plan) AdoptTypes(stored func(o Owner, properties []string) (map[string][]value.Kind, error)) error {
 	var owners []Owner
 	members := map[Owner][]member{}
 	for _, t := range p.tables {
 		o, named := t.owner()
 		for _, c := range t.properties {
-			if m := (member{t, c}); named && m.open() {
+			if m := (member{t, c}); named && (m.open() || p.Merge && !c.spelled) {
 				if members[o] == nil {
 					owners = append(owners, o)
 				}
@@ -231,7 +232,7 @@ func (p *Plan) AdoptTypes(stored func(o Owner, properties []string) (map[string]
 			return err
 		}
 		for _, m := range members[o] {
-			if m.t.preview.problem = m.t.named(m.adopt(o, kinds[m.property])); m.t.preview.problem != nil {
+			if m.t.preview.problem = m.t.named(cmp.Or(m.checkSpelling(o, kinds), m.adopt(o, kinds[m.property]))); m.t.preview.problem != nil {
 				return m.t.preview.problem
 			}
 		}
@@ -240,9 +241,19 @@ func (p *Plan) AdoptTypes(stored func(o Owner, properties []string) (map[string]
 	return nil
 }
 
+// checkSpelling refuses to merge a column beside a stored property that differs from it only in letter case or signs.
+func (m member) checkSpelling(o Owner, stored map[string][]value.Kind) error {
+	for _, name := range slices.Sorted(maps.Keys(stored)) {
+		if m.t.plan.Merge && !m.spelled && stored[m.property] == nil && sheet.Fold(name) == sheet.Fold(m.property) && m.t.column(name) == m.column {
+			return fmt.Errorf("%s has the property %s in the database, and %s would be another: say --column %[2]s:auto or --column %[3]s:auto", o.Name, name, m.property)
+		}
+	}
+	return nil
+}
+
 // adopt gives a column the first of some kinds that holds its values, unless it has one of them.
 func (m member) adopt(o Owner, kinds []value.Kind) (refused error) {
-	if slices.Contains(kinds, m.kind()) {
+	if !m.open() || slices.Contains(kinds, m.kind()) {
 		return nil
 	}
 	for _, kind := range kinds {

@@ -133,3 +133,10 @@ func TestWorksheet_KeepsRowsBesideAMergedCell(t *testing.T) {
 		}
 	}
 }
+
+func TestWorksheet_AFormulaWithoutAResultDeletesNothing(t *testing.T) {
+	table := &Table{Format: "xlsx", Width: 1, Uncomputed: "B2", Read: func(row func(int, []value.Value) error) error { return row(1, []value.Value{value.String("id")}) }}
+	if _, err := NewPlan([]File{{Name: "items.xlsx", Table: table}}, Given{"merge": {"true"}, "empty": {"delete"}}); err == nil || !strings.Contains(err.Error(), "B2") {
+		t.Errorf("got %v, want an error that names the cell", err)
+	}
+}

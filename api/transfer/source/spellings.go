@@ -17,17 +17,13 @@ import (
 // identifierName matches the names of columns whose numbers may be no quantities. It only causes a question.
 var identifierName = regexp.MustCompile(`(?i)(version|firmware|revision|code|key|sku|identifier)s?$|^(u?id|ver|semver|version.*|release|build|edition|section|chapter|clause|paragraph|wbs|icd)$`)
 
-// maxVersionDigits is the most digits that the last part of a version is taken to have.
-const maxVersionDigits = 3
-
 // spellings notes how the numbers of a column are written.
 type spellings struct {
-	// lengths has a bit for each number of decimals that one is written with, up to more than maxVersionDigits.
-	lengths uint8
+	// lengths has a bit for each number of decimals that one is written with.
+	lengths uint64
 	// padded is the first number like 3.10, and line its line.
-	padded   string
-	line     int
-	negative bool
+	padded string
+	line   int
 }
 
 // decimals counts the digits after the last mark of what may be a number: all, and those before the zeros at their end.
@@ -46,30 +42,31 @@ func decimals(text string) (written, significant int) {
 	return 0, 0
 }
 
+// isPadded reports whether a number has a zero at its end that no program needs, unlike that of 12.0.
 func isPadded(text string) bool {
 	written, significant := decimals(text)
-	return significant > 0 && written > significant
+	return written > max(significant, 1)
 }
 
 func (s *spellings) add(line int, text string) {
 	if text == "" || text[0] > '9' {
 		return
 	}
-	written, significant := decimals(text)
-	s.lengths, s.negative = s.lengths|1<<min(written, maxVersionDigits+1), s.negative || text[0] == '-'
-	if s.padded == "" && significant > 0 && written > significant {
+	written, _ := decimals(text)
+	s.lengths |= 1 << written
+	if s.padded == "" && isPadded(text) {
 		s.padded, s.line = fmt.Sprintf("%.40s", text), line
 	}
 }
 
 // mayBeVersions reports whether the zeros at the ends of the numbers may matter.
 func (s *spellings) mayBeVersions() bool {
-	return s.padded != "" && !s.negative && s.lengths>>(maxVersionDigits+1) == 0 && bits.OnesCount8(s.lengths>>1) > 1
+	return s.padded != "" && bits.OnesCount64(s.lengths>>1) > 1
 }
 
 // join adds what is known of the same column in another file.
 func (s *spellings) join(other *spellings) {
-	s.lengths, s.padded, s.negative = s.lengths|other.lengths, cmp.Or(s.padded, other.padded), s.negative || other.negative
+	s.lengths, s.padded = s.lengths|other.lengths, cmp.Or(s.padded, other.padded)
 }
 
 // refers reports whether a column names the nodes of relationships.

@@ -11,8 +11,8 @@ import (
 
 // Spreadsheets and joined files have rows that are no data: totals, and the header again.
 
-// totals are the words with which a row of totals begins. They only cause a question.
-var totals = strings.Fields("total totals subtotal grandtotal sum summe gesamt gesamtsumme insgesamt totale totaal summa razem suma итого всего 合計 合计 总计 합계")
+// totals are the words in the first cell of a row of totals. They only cause a question.
+var totals = strings.Fields("total totals subtotal grandtotal sum summe zwischensumme gesamt gesamtsumme gesamtergebnis insgesamt totale totaal summa razem suma итого всего 合計 小計 合计 小计 总计 합계")
 
 // checkStray refuses a row of a plain table that repeats its header, or that seems to hold totals. It reports whether the row is to be read.
 func checkStray(t *table, line int, cells []sheet.Cell) (bool, *record.Fault) {
@@ -23,7 +23,7 @@ func checkStray(t *table, line int, cells []sheet.Cell) (bool, *record.Fault) {
 		return false, record.Faultf(line, 0, "the row repeats the header: delete it")
 	}
 	first := slices.IndexFunc(cells, func(cell sheet.Cell) bool { return cell.Text != "" })
-	if !t.plain || first < 0 || t.given.one("totals") == "keep" || !beginsTotals(cells[first].Text, line == t.lastLine) ||
+	if !t.plain || first < 0 || t.given.one("totals") == "keep" || !namesTotals(cells[first].Text) ||
 		!slices.ContainsFunc(cells[first+1:], func(cell sheet.Cell) bool { return strings.ContainsAny(cell.Text, "0123456789") }) {
 		return true, nil
 	}
@@ -39,14 +39,14 @@ func isName(cell sheet.Cell, name string) bool {
 	return strings.EqualFold(strings.Trim(cell.Text, "\ufeff\" "), name)
 }
 
-// beginsTotals reports whether a text is one of totals but for signs and numbers, or in the last row of a table has one among its words.
-func beginsTotals(text string, last bool) bool {
+// namesTotals reports whether a text is short, and has one of totals among its words.
+func namesTotals(text string) bool {
 	const longest = 40
 	if len(text) > longest || !strings.ContainsFunc(text, unicode.IsLetter) {
 		return false
 	}
 	words := strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) })
-	return slices.Contains(totals, strings.Join(words, "")) || last && slices.ContainsFunc(words, func(word string) bool { return slices.Contains(totals, word) })
+	return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(totals, word) })
 }
 
 // withoutStrays passes the rows that checkStray accepts to row, and its faults to bad.

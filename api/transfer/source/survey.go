@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/sheet"
@@ -54,6 +55,9 @@ func (t *table) surveyText(text io.Reader) (err error) {
 	}
 	for _, name := range []string{"delimiter", "quotes", "totals", "header-line", "names", "decimal", "dates"} {
 		t.use(name)
+	}
+	if extension(t.Name) == ".tsv" {
+		t.layout.Alone = '\t'
 	}
 	if t.edgeListed {
 		t.layout.Separator = cmp.Or(t.layout.Separator, sheet.Spaces)
@@ -114,7 +118,7 @@ func (t *table) tally(each func(rowFunc) error) error {
 		if t.rows++; len(open) == 0 && !t.plain {
 			return io.EOF
 		}
-		if t.lastLine = line; t.rows < len(t.names) && cells[0].Text == t.names[t.rows] {
+		if t.rows < len(t.names) && cells[0].Text == t.names[t.rows] {
 			matrix++
 		}
 		for _, c := range open {
@@ -130,9 +134,6 @@ func (t *table) tally(each func(rowFunc) error) error {
 		}
 		return nil
 	})
-	if t.Head != nil {
-		t.lastLine = 0
-	}
 	if matrix > 1 && matrix == t.rows && matrix == len(t.names)-1 && t.names[0] == "" && t.names[1] != "0" && t.given.one("label") == "" {
 		return errors.New("this is an adjacency matrix, which is not read: save it as a list of edges, or say --label to get a node for each row")
 	}
@@ -202,14 +203,30 @@ func (t *table) checkHeader() error {
 		if !numbered && own != value.KindString && (at == 0 || own == kind || isNumber(own) && isNumber(kind)) {
 			return looksLikeData(t, at)
 		}
-		proven = proven || kind != value.KindString && own == value.KindString && name != "" && name != missingInR && !slices.Contains(t.nulls, name) && !resemblesValues(name, t.samplesOf(c))
+		proven = proven || numbered && own != value.KindString || kind != value.KindString && own == value.KindString && name != "" && name != missingInR && !slices.Contains(t.nulls, name) && !resemblesValues(name, t.samplesOf(c))
 	}
 	for at, name := range t.names {
 		if !proven && name != "" && kindOf(name) == value.KindString && (name == t.echo || resemblesValues(name, t.samplesOf(t.columns[at]))) {
 			return looksLikeData(t, at)
 		}
 	}
+	if from, _ := t.endColumns(); !proven && from == nil && len(t.names) > 1 && !slices.ContainsFunc(t.columns, func(c *column) bool { return standsOut(c, t.samplesOf(c)) }) {
+		return record.Faultf(t.layout.HeaderLine, 0, "the row looks like the others, and may be data: %s", headerAdvice)
+	}
 	return nil
+}
+
+// standsOut reports whether something sets the name of a column apart from its values: an option, a word such as id, or other kinds of characters.
+func standsOut(c *column, samples []string) bool {
+	kinds := func(text string) (bits int) {
+		for i, has := range []func(rune) bool{unicode.IsUpper, unicode.IsLower, unicode.IsDigit, isSign, func(r rune) bool { return r == '_' }} {
+			if strings.ContainsFunc(text, has) {
+				bits |= 1 << i
+			}
+		}
+		return bits
+	}
+	return c.spelled || c.declared || columnWord.MatchString(c.name) || !slices.ContainsFunc(samples, func(text string) bool { return kinds(text) == kinds(c.name) })
 }
 
 func looksLikeData(t *table, at int) error {
@@ -219,8 +236,10 @@ func looksLikeData(t *table, at int) error {
 var (
 	oneName = regexp.MustCompile(`^[\pL_][\pL\pN_.-]*(?::[\w\[\]]+)?$`)
 	// address matches mail addresses, URLs and paths.
-	address  = regexp.MustCompile(`^[\w.+-]+@[\w-]+\.|://|^/`)
-	digitRun = regexp.MustCompile(`\d+`)
+	address = regexp.MustCompile(`^[\w.+-]+@[\w-]+\.|://|^/`)
+	// columnWord matches names that need no other sign of being one. Any other name only causes a question.
+	columnWord = regexp.MustCompile(`(?i)^id$|name|^(key|code|title|type|kind|label|text|value|subject)$|[^\pL]id$|(?-i:I[dD])$`)
+	digitRun   = regexp.MustCompile(`\d+`)
 	// year is the name of a column in a table that has one for each year.
 	year = regexp.MustCompile(`^(?:19|20)\d\d$`)
 )
@@ -252,6 +271,7 @@ func (c *column) likelyKind() value.Kind {
 
 // settleTypes gives each column its type and its style: the one that was given, else its own.
 func (t *table) settleTypes() error {
+	pointsGroup := strings.IndexByte(";\t|", t.layout.Separator) >= 0 // as where commas mark decimals
 	for _, c := range t.columns {
 		if c.unnamed && c.property != "" && c.empty < t.rows {
 			t.note("column %d has no name, so its property is %s; --column %[2]s:auto:NAME names it, and --column %[2]s:ignore leaves it out", c.at+1, c.name)
@@ -279,7 +299,7 @@ func (t *table) settleTypes() error {
 		if c.typ.Kind == value.KindString {
 			continue
 		}
-		if line, why := c.tally.Doubt(style, t.layout.Separator == ';' && (t.plain || c.typ.Kind == value.KindInt)); line > 0 {
+		if line, why := c.tally.Doubt(style, pointsGroup && (t.plain || c.typ.Kind == value.KindInt)); line > 0 {
 			return record.Faultf(line, c.at+1, "%s: %s", c.name, why)
 		}
 	}

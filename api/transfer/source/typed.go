@@ -20,6 +20,8 @@ type Table struct {
 	Width   int
 	// Notes tell what was decided or left out when it was decoded.
 	Notes []string
+	// Uncomputed names a cell with a formula that has no stored result; "" for none. Such a cell is read as null.
+	Uncomputed string
 	// Read calls row for each row in order, with its number from 1. Cells are valid during the call; missing ones are null.
 	// After the last row it returns nil or io.EOF.
 	Read func(row func(line int, cells []value.Value) error) error
