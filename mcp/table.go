@@ -189,7 +189,7 @@ var table = slices.Concat([]tool{
 	{
 		own(tenancy.FunctionMCPDeleteRelations), "Delete relations",
 		"Delete relations from the knowledge graph.",
-		removing, []field{fieldRelations, fieldLines, fieldScope, fieldDatabase}, answerDone, deleteRelations,
+		removing, []field{fieldRelations, fieldUnmarked, fieldLines, fieldScope, fieldDatabase}, answerDone, deleteRelations,
 	},
 	{
 		own(tenancy.FunctionMCPReadGraph), "Read the knowledge graph",

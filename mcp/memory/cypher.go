@@ -62,7 +62,7 @@ const (
 	createRelationship step = matchFrom + matchTo + "CREATE (n)-[f:$(row.type)]->(o) SET f = row.set"
 	setRelationship    step = matchRelationship + "SET f += row.set"
 	deleteRelationship step = matchRelationship + "DELETE f"
-	releaseNode        step = "MATCH (f)-[r:" + typeAbout + "]->(:Entity) WHERE id(f) = row.id DELETE r SET f += row.set REMOVE f:MemoryFact:MemoryRelation"
+	releaseNode        step = "MATCH (f)-[r:" + typeAbout + "]->(:Entity) WHERE id(f) = row.id AND id(r) = row.about DELETE r SET f += row.set REMOVE f:MemoryFact:MemoryRelation"
 	deleteNode         step = "MATCH (f) WHERE id(f) = row DETACH DELETE f"
 	deleteEntity       step = "MATCH (n) WHERE id(n) = row OPTIONAL MATCH (n)<-[:" + typeAbout + "]-(f:MemoryFact|MemoryRelation) DETACH DELETE f, n"
 	deleteUnmentioned  step = "MATCH (n:MentionedOnly) WHERE id(n) = row AND NOT (n)--() AND size(labels(n)) = 2 " +
@@ -152,6 +152,7 @@ func (p *plan) update() update {
 	}
 	for _, f := range p.copied {
 		p.guardFact(s, f)
+		s.do(deleteRelationship, p.locate(f).value())
 	}
 	p.writeTombstones(s)
 	return s
@@ -219,8 +220,8 @@ func (p *plan) edit(s update, r *record) {
 	if len(r.newAliases) > 0 {
 		edit("aliases", r.newAliases, nil)
 	}
-	if len(r.newFields) > 0 && p.isMarked(r.entity) {
-		edit(propertyFields, r.newFields, nil)
+	if len(r.newFields)+len(r.erasedFields) > 0 && p.isMarked(r.entity) {
+		edit(propertyFields, r.newFields, r.erasedFields)
 	}
 	if len(r.newEpisodes)+len(r.erasedEpisodes) > 0 {
 		edit(propertyEpisodes, r.newEpisodes, r.erasedEpisodes)

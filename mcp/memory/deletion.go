@@ -32,7 +32,7 @@ type Deleted struct {
 	Counts        Counts    `json:"deleted"`
 	NotFound      []Missing `json:"not_found,omitempty"`
 	NotFoundCount int       `json:"not_found_count,omitempty"`
-	// Kept has the entities and relations that stay, because an application has added to them.
+	// Kept has the nodes and relations that stay, because an application has added to them.
 	Kept      []string `json:"kept_for_application,omitempty"`
 	KeptCount int      `json:"kept_for_application_count,omitempty"`
 	// Placeholders counts the nodes with labelMentioned that go with their last relation.
@@ -165,6 +165,11 @@ func (d *deletion) finish(m Memory) Deleted {
 			continue
 		}
 		d.report.Counts.count(f)
+		if id, found := d.indexed(f); found {
+			if additions := d.finder().additionsToFact(id); len(additions) > 0 {
+				d.keep(id, fmt.Sprintf("the node %d of [%s] loses the fact but stays", id, f.handle()), additions)
+			}
+		}
 		for _, e := range f.ends() {
 			if e.mentioned && !placeholders[e] && (d.records[e] == nil || !d.records[e].erased) && d.isEmpty(e) && len(d.finder().additionsToEntity(e, false)) == 0 {
 				d.report.Placeholders++

@@ -38,9 +38,12 @@ func (s *Selection) picksStatements() bool {
 	return s.Episode != "" || !s.Said.open() || !s.Began.open()
 }
 
+// erasedEpisode replaces the name of a turn's episode that contained a forgotten name. The turn stays in that episode.
+const erasedEpisode = "(erased)"
+
 // picks reports whether a statement of a fact meets the conditions of source and time.
 func (s *Selection) picks(f *fact, said *statement, episode position) bool {
-	unnamed := said.Episode == "" && f.turn.conversation() == episode // its name was erased with an entity
+	unnamed := (said.Episode == "" || said.Episode == erasedEpisode) && f.turn.conversation() == episode // its name was erased with an entity
 	within := func(s Span, t time.Time) bool { return s.open() || !t.IsZero() && s.has(t) }
 	return (s.Episode == "" || said.Episode == s.Episode || unnamed) && within(s.Said, said.SaidAt) && within(s.Began, cmp.Or(said.From, f.From))
 }

@@ -45,11 +45,12 @@ func (f *forgetting) considerEntity(e *entity) {
 		line := fmt.Sprintf("[%s] %s: %s", id, shorten(e.name, maxLine), cmp.Or(f.mentions.excerpt(text), shorten(name, maxLine)))
 		_, listed := f.chosen[id]
 		switch {
-		case !slices.Contains(textsOf(f.property(e.id, propertyFields)), name):
+		case f.isMarked(e) && !slices.Contains(textsOf(f.property(e.id, propertyFields)), name):
 			stays = true
 		case !f.Mentions.Made:
 			f.told.Undecided = append(f.told.Undecided, line)
-		case listed || f.Mentions.All:
+		case (listed || f.Mentions.All) && (f.isMarked(e) || !f.mayKeep(line)):
+			f.record(e).erasedFields = append(f.record(e).erasedFields, name)
 			f.chosen[id], f.record(e).set[name], f.told.Fields = true, value.Null, append(f.told.Fields, line)
 		default:
 			f.told.MayMention = append(f.told.MayMention, line)
@@ -91,10 +92,17 @@ func (f *forgetting) considerMention(c *fact) bool {
 	case resembles:
 		f.told.MayMention, f.bytes = append(f.told.MayMention, c.cited()), f.bytes+itemBytes
 	}
+	hadEpisode := c.Episode != ""
 	for _, source := range certain {
 		f.change(c)
 		f.erasedEpisodes[*source] = true
 		*source, f.told.Unsourced = "", len(f.changed)
+	}
+	if c.turn != "" && hadEpisode && c.Episode == "" {
+		for _, s := range c.statements() {
+			s.Episode = cmp.Or(s.Episode, erasedEpisode)
+		}
+		c.Episode = erasedEpisode
 	}
 	return false
 }
@@ -106,7 +114,7 @@ func (f *forgetting) sourcesWithNames(c *fact) (certain, doubtful []*string) {
 		sources = append(sources, &s.Source)
 	}
 	for _, s := range sources {
-		if f.mentions.in(s.Episode) {
+		if s.Episode != erasedEpisode && f.mentions.in(s.Episode) {
 			doubtful = append(doubtful, &s.Episode)
 		}
 		if !f.mentions.in(s.Speaker) {

@@ -7,6 +7,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/hivellm/nexus/graph/fulltext"
 )
 
@@ -25,7 +27,7 @@ const (
 	// A root lacks up to maxEnding letters of its word, and keeps at least minNameRoot.
 	maxEnding, minNameRoot = 2, 3
 	// minJoined is the length in bytes from which a name without its spaces may have an ending.
-	minJoined = 6
+	minJoined = 4
 )
 
 func (m *mentions) add(name string) {
@@ -54,6 +56,7 @@ func (m *mentions) in(text string) bool {
 // dividedIn reports whether a folded text has a name with other spaces: IBM in "i b m". A short name must fill whole words, unless its script has no spaces.
 func (m *mentions) dividedIn(plain string) bool {
 	squeezed := strings.ReplaceAll(plain, " ", "")
+	plain = strings.ReplaceAll(plain, "#", "# ")
 	return slices.ContainsFunc(m.joined, func(name string) bool {
 		if !m.step() || !strings.Contains(squeezed, name) {
 			return false
@@ -116,21 +119,26 @@ func searchable(text string) []string {
 	return slices.Compact([]string{folded(text), folded(spellUmlauts.Replace(text))})
 }
 
+// tatweel stretches an Arabic word, and nukta is a dot of Devanagari that writers often leave out.
+const tatweel, nukta = 0x640, 0x93c
+
 // folded returns a text without letter case, accents, vowel points and invisible characters, and with one space for each run of
 // spaces and punctuation.
 func folded(text string) string {
 	plain := strings.Map(func(r rune) rune {
 		switch {
-		case r != '#' && unicode.IsPunct(r), strings.ContainsRune("`ʼʻ", r): // C# is not C
+		case r != '#' && unicode.IsPunct(r), strings.ContainsRune("`ʼʻʿʾ", r): // C# is not C
 			return ' '
-		case r >= 0x590 && r <= 0x6ff && unicode.IsMark(r), unicode.In(r, unicode.Cf, unicode.Variation_Selector):
+		case r >= 0x590 && r <= 0x6ff && unicode.IsMark(r), r == tatweel, r == nukta, unicode.In(r, unicode.Cf, unicode.Variation_Selector):
 			return -1
 		case r == 'ی': // Persian has its own forms of two Arabic letters
 			return 'ي'
+		case r == 'ħ':
+			return 'h'
 		case r == 'ک':
 			return 'ك'
 		}
 		return r
-	}, fulltext.Fold(text))
-	return strings.Join(strings.Fields(plain), " ")
+	}, norm.NFD.String(fulltext.Fold(text)))
+	return strings.Join(strings.Fields(norm.NFC.String(plain)), " ")
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/hivellm/nexus/api/refusal"
@@ -90,7 +91,7 @@ func (g *merger) merge() error {
 
 // takeNames gives the target the names of an entity.
 func (g *merger) takeNames(e *entity) {
-	was := mergedEntity{Name: e.name, Type: e.kind, Items: map[string]bool{}, Properties: map[string]bool{}}
+	was := mergedEntity{Name: e.name, Type: e.kind, Items: map[string]bool{}, Properties: map[string]bool{}, Links: map[string]int{}}
 	for _, name := range e.names() {
 		if g.alias(g.target, name) && name != e.name {
 			was.Aliases = append(was.Aliases, name)
@@ -130,35 +131,69 @@ func (g *merger) takeNode(e *entity) error {
 			was.Items[fingerprint(text)] = len(g.addItems(g.target, []Observation{{Text: text}})) > 0
 			g.note("%s had another %s, which is an observation now", e.name, name)
 		} else {
-			was.Properties[name] = false
+			if was.Properties[name] = false; !slices.Contains(fields, name) { // the value is the application's too
+				r.erasedFields = append(r.erasedFields, name)
+			}
 		}
 	}
 	return nil
 }
 
-// takeForeignLinks copies the relationships of a node that an application has created.
+// takeForeignLinks copies the relationships of a node that an application has created, and notes them for a separation.
 func (g *merger) takeForeignLinks(e *entity) {
-	end := func(id graph.NodeID) *entity {
-		if slices.Contains(g.sources, g.entity(id)) {
-			return g.target
+	for x := range g.foreignLinks(e) {
+		if f := g.copyLink(x, func(end *entity) bool { return slices.Contains(g.sources, end) }, g.target); f != nil {
+			g.takenFrom[e].Links[linkKey(f)]++
 		}
-		return cmp.Or(g.entity(id), &entity{id: id})
 	}
-	for x := range g.links(e, graph.Both) {
-		stored, _ := g.g.Relationship(x.Relationship())
-		original := &fact{form: asRelationship, id: uint64(x.Relationship()), subject: &entity{id: stored.Start}, object: &entity{id: stored.End}}
-		if f := g.relation(x.Relationship()); f != nil && !f.added.external || g.isAbout(x, labelFact) || g.isAbout(x, labelEntry) || g.gone[original.key()] {
-			continue
+}
+
+// foreignLinks returns the relationships of an entity's node that are no part of the memory.
+func (g *merger) foreignLinks(e *entity) iter.Seq[*graph.Expansion] {
+	return func(yield func(*graph.Expansion) bool) {
+		for x := range g.links(e, graph.Both) {
+			f := g.relation(x.Relationship())
+			if (f == nil || f.added.external) && !g.isAbout(x, labelFact) && !g.isAbout(x, labelEntry) && !yield(x) {
+				return
+			}
 		}
-		g.gone[original.key()], g.copied = true, append(g.copied, original)
-		f := &fact{form: asRelationship, subject: end(stored.Start), object: end(stored.End), text: g.g.TypeName(x.Type()), properties: Properties{}}
-		g.g.VisitRelationshipProperties(x.Relationship(), func(key graph.PropertyKey, v value.Value) bool {
-			f.properties[g.g.PropertyKeyName(key)] = v
-			return true
-		})
-		f.fresh, f.added.external, g.added = true, true, append(g.added, f)
-		g.report.Moved.Relations++
 	}
+}
+
+// rawLink returns a stored relationship as it is, whatever its ends are.
+func (g *merger) rawLink(x *graph.Expansion) *fact {
+	stored, _ := g.g.Relationship(x.Relationship())
+	end := func(id graph.NodeID) *entity { return cmp.Or(g.entity(id), &entity{id: id}) }
+	f := &fact{form: asRelationship, id: uint64(x.Relationship()), subject: end(stored.Start), object: end(stored.End), text: g.g.TypeName(x.Type()), properties: Properties{}}
+	g.g.VisitRelationshipProperties(x.Relationship(), func(key graph.PropertyKey, v value.Value) bool {
+		f.properties[g.g.PropertyKeyName(key)] = v
+		return true
+	})
+	f.added.external = true
+	return f
+}
+
+// linkKey identifies a relationship by all but its id.
+func linkKey(f *fact) string {
+	return fingerprint(fmt.Sprint(f.subject.id, f.object.id, f.text, f.properties.String()))
+}
+
+// copyLink replaces a relationship by one with another entity at some ends, and returns that; nil if it is replaced already.
+func (g *merger) copyLink(x *graph.Expansion, moves func(*entity) bool, to *entity) *fact {
+	original := g.rawLink(x)
+	if g.gone[original.key()] {
+		return nil
+	}
+	f := new(*original)
+	for _, end := range []**entity{&f.subject, &f.object} {
+		if moves(*end) {
+			*end = to
+		}
+	}
+	g.gone[original.key()], g.copied = true, append(g.copied, original)
+	f.fresh, g.added = true, append(g.added, f)
+	g.report.Moved.Relations++
+	return f
 }
 
 // moveFacts says again of the target what was said of the sources. Each statement keeps the name under which it was made.

@@ -44,8 +44,8 @@ func (v *view) separateAdditions(f *fact, fields value.Value) {
 		}
 	case fields.IsNull() && (v.isMarked(f.subject) || v.isMarked(f.object)):
 		f.added.external = true
-	default: // only remember writes a time of saying and nothing else
-		f.added.unknown = !fields.IsNull() || f.SaidAt.IsZero() || len(f.properties) > 0
+	default:
+		f.added.unknown = true
 	}
 }
 
@@ -125,14 +125,19 @@ func (v additionFinder) isBare(e *entity) bool {
 
 // additionsToFact names what an application has added to a node with labelFact, labelEntry or labelTombstone.
 func (v additionFinder) additionsToFact(id graph.NodeID) []string {
+	subject, about := v.subjectOf(id)
 	return v.additionsTo(id, []string{v.label(labelFact), v.label(labelEntry), labelTombstone}, factProperties, func(x *graph.Expansion) bool {
-		return v.g.TypeName(x.Type()) == typeAbout && (x.Other() == id || x.Outgoing() && v.is(x.Other(), labelEntity))
+		return subject != nil && x.Relationship() == about || x.Other() == id && v.is(id, labelTombstone)
 	})
 }
 
 // isAbout reports whether a relationship of an entity ties a node with a label to it.
 func (v *view) isAbout(x *graph.Expansion, label string) bool {
-	return !x.Outgoing() && v.is(x.Other(), label) && v.g.TypeName(x.Type()) == typeAbout
+	if x.Outgoing() || !v.is(x.Other(), label) {
+		return false
+	}
+	subject, about := v.subjectOf(x.Other())
+	return subject != nil && about == x.Relationship()
 }
 
 // additionsToAbout names the properties of the relationships that tie a node to its entity, or a tombstone to itself.
@@ -197,5 +202,6 @@ func (p *plan) deleteFactNode(s update, id graph.NodeID) {
 	for _, name := range factProperties {
 		cleared[name] = value.Null
 	}
-	s.do(releaseNode, Properties{"id": idValue(id), "set": cleared.value()}.value())
+	_, about := p.subjectOf(id)
+	s.do(releaseNode, Properties{"id": idValue(id), "about": idValue(about), "set": cleared.value()}.value())
 }

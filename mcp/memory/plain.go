@@ -1,12 +1,14 @@
 package memory
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // The writes of the public memory server. They compare names and texts exactly, and keep neither sources nor times.
@@ -66,22 +68,34 @@ func (p *plan) createEntity(given Entity) Written {
 		r := p.record(e)
 		r.set, w.Properties = r.set.with(extras), brief(extras)
 		for _, name := range slices.Sorted(maps.Keys(extras)) {
-			if (e.fresh || p.property(e.id, name).IsNull()) && !slices.Contains(r.newFields, name) {
+			switch stored := p.property(e.id, name); {
+			case slices.Contains(r.newFields, name):
+			case e.fresh || stored.IsNull():
 				r.newFields = append(r.newFields, name)
+			case p.isMarked(e) && !slices.Contains(ownProperties, name) && !slices.Contains(textsOf(p.property(e.id, propertyFields)), name) && !value.Equivalent(stored, extras[name]):
+				p.fail(refusal.New(refusal.BadRequest, "An application has set the property %s of %s. Leave that field out. Nothing was changed", shorten(name, maxLine), shorten(e.name, maxLine)))
 			}
 		}
 	}
 	return w
 }
 
-// mention returns the entity with a name, else the only one that has it as an alias and no other type, else a placeholder.
-func (p *plan) mention(name, kind string) *entity {
-	e := p.exactly(name)
-	if p.namesOnly = true; e == nil {
-		if found := p.called(name); len(found) == 1 && found[0].mayBe(kind) {
-			e = found[0]
-		}
+// spoken returns the entity with a name, else the one that has it as an alias and no other type, else nil. An alias of several fails the view.
+func (p *plan) spoken(name, kind string) *entity {
+	if e := p.exactly(name); e != nil {
+		return e
 	}
+	p.namesOnly = true
+	found := slices.DeleteFunc(p.called(name), func(e *entity) bool { return !e.mayBe(kind) })
+	if len(found) > 1 {
+		p.fail(ambiguous(name, found))
+	}
+	return cmp.Or(found...)
+}
+
+// mention is spoken, but makes a placeholder for an unknown name.
+func (p *plan) mention(name, kind string) *entity {
+	e := p.spoken(name, kind)
 	if e == nil {
 		e = p.create(name)
 		e.mentioned = true
@@ -152,7 +166,7 @@ func (m Memory) AddObservations(ctx context.Context, entities []Entity) (added [
 	err = m.write(ctx, func(p *plan) error {
 		added = nil
 		for _, given := range entities {
-			e := p.exactly(given.Name)
+			e := p.spoken(given.Name, "")
 			if e == nil || e.mentioned {
 				refused := refusal.New(refusal.NotFound, "Entity with name %s not found; nothing was added", shorten(given.Name, maxLine))
 				if similar := p.similar(given.Name); len(similar) > 0 {
@@ -172,6 +186,9 @@ func (m Memory) DeleteEntities(ctx context.Context, names []string, limit int) (
 	return m.delete(ctx, limit, func(d *deletion) {
 		for _, name := range names {
 			found := d.named(name)
+			if len(found) == 0 {
+				found = slices.DeleteFunc([]*entity{d.spoken(name, "")}, func(e *entity) bool { return e == nil })
+			}
 			if len(found) == 0 {
 				d.lacks(func() Missing { return d.missing(name) })
 			}
@@ -197,7 +214,6 @@ func (m Memory) DeleteObservations(ctx context.Context, entities []Entity, limit
 
 // DeleteRelations deletes relations that hold now.
 func (m Memory) DeleteRelations(ctx context.Context, relations []Relation, limit int) (Deleted, error) {
-	m.Unmarked = EraseUnmarked // the caller has named each of them
 	return m.delete(ctx, limit, func(d *deletion) {
 		for _, r := range relations {
 			if ends := []*entity{d.existing(r.Subject), d.existing(r.Object)}; !slices.Contains(ends, nil) {
@@ -209,7 +225,7 @@ func (m Memory) DeleteRelations(ctx context.Context, relations []Relation, limit
 
 // existing returns the entity with a name, or reports it as missing.
 func (d *deletion) existing(name string) *entity {
-	e := d.exactly(name)
+	e := d.spoken(name, "")
 	if e == nil {
 		d.lacks(func() Missing { return d.missing(name) })
 	}

@@ -25,7 +25,7 @@ type plan struct {
 	changed []*fact
 	noted   map[*fact]bool // those in changed
 	erased  []*fact
-	copied  []*fact // an application's relationships that go with a merged entity, after they were copied
+	copied  []*fact // an application's relationships that were copied to another entity, and go
 	gone    map[factKey]bool
 	known   map[factKey]*fact // so that a relation is the same from both ends
 }
@@ -37,7 +37,7 @@ type record struct {
 	newAliases, newLabels       []string
 	newItems, erasedItems       []string
 	newEpisodes, erasedEpisodes []string // of propertyEpisodes
-	newFields                   []string // of propertyFields
+	newFields, erasedFields     []string // of propertyFields
 	typed                       bool     // it gets its first type
 	confirmed, erased, loaded   bool     // confirmed: it loses labelMentioned
 	slots                       map[slot][]*fact
@@ -160,7 +160,7 @@ func (p *plan) load(e *entity) *record {
 	turn, hasTurns := p.g.PropertyKey(propertyTurn)
 	statements, hasStatements := p.g.PropertyKey(propertyStatements)
 	for x := range p.links(e, graph.Both) {
-		if id := x.Other(); hasTurns && !p.g.NodeProperty(id, turn).IsNull() && (!hasStatements || p.g.NodeProperty(id, statements).IsNull()) && p.is(id, labelFact) {
+		if id := x.Other(); hasTurns && !p.g.NodeProperty(id, turn).IsNull() && (!hasStatements || p.g.NodeProperty(id, statements).IsNull()) && p.isAbout(x, labelFact) {
 			r.turns = append(r.turns, id)
 			p.bytes += 8
 		} else if f := p.linked(e, x); f != nil && !f.added.external {

@@ -1,7 +1,6 @@
 package memory
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -304,10 +303,7 @@ func (r *revision) store(c *claim, periods []*period) (outcomes []outcome) {
 		} else {
 			o.before, taken[home] = new(*home), true
 		}
-		for _, e := range p.events { // what was said under an unknown provenance keeps it
-			from := cmp.Or(e.movedFrom, e).home
-			o.added.unknown = o.added.unknown || from != nil && from.added.unknown
-		}
+		o.added.unknown = o.added.unknown || slices.ContainsFunc(p.events, (*event).isUnknown)
 		o.take(p, topics[p.events[0].lane])
 		if !embedding.IsNull() && (home == nil || !value.Equivalent(embedding, r.embeddingOf(home))) {
 			o.embedding = embedding

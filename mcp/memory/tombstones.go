@@ -146,11 +146,11 @@ func (p *plan) leaveTombstones() {
 	}
 }
 
-// isHashed reports whether the prefix of a conversation may be a hash of its texts. A turn also lacks its episode if that named a
+// isHashed reports whether the prefix of a conversation may be a hash of its texts. In earlier releases, a turn also lost an episode that named a
 // forgotten entity; its id, or an earlier tombstone, then shows that it had one.
 func (p *plan) isHashed(conversation position, turns []*fact) bool {
 	return !slices.ContainsFunc(turns, func(f *fact) bool {
-		return episodeKey(p.scope, f.Episode) == conversation || strings.HasPrefix(f.message, string(conversation))
+		return f.Episode != "" || strings.HasPrefix(f.message, string(conversation))
 	}) && len(p.tombstonesAt(conversation)) == 0
 }
 

@@ -3,6 +3,7 @@ package memory
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"slices"
 
 	"github.com/hivellm/nexus/api/refusal"
@@ -21,6 +22,8 @@ type mergedEntity struct {
 	// if the target did not have it too.
 	Items      map[string]bool `json:"items,omitempty"`
 	Properties map[string]bool `json:"properties,omitempty"`
+	// Links counts, by linkKey, the relationships of an application that the merge has moved.
+	Links map[string]int `json:"links,omitempty"`
 }
 
 func (v *view) mergedInto(e *entity) (list []mergedEntity) {
@@ -38,7 +41,7 @@ func mergedValue(list []mergedEntity) value.Value {
 		return value.Null
 	}
 	return listOf(each(list, func(m mergedEntity) string {
-		encoded, _ := json.Marshal(m) // it has only strings and booleans
+		encoded, _ := json.Marshal(m) // it has only strings, numbers and booleans
 		return string(encoded)
 	}))
 }
@@ -117,13 +120,13 @@ func (s *separation) restore(given string) error {
 		was = s.merged[i]
 		s.merged = slices.Delete(s.merged, i, i+1)
 	}
-	e := s.exactly(was.Name)
+	if s.exactly(was.Name) != nil {
+		return refusal.New(refusal.BadRequest, "Another entity has the name %q now. Rename that one with Cypher first. Nothing was changed", shorten(was.Name, maxLine))
+	}
+	e := s.create(was.Name)
 	var inner []mergedEntity
-	if e == nil {
-		e = s.create(was.Name)
+	if was.Type != "" {
 		s.setKind(e, was.Type)
-	} else if !e.fresh {
-		inner, s.record(e).whole = s.mergedInto(e), true
 	}
 	s.sources, s.owners[e.name] = append(s.sources, e), e
 	for _, alias := range was.Aliases {
@@ -144,7 +147,7 @@ func (s *separation) restore(given string) error {
 	return nil
 }
 
-// giveBack returns to an entity its properties and the observations of its list.
+// giveBack returns to an entity its properties, an application's relationships, and the observations of its list.
 func (s *separation) giveBack(e *entity, was mergedEntity) {
 	fields := textsOf(s.property(s.target.id, propertyFields))
 	for name, alone := range was.Properties {
@@ -154,6 +157,14 @@ func (s *separation) giveBack(e *entity, was mergedEntity) {
 		if s.record(e).set[name] = s.property(s.target.id, name); alone {
 			s.record(s.target).set[name] = value.Null
 		}
+	}
+	for x := range s.foreignLinks(s.target) {
+		if f := s.rawLink(x); was.Links[linkKey(f)] > 0 && f.subject != f.object && s.copyLink(x, func(end *entity) bool { return end == s.target }, e) != nil {
+			was.Links[linkKey(f)]--
+		}
+	}
+	if slices.ContainsFunc(slices.Collect(maps.Values(was.Links)), func(left int) bool { return left > 0 }) {
+		s.note("some relationships that an application gave %s have changed since the merge, and stay with %s", e.name, s.target.name)
 	}
 	for _, f := range s.facts {
 		if alone, had := was.Items[fingerprint(f.text)]; had && f.object == nil {

@@ -218,14 +218,19 @@ func (v *view) relation(id graph.RelationshipID) *fact {
 	return f
 }
 
-// factAt returns the fact that a node with labelFact or labelEntry stands for; nil if Cypher has deleted a part of it.
-func (v *view) factAt(id graph.NodeID) *fact {
-	var e *entity
-	for about := v.g.Expand(id, graph.Outgoing, nil); e == nil && about.Next(); {
-		if v.g.TypeName(about.Type()) == typeAbout {
-			e = v.entity(about.Other())
+// subjectOf returns the entity that a node is about, or nil, and the relationship that says so. Any later one is an application's.
+func (v *view) subjectOf(id graph.NodeID) (e *entity, about graph.RelationshipID) {
+	for x := v.g.Expand(id, graph.Outgoing, nil); x.Next(); {
+		if (e == nil || x.Relationship() < about) && v.g.TypeName(x.Type()) == typeAbout && v.entity(x.Other()) != nil {
+			e, about = v.entity(x.Other()), x.Relationship()
 		}
 	}
+	return e, about
+}
+
+// factAt returns the fact that a node with labelFact or labelEntry stands for; nil if Cypher has deleted a part of it.
+func (v *view) factAt(id graph.NodeID) *fact {
+	e, _ := v.subjectOf(id)
 	if e == nil {
 		return nil
 	}
