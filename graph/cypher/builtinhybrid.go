@@ -9,12 +9,18 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// Reciprocal ranks: a node scores 1/(rankOffset+rank) for each search that has it among its best fusedRanks. Any other node scores
-// that for its better rank alone, and so comes after those. No score depends on how many hits are asked for, so pages fit together.
+// Reciprocal ranks: a node scores 1/(rankOffset+rank) for its better rank. Its other rank counts too if that is at most fusedRanks, or
+// fusedFactor times the better one. No score depends on how many hits are asked for, so pages fit together.
 const (
-	rankOffset = 60
-	fusedRanks = 100
+	rankOffset  = 60
+	fusedRanks  = 100
+	fusedFactor = 4
 )
+
+func reciprocal(rank int) float64 { return 1 / float64(rankOffset+rank) }
+
+// depthFor returns a depth of both searches that settles so many of the best.
+func depthFor(limit int) int { return 150 + 5*limit }
 
 // hybridProcedure finds nodes by a vector and by words in one call.
 func hybridProcedure() *fn.Procedure {
@@ -33,6 +39,7 @@ func hybridProcedure() *fn.Procedure {
 // fused is a node with its scores; those of a search that does not count for it are null.
 type fused struct {
 	id           uint64
+	rank         int // the better one
 	score        float64
 	vector, text value.Value
 }
@@ -43,12 +50,12 @@ func searchBoth(c *fn.Context, args []value.Value, yield func([]value.Value) err
 	}
 	limit := int(args[4].Int())
 	find := func(depth int) ([]fused, bool, error) { return fuse(c, args, depth) }
-	return widen(limit, max(limit, fusedRanks), find, func(f fused) uint64 { return f.id }, func(f fused) error {
+	return widen(limit, depthFor(limit), find, func(f fused) uint64 { return f.id }, func(f fused) error {
 		return yield([]value.Value{value.Node(value.NodeID(f.id)), fn.Score(f.score), f.vector, f.text})
 	})
 }
 
-// fuse returns what both searches find down to a depth, the best first, and whether they may find more.
+// fuse returns the best nodes as far as no deeper search can change them, and whether there may be more.
 func fuse(c *fn.Context, args []value.Value, depth int) (all []fused, more bool, err error) {
 	byVector, err := vectorHits(c, args[0], args[1], depth)
 	if err != nil {
@@ -64,25 +71,30 @@ func fuse(c *fn.Context, args []value.Value, depth int) (all []fused, more bool,
 	all = make([]fused, 0, len(byVector)+len(byText))
 	at := make(map[uint64]int, cap(all)) // looked up only
 	count := func(rank int, hits []graph.Hit, column func(*fused) *value.Value) {
-		if rank >= len(hits) {
+		if rank > len(hits) {
 			return
 		}
-		i, known := at[hits[rank].ID]
-		if known && rank >= fusedRanks {
-			return
-		} else if !known {
-			i, all = len(all), append(all, fused{id: hits[rank].ID})
-			at[hits[rank].ID] = i
+		hit := hits[rank-1]
+		i, known := at[hit.ID]
+		if !known {
+			i, all = len(all), append(all, fused{id: hit.ID, rank: rank})
+			at[hit.ID] = i
 		}
-		all[i].score += 1 / float64(rankOffset+rank+1)
-		*column(&all[i]) = fn.Score(hits[rank].Score)
+		if f := &all[i]; rank <= max(fusedRanks, fusedFactor*f.rank) {
+			f.score += reciprocal(rank)
+			*column(f) = fn.Score(hit.Score)
+		}
 	}
-	for rank := range max(len(byVector), len(byText)) {
+	for rank := 1; rank <= max(len(byVector), len(byText)); rank++ {
 		count(rank, byVector, func(f *fused) *value.Value { return &f.vector })
 		count(rank, byText, func(f *fused) *value.Value { return &f.text })
 	}
 	slices.SortFunc(all, func(a, b fused) int { return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(a.id, b.id)) })
-	return all, len(byVector) == depth || len(byText) == depth, nil
+	if more = len(byVector) == depth || len(byText) == depth; more {
+		open := reciprocal(depth/fusedFactor+1) + reciprocal(depth+1) // the most that a node can reach whose score is not final
+		all = slices.DeleteFunc(all, func(f fused) bool { return f.score <= open })
+	}
+	return all, more, nil
 }
 
 // fusedBytes is what one hit takes in the list and the map.

@@ -99,3 +99,12 @@ func checkPages(t *testing.T, random *rand.Rand, g *graph.Graph, q *cypher.Query
 		t.Fatalf("%s: %d rows have %d hits", q.Text(), len(whole), len(ids))
 	}
 }
+
+func TestHybridSearch_FusesBelowTheHitsThatItsConditionLeavesOut(t *testing.T) {
+	g := write(t, graph.Empty(), nil, "CREATE VECTOR INDEX v FOR (p:P) ON p.e", "CREATE FULLTEXT INDEX w FOR (p:P) ON EACH [p.t]",
+		"UNWIND range(1, 500) AS i CREATE (:P {e: [1.0, i / 10000.0], t: 'holiday'})",
+		"CREATE (:P {name: 'vector', e: [1.0, 0.2]}), (:P {name: 'words', t: 'holiday x'}), (:P {name: 'both', e: [1.0, 0.21], t: 'holiday x x'})")
+	if rows, _ := profiled(t, g, "CALL nexus.search.nodes('v', [1.0, 0.0], 'w', 'holiday', 1) YIELD node WHERE node.name IS NOT NULL RETURN node.name", nil); rows != `"both"` {
+		t.Errorf("got %s, want the node that both searches find", rows)
+	}
+}

@@ -152,8 +152,10 @@ func (t ingestTarget) IsNamed(_ context.Context, name string) (bool, error) {
 	return binding.Resolve(name) == binding.Resolve(t.Database), nil
 }
 
-// Cypher returns the setting cypher of the import's tenant.
-func (t ingestTarget) Cypher(ctx context.Context) (string, error) {
+var _ transfer.FormedTarget = ingestTarget{}
+
+// CypherSetting implements transfer.FormedTarget.
+func (t ingestTarget) CypherSetting(ctx context.Context) (string, error) {
 	target, err := t.transfers.ImportTarget(ctx, t.Transfer, tenancy.Usage{})
 	return target.Cypher, err
 }

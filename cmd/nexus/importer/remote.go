@@ -49,12 +49,6 @@ func (r *Remote) HasMigrations(ctx context.Context) (bool, error) {
 	return target.Migrations, err
 }
 
-// Cypher returns the tenant's setting cypher.
-func (r *Remote) Cypher(ctx context.Context) (string, error) {
-	target, err := r.Describe(ctx)
-	return target.Cypher, err
-}
-
 func (r *Remote) check(ctx context.Context, growth tenancy.Usage) (types.ImportTarget, error) {
 	var answer types.ImportTarget
 	path := client.Path("/ingest/check", url.Values{

@@ -19,7 +19,7 @@ func dateFunctions() []*fn.Function {
 		same("apoc.date.currentTimestamp", "the time when the query began, in milliseconds since 1970", "timestamp"),
 		define("apoc.date.systemTimezone", "`UTC`", fn.Text, func(*fn.Context, []value.Value) (value.Value, error) { return value.String("UTC"), nil }),
 		define("apoc.date.format", "a time since 1970 as a text, by a pattern of Java's `SimpleDateFormat`. Units: `ms`, `s`, `m`, `h`, `d`", fn.Text, formatDate, time, unit, format, zone),
-		define("apoc.date.parse", "the time since 1970 of a text. A year of two digits lies in the 80 years before or the 20 after now, and a 13th month in the next year", fn.Integer, parseDate, need("time", fn.Text), unit, format, zone),
+		define("apoc.date.parse", "the time since 1970 of a text. A year of two digits lies in the 80 years before or the 20 after now", fn.Integer, parseDate, need("time", fn.Text), unit, format, zone),
 		define("apoc.date.convert", "a time in another unit", fn.Integer, convertUnit, time, need("unit", fn.Text), need("toUnit", fn.Text)),
 		define("apoc.date.add", "a time plus a number of units", fn.Integer, addUnits, time, need("unit", fn.Text), need("addValue", fn.Integer), need("addUnit", fn.Text)),
 		define("apoc.date.field", "a part of a time in milliseconds: `year`, `month`, `d`, `w`, `h`, `m`, `s` or `ms`", fn.Integer, dateField,
@@ -111,29 +111,29 @@ func written(c *fn.Context, v value.Value, format string, simple bool) (value.Va
 
 // read returns the date and time in a text.
 func read(text, format, zone string) (value.Value, error) {
-	r, err := readParts(text, format, zone, false, false)
+	r, err := readParts(text, format, zone, false)
 	if err != nil {
 		return value.Null, err
 	}
 	return r.value(text, nil)
 }
 
-func readParts(text, format, zone string, simple, loose bool) (*dateReader, error) {
+func readParts(text, format, zone string, simple bool) (*dateReader, error) {
 	if len(text) > maxPattern || len(zone) > maxPattern {
 		return nil, invalid("a date or time zone can have at most %d characters", maxPattern)
 	}
-	pattern, err := when(loose, plainPattern, parsePattern)(format, simple)
+	pattern, err := parsePattern(format, simple)
 	if err != nil {
 		return nil, err
 	}
-	return pattern.parse(text, zone, loose)
+	return pattern.parse(text, zone)
 }
 
 func parseDate(c *fn.Context, args []value.Value) (value.Value, error) {
 	if strings.TrimSpace(args[0].Str()) == "" {
 		return value.Null, nil
 	}
-	r, err := readParts(strings.TrimLeft(args[0].Str(), " \t"), args[2].Str(), args[3].Str(), true, true)
+	r, err := readParts(strings.TrimSpace(args[0].Str()), args[2].Str(), args[3].Str(), true)
 	if err != nil {
 		return value.Null, err
 	}
@@ -191,7 +191,7 @@ func dateFields(_ *fn.Context, args []value.Value) (value.Value, error) {
 	if args[0].IsNull() {
 		return noEntries, nil
 	}
-	r, err := readParts(args[0].Str(), cmp.Or(args[1].Str(), defaultFormat), "", false, true)
+	r, err := readParts(args[0].Str(), cmp.Or(args[1].Str(), defaultFormat), "", false)
 	if err != nil {
 		return value.Null, err
 	}
@@ -237,7 +237,7 @@ func convertFormat(_ *fn.Context, args []value.Value) (value.Value, error) {
 	if args[0].Str() == "" {
 		return value.Null, nil
 	}
-	r, err := readParts(args[0].Str(), args[1].Str(), "", false, false)
+	r, err := readParts(args[0].Str(), args[1].Str(), "", false)
 	if err != nil {
 		return value.Null, err
 	}

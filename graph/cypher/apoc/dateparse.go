@@ -19,19 +19,21 @@ type dateReader struct {
 	half      bool // the text has AM or PM
 	// twelve is true if the hour is 12 on a clock that goes from 1 to 12.
 	twelve bool
+	// twice is a component for which the text has two values, or "".
+	twice string
 	// shortYear is true if the year had two digits.
 	shortYear bool
 }
 
-// parse reads a text into components, in the given time zone unless the text has one. Text after the pattern is ignored if loose.
-func (p datePattern) parse(text, zone string, loose bool) (*dateReader, error) {
+// parse reads a text into components, in the given time zone unless the text has one.
+func (p datePattern) parse(text, zone string) (*dateReader, error) {
 	r := &dateReader{left: text, zone: zoneNamed(zone), parts: map[string]int64{}}
 	for i, e := range p {
 		if !r.read(e, i+1 < len(p) && p[i+1].numeric()) {
 			return nil, invalid("%q does not match the date format at %q", text, r.left)
 		}
 	}
-	if r.left != "" && !loose {
+	if r.left != "" {
 		return nil, invalid("%q does not match the date format at %q", text, r.left)
 	}
 	return r, nil
@@ -47,6 +49,12 @@ func (r *dateReader) value(text string, now *value.Instant) (value.Value, error)
 	has := func(name string) bool { _, ok := r.parts[name]; return ok }
 	if has("weekYear") && !has("week") && (has("month") || has("day")) {
 		return value.Null, invalid("%q is not a date and time: YYYY is the year of a week, so write yyyy", text)
+	}
+	if r.twice != "" {
+		return value.Null, invalid("%q is not a date and time: the pattern reads two values for the %s", text, r.twice)
+	}
+	if r.half && r.afternoon == 0 && r.parts["hour"] > 12 {
+		return value.Null, invalid("%q is not a date and time: its hour is not AM", text)
 	}
 	if r.twelve && !r.half {
 		return value.Null, invalid("%q is not a date and time: hh without a does not say whether 12 is noon or midnight, so write HH", text)
@@ -115,8 +123,9 @@ func (r *dateReader) read(e dateElement, exact bool) bool {
 		return r.parts["dayOfWeek"] > 0
 	case 'M', 'L':
 		if e.count > 2 {
-			r.parts["month"] = int64(r.name(monthNames, e))
-			return r.parts["month"] > 0
+			month := int64(r.name(monthNames, e))
+			r.set("month", month)
+			return month > 0
 		}
 	case 'z', 'V', letterZoneName, 'X', 'x', 'Z', 'O', letterGMT:
 		return r.zoneText(e)
@@ -126,6 +135,13 @@ func (r *dateReader) read(e dateElement, exact bool) bool {
 		return false // only for writing
 	}
 	return r.numberOf(e, exact)
+}
+
+func (r *dateReader) set(component string, n int64) {
+	if earlier, has := r.parts[component]; has && earlier != n {
+		r.twice = component
+	}
+	r.parts[component] = n
 }
 
 func (r *dateReader) literal(text string) bool {
@@ -190,7 +206,7 @@ func (r *dateReader) numberOf(e dateElement, exact bool) bool {
 	case 'k':
 		n %= 24
 	}
-	r.parts[numericComponents[e.letter]] = n
+	r.set(numericComponents[e.letter], n)
 	return true
 }
 

@@ -19,24 +19,18 @@ var isoPatterns = map[string]string{
 	"rfc_1123_date_time": "EEE, d MMM yyyy HH:mm:ss g",
 }
 
-// plainPatterns take their place where a value is written as by SimpleDateFormat, where the rest of a text is ignored,
-// and for durations.
+// plainPatterns take their place where a value is written as by SimpleDateFormat, and for durations.
 var plainPatterns = map[string]string{
 	"iso_date": "yyyy-MM-dd", "basic_iso_date": "yyyyMMdd", "iso_ordinal_date": "yyyy-DDD", "iso_time": "HH:mm:ssf",
 	"rfc_1123_date_time": "EEE, d MMM yyyy HH:mm:ss Z",
 }
 
-// plainPattern is parsePattern with the names of plainPatterns.
-func plainPattern(format string, simple bool) (datePattern, error) {
-	if plain, ok := plainPatterns[formatName(format)]; ok {
+// writingPattern compiles a pattern or a named format to write with.
+func writingPattern(format string, simple bool) (datePattern, error) {
+	if plain, ok := plainPatterns[formatName(format)]; ok && simple {
 		return compilePattern(plain, patternLetters+ownLetters, simple)
 	}
 	return parsePattern(format, simple)
-}
-
-// writingPattern compiles a pattern or a named format to write with.
-func writingPattern(format string, simple bool) (datePattern, error) {
-	return when(simple, plainPattern, parsePattern)(format, simple)
 }
 
 // asInstant writes a date and time in UTC.

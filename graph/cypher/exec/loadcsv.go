@@ -166,11 +166,12 @@ func (h *header) row(fields []value.Value) value.Value {
 
 // loses says which value of a record its row would lack, or returns "".
 func (h *header) loses(fields []value.Value) string {
+	if len(fields) > len(h.taken) { // also if the surplus is empty: the row may be shifted, and lack its last value
+		return fmt.Sprintf("the row has %d fields, but the header has %d. Put a value with the field terminator in quotes, or read the file without WITH HEADERS", len(fields), len(h.taken))
+	}
 	for i, field := range fields {
 		switch {
-		case i < len(h.taken) && h.taken[i] == i, field.IsNull() || field.Str() == "":
-		case i >= len(h.taken):
-			return fmt.Sprintf("the row has %d fields, but the header has %d. Put a value with the field terminator in quotes, or read the file without WITH HEADERS", len(fields), len(h.taken))
+		case h.taken[i] == i, field.IsNull() || field.Str() == "":
 		case h.taken[i] >= len(fields) || !value.Equivalent(field, fields[h.taken[i]]):
 			return fmt.Sprintf("the fields %d and %d differ, but the header gives them one name. Rename a column, or read the file without WITH HEADERS", i+1, h.taken[i]+1)
 		}

@@ -50,10 +50,8 @@ func (k temporalKind) construct(c *Context, args []value.Value) (value.Value, er
 	if len(args) == 2 {
 		return byPattern(c, k.kind, args[0], args[1].Str())
 	}
-	if k.types()&(Time|DateTime) == 0 && args[0].Kind() == value.KindMap {
-		if m := args[0].Map(); m.Len() > 1 && has(m, "timezone") {
-			return value.Null, fault(TypeError, InvalidArgumentValue, "%s() takes a timezone only without other components", k.name)
-		}
+	if args[0].Kind() == value.KindMap && args[0].Map().Len() > 1 && k.ignoresZone(args[0].Map()) {
+		return value.Null, fault(TypeError, InvalidArgumentValue, "%s() takes a timezone only without other components", k.name)
 	}
 	return temporalFrom(args[0])(value.MakeTemporal(k.kind, args[0], c.Clock.Statement))
 }
@@ -165,6 +163,9 @@ func (k temporalKind) truncate(c *Context, args []value.Value) (value.Value, err
 			return value.Null, err
 		}
 	}
+	if k.ignoresZone(components) {
+		return value.Null, fault(TypeError, InvalidArgumentValue, "%s.truncate() takes no timezone: convert the value with datetime() first", k.name)
+	}
 	return temporal(value.Truncate(k.kind, unit, args[1], components))
 }
 
@@ -186,4 +187,14 @@ func withCurrentOffset(c *Context, components *value.Map) (*value.Map, error) {
 		replaced.Set(key, v)
 	}
 	return replaced.Map(), nil
+}
+
+// ignoresZone reports whether some components have a time zone, although the kind has none.
+func (k temporalKind) ignoresZone(components *value.Map) bool {
+	for i := range components.Len() {
+		if key, _ := components.At(i); strings.EqualFold(key, "timezone") {
+			return k.types()&(Time|DateTime) == 0
+		}
+	}
+	return false
 }

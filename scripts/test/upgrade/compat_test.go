@@ -195,6 +195,9 @@ func checkExpected(t *testing.T, ctx context.Context, d *cluster.Development, wa
 	for i, answers := range want.Answers {
 		for question, answer := range answers {
 			database, text, _ := strings.Cut(question, " ")
+			if text == "SHOW INDEXES" { // the earlier releases listed them in the order of their creation
+				text += " YIELD id, name, state, populationPercent, type, entityType, labelsOrTypes, properties, owningConstraint ORDER BY id"
+			}
 			for _, n := range d.Nodes {
 				got := askBuilt(t, ctx, d.Tenants[i], n, cluster.Query{Text: text, Database: database})
 				if !same(got.Columns, answer[0]) || !same(got.RawRows, answer[1]) {

@@ -112,6 +112,24 @@ func TestCypher_AnImportRefusesElementIDsOfTheOtherForm(t *testing.T) {
 	})
 }
 
+func TestCypher_AChangeOfTheFormFailsAnOpenTransaction(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		home := s.cells[0]
+		s.addCell("east")
+		shop, key := s.createIn(home, "shop")
+		var begun types.Transaction
+		if got := home.Nodes[0].Do(http.MethodPost, "/tx", key.Key, "{}"); json.Unmarshal(got.Body.Bytes(), &begun) != nil {
+			t.Fatalf("got %d %s", got.Code, got.Body)
+		}
+		home.Nodes[0].Do(http.MethodPost, "/tx/"+begun.ID, key.Key, `{"query": "CREATE (n) SET n.self = elementId(n)"}`)
+		s.operate(home, http.MethodPatch, "/admin/tenants/"+shop.ID, map[string]any{"cypher": "neo4j"}).into(t, &shop)
+		if got := home.Nodes[0].Do(http.MethodPost, "/tx/"+begun.ID+"/commit", key.Key, ""); got.Code != http.StatusConflict {
+			t.Errorf("got %d %s, want a conflict", got.Code, got.Body)
+		}
+	})
+}
+
 // readsAgain reports whether a transaction of a key sees what was committed between two of its statements.
 func (c *cell) readsAgain(t *testing.T, key string) bool {
 	t.Helper()
