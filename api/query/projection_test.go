@@ -124,7 +124,7 @@ func TestCatalog_SharesTheMemoryOfQueries(t *testing.T) {
 		}
 		r.put(1, "large", 9, true)
 		for _, tenant := range []uint64{2, 3} {
-			load := table.Load(r.Context(), tenancy.IDFromNumber(tenant))
+			load := table.Load(r.Context(), running.Owner{Tenant: tenancy.IDFromNumber(tenant)})
 			defer load.Release()
 			if err := load.Grow(6 << 20); err != nil {
 				r.Fatal(err)
