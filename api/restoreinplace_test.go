@@ -233,9 +233,8 @@ func TestRestoreInPlace_OpenWork(t *testing.T) {
 	_, err = late.run("CREATE (:P)")
 	wantCode(t, "a write in an older transaction", err, refusal.Conflict)
 	wantSaid(t, "a step of an older import", importStep(1), refusal.BadRequest, "replaced or restored")
-	if again, err := ask(n, r.key, once); err != nil || !again.summary.Replayed {
-		t.Errorf("a retried write: got %+v and error %v, want a replay", again, err)
-	}
+	_, err = ask(n, r.key, once)
+	wantSaid(t, "the retry of a write that the swap has undone", err, refusal.IdempotencyMismatch, "replaced or restored")
 	r.want(n, countP, "[2]")
 	r.want(n, "CALL db.index.fulltext.queryNodes('words', 'whale') YIELD node RETURN node.i", "[2]")
 	r.want(n, "CALL db.index.vector.queryNodes('near', 1, [0.9, 0.1]) YIELD node RETURN node.i", "[1]")
