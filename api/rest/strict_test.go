@@ -215,4 +215,5 @@ func TestGuards_CannotBeEmpty(t *testing.T) {
 	} {
 		wantIn(w, w.refused(w.do("POST", c.path, c.key, c.body), 400, "BAD_REQUEST"), "is empty")
 	}
+	wantIn(w, w.refused(w.do("PATCH", "/admin/tenants/"+w.tenantA, w.operator, `{"plan":""}`), 400, "BAD_REQUEST"), "is empty")
 }

@@ -144,6 +144,9 @@ func (h tenantHandlers) update(c *call) error {
 	if err := c.decode(&request); err != nil {
 		return err
 	}
+	if request.Plan != nil && *request.Plan == "" { // it would stand for the plan without limits
+		return refusal.New(refusal.BadRequest, `"plan" is empty: give it a value, or leave it out`)
+	}
 	settings, err := settingsFromWire(request.Cypher, request.Isolation)
 	if err != nil {
 		return err

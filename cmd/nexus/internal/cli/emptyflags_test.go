@@ -37,3 +37,11 @@ func TestFlags_RefuseAnEmptyValue(t *testing.T) {
 		t.Errorf("only %d flags were tried", tried)
 	}
 }
+
+func TestClient_TakesNoKeyFileForAnEmptyKey(t *testing.T) {
+	t.Setenv(environmentKey, "")
+	t.Setenv(environmentKeyFile, "production.key")
+	if _, err := (&program{}).client(); err == nil || !strings.Contains(err.Error(), "is empty") {
+		t.Errorf("got %v", err)
+	}
+}

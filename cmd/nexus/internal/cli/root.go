@@ -219,10 +219,13 @@ func (p *program) client() (*client.Client, error) {
 	if len(addresses) == 0 {
 		addresses = []string{defaultAddress}
 	}
-	key := tenancy.NewSecret(strings.TrimSpace(os.Getenv(environmentKey)))
+	given, keyIsSet := os.LookupEnv(environmentKey)
+	key := tenancy.NewSecret(strings.TrimSpace(given))
 	keyFile := p.keyFile
 	if keyFile == "" && key.Reveal() == "" {
-		keyFile = os.Getenv(environmentKeyFile)
+		if keyFile = os.Getenv(environmentKeyFile); keyFile != "" && keyIsSet { // the file may have the key of another tenant
+			return nil, usage("%s is empty: give it a value, or unset it to use %s", environmentKey, environmentKeyFile)
+		}
 	}
 	if keyFile != "" {
 		var err error
