@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -227,11 +228,11 @@ func (t *term) report(ctx context.Context, user *dueUser, stopped *atomic.Bool) 
 		return false, errNotServed
 	}
 	defer recorded()
-	if !database.Shown.Covers(counted) { // no later reading could tell whether this report has arrived, so it counts as sent from now on
-		t.recordReport(ctx, hivehub.Report{UserID: user.id, Counted: target})
-	}
 	if err := t.send(ctx, user, counted, target); err != nil {
 		if !notSent(ctx, err) && !errors.Is(err, errNotServed) {
+			if !database.Shown.Covers(counted) && !refused(err) { // no later reading could tell whether the report has arrived
+				t.recordReport(ctx, hivehub.Report{UserID: user.id, Counted: target})
+			}
 			t.count(func(c *hivehub.Counts) { c.ReportFailures++ })
 			t.Logger.Warn("a usage report failed: the next round reads what the hub has", "user", user.id, "error", err)
 		}
@@ -240,6 +241,12 @@ func (t *term) report(ctx context.Context, user *dueUser, stopped *atomic.Bool) 
 	t.count(func(c *hivehub.Counts) { c.Reports++ })
 	t.recordReport(ctx, hivehub.Report{UserID: user.id, Expected: database.Shown.GrownBy(counted, target), Counted: target})
 	return true, nil
+}
+
+// refused reports whether the hub has answered a call with one of the SDK's errors, so that the call had no effect.
+func refused(err error) bool {
+	failed, ok := errors.AsType[*hivehub.CallError](err)
+	return ok && (failed.Status/100 == 4 || failed.Status == http.StatusServiceUnavailable)
 }
 
 // send sends one report. It is over one timeout after this node last knew that it alone reports for the user.

@@ -152,10 +152,12 @@ func TestPublished_AfterTheHubLowersAFigureOnlyGrowthIsReported(t *testing.T) {
 		who := c.enter(hub, 1)[0]
 		time.Sleep(3 * usageRound)
 		hub.change(who.hubUser, func(user *mockUser) { user.counted.Nodes = 0 })
-		for i, fault := range []int{0, responseLost} {
+		for i, fault := range []int{0, responseLost, http.StatusTooManyRequests, http.StatusServiceUnavailable} {
 			c.line.failWith(failing("PUT", "usage", fault))
 			c.want(n, who, createNode, "")
-			time.Sleep(6 * usageRound)
+			time.Sleep(2 * usageRound)
+			c.line.failWith(failing("PUT", "usage", 0))
+			time.Sleep(4 * usageRound)
 			c.wantDoctor(health.OK, "fresh")
 			if got := hub.reportedNodes(t, who.hubUser); got != i+1 {
 				t.Errorf("the hub has %d nodes, want the %d new ones", got, i+1)
