@@ -157,11 +157,11 @@ func NoteExpiry(d *Draft) error {
 		return nil
 	}
 	earliest := int64(0)
-	for _, rule := range ExpiryRules(d.View()) {
+	for rule := range eachRule(d.View()) {
 		if !rule.Built() {
 			return ErrBuilding
 		}
-		if due := rule.NextDueMs(); due != 0 && (earliest == 0 || due < earliest) {
+		if due := rule.rememberedDueMs(d); due != 0 && (earliest == 0 || due < earliest) {
 			earliest = due
 		}
 	}

@@ -28,7 +28,7 @@ func (guards ruleGuards) countDue(d *Draft) map[string]int {
 		return nil
 	}
 	counts := map[string]int{}
-	for _, rule := range ExpiryRules(d.View()) {
+	for rule := range eachRule(d.View()) {
 		if checkedMs, guarded := guards[rule.Definition().Name]; guarded {
 			for range rule.Due(checkedMs) {
 				counts[rule.Definition().Name]++

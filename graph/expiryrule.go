@@ -3,6 +3,7 @@ package graph
 import (
 	"iter"
 	"slices"
+	"sync/atomic"
 
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -14,15 +15,25 @@ type ExpiryRule struct {
 }
 
 // ExpiryRules returns the rules of a version, sorted by id. A read set records what is read through them only after ReadExpiry.
-func ExpiryRules(g *Graph) (rules []ExpiryRule) {
-	if g.meta.Expiry.Rules == 0 {
-		return nil
+func ExpiryRules(g *Graph) []ExpiryRule { return slices.Collect(eachRule(g)) }
+
+func eachRule(g *Graph) iter.Seq[ExpiryRule] {
+	return func(yield func(ExpiryRule) bool) {
+		if g.meta.Expiry.Rules == 0 {
+			return
+		}
+		g := g.Untracked()
+		for _, i := range g.schema.defined().indexUses.of(kindName(RangeIndex)) {
+			if !yield(ExpiryRule{g, g.schema.at(i)}) {
+				return
+			}
+		}
 	}
-	g = g.Untracked()
-	for _, i := range g.schema.defined().indexUses.of(kindName(RangeIndex)) {
-		rules = append(rules, ExpiryRule{g, g.schema.at(i)})
-	}
-	return rules
+}
+
+// ExpiryRuleNamed returns the rule with a name, which the version must have.
+func ExpiryRuleNamed(g *Graph, name string) ExpiryRule {
+	return ExpiryRule{g.Untracked(), g.schema.at(g.schema.index(name))}
 }
 
 // ReadExpiry records in the read set of a version its pause and its rules, with what is due at a Unix time and what is next.
@@ -106,6 +117,25 @@ func (r ExpiryRule) NextDueMs() int64 {
 		return dueMs
 	}
 	return 0
+}
+
+func newNextDue(d *IndexDefinition) *atomic.Int64 {
+	if !d.isRule() {
+		return nil
+	}
+	return new(atomic.Int64)
+}
+
+// rememberedDueMs is NextDueMs for a built rule of a draft. Every write asks every rule, so only those that it has changed are read.
+func (r ExpiryRule) rememberedDueMs(d *Draft) int64 {
+	x := r.index
+	if x.nextDue == nil || x.token == d.m.g.token { // the draft may still change it in place
+		return r.NextDueMs()
+	}
+	if x.nextDue.Load() == 0 {
+		x.nextDue.Store(r.NextDueMs() + 1)
+	}
+	return x.nextDue.Load() - 1
 }
 
 // Due returns the ids of the entities that are due at a Unix time, the oldest first.

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/hivellm/nexus/graph/internal/btree"
 	"github.com/hivellm/nexus/graph/value"
@@ -32,6 +33,8 @@ type Index struct {
 	progress *progress
 	// reads records what is read from an index of a tracked version; nil for all others, and in every schema.
 	reads *ReadSet
+	// nextDue remembers ExpiryRule.NextDueMs plus one, once the entries are final; 0 until then. It is nil unless the index is a rule.
+	nextDue *atomic.Int64
 }
 
 // Definition returns the definition of the index. Its Properties must not be changed.

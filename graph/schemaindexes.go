@@ -3,6 +3,7 @@ package graph
 import (
 	"slices"
 	"sort"
+	"sync/atomic"
 	"unsafe"
 
 	"github.com/hivellm/nexus/graph/internal/btree"
@@ -96,7 +97,9 @@ func (s *schema) ownIndex(i int, token uint64) *Index {
 		return x
 	}
 	owned := new(*x)
-	owned.token = token
+	if owned.token = token; x.nextDue != nil {
+		owned.nextDue = new(atomic.Int64)
+	}
 	if x.searched != nil {
 		owned.searched = x.searched.clone()
 	}

@@ -96,7 +96,7 @@ func (d *ConstraintDefinition) index() IndexDefinition {
 func (m *mutation) newIndex(d IndexDefinition) (*Index, error) {
 	d = d.clone()
 	d.ID = m.g.meta.NextSchema
-	x := &Index{token: m.g.token, definition: d, constraint: d.OwningConstraint, searched: newSearched(&d)}
+	x := &Index{token: m.g.token, definition: d, constraint: d.OwningConstraint, searched: newSearched(&d), nextDue: newNextDue(&d)}
 	for _, name := range d.LabelsOrTypes {
 		id, err := m.intern(d.Entity.names(), name)
 		if err != nil {
@@ -117,7 +117,7 @@ func (m *mutation) newIndex(d IndexDefinition) (*Index, error) {
 // indexOver returns an empty index with the interned ids of its names, and whether all are known. Those that are not have
 // unknownName, which no entity has.
 func (g *Graph) indexOver(d IndexDefinition) (*Index, bool) {
-	x, known := &Index{token: g.token, definition: d, constraint: d.OwningConstraint, searched: newSearched(&d)}, true
+	x, known := &Index{token: g.token, definition: d, constraint: d.OwningConstraint, searched: newSearched(&d), nextDue: newNextDue(&d)}, true
 	for _, name := range d.LabelsOrTypes {
 		id, found := g.names[d.Entity.names()].id(name)
 		if !found {

@@ -3,7 +3,6 @@ package expiry
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/graph"
@@ -99,9 +98,7 @@ func sameLength(a, b value.Duration) bool {
 }
 
 func (c *Creation) checkNothingDue(g *graph.Graph, name string) error {
-	rules := graph.ExpiryRules(g)
-	rule := rules[slices.IndexFunc(rules, func(r graph.ExpiryRule) bool { return r.Definition().Name == name })]
-	count, err := Overdue(rule, c.Now, c.Pause)
+	count, err := Overdue(graph.ExpiryRuleNamed(g, name), c.Now, c.Pause)
 	if err != nil || count == 0 {
 		return err
 	}
