@@ -106,6 +106,7 @@ var actions = []action{
 
 	{"hang", "disks", 4, hangDisk},
 	{"fill", "disks", 4, fillDisks},
+	{"fill-events", "disks", 3, fillWithEvents},
 	{"reads", "disks", 6, readOften},
 	{"concurrent", "transactions", 8, runConcurrently},
 	{"holders-lose", "transactions", 4, whenFinalized(loseHolders)},

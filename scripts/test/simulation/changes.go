@@ -16,10 +16,10 @@ import (
 // eventLife is how long events are kept at least.
 const eventLife = 3 * 24 * time.Hour
 
-// streamEnders are the actions after which a cursor may be refused. No crash, fault, move or drain is among them.
+// streamEnders are the actions after which a cursor may be refused. Of the faults, only a full disk is among them, and no move or drain.
 var streamEnders = []string{
 	"copy", "copy-beside-writes", "database", "recover", "cell-lose", "key-return",
-	"restore-replace", "restore-undo", "restore-cell", "restore-both", "restore-flags",
+	"restore-replace", "restore-undo", "restore-cell", "restore-both", "restore-flags", "disk", "fill", "fill-events",
 }
 
 // follower is a consumer of one database.

@@ -81,20 +81,66 @@ func hangDisk(s step) {
 // fillDisks leaves the nodes of a cell little space, and has a tenant write until that is refused. To spare the time, most of the
 // space may go to data that is only counted.
 func fillDisks(s step) {
-	const most, freeBytes = 200, site.AuditBytes + 6<<20
+	t := chooseFiller(s)
+	counted := choose(s, "with", "data", "counted", "counted") == "counted"
+	s.repair()
+	fill(s, t, counted)
+}
+
+// fillWithEvents fills the disks with a database that captures its changes and has an expiry rule. It then deletes all or half of that data,
+// whose events do not fit, and waits for expiry.
+func fillWithEvents(s step) {
+	t := chooseFiller(s, func(t *tenant) bool { return t.open == nil })
+	mode, every := choose(s, "mode", "FULL", "DIFF"), choose(s, "every", 1, 1, 2)
+	s.repair()
+	s.capturing = true
+	setCapture(s.world, t, model.DefaultDatabase, mode)
+	addVisitsTo(s, t, model.DefaultDatabase, false)
+	fill(s, t, false)
+	apply(s.world, t, model.DefaultDatabase, model.Delete(s.firstKey(), every), true)
+	for range 3 { // the disks are measured four times a second, and surveyed once
+		time.Sleep(time.Second)
+		for _, h := range t.cell.hosts {
+			if bytes.Contains(s.call(h, s.operator, "GET /cluster/status", nil).Body, []byte(`"disk":"full"`)) {
+				s.fail("disk", "a delete of %s has filled a disk with its events", t)
+			}
+		}
+	}
+	rule := t.Content[model.DefaultDatabase].Expiry
+	if !rule.PausedSince.IsZero() || s.wrongClock || s.clocksLed || s.oldRestore || s.restoredAges > 0 {
+		return
+	}
+	due := time.Now()
+	s.eventually("expiry", expiryTime, func() string {
+		for _, key := range readVisits(s.world, t, s.next(t.cell.hosts), model.DefaultDatabase) {
+			if rule.Visits[key].Before(due) {
+				return fmt.Sprintf("the visit %d of %s is due, and stays on a full disk", key, t)
+			}
+		}
+		return ""
+	})
+}
+
+// mostFills bounds the writes with which a tenant fills the disks.
+const mostFills = 200
+
+func chooseFiller(s step, conditions ...func(*tenant) bool) *tenant {
 	s.need(s.scale.BudgetBytes == 0)
-	t := s.working(hasRoom(most), func(t *tenant) bool { return t.movingTo == nil })
+	return s.working(append(conditions, hasRoom(mostFills), func(t *tenant) bool { return t.movingTo == nil })...)
+}
+
+func fill(s step, t *tenant, counted bool) {
+	const freeBytes = site.AuditBytes + 6<<20
 	itemBytes, countedBytes := 128<<10, int64(0)
-	if choose(s, "with", "data", "counted", "counted") == "counted" {
+	if counted {
 		itemBytes, countedBytes = 1<<10, 128<<10
 	}
-	s.repair()
 	for _, h := range t.cell.hosts {
 		h.LimitDisk(freeBytes)
 	}
 	s.faults["filled"] = true
 	s.churned = true
-	for i := range most {
+	for i := range mostFills {
 		st := model.Create(s.firstKey()+i, 1, model.Text(s.firstKey()+i, itemBytes))
 		r := statement(model.DefaultDatabase, st)
 		r.at = s.next(t.cell.hosts)
@@ -102,7 +148,7 @@ func fillDisks(s step) {
 			return
 		}
 		for _, h := range t.cell.hosts {
-			if h.TakeDisk(countedBytes); i >= most/2 { // truncating its log may have freed more than all these writes take
+			if h.TakeDisk(countedBytes); i >= mostFills/2 { // truncating its log may have freed more than all these writes take
 				h.LimitDisk(freeBytes)
 			}
 		}

@@ -18,6 +18,10 @@ const expiryTime = time.Minute
 func addVisits(s step) {
 	s.repair()
 	t, database := inDatabase(s, hasRoom(1), func(t *tenant) bool { return t.open == nil })
+	addVisitsTo(s, t, database, s.flag("paused"))
+}
+
+func addVisitsTo(s step, t *tenant, database string, paused bool) {
 	run := func(text string, change func(model.Database)) {
 		apply(s.world, t, database, model.Statement{Query: text, Apply: change}, true)
 	}
@@ -26,7 +30,7 @@ func addVisits(s step) {
 		run(model.TypeVisits, func(model.Database) {})
 		run(model.ExpireRule, func(d model.Database) { d.Expiry.Visits = map[int]time.Time{} })
 	}
-	if s.flag("paused") {
+	if paused {
 		switchExpiry(s.world, t, database, "pause", func(d model.Database) { d.Expiry.ByHand = true })
 		t.Content = t.Content.With(database, model.Pause(time.Now()))
 	}
