@@ -23,9 +23,12 @@ func (s *Service) Router() *cells.Router { return s.cells.Router }
 // CellLink returns the connections to other cells.
 func (s *Service) CellLink() *celllink.Link { return s.cells.Link }
 
-// LoadOf is Load for a request that another cell authenticates.
+// LoadOf is Load for a message that is not authenticated yet. Only the cell that has the tenant bills it.
 func (s *Service) LoadOf(ctx context.Context, tenant tenancy.ID) *running.Load {
-	return s.running.Load(ctx, running.Owner{Tenant: tenant, Free: true})
+	if tenant.IsZero() {
+		return s.running.Load(ctx, running.Owner{Free: true})
+	}
+	return s.running.Load(ctx, running.Owner{Tenant: tenant, Job: running.RequestJob, Free: s.machine.Registry().CheckOwned(tenant) != nil})
 }
 
 func (s *Service) cellFigures() []Figure {

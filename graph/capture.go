@@ -127,7 +127,8 @@ func SetCaptureMode(d *Draft, mode CaptureMode) error {
 
 // CaptureChanges appends the events of all that a draft has changed, and follows a change of its mode. It must come after the last
 // change of a write, and before its names are freed. If the events have more than maxBytes, the stream begins anew without them.
-// A draft that has replayed a copy gets no events: it fills a new database, or has replayed the events of its source.
+// Their memory is reserved with the draft's Reserver. A draft that has replayed a copy gets no events: it fills a new database, or has
+// replayed the events of its source.
 func CaptureChanges(d *Draft, describe func() (origin EventOrigin, maxBytes uint64)) error {
 	now := d.m.g.meta.Capture
 	if now.Mode == CaptureOff && d.m.g.state == d.origin.state || d.Empty() {

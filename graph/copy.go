@@ -18,7 +18,7 @@ type Copy struct {
 	phases []copyPhase // the remaining phases
 	// pending are the operations that complete a wide entity (copywide.go). They come before the next item of a phase.
 	pending []copyWrite
-	labels *labelOrder
+	labels  *labelOrder
 }
 
 // copyWrite records one operation. After an error it has changed nothing.

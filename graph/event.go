@@ -1,6 +1,7 @@
 package graph
 
 import (
+	"iter"
 	"slices"
 	"strings"
 	"unsafe"
@@ -115,8 +116,8 @@ type EventEntity struct {
 
 // EventKey has the properties of a key constraint on one of an entity's names.
 type EventKey struct {
-	Name   string
-	Values *value.Map
+	Name       string
+	Properties []EventProperty
 }
 
 // EventState has the labels and properties of an entity. In an update under CaptureDiff, it has only those that the other state lacks.
@@ -147,11 +148,32 @@ func (s *EventState) Lookup(name string) []byte {
 // Value decodes the property. The result shares memory with the encoding.
 func (p EventProperty) Value() value.Value { return decodeProperty(p.Encoded) }
 
+// Items returns the number of items if the property is a list, and otherwise 0.
+func (p EventProperty) Items() int { return (&frameReader{rest: p.Encoded}).array() }
+
+// Parts returns a property that is a list as lists of up to size items each, so that it can be read in little memory.
+func (p EventProperty) Parts(size int) iter.Seq[EventProperty] {
+	return func(yield func(EventProperty) bool) {
+		r := frameReader{rest: p.Encoded}
+		for left := r.array(); left > 0; left -= size {
+			count, from := min(left, size), r.rest
+			for range count {
+				r.rest, _ = value.SkipEncoded(r.rest) // the event's decoder has checked it
+			}
+			if !yield(EventProperty{p.Name, append(appendArray(nil, count), from[:len(from)-len(r.rest)]...)}) {
+				return
+			}
+		}
+	}
+}
+
 // DecodedBytes returns the most memory that Value takes, with the encoding.
-func (p EventProperty) DecodedBytes() int {
-	const valueBytes = int(unsafe.Sizeof(value.Value{}))
-	r := frameReader{rest: p.Encoded}
-	return valueBytes*r.array() + 4*len(p.Encoded)
+func (p EventProperty) DecodedBytes() int { return listBytes(p.Encoded) + 4*len(p.Encoded) }
+
+// listBytes returns the memory of the items of an encoded list without their texts, and 0 for another value.
+func listBytes(encoded []byte) int {
+	r := frameReader{rest: encoded}
+	return int(unsafe.Sizeof(value.Value{})) * r.array()
 }
 
 // DecodeEvent decodes the joined pieces of an event. origin is nil unless the event is the first of its write. The states share
@@ -205,14 +227,9 @@ func (r *eventReader) grow(bytes int) (granted bool) {
 func (r *eventReader) entity() EventEntity {
 	e := EventEntity{ID: r.uint(), Names: r.names()}
 	for left := r.array(); left > 0 && !r.bad; left-- {
-		name := r.text()
-		var values value.MapBuilder
-		for _, p := range r.properties() {
-			if r.grow(p.DecodedBytes()) {
-				values.Set(p.Name, p.Value())
-			}
+		if r.grow(itemBytes) {
+			e.Keys = append(e.Keys, EventKey{r.text(), r.properties()})
 		}
-		e.Keys = append(e.Keys, EventKey{name, values.Map()})
 	}
 	return e
 }

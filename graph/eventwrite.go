@@ -2,6 +2,7 @@ package graph
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 
 	"github.com/hivellm/nexus/graph/value"
@@ -24,7 +25,14 @@ const (
 	maxKeptEventBytes = 1 << 20
 	// eventBytesPerPause is how many bytes of events are encoded between two calls of the draft's pause.
 	eventBytesPerPause = 32 << 10
+	// spareKeyBytes is by how much the keys of an entity may exceed twice its properties. Each of its labels may repeat them.
+	spareKeyBytes = 8 << 20
+	// eventCopies is how often an event is in memory while it is appended to a buffer that grows.
+	eventCopies = 2
 )
+
+// ErrWithoutEvents is the error of a Reserver that lets a write go without its events, instead of failing it.
+var ErrWithoutEvents = errors.New("graph: there is no room for the events")
 
 // eventWriter encodes the differences between two versions.
 type eventWriter struct {
@@ -33,14 +41,26 @@ type eventWriter struct {
 	offset        uint64
 	pause         func() error
 	ids           [len(eventOrder)][]uint64
-	event, record []byte // scratch
+	event, record []byte   // scratch
+	reserver      Reserver // may be nil
+	reserved      int
+}
+
+// reserve makes sure that there is memory for so many bytes of events.
+func (w *eventWriter) reserve(bytes int) error {
+	if w.reserver == nil || bytes < w.reserved+reserveFromBytes {
+		return nil
+	}
+	more := bytes - w.reserved
+	w.reserved = bytes
+	return w.reserver.Reserve(eventCopies * int64(more))
 }
 
 // appendEvents appends the events of a draft, unless their records have more than maxBytes.
 func appendEvents(d *Draft, origin EventOrigin, maxBytes uint64) (fits bool, err error) {
 	now := d.m.g.meta.Capture
 	w := &eventWriter{before: eventSide{Graph: d.origin.Untracked()}, after: eventSide{Graph: d.Graph().Untracked()}, origin: origin, offset: now.Bytes, pause: d.m.pause}
-	w.origin.Mode = now.Mode
+	w.origin.Mode, w.reserver = now.Mode, d.m.cost.reserver
 	w.findChanged()
 	var kept [][]byte
 	size := uint64(0)
@@ -50,9 +70,15 @@ func appendEvents(d *Draft, origin EventOrigin, maxBytes uint64) (fits bool, err
 		}
 		return size <= maxBytes, nil
 	})
-	if err != nil || size > maxBytes {
+	if err == nil && size <= maxBytes {
+		err = w.reserve(cap(w.event) + int(size))
+	}
+	if errors.Is(err, ErrWithoutEvents) {
+		return false, nil
+	} else if err != nil || size > maxBytes {
 		return false, err
 	}
+	w.reserver = nil // all is reserved
 	add := func(record []byte) (bool, error) {
 		o := d.begin(opAppendEvent, 0)
 		o.event = record
@@ -99,7 +125,15 @@ func (w *eventWriter) eachRecord(visit func(record []byte) (bool, error)) error 
 			if w.event = w.event[:0]; head.Sequence == 0 {
 				w.event = appendEventOrigin(w.event, &w.origin)
 			}
-			w.encode(group, id)
+			if err := w.reserve(len(w.before.propertiesOf(group.entity, id)) + len(w.after.propertiesOf(group.entity, id))); err != nil {
+				return err
+			}
+			if w.encode(group, id); w.before.tooManyKeys || w.after.tooManyKeys {
+				return ErrWithoutEvents
+			}
+			if err := w.reserve(len(w.event)); err != nil { // with its keys
+				return err
+			}
 			head.Piece = 0
 			for rest := w.event; len(rest) > 0; head.Piece++ {
 				n := min(len(rest), maxEventPieceBytes)
@@ -154,6 +188,8 @@ type eventSide struct {
 	*Graph
 	// keys has the properties of the keys of each name that was looked up.
 	keys map[eventName][][]string
+	// tooManyKeys says that the keys of an entity were cut off: see spareKeyBytes.
+	tooManyKeys bool
 }
 
 type eventName struct {
@@ -221,6 +257,7 @@ func (s *eventSide) appendEntity(dst []byte, entity EntityKind, id uint64) []byt
 		count += len(s.keysOf(entity, name))
 	}
 	dst = appendArray(dst, count)
+	end := len(dst) + 2*len(properties) + spareKeyBytes
 	for _, name := range names {
 		for _, key := range s.keysOf(entity, name) {
 			dst = appendArray(value.AppendEncodedString(dst, name), 2*len(key))
@@ -230,6 +267,10 @@ func (s *eventSide) appendEntity(dst []byte, entity EntityKind, id uint64) []byt
 					dst = append(dst, raw...)
 				} else { // the draft is about to be refused
 					dst = value.AppendEncoded(dst, value.Null)
+				}
+				if len(dst) > end {
+					s.tooManyKeys = true
+					return dst
 				}
 			}
 		}

@@ -163,6 +163,23 @@ func (g *Graph) NodeProperties(id NodeID) *value.Map {
 	return g.propertyMap(NodeEntity, uint64(id))
 }
 
+// smallPropertiesBytes is the size of encoded properties up to which their decoding needs no reservation.
+const smallPropertiesBytes = 8 << 10
+
+// DecodedBytes returns the most memory that all properties of an entity take once they are decoded, or 0 if that is little. A list of
+// small numbers takes 24 times its encoding, so those who account for memory reserve this much first.
+func DecodedBytes(g *Graph, entity EntityKind, id uint64) (bytes int) {
+	properties := g.propertiesOf(entity, id)
+	if len(properties) <= smallPropertiesBytes {
+		return 0
+	}
+	s := scanProperties(properties)
+	for p, ok := s.next(); ok; p, ok = s.next() {
+		bytes += listBytes(p.value) + len(p.value)
+	}
+	return bytes
+}
+
 // VisitNodeProperties calls fn for each property, sorted by name, until it returns false.
 func (g *Graph) VisitNodeProperties(id NodeID, fn func(PropertyKey, value.Value) bool) {
 	if g.reads != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/reserve"
 	"github.com/hivellm/nexus/raft/survey"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // Self returns this node's own contact.
@@ -56,10 +57,12 @@ func (n *Node) CheckDisks() error { return n.monitor.CheckDisks() }
 func (n *Node) CheckOverwrites() error { return n.monitor.CheckOverwrites() }
 
 // UnclaimedRoomBytes returns the largest size that ClaimRoom would accept now.
-func (n *Node) UnclaimedRoomBytes() uint64 { return n.monitor.RoomBytes() }
+func (n *Node) UnclaimedRoomBytes(tenant tenancy.ID) uint64 { return n.monitor.RoomBytes(tenant) }
 
 // ClaimRoom announces bytes that every disk will take, and returns a *DiskError if one of them needs that room to get smaller.
-func (n *Node) ClaimRoom(sizeBytes uint64) error { return n.monitor.ClaimRoom(sizeBytes) }
+func (n *Node) ClaimRoom(tenant tenancy.ID, sizeBytes uint64) error {
+	return n.monitor.ClaimRoom(tenant, sizeBytes)
+}
 
 // BootstrapRefusal returns the reason why this node can neither create nor join a cluster. It is nil once the node is
 // in one, and while nothing is wrong.

@@ -37,6 +37,9 @@ func (f Format) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte
 type Encoder struct {
 	Format Format
 	IDForm fn.IDForm
+	// Reserve, unless it is nil, is called with the memory that the properties of a large entity are about to take. If it returns
+	// false they are left out, and the row must be discarded.
+	Reserve func(bytes int) bool
 }
 
 // IDForm returns the form of element ids that a tenant's setting chooses.
@@ -50,7 +53,7 @@ func IDForm(setting tenancy.Cypher) fn.IDForm {
 // AppendRow appends one row. Entities are read in g, the version the row was computed on. The error is a
 // [*cypher.LimitError].
 func (e Encoder) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
-	from := source{g, e.IDForm}
+	from := source{g, e.IDForm, e.Reserve}
 	switch f := e.Format; {
 	case f == JSON:
 		return appendJSONRow(dst, from, row)
@@ -67,7 +70,32 @@ func (e Encoder) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byt
 // source is the version from which a row's nodes and relationships are read.
 type source struct {
 	*graph.Graph
-	ids fn.IDForm
+	ids     fn.IDForm
+	reserve func(bytes int) bool
+}
+
+// NodeProperties is that of the version, within the reservation.
+func (g source) NodeProperties(id value.NodeID) *value.Map {
+	if !g.hasRoomFor(graph.NodeEntity, uint64(id)) {
+		return nil
+	}
+	return g.Graph.NodeProperties(id)
+}
+
+// RelationshipProperties is that of the version, within the reservation.
+func (g source) RelationshipProperties(id value.RelationshipID) *value.Map {
+	if !g.hasRoomFor(graph.RelationshipEntity, uint64(id)) {
+		return nil
+	}
+	return g.Graph.RelationshipProperties(id)
+}
+
+func (g source) hasRoomFor(entity graph.EntityKind, id uint64) bool {
+	if g.reserve == nil {
+		return true
+	}
+	bytes := graph.DecodedBytes(g.Graph, entity, id)
+	return bytes == 0 || g.reserve(bytes)
 }
 
 // appendElementID appends that of a node ('n') or a relationship ('r').

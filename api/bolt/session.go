@@ -163,6 +163,9 @@ func (s *session) handle(m message) error {
 	reader := packstream.NewReader(m.body, counted(m.load))
 	reader.NoVectors = s.version.major < 6
 	defer m.load.Yield()
+	if err := m.load.HoldToDecode(m.body); err != nil {
+		return err
+	}
 	tag, count, err := reader.Struct()
 	if err != nil {
 		return err
@@ -292,7 +295,7 @@ func newSession(server *Server, client *socket.Conn, conn net.Conn, in *inbox, v
 	return s
 }
 
-// newLoad counts memory for the session's tenant.
+// newLoad accounts for a message of the session's tenant.
 func (s *session) newLoad() *running.Load {
 	return s.server.config.Service.LoadOf(s.context, s.tenant)
 }

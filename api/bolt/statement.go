@@ -57,7 +57,7 @@ func (s *session) execute(r *result, request statement.Request, bookmarks []stri
 		return err
 	}
 	defer leave()
-	r.load = s.newLoad()
+	r.load = s.server.config.Service.Load(s.context, s.principal)
 	if err := s.results.add(r); err != nil {
 		return err
 	}

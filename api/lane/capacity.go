@@ -38,7 +38,7 @@ func (l *lane) claimForEvents(base, from, to graph.Meta) error {
 	if to.Capture.Bytes <= from.Capture.Bytes || to.Capture.First != from.Capture.First && from.Capture.Mode != graph.CaptureOff {
 		return nil // a move that begins a stream anew takes over its source's count
 	}
-	err := l.set.config.Node.ClaimRoom(eventCopies * (to.Capture.Bytes - from.Capture.Bytes))
+	err := l.set.config.Node.ClaimRoom(l.place.Tenant, eventCopies*(to.Capture.Bytes-from.Capture.Bytes))
 	if err != nil && to.Bytes < base.Bytes {
 		return errNoRoomForEvents
 	}
@@ -56,5 +56,5 @@ func (l *lane) maxEventBytes(job *Job, base *graph.Graph, draft *graph.Draft) ui
 	case job.withoutEvents:
 		return 0
 	}
-	return min(fsm.EventLimit(account.Limits), l.set.config.Node.UnclaimedRoomBytes()/eventCopies)
+	return min(fsm.EventLimit(account.Limits), l.set.config.Node.UnclaimedRoomBytes(l.place.Tenant)/eventCopies)
 }

@@ -200,9 +200,7 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 		err = graph.NoteExpiry(draft)
 	}
 	if err == nil {
-		err = graph.CaptureChanges(draft, func() (graph.EventOrigin, uint64) {
-			return l.describe(m.ticket.job), l.maxEventBytes(m.ticket.job, current, draft)
-		})
+		err = l.captureChanges(m.ticket, draft, current)
 	}
 	if err != nil {
 		return err

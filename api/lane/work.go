@@ -1,6 +1,8 @@
 package lane
 
 import (
+	"errors"
+
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph"
 )
@@ -45,6 +47,35 @@ func (w work) pace() error {
 		return w.query.Checkpoint()
 	}
 	return w.load.Pace()
+}
+
+// eventMemory is the graph.Reserver for the events of a write. They count as memory of its work until that ends.
+type eventMemory struct {
+	work
+	// shrinks says that the write must get through, if need be without its events.
+	shrinks bool
+}
+
+// Reserve implements graph.Reserver.
+func (m eventMemory) Reserve(bytes int64) (err error) {
+	if m.query == nil {
+		err = m.load.Grow(bytes)
+	} else if err = m.query.Adjust(bytes); err != nil {
+		_ = m.query.Adjust(-bytes) // its next checkpoint meets any other error again
+	}
+	if m.shrinks && errors.Is(err, running.ErrMemory) {
+		return graph.ErrWithoutEvents
+	}
+	return err
+}
+
+// captureChanges appends the events of a job's draft.
+func (l *lane) captureChanges(t *ticket, draft *graph.Draft, base *graph.Graph) error {
+	defer draft.SetReserver(nil)
+	return graph.CaptureChanges(draft, func() (graph.EventOrigin, uint64) {
+		draft.SetReserver(eventMemory{t.work, draft.Graph().Meta().Bytes < base.Meta().Bytes})
+		return l.describe(t.job), l.maxEventBytes(t.job, base, draft)
+	})
 }
 
 // rest releases the time slice before a wait.

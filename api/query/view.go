@@ -56,6 +56,9 @@ func (e *Engine) view(ctx context.Context, r *statement.Run, view Viewer) error 
 	show := func() error {
 		defer pinned.Release()
 		defer r.Running.Over()
+		if err := r.Pace(0); err != nil { // time counts from the first checkpoint
+			return err
+		}
 		return view(pinned.Graph, r.Pace)
 	}
 	if err := show(); !errors.Is(err, graph.ErrBuilding) {

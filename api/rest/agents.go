@@ -66,7 +66,7 @@ func (s *Server) agents(c *call) error {
 		return refusal.New(refusal.NotFound, "This node does not serve MCP")
 	}
 	text, err := c.text()
-	if err != nil {
+	if c.load.Yield(); err != nil {
 		return err
 	}
 	report := api.ToolReport{Charge: &c.charge, Rows: -1}

@@ -68,11 +68,11 @@ func (c *call) queryBody(limit messagesize.Limit) (body.Cypher, loadcsv.Uploads,
 	if boundary := formBoundary(c.request); boundary != "" {
 		return c.queryForm(boundary, limit)
 	}
+	defer c.load.Yield()
 	text, err := c.text()
 	if err != nil {
 		return body.Cypher{}, nil, err
 	}
-	defer c.load.Yield()
 	input, err := body.ParseCypher(text, c.load.Pace)
 	return input, nil, err
 }

@@ -51,11 +51,14 @@ func (c *call) queryForm(boundary string, limit messagesize.Limit) (body.Cypher,
 	if err := c.reserveMemory(); err != nil {
 		return body.Cypher{}, nil, err
 	}
+	defer c.load.Yield()
+	if err := c.load.HoldToDecode(c.body); err != nil {
+		return body.Cypher{}, nil, err
+	}
 	text, err := body.Text(c.body, first.Header.Get(echo.HeaderContentType))
 	if err != nil {
 		return body.Cypher{}, nil, err
 	}
-	defer c.load.Yield()
 	input, err := body.ParseCypher(text, c.load.Pace)
 	return input, func() (string, io.Reader, error) {
 		part, err := form.NextPart()

@@ -77,6 +77,9 @@ func (s *Server) bodyLimit(c echo.Context) messagesize.Limit {
 // reserveMemory reserves the memory that parsing the body takes.
 func (c *call) reserveMemory() error {
 	defer c.load.Yield()
+	if err := c.load.HoldToDecode(c.body); err != nil {
+		return err
+	}
 	estimate, err := body.EstimateMemory(c.body, c.load.Pace)
 	if err != nil {
 		return err

@@ -71,8 +71,11 @@ func (c *call) done() error {
 	return nil
 }
 
-// text returns the body as UTF-8 for a JSON parser.
+// text returns the body as UTF-8 for a JSON parser, with a time slice for that if it is large. c.load.Yield must follow.
 func (c *call) text() ([]byte, error) {
+	if err := c.load.HoldToDecode(c.body); err != nil {
+		return nil, err
+	}
 	return body.Text(c.body, c.request.Header.Get(echo.HeaderContentType))
 }
 
@@ -95,11 +98,11 @@ func (c *call) decodeOptional(request any) error {
 }
 
 func (c *call) fieldsBy(parse func([]byte, func() error) (*body.Object, error), read func(*body.Object)) error {
+	defer c.load.Yield()
 	text, err := c.text()
 	if err != nil {
 		return err
 	}
-	defer c.load.Yield()
 	o, err := parse(text, c.load.Pace)
 	if err != nil {
 		return err

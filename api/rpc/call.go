@@ -127,7 +127,9 @@ func (c *call) admit() (err error) {
 	if c.verb.handle == nil {
 		return refusal.New(refusal.NotFound, "The command %q is not supported", c.name)
 	}
-	c.arguments, err = tagged.ReadArguments(c.body, c.decoded)
+	if err = c.load.HoldToDecode(c.body); err == nil {
+		c.arguments, err = tagged.ReadArguments(c.body, c.decoded)
+	}
 	if c.load.Yield(); err != nil {
 		return err
 	}

@@ -31,15 +31,15 @@ type Owner struct {
 	Free bool
 }
 
-// requestJob is the Job of a request until its handler names another.
-const requestJob = "request"
+// RequestJob is the Job of a request until its handler names another.
+const RequestJob = "request"
 
 // RequestOf returns the owner of a principal's request. An operator's has no tenant, and is neither listed nor billed.
 func RequestOf(p tenancy.Principal) Owner {
 	if p.Tenant().IsZero() {
 		return Owner{Free: true}
 	}
-	return Owner{Tenant: p.Tenant(), KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Job: requestJob}
+	return Owner{Tenant: p.Tenant(), KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Job: RequestJob}
 }
 
 // Load accounts for all work for a tenant outside of the evaluation of a query: reading and decoding a request, building its response, and

@@ -72,6 +72,17 @@ func (l *Load) Hold() error {
 	return l.Pace()
 }
 
+// slowMessageBytes is the size of a message from which a single value of it may take long to decode.
+const slowMessageBytes = 64 << 10
+
+// HoldToDecode is Hold for decoding a message, unless that is small. Decoders have checkpoints only between values.
+func (l *Load) HoldToDecode(message []byte) error {
+	if len(message) < slowMessageBytes {
+		return nil
+	}
+	return l.Hold()
+}
+
 // RunUninterrupted runs work between Hold and Yield. If it returns an error, work did not run.
 func (l *Load) RunUninterrupted(work func()) error {
 	defer l.Yield()

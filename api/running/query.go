@@ -147,6 +147,11 @@ func (q *Query) Pace(rows uint64, memory int64) error {
 	return q.work.await(q.context.Context, now)
 }
 
+// Adjust is Pace for memory that the evaluator does not know of. It counts until the evaluator's next checkpoint, if there is one.
+func (q *Query) Adjust(bytes int64) error {
+	return q.Pace(uint64(q.rows.Load()), max(0, q.memory.Load()+bytes))
+}
+
 // Checkpoint is Pace for work that follows the evaluation, and changes neither its rows nor its memory.
 func (q *Query) Checkpoint() error { return q.Pace(uint64(q.rows.Load()), q.memory.Load()) }
 

@@ -3,37 +3,61 @@ package survey
 import (
 	"math"
 	"sync"
+
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // claims counts the bytes that this leader has admitted, and that the last survey may not have seen on the disks yet.
 type claims struct {
 	mu              sync.Mutex // guards the next fields
-	recent, earlier uint64     // since the last survey, and between that and the one before
+	recent, earlier period     // since the last survey, and between that and the one before
+}
+
+type period struct {
+	total    uint64
+	byTenant map[tenancy.ID]uint64
 }
 
 func (c *claims) age() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.recent, c.earlier = 0, c.recent
+	c.recent, c.earlier = period{}, c.recent
+}
+
+const sparedBytes = 32 << 20
+
+// left returns what a tenant may still claim of the room: what the others leave, without sparedBytes or half of that. So a busy tenant
+// cannot get the small writes of its neighbours refused, or end their streams. The caller holds mu.
+func (c *claims) left(tenant tenancy.ID, room uint64) uint64 {
+	own := c.recent.byTenant[tenant] + c.earlier.byTenant[tenant]
+	share := room - min(room, c.recent.total+c.earlier.total-own)
+	share -= min(share/2, sparedBytes)
+	return share - min(share, own)
 }
 
 // RoomBytes returns the largest size that ClaimRoom would accept now.
-func (m *Monitor) RoomBytes() uint64 {
+func (m *Monitor) RoomBytes(tenant tenancy.ID) uint64 {
 	room, _ := m.measuredRoom()
 	m.claims.mu.Lock()
 	defer m.claims.mu.Unlock()
-	return room - min(room, m.claims.recent+m.claims.earlier)
+	return m.claims.left(tenant, room)
 }
 
-// ClaimRoom announces that so many bytes will be added to every disk. It returns a *DiskError if a voter's disk would become tight.
-func (m *Monitor) ClaimRoom(sizeBytes uint64) error {
+// ClaimRoom announces that a tenant will add so many bytes to every disk. It returns a *DiskError if that is more than its share of
+// what a voter's disk can take before it becomes tight.
+func (m *Monitor) ClaimRoom(tenant tenancy.ID, sizeBytes uint64) error {
 	room, node := m.measuredRoom()
-	m.claims.mu.Lock()
-	defer m.claims.mu.Unlock()
-	if m.claims.recent+m.claims.earlier+sizeBytes > room {
+	c := &m.claims
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if sizeBytes > c.left(tenant, room) {
 		return &DiskError{node}
 	}
-	m.claims.recent += sizeBytes
+	if c.recent.byTenant == nil {
+		c.recent.byTenant = map[tenancy.ID]uint64{}
+	}
+	c.recent.total += sizeBytes
+	c.recent.byTenant[tenant] += sizeBytes
 	return nil
 }
 

@@ -29,16 +29,11 @@ type Renderer struct {
 
 // Row returns the columns id, txId, seq, metadata and event.
 func (r *Renderer) Row(c *Change) ([]value.Value, error) {
-	before, err := c.renderState(c.Before)
-	if err != nil {
-		return nil, err
+	d := &decoder{Renderer: r, budget: c.budget}
+	event := d.event(&c.Event)
+	if d.err != nil {
+		return nil, d.err
 	}
-	after, err := c.renderState(c.After)
-	if err != nil {
-		return nil, err
-	}
-	event := r.renderEvent(&c.Event)
-	event["state"] = object{"before": before, "after": after}.value()
 	return []value.Value{value.String(FormatCursor(c.Cursor)), value.Int(int64(c.Write)), value.Int(int64(c.Sequence)), r.metadataOf(c), event.value()}, nil
 }
 
@@ -72,36 +67,51 @@ func (r *Renderer) renderOrigin(o *graph.EventOrigin) value.Value {
 	}.value()
 }
 
-// renderEvent returns all fields of an event but its states.
-func (r *Renderer) renderEvent(e *graph.Event) object {
+// decoder turns an event into values, and charges for them. It keeps its first error, and decodes no further property then.
+type decoder struct {
+	*Renderer
+	budget Budget
+	err    error
+}
+
+func (d *decoder) event(e *graph.Event) object {
 	var event object
 	if e.Entity == graph.NodeEntity {
-		event = r.renderNode(&e.Subject)
+		event = d.node(&e.Subject)
 		event["eventType"] = value.String("n")
 	} else {
-		keys := make([]value.Value, len(e.Subject.Keys))
-		for i, key := range e.Subject.Keys {
-			keys[i] = value.MapOf(key.Values)
-		}
 		event = object{
-			"eventType": value.String("r"), "elementId": r.elementID(value.KindRelationship, e.Subject.ID), "type": value.String(e.Subject.Names[0]),
-			"keys": value.List(keys), "start": r.renderNode(&e.Start).value(), "end": r.renderNode(&e.End).value(),
+			"eventType": value.String("r"), "elementId": d.elementID(value.KindRelationship, e.Subject.ID), "type": value.String(e.Subject.Names[0]),
+			"keys": d.keys(e.Subject.Keys), "start": d.node(&e.Start).value(), "end": d.node(&e.End).value(),
 		}
 	}
 	event["operation"] = value.String(string(e.Operation))
+	event["state"] = object{"before": d.state(e.Entity, e.Before), "after": d.state(e.Entity, e.After)}.value()
 	return event
 }
 
-func (r *Renderer) renderNode(n *graph.EventEntity) object {
-	byLabel := map[string][]value.Value{}
-	for _, key := range n.Keys {
-		byLabel[key.Name] = append(byLabel[key.Name], value.MapOf(key.Values))
-	}
+func (d *decoder) node(n *graph.EventEntity) object {
 	keys := object{}
-	for label, list := range byLabel {
-		keys[label] = value.List(list)
+	for label, list := range keysByLabel(n) {
+		keys[label] = d.keys(list)
 	}
-	return object{"elementId": r.elementID(value.KindNode, n.ID), "labels": texts(n.Names), "keys": keys.value()}
+	return object{"elementId": d.elementID(value.KindNode, n.ID), "labels": texts(n.Names), "keys": keys.value()}
+}
+
+func keysByLabel(n *graph.EventEntity) map[string][]graph.EventKey {
+	byLabel := map[string][]graph.EventKey{}
+	for _, key := range n.Keys {
+		byLabel[key.Name] = append(byLabel[key.Name], key)
+	}
+	return byLabel
+}
+
+func (d *decoder) keys(keys []graph.EventKey) value.Value {
+	list := make([]value.Value, len(keys))
+	for i, key := range keys {
+		list[i] = d.properties(key.Properties)
+	}
+	return value.List(list)
 }
 
 func (r *Renderer) elementID(kind value.Kind, id uint64) value.Value {
@@ -111,22 +121,26 @@ func (r *Renderer) elementID(kind value.Kind, id uint64) value.Value {
 // propertyBytes is the memory of an entry of a map that is being built.
 const propertyBytes = 96
 
-func (c *Change) renderState(s *graph.EventState) (value.Value, error) {
-	if s == nil {
-		return value.Null, nil
-	}
+func (d *decoder) properties(list []graph.EventProperty) value.Value {
 	var properties value.MapBuilder
-	for _, p := range s.Properties {
-		if err := c.budget.Charge(propertyBytes + p.DecodedBytes() - len(p.Encoded)); err != nil {
-			return value.Null, err
+	for i := 0; i < len(list) && d.err == nil; i++ {
+		p := list[i]
+		if d.err = d.budget.Charge(propertyBytes + p.DecodedBytes() - len(p.Encoded)); d.err == nil {
+			properties.Set(p.Name, p.Value())
 		}
-		properties.Set(p.Name, p.Value())
 	}
-	state := object{"properties": value.MapOf(properties.Map())}
-	if c.Entity == graph.NodeEntity {
+	return value.MapOf(properties.Map())
+}
+
+func (d *decoder) state(entity graph.EntityKind, s *graph.EventState) value.Value {
+	if s == nil {
+		return value.Null
+	}
+	state := object{"properties": d.properties(s.Properties)}
+	if entity == graph.NodeEntity {
 		state["labels"] = texts(s.Labels)
 	}
-	return state.value(), nil
+	return state.value()
 }
 
 func texts(names []string) value.Value {

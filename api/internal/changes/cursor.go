@@ -17,7 +17,7 @@ var (
 	errMalformedCursor = &refusal.Error{Code: refusal.CursorInvalid, Detail: "The text is not a cursor", Hint: "pass the id of an event, or one from db.cdc.current() or db.cdc.earliest()"}
 	errGap             = &refusal.Error{
 		Code: refusal.CursorInvalid, Hint: reloadHint,
-		Detail: "The changes after the cursor are not kept: they were too old or too many, the database was replaced or restored, its capture was off, or the cursor is of another database",
+		Detail: "The changes after the cursor are not kept: they were too old or too many, those of a delete did not fit on a disk or into memory, the database was replaced or restored, its capture was off, or the cursor is of another database",
 	}
 	errAhead      = refusal.New(refusal.Stale, "The cursor is newer than the data that this query reads: send it again, as a strong read or in a new transaction")
 	errBegunSince = refusal.New(refusal.Stale, "Capture was switched on after the data that this query reads: send it again, in a new transaction")

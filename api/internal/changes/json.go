@@ -1,6 +1,7 @@
 package changes
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/hivellm/nexus/api/answer"
@@ -9,35 +10,26 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// jsonFactor is how many times the size of its encoding a value may take as JSON, as a list of booleans does.
-const jsonFactor = 6
+const (
+	// jsonFactor is how many times the size of its encoding a value may take as JSON, as a list of booleans does.
+	jsonFactor = 6
+	// partItems is how many items of a list are decoded at once.
+	partItems = 4096
+)
 
-// JSON returns a change as Row has it, for an answer over HTTP. It decodes one property at a time, so that every event can be read
-// in little more memory than its JSON takes.
+// JSON returns a change as Row has it, for an answer over HTTP. It decodes one property at a time, and a long list in parts, so that
+// an event can be read in little more memory than its JSON takes.
 func (r *Renderer) JSON(c *Change) (types.Change, error) {
 	metadata := jsonWriter{budget: c.budget}
 	metadata.value(r.metadataOf(c))
-	w := jsonWriter{budget: c.budget, err: metadata.err}
-	event := r.renderEvent(&c.Event)
-	typeName, typed := event["type"] // the only field that sorts after the state
-	delete(event, "type")
-	if w.value(event.value()); w.err != nil {
-		return types.Change{}, w.err
-	}
-	w.out = append(w.out[:len(w.out)-len("}")], `,"state":{"after":`...)
-	w.state(c.Entity, c.After)
-	w.out = append(w.out, `,"before":`...)
-	w.state(c.Entity, c.Before)
-	if w.out = append(w.out, '}'); typed {
-		w.out = append(w.out, `,"type":`...)
-		w.value(typeName)
-	}
-	w.out = append(w.out, '}')
+	w := jsonWriter{Renderer: r, budget: c.budget, err: metadata.err}
+	w.event(&c.Event)
 	return types.Change{ID: FormatCursor(c.Cursor), TxID: int64(c.Write), Seq: int64(c.Sequence), Metadata: metadata.out, Event: w.out}, w.err
 }
 
 // jsonWriter keeps its first error, and writes no further value then.
 type jsonWriter struct {
+	*Renderer
 	budget Budget
 	out    []byte
 	err    error
@@ -50,32 +42,117 @@ func (w *jsonWriter) charge(bytes int) (granted bool) {
 	return w.err == nil
 }
 
+func (w *jsonWriter) write(text string) { w.out = append(w.out, text...) }
+
+// separate writes the comma before each item but the first.
+func (w *jsonWriter) separate(item int) {
+	if item > 0 {
+		w.write(",")
+	}
+}
+
+// event writes the fields in the order of their names, as a map has them.
+func (w *jsonWriter) event(e *graph.Event) {
+	if e.Entity == graph.NodeEntity {
+		w.beginNode(&e.Subject, `,"eventType":"n"`)
+		w.write(`,"operation":"` + string(e.Operation) + `"`)
+	} else {
+		w.write(`{"elementId":`)
+		w.value(w.elementID(value.KindRelationship, e.Subject.ID))
+		w.write(`,"end":`)
+		w.beginNode(&e.End, "")
+		w.write(`},"eventType":"r","keys":`)
+		w.keys(e.Subject.Keys)
+		w.write(`,"operation":"` + string(e.Operation) + `","start":`)
+		w.beginNode(&e.Start, "")
+		w.write("}")
+	}
+	w.write(`,"state":{"after":`)
+	w.state(e.Entity, e.After)
+	w.write(`,"before":`)
+	w.state(e.Entity, e.Before)
+	if w.write("}"); e.Entity == graph.RelationshipEntity {
+		w.write(`,"type":`)
+		w.value(value.String(e.Subject.Names[0]))
+	}
+	w.write("}")
+}
+
+// beginNode writes a node without the closing brace, with more fields after its id.
+func (w *jsonWriter) beginNode(n *graph.EventEntity, more string) {
+	w.write(`{"elementId":`)
+	w.value(w.elementID(value.KindNode, n.ID))
+	w.write(more + `,"keys":{`)
+	byLabel := keysByLabel(n)
+	for i, label := range slices.Sorted(maps.Keys(byLabel)) {
+		w.name(i, label)
+		w.keys(byLabel[label])
+	}
+	w.write(`},"labels":`)
+	w.value(texts(n.Names))
+}
+
+func (w *jsonWriter) name(item int, name string) {
+	w.separate(item)
+	w.value(value.String(name))
+	w.write(":")
+}
+
+func (w *jsonWriter) keys(keys []graph.EventKey) {
+	w.write("[")
+	for i, key := range keys {
+		w.separate(i)
+		w.properties(key.Properties)
+	}
+	w.write("]")
+}
+
 func (w *jsonWriter) state(entity graph.EntityKind, s *graph.EventState) {
 	if s == nil {
-		w.out = append(w.out, "null"...)
+		w.write("null")
 		return
 	}
-	w.out = append(w.out, '{')
-	if entity == graph.NodeEntity {
-		w.out = append(w.out, `"labels":`...)
+	if w.write("{"); entity == graph.NodeEntity {
+		w.write(`"labels":`)
 		w.value(texts(s.Labels))
-		w.out = append(w.out, ',')
+		w.write(",")
 	}
-	w.out = append(w.out, `"properties":{`...)
-	for i, p := range s.Properties {
-		if i > 0 {
-			w.out = append(w.out, ',')
+	w.write(`"properties":`)
+	w.properties(s.Properties)
+	w.write("}")
+}
+
+func (w *jsonWriter) properties(list []graph.EventProperty) {
+	w.write("{")
+	for i := 0; i < len(list) && w.err == nil; i++ {
+		if w.name(i, list[i].Name); list[i].Items() > partItems {
+			w.longList(list[i])
+		} else {
+			w.property(list[i])
 		}
-		w.value(value.String(p.Name))
-		w.out = append(w.out, ':')
-		decoded := p.DecodedBytes()
-		if !w.charge(decoded) {
-			return
-		}
+	}
+	w.write("}")
+}
+
+func (w *jsonWriter) property(p graph.EventProperty) {
+	if decoded := p.DecodedBytes(); w.charge(decoded) {
 		w.value(p.Value())
 		w.charge(-decoded)
 	}
-	w.out = append(w.out, "}}"...)
+}
+
+// longList joins the JSON of a list's parts.
+func (w *jsonWriter) longList(p graph.EventProperty) {
+	opener := byte('[')
+	for part := range p.Parts(partItems) {
+		from := len(w.out)
+		if w.property(part); w.err != nil {
+			return
+		}
+		w.out[from], opener = opener, ','
+		w.out = w.out[:len(w.out)-len("]")]
+	}
+	w.write("]")
 }
 
 // value appends the JSON that a query's result has for a value.

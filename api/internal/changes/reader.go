@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/internal/databases"
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
@@ -136,7 +137,14 @@ func (p *page) scan(registry *fsm.Registry) (complete bool, err error) {
 		p.ran += p.Load.Ran() - began
 	}()
 	for scanner.At != scanner.Current() && !complete {
-		if err := p.addNext(scanner, &renderer); err != nil {
+		before := scanner.At
+		err := p.addNext(scanner, &renderer)
+		if large, is := errors.AsType[*tooLargeError](err); is && len(p.Events) == 0 {
+			return false, large.refusal()
+		} else if is { // it may fit into an answer of its own
+			p.Next, p.More = FormatCursor(before), true
+			return true, nil
+		} else if err != nil {
 			return false, err
 		}
 		complete = len(p.Events) == cmp.Or(p.Limit, defaultLimit) || p.bytes >= maxAnswerBytes || p.scanned+scanner.Bytes >= maxScannedBytes ||
@@ -169,6 +177,20 @@ func (p *page) open(at fsm.Place) (*Scanner, error) {
 	return stream.Scan(from, &p.budget), err
 }
 
+// tooLargeError says that an answer with an event would need more memory than this node has for all requests.
+type tooLargeError struct{ event graph.Cursor }
+
+// Error implements error.
+func (*tooLargeError) Error() string { return "an event is too large" }
+
+// refusal is the answer if that is the first event. Trying again would not help, so it tells the reader how to go on.
+func (e *tooLargeError) refusal() *refusal.Error {
+	id := FormatCursor(e.event)
+	refused := refusal.New(refusal.QueryLimitExceeded, "The event %s needs more memory than this node has for all queries", id)
+	refused.Hint = "Have memory.budget raised, leave the event out with selectors, or go on without it with \"after\": \"" + id + "\""
+	return refused
+}
+
 func (p *page) addNext(scanner *Scanner, renderer *Renderer) error {
 	change, err := scanner.Next()
 	if err != nil {
@@ -178,11 +200,13 @@ func (p *page) addNext(scanner *Scanner, renderer *Renderer) error {
 		return err
 	}
 	rendered, err := renderer.JSON(change)
-	if err != nil {
-		return err
-	}
 	size := len(rendered.Metadata) + len(rendered.Event)
-	if err := cmp.Or(scanner.Close(), p.Load.Grow(answerCopies*int64(size))); err != nil {
+	if err == nil {
+		err = cmp.Or(scanner.Close(), p.Load.Grow(answerCopies*int64(size)), p.budget.Charge(size), p.budget.Charge(-size)) // the response
+	}
+	if errors.Is(err, running.ErrRequestMemory) {
+		return &tooLargeError{change.Cursor}
+	} else if err != nil {
 		return err
 	}
 	p.Events = append(p.Events, rendered)

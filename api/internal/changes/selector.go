@@ -160,7 +160,7 @@ func (p *selectorParser) identity(name string, v value.Value, of func(*Change) (
 		wanted := p.mapOf(name, v)
 		p.require(func(c *Change) bool {
 			_, e := of(c)
-			return slices.ContainsFunc(e.Keys, func(key graph.EventKey) bool { return key.Values.Len() == wanted.Len() && contains(key.Values, wanted) })
+			return slices.ContainsFunc(e.Keys, func(key graph.EventKey) bool { return isKey(key, wanted) })
 		})
 		return
 	}
@@ -228,8 +228,8 @@ func (p *selectorParser) mapOf(name string, v value.Value) *value.Map {
 	return v.Map()
 }
 
-func all(list []string, holds func(string) bool) bool {
-	return !slices.ContainsFunc(list, func(item string) bool { return !holds(item) })
+func all[T any](list []T, holds func(T) bool) bool {
+	return !slices.ContainsFunc(list, func(item T) bool { return !holds(item) })
 }
 
 // contains reports whether a map has all entries of another.
@@ -241,6 +241,14 @@ func contains(m, part *value.Map) bool {
 		}
 	}
 	return true
+}
+
+// isKey reports whether a key has exactly the wanted properties. It decodes no list that is longer than the wanted one.
+func isKey(key graph.EventKey, wanted *value.Map) bool {
+	return len(key.Properties) == wanted.Len() && all(key.Properties, func(p graph.EventProperty) bool {
+		v, found := wanted.Lookup(p.Name)
+		return found && (p.Items() == 0 || v.Kind() == value.KindList && len(v.List()) == p.Items()) && matches(p.Value(), v)
+	})
 }
 
 // matches also takes the text of a date, time or duration for that value, which is all that JSON can say.

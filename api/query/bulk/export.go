@@ -53,7 +53,7 @@ func (x *Transfers) export(ctx context.Context, t Transfer, what export.Export, 
 		}
 	}
 	client := &yieldingWriter{out: out, query: q}
-	items, err := what.Write(ctx, client, pinned.Graph, func() error { return q.Pace(0, 0) })
+	items, err := what.Write(ctx, client, pinned.Graph, func(memoryBytes int64) error { return q.Pace(0, memoryBytes) })
 	if err == nil || refusal.CodeOf(err) == refusal.QueryLimitExceeded {
 		x.gate.CountWork(p, items, 0)
 	}

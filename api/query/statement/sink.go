@@ -5,6 +5,7 @@ import (
 	"hash"
 
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
@@ -54,6 +55,10 @@ type RowSink struct {
 	// charged is the run that is charged for the version once bytes exceeds bufferedBytes; nil for none.
 	charged *Run
 	machine *fsm.Machine
+	// running is charged reserved bytes for the entity that is being encoded. refused is why it could not be.
+	running  *running.Query
+	reserved int64
+	refused  error
 }
 
 // NewRowSink returns a RowSink that encodes the rows of a run and passes them to sink. The calling goroutine must evaluate the run.
@@ -61,7 +66,18 @@ func NewRowSink(sink Sink, run *Run) *RowSink {
 	direct, _ := sink.(DirectSink)
 	run.delivers = true
 	run.Input.Load.Deliver(run.Running)
-	return &RowSink{sink: sink, format: run.Encoder(), direct: direct}
+	r := &RowSink{sink: sink, format: run.Encoder(), direct: direct, running: run.Running}
+	r.format.Reserve = r.reserve
+	return r
+}
+
+// reserve replaces the reservation for an entity's properties, and is a checkpoint.
+func (r *RowSink) reserve(bytes int) bool {
+	if r.refused == nil {
+		r.refused = r.running.Adjust(int64(bytes) - r.reserved)
+		r.reserved = int64(bytes)
+	}
+	return r.refused == nil
 }
 
 // ChargeVersionTo counts the version that is being read as memory of run, once the result is so large that a slow client could
@@ -95,6 +111,9 @@ func (r *RowSink) Row(g *graph.Graph, row []value.Value) error {
 	}
 	start := len(buffer)
 	encoded, err := r.format.AppendRow(buffer, g, row)
+	if r.reserved > 0 && !r.reserve(0) {
+		return r.refused
+	}
 	if err != nil {
 		return err
 	}

@@ -84,16 +84,22 @@ const (
 	paceEvery  = 128
 )
 
-// Write writes a version and returns the number of items. pace is called regularly; its error ends the export.
-func (e Export) Write(ctx context.Context, out io.Writer, g *graph.Graph, pace func() error) (items uint64, err error) {
-	w := &walk{ctx, g, e.kinds, pace}
+// Write writes a version and returns the number of items. pace is called regularly with the memory that is needed; its
+// error ends the export.
+func (e Export) Write(ctx context.Context, out io.Writer, g *graph.Graph, pace func(memoryBytes int64) error) (items uint64, err error) {
+	if err := pace(0); err != nil {
+		return 0, err
+	}
+	w := &walk{ctx: ctx, graph: g, kinds: e.kinds, pace: pace}
 	format, text, err := e.begin(w)
 	if err != nil {
 		return 0, err
 	}
 	err = w.each(func(it *item) (err error) {
 		if len(text) >= chunkBytes {
-			_, err = out.Write(text)
+			if _, err = out.Write(text); err == nil {
+				err = pace(w.reserved) // the writer may have given up the time slice
+			}
 			text = text[:0]
 		}
 		text, items = format.item(text, it), items+1
@@ -110,7 +116,9 @@ type walk struct {
 	ctx   context.Context
 	graph *graph.Graph
 	kinds map[record.Kind]bool
-	pace  func() error
+	pace  func(memoryBytes int64) error
+	// reserved is the memory of the largest entity so far, whose text has grown the buffer.
+	reserved int64
 }
 
 func (w *walk) each(visit func(*item) error) error {
@@ -121,17 +129,31 @@ func (w *walk) each(visit func(*item) error) error {
 	next := func(found item) {
 		*it, count = found, count+1
 		if err = visit(it); err == nil && count%paceEvery == 0 {
-			err = w.pace()
+			err = w.pace(w.reserved)
 		}
+	}
+	// reserve precedes the decoding of an entity.
+	reserve := func(entity graph.EntityKind, id uint64) bool {
+		if bytes := int64(graph.DecodedBytes(g, entity, id)); bytes > 0 {
+			w.reserved = max(w.reserved, bytes)
+			err = w.pace(w.reserved)
+		}
+		return err == nil
 	}
 	for i := 0; err == nil && i < len(schema); i++ {
 		next(schema[i])
 	}
 	nodes, relationships := g.Nodes(), g.Relationships()
 	for id, more := nodes.Next(); more && err == nil && w.kinds[record.Node]; id, more = nodes.Next() {
+		if !reserve(graph.NodeEntity, uint64(id)) {
+			break
+		}
 		next(item{kind: record.Node, id: uint64(id), names: graph.LabelsInOrder(g, id), properties: g.NodeProperties(id)})
 	}
 	for id, more := relationships.Next(); more && err == nil && w.kinds[record.Relationship]; id, more = relationships.Next() {
+		if !reserve(graph.RelationshipEntity, uint64(id)) {
+			break
+		}
 		r, _ := g.Relationship(id)
 		next(item{record.Relationship, uint64(id), uint64(r.Start), uint64(r.End), []string{g.TypeName(r.Type)}, g.RelationshipProperties(id)})
 	}

@@ -69,6 +69,9 @@ func (s *statement) release() {
 	statements.Put(s)
 }
 
+// slowPlanBytes is the length of a query from which its planning must be scheduled and counted.
+const slowPlanBytes = 4 << 10
+
 // RunWith is Run with a choice of planner rules, for tests.
 func RunWith(
 	ctx context.Context, q *bind.Query, plans *Plans, g *graph.Graph, d *graph.Draft, in Inputs, sink Sink, rules plan.Rules,
@@ -93,6 +96,11 @@ func RunWith(
 	var used *plan.Basis
 	if in.Planned != nil {
 		used = new(plan.Basis)
+	}
+	if len(q.Text) >= slowPlanBytes && in.Pacer != nil { // time counts from the first checkpoint
+		if err := in.Pacer.Pace(0, 0); err != nil {
+			return Result{}, &LimitError{Limit: "time", Cause: err}
+		}
 	}
 	compiled, err := plans.program(ctx, q, g, in.basis(rules), &s.inputs, used)
 	if err != nil {

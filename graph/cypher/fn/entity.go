@@ -76,15 +76,32 @@ func PropertiesOf(c *Context, v value.Value) (*value.Map, error) {
 		if !c.Graph.HasNode(v.NodeID()) {
 			return nil, Deleted(v)
 		}
+		if err := c.checkRoom(graph.DecodedBytes(c.Graph, graph.NodeEntity, uint64(v.NodeID()))); err != nil {
+			return nil, err
+		}
 		return c.decoded(c.Graph.NodeProperties(v.NodeID()))
 	case value.KindRelationship:
 		if _, ok := c.Graph.Relationship(v.RelationshipID()); !ok {
 			return nil, Deleted(v)
 		}
+		if err := c.checkRoom(graph.DecodedBytes(c.Graph, graph.RelationshipEntity, uint64(v.RelationshipID()))); err != nil {
+			return nil, err
+		}
 		return c.decoded(c.Graph.RelationshipProperties(v.RelationshipID()))
 	default:
 		return v.Map(), nil
 	}
+}
+
+// checkRoom returns an error unless the budget has so many bytes left.
+func (c *Context) checkRoom(bytes int) error {
+	if bytes == 0 {
+		return nil
+	}
+	if err := c.Charge(bytes); err != nil {
+		return err
+	}
+	return c.Charge(-bytes)
 }
 
 // decoded counts the work of decoding properties. Their memory is charged by whoever keeps them.

@@ -1,6 +1,7 @@
 package virtual
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/reserve"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 func (s shopper) storage() types.Storage {
@@ -106,6 +108,46 @@ func TestBounds_SlowWritesDelayNoOtherExpiry(t *testing.T) {
 		if writes.Wait(); left != 0 {
 			s.Error("the session has outlasted a minute")
 		}
+	})
+}
+
+func TestBounds_OneTenantsEventsLeaveRoomForOthers(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		s.Nodes[0].Stop(s.T)
+		s.Nodes[0].FreeBytes = func() uint64 { return 1 << 30 }
+		s.restart(s.T, 0)
+		time.Sleep(10 * time.Second)
+		node := s.Nodes[0].Raft
+		busy, quiet := apitest.Authenticate(s.T, s.Nodes[0], s.key).Tenant(), tenancy.ID{}
+		room := node.UnclaimedRoomBytes(quiet)
+		for node.ClaimRoom(busy, room/100) == nil {
+		}
+		if left := node.UnclaimedRoomBytes(quiet); left < 8<<20 {
+			s.Errorf("%d of %d bytes are left", left, room)
+		}
+	})
+}
+
+func TestBounds_KeysOfEventsStayInProportion(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		const labels = 12
+		all := ""
+		for i := range labels {
+			s.run(fmt.Sprintf("CREATE CONSTRAINT FOR (n:L%d) REQUIRE n.k IS NODE KEY", i))
+			all += fmt.Sprint(":L", i)
+		}
+		s.run(capture("DIFF"))
+		cursor := s.cursor()
+		s.run("CREATE (a" + all + " {k: range(1, 10000)})-[:R]->(a)")
+		events := s.eventsAfter(cursor, 0)
+		var event struct {
+			Start struct{ Keys map[string][]struct{ K []int } }
+		}
+		if err := json.Unmarshal(events[1].Event, &event); err != nil || len(event.Start.Keys) != labels || len(event.Start.Keys["L7"][0].K) != 10000 {
+			s.Errorf("got error %v for %.200s", err, events[1].Event)
+		}
+		s.run("CREATE (a" + all + " {k: apoc.text.repeat('x', 900000)})")
+		s.wantGap("before keys that are repeated too often", cursor)
 	})
 }
 

@@ -233,11 +233,14 @@ func (x *Exchange) run(ctx context.Context, s clientStatement) error {
 
 // fields parses the body, which may be empty, and calls read for its fields.
 func (x *Exchange) fields(read func(*body.Object)) error {
+	defer x.Load.Yield()
+	if err := x.Load.HoldToDecode(x.Body); err != nil {
+		return err
+	}
 	text, err := body.Text(x.Body, x.Request.Header.Get("Content-Type"))
 	if err != nil {
 		return err
 	}
-	defer x.Load.Yield()
 	o, err := body.ParseOptional(text, x.Load.Pace)
 	if err != nil {
 		return err
