@@ -1,0 +1,14 @@
+// Package bounds tests that no tenant can take a node through any route, procedure or tool. It has only tests.
+//
+// The suite takes the routes from /openapi.json, the procedures from SHOW PROCEDURES and the tools from tools/list. A tenant on the plan
+// free sends each the largest input of its shape that the node admits, from as many connections as its burst, and then leaves. The node
+// must stay within its memory, stop working within a second, and bill most of its processor time.
+//
+//	rig_test.go         the node, the tenant's data, and the measurements
+//	routes_test.go      the inputs of the routes; a tenant's route without one fails
+//	generated_test.go   the inputs of procedures and tools, from their signatures and schemas
+//	bolt_test.go        the messages of Bolt that carry values
+//	proportion_test.go  costs that must grow in proportion
+//
+// "go test" runs a few inputs of each kind in a small size, and checks that none is missing. ".ci/long models" runs all.
+package bounds
