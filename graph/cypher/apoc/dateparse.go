@@ -85,7 +85,7 @@ func (r *dateReader) value(text string, now *value.Instant) (value.Value, error)
 			week.setDay(r.parts)
 		}
 	}
-	if byWeek || r.parts["hour"] == 24 && now != nil {
+	if byWeek {
 		r.parts = rolledOver(r.parts)
 	}
 	var b value.MapBuilder
@@ -204,7 +204,11 @@ func (r *dateReader) numberOf(e dateElement, exact bool) bool {
 	case 'h':
 		r.twelve = n == 12
 	case 'k':
-		n %= 24
+		n = when(n == 24, 0, n)
+	}
+	if numericComponents[e.letter] == "millisecond" && len(digits) != 3 && n != 0 { // .5 may be 5 or 500 ms
+		r.left = digits + r.left
+		return false
 	}
 	r.set(numericComponents[e.letter], n)
 	return true
