@@ -65,7 +65,7 @@ func refactorProcedures() []*fn.Procedure {
 			Params:      []fn.Param{{Name: "entity", Types: fn.Entity}, {Name: "propertyKey", Types: fn.Text}, {Name: "trueValues", Types: fn.List}, {Name: "falseValues", Types: fn.List}},
 			Description: "replaces the values of a property by `true`, `false` or nothing",
 			Query: `WITH *, entity[propertyKey] AS old WITH *, coalesce(old IN trueValues, false) AS yes, coalesce(old IN falseValues, false) AS no
-				WHERE NOT (yes AND no) SET entity[propertyKey] = CASE WHEN yes THEN true WHEN no THEN false END`,
+				WHERE NOT (yes AND no) SET entity[propertyKey] = CASE WHEN yes THEN true WHEN no THEN false WHEN old IS :: BOOLEAN THEN old END`,
 		},
 	}
 }
