@@ -72,7 +72,7 @@ func checkFolder(t *testing.T, archive, current, ending, next string) {
 	d := develop(t, ctx, dir, current)
 	checkServedLevel(t, ctx, d.Cluster)
 	checkExpected(t, ctx, d, want)
-	checkOnce(t, ctx, d)
+	checkOnce(t, ctx, d, want)
 	left := makeChanges(t, ctx, d, want)
 	must(t, end(ctx, d, ending))
 	d = develop(t, ctx, dir, next)
@@ -284,13 +284,23 @@ func canonical(text json.RawMessage) string {
 }
 
 // checkOnce retries a write with its Idempotency-Key. Keys are kept for 20 minutes of log time: in a younger folder the
-// write is replayed, in an older one it is applied again, and from then on replayed.
-func checkOnce(t *testing.T, ctx context.Context, d *cluster.Development) {
+// write is replayed, in an older one it is applied again, and from then on replayed. In a younger folder it is refused where a restore
+// has replaced its database.
+func checkOnce(t *testing.T, ctx context.Context, d *cluster.Development, want expected) {
 	t.Helper()
 	for _, k := range d.Tenants {
 		once := cluster.Query{Text: "CREATE (:Once)", Key: "compat-1"}
-		replayed := ask(t, ctx, k, d.Nodes[0], once).Replayed
+		restored := slices.ContainsFunc(want.Digest[0], func(row [4]any) bool {
+			return row[0] == k.ID && strings.HasPrefix(fmt.Sprint(row[1]), "default (restore ")
+		})
+		first, err := askWithRetry(ctx, k, d.Nodes[0], once)
 		made := count(t, ctx, k, d.Nodes[0])
+		if restored && made == 1 && strings.Contains(fmt.Sprint(err), "IDEMPOTENCY_MISMATCH") {
+			continue
+		} else if err != nil {
+			t.Fatal(err)
+		}
+		replayed := first.Replayed
 		if !replayed && made != 2 || made > 2 {
 			t.Errorf("%s: got %d nodes after a retry (replayed: %v), want 2, or 1 if replayed", k.Name, made, replayed)
 		}

@@ -52,7 +52,7 @@ func checkKilledRaise(t *testing.T, archive, current string) {
 	d := develop(t, ctx, dir, current)
 	checkServedLevel(t, ctx, d.Cluster)
 	checkExpected(t, ctx, d, want)
-	checkOnce(t, ctx, d)
+	checkOnce(t, ctx, d, want)
 }
 
 // runsUntilRaised lets a cluster run for a time, unless it is raised sooner. A kill may have come before the leader's line.
