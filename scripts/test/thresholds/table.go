@@ -43,7 +43,7 @@ var Table = []Threshold{
 	{"api/internal/cells/publish.go", "routesTogether", 2, "a cell publishes in another call"},
 	{"api/internal/cells/examine.go", "holdingsScanned", 2, "the home compares in another call"},
 	{"api/query/internal/relay/values.go", "largeParameters", 32, "encoding parameters is scheduled like a query"},
-	{"api/query/statement/prepare.go", "longQueryBytes", 64, "parsing is scheduled like a query"},
+	{"api/query/statement/parse.go", "longQueryBytes", 64, "parsing is scheduled like a query"},
 
 	// Files and caches.
 	{"raft/disk/segments.go", "segmentBytes", 64 << 10, "the log begins another segment"},
