@@ -86,7 +86,9 @@ func readBolt(conn net.Conn) []byte {
 
 func TestBolt_StaysWithinBounds(t *testing.T) {
 	r := newRig(t)
-	numbers := func(bytes int) string { return packEntry("x", packed(packedList, bytes, strings.Repeat("\x01", bytes))) }
+	numbers := func(bytes int) string {
+		return packEntry("x", packed(packedList, bytes, strings.Repeat("\x01", bytes)))
+	}
 	inputs := []input{
 		{name: "RUN", body: func(bytes int) string {
 			return boltMessage(tagRun, packText("RETURN 1"), numbers(bytes), packedEmptyMap)

@@ -141,7 +141,9 @@ func TestBounds_KeysOfEventsStayInProportion(t *testing.T) {
 		s.run("CREATE (a" + all + " {k: range(1, 10000)})-[:R]->(a)")
 		events := s.eventsAfter(cursor, 0)
 		var event struct {
-			Start struct{ Keys map[string][]struct{ K []int } }
+			Start struct {
+				Keys map[string][]struct{ K []int }
+			}
 		}
 		if err := json.Unmarshal(events[1].Event, &event); err != nil || len(event.Start.Keys) != labels || len(event.Start.Keys["L7"][0].K) != 10000 {
 			s.Errorf("got error %v for %.200s", err, events[1].Event)
