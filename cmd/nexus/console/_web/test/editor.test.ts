@@ -170,7 +170,7 @@ CREATE (:Item)`);
   assert.deepEqual([await picker().inputValue(), await count("shop", "Item")], ["shop", 1]);
   await fitsNarrowWindow("script");
 
-  await run("CALL apoc.periodic.iterate('RETURN 0 AS n', 'CREATE ({n: 1 / n})', {});\nMATCH (i:Item) DELETE i");
+  await world.run("CALL apoc.periodic.iterate('RETURN 0 AS n', 'CREATE ({n: 1 / n})', {});\nMATCH (i:Item) DELETE i");
   await result("The script ended at statement 1 of 2");
   await result(/Failed batches: 1/);
   assert.equal(await count("shop", "Item"), 1);
