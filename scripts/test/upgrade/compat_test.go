@@ -189,15 +189,20 @@ func end(ctx context.Context, d *cluster.Development, how string) error {
 	return d.End(ctx)
 }
 
+// splitQuestion returns the database and the query of a recorded question. The recordings list indexes in the order of their creation.
+func splitQuestion(question string) (database, text string) {
+	if database, text, _ = strings.Cut(question, " "); text == "SHOW INDEXES" {
+		text += " YIELD id, name, state, populationPercent, type, entityType, labelsOrTypes, properties, owningConstraint ORDER BY id"
+	}
+	return database, text
+}
+
 // checkExpected runs every query of the archive on every node, and compares the digests.
 func checkExpected(t *testing.T, ctx context.Context, d *cluster.Development, want expected) {
 	t.Helper()
 	for i, answers := range want.Answers {
 		for question, answer := range answers {
-			database, text, _ := strings.Cut(question, " ")
-			if text == "SHOW INDEXES" { // the earlier releases listed them in the order of their creation
-				text += " YIELD id, name, state, populationPercent, type, entityType, labelsOrTypes, properties, owningConstraint ORDER BY id"
-			}
+			database, text := splitQuestion(question)
 			for _, n := range d.Nodes {
 				got := askBuilt(t, ctx, d.Tenants[i], n, cluster.Query{Text: text, Database: database})
 				if !same(got.Columns, answer[0]) || !same(got.RawRows, answer[1]) {
@@ -339,7 +344,7 @@ func makeChanges(t *testing.T, ctx context.Context, d *cluster.Development, aske
 		r.rows = append(r.rows, string(ask(t, ctx, k, d.Nodes[1], r.written).RawRows))
 		answers := map[string][2]json.RawMessage{}
 		for question := range asked.Answers[i] {
-			database, text, _ := strings.Cut(question, " ")
+			database, text := splitQuestion(question)
 			answer := askBuilt(t, ctx, k, d.Nodes[2], cluster.Query{Text: text, Database: database})
 			answers[question] = [2]json.RawMessage{answer.Columns, answer.RawRows}
 		}
