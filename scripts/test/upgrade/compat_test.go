@@ -192,7 +192,7 @@ func end(ctx context.Context, d *cluster.Development, how string) error {
 // splitQuestion returns the database and the query of a recorded question. The recordings list indexes in the order of their creation.
 func splitQuestion(question string) (database, text string) {
 	if database, text, _ = strings.Cut(question, " "); text == "SHOW INDEXES" {
-		text += " YIELD id, name, state, populationPercent, type, entityType, labelsOrTypes, properties, owningConstraint ORDER BY id"
+		text = indexesInOrder
 	}
 	return database, text
 }

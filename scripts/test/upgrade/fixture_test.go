@@ -40,12 +40,12 @@ var fixtureWrites = []string{
 }
 
 var fixtureQueries = []string{
-	"MATCH (n) RETURN labels(n) AS l, count(*) AS c ORDER BY l",
+	"MATCH (n) RETURN apoc.coll.sort(labels(n)) AS l, count(*) AS c ORDER BY l",
 	"MATCH ()-[r]->() RETURN type(r) AS t, count(*) AS c, sum(r.weight) AS w, min(r.since) AS s ORDER BY t",
 	"MATCH (v:Value) RETURN v ORDER BY v.k",
 	"MATCH (p:Person {city: 'Belém'}) RETURN p.name ORDER BY p.name LIMIT 20",
 	"MATCH path = (p:Person {id: 77})-[:KNOWS*1..3]->(q) RETURN path, q.name ORDER BY length(path)",
-	"SHOW INDEXES",
+	indexesInOrder,
 	"SHOW CONSTRAINTS",
 }
 
@@ -125,3 +125,6 @@ func (d *fixture) agree(t *testing.T, ctx context.Context, c *cluster.Cluster) {
 		}
 	}
 }
+
+// indexesInOrder is SHOW INDEXES in an order that all releases agree on.
+const indexesInOrder = "SHOW INDEXES YIELD id, name, state, populationPercent, type, entityType, labelsOrTypes, properties, owningConstraint ORDER BY id"
