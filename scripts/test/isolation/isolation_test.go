@@ -34,7 +34,7 @@ func TestIsolation_InterleavedIsAsAlone(t *testing.T) {
 	for i, mark := range marks {
 		programs[i] = program(first+uint64(i), mark, length, len(c.Nodes))
 		alone[i] = begin(t, ctx, c, mark+"-alone")
-		together[i] = begin(t, ctx, c, mark+"-together")
+		together[i] = begin(t, ctx, c, mark+"-mixed") // as long as "-alone": events hold the name, and usage shows their size
 	}
 	started := time.Now()
 	for i := range marks {
