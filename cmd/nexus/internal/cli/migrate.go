@@ -90,6 +90,9 @@ func (p *program) migrate(ctx context.Context, o migrateOptions) (err error) {
 	if err != nil {
 		return err
 	}
+	if account, ok := image.Registry().Account(tenant); ok && account.Cypher.String() != target.Cypher { // stored element ids would match nothing
+		return usage(`the node's setting cypher is %s, and the tenant's is %s: run "nexus tenant set id:%s --cypher %[1]s" first`, account.Cypher, target.Cypher, target.ID)
+	}
 	from := sourceOf(image.Machine, tenant)
 	list, err := from.migrate(ctx, p, cluster, target, o.dryRun)
 	if err == nil && !o.dryRun {
