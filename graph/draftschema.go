@@ -57,10 +57,7 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 func createUnbuilt(d *Draft, definition *IndexDefinition) error {
 	bytes := uint64(0)
 	if x, known := d.m.g.indexOver(*definition); known || x.searched != nil { // a range index needs all of them
-		err := d.m.eachIn(x, func(_ uint64, properties []byte) error {
-			if err := d.m.limitSearches(scanProperties(properties).left, len(x.keys)); err != nil {
-				return err
-			}
+		err := d.m.eachIn(x, func(_ uint64, properties fields) error {
 			bytes += x.entryBytes(properties)
 			return nil
 		})

@@ -228,7 +228,10 @@ func (s *eventSide) keysOf(entity EntityKind, name string) [][]string {
 		return keys
 	}
 	required := s.RequiredProperties(entity, name)
-	optional := func(property string) bool { return !slices.Contains(required, property) }
+	optional := func(property string) bool {
+		_, found := slices.BinarySearch(required, property)
+		return !found
+	}
 	for _, i := range s.usersOf(&catalog.indexUses, entity, name) {
 		if x := s.schema.at(i); x.constraint != "" && !slices.ContainsFunc(x.definition.Properties, optional) {
 			keys = append(keys, x.definition.Properties)
@@ -242,22 +245,22 @@ func (s *eventSide) keysOf(entity EntityKind, name string) [][]string {
 }
 
 // property returns an encoded property by its name, or nil.
-func (s *eventSide) property(properties []byte, name string) []byte {
+func (s *eventSide) property(properties fields, name string) []byte {
 	if key, known := s.names[keyNames].id(name); known {
-		return findProperty(properties, PropertyKey(key))
+		return properties.find(PropertyKey(key))
 	}
 	return nil
 }
 
 func (s *eventSide) appendEntity(dst []byte, entity EntityKind, id uint64) []byte {
-	names, properties := s.namesOf(entity, id), s.propertiesOf(entity, id)
+	names, properties := s.namesOf(entity, id), s.fieldsOf(entity, id)
 	dst = appendTexts(appendUint(dst, id), names)
 	count := 0
 	for _, name := range names {
 		count += len(s.keysOf(entity, name))
 	}
 	dst = appendArray(dst, count)
-	end := len(dst) + 2*len(properties) + spareKeyBytes
+	end := len(dst) + 2*len(properties.properties) + spareKeyBytes
 	for _, name := range names {
 		for _, key := range s.keysOf(entity, name) {
 			dst = appendArray(value.AppendEncodedString(dst, name), 2*len(key))
@@ -286,8 +289,11 @@ func (s *eventSide) appendState(dst []byte, entity EntityKind, id uint64, other 
 	}
 	var shared map[string][]byte
 	if other != nil {
-		theirs := other.namesOf(entity, id)
-		labels = slices.DeleteFunc(slices.Clone(labels), func(label string) bool { return slices.Contains(theirs, label) })
+		theirs := other.fieldsOf(entity, id)
+		labels = slices.DeleteFunc(slices.Clone(labels), func(label string) bool {
+			l, known := other.names[labelNames].id(label)
+			return known && theirs.hasLabel(Label(l))
+		})
 		scan := scanProperties(other.propertiesOf(entity, id))
 		shared = make(map[string][]byte, scan.left)
 		for p, more := scan.next(); more; p, more = scan.next() {

@@ -73,7 +73,7 @@ func BringsDue(earlier, later *Graph, nowMs int64) bool {
 func (r ExpiryRule) isDue(id uint64, nowMs int64) bool {
 	covered := false
 	if r.index.definition.Entity == NodeEntity {
-		covered = r.index.coversNode(r.g.nodeRecord(NodeID(id)))
+		covered = r.index.coversNode(nodeFields(r.g.nodeRecord(NodeID(id))))
 	} else if found, exists := r.g.relationshipAt(RelationshipID(id)); exists {
 		covered = r.index.coversType(found.Type)
 	}

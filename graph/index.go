@@ -55,7 +55,7 @@ func (g *Graph) IndexSubset(x *Index) (subset *Index, add func(id uint64) (bytes
 	subset = &Index{definition: x.definition, names: x.names, keys: x.keys}
 	return subset, func(id uint64) int64 {
 		var buffer [64]byte
-		values, _, ok := x.appendEntry(buffer[:0], g.propertiesOf(x.definition.Entity, id))
+		values, _, ok := x.appendEntry(buffer[:0], g.fieldsOf(x.definition.Entity, id))
 		if !ok {
 			return 0
 		}
@@ -66,10 +66,10 @@ func (g *Graph) IndexSubset(x *Index) (subset *Index, add func(id uint64) (bytes
 
 // appendEntry appends the values of an entity's properties to dst. It returns false if one of them is missing. size is
 // the storage size of the entry.
-func (x *Index) appendEntry(dst []byte, properties []byte) (key []byte, size uint64, ok bool) {
+func (x *Index) appendEntry(dst []byte, properties fields) (key []byte, size uint64, ok bool) {
 	size = indexEntryBytes
 	for _, k := range x.keys {
-		raw := findProperty(properties, k)
+		raw := properties.find(k)
 		if !x.holds(raw) {
 			return dst, 0, false
 		}
@@ -80,17 +80,25 @@ func (x *Index) appendEntry(dst []byte, properties []byte) (key []byte, size uin
 }
 
 // entryBytes returns the storage size of an entity's entry, or 0 if it has none.
-func (x *Index) entryBytes(properties []byte) uint64 {
+func (x *Index) entryBytes(properties fields) uint64 {
 	if x.searched != nil {
 		return x.searchedBytes(properties)
 	}
 	size := uint64(indexEntryBytes)
 	for _, k := range x.keys {
-		raw := findProperty(properties, k)
+		raw := properties.find(k)
 		if !x.holds(raw) {
 			return 0
 		}
 		size += uint64(len(raw))
+	}
+	return size
+}
+
+// entryBytes returns the storage size of an entity's entries in the indexes at some positions.
+func (s *schema) entryBytes(indexes []int, entity fields) (size uint64) {
+	for _, i := range indexes {
+		size += s.at(i).entryBytes(entity)
 	}
 	return size
 }
@@ -111,15 +119,8 @@ func (x *Index) holder(values []byte, id uint64) (uint64, bool) {
 func (x *Index) whole() bool { return x.progress == nil }
 
 // coversNode reports whether this is an index of nodes that covers a node with this record.
-func (x *Index) coversNode(record []byte) bool {
-	if len(record) > 0 && x.definition.Entity == NodeEntity {
-		for _, l := range x.names {
-			if recordHasLabel(record, Label(l)) {
-				return true
-			}
-		}
-	}
-	return false
+func (x *Index) coversNode(node fields) bool {
+	return node.record != nil && x.definition.Entity == NodeEntity && node.hasAnyLabel(x.names)
 }
 
 func (x *Index) coversType(t Type) bool { return x.covers(RelationshipEntity, uint32(t)) }

@@ -153,23 +153,17 @@ func (b *Build) moveNode(to *Graph, id NodeID, indexes []*Index) {
 	if bytes.Equal(old, record) {
 		return
 	}
-	var had, has []byte
-	if old != nil {
-		had = nodeProperties(old)
-	}
-	if record != nil {
-		has = nodeProperties(record)
-	}
+	had, has := nodeFields(old), nodeFields(record)
 	for _, x := range indexes {
-		b.move(x, uint64(id), had, x.coversNode(old), has, x.coversNode(record))
+		b.move(x, uint64(id), had, x.coversNode(had), has, x.coversNode(has))
 	}
 }
 
 func (b *Build) moveRelationship(to *Graph, id RelationshipID, indexes []*Index) {
 	was, existed := b.at.relationshipAt(id)
 	is, exists := to.relationshipAt(id)
-	had, has := b.at.relationshipProperties(id), to.relationshipProperties(id)
-	if existed == exists && bytes.Equal(had, has) {
+	had, has := propertyFields(b.at.relationshipProperties(id)), propertyFields(to.relationshipProperties(id))
+	if existed == exists && bytes.Equal(had.properties, has.properties) {
 		return
 	}
 	for _, x := range indexes {
@@ -177,7 +171,7 @@ func (b *Build) moveRelationship(to *Graph, id RelationshipID, indexes []*Index)
 	}
 }
 
-func (b *Build) move(x *Index, id uint64, had []byte, wasCovered bool, has []byte, covered bool) {
+func (b *Build) move(x *Index, id uint64, had fields, wasCovered bool, has fields, covered bool) {
 	if wasCovered || covered {
 		b.scratch.move(x, func() *Index { return x }, b.token, id, had, wasCovered, has, covered)
 	}

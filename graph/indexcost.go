@@ -15,6 +15,8 @@ const (
 	indexWorkFactor = 8
 	// wideRecordBytes is the size from which a scan of a record takes longer than the rest of an operation.
 	wideRecordBytes = 4 << 10
+	// searchBytes is the size of the index entries that take about as long as one search for a name.
+	searchBytes = 8
 )
 
 // MaxEntityIndexBytes bounds the memory of the index entries that one operation adds.
@@ -47,8 +49,15 @@ func (c *indexCost) scanned(record []byte, times int) {
 	}
 }
 
+// searched counts the work of looking for the names of one index, if it has many, in the same unit as scanned.
+func (c *indexCost) searched(names int) {
+	if names >= scansBeforeTable {
+		c.changed += uint64(names * searchBytes)
+	}
+}
+
 // entryMemory estimates the memory of an entity's entry, 0 if it has none.
-func (x *Index) entryMemory(properties []byte, covered bool) uint64 {
+func (x *Index) entryMemory(properties fields, covered bool) uint64 {
 	size := x.coveredBytes(properties, covered)
 	if size == 0 {
 		return 0
@@ -61,7 +70,7 @@ func (x *Index) entryMemory(properties []byte, covered bool) uint64 {
 
 // reserveEntries is called before an entity's properties change. covers says whether one of the indexes covers it before and after.
 // Only drafts have limits: everything in the log must be applied.
-func (m *mutation) reserveEntries(indexes []int, had, has []byte, covers func(x *Index) (was, is bool)) error {
+func (m *mutation) reserveEntries(indexes []int, had, has fields, covers func(x *Index) (was, is bool)) error {
 	if !m.decides {
 		return nil
 	}
@@ -70,7 +79,8 @@ func (m *mutation) reserveEntries(indexes []int, had, has []byte, covers func(x 
 		x := m.g.schema.at(i)
 		was, is := covers(x)
 		if was != is || is && !m.leavesAlone(x) {
-			m.cost.scanned(had, len(x.keys))
+			m.cost.scanned(had.properties, len(x.keys))
+			m.cost.searched(len(x.keys) + len(x.names))
 		}
 		if was != is || is && !m.leavesAlone(x) && !sameProperties(x.keys, had, has) {
 			added, removed = added+x.entryMemory(has, is), removed+x.entryMemory(had, was)
@@ -90,18 +100,11 @@ func (m *mutation) reserveEntries(indexes []int, had, has []byte, covers func(x 
 	return nil
 }
 
-func (m *mutation) reserveNodeEntries(old, record []byte) error {
-	if m.cost.scanned(old, 1); !m.decides || m.g.schema.len() == 0 {
+func (m *mutation) reserveNodeEntries(had, has fields) error {
+	if m.cost.scanned(had.record, 1); !m.decides || m.g.schema.len() == 0 {
 		return nil
 	}
-	var had, has []byte
-	if old != nil {
-		had = nodeProperties(old)
-	}
-	if record != nil {
-		has = nodeProperties(record)
-	}
-	return m.reserveEntries(m.g.schema.onNode(old, record), had, has, func(x *Index) (was, is bool) { return x.coversNode(old), x.coversNode(record) })
+	return m.reserveEntries(m.g.schema.onNode(had.record, has.record), had, has, func(x *Index) (was, is bool) { return x.coversNode(had), x.coversNode(has) })
 }
 
 // built counts the index of a new constraint. The largest one is left out: it is no larger than the data, and a constraint

@@ -119,34 +119,35 @@ func TestDraft_EndsAPartByTheRecordsThatItRewrites(t *testing.T) {
 	}
 }
 
-func TestDraft_RefusesAWideEntityUnderManyIndexedNames(t *testing.T) {
-	keys, values := make([]string, 5000), make([]value.Value, 5000)
+// With a scan of the record for each indexed name, each of these operations would take minutes.
+func TestDraft_WritesAWideEntityUnderManyIndexedNames(t *testing.T) {
+	const width, perIndex, indexes = 30_000, 256, 400
+	keys, labels, values := make([]string, width), make([]string, width), make([]value.Value, width)
 	for i := range keys {
-		keys[i], values[i] = fmt.Sprintf("p%04d", i), value.String("x")
-	}
-	wide := value.NewMap(keys, values)
-	refused := func(what string, err error) {
-		t.Helper()
-		if limit, ok := errors.AsType[*graph.LimitError](err); !ok || limit.Limit != graph.LimitSearches {
-			t.Errorf("%s: got %v, want the limit", what, err)
-		}
-	}
-	index := func(entity graph.EntityKind, properties []string) graph.IndexDefinition {
-		return graph.IndexDefinition{Kind: graph.FulltextIndex, Entity: entity, LabelsOrTypes: []string{"W"}, Properties: properties}
+		keys[i], labels[i], values[i] = fmt.Sprintf("p%05d", i), fmt.Sprintf("L%05d", i), value.Int(int64(i))
 	}
 	d := nextDraft(graph.Empty(), graph.DraftLimits{})
-	id := checked[graph.NodeID](t)(d.CreateNode([]string{"W"}, wide))
-	_, err := d.CreateIndex(index(graph.NodeEntity, keys))
-	refused("one index of all properties", err)
-	for from := 0; from < len(keys); from += 1000 {
-		checked[graph.IndexDefinition](t)(d.CreateIndex(index(graph.NodeEntity, keys[from:from+1000])))
-		checked[graph.IndexDefinition](t)(d.CreateIndex(index(graph.RelationshipEntity, keys[from:from+1000])))
+	for i := range indexes {
+		last := width - i
+		checked[graph.IndexDefinition](t)(d.CreateIndex(graph.IndexDefinition{
+			Kind: graph.FulltextIndex, LabelsOrTypes: labels[last-perIndex : last], Properties: keys[last-perIndex : last],
+		}))
 	}
-	_, err = d.SetNodeProperty(id, keys[0], value.String("y"))
-	refused("a change", err)
-	_, err = d.CreateNode([]string{"W"}, wide)
-	refused("a new node", err)
-	_, err = d.CreateRelationship("W", id, id, wide)
-	refused("a new relationship", err)
-	checked[graph.NodeID](t)(d.CreateNode([]string{"W"}, value.NewMap(keys[:1000], values[:1000])))
+	checked[graph.ConstraintDefinition](t)(d.CreateConstraint(graph.ConstraintDefinition{Kind: graph.Unique, LabelOrType: labels[width-1], Properties: keys[width-perIndex:]}))
+	wide := value.NewMap(keys, values)
+	d = nextDraft(d.Graph(), graph.DraftLimits{})
+	id := checked[graph.NodeID](t)(d.CreateNode(labels, wide))
+	if _, err := nextDraft(d.Graph(), graph.DraftLimits{}).CreateNode(labels, wide); !errors.As(err, new(*graph.UniqueViolation)) {
+		t.Errorf("a second node with the same values: got %v, want a violation", err)
+	}
+	d = nextDraft(d.Graph(), graph.DraftLimits{})
+	checked[bool](t)(d.SetNodeProperty(id, keys[width-1], value.String("changed")))
+	d = nextDraft(d.Graph(), graph.DraftLimits{})
+	other := checked[graph.NodeID](t)(d.CreateNode(labels, wide))
+	for _, node := range []graph.NodeID{id, other} {
+		d = nextDraft(d.Graph(), graph.DraftLimits{})
+		if err := d.DeleteNode(node); err != nil {
+			t.Error(err)
+		}
+	}
 }

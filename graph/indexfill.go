@@ -50,11 +50,11 @@ func (g *Graph) covered(entity EntityKind) *table[idSet] {
 }
 
 // eachCovered calls fn for all entities in memory with a label or type, given by its interned id, and their properties.
-func (m *mutation) eachCovered(entity EntityKind, name uint32, fn func(id uint64, properties []byte) error) error {
+func (m *mutation) eachCovered(entity EntityKind, name uint32, fn func(id uint64, properties fields) error) error {
 	c, n, size := setCursor{set: itemAt(m.g.covered(entity), uint64(name))}, uint64(0), 0
 	for id, ok := c.next(); ok; id, ok = c.next() {
-		properties := m.g.propertiesOf(entity, id)
-		if n, size = n+1, size+len(properties); m.pause != nil && (n >= entitiesPerPause || size >= bytesPerPause) {
+		properties := m.g.fieldsOf(entity, id)
+		if n, size = n+1, size+max(len(properties.record), len(properties.properties)); m.pause != nil && (n >= entitiesPerPause || size >= bytesPerPause) {
 			if m.progress != nil {
 				m.progress.done.Add(n)
 			}
@@ -78,15 +78,21 @@ func (g *Graph) propertiesOf(entity EntityKind, id uint64) []byte {
 	return nodeProperties(g.nodeRecord(NodeID(id)))
 }
 
+// fieldsOf returns the fields of an existing entity.
+func (g *Graph) fieldsOf(entity EntityKind, id uint64) fields {
+	if entity == RelationshipEntity {
+		return propertyFields(g.relationshipProperties(RelationshipID(id)))
+	}
+	return nodeFields(g.nodeRecord(NodeID(id)))
+}
+
 // eachIn calls fn once for each entity in memory that an index covers, and its properties.
-func (m *mutation) eachIn(x *Index, fn func(id uint64, properties []byte) error) error {
+func (m *mutation) eachIn(x *Index, fn func(id uint64, properties fields) error) error {
 	for i, name := range x.names {
 		earlier := x.names[:i]
-		err := m.eachCovered(x.definition.Entity, name, func(id uint64, properties []byte) error {
-			for _, l := range earlier { // a relationship has one type
-				if x.definition.Entity == NodeEntity && recordHasLabel(m.g.nodeRecord(NodeID(id)), Label(l)) {
-					return nil
-				}
+		err := m.eachCovered(x.definition.Entity, name, func(id uint64, properties fields) error {
+			if properties.hasAnyLabel(earlier) { // a relationship has none
+				return nil
 			}
 			return fn(id, properties)
 		})
@@ -104,16 +110,13 @@ func (m *mutation) fill(x *Index, token uint64) error {
 		return m.fillTexts(x, t.index.Build(token, m.pause))
 	}
 	if x.searched != nil {
-		return m.eachIn(x, func(id uint64, properties []byte) error {
+		return m.eachIn(x, func(id uint64, properties fields) error {
 			x.bytes += x.entryBytes(properties)
-			x.searched.move(searchedIn{m.g, x}, id, nil, properties, token)
+			x.searched.move(searchedIn{m.g, x}, id, fields{}, properties, token)
 			return nil
 		})
 	}
-	return m.eachIn(x, func(id uint64, properties []byte) error {
-		if err := m.limitSearches(scanProperties(properties).left, len(x.keys)); err != nil {
-			return err
-		}
+	return m.eachIn(x, func(id uint64, properties fields) error {
 		values, size, ok := x.appendEntry(m.values[:0], properties)
 		m.values = values
 		if !ok {

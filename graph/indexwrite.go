@@ -10,7 +10,7 @@ import (
 // moveEntry updates an entity's entry in index i, and the size of the entries, from its old properties to its new ones.
 // covered says whether the index covers the entity. While the index is being built only the size changes, because the
 // build will catch up.
-func (m *mutation) moveEntry(i int, id uint64, had []byte, wasCovered bool, has []byte, covered bool) {
+func (m *mutation) moveEntry(i int, id uint64, had fields, wasCovered bool, has fields, covered bool) {
 	x := m.g.schema.at(i)
 	if !wasCovered && !covered || m.leavesAlone(x) {
 		return
@@ -26,7 +26,7 @@ func (m *mutation) moveEntry(i int, id uint64, had []byte, wasCovered bool, has 
 }
 
 // move is moveEntry for an index with entries. It calls own to get a writable index if something changes.
-func (m *mutation) move(x *Index, own func() *Index, token, id uint64, had []byte, wasCovered bool, has []byte, covered bool) {
+func (m *mutation) move(x *Index, own func() *Index, token, id uint64, had fields, wasCovered bool, has fields, covered bool) {
 	if x.searched != nil {
 		m.moveSearched(x, own, token, id, had, wasCovered, has, covered)
 		return
@@ -61,7 +61,7 @@ func (m *mutation) move(x *Index, own func() *Index, token, id uint64, had []byt
 }
 
 // coveredBytes returns the storage size of an entity's entry, or 0 if it has none.
-func (x *Index) coveredBytes(properties []byte, covered bool) uint64 {
+func (x *Index) coveredBytes(properties fields, covered bool) uint64 {
 	if !covered {
 		return 0
 	}
@@ -70,30 +70,30 @@ func (x *Index) coveredBytes(properties []byte, covered bool) uint64 {
 
 // checkNode checks a node's new record against the uniqueness constraints, and records it if it lacks a required
 // property.
-func (m *mutation) checkNode(id NodeID, old, record []byte) error {
-	if record == nil {
+func (m *mutation) checkNode(id NodeID, old, node fields) error {
+	if node.record == nil {
 		return nil
 	}
-	for _, i := range m.g.schema.onNode(nil, record) {
+	for _, i := range m.g.schema.onNode(nil, node.record) {
 		if x := m.g.schema.at(i); x.constraint != "" && !(x.whole() && m.leavesAlone(x)) {
-			var had []byte
+			var had fields
 			if m.locking.locker != nil && x.coversNode(old) {
-				had = nodeProperties(old)
+				had = old
 			}
-			m.lockEntry(x, had, nodeProperties(record))
-			if err := m.checkEntry(x, uint64(id), nodeProperties(record)); err != nil {
+			m.lockEntry(x, had, node)
+			if err := m.checkEntry(x, uint64(id), node); err != nil {
 				return err
 			}
 		}
 	}
-	m.noteIncompleteNode(id, old, record)
+	m.noteIncompleteNode(id, old.record, node)
 	return nil
 }
 
-func (m *mutation) checkRelationship(id RelationshipID, t Type, properties []byte) error {
-	for _, i := range m.g.schema.onRelationship(t, nil, properties) {
+func (m *mutation) checkRelationship(id RelationshipID, t Type, properties fields) error {
+	for _, i := range m.g.schema.onRelationship(t, nil, properties.properties) {
 		if x := m.g.schema.at(i); x.constraint != "" {
-			m.lockEntry(x, nil, properties)
+			m.lockEntry(x, fields{}, properties)
 			if err := m.checkEntry(x, uint64(id), properties); err != nil {
 				return err
 			}
@@ -106,7 +106,7 @@ func (m *mutation) checkRelationship(id RelationshipID, t Type, properties []byt
 // checkEntry checks that no other entity has the same values. NaN equals nothing. While the index is still being built
 // on this node, a draft fails with ErrBuilding, but the log is applied unchecked, because the draft that made the
 // changes has checked them.
-func (m *mutation) checkEntry(x *Index, id uint64, properties []byte) error {
+func (m *mutation) checkEntry(x *Index, id uint64, properties fields) error {
 	if !x.whole() {
 		if m.decides {
 			return fmt.Errorf("constraint `%s`: %w", x.constraint, ErrBuilding)
@@ -124,7 +124,7 @@ func (m *mutation) checkEntry(x *Index, id uint64, properties []byte) error {
 	}
 	list := make([]value.Value, len(x.keys))
 	for i, k := range x.keys {
-		raw := bytes.Clone(findProperty(properties, k))
+		raw := bytes.Clone(properties.find(k))
 		list[i] = decodeProperty(raw)
 		if value.Equal(list[i], list[i]) != value.True {
 			return nil

@@ -81,8 +81,9 @@ func (m *mutation) loadNodes(r Reader) error {
 		if err != nil {
 			return err
 		}
-		m.noteIncompleteNode(NodeID(id), nil, record)
-		m.deriveNode(NodeID(id), nil, record)
+		node := nodeFields(record)
+		m.noteIncompleteNode(NodeID(id), nil, node)
+		m.deriveNode(NodeID(id), fields{}, node)
 		m.g.putNode(NodeID(id), record)
 		m.g.meta.Nodes, m.g.meta.NextNode = m.g.meta.Nodes+1, id+1
 		if m.g.meta.Nodes%recordsPerCompaction == 0 {
@@ -105,7 +106,7 @@ func (m *mutation) loadRelationships(r Reader) error {
 		if last := uint64(max(found.Start, found.End)); last >= m.g.meta.NextNode { // buildEdges finds other missing nodes
 			return &NotFoundError{What: "node", ID: last}
 		}
-		m.noteIncompleteRelationship(RelationshipID(id), found.Type, properties)
+		m.noteIncompleteRelationship(RelationshipID(id), found.Type, propertyFields(properties))
 		m.putRelationship(RelationshipID(id), found, nil, properties, false, true)
 		m.g.meta.Relationships, m.g.meta.NextRelationship = m.g.meta.Relationships+1, id+1
 		if m.g.meta.Relationships%recordsPerCompaction == 0 {

@@ -71,7 +71,7 @@ func (g *Graph) buildEntries(x *Index) error {
 	}, b.addLeaf)
 	x.entries, x.progress = b.Tree(), nil
 	for _, id := range doubled { // NaN may occur many times
-		if err := m.checkEntry(x, id, g.propertiesOf(x.definition.Entity, id)); err != nil {
+		if err := m.checkEntry(x, id, g.fieldsOf(x.definition.Entity, id)); err != nil {
 			return err
 		}
 	}
@@ -83,7 +83,7 @@ func (m *mutation) entryKeys(x *Index) []string {
 	const chunkBytes = 64 << 10
 	keys := make([]string, 0, min(m.g.coveredCount(x), x.bytes/indexEntryBytes))
 	var chunk strings.Builder
-	_ = m.eachIn(x, func(id uint64, properties []byte) error { // nothing returns an error
+	_ = m.eachIn(x, func(id uint64, properties fields) error { // nothing returns an error
 		var ok bool
 		if m.values, _, ok = x.appendEntry(m.values[:0], properties); ok {
 			m.values = binary.BigEndian.AppendUint64(m.values, id)

@@ -188,32 +188,32 @@ func (l *locking) lockDefinition(x *IndexDefinition) {
 }
 
 // lockNode reports the further keys of ReportAllLocks for a change of a node's record. Either record may be nil.
-func (m *mutation) lockNode(old, record []byte) {
-	for _, one := range [...][]byte{old, record} {
+func (m *mutation) lockNode(old, node fields) {
+	for _, one := range [...][]byte{old.record, node.record} {
 		labels := scanLabels(one)
 		for l, ok := labels.next(); ok; l, ok = labels.next() {
 			m.lockName(NodeEntity, uint32(l))
 		}
 	}
-	if old == nil {
+	if old.record == nil {
 		return
 	}
-	for _, i := range m.g.schema.onNode(old, nil) {
+	for _, i := range m.g.schema.onNode(old.record, nil) {
 		if x := m.g.schema.at(i); x.constraint != "" && x.coversNode(old) {
-			var has []byte
-			if x.coversNode(record) {
-				has = nodeProperties(record)
+			var has fields
+			if x.coversNode(node) {
+				has = node
 			}
-			m.lockEntry(x, has, nodeProperties(old))
+			m.lockEntry(x, has, old)
 		}
 	}
 }
 
-// lockRelationship is lockNode for a relationship. has is nil for one that is deleted.
-func (m *mutation) lockRelationship(t Type, had, has []byte) {
+// lockRelationship is lockNode for a relationship. has is empty for one that is deleted.
+func (m *mutation) lockRelationship(t Type, had, has fields) {
 	m.lockName(RelationshipEntity, uint32(t))
-	for _, i := range m.g.schema.onRelationship(t, had, nil) {
-		if x := m.g.schema.at(i); x.constraint != "" && had != nil {
+	for _, i := range m.g.schema.onRelationship(t, had.properties, nil) {
+		if x := m.g.schema.at(i); x.constraint != "" && had.properties != nil {
 			m.lockEntry(x, has, had)
 		}
 	}
@@ -227,10 +227,10 @@ func (g *Graph) hasEntity(kind EntityKind, id uint64) bool {
 }
 
 // lockEntry reports the key of the entry that an entity's properties give it in a uniqueness constraint's index. had are the
-// properties with which the index covered it before; nil if it did not.
-func (m *mutation) lockEntry(x *Index, had, has []byte) {
+// properties with which the index covered it before; empty if it did not.
+func (m *mutation) lockEntry(x *Index, had, has fields) {
 	l := &m.locking
-	if l.locker == nil || had != nil && x.sameValues(had, has) {
+	if l.locker == nil || had.properties != nil && sameProperties(x.keys, had, has) {
 		return
 	}
 	entry, _, ok := x.appendEntry(m.values[:0], has)
@@ -246,15 +246,6 @@ const (
 	// maxRecentEntryBytes is the longest index entry that Outdated looks at.
 	maxRecentEntryBytes = 256
 )
-
-func (x *Index) sameValues(had, has []byte) bool {
-	for _, k := range x.keys {
-		if !bytes.Equal(findProperty(had, k), findProperty(has, k)) {
-			return false
-		}
-	}
-	return true
-}
 
 // Outdated reports whether a later version has changed what the draft of a transaction has reported keys for since ReportLocks: an
 // entity or the relationships of such a node, a unique value, or the schema. After ReportAllLocks, it also reports a new constraint,

@@ -121,10 +121,10 @@ func (s *shape) fits(g *Graph, id uint64) bool {
 		return false
 	}
 	var buffer [128]byte
-	ordered, properties := buffer[:0], g.propertiesOf(s.entity, id)
+	ordered, properties := buffer[:0], g.fieldsOf(s.entity, id)
 	for _, key := range s.keys {
 		k, known := g.names[keyNames].id(key)
-		raw := findProperty(properties, PropertyKey(k))
+		raw := properties.find(PropertyKey(k))
 		if !known || raw == nil {
 			return false
 		}

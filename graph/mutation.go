@@ -220,8 +220,8 @@ const entityKeyBytes = 9
 // nodeBytes returns the storage size of a node, including its index entries.
 func (m *mutation) nodeBytes(record []byte) uint64 {
 	n := uint64(entityKeyBytes + len(record))
-	for _, i := range m.g.schema.onNode(nil, record) {
-		n += m.g.schema.at(i).entryBytes(nodeProperties(record))
+	if indexes := m.g.schema.onNode(nil, record); len(indexes) > 0 {
+		n += m.g.schema.entryBytes(indexes, nodeFields(record))
 	}
 	return n
 }
@@ -229,8 +229,8 @@ func (m *mutation) nodeBytes(record []byte) uint64 {
 func (m *mutation) relationshipBytes(r Relationship, properties []byte) uint64 {
 	m.record = appendRelationshipRecord(m.record[:0], r, properties)
 	n := uint64(entityKeyBytes + len(m.record))
-	for _, i := range m.g.schema.onRelationship(r.Type, nil, properties) {
-		n += m.g.schema.at(i).entryBytes(properties)
+	if indexes := m.g.schema.onRelationship(r.Type, nil, properties); len(indexes) > 0 {
+		n += m.g.schema.entryBytes(indexes, propertyFields(properties))
 	}
 	return n
 }

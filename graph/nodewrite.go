@@ -90,17 +90,15 @@ func (m *mutation) writeNode(id NodeID, old, record []byte) error {
 	if err := m.checkRecordSize(len(record)); err != nil {
 		return err
 	}
-	if err := m.limitSearches(m.g.schema.searchesOfNode(old, record)); err != nil {
-		return err
-	}
+	had, has := nodeFields(old), nodeFields(record)
 	if m.locking.all {
-		m.lockNode(old, record)
+		m.lockNode(had, has)
 	}
 	if m.cold == nil {
-		if err := m.checkNode(id, old, record); err != nil {
+		if err := m.checkNode(id, had, has); err != nil {
 			return err
 		}
-		if err := m.reserveNodeEntries(old, record); err != nil {
+		if err := m.reserveNodeEntries(had, has); err != nil {
 			return err
 		}
 	}
@@ -116,7 +114,7 @@ func (m *mutation) writeNode(id NodeID, old, record []byte) error {
 		m.cold.nodes[id] = slices.Clone(record)
 		return nil
 	}
-	m.deriveNode(id, old, record)
+	m.deriveNode(id, had, has)
 	m.g.putNode(id, record)
 	return nil
 }
@@ -139,8 +137,8 @@ func (g *Graph) putNode(id NodeID, record []byte) {
 }
 
 // deriveNode updates everything derived from a node's record: label sets, key counts and index entries.
-func (m *mutation) deriveNode(id NodeID, old, record []byte) {
-	before, after := scanLabels(old), scanLabels(record)
+func (m *mutation) deriveNode(id NodeID, had, has fields) {
+	before, after := scanLabels(had.record), scanLabels(has.record)
 	if before.left != after.left {
 		// Both have the same order, and one contains the other.
 		more, fewer, added := after, before, after.left > before.left
@@ -156,16 +154,9 @@ func (m *mutation) deriveNode(id NodeID, old, record []byte) {
 			}
 		}
 	}
-	var had, has []byte
-	if old != nil {
-		had = nodeProperties(old)
-	}
-	if record != nil {
-		has = nodeProperties(record)
-	}
-	m.countKeys(had, has)
-	for _, i := range m.g.schema.onNode(old, record) {
+	m.countKeys(had.properties, has.properties)
+	for _, i := range m.g.schema.onNode(had.record, has.record) {
 		x := m.g.schema.at(i)
-		m.moveEntry(i, uint64(id), had, x.coversNode(old), has, x.coversNode(record))
+		m.moveEntry(i, uint64(id), had, x.coversNode(had), has, x.coversNode(has))
 	}
 }

@@ -47,8 +47,11 @@ func (m *mutation) applyProperties(t *stringTable, o *op, entity EntityKind) (in
 	return 1, err
 }
 
-// leavesAlone reports whether the current operation only writes properties that an index does not have.
+// leavesAlone reports whether the current operation is known to write only properties that an index does not have.
 func (m *mutation) leavesAlone(x *Index) bool {
+	if len(m.written) > scansBeforeTable { // comparing the values is then faster
+		return false
+	}
 	return m.written != nil && !slices.ContainsFunc(m.written, func(p property) bool { return slices.Contains(x.keys, p.key) })
 }
 

@@ -42,11 +42,9 @@ func (m *mutation) deleteRelationship(id RelationshipID) error {
 
 // writeRelationship creates or deletes a relationship, or replaces its properties.
 func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has []byte, existed, exists bool) error {
-	if err := m.limitSearches(m.g.schema.searchesOfRelationship(r.Type, had, has)); err != nil {
-		return err
-	}
+	before, after := propertyFields(had), propertyFields(has)
 	if m.locking.all {
-		m.lockRelationship(r.Type, had, has)
+		m.lockRelationship(r.Type, before, after)
 	}
 	if exists {
 		m.record = appendRelationshipRecord(m.record[:0], r, has)
@@ -54,13 +52,13 @@ func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has
 			return err
 		}
 		if m.cold == nil {
-			if err := m.checkRelationship(id, r.Type, has); err != nil {
+			if err := m.checkRelationship(id, r.Type, after); err != nil {
 				return err
 			}
 		}
 	}
 	if indexes := m.g.schema.onRelationship(r.Type, had, has); indexes != nil {
-		err := m.reserveEntries(indexes, had, has, func(*Index) (was, is bool) { return existed, exists })
+		err := m.reserveEntries(indexes, before, after, func(*Index) (was, is bool) { return existed, exists })
 		if err != nil {
 			return err
 		}
@@ -88,8 +86,9 @@ func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has
 func (m *mutation) putRelationship(id RelationshipID, r Relationship, had, has []byte, existed, exists bool) {
 	g := m.g
 	m.countKeys(had, has)
+	before, after := propertyFields(had), propertyFields(has)
 	for _, i := range g.schema.onRelationship(r.Type, had, has) {
-		m.moveEntry(i, uint64(id), had, existed, has, exists)
+		m.moveEntry(i, uint64(id), before, existed, after, exists)
 	}
 	p, slot, _ := ownPage(&g.relationships, uint64(id), g.token)
 	g.relationships.bytes -= p.memory()

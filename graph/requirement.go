@@ -51,9 +51,9 @@ func (g *Graph) requirementOf(c *ConstraintDefinition) (requirement, bool) {
 }
 
 // firstMissing returns the index of the first property that is missing or of a wrong type, or -1.
-func (d *requirement) firstMissing(properties []byte) int {
+func (d *requirement) firstMissing(properties fields) int {
 	for i, k := range d.keys {
-		raw := findProperty(properties, k)
+		raw := properties.find(k)
 		if d.allowed == 0 && raw == nil || d.allowed != 0 && raw != nil && !d.allowed.has(decodeProperty(raw)) {
 			return i
 		}
@@ -70,17 +70,17 @@ func (s incomplete) clone() incomplete {
 }
 
 // noteIncompleteNode records a node whose new record lacks a required property. old is nil for a new node.
-func (m *mutation) noteIncompleteNode(id NodeID, old, record []byte) {
+func (m *mutation) noteIncompleteNode(id NodeID, old []byte, node fields) {
 	c := m.g.schema.defined()
-	for _, i := range c.requirementUses.addLabels(nil, record) {
-		if c.requirements.items[i].firstMissing(nodeProperties(record)) >= 0 {
+	for _, i := range c.requirementUses.addLabels(nil, node.record) {
+		if c.requirements.items[i].firstMissing(node) >= 0 {
 			m.incomplete.nodes = append(m.incomplete.nodes, uint64(id))
 			return
 		}
 	}
 }
 
-func (m *mutation) noteIncompleteRelationship(id RelationshipID, t Type, properties []byte) {
+func (m *mutation) noteIncompleteRelationship(id RelationshipID, t Type, properties fields) {
 	c := m.g.schema.defined()
 	for _, i := range c.requirementUses.of(nameID{typeNames, uint32(t)}) {
 		if c.requirements.items[i].firstMissing(properties) >= 0 {
@@ -109,9 +109,14 @@ func (m *mutation) checkRequirements() error {
 
 // checkRequirementsOf checks one entity. It ignores one that was deleted.
 func (m *mutation) checkRequirementsOf(entity EntityKind, id uint64) error {
-	for _, i := range m.g.requirementsOn(entity, id) {
+	requirements := m.g.requirementsOn(entity, id)
+	if len(requirements) == 0 {
+		return nil
+	}
+	properties := m.g.fieldsOf(entity, id)
+	for _, i := range requirements {
 		d := m.g.schema.catalog.requirements.items[i]
-		if at := d.firstMissing(m.g.propertiesOf(entity, id)); at >= 0 {
+		if at := d.firstMissing(properties); at >= 0 {
 			return m.missing(d, at, id)
 		}
 	}
@@ -152,10 +157,7 @@ func (m *mutation) validate(c *ConstraintDefinition) error {
 		return nil
 	}
 	d, _ := m.g.requirementOf(c)
-	return m.eachCovered(d.entity, d.name, func(id uint64, properties []byte) error {
-		if err := m.limitSearches(scanProperties(properties).left, len(d.keys)); err != nil {
-			return err
-		}
+	return m.eachCovered(d.entity, d.name, func(id uint64, properties fields) error {
 		if at := d.firstMissing(properties); at >= 0 {
 			return m.missing(&d, at, id)
 		}

@@ -54,7 +54,7 @@ func (s Search) NearestAmong(ids []uint64, n Nearest) ([]Hit, error) {
 // covers reports whether an entity has one of the index's labels or types.
 func (s Search) covers(id uint64) bool {
 	if s.x.definition.Entity == NodeEntity {
-		return s.x.coversNode(s.g.nodeRecord(NodeID(id)))
+		return s.x.coversNode(nodeFields(s.g.nodeRecord(NodeID(id))))
 	}
 	r, exists := s.g.relationshipAt(RelationshipID(id))
 	return exists && s.x.coversType(r.Type)

@@ -8,8 +8,8 @@ import (
 
 // searched is what a vector or full-text index holds of one version.
 type searched interface {
-	// move replaces an entity's old properties with its new ones; nil where the index does not cover the entity.
-	move(in searchedIn, id uint64, had, has []byte, token uint64)
+	// move replaces an entity's old properties with its new ones; empty where the index does not cover the entity.
+	move(in searchedIn, id uint64, had, has fields, token uint64)
 	// clone returns a copy for the writes of another token.
 	clone() searched
 	// same may be false for equal contents, but is true only for the same.
@@ -52,12 +52,12 @@ func newSearched(d *IndexDefinition) searched {
 }
 
 // moveSearched is move for a vector or full-text index.
-func (m *mutation) moveSearched(x *Index, own func() *Index, token, id uint64, had []byte, wasCovered bool, has []byte, covered bool) {
+func (m *mutation) moveSearched(x *Index, own func() *Index, token, id uint64, had fields, wasCovered bool, has fields, covered bool) {
 	if !wasCovered {
-		had = nil
+		had = fields{}
 	}
 	if !covered {
-		has = nil
+		has = fields{}
 	}
 	if sameProperties(x.keys, had, has) {
 		return
@@ -70,9 +70,9 @@ func (m *mutation) moveSearched(x *Index, own func() *Index, token, id uint64, h
 	owned.searched.move(searchedIn{m.g, x}, id, had, has, token)
 }
 
-func sameProperties(keys []PropertyKey, had, has []byte) bool {
+func sameProperties(keys []PropertyKey, had, has fields) bool {
 	for _, k := range keys {
-		if !bytes.Equal(findProperty(had, k), findProperty(has, k)) {
+		if !bytes.Equal(had.find(k), has.find(k)) {
 			return false
 		}
 	}
@@ -81,10 +81,10 @@ func sameProperties(keys []PropertyKey, had, has []byte) bool {
 
 // searchedBytes returns what an entity counts in the storage size of a vector or full-text index. It depends only on the
 // properties, never on how a release finds words or neighbours, because all nodes must agree about it.
-func (x *Index) searchedBytes(properties []byte) uint64 {
+func (x *Index) searchedBytes(properties fields) uint64 {
 	size := uint64(0)
 	for _, k := range x.keys {
-		size += uint64(len(findProperty(properties, k)))
+		size += uint64(len(properties.find(k)))
 	}
 	if size == 0 {
 		return 0

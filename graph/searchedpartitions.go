@@ -19,9 +19,9 @@ type partitions struct {
 func (p *partitions) clone() searched { return new(*p) }
 
 // move implements searched.
-func (p *partitions) move(in searchedIn, id uint64, had, has []byte, token uint64) {
+func (p *partitions) move(in searchedIn, id uint64, had, has fields, token uint64) {
 	key := in.x.keys[len(in.x.keys)-1]
-	within := func(partition value.Value, had, has []byte) {
+	within := func(partition value.Value, had, has fields) {
 		if partition.Kind() != value.KindString {
 			return
 		}
@@ -40,12 +40,12 @@ func (p *partitions) move(in searchedIn, id uint64, had, has []byte, token uint6
 		p.count, p.bytes = p.count+part.entries(), p.bytes+part.memory()+uint64(len(name))
 		btree.Set(&p.parts, name, part, token)
 	}
-	from, to := decodeProperty(findProperty(had, key)), decodeProperty(findProperty(has, key))
+	from, to := decodeProperty(had.find(key)), decodeProperty(has.find(key))
 	if value.Equivalent(from, to) {
 		within(to, had, has)
 	} else {
-		within(from, had, nil)
-		within(to, nil, has)
+		within(from, had, fields{})
+		within(to, fields{}, has)
 	}
 }
 

@@ -62,9 +62,9 @@ func TermOf(v value.Value) string {
 }
 
 // keysOf returns the sorted keys of an entity.
-func (t *terms) keysOf(in searchedIn, id uint64, properties []byte) (keys []string) {
+func (t *terms) keysOf(in searchedIn, id uint64, properties fields) (keys []string) {
 	document := ""
-	if v := decodeProperty(findProperty(properties, in.x.keys[0])); v.Kind() == value.KindString {
+	if v := decodeProperty(properties.find(in.x.keys[0])); v.Kind() == value.KindString {
 		document = v.Str()
 	}
 	for field := 1; field < len(t.fields); field++ {
@@ -73,7 +73,7 @@ func (t *terms) keysOf(in searchedIn, id uint64, properties []byte) (keys []stri
 				keys = append(keys, Term{text, id}.key(field))
 			}
 		}
-		add(decodeProperty(findProperty(properties, in.x.keys[field])))
+		add(decodeProperty(properties.find(in.x.keys[field])))
 		for rest := document; rest != ""; {
 			_, rest, _ = strings.Cut(rest, `"`+t.fields[field]+`":`)
 			if !strings.HasPrefix(rest, `"`) {
@@ -93,7 +93,7 @@ func (t *terms) keysOf(in searchedIn, id uint64, properties []byte) (keys []stri
 func (t *terms) clone() searched { return new(*t) }
 
 // move implements searched.
-func (t *terms) move(in searchedIn, id uint64, had, has []byte, token uint64) {
+func (t *terms) move(in searchedIn, id uint64, had, has fields, token uint64) {
 	before, after := t.keysOf(in, id, had), t.keysOf(in, id, has)
 	for _, key := range before {
 		if _, stays := slices.BinarySearch(after, key); !stays {

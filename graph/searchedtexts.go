@@ -28,7 +28,7 @@ func newFulltext(d *IndexDefinition, fields []string) searched {
 func (t *texts) clone() searched { return &texts{index: t.index, fields: t.fields, unknown: t.unknown} }
 
 // move implements searched.
-func (t *texts) move(in searchedIn, id uint64, had, has []byte, token uint64) {
+func (t *texts) move(in searchedIn, id uint64, had, has fields, token uint64) {
 	if t.unknown != nil {
 		return
 	}
@@ -42,7 +42,7 @@ func (t *texts) move(in searchedIn, id uint64, had, has []byte, token uint64) {
 // fillTexts is fill for a full-text index.
 func (m *mutation) fillTexts(x *Index, b *fulltext.Builder) error {
 	var has []fulltext.Text
-	err := m.eachIn(x, func(id uint64, properties []byte) error {
+	err := m.eachIn(x, func(id uint64, properties fields) error {
 		x.bytes += x.entryBytes(properties)
 		has = appendTextsOf(has[:0], x.keys, properties)
 		return b.Add(id, has)
@@ -55,9 +55,9 @@ func (m *mutation) fillTexts(x *Index, b *fulltext.Builder) error {
 
 // appendTextsOf appends the strings of an entity's properties, and of those that are lists of strings. Other values are
 // not in the index.
-func appendTextsOf(dst []fulltext.Text, keys []PropertyKey, properties []byte) []fulltext.Text {
+func appendTextsOf(dst []fulltext.Text, keys []PropertyKey, properties fields) []fulltext.Text {
 	for field, k := range keys {
-		switch v := decodeProperty(findProperty(properties, k)); v.Kind() {
+		switch v := decodeProperty(properties.find(k)); v.Kind() {
 		case value.KindString:
 			dst = append(dst, fulltext.Text{Field: field, Text: v.Str()})
 		case value.KindList:

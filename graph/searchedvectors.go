@@ -33,15 +33,15 @@ func (v *vectors) clone() searched { return &vectors{config: v.config, parts: sl
 var floatBuffers = sync.Pool{New: func() any { return new([]float32) }}
 
 // move implements searched.
-func (v *vectors) move(in searchedIn, id uint64, had, has []byte, token uint64) {
+func (v *vectors) move(in searchedIn, id uint64, had, has fields, token uint64) {
 	floats := floatBuffers.Get().(*[]float32)
 	defer floatBuffers.Put(floats)
-	if i, found := v.find(encodedDimensions(findProperty(had, in.x.keys[0]))); found { // a part ignores an entity that it lacks
+	if i, found := v.find(encodedDimensions(had.find(in.x.keys[0]))); found { // a part ignores an entity that it lacks
 		if v.parts[i].remove(id, token); v.parts[i].len() == 0 {
 			v.parts = slices.Delete(v.parts, i, i+1)
 		}
 	}
-	if !v.read(floats, findProperty(has, in.x.keys[0])) {
+	if !v.read(floats, has.find(in.x.keys[0])) {
 		return
 	}
 	v.part(len(*floats)).set(id, *floats, func(other uint64, dst []float32) []float32 {

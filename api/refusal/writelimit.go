@@ -10,8 +10,6 @@ func explainWriteLimit(e *graph.LimitError) *Error {
 		return New(QueryLimitExceeded, "A name may have at most %d bytes, but one has %d", e.Max, e.Found)
 	case graph.LimitIndexBytes:
 		remedy = "write less at once, or drop indexes that cover large values"
-	case graph.LimitSearches:
-		remedy = "drop indexes that name many of its properties, or move some properties to another node"
 	case graph.LimitIndexes:
 		remedy = "drop an index or a uniqueness constraint, or use another database"
 	case graph.LimitConstraints:

@@ -53,6 +53,8 @@ var Table = []Threshold{
 	{"graph/image.go", "imageBufferBytes", 256, "an image is written and read in pieces"},
 
 	// Pages, lists and tables of a graph.
+	{"graph/fields.go", "wideFields", 2, "a record may get a table of its fields"},
+	{"graph/fields.go", "scansBeforeTable", 1, "a record gets a table of its fields"},
 	{"graph/adjacency.go", "maxDelta", 2, "the delta of a page is merged into its base"},
 	{"graph/edgelist.go", "maxListed", 8, "a node's relationships become a hub"},
 	{"graph/hub.go", "maxLeafEdges", 4, "a leaf of a hub is split"},
