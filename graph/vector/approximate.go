@@ -24,6 +24,9 @@ const (
 	fewChanges  = 64 // the reciprocal of the share of the best that are few
 	// blurredShare is how many candidates a search may have left for each that it judges by.
 	blurredShare = 3
+	// The last hits are clumped if nearly all of clumpPairs pairs of them are within clumpShare of their distance from the target.
+	clumpPairs = 4
+	clumpShare = 0.5
 	// shortRow is the size up to which signs tell too little and rows are compared at once.
 	shortRow = 64
 	// aheadBytes is how far before their turn signs and rows are asked of the memory.
@@ -75,7 +78,37 @@ func (s *search) judged() int { return max(s.k+spare, minJudged) }
 
 // blurred reports whether the rows could not tell the nearest from many others, as in a small group far from the origin. Neither do
 // the partitions and the signs then say where the nearest are, so only an exact search finds them.
-func (s *search) blurred() bool { return len(s.found) > blurredShare*s.judged() }
+func (s *search) blurred() bool {
+	withinRounding := 0
+	for _, c := range s.found {
+		if c.least <= s.target.error {
+			withinRounding++
+		}
+	}
+	return len(s.found) > blurredShare*s.judged() || withinRounding >= s.judged()
+}
+
+// clumped reports whether the last hits are much nearer to each other than to the target. The best then consist of a few groups, each
+// of which is found or missed as a whole, so that a long time without a change says little about the partitions that are left.
+func (s *search) clumped() bool {
+	if len(s.found) <= clumpPairs {
+		return false
+	}
+	s.sortFound()
+	first := max(0, min(s.k, len(s.found)-1)-clumpPairs)
+	v, previous, loose := s.s.exact[:0], s.s.previous[:0], 0
+	defer func() { s.s.exact, s.s.previous = v, previous }()
+	for i, c := range s.found[first : first+clumpPairs+1] {
+		v = s.Fetch(c.id, v[:0])
+		if i > 0 && s.config.Similarity.Score(previous, v) < s.config.Similarity.scoreAt(clumpShare*c.least) {
+			if loose++; loose > 1 { // one pair may lie across two groups
+				return false
+			}
+		}
+		v, previous = previous, v
+	}
+	return true
+}
 
 // compareLikely considers the vectors of a partition that may be near by their signs. distance is the squared distance of
 // its centre.

@@ -12,7 +12,7 @@
 // A search of a small index, or one that asks for it, compares all rows and fetches every vector that may be among the
 // nearest by the bounds of its rounding, so its answer is exact (exact.go). Other searches go through the nearest partitions
 // only, pass over those whose border is far away (border.go), and compare signs before rows (approximate.go). Where the
-// rounding is too coarse for that, they turn into exact ones.
+// rounding is too coarse for that, or the nearest are a few tight groups, they turn into exact ones.
 //
 // Every vector is in a partition, so a search that goes on reaches all of them. The same writes in the same order give the
 // same index, and a search gives the same answer, on every machine: kernels with vector instructions give the same bits as

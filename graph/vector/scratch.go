@@ -13,6 +13,7 @@ type scratch struct {
 	found         [minRoom]candidate
 	bounds        [minRoom]float64
 	exact         []float32
+	previous      []float32
 }
 
 var scratches = sync.Pool{New: func() any { return new(scratch) }}

@@ -81,7 +81,7 @@ func (x *Index) search(q *Query, exact bool) ([]Hit, error) {
 	if err := look(); err != nil {
 		return nil, err
 	}
-	if !exact && s.blurred() {
+	if !exact && (s.blurred() || s.clumped()) {
 		s.found = s.found[:0]
 		s.rank()
 		if err := s.all(); err != nil {
@@ -110,9 +110,13 @@ func (s *search) rank() {
 	s.order.order()
 }
 
+func (s *search) sortFound() {
+	slices.SortFunc(s.found, func(a, b candidate) int { return cmp.Compare(a.least, b.least) })
+}
+
 // settle computes the exact scores of the candidates that may be among the best, and returns the best.
 func (s *search) settle() ([]Hit, error) {
-	slices.SortFunc(s.found, func(a, b candidate) int { return cmp.Compare(a.least, b.least) })
+	s.sortFound()
 	s.prefetchBest()
 	room := min(2*s.k, len(s.found))
 	if err := s.charge(room * hitBytes); err != nil {
