@@ -39,6 +39,8 @@ var (
 	name = kind{name: "string", min: 1, max: 512} // of a label, type, property or database
 	// memoryName is the name of an entity in the knowledge graph, which is stored as a property.
 	memoryName = kind{name: "string", min: 1, max: 4096}
+	// searchText is split into words without a checkpoint, so it needs a bound.
+	searchText = kind{name: "string", max: 100_000}
 	names      = listUpTo(50, name)
 	boolean    = kind{name: "boolean"}
 	entityID   = integer(0, 1<<48-1)

@@ -109,7 +109,7 @@ var table = slices.Concat([]tool{
 		reading, []field{
 			{name: "labels", kind: names, description: "Labels that the nodes must have; by default any."},
 			{name: "properties", kind: anyObject, description: "Property values that the nodes must have."},
-			{name: "text", kind: text, description: "A question or words to search for. Needs text_index, or embedder with vector_index, or all three."},
+			{name: "text", kind: searchText, description: "A question or words to search for. Needs text_index, or embedder with vector_index, or all three."},
 			{name: "syntax", kind: oneOf("words", "lucene"), description: "How to read text; by default words. lucene allows operators, phrases and wildcards."},
 			{name: "text_index", kind: name, description: "The full-text index to search; get_schema lists the indexes."},
 			{name: "vector", kind: listUpTo(maxVector, anyValue), description: "The embedding to search for, as numbers. Needs vector_index."},
@@ -200,7 +200,7 @@ var table = slices.Concat([]tool{
 	{
 		own(tenancy.FunctionMCPSearchNodes), "Search entities",
 		"Find entities whose name, type or observations contain a text or its words, the best first, with their relations.",
-		reading, with(pageFields, field{name: "query", kind: text, required: true, description: "What to search for, ignoring case and accents."}, fieldEmbedding, fieldEmbedder), answerGraph, searchNodes,
+		reading, with(pageFields, field{name: "query", kind: searchText, required: true, description: "What to search for, ignoring case and accents."}, fieldEmbedding, fieldEmbedder), answerGraph, searchNodes,
 	},
 	{
 		own(tenancy.FunctionMCPOpenNodes), "Open entities",

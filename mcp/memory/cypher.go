@@ -135,6 +135,9 @@ func (p *plan) update() update {
 	p.guardNames(s)
 	p.guardTurns(s)
 	for _, r := range p.touched {
+		if !p.step() {
+			return s
+		}
 		if r.fresh {
 			p.writeEntity(s, r)
 		} else {
@@ -143,6 +146,9 @@ func (p *plan) update() update {
 		}
 	}
 	for _, f := range p.added {
+		if !p.step() {
+			return s
+		}
 		p.writeNew(s, f)
 	}
 	for _, f := range p.changed {
@@ -185,6 +191,9 @@ func (p *plan) guardNames(s update) {
 		s.check(nameTaken, value.String(alias))
 	}
 	for _, r := range p.touched {
+		if !p.step() {
+			return
+		}
 		if r.fresh {
 			s.check(nameTaken, value.String(r.name))
 		}

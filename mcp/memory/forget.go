@@ -180,6 +180,9 @@ func (f *forgetting) forgetEntity(e *entity) {
 func (f *forgetting) findTargets() error {
 	f.mentions.step, f.unknown.step = f.step, f.step
 	for _, name := range f.Entities {
+		if !f.checkpoint() {
+			return f.err
+		}
 		switch found := f.called(name); {
 		case len(found) == 0:
 			f.lacks(func() Missing { return f.missing(name) })

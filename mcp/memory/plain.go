@@ -108,6 +108,9 @@ func (m Memory) CreateRelations(ctx context.Context, relations []Relation) (writ
 	err = m.writePlain(ctx, func(p *plainWriter) error {
 		written = nil
 		for _, r := range relations {
+			if !p.checkpoint() {
+				return p.err
+			}
 			r.Properties = escaped(r.Properties, []string{"episode", "speaker", "said_at", "memory_entry", propertyStatements, propertyFields, propertyNames})
 			f := &fact{form: asRelationship, subject: p.mention(r.Subject, ""), object: p.mention(r.Object, ""), text: r.Type, properties: r.Properties}
 			p.relyOn(f.subject, f.identity())

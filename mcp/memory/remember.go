@@ -175,6 +175,9 @@ func fitting[T any](m Memory, list []T, room int) []T {
 
 func (l *learner) learn(lesson Lesson) error {
 	for _, given := range lesson.Entities {
+		if !l.checkpoint() {
+			return l.err
+		}
 		e := l.resolve(given)
 		l.describe(e, given)
 		l.listed = append(l.listed, e)
@@ -185,6 +188,9 @@ func (l *learner) learn(lesson Lesson) error {
 		}
 	}
 	for _, r := range lesson.Relations {
+		if !l.checkpoint() {
+			return l.err
+		}
 		l.relate(l.resolve(Entity{Name: r.Subject}), l.resolve(Entity{Name: r.Object}), r)
 	}
 	l.tell(l.apply())

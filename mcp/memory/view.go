@@ -61,6 +61,12 @@ func (v *view) step() bool {
 	return v.err == nil
 }
 
+// checkpoint is step for much work, such as one item of a caller's list.
+func (v *view) checkpoint() bool {
+	v.fail(v.pace(v.bytes))
+	return v.err == nil
+}
+
 // fail keeps the first error.
 func (v *view) fail(err error) {
 	if v.err == nil {
