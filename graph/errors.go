@@ -160,7 +160,9 @@ type PropertyTypeError struct {
 	EmptyMap bool
 }
 
-func (e *PropertyTypeError) Error() string { return fmt.Sprintf("property `%s`: %v", e.Key, e.Err) }
+func (e *PropertyTypeError) Error() string {
+	return fmt.Sprintf("property `%.200s`: %v", e.Key, e.Err) // the length of the key is checked later
+}
 
 // Unwrap returns the error of value.Storable.
 func (e *PropertyTypeError) Unwrap() error { return e.Err }

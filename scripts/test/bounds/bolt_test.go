@@ -40,7 +40,7 @@ func boltMessage(tag byte, fields ...string) string {
 }
 
 // askBolt logs in with Bolt 4.4 and sends a message. Its answer counts as 200 or 400, or as 503 if it speaks of memory or size.
-func (r *rig) askBolt(ctx context.Context, message string, a *answer) {
+func (r *rig) askBolt(ctx context.Context, message []byte, a *answer) {
 	conn, err := net.Dial("tcp", r.node.BoltAddress)
 	if err != nil {
 		r.t.Error(err)
@@ -57,7 +57,7 @@ func (r *rig) askBolt(ctx context.Context, message string, a *answer) {
 		}
 		return
 	}
-	_, _ = io.WriteString(conn, message) // the answer tells the rest
+	_, _ = conn.Write(message) // the answer tells the rest
 	got := readBolt(conn)
 	switch a.head.Write(got[:min(len(got), 200)]); {
 	case len(got) > 1 && got[1] == tagSuccess:

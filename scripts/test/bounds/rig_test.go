@@ -185,7 +185,11 @@ func (r *rig) judge(t *testing.T, in input, bytes, connections int, o outcome) {
 // a busy machine does not change them.
 func (r *rig) measure(requests []request) outcome {
 	o := outcome{statuses: map[int]int{}}
-	inputBytes := int64(len(requests[0].body))
+	var message []byte // shared, since the clients' copies would count as the node's memory and time
+	if requests[0].method == methodBolt {
+		message = []byte(requests[0].body)
+	}
+	inputBytes := int64(len(requests[0].body) + len(message))
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(r.softBytes + inputBytes))
 	debug.FreeOSMemory()
 	billed, began, threads := r.billed(), readClocks(), readThreads()
@@ -196,7 +200,7 @@ func (r *rig) measure(requests []request) outcome {
 	for i, call := range requests {
 		calls.Go(func() {
 			if call.method == methodBolt {
-				r.askBolt(ctx, call.body, &answers[i])
+				r.askBolt(ctx, message, &answers[i])
 				return
 			}
 			answers[i].serve(r.node.HTTP.Handler(), apitest.Request(call.method, call.path, r.key, call.body, call.headers...).WithContext(ctx))
