@@ -93,6 +93,9 @@ func fillWithEvents(s step) {
 	t := chooseFiller(s, func(t *tenant) bool { return t.open == nil })
 	mode, every := choose(s, "mode", "FULL", "DIFF"), choose(s, "every", 1, 1, 2)
 	s.repair()
+	if s.report.Stopped > 0 { // an outage of days pauses a whole cell, also for rules that are created later
+		resumeClusters(s)
+	}
 	s.capturing = true
 	setCapture(s.world, t, model.DefaultDatabase, mode)
 	addVisitsTo(s, t, model.DefaultDatabase, false)

@@ -47,19 +47,7 @@ func resumeExpiry(s step) {
 	t := s.working(func(t *tenant) bool { return hasRules(t.Content) })
 	database := choose(s, "database", filter(t.Content.Databases(), func(name string) bool { return t.Content[name].HasRule() })...)
 	compare(s.world, "data", t, s.next(s.hosts()))
-	if s.wrongClock || s.allow(timeOfBackup, s.oldRestore) || s.allow(ageOfBackup, s.restoredAges > expiryTime/2) {
-		repairTime(s)
-	}
-	for _, c := range s.cells {
-		s.at(c.hosts...).must("cluster", "expiry", "resume")
-	}
-	for _, other := range s.tenants {
-		other.Content = other.Content.WithEach(func(d model.Database) {
-			if !d.Expiry.ByHand {
-				d.Expiry.PausedSince = time.Time{}
-			}
-		})
-	}
+	resumeClusters(s)
 	resume := func(d model.Database) { d.Expiry.PausedSince, d.Expiry.ByHand = time.Time{}, false }
 	switchExpiry(s.world, t, database, "resume", resume)
 
@@ -75,6 +63,23 @@ func resumeExpiry(s step) {
 		}
 		return ""
 	})
+}
+
+// resumeClusters ends the pauses that a restore or a jump of time has caused in whole cells.
+func resumeClusters(s step) {
+	if s.wrongClock || s.allow(timeOfBackup, s.oldRestore) || s.allow(ageOfBackup, s.restoredAges > expiryTime/2) {
+		repairTime(s)
+	}
+	for _, c := range s.cells {
+		s.at(c.hosts...).must("cluster", "expiry", "resume")
+	}
+	for _, t := range s.tenants {
+		t.Content = t.Content.WithEach(func(d model.Database) {
+			if !d.Expiry.ByHand {
+				d.Expiry.PausedSince = time.Time{}
+			}
+		})
+	}
 }
 
 // switchExpiry pauses or resumes a database, which costs no write.
