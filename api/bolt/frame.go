@@ -76,6 +76,9 @@ func (in *inbox) body(size int) (m message) {
 		if m.refused == nil {
 			m.refused = in.admit(&m, size)
 		}
+		if m.refused == nil {
+			m.body, m.refused = m.load.Enlarge(m.body, size)
+		}
 		if m.refused != nil { // the rest is read, since other messages follow
 			m.body = slices.Clone(m.body[:min(len(m.body), 2)])
 			m.load.Release()
@@ -83,7 +86,7 @@ func (in *inbox) body(size int) (m message) {
 			continue
 		}
 		at := len(m.body)
-		m.body = append(m.body, make([]byte, size)...)
+		m.body = m.body[:at+size]
 		_, m.err = io.ReadFull(in.reader, m.body[at:])
 	}
 	in.client.Keep(-m.reserved)

@@ -66,17 +66,24 @@ func (u *upload) Read(p []byte) (int, error) {
 
 // hold reads a body into memory until it ends, or has more than limit bytes.
 func (c *call) hold(in io.Reader, limit int64) ([]byte, error) {
-	var held bytes.Buffer
-	for int64(held.Len()) <= limit {
-		n, err := io.CopyN(&held, in, holdBytes)
+	var held []byte
+	for int64(len(held)) <= limit {
+		var err error
+		if len(held) == cap(held) {
+			if held, err = c.load.Enlarge(held, max(bytes.MinRead, len(held))); err != nil {
+				return nil, err
+			}
+		}
+		n, err := in.Read(held[len(held):min(cap(held), len(held)+holdBytes)])
 		if err != nil && err != io.EOF {
 			return nil, err
 		}
-		if refused := c.load.Grow(heldFactor * n); refused != nil || err != nil {
-			return held.Bytes(), refused
+		held = held[:len(held)+n]
+		if refused := c.load.Grow(heldFactor * int64(n)); refused != nil || err != nil {
+			return held, refused
 		}
 	}
-	return held.Bytes(), nil
+	return held, nil
 }
 
 // files returns the files in a body, and adds what its Content-Type says to the options. Up to limit the body is held, so that

@@ -93,7 +93,10 @@ func (s *session) readBody(c *call, left int) error {
 		if c.err = c.load.Grow(2 * int64(step)); c.err != nil { // decoding copies texts
 			break
 		}
-		c.body = slices.Grow(c.body, step)[:at+step]
+		if c.body, c.err = c.load.Enlarge(c.body, step); c.err != nil {
+			break
+		}
+		c.body = c.body[:at+step]
 		if _, err := io.ReadFull(s.reader, c.body[at:]); err != nil {
 			return err
 		}

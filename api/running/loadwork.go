@@ -2,6 +2,7 @@ package running
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -103,6 +104,19 @@ func (l *Load) RunUninterrupted(work func()) error {
 	}
 	work()
 	return nil
+}
+
+// slowBufferBytes is the size from which allocating and filling a buffer takes about as long as a time slice.
+const slowBufferBytes = 1 << 20
+
+// Enlarge is slices.Grow for the buffer of a message that is arriving. It copies a large one in a time slice. The caller must have
+// reserved the memory.
+func (l *Load) Enlarge(buffer []byte, more int) ([]byte, error) {
+	if size := len(buffer) + more; size <= cap(buffer) || size < slowBufferBytes {
+		return slices.Grow(buffer, more), nil
+	}
+	err := l.RunUninterrupted(func() { buffer = slices.Grow(buffer, more) })
+	return buffer, err
 }
 
 // Yield releases the time slice that Pace acquired, and bills it. Call it before blocking, and before starting work that is scheduled

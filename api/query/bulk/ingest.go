@@ -1,6 +1,7 @@
 package bulk
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -84,7 +85,7 @@ func (x *Transfers) ingest(ctx context.Context, t Transfer, in Ingestion) (repor
 	if err := x.gate.Charge(ctx, t.Principal, !in.DryRun, t.Charge); err != nil {
 		return report, err
 	}
-	plan, err := source.NewPlanWithin(in.Files, in.Options, in.Load.Grow)
+	plan, err := source.NewPlanWithin(in.Files, in.Options, func(bytes int64) error { return cmp.Or(in.Load.Pace(), in.Load.Grow(bytes)) })
 	if in.Load.Yield(); err != nil {
 		return transfer.Report{Tables: source.DraftOf(err).Tables}, err
 	}

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -174,6 +175,10 @@ func (b *budget) Grow(bytes int64) error {
 	}
 	b.granted += bytes
 	return nil
+}
+
+func (*budget) Enlarge(buffer []byte, more int) ([]byte, error) {
+	return slices.Grow(buffer, more), nil
 }
 
 func (b *budget) Arrived(bytes int) error {

@@ -44,6 +44,8 @@ const (
 type Load interface {
 	// Grow is called before more memory is allocated, except for the first few KiB.
 	Grow(bytes int64) error
+	// Enlarge returns a buffer with the same content, and room for more bytes.
+	Enlarge(buffer []byte, more int) ([]byte, error)
 	// Arrived is called for each piece of a large body, and returns when the next one may be read.
 	Arrived(bytes int) error
 }
@@ -87,7 +89,10 @@ func readInto(buffer []byte, r *http.Request, maxBytes int64, load Load) ([]byte
 			if err := load.Grow(int64(larger - cap(buffer))); err != nil {
 				return buffer, err
 			}
-			buffer = append(make([]byte, 0, larger), buffer...)
+			var err error
+			if buffer, err = load.Enlarge(buffer, larger-len(buffer)); err != nil {
+				return buffer, err
+			}
 		}
 		n, err := limited.Read(buffer[len(buffer):min(cap(buffer), len(buffer)+stepBytes)])
 		buffer = buffer[:len(buffer)+n]

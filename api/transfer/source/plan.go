@@ -137,7 +137,7 @@ type input struct {
 func NewPlan(files []File, given Given) (*Plan, error) { return NewPlanWithin(files, given, nil) }
 
 // NewPlanWithin reads the files as far as is needed to know how to import them. Now and when its parts are read, one at a
-// time, grow is asked for the memory of a record before it is parsed. Its error ends the reading.
+// time, grow is asked for the memory of a record before it is parsed, and for none as a checkpoint within a long one. Its error ends the reading.
 func NewPlanWithin(files []File, given Given, grow func(bytes int64) error) (*Plan, error) {
 	p := &Plan{memory: newRecordMemory(grow), files: len(files), used: map[givenValue]bool{}, noted: map[string]bool{}, Merge: given.merges()}
 	p.given, p.named, p.partitions = given, slices.Clone(files), partitionKinds(files)

@@ -36,7 +36,9 @@ func (in *input) readScript(text io.Reader, sink Sink) error {
 	reader := &scriptReader{input: in, translator: translator{indexes: map[string]bool{}}, sink: sink}
 	marks := watchScript(text)
 	var transactions Transactions
-	for statements := script.NewReader(marks); ; {
+	statements := script.NewReader(marks)
+	statements.SetPace(func() error { return in.plan.memory.keep(0) })
+	for {
 		s, err := statements.Next()
 		var part TransactionPart
 		if err == nil {
