@@ -10,7 +10,7 @@ import (
 
 // All tenants share the cache of programs. So a program holds compiled regular expressions only in proportion to its text, and
 // leaves the others to its runs.
-const heldRegexBytes, heldRegexBytesPerByte = 40 << 10, 400
+const heldRegexBytes, heldRegexBytesPerByte = 128 << 10, 400
 
 var errNotHeld = errors.New("the program holds no more regular expressions")
 

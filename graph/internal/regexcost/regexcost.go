@@ -1,7 +1,8 @@
 // Package regexcost estimates the memory and time of a regular expression before Go's engine compiles or runs it.
 //
-// Neither parsing nor compiling can be interrupted, and a short expression can be expensive in three ways: a counted
-// repetition is compiled by copying, a Unicode class is copied for each use, and a range that ignores case is visited
+// Neither parsing nor compiling can be interrupted, and a short expression can be expensive in four ways: a counted
+// repetition is compiled by copying, a Unicode class is copied for each use, a one-pass matcher copies it for
+// each instruction, and a range that ignores case is visited
 // character by character. Matching takes the length of the text times the size of the program.
 package regexcost
 
@@ -69,11 +70,43 @@ func Compile(expression string, maxSize int, charge Charge) (*Program, error) {
 		return nil, err
 	}
 	size := sizeOf(tree)
-	if err := charge(size * instructionBytes); err != nil {
+	if err := charge(size*instructionBytes + onePassBytes(expression, tree, size)); err != nil {
 		return nil, err
 	}
 	compiled, err := regexp.Compile(expression)
 	return &Program{compiled, size}, err
+}
+
+// Go makes a one-pass matcher of an anchored program with under 1 000 instructions, which sizeOf can count up to four times. Each
+// instruction then has a copy of the ranges with which the rest of a match can begin, and a jump for each.
+const maxOnePassSize, onePassRuneBytes = 4000, 6
+
+// onePassBytes estimates the memory of that matcher.
+func onePassBytes(expression string, tree *syntax.Regexp, size int) int {
+	if size > maxOnePassSize || !strings.HasPrefix(expression, "^") {
+		return 0
+	}
+	classes := map[[2]int]bool{}
+	findClasses(tree, classes)
+	runes := 0
+	for class := range classes { // the ranges of an instruction never overlap, so equal classes count once
+		runes += class[0]
+	}
+	return size * runes * onePassRuneBytes
+}
+
+// findClasses adds the length and a checksum of each class of characters.
+func findClasses(e *syntax.Regexp, classes map[[2]int]bool) {
+	if e.Op == syntax.OpCharClass {
+		sum := 0
+		for _, r := range e.Rune {
+			sum = 31*sum + int(r)
+		}
+		classes[[2]int{len(e.Rune), sum}] = true
+	}
+	for _, sub := range e.Sub {
+		findClasses(sub, classes)
+	}
 }
 
 // sizeOf counts instructions. The parser has bounded the depth of the tree and the product of its repetitions.
