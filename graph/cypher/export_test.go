@@ -1,5 +1,8 @@
 package cypher
 
+// AskWith runs a statement, and returns its rows as text.
+var AskWith = askWith
+
 // Builtins are the built-in procedures.
 var Builtins = builtins
 

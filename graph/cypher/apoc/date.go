@@ -14,14 +14,15 @@ const defaultFormat = "yyyy-MM-dd HH:mm:ss"
 func dateFunctions() []*fn.Function {
 	time, unit := need("time", fn.Integer), or("unit", fn.Text, value.String("ms"))
 	format, zone := or("format", fn.Text, value.String(defaultFormat)), or("timezone", fn.Text, value.String(""))
+	given := func(name string) param { return fill(name, fn.Text, unit.otherwise) }
 	dated := need("temporal", fn.Temporal|fn.Duration)
 	return []*fn.Function{
 		same("apoc.date.currentTimestamp", "the time when the query began, in milliseconds since 1970", "timestamp"),
 		define("apoc.date.systemTimezone", "`UTC`", fn.Text, func(*fn.Context, []value.Value) (value.Value, error) { return value.String("UTC"), nil }),
 		define("apoc.date.format", "a time since 1970 as a text, by a pattern of Java's `SimpleDateFormat`. Units: `ms`, `s`, `m`, `h`, `d`", fn.Text, formatDate, time, unit, format, zone),
 		define("apoc.date.parse", "the time since 1970 of a text. A year of two digits lies in the 80 years before or the 20 after now", fn.Integer, parseDate, need("time", fn.Text), unit, format, zone),
-		define("apoc.date.convert", "a time in another unit", fn.Integer, convertUnit, time, need("unit", fn.Text), need("toUnit", fn.Text)),
-		define("apoc.date.add", "a time plus a number of units", fn.Integer, addUnits, time, need("unit", fn.Text), must("addValue", fn.Integer), need("addUnit", fn.Text)),
+		define("apoc.date.convert", "a time in another unit", fn.Integer, convertUnit, time, given("unit"), given("toUnit")),
+		define("apoc.date.add", "a time plus a number of units", fn.Integer, addUnits, time, given("unit"), must("addValue", fn.Integer), given("addUnit")),
 		define("apoc.date.field", "a part of a time in milliseconds: `year`, `month`, `d`, `w`, `h`, `m`, `s` or `ms`", fn.Integer, dateField,
 			time, or("unit", fn.Text, value.String("d")), or("timezone", fn.Text, value.String("UTC"))),
 		define("apoc.date.fields", "a map of `years`, `months`, `days`, `weekdays`, `hours`, `minutes`, `seconds` and `zoneid`, as far as the format has them", fn.Map, dateFields, may("date", fn.Text), format),

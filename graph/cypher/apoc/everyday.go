@@ -67,7 +67,7 @@ func everydayFunctions() []*fn.Function {
 	return []*fn.Function{
 		reads(define("apoc.diff.nodes", "the properties of two nodes as a map of `leftOnly`, `rightOnly`, `inCommon` and `different`", fn.Map, diffNodes,
 			need("leftNode", holder), need("rightNode", holder))),
-		reads(define("apoc.map.fromNodes", "a map from the value of a property to the node that has it", fn.Map, mapFromNodes, need("label", fn.Text), need("property", fn.Text))),
+		reads(define("apoc.map.fromNodes", "a map from the value of a property to the node that has it", fn.Map, mapFromNodes, must("label", fn.Text), must("property", fn.Text))),
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 
 func mapFunctions() []*fn.Function {
 	m, none := need("map", fn.Map), fill("map", fn.Map, noEntries)
-	keys, values, key := need("keys", fn.List), fill("values", fn.List, empty), need("key", fn.Text)
+	keys, values, key := need("keys", fn.List), fill("values", fn.List, empty), must("key", fn.Text)
 	delimiter := or("delimiter", fn.Text, value.String("."))
 	fail, config := or("fail", fn.Boolean, value.Bool(true)), or("config", fn.Map, noEntries)
 	holders := need("values", fn.List)
@@ -36,7 +36,7 @@ func mapFunctions() []*fn.Function {
 		define("apoc.map.sortedProperties", "the entries as `[key, value]`, sorted by key", fn.List, sortedProperties, m, or("ignoreCase", fn.Boolean, value.Bool(true))),
 		define("apoc.map.flatten", "the map without inner maps: `{a: {b: 1}}` becomes `{'a.b': 1}`", fn.Map, flattenMap, m, delimiter),
 		define("apoc.map.updateTree", "nested maps, each with the entries added that a list of `[value, map]` has for its value of the key", fn.Map, updateTree,
-			need("tree", fn.Map), need("key", fn.Text), need("data", fn.List)),
+			need("tree", fn.Map), key, must("data", fn.List)),
 		define("apoc.map.unflatten", "the reverse of `apoc.map.flatten()`", fn.Map, unflattenMap, m, delimiter),
 		reads(define("apoc.map.groupBy", "a map from the value of the key to the node, relationship or map that has it", fn.Map, groupBy(false), holders, key)),
 		reads(define("apoc.map.groupByMulti", "a map from each value of the key to a list of the nodes, relationships or maps that have it", fn.Map, groupBy(true), holders, key)),

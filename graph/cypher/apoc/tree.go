@@ -207,7 +207,10 @@ func (t *tree) write(l *leaf, via *value.MapBuilder) (value.Value, error) {
 	defer func() { t.depth-- }()
 	children := map[string]*items{}
 	for _, one := range l.next {
-		known, _ := g.Relationship(one.relationship)
+		known, exists := g.Relationship(one.relationship)
+		if !exists {
+			return value.Null, fn.Deleted(value.Relationship(one.relationship))
+		}
 		typ := g.TypeName(known.Type)
 		name := typ
 		if t.lower {

@@ -194,18 +194,16 @@ func (b *binder) orderWrites(items []Write) {
 		return
 	}
 	var earlier, group, readEarlier, readInGroup access
-	// first is where the group begins, and part where its SET does. several is true once that SET has had two targets.
-	first, part, several := 0, 0, false
+	// first is where the group begins.
+	first := 0
 	for i := range items {
 		w := &items[i]
 		if w.SeesEarlier { // a later part of MERGE
 			earlier, group, readEarlier, readInGroup, first = access{}, access{}, access{}, access{}, i
-			part, several = i, false
 		} else if i > 0 && !b.continues(&items[i-1], w) {
 			earlier.include(&group)
 			readEarlier.include(&readInGroup)
 			group, readInGroup, first = access{}, access{}, i
-			several = several || !b.sameTarget(&items[part], w)
 		}
 		reads, writes := b.reads(w), w.writes()
 		group.include(writes)
@@ -213,7 +211,7 @@ func (b *binder) orderWrites(items []Write) {
 		if first > 0 && (mayRead(w) || namedKeys(w).meets(&earlier)) {
 			items[first].SeesEarlier = true
 		}
-		if reads.meets(&earlier) && (several || !b.rowByRow) || writes.meets(&readEarlier) && !b.rowByRow {
+		if reads.meets(&earlier) || writes.meets(&readEarlier) && !b.rowByRow {
 			b.warnOfOrder()
 		}
 	}

@@ -1,0 +1,67 @@
+//go:build linux && !race
+
+package cypher_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// Code that overlooks that a relationship is gone gets the zero value, and so the type and the node with the number 0. Both are decoys here.
+func TestCalls_TakeNoOtherRelationshipForADeletedOne(t *testing.T) {
+	g, _, err := cypher.AskWith(t, graph.Empty(), "CREATE (d:Decoy {decoy: 1})-[:DECOY]->(d) CREATE (:Customer {k: 1})-[:BOUGHT {k: 2}]->(:Item {k: 3})", cypher.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	showsDecoy := func(text string) bool {
+		_, rows, err := cypher.AskWith(t, g, text, cypher.Options{})
+		return err == nil && strings.Contains(strings.ToLower(rows), "decoy")
+	}
+	type argument struct {
+		kind value.Kind
+		text string
+	}
+	deleted := []argument{{value.KindRelationship, "r"}, {value.KindPath, "p"}, {value.KindList, "[r]"}, {value.KindList, "[p]"}}
+	plain := []argument{{value.KindString, "'k'"}, {value.KindMap, "{}"}, {value.KindList, "[]"}, {value.KindBool, "true"}, {value.KindInt, "1"}, {value.KindNode, "c"}}
+	otherArgument := func(types fn.Types) string {
+		if at := slices.IndexFunc(plain, func(a argument) bool { return types.Has(a.kind) }); at >= 0 {
+			return plain[at].text
+		}
+		return "null"
+	}
+	tried := 0
+	for _, c := range callables() {
+		if procedure := cypher.Builtins[c.name]; procedure != nil && len(procedure.Columns) > 0 {
+			c.text += " YIELD `" + strings.Join(procedure.Columns, "`, `") + "` RETURN `" + strings.Join(procedure.Columns, "`, `") + "`"
+		}
+		for at, types := range c.params {
+			for _, given := range deleted {
+				if !types.Has(given.kind) {
+					continue
+				}
+				call := c.text
+				for i := len(c.params) - 1; i >= 0; i-- {
+					text := otherArgument(c.params[i])
+					if i == at {
+						text = given.text
+					}
+					call = strings.ReplaceAll(call, fmt.Sprint("$p", i), text)
+				}
+				const match = "MATCH p = (c:Customer)-[r]->() "
+				if tried++; showsDecoy(match+"DELETE r WITH * "+call) && !showsDecoy(match+call) {
+					t.Errorf("after DELETE r, %s shows another relationship", call)
+				}
+			}
+		}
+	}
+	if tried < 1000 {
+		t.Errorf("only %d calls were tried", tried)
+	}
+}
