@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/packstream"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -35,11 +36,19 @@ func (q *firstQuery) note(run []byte) {
 	}
 }
 
+// maxUnchargedBytes bounds the work of mayCommit, which no load accounts for. A query that needs more counts as one that may commit.
+const maxUnchargedBytes = 1 << 20
+
 // mayCommit reports whether the query may have committed by itself.
 func (q *firstQuery) mayCommit() bool {
 	if !q.sent {
 		return false
 	}
-	prepared, err := cypher.Prepare(q.text)
+	prepared, err := cypher.PreparePaced(q.text, func(bytes int64) error {
+		if bytes > maxUnchargedBytes {
+			return running.ErrMemory
+		}
+		return nil
+	})
 	return err != nil || prepared.InTransactions()
 }

@@ -40,7 +40,7 @@ type Config struct {
 	// input again. It may be nil.
 	Spool      io.ReadWriteSeeker
 	SpoolBytes int64
-	// Grow is asked for the memory that finding nodes takes.
+	// Grow is asked for the memory that finding nodes takes, and for none as a checkpoint.
 	Grow func(bytes int64) error
 	// Rest is called by the goroutine that reads files, before it waits and when it ends.
 	Rest func()

@@ -16,7 +16,7 @@ func (p *pass) checkUse(r *record.Record) (*record.Fault, error) {
 	if withoutUse.MatchString(r.Names[0]) {
 		return nil, nil
 	}
-	query, err := cypher.Prepare(r.Names[0])
+	query, err := cypher.PreparePaced(r.Names[0], func(int64) error { return p.config.Grow(0) }) // its source has reserved the memory
 	if err != nil {
 		return nil, err
 	}

@@ -26,10 +26,15 @@ func NewCache(maxBytes int64) *Cache {
 // Prepare is the package's Prepare with caching. Queries with errors are not cached.
 func (c *Cache) Prepare(text string) (*Query, error) { return c.PreparePaced(text, nil) }
 
-// PreparePaced is Prepare with a checkpoint, which may be nil. An error of the checkpoint ends the work.
-func (c *Cache) PreparePaced(text string, pace func() error) (*Query, error) {
-	if q := c.find(text); q != nil {
+// PreparePaced is Prepare with a checkpoint, which may be nil. A cached query reaches none.
+func (c *Cache) PreparePaced(text string, pace Checkpoint) (*Query, error) {
+	if q := c.Find(text); q != nil {
 		return q, nil
+	}
+	if pace != nil {
+		if err := pace(0); err != nil { // time counts from here
+			return nil, err
+		}
 	}
 	began := time.Now()
 	q, err := c.prepareNew(strings.Clone(text), pace) // the text may be a part of a script
@@ -49,8 +54,8 @@ func (c *Cache) Len() int {
 	return c.order.Len()
 }
 
-// find returns a cached query, or nil. A hit only marks the query, so that requests do not wait for each other.
-func (c *Cache) find(text string) *Query {
+// Find returns a cached query, or nil. A hit only marks the query, so that requests do not wait for each other.
+func (c *Cache) Find(text string) *Query {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	element, ok := c.entries[text]

@@ -35,7 +35,14 @@ func (q *Query) FileURLs(ctx context.Context, opts Options) ([]FileURL, error) {
 	err := found.collect(ctx, q, opts)
 	opts.Parameters = nil
 	for _, text := range q.bound.InnerLoads {
-		if inner, invalid := Prepare(text); invalid == nil && err == nil && q.LoadsFiles() {
+		if err != nil || !q.LoadsFiles() {
+			break
+		}
+		inner, invalid := PreparePaced(text, func(bytes int64) error {
+			err = exec.Checkpoint(ctx, opts.Pacer, bytes)
+			return err
+		})
+		if invalid == nil {
 			err = found.collect(ctx, inner, opts)
 		}
 	}

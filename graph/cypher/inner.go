@@ -19,7 +19,7 @@ type innerQueries struct {
 	bytes      int64
 }
 
-func (i *innerQueries) prepare(text string, given []string, pace func() error) (*exec.Prepared, error) {
+func (i *innerQueries) prepare(text string, given []string, pace Checkpoint) (*exec.Prepared, error) {
 	if known := i.kept[text]; known != nil && sees(known.Query, given) {
 		return known, nil
 	}

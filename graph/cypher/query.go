@@ -48,12 +48,19 @@ type Query struct {
 // Prepare parses and checks a query. Errors are *Error.
 func Prepare(text string) (*Query, error) { return PrepareWith(text, builtins) }
 
+// Checkpoint is called regularly while a query is prepared, with the memory that this takes beyond what follows from the length of its
+// text. It may wait, and its error ends the work.
+type Checkpoint = func(bytes int64) error
+
+// PreparePaced is Prepare with a checkpoint, whose error it also returns. A tenant's text needs one, however short it is.
+func PreparePaced(text string, pace Checkpoint) (*Query, error) { return prepare(text, builtins, pace) }
+
 // PrepareWith is Prepare with other procedures instead of the built-in ones.
 func PrepareWith(text string, procedures fn.Procedures) (*Query, error) {
 	return prepare(text, procedures, nil)
 }
 
-func prepare(text string, procedures fn.Procedures, pace func() error) (*Query, error) {
+func prepare(text string, procedures fn.Procedures, pace Checkpoint) (*Query, error) {
 	tree, err := parse.Parse(text)
 	if err != nil {
 		return nil, convertError(err)
@@ -61,9 +68,12 @@ func prepare(text string, procedures fn.Procedures, pace func() error) (*Query, 
 	return bindQuery(tree, procedures, pace)
 }
 
-// AsNeo4j returns the query for programs that were written for Neo4j, where SHOW INDEXES has three more columns.
-func (q *Query) AsNeo4j() (*Query, error) {
-	if !q.bound.FewerColumns {
+// DiffersForNeo4j reports whether AsNeo4j has to prepare the query again.
+func (q *Query) DiffersForNeo4j() bool { return q.bound.FewerColumns }
+
+// AsNeo4j returns the query for programs that were written for Neo4j, where SHOW INDEXES has three more columns. pace may be nil.
+func (q *Query) AsNeo4j(pace Checkpoint) (*Query, error) {
+	if !q.DiffersForNeo4j() {
 		return q, nil
 	}
 	tree, err := parse.Parse(q.Text())
@@ -76,10 +86,10 @@ func (q *Query) AsNeo4j() (*Query, error) {
 		}
 		return true
 	})
-	return bindQuery(tree, builtins, nil)
+	return bindQuery(tree, builtins, pace)
 }
 
-func bindQuery(tree *ast.Query, procedures fn.Procedures, pace func() error) (*Query, error) {
+func bindQuery(tree *ast.Query, procedures fn.Procedures, pace Checkpoint) (*Query, error) {
 	bound, err := bind.Paced(tree, procedures, pace)
 	if err != nil {
 		return nil, convertError(err)

@@ -22,7 +22,7 @@ type instance struct {
 }
 
 // prepareNew prepares a text that is not cached, as an instance of a cached template if it can be one.
-func (c *Cache) prepareNew(text string, pace func() error) (*Query, error) {
+func (c *Cache) prepareNew(text string, pace Checkpoint) (*Query, error) {
 	tree, err := parse.Parse(text)
 	if err != nil {
 		return nil, convertError(err)
@@ -31,10 +31,12 @@ func (c *Cache) prepareNew(text string, pace func() error) (*Query, error) {
 	if values == nil || c.maxBytes <= 0 {
 		return bindQuery(tree, builtins, pace)
 	}
-	template := c.find(templateText)
+	template := c.Find(templateText)
 	if template == nil {
 		// An error must speak of the text, and so must whatever stores the query or its errors.
-		if template, err = prepare(templateText, builtins, pace); err != nil || template.showsText() {
+		if template, err = prepare(templateText, builtins, pace); err != nil && !errors.As(err, new(*Error)) { // the checkpoint's
+			return nil, err
+		} else if err != nil || template.showsText() {
 			return bindQuery(tree, builtins, pace)
 		}
 		c.keep(template)

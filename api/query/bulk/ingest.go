@@ -85,11 +85,12 @@ func (x *Transfers) ingest(ctx context.Context, t Transfer, in Ingestion) (repor
 	if err := x.gate.Charge(ctx, t.Principal, !in.DryRun, t.Charge); err != nil {
 		return report, err
 	}
-	plan, err := source.NewPlanWithin(in.Files, in.Options, func(bytes int64) error { return cmp.Or(in.Load.Pace(), in.Load.Grow(bytes)) })
+	grow := func(bytes int64) error { return cmp.Or(in.Load.Pace(), in.Load.Grow(bytes)) }
+	plan, err := source.NewPlanWithin(in.Files, in.Options, grow)
 	if in.Load.Yield(); err != nil {
 		return transfer.Report{Tables: source.DraftOf(err).Tables}, err
 	}
-	job, err := transfer.New(ctx, plan, transfer.Config{Target: ingestTarget{x, t}, Skip: in.Skip, StepSize: in.StepSize, Grow: in.Load.Grow, Rest: in.Load.Yield})
+	job, err := transfer.New(ctx, plan, transfer.Config{Target: ingestTarget{x, t}, Skip: in.Skip, StepSize: in.StepSize, Grow: grow, Rest: in.Load.Yield})
 	if err != nil {
 		return transfer.Report{Tables: plan.Tables}, err
 	}

@@ -64,14 +64,6 @@ func NewPreparer(c Config) *Preparer {
 // CachedPlans returns the number of prepared queries in the cache.
 func (pr *Preparer) CachedPlans() int { return pr.plans.Len() }
 
-// prepareText returns the prepared query of a request, from the cache if possible.
-func (pr *Preparer) prepareText(request Request, pace func() error) (*cypher.Query, error) {
-	if request.IsImportStep() {
-		return pr.plans.Prepare(importStepQuery)
-	}
-	return pr.plans.PreparePaced(request.Query, pace)
-}
-
 // Prepare parses the query, authorizes its plan, finds the database, sets the limits and waits for an execution slot. The
 // returned context ends at the time limit or when the query is killed. The caller must end the run. The leader repeats all of
 // this for a forwarded request.
@@ -85,7 +77,7 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	}
 	NoteDatabase(&request.Request, request.Database)
 	parsing := phase.Begin(ctx, phase.Parse)
-	query, err := pr.parseRequest(request.Request)
+	query, err := pr.Parse(request.Request)
 	parsing.End()
 	if err != nil {
 		return nil, nil, err
@@ -184,7 +176,7 @@ func (r *Run) parseImported(text string) (*cypher.Query, error) {
 	if query := r.imported[text]; query != nil {
 		return query, nil
 	}
-	query, err := cypher.Prepare(text)
+	query, err := cypher.PreparePaced(text, func(bytes int64) error { return r.Running.Pace(0, bytes) })
 	if err == nil && len(text) <= maxImportedBytes {
 		if r.imported == nil || len(r.imported) == maxImported {
 			r.imported = map[string]*cypher.Query{}
@@ -196,17 +188,6 @@ func (r *Run) parseImported(text string) (*cypher.Query, error) {
 
 // importStepQuery is prepared in place of an import step, to give it the plan of a write without rows. It never runs.
 const importStepQuery = "CREATE ()"
-
-func (pr *Preparer) parseRequest(request Request) (query *cypher.Query, err error) {
-	if request.IsImportStep() {
-		return pr.Parse(request)
-	}
-	query, err = pr.Parse(request)
-	if err != nil || !request.expectsNeo4j() {
-		return query, err
-	}
-	return query.AsNeo4j()
-}
 
 // begin waits for an execution slot, and registers the run among the running queries of this node.
 func (pr *Preparer) begin(ctx context.Context, r *Run, limit running.TimeLimit) (context.Context, error) {

@@ -351,7 +351,7 @@ func TestScript_DividesALongBatch(t *testing.T) {
 	list := "UNWIND [" + strings.Repeat(row+", ", rows-1) + row + "] AS row "
 	parts := divideUnwind(list + "CREATE (n:`WITH x` {limit: 1}) SET n += row")
 	for _, part := range parts {
-		if fault := takeStatement(new(record.Record), part, 1); fault != nil {
+		if fault := takeStatement(new(record.Record), part, 1, nil); fault != nil {
 			t.Fatal(fault)
 		}
 	}

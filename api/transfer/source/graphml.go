@@ -72,6 +72,9 @@ func (in *input) readGraphML(text io.Reader, sink Sink) error {
 			for taken := start.Name.Local == "node" || start.Name.Local == "edge"; err == nil && taken; taken, err = g.takePlain() {
 				limited.N = sheet.MaxRowBytes
 				in.plan.memory.next()
+				if err := in.plan.memory.checkpoint(0); err != nil {
+					return err
+				}
 			}
 		}
 		switch {

@@ -17,6 +17,8 @@ type recordMemory struct {
 	weights  [256]uint8
 	current  int64 // since the last record ended
 	reserved int64
+	// stopped is the first error of checkpoint.
+	stopped error
 }
 
 // newRecordMemory returns nil, which reserves nothing, if grow is nil.
@@ -54,6 +56,20 @@ func (m *recordMemory) keep(bytes int) error {
 		return nil
 	}
 	return m.grow(int64(bytes))
+}
+
+// checkpoint lets the import wait or stop between records, and within one whose parser needs more bytes than its text suggests. The
+// work for a record does not follow from its length: it can have the defaults or the empty cells of thousands of columns.
+func (m *recordMemory) checkpoint(bytes int64) error {
+	if m == nil {
+		return nil
+	}
+	if m.stopped == nil {
+		more := max(0, m.current+bytes-m.reserved)
+		m.stopped = m.grow(more)
+		m.reserved += more
+	}
+	return m.stopped
 }
 
 // watch returns a reader that reserves memory for what is read from text.

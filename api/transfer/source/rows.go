@@ -40,6 +40,9 @@ func (t *table) eachOf(r *sheet.Reader, row func(line int, cells []sheet.Cell) e
 	ended := false // the last row of an export has been read
 	row = withoutStrays(t, row, bad)
 	for ; err == nil; t.plan.memory.next() {
+		if err := t.plan.memory.checkpoint(0); err != nil {
+			return err
+		}
 		var cells []sheet.Cell
 		if cells, err = r.Next(); err == nil {
 			if t.marked && cells[t.id.at].Quoted {

@@ -37,7 +37,7 @@ func (in *input) readScript(text io.Reader, sink Sink) error {
 	marks := watchScript(text)
 	var transactions Transactions
 	statements := script.NewReader(marks)
-	statements.SetPace(func() error { return in.plan.memory.keep(0) })
+	statements.SetPace(func() error { return in.plan.memory.checkpoint(0) })
 	for {
 		s, err := statements.Next()
 		var part TransactionPart
@@ -81,7 +81,10 @@ func (r *scriptReader) statement(s script.Statement, part TransactionPart) error
 	for _, whole := range translated {
 		for _, text := range divideUnwind(whole) {
 			r.record.Reset(record.Statement, s.Line)
-			fault := takeStatement(&r.record, text, s.Column)
+			fault := takeStatement(&r.record, text, s.Column, r.plan.memory.checkpoint)
+			if err := r.plan.memory.checkpoint(0); err != nil { // which is no fault of the statement
+				return err
+			}
 			switch {
 			case part.Whole && fault != nil: // to leave the statement out would write the rest of its transaction
 				return fault
@@ -99,12 +102,12 @@ func (r *scriptReader) statement(s script.Statement, part TransactionPart) error
 }
 
 // takeStatement checks a statement that begins at a column of the record's line.
-func takeStatement(r *record.Record, text string, column int) *record.Fault {
+func takeStatement(r *record.Record, text string, column int, pace cypher.Checkpoint) *record.Fault {
 	text, err := takeDirective(r, text)
 	if err != nil {
 		return record.Faultf(r.Line, column, "the comment %s… */ is damaged: %v", record.Directive, err)
 	}
-	query, err := cypher.Prepare(text)
+	query, err := cypher.PreparePaced(text, pace)
 	var wrong *cypher.Error
 	switch {
 	case errors.As(err, &wrong) && wrong.Line > 1:
@@ -136,13 +139,21 @@ func takeStatement(r *record.Record, text string, column int) *record.Fault {
 // takeSchema takes the statement in a file of data, which may only create an index or a constraint, pause expiry, or carry the record of
 // migrations or the mode of capture.
 func takeSchema(r *record.Record, text string) *record.Fault {
-	if fault := takeStatement(r, text, 0); fault != nil {
+	const maxSymbolBytes = 1 << 20 // far more than those statements have
+	other := errors.New("the statement creates neither an index nor a constraint")
+	fault := takeStatement(r, text, 0, func(bytes int64) error {
+		if bytes > maxSymbolBytes {
+			return other
+		}
+		return nil
+	})
+	if fault != nil {
 		return fault
 	}
 	isRecord := strings.HasPrefix(text, "CALL "+migration.ExpectProcedure+"(") || strings.HasPrefix(text, "CALL "+migration.SetProcedure+"(") ||
 		strings.HasPrefix(text, record.SetCapture+"(")
 	if r.Kind != record.Schema || !strings.HasPrefix(strings.ToUpper(text), "CREATE") && !isRecord && text != record.PauseExpiry {
-		return record.Faultf(r.Line, 0, "the statement creates neither an index nor a constraint")
+		return record.Faultf(r.Line, 0, "%v", other)
 	}
 	return nil
 }

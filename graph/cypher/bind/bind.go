@@ -63,15 +63,22 @@ func Bind(tree *ast.Query, procedures fn.Procedures, given ...string) (*Query, e
 	return Paced(tree, procedures, nil, given...)
 }
 
-// Paced is Bind with a checkpoint, which may be nil. It also returns the checkpoint's error.
-func Paced(tree *ast.Query, procedures fn.Procedures, pace func() error, given ...string) (_ *Query, err error) {
+// symbolBytes estimates the memory of a symbol, with its entries in scopes and projections. The number of symbols does not follow from
+// the length of the text, because each WITH * declares all of them again.
+const symbolBytes = 320
+
+// Paced is Bind with a checkpoint, which may be nil. That is told the memory of the symbols so far, and its error ends the work.
+func Paced(tree *ast.Query, procedures fn.Procedures, pace func(bytes int64) error, given ...string) (_ *Query, err error) {
 	defer checkpoints.Catch(&err)
 	b := &binder{
-		work: checkpoints.Counter{Pace: pace}, text: tree.Text, procedures: procedures, firstAt: map[string]int{},
+		text: tree.Text, procedures: procedures, firstAt: map[string]int{},
 		query: &Query{
 			Text: tree.Text, Cypher25: tree.Cypher25, Mode: tree.Mode, Use: tree.Use, Refs: map[*ast.Variable]*Symbol{}, Slots: map[ast.Expr]int{},
 			Patterns: map[ast.Expr]*PatternUse{}, Subqueries: map[*ast.Subquery]*Union{}, Dynamic: map[*ast.LabelDynamic]int{},
 		},
+	}
+	if pace != nil {
+		b.work.Pace = func() error { return pace(int64(b.query.Width+len(b.aliases)) * symbolBytes) }
 	}
 	b.gather(tree)
 	root, ok := tree.Statement.(*ast.RegularQuery)

@@ -130,6 +130,7 @@ func nearest(outer, inner []*Symbol) []*Symbol {
 
 // symbol returns a new symbol with a slot of its own.
 func (b *binder) symbol(name string, t Type) *Symbol {
+	b.work.Step()
 	s := &Symbol{Name: name, Slot: b.query.Width, Type: t}
 	b.query.Width++
 	return s

@@ -9,6 +9,7 @@ import "github.com/hivellm/nexus/graph/cypher/ast"
 
 // alias returns a symbol with another name for the slot of a symbol.
 func (b *binder) alias(name string, of, source *Symbol) *Symbol {
+	b.work.Step()
 	symbol := &Symbol{Name: name, Slot: of.Slot, Type: of.Type, source: source}
 	b.aliases = append(b.aliases, symbol)
 	return symbol

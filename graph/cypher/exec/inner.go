@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -54,19 +55,16 @@ func (r *run) prepareInner(text string, parameters *value.Map) (*Prepared, error
 	for i := range given {
 		given[i], _ = parameters.At(i)
 	}
-	prepared, err := r.inputs.Prepare(text, given, innerPace(r, text))
+	var charged int64
+	prepared, err := r.inputs.Prepare(text, given, func(bytes int64) error {
+		more := bytes - charged
+		charged = bytes
+		return cmp.Or(r.Charge(more), r.checkpoint())
+	})
 	if err != nil {
 		return nil, innerError(text, err)
 	}
 	return prepared, r.allows(prepared.Query)
-}
-
-// innerPace returns the checkpoint for preparing an inner query, or nil for a short one.
-func innerPace(r *run, text string) func() error {
-	if len(text) < slowPlanBytes {
-		return nil
-	}
-	return r.checkpoint
 }
 
 // perTextByte is the estimated size of a prepared query for each byte of its text.
@@ -146,7 +144,7 @@ func (r *run) planInner(p *Prepared, in *Inputs) (*program, *graph.Graph, error)
 	}
 	basis := *r.program.plan.Basis()
 	basis.Facts = nil
-	compiled, err := p.Plans.program(r.ctx, p.Query, g, basis, in, nil, innerPace(r, p.Query.Text))
+	compiled, err := p.Plans.program(r.ctx, p.Query, g, basis, in, nil, r.memory+r.inRow+r.built)
 	switch {
 	case err != nil || !r.callsInPlace || !onlyMerges(compiled) || len(compiled.switches) > 0:
 	case last != nil:

@@ -54,11 +54,11 @@ type lastProgram struct {
 }
 
 // program returns the program for a run. A basis with facts is one that another node has planned with. used, unless it is nil,
-// receives the basis of the run, and pace is the checkpoint of a long query. What the planner reads does not affect the result, so it is not part of a transaction's read set.
-func (p *Plans) program(ctx context.Context, q *bind.Query, g *graph.Graph, basis plan.Basis, in *Inputs, used *plan.Basis, pace func() error) (_ *program, err error) {
-	if pace != nil {
-		defer checkpoints.Catch(&err)
-	}
+// receives the basis of the run, and heldBytes is the memory of the run around it. What the planner reads does not affect the result,
+// so it is not part of a transaction's read set.
+func (p *Plans) program(ctx context.Context, q *bind.Query, g *graph.Graph, basis plan.Basis, in *Inputs, used *plan.Basis, heldBytes int64) (_ *program, err error) {
+	defer checkpoints.Catch(&err)
+	pace := planning{ctx, in.Pacer, heldBytes}
 	g = g.Untracked()
 	basis.Settings = nil
 	own := p.cached(q, g, basis, used, pace)
@@ -77,15 +77,36 @@ func (p *Plans) program(ctx context.Context, q *bind.Query, g *graph.Graph, basi
 	return p.cached(q, g, basis, used, pace), nil
 }
 
+// planning is what a checkpoint of the planner needs. Only a run that has to plan makes a function of it.
+type planning struct {
+	ctx       context.Context
+	pacer     Pacer
+	heldBytes int64
+}
+
+func (p planning) checkpoint() error { return Checkpoint(p.ctx, p.pacer, p.heldBytes) }
+
+// Checkpoint lets a pacer, which may be nil, interrupt work that precedes a run. Its error is a *LimitError.
+func Checkpoint(ctx context.Context, pacer Pacer, heldBytes int64) error {
+	err := context.Cause(ctx)
+	if err == nil && pacer != nil {
+		err = pacer.Pace(0, heldBytes)
+	}
+	if err != nil {
+		return &LimitError{Limit: "time", Cause: err}
+	}
+	return nil
+}
+
 // cached returns a cached or a new program: always the one that planning on this graph would give.
-func (p *Plans) cached(q *bind.Query, g *graph.Graph, basis plan.Basis, used *plan.Basis, pace func() error) *program {
+func (p *Plans) cached(q *bind.Query, g *graph.Graph, basis plan.Basis, used *plan.Basis, work planning) *program {
 	digest, unbuilt := g.Meta().Digest, g.UnbuiltMark()
 	last := p.last.Load()
 	if last == nil || len(basis.Facts) > 0 || last.digest != digest || last.unbuilt != unbuilt || !last.basis.SameButForFacts(&basis) {
 		if found := p.find(g, basis, used); found != nil {
 			return found
 		}
-		began := time.Now()
+		began, pace := time.Now(), work.checkpoint
 		made := plan.MakePaced(q, g, basis, pace)
 		if last = (&lastProgram{digest, unbuilt, made.Basis(), p.keep(q, made, pace)}); len(basis.Facts) == 0 {
 			p.last.Store(last)

@@ -45,7 +45,7 @@ func TestPlans_DependOnTheGraphAlone(t *testing.T) {
 	var plans Plans
 	for round := range 6 {
 		g := graphs[round%len(graphs)]
-		got := plans.cached(query, g, plan.Basis{Rules: plan.AllRules}, nil, nil).plan.String()
+		got := plans.cached(query, g, plan.Basis{Rules: plan.AllRules}, nil, planning{ctx: t.Context()}).plan.String()
 		if want := plan.Make(query, g, plan.AllRules).String(); got != want {
 			t.Errorf("round %d: the plan is\n%s\nwant\n%s", round, got, want)
 		}
@@ -75,7 +75,7 @@ func TestPlans_AreKeptForEveryDatabase(t *testing.T) {
 	basis, g, graphs := plan.Basis{Rules: plan.AllRules}, graph.Empty(), []*graph.Graph(nil)
 	for range 40 {
 		g = grown(g, 128)
-		plans.cached(query, g, basis, nil, nil)
+		plans.cached(query, g, basis, nil, planning{ctx: t.Context()})
 		graphs = append(graphs, g)
 	}
 	for i, g := range graphs {
@@ -105,7 +105,7 @@ func TestPlans_AreBounded(t *testing.T) {
 	}
 	var plans Plans
 	for i := range 3 * maxGroups {
-		plans.cached(query, graph.Empty(), plan.Basis{Rules: plan.AllRules ^ plan.Rules(i)}, nil, nil)
+		plans.cached(query, graph.Empty(), plan.Basis{Rules: plan.AllRules ^ plan.Rules(i)}, nil, planning{ctx: t.Context()})
 	}
 	if programs, _ := plans.Size(); programs != maxGroups {
 		t.Errorf("got %d programs, want %d", programs, maxGroups)

@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -72,9 +71,6 @@ func (s *statement) release() {
 	statements.Put(s)
 }
 
-// slowPlanBytes is the length of a query from which its planning must be scheduled and counted.
-const slowPlanBytes = 4 << 10
-
 // RunWith is Run with a choice of planner rules, for tests.
 func RunWith(
 	ctx context.Context, q *bind.Query, plans *Plans, g *graph.Graph, d *graph.Draft, in Inputs, sink Sink, rules plan.Rules,
@@ -100,20 +96,8 @@ func RunWith(
 	if in.Planned != nil {
 		used = new(plan.Basis)
 	}
-	var pace func() error
-	if pacer := in.Pacer; len(q.Text) >= slowPlanBytes && pacer != nil {
-		pace = func() error {
-			if err := cmp.Or(context.Cause(ctx), pacer.Pace(0, 0)); err != nil {
-				return &LimitError{Limit: "time", Cause: err}
-			}
-			return nil
-		}
-		if err := pace(); err != nil { // time counts from the first checkpoint
-			return Result{}, err
-		}
-	}
 	planning := phase.Begin(ctx, phase.Plan)
-	compiled, err := plans.program(ctx, q, g, in.basis(rules), &s.inputs, used, pace)
+	compiled, err := plans.program(ctx, q, g, in.basis(rules), &s.inputs, used, 0)
 	planning.End()
 	if err != nil {
 		return Result{}, err

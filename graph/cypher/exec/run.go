@@ -34,8 +34,8 @@ type Inputs struct {
 	PlanOnly     bool
 	// Files gives LOAD CSV its files; nil where there are none.
 	Files Files
-	// Prepare prepares a query that runs inside this one and sees the given variables. pace may be nil.
-	Prepare func(text string, given []string, pace func() error) (*Prepared, error)
+	// Prepare prepares a query that runs inside this one and sees the given variables. pace is its checkpoint.
+	Prepare func(text string, given []string, pace func(bytes int64) error) (*Prepared, error)
 	// Basis, if set, replaces the planner's rules and statistics. Planned, if set, is told the basis of the plan that runs.
 	Basis   *plan.Basis
 	Planned func(*plan.Basis)

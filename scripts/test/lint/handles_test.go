@@ -14,7 +14,7 @@ import (
 // those of functions.
 var (
 	costlyMethods   = map[string]int{"Pin": 3, "Writable": 4, "Events": 4}
-	costlyFunctions = []string{"cypher.Prepare", "parse.Parse"}
+	costlyFunctions = []string{"cypher.Prepare", "cypher.PreparePaced", "parse.Parse"}
 )
 
 // accountedFor has the files of the request path that may make such a call, and what charges, paces and bills their work.

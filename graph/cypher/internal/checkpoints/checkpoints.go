@@ -1,10 +1,10 @@
 // Package checkpoints lets the binder, the planner and the compiler share the processor and stop, although most of their functions
-// return no error. A query of 2 MiB can keep them busy for a second.
+// return no error. Even a query of a few KiB can keep them busy for a second.
 //
 // Invariant: a function that passes a Counter down recovers its stop, with a deferred Catch.
 package checkpoints
 
-// stride is how many steps lie between two checkpoints. A short query reaches none.
+// stride is how many steps lie between two checkpoints. The first step is one, since time counts from there.
 const stride = 128
 
 // Counter counts the steps of one goroutine's work. The zero value never stops it.
@@ -19,7 +19,7 @@ type stop struct{ cause error }
 
 // Step counts a step. If a checkpoint says so, it unwinds the stack up to Catch.
 func (c *Counter) Step() {
-	if c.steps++; c.steps%stride != 0 || c.Pace == nil {
+	if c.steps++; c.steps%stride != 1 || c.Pace == nil {
 		return
 	}
 	if err := c.Pace(); err != nil {
