@@ -65,10 +65,13 @@ func (c *call) queryForm(boundary string, limit messagesize.Limit) (body.Cypher,
 		if err != nil {
 			return "", nil, formError(err)
 		}
-		if scheme, _, isURL := strings.Cut(part.FormName(), ":"); !isURL || scheme == "" {
-			return "", nil, refusal.New(refusal.BadRequest, "The part %.64q of the form is not named by the URL of a file. The fields of the query belong in the part %q", part.FormName(), requestPart)
+		// Part.FormName does not read name*=, in which clients write a name that is not ASCII. A malformed header has no name.
+		_, disposition, _ := mime.ParseMediaType(part.Header.Get(echo.HeaderContentDisposition))
+		name := disposition["name"]
+		if scheme, _, isURL := strings.Cut(name, ":"); !isURL || scheme == "" {
+			return "", nil, refusal.New(refusal.BadRequest, "The part %.64q of the form is not named by the URL of a file. The fields of the query belong in the part %q", name, requestPart)
 		}
-		return part.FormName(), formPart{part}, nil
+		return name, formPart{part}, nil
 	}, err
 }
 
