@@ -203,11 +203,13 @@ func (w *writer) chooseIDs(r *record.Record) (node, relationship uint64, err err
 	return node, relationship, nil
 }
 
-// useUpSchemaIDs creates and drops indexes: the log gives their ids in order.
+// useUpSchemaIDs creates and drops indexes: the log gives their ids in order. They are on relationships, because a later
+// label would take the place of a freed one, and so come first in labels().
 func (w *writer) useUpSchemaIDs(n uint64) error {
 	const name = "unused import id"
+	unused := graph.IndexDefinition{Name: name, Entity: graph.RelationshipEntity, LabelsOrTypes: []string{name}, Properties: []string{name}}
 	for ; n > 0 && n <= maxSchemaGap; n-- {
-		if _, err := w.Draft.CreateIndex(graph.IndexDefinition{Name: name, LabelsOrTypes: []string{name}, Properties: []string{name}}); err != nil {
+		if _, err := w.Draft.CreateIndex(unused); err != nil {
 			return err
 		}
 		if err := w.Draft.DropIndex(name); err != nil {
