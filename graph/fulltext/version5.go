@@ -24,6 +24,10 @@ var fifthAnalyzers = []analyzerEntry{
 	revised("irish", func(a *analyzer) {
 		plain := rewritten(func(word string) string { return irishPrefix.ReplaceAllString(word, "$1$2") })
 		a.insert(0, withoutWords([]string{"h", "n", "t"}), plain)
+		a.forms = slices.Insert(a.forms, 0, analysis.TokenFilter(plain))
+	}),
+	revised(FoldingAnalyzer, func(a *analyzer) { // its words must be those of Split, which divides Thai by itself
+		a.words.Tokenizer = a.words.Tokenizer.(*withUnspacedScripts).rest
 	}),
 }
 

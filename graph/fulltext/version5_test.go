@@ -1,6 +1,9 @@
 package fulltext
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestVersion5_GivesTheFormsOfAWordOneStem(t *testing.T) {
 	for _, c := range []struct{ name, one, other string }{
@@ -24,5 +27,16 @@ func TestVersion5_GivesTheFormsOfAWordOneStem(t *testing.T) {
 func TestVersion5_TakesYoForYeInStopWords(t *testing.T) {
 	if dotted, plain := wordsOf(t, "russian", fifthAnalyzers, "всё ещё её дело"), wordsOf(t, "russian", fifthAnalyzers, "все еще ее дело"); dotted != plain {
 		t.Errorf("got %q and %q", dotted, plain)
+	}
+}
+
+func TestVersion5_FoldingHasTheWordsOfSplit(t *testing.T) {
+	const text = "ร้านกาแฟ 東京 cafe"
+	var words []string
+	for word := range Split(Fold(text)) {
+		words = append(words, Stem(word))
+	}
+	if got, want := wordsOf(t, FoldingAnalyzer, fifthAnalyzers, text), strings.Join(words, "|"); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
