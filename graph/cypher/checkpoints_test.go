@@ -63,3 +63,16 @@ func TestCheckpoints_AreReachedByShortQueriesToo(t *testing.T) {
 		t.Errorf("planning a chain: got %v", err)
 	}
 }
+
+func TestExplain_EndsAtTheMemoryLimit(t *testing.T) {
+	long := "WITH 1 AS " + strings.Repeat("a", 16000)
+	for _, text := range []string{
+		"EXPLAIN " + long + strings.Repeat(" WITH DISTINCT *", 1000) + " RETURN 1", "PROFILE " + long + strings.Repeat(" WITH DISTINCT *", 1000) + " RETURN 1",
+		"EXPLAIN " + long + strings.Repeat(" CALL () { FINISH }", 1000) + " RETURN 1",
+	} {
+		_, _, err := askWith(t, graph.Empty(), text, Options{Limits: Limits{MaxMemoryBytes: 16 << 20}})
+		if limit, ok := errors.AsType[*LimitError](err); !ok || limit.Limit != "memory" {
+			t.Errorf("…%s: got %v, want the limit of memory", text[len(text)-40:], err)
+		}
+	}
+}

@@ -102,19 +102,24 @@ func (c *compiler) countLabelHit(test labelTest) labelTest {
 }
 
 // profiled returns the plan with each operator's counts, as text and as a tree.
-func (r *run) profiled() (string, *plan.Node) {
+func (r *run) profiled() (string, *plan.Node, error) {
 	of := func(op plan.Op) measure {
 		if place, ok := r.program.profile[op]; ok {
 			return r.counts[place]
 		}
 		return measure{}
 	}
-	text := r.program.plan.Text(func(op plan.Op) string {
+	spend := planSpending(r.ctx, r.inputs)
+	text, err := r.program.plan.Text(func(op plan.Op) string {
 		m := of(op)
 		return fmt.Sprintf(" (rows: %d, hits: %d)", m.rows, m.hits)
-	})
-	return text, r.program.plan.Tree(r.fn.Before, func(op plan.Op) (rows, hits uint64, spent time.Duration) {
+	}, spend)
+	if err != nil {
+		return "", nil, err
+	}
+	tree, err := r.program.plan.Tree(r.fn.Before, func(op plan.Op) (rows, hits uint64, spent time.Duration) {
 		m := of(op)
 		return m.rows, m.hits, m.spent
-	})
+	}, spend)
+	return text, tree, err
 }

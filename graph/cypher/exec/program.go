@@ -2,8 +2,6 @@ package exec
 
 import (
 	"context"
-	"slices"
-	"strings"
 	"sync"
 
 	"github.com/hivellm/nexus/graph/phase"
@@ -106,7 +104,7 @@ func RunWith(
 		in.Planned(used)
 	}
 	if q.Mode == ast.ModeExplain {
-		return explainPlan(compiled.plan, g, &s.inputs, sink)
+		return explainPlan(ctx, compiled.plan, g, &s.inputs, sink)
 	}
 	if d != nil && d.Introduce(compiled.labels, compiled.types, compiled.keys) {
 		g = d.View()
@@ -142,27 +140,11 @@ func RunWith(
 	r.auditEnd(0)
 	result := Result{Stats: r.stats, Rows: out.count, Warnings: r.warnings(), MissingIndexes: compiled.plan.MissingIndexes}
 	if r.program.profile != nil {
-		result.Profile, result.Plan = r.profiled()
-	}
-	return result, nil
-}
-
-// explainPlan returns a plan as a tree, and as rows of text unless only that is wanted.
-func explainPlan(p *plan.Plan, g *graph.Graph, in *Inputs, sink Sink) (Result, error) {
-	if in.PlanOnly {
-		return Result{Plan: p.Tree(g, nil), Warnings: p.Warnings, MissingIndexes: p.MissingIndexes}, sink.Columns(p.Query.Explained)
-	}
-	if err := sink.Columns(slices.Clone(bind.ExplainColumns)); err != nil {
-		return Result{}, err
-	}
-	rows := uint64(0)
-	for text := range strings.Lines(p.String()) {
-		if err := sink.Row(g, []value.Value{value.String(strings.TrimRight(text, "\n"))}); err != nil {
+		if result.Profile, result.Plan, err = r.profiled(); err != nil {
 			return Result{}, err
 		}
-		rows++
 	}
-	return Result{Rows: rows, Plan: p.Tree(g, nil), Warnings: p.Warnings, MissingIndexes: p.MissingIndexes}, nil
+	return result, nil
 }
 
 // holds reports whether rows must be held back because a later part of a UNION may still write.

@@ -12,17 +12,37 @@ import (
 )
 
 // String returns the plan as text, with one operator per line in the direction of the rows. Inner plans are indented.
-func (p *Plan) String() string { return p.Text(func(Op) string { return "" }) }
+func (p *Plan) String() string {
+	text, _ := p.Text(nil, func(int) error { return nil }) // only spend fails
+	return text
+}
 
-// Text is String with a note after each operator.
-func (p *Plan) Text(note func(Op) string) string {
-	w := &textWriter{plan: p, note: note}
+// Spend is told the bytes that each operator adds to the text or the tree of a plan, and its error ends the work. Those can be far
+// larger than the query, since operators repeat its names.
+type Spend func(bytes int) error
+
+// budget keeps the first error of a Spend.
+type budget struct {
+	spend Spend
+	err   error
+}
+
+func (b *budget) add(bytes int) {
+	if b.err == nil {
+		b.err = b.spend(bytes)
+	}
+}
+
+// Text is String with a note after each operator. note may be nil.
+func (p *Plan) Text(note func(Op) string, spend Spend) (string, error) {
+	w := &textWriter{plan: p, note: note, budget: budget{spend: spend}}
 	w.union(p.Root, 0)
-	return w.String()
+	return w.String(), w.err
 }
 
 type textWriter struct {
 	strings.Builder
+	budget
 	plan *Plan
 	note func(Op) string
 }
@@ -42,13 +62,17 @@ func (w *textWriter) union(u *Union, depth int) {
 
 func (w *textWriter) pipeline(p Pipeline, depth int) {
 	for _, op := range p {
-		if isRecheck(op) {
+		if isRecheck(op) || w.err != nil {
 			continue
 		}
+		before := w.Len()
 		w.indent(depth)
 		w.WriteString(op.line())
-		w.WriteString(w.note(op))
+		if w.note != nil {
+			w.WriteString(w.note(op))
+		}
 		w.WriteByte('\n')
+		w.add(w.Len() - before)
 		for _, u := range innerPlans(op) {
 			w.union(u, depth+1)
 		}

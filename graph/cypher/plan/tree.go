@@ -39,8 +39,8 @@ type Measure func(op Op) (rows, hits uint64, spent time.Duration)
 
 // Tree returns the plan as a tree, with estimates from the statistics of a graph. measure is nil for a plan that was
 // not run.
-func (p *Plan) Tree(g *graph.Graph, measure Measure) *Node {
-	t := &treeBuilder{plan: p, graph: g.Untracked(), measure: measure, scannedAll: map[*bind.Symbol]bool{}, arrivals: map[*bind.Node]side{}}
+func (p *Plan) Tree(g *graph.Graph, measure Measure, spend Spend) (*Node, error) {
+	t := &treeBuilder{budget: budget{spend: spend}, plan: p, graph: g.Untracked(), measure: measure, scannedAll: map[*bind.Symbol]bool{}, arrivals: map[*bind.Node]side{}}
 	t.cardinality = cardinality{query: p.Query, stats: &statistics{graph: t.graph, exact: true}}
 	root := &Node{Operator: "ProduceResults", Details: strings.Join(p.Query.Columns, ", "), Identifiers: outNames(p.Root.Bound.Out)}
 	child := t.union(p.Root, 1, nil)
@@ -52,11 +52,24 @@ func (p *Plan) Tree(g *graph.Graph, measure Measure) *Node {
 		root.Details = strings.Join(root.Identifiers, ", ")
 	}
 	root.Children = []*Node{child}
-	return root
+	return root, t.err
+}
+
+// nodeBytes estimates the size of a Node without its texts, and nameBytes that of each identifier.
+const nodeBytes, nameBytes = 200, 16
+
+// spendFor accounts for a node, whose identifiers are shared here, but each written out for a client.
+func (t *treeBuilder) spendFor(n *Node) {
+	bytes := nodeBytes + len(n.Details)
+	for _, name := range n.Identifiers {
+		bytes += nameBytes + len(name)
+	}
+	t.add(bytes)
 }
 
 type treeBuilder struct {
 	cardinality
+	budget
 	// scannedAll has the nodes that are any node of the graph, and arrivals the sides at which others were reached.
 	scannedAll map[*bind.Symbol]bool
 	arrivals   map[*bind.Node]side
@@ -87,9 +100,10 @@ func (t *treeBuilder) union(u *Union, rows float64, names []string) *Node {
 
 func (t *treeBuilder) pipeline(p Pipeline, rows float64, names []string) *Node {
 	before := &Node{Operator: "Argument", Identifiers: names, EstimatedRows: rows}
+	t.spendFor(before)
 	var last Op
 	for i, op := range p {
-		if isRecheck(op) {
+		if isRecheck(op) || t.err != nil {
 			continue
 		}
 		node := t.operator(op, last, before)
@@ -110,6 +124,7 @@ func (t *treeBuilder) operator(op, last Op, before *Node) *Node {
 	n := &Node{Identifiers: identifiers(op, last, names)}
 	t.listed += len(n.Identifiers)
 	n.Operator, n.Details, _ = strings.Cut(op.line(), " ")
+	t.spendFor(n)
 	inner := 1.0
 	for _, part := range innerPlans(op) {
 		child := t.union(part, 1, before.Identifiers)

@@ -56,6 +56,7 @@ func statements(open, end string, path func(*rig) string) []input {
 		many("clauses", open+`"RETURN 1 AS a`, " UNION RETURN # AS a", "", `"`+end).atMost(parse.MaxTextBytes),
 		many("columns", open+`"MATCH (n:None) RETURN count(*), `, "n.a#", ",", " ORDER BY "+strings.Repeat("n.a1, ", parse.MaxKeys-1)+`n.a2"`+end).atMost(parse.MaxTextBytes),
 		many("symbols", open+`"WITH 1 AS a`, " WITH*,1 AS a#", "", ` RETURN a"`+end).atMost(15 << 10),
+		many("a long name", open+`"EXPLAIN WITH 1 AS `+strings.Repeat("a", 16000), " WITH DISTINCT *", "", ` RETURN 1"`+end).atMost(256 << 10),
 		many("a chain", open+`"EXPLAIN MATCH (:None)`, "--()", "", ` RETURN 1"`+end).atMost(3900),
 		many("expressions", open+`"RETURN size([`, `'a' =~ '(\\\\pL{30}){30}#'`, ",", `])"`+end).atMost(12 << 10),
 		many("labels", open+`"MATCH (n:A`, ":A#", "", `) RETURN n"`+end).atMost(parse.MaxTextBytes),
