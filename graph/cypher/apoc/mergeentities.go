@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/regex"
 	"github.com/hivellm/nexus/graph/value"
@@ -210,7 +211,12 @@ func mergeNodes(c *fn.Context, args []value.Value, yield func([]value.Value) err
 	if !exists(c, target) {
 		return fn.Deleted(target)
 	}
-	all = slices.DeleteFunc(all, func(v value.Value) bool { return !exists(c, v) }) // merged for an earlier row, for example
+	for _, v := range all { // one that an earlier row or batch has merged is left out, but DELETE has kept nothing of its node
+		if id := v.NodeID(); !exists(c, v) && !c.Absorbed[id] && (c.Before == nil || c.Before.HasNode(id) || uint64(id) >= c.Before.Meta().NextNode) {
+			return fn.Deleted(v)
+		}
+	}
+	all = slices.DeleteFunc(all, func(v value.Value) bool { return !exists(c, v) })
 	s := settings{m: mapOrEmpty(args[1])}
 	self, mergeRels, preserve := s.flag("produceSelfRel", true), s.flag("mergeRels", false), s.flag("preserveExistingSelfRels", true)
 	how, err := newMerging(c, args[1], value.KindNode)
@@ -250,6 +256,12 @@ func absorb(c *fn.Context, all []value.Value, how merging, self bool) error {
 		if err := do(c, step, given); err != nil {
 			return err
 		}
+	}
+	if c.Absorbed == nil {
+		c.Absorbed = map[graph.NodeID]bool{}
+	}
+	for _, v := range all[1:] {
+		c.Absorbed[v.NodeID()] = true
 	}
 	return nil
 }

@@ -294,7 +294,7 @@ func (o *create) push(r *run) error {
 
 func (o *create) finish(r *run) error { return o.open(r) }
 
-// hasNaN reports whether a value is NaN, or a list with one.
+// hasNaN reports whether a value is NaN, or a point or a list with one.
 func hasNaN(v value.Value) bool {
-	return (fn.Float | fn.List).Has(v.Kind()) && value.Equal(v, v) == value.False
+	return (fn.Float | fn.Point | fn.List).Has(v.Kind()) && value.Equal(v, v) == value.False
 }

@@ -56,7 +56,9 @@ type Context struct {
 	// Schema changes indexes and constraints; nil unless the query calls a procedure with Defines.
 	Schema SchemaWriter
 	// Yielded holds the indexes of the columns that the current CALL uses, until the procedure yields its first row.
-	Yielded  []int
+	Yielded []int
+	// Absorbed has the nodes that apoc.refactor.mergeNodes has merged into others during the statement; nil for none.
+	Absorbed map[graph.NodeID]bool
 	finders  regexCache[regex.Finder]
 	patterns regexCache[regex.Pattern]
 	// vectors and short are scratch for the coordinates of two vectors.

@@ -57,7 +57,7 @@ var (
 var allowances = slices.Concat(cypherAllowances, apocAllowances)
 
 var cypherAllowances = []allowance{
-	allow("statements that would drop data", `.*`, says(`was deleted in this statement`), mentions(`(?s)DELETE .*(properties\(|keys\(|\.\*)`)),
+	allow("statements that would drop data", `.*`, says(`was deleted in this statement`), mentions(`(?s)DELETE .*(properties\(|keys\(|\.\*|mergeNodes\()`)),
 	allow("statements that would drop data", `.*`, says(`has no such day|needs a time of day without gaps|needs an offset, and not|needs a sign of its own`)),
 	allow("aggregates in subqueries", `.*`, rows, mentions(`(?s)(EXISTS|COUNT|COLLECT|CALL \([^)]*\)) \{.*(WITH|RETURN) [^{}]*(count|sum|collect|min|max|avg)\(`), givenCase),
 	allowWrite("aggregates in subqueries", "always have their row", `names and scopes`, is(OtherRows, OtherGraph, OtherCounters),
