@@ -42,10 +42,14 @@ func NewStore(c Config) (*Store, error) {
 	return s, nil
 }
 
-// checkDisk returns an error while this node's disk is short of space.
-func (s *Store) checkDisk() error {
+// checkDisk returns an error while this node's disk is short of space, or if a tenant's copies would take more than they leave. So
+// they cannot make the disk short for the other tenants.
+func (s *Store) checkDisk(heldBytes int64) error {
 	if s.node.DiskState().Short() {
 		return s.node.CheckDisks()
+	}
+	if uint64(heldBytes) > s.node.DiskRoomBytes() {
+		return refusal.New(refusal.Overloaded, "files: the files of your statements with LOAD CSV may take half of the room that this node's disk has left")
 	}
 	return nil
 }

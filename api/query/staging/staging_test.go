@@ -35,7 +35,7 @@ func check(t *testing.T, errs ...error) {
 // newStore returns a store that resolves no name and opens no socket.
 func newStore(t *testing.T, settings Settings) *Store {
 	settings.TempDir = t.TempDir()
-	s, err := NewStore(settings, func() error { return nil })
+	s, err := NewStore(settings, func(int64) error { return nil })
 	check(t, err)
 	s.resolve = func(context.Context, string, string) ([]netip.Addr, error) { return nil, errors.New("no resolver") }
 	s.dial = func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("no network") }
@@ -222,5 +222,22 @@ func TestSet_UnpacksWithinItsBounds(t *testing.T) {
 	}
 	if left, err := os.ReadDir(s.settings.TempDir); err != nil || len(left) > 0 || s.total != 0 || len(s.held) > 0 {
 		t.Errorf("left over: the files %v and %d bytes (%v)", left, s.total, err)
+	}
+}
+
+func TestSet_AsksForTheRoomOfAllTheTenantsCopies(t *testing.T) {
+	s := newStore(t, Settings{})
+	s.checkDisk = func(heldBytes int64) error {
+		if heldBytes > 1<<20 {
+			return errors.New("no room")
+		}
+		return nil
+	}
+	most, first, second, others := strings.Repeat("a", 600<<10), s.NewSet(ann), s.NewSet(ann), s.NewSet(bob)
+	if a, b, c := stage(t, first, most), stage(t, second, most), stage(t, others, most); a[0] != '<' || b != "no room" || c[0] != '<' {
+		t.Errorf("got %.30s, %.30s and %.30s, want only the tenant's second set refused", a, b, c)
+	}
+	for _, set := range []*Set{first, second, others} {
+		set.Close()
 	}
 }

@@ -52,7 +52,7 @@ const (
 type Store struct {
 	settings  Settings
 	hosts     []host
-	checkDisk func() error
+	checkDisk CheckDisk
 	resolve   func(ctx context.Context, network, name string) ([]netip.Addr, error)
 	dial      func(ctx context.Context, network, address string) (net.Conn, error)
 
@@ -61,8 +61,11 @@ type Store struct {
 	total int64
 }
 
-// NewStore returns a store. checkDisk returns an error while the disk has no room for copies.
-func NewStore(settings Settings, checkDisk func() error) (*Store, error) {
+// CheckDisk is asked before a tenant's copies grow to heldBytes together. It returns an error if the disk cannot spare that much.
+type CheckDisk func(heldBytes int64) error
+
+// NewStore returns a store.
+func NewStore(settings Settings, checkDisk CheckDisk) (*Store, error) {
 	settings.MaxBytes, settings.Timeout = cmp.Or(settings.MaxBytes, DefaultMaxBytes), cmp.Or(settings.Timeout, DefaultTimeout)
 	s := &Store{
 		settings: settings, checkDisk: checkDisk, held: map[tenancy.ID]int64{},
@@ -148,11 +151,11 @@ func (s *Store) reserve(tenant tenancy.ID, own, more int64) error {
 			Hint: "split the file, or ask the operator to raise load_csv.max_bytes",
 		}
 	}
-	if err := s.checkDisk(); err != nil {
-		return err
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if err := s.checkDisk(s.held[tenant] + more); err != nil {
+		return err
+	}
 	if s.held[tenant]+more > most || s.total+more > nodeShares*most {
 		return refusal.New(refusal.Overloaded, "files: other statements with LOAD CSV use the room that this node has for their files")
 	}
