@@ -25,6 +25,7 @@ type evaluation struct {
 	granted chan time.Duration // receives the length of each granted time slice; nil during the head start
 	held    time.Duration      // total time spent in time slices; guarded by scheduler.mu
 	wait    clientWait
+	ahead   bool // it counts among its tenant's head starts
 }
 
 // nextSlice returns the length of the evaluation's next time slice. Slices start short and grow with the time already
@@ -36,7 +37,7 @@ func (e *evaluation) nextSlice() time.Duration { return min(max(headStart, e.hel
 func (e *evaluation) due(now time.Time) bool {
 	if e.began.IsZero() {
 		e.began, e.until = now, now
-		if !e.neverWaits && e.tenant.credit.available(now) {
+		if e.ahead = !e.neverWaits && e.tenant.credit.beginHeadStart(now); e.ahead {
 			e.until = now.Add(headStart)
 		}
 	}
@@ -65,7 +66,8 @@ func (e *evaluation) await(ctx context.Context, now time.Time) error {
 // endHeadStart charges the tenant for the time that the evaluation ran without a time slice.
 func (e *evaluation) endHeadStart(now time.Time) {
 	ran := now.Sub(e.began)
-	e.tenant.credit.spend(now, ran)
+	e.tenant.credit.spend(now, ran, e.ahead)
+	e.ahead = false
 	e.count(now, ran)
 }
 

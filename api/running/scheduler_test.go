@@ -226,6 +226,30 @@ func TestTurns_AShortQueryPassesItsTenantsLongOne(t *testing.T) {
 	})
 }
 
+// A head start is paid for at its next checkpoint, which may be far away.
+func TestTurns_OnlyFewQueriesOfATenantRunWithoutOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		table := NewTable(Config{Processors: 1})
+		var running atomic.Int64
+		var group sync.WaitGroup
+		for range 20 {
+			group.Go(func() {
+				q := begin(t, table, 1)
+				defer q.End()
+				if err := q.Pace(0, 0); err != nil {
+					t.Error(err)
+				}
+				if n := running.Add(1); n > headStartsEach+1 {
+					t.Errorf("%d queries run at once on one processor", n)
+				}
+				time.Sleep(time.Millisecond)
+				running.Add(-1)
+			})
+		}
+		group.Wait()
+	})
+}
+
 // The time slice is revoked from a query that is blocked on a client or the log.
 func TestTurns_AreTakenFromThoseWhoDoNotRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
