@@ -18,7 +18,7 @@ type namedZone struct {
 	// name is a region's name, or else "" and fixed is set.
 	name  string
 	fixed bool
-	// offset is a fixed zone's offset, or the one that an abbreviation prefers when clocks are set back.
+	// offset is a fixed zone's offset, or that of an abbreviation.
 	offset      int64
 	abbreviated bool
 }
@@ -164,8 +164,8 @@ func (f *fields) zoned(local value.Value) (value.Value, error) {
 		return instant, err
 	}
 	shown, err := inZone(instant, zone)
-	if err == nil && !f.given[offset] && int64(shown.DateTime().OffsetSeconds) != seconds { // the abbreviation of the other season
-		return inZone(local, zone)
+	if err == nil && !f.given[offset] && int64(shown.DateTime().OffsetSeconds) != seconds { // either the season or the hour is wrong
+		return value.Null, fmt.Errorf("%s does not have the offset of this abbreviation on that date; write the offset instead", f.zone.name)
 	}
 	return shown, err
 }
