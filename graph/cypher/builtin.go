@@ -17,12 +17,12 @@ var builtins = fn.NewProcedures(slices.Concat(apoc.Procedures(), gds.Procedures(
 func nameProcedures() []*fn.Procedure {
 	return []*fn.Procedure{
 		nameProcedure("db.labels", "label", "the labels in the database", func(c *fn.Context) []string {
-			return withSchemaNames(c, graph.NodeEntity, c.Graph.LabelNames())
+			return withSchemaNames(c, graph.NodeEntity, c.LabelNames())
 		}),
 		nameProcedure("db.relationshipTypes", "relationshipType", "the relationship types in the database", func(c *fn.Context) []string {
-			return withSchemaNames(c, graph.RelationshipEntity, c.Graph.TypeNames())
+			return withSchemaNames(c, graph.RelationshipEntity, c.TypeNames())
 		}),
-		nameProcedure("db.propertyKeys", "propertyKey", "the property keys in the database", func(c *fn.Context) []string { return c.Graph.PropertyKeyNames() }),
+		nameProcedure("db.propertyKeys", "propertyKey", "the property keys in the database", func(c *fn.Context) []string { return c.PropertyKeyNames() }),
 	}
 }
 
@@ -31,12 +31,12 @@ func withSchemaNames(c *fn.Context, entity graph.EntityKind, names []string) []s
 	if c.CheckSchemaAccess() != nil {
 		return names
 	}
-	for _, x := range c.Graph.Indexes() {
+	for _, x := range c.Indexes() {
 		if x.Entity == entity {
 			names = append(names, x.LabelsOrTypes...)
 		}
 	}
-	for _, d := range c.Graph.Constraints() {
+	for _, d := range c.Constraints() {
 		if d.Entity == entity {
 			names = append(names, d.LabelOrType)
 		}

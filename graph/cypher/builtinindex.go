@@ -78,7 +78,7 @@ func indexNamed(c *fn.Context, v value.Value) (func(graph.IndexDefinition) bool,
 		name = v.Str()
 	}
 	named := func(x graph.IndexDefinition) bool { return x.Name == name }
-	if !slices.ContainsFunc(c.Graph.Indexes(), named) {
+	if !slices.ContainsFunc(c.Indexes(), named) {
 		return nil, &fn.Error{Type: fn.ArgumentError, Detail: fn.InvalidArgumentValue, Message: fmt.Sprintf("there is no index %q", name)}
 	}
 	return named, nil
@@ -92,7 +92,7 @@ func awaitIndexes(c *fn.Context, seconds value.Value, chosen func(graph.IndexDef
 		patience = time.Duration(min(max(seconds.Int(), 0), int64(indexPatience/time.Second))) * time.Second
 	}
 	for waited, pause := time.Duration(0), time.Millisecond; ; pause = min(2*pause, lookAtIndexes) {
-		now := c.Graph.Indexes()
+		now := c.Indexes()
 		if c.Server != nil {
 			var err error
 			if now, err = c.Server.Indexes(); err != nil {

@@ -53,7 +53,7 @@ func eachProperty(c *fn.Context, entity graph.EntityKind, groups []describe.Grou
 	}
 	var constraints []graph.ConstraintDefinition
 	if c.CheckSchemaAccess() == nil { // otherwise only the sample decides what is mandatory
-		constraints = c.Graph.Constraints()
+		constraints = c.Constraints()
 	}
 	for _, g := range groups {
 		if len(g.Properties) == 0 {

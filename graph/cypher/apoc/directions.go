@@ -189,7 +189,7 @@ func relationshipTypes(c *fn.Context, args []value.Value) (value.Value, error) {
 	err := eachDegree(c, args, func(s step, degree int64) error {
 		names := []string{s.typ}
 		if s.typ == "" && degree > 0 {
-			names = c.Graph.TypeNames()
+			names = c.TypeNames()
 		}
 		for _, name := range names {
 			err := c.Charge(0)

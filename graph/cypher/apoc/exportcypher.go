@@ -75,7 +75,7 @@ func newCypherExport(e *export) (*cypherExport, error) {
 	if err := cmp.Or(s.err, optimizations.err, e.context.CheckSchemaAccess()); err != nil {
 		return nil, err
 	}
-	for _, x := range e.scratch.Graph.Constraints() {
+	for _, x := range e.scratch.Constraints() {
 		known, ok := w.unique[x.LabelOrType]
 		identifies := x.Entity == graph.NodeEntity && (x.Kind == graph.Unique || x.Kind == graph.Key)
 		if identifies && (!ok || len(x.Properties) < len(known)) && !slices.Contains(x.Properties, "properties") { // a field of UNWIND's rows

@@ -24,11 +24,11 @@ func exportSchema(e *export, _ []value.Value) error {
 // schema writes the indexes and constraints of the labels and types that are wanted. The script of a whole database always waits for its indexes.
 func (w *cypherExport) schema(wanted func(graph.EntityKind, string) bool, importIDs, whole bool) {
 	w.section("schemaStatements")
-	indexes := slices.DeleteFunc(w.scratch.Graph.Indexes(), func(x graph.IndexDefinition) bool {
+	indexes := slices.DeleteFunc(w.scratch.Indexes(), func(x graph.IndexDefinition) bool {
 		return !slices.ContainsFunc(x.LabelsOrTypes, func(name string) bool { return wanted(x.Entity, name) })
 	})
 	slices.SortStableFunc(indexes, func(a, b graph.IndexDefinition) int { return cmp.Compare(a.Entity, b.Entity) })
-	constraints := slices.DeleteFunc(w.scratch.Graph.Constraints(), func(x graph.ConstraintDefinition) bool { return !wanted(x.Entity, x.LabelOrType) })
+	constraints := slices.DeleteFunc(w.scratch.Constraints(), func(x graph.ConstraintDefinition) bool { return !wanted(x.Entity, x.LabelOrType) })
 	if importIDs {
 		constraints = append(constraints, graph.ConstraintDefinition{Name: importConstraint, Kind: graph.Unique, LabelOrType: importLabel, Properties: []string{importKey}})
 	}

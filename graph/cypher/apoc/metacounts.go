@@ -136,7 +136,7 @@ func metaStats(c *fn.Context, _ []value.Value, yield func([]value.Value) error) 
 	}
 	meta := c.Graph.Meta()
 	row := []value.Value{
-		value.Int(int64(len(labels))), value.Int(int64(len(types))), value.Int(int64(len(c.Graph.PropertyKeyNames()))),
+		value.Int(int64(len(labels))), value.Int(int64(len(types))), value.Int(int64(len(c.PropertyKeyNames()))),
 		value.Int(int64(meta.Nodes)), value.Int(int64(meta.Relationships)), byLabel.value(), byPattern.value(), byType.value(),
 	}
 	return yield(append(row, value.MapOf(value.NewMap(slices.Clone(statsColumns[:len(row)-1]), slices.Clone(row[:len(row)-1])))))

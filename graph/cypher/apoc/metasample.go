@@ -67,7 +67,7 @@ func takeSample(c *fn.Context, config value.Value, part *entitySet) (s *sample, 
 	options := settings{m: mapOrEmpty(config)}
 	s = &sample{
 		context: c, size: options.number("sample", defaultSample), part: part, byType: map[graph.Type]*profile{},
-		indexes: c.Graph.Indexes(), constraints: c.Graph.Constraints(), restricted: c.CheckSchemaAccess() != nil,
+		indexes: c.Indexes(), constraints: c.Constraints(), restricted: c.CheckSchemaAccess() != nil,
 	}
 	if s.size == 0 {
 		options.fail(invalid("sample must be positive, or -1 for all nodes"))

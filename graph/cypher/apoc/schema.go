@@ -32,7 +32,7 @@ func indexExists(entity graph.EntityKind) fn.Body {
 		if err := c.CheckSchemaAccess(); err != nil {
 			return value.Null, err
 		}
-		return value.Bool(slices.ContainsFunc(c.Graph.Indexes(), func(x graph.IndexDefinition) bool {
+		return value.Bool(slices.ContainsFunc(c.Indexes(), func(x graph.IndexDefinition) bool {
 			return x.Entity == entity && slices.Contains(x.LabelsOrTypes, args[0].Str()) && sameNames(x.Properties, args[1].List())
 		})), nil
 	}
@@ -43,7 +43,7 @@ func constraintExists(entity graph.EntityKind) fn.Body {
 		if err := c.CheckSchemaAccess(); err != nil {
 			return value.Null, err
 		}
-		return value.Bool(slices.ContainsFunc(c.Graph.Constraints(), func(x graph.ConstraintDefinition) bool {
+		return value.Bool(slices.ContainsFunc(c.Constraints(), func(x graph.ConstraintDefinition) bool {
 			return x.Entity == entity && x.LabelOrType == args[0].Str() && sameNames(x.Properties, args[1].List())
 		})), nil
 	}
@@ -80,7 +80,7 @@ func listSchema(entity graph.EntityKind, included string) func(c *fn.Context, ar
 		if err != nil {
 			return err
 		}
-		indexes, constraints, ids := c.Graph.Indexes(), c.Graph.Constraints(), map[string]uint64{}
+		indexes, constraints, ids := c.Indexes(), c.Constraints(), map[string]uint64{}
 		for _, x := range indexes {
 			ids["index "+x.Name] = x.ID
 		}

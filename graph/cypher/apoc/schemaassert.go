@@ -72,7 +72,7 @@ func assertSchema(c *fn.Context, args []value.Value, yield func([]value.Value) e
 		return err
 	}
 	a := assertion{context: c, dropExisting: args[2].IsNull() || args[2].Bool(), yield: yield}
-	for _, x := range c.Graph.Indexes() {
+	for _, x := range c.Indexes() {
 		if x.Kind == graph.LookupIndex || x.Kind == graph.VectorIndex || x.OwningConstraint != "" || len(x.LabelsOrTypes) != 1 {
 			continue
 		}
@@ -80,7 +80,7 @@ func assertSchema(c *fn.Context, args []value.Value, yield func([]value.Value) e
 			return err
 		}
 	}
-	for _, x := range c.Graph.Constraints() {
+	for _, x := range c.Constraints() {
 		if err := a.existing(&constraints, x.LabelOrType, x.Properties, x.OwnedIndex != "", func() error { return c.Schema.DropConstraint(x.Name) }); err != nil {
 			return err
 		}

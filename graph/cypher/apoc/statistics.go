@@ -43,7 +43,7 @@ func degrees(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 	steps := parseSteps(textOrEmpty(args[0]))
 	if textOrEmpty(args[0]) == "*" {
 		steps = nil
-		for _, name := range c.Graph.TypeNames() {
+		for _, name := range c.TypeNames() {
 			steps = append(steps, step{typ: name, direction: graph.Outgoing}, step{typ: name, direction: graph.Incoming})
 		}
 	}

@@ -123,6 +123,9 @@ func (o *procedureCall) push(r *run) error {
 	err = r.procedure(procedure, args, func(row []value.Value) error {
 		if skip < 0 {
 			skip = r.fn.Skip
+			if err := r.checkMemory(0); err != nil { // of the lists that it keeps (fn/catalog.go)
+				return err
+			}
 		}
 		if err := r.step(); err != nil {
 			return err

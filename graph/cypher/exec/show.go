@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"cmp"
+
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/plan"
@@ -30,7 +32,9 @@ func (o *listing) push(r *run) error {
 		return err
 	}
 	return o.clause.Listing.Rows(&r.fn, names, func(row []value.Value) error {
-		if err := r.step(); err != nil {
+		before := r.built
+		defer func() { r.built = before }()
+		if err := cmp.Or(r.step(), r.Charge(value.List(row).Spread())); err != nil { // a definition can have megabytes
 			return err
 		}
 		for i, out := range o.clause.Out {

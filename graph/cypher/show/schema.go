@@ -58,11 +58,11 @@ var providers = [...]string{
 
 func allIndexes(c *fn.Context) []shownIndex {
 	owners := map[string]*graph.ConstraintDefinition{}
-	for _, d := range c.Graph.Constraints() {
+	for _, d := range c.Constraints() {
 		owners[d.Name] = &d
 	}
 	var all []shownIndex
-	for _, x := range c.Graph.Indexes() {
+	for _, x := range c.Indexes() {
 		all = append(all, shownIndex{x, owners[x.OwningConstraint]})
 	}
 	slices.SortFunc(all, func(a, b shownIndex) int { return strings.Compare(a.Name, b.Name) })
@@ -70,7 +70,7 @@ func allIndexes(c *fn.Context) []shownIndex {
 }
 
 func allConstraints(c *fn.Context) []graph.ConstraintDefinition {
-	all := slices.Clone(c.Graph.Constraints())
+	all := slices.Clone(c.Constraints())
 	slices.SortFunc(all, func(a, b graph.ConstraintDefinition) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }
