@@ -21,6 +21,7 @@ func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
 	if p.DeprecatedBy != "" {
 		b.query.Warnings.Add(Warning{"FEATURE_DEPRECATION_WARNING", "The procedure is deprecated", name + " is deprecated. It is replaced by " + p.DeprecatedBy})
 	}
+	b.query.WritesByProcedure = b.query.WritesByProcedure || p.Writes
 	args, err := b.arguments(c, p, s)
 	switch {
 	case err != nil:

@@ -80,6 +80,8 @@ type Query struct {
 	Apart bool
 	// Deletes reports whether nodes or relationships may be deleted while the query runs.
 	Deletes bool
+	// WritesByProcedure reports whether the query calls a procedure that writes.
+	WritesByProcedure bool
 	// Refs maps a variable, used or declared, to its symbol.
 	Refs map[*ast.Variable]*Symbol
 	// Starred holds the symbols that the * of a WITH or RETURN in a subquery reads: no variable in the tree names them.

@@ -6,6 +6,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
+	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -239,6 +240,9 @@ func (o *takeRelationship) push(r *run) error {
 	}
 	r.hit()
 	known, ok := r.graph().Relationship(v.RelationshipID())
+	if !ok && r.fn.HasDeleted(v) {
+		return convertError(nil, fn.Deleted(v))
+	}
 	if !ok || !o.test(r, known.Type) || o.unique.used(r, v.RelationshipID()) {
 		return nil
 	}

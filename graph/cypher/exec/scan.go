@@ -3,6 +3,7 @@ package exec
 import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -107,7 +108,7 @@ func (c *compiler) checkNode(o *plan.CheckNode) stage {
 			return false, fail(nil, ast.TypeError, "InvalidArgumentType", "a node pattern expects a node, found %s", v.Kind())
 		}
 		r.hit()
-		return r.graph().HasNode(v.NodeID()), nil
+		return r.graph().HasNode(v.NodeID()) || r.fn.HasDeleted(v), nil
 	})
 }
 
@@ -148,10 +149,16 @@ func (c *compiler) nodeFilter(o *plan.NodeFilter) condition {
 
 func (c *compiler) propertyFilter(o *plan.PropertyFilter) condition {
 	slot, key, e := o.Symbol.Slot, c.key(o.Test.Key), c.expr(o.Test.Value)
+	lacks := func(r *run) (bool, error) {
+		if v := r.row[slot]; r.program.deletes && !v.IsNull() && r.fn.HasDeleted(v) {
+			return false, convertError(o.Test.Value, fn.Deleted(v))
+		}
+		return false, nil
+	}
 	return func(r *run) (bool, error) {
 		k, ok := r.key(key)
 		if !ok {
-			return false, nil
+			return lacks(r)
 		}
 		want, err := e(r)
 		if err != nil || want.IsNull() {
@@ -164,6 +171,9 @@ func (c *compiler) propertyFilter(o *plan.PropertyFilter) condition {
 			have = r.graph().NodeProperty(v.NodeID(), k)
 		case value.KindRelationship:
 			have = r.graph().RelationshipProperty(v.RelationshipID(), k)
+		}
+		if have.IsNull() {
+			return lacks(r)
 		}
 		return value.Equal(have, want) == value.True, nil
 	}

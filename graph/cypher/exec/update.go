@@ -190,9 +190,10 @@ func (w *write) apply(r *run, one written) error {
 	return r.assign(w, target, one.key, v)
 }
 
-// unlessDeleted drops the error of setting a property of a deleted entity: it would have gone with that.
+// unlessDeleted drops the error of setting a property of a deleted entity: it would have gone with that. But a procedure may have
+// replaced the entity by another, which should have got the property.
 func unlessDeleted(r *run, target value.Value, err error) error {
-	if err != nil && isDeleted(r.draft.Peek(), target) {
+	if err != nil && r.outer == nil && !r.program.plan.Query.WritesByProcedure && isDeleted(r.draft.Peek(), target) {
 		return nil
 	}
 	return err
