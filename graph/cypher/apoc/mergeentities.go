@@ -212,7 +212,7 @@ func mergeNodes(c *fn.Context, args []value.Value, yield func([]value.Value) err
 		return fn.Deleted(target)
 	}
 	for _, v := range all { // one that an earlier row or batch has merged is left out, but DELETE has kept nothing of its node
-		if c.HasDeleted(v) && !c.Absorbed[v.NodeID()] {
+		if id := v.NodeID(); !exists(c, v) && !c.Absorbed[id] && (c.Before == nil || c.Before.HasNode(id) || uint64(id) >= c.Before.Meta().NextNode) {
 			return fn.Deleted(v)
 		}
 	}

@@ -129,7 +129,7 @@ func (w *write) set(r *run, target value.Value, key string, v value.Value) error
 	if err == nil {
 		return nil
 	}
-	if err = unlessDeleted(r, target, convertError(w.At, err)); err == nil && !v.IsNull() {
+	if err = unlessDeleted(r, w.At, target, convertError(w.At, err)); err == nil && !v.IsNull() {
 		r.stats.PropertiesSet++
 	}
 	return err

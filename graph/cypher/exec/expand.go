@@ -213,13 +213,14 @@ type takeRelationship struct {
 	forwards, backwards   bool
 	test                  typeTest
 	unique                unique
+	bound                 bool // an earlier clause has found the relationship
 }
 
 func (c *compiler) takeRelationship(o *plan.TakeRelationship) stage {
 	p := o.Relationship
 	t := takeRelationship{
 		left: p.Left.Symbol.Slot, right: p.Right.Symbol.Slot, rel: p.Symbol.Slot,
-		leftKnown: o.LeftKnown, rightKnown: o.RightKnown, same: p.Left == p.Right,
+		leftKnown: o.LeftKnown, rightKnown: o.RightKnown, same: p.Left == p.Right, bound: p.Bound,
 		forwards: p.Direction != ast.DirectionLeft, backwards: p.Direction != ast.DirectionRight,
 		test: c.typeTest(p.Types), unique: uniqueOf(o.Unique),
 	}
@@ -240,7 +241,7 @@ func (o *takeRelationship) push(r *run) error {
 	}
 	r.hit()
 	known, ok := r.graph().Relationship(v.RelationshipID())
-	if !ok && r.fn.HasDeleted(v) {
+	if !ok && o.bound {
 		return convertError(nil, fn.Deleted(v))
 	}
 	if !ok || !o.test(r, known.Type) || o.unique.used(r, v.RelationshipID()) {

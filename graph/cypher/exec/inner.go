@@ -171,6 +171,7 @@ const maxInnerMerges, maxInnerMergeText = 32, 512
 func (r *run) takeOver(from *run) {
 	r.stride, r.throttle, r.stats, r.doomed = from.stride, from.throttle, from.stats, from.doomed
 	r.warningCauses, r.made, r.slept = from.warningCauses, from.made, from.slept
+	r.fn.Absorbed = from.fn.Absorbed
 }
 
 // passOut passes the rows of an inner query to the outer one.

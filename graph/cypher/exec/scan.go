@@ -108,7 +108,7 @@ func (c *compiler) checkNode(o *plan.CheckNode) stage {
 			return false, fail(nil, ast.TypeError, "InvalidArgumentType", "a node pattern expects a node, found %s", v.Kind())
 		}
 		r.hit()
-		return r.graph().HasNode(v.NodeID()) || r.fn.HasDeleted(v), nil
+		return true, nil
 	})
 }
 
@@ -150,7 +150,7 @@ func (c *compiler) nodeFilter(o *plan.NodeFilter) condition {
 func (c *compiler) propertyFilter(o *plan.PropertyFilter) condition {
 	slot, key, e := o.Symbol.Slot, c.key(o.Test.Key), c.expr(o.Test.Value)
 	lacks := func(r *run) (bool, error) {
-		if v := r.row[slot]; r.program.deletes && !v.IsNull() && r.fn.HasDeleted(v) {
+		if v := r.row[slot]; r.program.deletes && isDeleted(r.graph(), v) {
 			return false, convertError(o.Test.Value, fn.Deleted(v))
 		}
 		return false, nil

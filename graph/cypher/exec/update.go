@@ -192,11 +192,15 @@ func (w *write) apply(r *run, one written) error {
 
 // unlessDeleted drops the error of setting a property of a deleted entity: it would have gone with that. But a procedure may have
 // replaced the entity by another, which should have got the property.
-func unlessDeleted(r *run, target value.Value, err error) error {
-	if err != nil && r.outer == nil && !r.program.plan.Query.WritesByProcedure && isDeleted(r.draft.Peek(), target) {
-		return nil
+func unlessDeleted(r *run, at ast.Node, target value.Value, err error) error {
+	switch {
+	case err == nil || !isDeleted(r.draft.Peek(), target):
+		return err
+	case r.outer != nil || r.program.plan.Query.WritesByProcedure:
+		return fail(at, "EntityNotFound", "DeletedEntityAccess", "the %s was deleted or replaced in this statement, perhaps for a later row: "+
+			"set the property on what the procedure yields, in one CALL { … } with that procedure", target.Kind())
 	}
-	return err
+	return nil
 }
 
 func isDeleted(g *graph.Graph, v value.Value) bool {
@@ -250,7 +254,7 @@ func (w *write) properties(r *run, target, v value.Value) error {
 		}
 		now, err := propertiesOf(w.At, r.draft.Peek(), target)
 		if err != nil {
-			return unlessDeleted(r, target, err)
+			return unlessDeleted(r, w.At, target, err)
 		}
 		if err := r.supersede(target, func(p *postponed) bool { return p.labels == nil }); err != nil {
 			return err

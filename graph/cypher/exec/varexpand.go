@@ -3,6 +3,7 @@ package exec
 import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/bind"
+	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -104,6 +105,9 @@ func (o *takeList) push(r *run) error {
 			return nil
 		}
 		next, ok := o.follow(r, item.RelationshipID(), at)
+		if !ok && isDeleted(r.graph(), item) {
+			return convertError(nil, fn.Deleted(item))
+		}
 		if !ok || listed(before, item.RelationshipID()) || !o.tests.hold(r, item.RelationshipID(), want) {
 			return nil
 		}

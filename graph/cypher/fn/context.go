@@ -131,20 +131,6 @@ func (c *Context) realtime() value.Instant {
 	return c.Clock.Realtime()
 }
 
-// HasDeleted reports whether a node or relationship is missing because of this statement, and not because of an earlier one.
-func (c *Context) HasDeleted(v value.Value) bool {
-	if v.Kind() == value.KindNode {
-		id := v.NodeID()
-		return !c.Graph.HasNode(id) && (c.Before == nil || c.Before.HasNode(id) || uint64(id) >= c.Before.Meta().NextNode)
-	}
-	id := v.RelationshipID()
-	if _, exists := c.Graph.Relationship(id); exists || c.Before == nil {
-		return !exists
-	}
-	_, existed := c.Before.Relationship(id)
-	return existed || uint64(id) >= c.Before.Meta().NextRelationship
-}
-
 // Deleted is the error of reading a node or relationship that the statement has deleted.
 func Deleted(v value.Value) error {
 	return fault(EntityNotFound, DeletedEntityAccess, "the %s was deleted in this statement", v.Kind())

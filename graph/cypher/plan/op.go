@@ -90,7 +90,7 @@ type TypeScan struct {
 	Hinted       bool
 }
 
-// CheckNode passes on rows in which the symbol is a node that exists, or that the statement itself has deleted.
+// CheckNode passes on rows in which the symbol is a node, even a deleted one.
 type CheckNode struct{ Node *bind.Node }
 
 // NodeFilter checks the labels in the pattern of a node.
