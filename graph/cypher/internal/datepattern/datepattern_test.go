@@ -46,7 +46,7 @@ var cases = []struct {
 	{value.KindLocalDateTime, "2021-02-03 24:01", "yyyy-MM-dd HH:mm", "!out of range"},
 	{value.KindDateTime, "2021-02-03 +01", "yyyy-MM-dd X", "2021-02-03T00:00+01:00"},
 	{value.KindDateTime, "2021-02-03 10 +05 Europe/Berlin", "yyyy-MM-dd HH X VV", "2021-02-03T06:00+01:00[Europe/Berlin]"},
-	{value.KindDateTime, "2021-07-03 10 PST", "yyyy-MM-dd HH z", "2021-07-03T10:00-07:00[America/Los_Angeles]"},
+	{value.KindDateTime, "2021-07-03 10 PDT", "yyyy-MM-dd HH z", "2021-07-03T10:00-07:00[America/Los_Angeles]"},
 	{value.KindDateTime, "2021-10-31 02:30 CET", "yyyy-MM-dd HH:mm z", "2021-10-31T02:30+01:00[Europe/Paris]"},
 	{value.KindDuration, "1 2 3 4 5 6 7", "y M w d h m s", "P1Y2M25DT5H6M7S"},
 	{value.KindDuration, "100:200", "hh:mm", "PT103H20M"},
