@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"math"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 )
 
@@ -96,6 +97,20 @@ func AppendJSONString(dst []byte, s string) []byte {
 		i += size
 	}
 	return append(append(dst, s[start:]...), '"')
+}
+
+// JSONStringBytes returns how many bytes AppendJSONString appends.
+func JSONStringBytes(s string) int {
+	var buffer [8]byte
+	bytes := len(`""`) + len(s)
+	for i, r := range s {
+		if r < 0x20 || r == '"' || r == '\\' {
+			bytes += len(appendEscape(buffer[:0], byte(r))) - 1
+		} else if r == utf8.RuneError && !strings.HasPrefix(s[i:], "\uFFFD") {
+			bytes += len(`\ufffd`) - 1
+		}
+	}
+	return bytes
 }
 
 func appendEscape(dst []byte, c byte) []byte {

@@ -90,7 +90,11 @@ func (e Export) Write(ctx context.Context, out io.Writer, g *graph.Graph, pace f
 	if err := pace(0); err != nil {
 		return 0, err
 	}
-	w := &walk{ctx: ctx, graph: g, kinds: e.kinds, pace: pace}
+	names := namesBytes(g)
+	w := &walk{ctx: ctx, graph: g, kinds: e.kinds, pace: func(itemBytes int64) error { return pace(names + itemBytes) }}
+	if err := w.pace(0); err != nil {
+		return 0, err
+	}
 	format, text, err := e.begin(w)
 	if err != nil {
 		return 0, err
@@ -98,7 +102,7 @@ func (e Export) Write(ctx context.Context, out io.Writer, g *graph.Graph, pace f
 	err = w.each(func(it *item) (err error) {
 		if len(text) >= chunkBytes {
 			if _, err = out.Write(text); err == nil {
-				err = pace(w.reserved) // the writer may have given up the time slice
+				err = w.pace(w.reserved) // the writer may have given up the time slice
 			}
 			text = text[:0]
 		}
@@ -126,17 +130,28 @@ func (w *walk) each(visit func(*item) error) error {
 	schema, err := w.schema()
 	schema, err = append(first, schema...), cmp.Or(badState, err)
 	g, count, it := w.graph, 0, new(item)
+	var decoded int64 // of the next item, if it is large
+	raise := func(bytes int64) {
+		w.reserved = max(w.reserved, bytes)
+		err = w.pace(w.reserved)
+	}
 	next := func(found item) {
-		*it, count = found, count+1
-		if err = visit(it); err == nil && count%paceEvery == 0 {
+		if *it, count = found, count+1; decoded > 0 {
+			raise(decoded + textCopies*textBytes(value.MapOf(it.properties)))
+		} else if it.kind == record.Schema {
+			raise(textCopies * escapedBytes(it.names[0]))
+		}
+		if decoded = 0; err == nil {
+			err = visit(it)
+		}
+		if err == nil && count%paceEvery == 0 {
 			err = w.pace(w.reserved)
 		}
 	}
 	// reserve precedes the decoding of an entity.
 	reserve := func(entity graph.EntityKind, id uint64) bool {
-		if bytes := int64(graph.DecodedBytes(g, entity, id)); bytes > 0 {
-			w.reserved = max(w.reserved, bytes)
-			err = w.pace(w.reserved)
+		if decoded = int64(graph.DecodedBytes(g, entity, id)); decoded > 0 {
+			raise(decoded)
 		}
 		return err == nil
 	}
