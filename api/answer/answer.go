@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -23,23 +22,19 @@ func AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
 }
 
 func appendJSONRow(dst []byte, g source, row []value.Value) ([]byte, error) {
-	w := &writer{dst: dst, graph: g, end: len(dst) + MaxRowBytes}
+	w := &writer{dst: dst, graph: g, room: newRoom(dst, g)}
 	w.list(row)
-	if w.full() {
-		return dst, &cypher.LimitError{Limit: "row bytes", Value: MaxRowBytes}
-	}
-	return w.dst, nil
+	return w.result(dst, w.dst)
 }
 
-// writer appends values. It stops at its end, so that a row that will be refused costs little.
+// writer appends values. It stops at the end of its room, so that a row that will be refused costs little.
 type writer struct {
 	dst   []byte
 	graph source
-	end   int
-	short bool // a text did not fit
+	room
 }
 
-func (w *writer) full() bool { return w.short || len(w.dst) > w.end }
+func (w *writer) full() bool { return !w.has(len(w.dst)) }
 
 // comma appends a comma before every item but the first. It returns false when there is no room for another item.
 func (w *writer) comma(i int) bool {
@@ -71,17 +66,19 @@ func (w *writer) value(v value.Value) {
 
 // text appends a string, unless the string alone is too long.
 func (w *writer) text(s string) {
-	if w.short = w.short || len(w.dst)+len(s) > w.end; w.short {
-		return
+	const mostEscaped = len(`\u0000`)
+	if len(w.dst)+mostEscaped*len(s) <= w.end || w.has(len(w.dst)+value.JSONStringBytes(s)) {
+		w.dst = value.AppendJSONString(w.dst, s)
 	}
-	w.dst = value.AppendJSONString(w.dst, s)
 }
 
 func (w *writer) node(id value.NodeID) {
 	w.identity('n', uint64(id))
 	w.dst = append(w.dst, `,"labels":[`...)
 	for i, label := range graph.LabelsInOrder(w.graph.Graph, id) {
-		w.comma(i)
+		if !w.comma(i) {
+			return
+		}
 		w.text(label)
 	}
 	w.dst = append(w.dst, `],"properties":`...)

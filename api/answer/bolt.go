@@ -3,30 +3,33 @@ package answer
 import (
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )
 
 // appendBoltRow appends a row as a PackStream list.
 func (f Format) appendBoltRow(dst []byte, g source, row []value.Value) ([]byte, error) {
-	w := &boltWriter{dst: dst, graph: g, end: len(dst) + MaxRowBytes, elementIDs: f == Bolt5 || f == Bolt6, form: packstream.Form{LocalSeconds: f == Bolt4Zone, NoVectors: f != Bolt6}}
+	w := &boltWriter{dst: dst, graph: g, room: newRoom(dst, g), elementIDs: f == Bolt5 || f == Bolt6, form: packstream.Form{LocalSeconds: f == Bolt4Zone, NoVectors: f != Bolt6}}
 	w.list(row)
-	if w.full() {
-		return dst, &cypher.LimitError{Limit: "row bytes", Value: MaxRowBytes}
-	}
-	return w.dst, nil
+	return w.result(dst, w.dst)
 }
 
-// boltWriter appends values in PackStream. It stops at its end, so that a row that will be refused costs little.
+// boltWriter appends values in PackStream. It stops at the end of its room, so that a row that will be refused costs little.
 type boltWriter struct {
 	dst        []byte
 	graph      source
-	end        int
 	elementIDs bool
 	form       packstream.Form
+	room
 }
 
-func (w *boltWriter) full() bool { return len(w.dst) > w.end }
+func (w *boltWriter) full() bool { return !w.has(len(w.dst)) }
+
+// text appends a string, unless the string alone is too long.
+func (w *boltWriter) text(s string) {
+	if w.has(len(w.dst) + len(s)) {
+		w.dst = packstream.AppendString(w.dst, s)
+	}
+}
 
 func (w *boltWriter) list(list []value.Value) {
 	w.dst = packstream.AppendListSize(w.dst, len(list))
@@ -54,6 +57,8 @@ func (w *boltWriter) value(v value.Value) {
 		}
 	case value.KindMap:
 		w.properties(v.Map())
+	case value.KindString:
+		w.text(v.Str())
 	default:
 		w.dst = packstream.AppendValue(w.dst, v, w.form)
 	}
@@ -95,7 +100,7 @@ func (w *boltWriter) node(id value.NodeID) {
 	labels := graph.LabelsInOrder(w.graph.Graph, id)
 	w.dst = packstream.AppendListSize(w.dst, len(labels))
 	for _, label := range labels {
-		w.dst = packstream.AppendString(w.dst, label)
+		w.text(label)
 	}
 	w.properties(w.graph.NodeProperties(id))
 	w.elementID('n', uint64(id))

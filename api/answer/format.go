@@ -40,6 +40,8 @@ type Encoder struct {
 	// Reserve, unless it is nil, is called with the memory that the properties of a large entity are about to take. If it returns
 	// false they are left out, and the row must be discarded.
 	Reserve func(bytes int) bool
+	// Grow, unless it is nil, is called with the size that a large row is about to reach. If it returns false, the row fails.
+	Grow func(rowBytes int) bool
 }
 
 // IDForm returns the form of element ids that a tenant's setting chooses.
@@ -53,7 +55,7 @@ func IDForm(setting tenancy.Cypher) fn.IDForm {
 // AppendRow appends one row. Entities are read in g, the version the row was computed on. The error is a
 // [*cypher.LimitError].
 func (e Encoder) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
-	from := source{g, e.IDForm, e.Reserve}
+	from := source{g, e.IDForm, e.Reserve, e.Grow}
 	switch f := e.Format; {
 	case f == JSON:
 		return appendJSONRow(dst, from, row)
@@ -72,6 +74,7 @@ type source struct {
 	*graph.Graph
 	ids     fn.IDForm
 	reserve func(bytes int) bool
+	grow    func(rowBytes int) bool
 }
 
 // NodeProperties is that of the version, within the reservation.

@@ -47,3 +47,24 @@ func TestFormats_StopAtTheBoundOfARow(t *testing.T) {
 		}
 	}
 }
+
+func TestFormats_AskForTheMemoryOfALargeRow(t *testing.T) {
+	const grantedBytes = 1 << 20
+	escaped, g := value.String(strings.Repeat("\x01\xff\"é", 4000)), small(t)
+	for format := JSON; format.Known(); format++ {
+		for _, items := range []int{1, 5, 10_000} {
+			asked := smallRowBytes
+			e := Encoder{Format: format, Grow: func(rowBytes int) bool {
+				asked = rowBytes
+				return rowBytes <= grantedBytes
+			}}
+			got, err := e.AppendRow(nil, g, []value.Value{value.List(slices.Repeat([]value.Value{escaped}, items))})
+			if refused := asked > grantedBytes; (err != nil) != refused || len(got) > asked || asked > 2*grantedBytes || format == JSON && refused != (items > 5) {
+				t.Errorf("format %d, %d items: got %d bytes and the error %v after asking for %d", format, items, len(got), err, asked)
+			}
+		}
+	}
+	if got, want := value.JSONStringBytes(escaped.Str()), len(value.AppendJSONString(nil, escaped.Str())); got != want {
+		t.Errorf("a string is said to take %d bytes, and takes %d", got, want)
+	}
+}

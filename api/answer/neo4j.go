@@ -4,7 +4,6 @@ import (
 	"strconv"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -12,15 +11,7 @@ import (
 type neo4jWriter struct{ writer }
 
 func newNeo4jWriter(dst []byte, g source) neo4jWriter {
-	return neo4jWriter{writer{dst: dst, graph: g, end: len(dst) + MaxRowBytes}}
-}
-
-// result returns the buffer with the row, or dst if the row is too large.
-func (w *neo4jWriter) result(dst []byte) ([]byte, error) {
-	if w.full() {
-		return dst, &cypher.LimitError{Limit: "row bytes", Value: MaxRowBytes}
-	}
-	return w.dst, nil
+	return neo4jWriter{writer{dst: dst, graph: g, room: newRoom(dst, g)}}
 }
 
 func (w *neo4jWriter) raw(json string) { w.dst = append(w.dst, json...) }

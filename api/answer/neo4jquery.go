@@ -14,7 +14,7 @@ func appendQueryRow(dst []byte, g source, row []value.Value, typed bool) ([]byte
 		w.members = &typedMembers
 	}
 	w.values(row, w.value)
-	return w.result(dst)
+	return w.result(dst, w.dst)
 }
 
 type queryWriter struct {

@@ -48,7 +48,7 @@ func (c Contents) appendRow(dst []byte, g source, row []value.Value) ([]byte, er
 		w.subgraph(row)
 	}
 	w.raw("}")
-	return w.result(dst)
+	return w.result(dst, w.dst)
 }
 
 type contentsWriter struct{ neo4jWriter }
@@ -198,7 +198,8 @@ func (e *entities) add(v value.Value) bool {
 func (w *contentsWriter) subgraph(row []value.Value) {
 	found := entities{graph: w.graph, left: MaxRowBytes / 2} // as many values as fit into a row of the other forms
 	for _, v := range row {
-		if w.short = w.full() || !found.add(v); w.short {
+		if w.full() || !found.add(v) {
+			w.exhaust()
 			return
 		}
 	}

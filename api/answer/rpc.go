@@ -3,7 +3,6 @@ package answer
 import (
 	"github.com/hivellm/nexus/api/tagged"
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -16,11 +15,10 @@ var (
 
 // appendRPCRow appends one row as a tagged list.
 func appendRPCRow(dst []byte, g source, row []value.Value) ([]byte, error) {
-	w := tagged.Writer{Bytes: dst, End: len(dst) + MaxRowBytes, Entity: func(v value.Value) value.Value { return value.MapOf(fieldsOf(g, v)) }}
-	if w.List(row); w.Full() {
-		return dst, &cypher.LimitError{Limit: "row bytes", Value: MaxRowBytes}
-	}
-	return w.Bytes, nil
+	room := newRoom(dst, g)
+	w := tagged.Writer{Bytes: dst, Has: room.has, Entity: func(v value.Value) value.Value { return value.MapOf(fieldsOf(g, v)) }}
+	w.List(row)
+	return room.result(dst, w.Bytes)
 }
 
 // fieldsOf returns a node, relationship or path as a map.

@@ -87,6 +87,7 @@ type Query struct {
 	used, peak   atomic.Int64                // processor time, as a time.Duration, and the most memory
 	taken        atomic.Int64                // the part of used that TakeTime has returned
 	version      atomic.Pointer[Version]     // the pinned graph version; nil before PinVersion
+	output       atomic.Int64                // bytes charged for the buffer of encoded rows
 	pinned       atomic.Int64                // bytes charged for the pinned version
 	blocked      atomic.Pointer[lock.Owner]  // non-nil while the query waits for locks
 	metadata     atomic.Pointer[value.Value] // replaces spec.Metadata; nil if nothing does
@@ -152,6 +153,16 @@ func (q *Query) Adjust(bytes int64) error {
 	return q.Pace(uint64(q.rows.Load()), max(0, q.memory.Load()+bytes))
 }
 
+// ReserveOutput is a checkpoint that raises the memory of the query's encoded rows to at least so many bytes, until the query ends.
+func (q *Query) ReserveOutput(bytes int64) error {
+	if err := q.table.setMemory(q, &q.output, max(bytes, q.output.Load())); err != nil {
+		return err
+	}
+	return q.Checkpoint()
+}
+
+func (q *Query) heldBytes() int64 { return q.memory.Load() + q.output.Load() + q.pinned.Load() }
+
 // Checkpoint is Pace for work that follows the evaluation, and changes neither its rows nor its memory.
 func (q *Query) Checkpoint() error { return q.Pace(uint64(q.rows.Load()), q.memory.Load()) }
 
@@ -216,6 +227,6 @@ func (q *Query) info() Info {
 	return Info{
 		Number: q.number, Tenant: q.spec.Tenant, KeyID: q.spec.KeyID, Function: q.spec.Function, Database: q.spec.DatabaseName,
 		Fingerprint: q.spec.Fingerprint(), Started: q.started, State: q.State(), Forwarded: q.spec.Forwarded,
-		Rows: q.rows.Load(), MemoryBytes: q.memory.Load() + q.pinned.Load(), Changes: q.changes.Load(),
+		Rows: q.rows.Load(), MemoryBytes: q.heldBytes(), Changes: q.changes.Load(),
 	}
 }

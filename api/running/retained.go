@@ -88,7 +88,7 @@ func (t *Table) excess() (chosen []consumer) {
 	share, freed := t.config.MemoryBytes/t.holding, map[*tenant]int64{}
 	var all []consumer
 	for _, q := range t.queries {
-		if bytes := q.memory.Load() + q.pinned.Load(); q.leaving || q.evicted.Load() {
+		if bytes := q.heldBytes(); q.leaving || q.evicted.Load() {
 			over, freed[q.tenant] = over-bytes, freed[q.tenant]+bytes
 		} else if bytes > 0 {
 			all = append(all, consumer{q.tenant, bytes, q.evict})

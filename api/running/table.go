@@ -236,7 +236,7 @@ func (t *Table) remove(q *Query) {
 	t.queries[last] = nil
 	t.queries = t.queries[:last]
 	q.position = -1
-	t.charge(q.tenant, -(q.memory.Swap(0) + q.pinned.Swap(0)))
+	t.charge(q.tenant, -(q.memory.Swap(0) + q.output.Swap(0) + q.pinned.Swap(0)))
 	t.eligible.update(q.tenant, t.config.PerTenant)
 }
 

@@ -24,14 +24,14 @@ const (
 // Writer appends to Bytes.
 type Writer struct {
 	Bytes []byte
-	// End is the length beyond which lists and maps are cut short, so that what will be refused costs little; 0 for none.
-	End int
+	// Has, unless it is nil, reports whether Bytes may reach a length. If not, values are cut short, so that what will be refused
+	// costs little, and Bytes are of no use.
+	Has func(length int) bool
 	// Entity turns a node, relationship or path into a map. It may be nil if there are none.
 	Entity func(value.Value) value.Value
 }
 
-// Full reports whether End was passed. Then Bytes are of no use.
-func (w *Writer) Full() bool { return w.End > 0 && len(w.Bytes) > w.End }
+func (w *Writer) fits(more int) bool { return w.Has == nil || w.Has(len(w.Bytes)+more) }
 
 // Ok begins the response to a request; one value must follow.
 func (w *Writer) Ok(id uint32) { w.response(id, "Ok") }
@@ -62,8 +62,10 @@ func (w *Writer) Value(v value.Value) {
 		w.raw(tagFloat)
 		w.Bytes = binary.BigEndian.AppendUint64(append(w.Bytes, msgpcode.Double), math.Float64bits(v.Float()))
 	case value.KindString:
-		w.raw(tagStr)
-		w.text(v.Str())
+		if w.fits(len(v.Str())) {
+			w.raw(tagStr)
+			w.text(v.Str())
+		}
 	case value.KindBytes:
 		w.raw(tagBytes)
 		w.sized(msgpcode.Bin32, uint32(len(v.Bytes())))
@@ -72,7 +74,7 @@ func (w *Writer) Value(v value.Value) {
 		w.List(v.List())
 	case value.KindMap:
 		w.Map(v.Map().Len())
-		for i := 0; i < v.Map().Len() && !w.Full(); i++ {
+		for i := 0; i < v.Map().Len() && w.fits(0); i++ {
 			key, item := v.Map().At(i)
 			w.Key(key)
 			w.Value(item)
@@ -89,7 +91,7 @@ func (w *Writer) Value(v value.Value) {
 func (w *Writer) List(items []value.Value) {
 	w.raw(tagArray)
 	w.array(len(items))
-	for i := 0; i < len(items) && !w.Full(); i++ {
+	for i := 0; i < len(items) && w.fits(0); i++ {
 		w.Value(items[i])
 	}
 }

@@ -67,7 +67,7 @@ func NewRowSink(sink Sink, run *Run) *RowSink {
 	run.delivers = true
 	run.Input.Load.Deliver(run.Running)
 	r := &RowSink{sink: sink, format: run.Encoder(), direct: direct, running: run.Running}
-	r.format.Reserve = r.reserve
+	r.format.Reserve, r.format.Grow = r.reserve, r.grow
 	return r
 }
 
@@ -76,6 +76,15 @@ func (r *RowSink) reserve(bytes int) bool {
 	if r.refused == nil {
 		r.refused = r.running.Adjust(int64(bytes) - r.reserved)
 		r.reserved = int64(bytes)
+	}
+	return r.refused == nil
+}
+
+// grow reserves the buffer of a large row, which is kept for the later rows, and is a checkpoint. While the buffer grows, its old
+// copy is there too.
+func (r *RowSink) grow(rowBytes int) bool {
+	if r.refused == nil {
+		r.refused = r.running.ReserveOutput(2 * int64(rowBytes))
 	}
 	return r.refused == nil
 }
@@ -111,7 +120,7 @@ func (r *RowSink) Row(g *graph.Graph, row []value.Value) error {
 	}
 	start := len(buffer)
 	encoded, err := r.format.AppendRow(buffer, g, row)
-	if r.reserved > 0 && !r.reserve(0) {
+	if r.refused != nil || r.reserved > 0 && !r.reserve(0) {
 		return r.refused
 	}
 	if err != nil {
