@@ -102,7 +102,7 @@ func testNorthwind(t *testing.T, w *world) {
 		part.Write(text)
 	}
 	form.Close()
-	wantIn(w, w.want(w.ingest("link=employees.csv=reportsTo:REPORTS_TO:Employee", body.String(), "Content-Type", form.FormDataContentType()), 200), `"nodes":1104,"relationships":4079`)
+	wantIn(w, w.want(w.ingest("quotes=partial&link=employees.csv=reportsTo:REPORTS_TO:Employee", body.String(), "Content-Type", form.FormDataContentType()), 200), `"nodes":1104,"relationships":4079`)
 	w.wantRows("MATCH (:Customer)<-[:HAS_CUSTOMER]-(:Order)-[d:ORDER_DETAILS]->(:Product) RETURN count(d), sum(d.quantity)", "[[2155,51317]]")
 	w.wantRows("MATCH (o:Order {orderID: 10250}) RETURN o.shipAddress, o.shipCountry, o.orderDate.year", `[["Rua do Paço, 67","Brazil",1996]]`)
 	w.roundTrips()

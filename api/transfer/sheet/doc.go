@@ -4,8 +4,8 @@
 //	Reader   rows of cells, without the empty ones
 //	Style    how a column spells numbers and dates; Tally finds it out, and the column's type
 //
-// Invariant: what can be read in two ways stays text, or is refused with the option that decides it; what was decided is told in a
-// note. Text in quotes is never changed.
+// Invariant: what can be read in two ways stays text, or is refused with the option that decides it. No row is repaired.
+// Text in quotes is never changed.
 //
 // It must never know what a column means.
 package sheet

@@ -29,11 +29,13 @@ type Layout struct {
 	Alone byte
 	// Names stand for the header of a table that has none. If it has one, HeaderLine says where, and they replace it.
 	Names []string
-	// IsHeader recognizes a cell that only a header has. The rows below such a header are never mended.
+	// IsHeader recognizes a cell that only a header has.
 	IsHeader func(cell string) bool
 	// Quotes says whether a double quote at the beginning of a cell opens a quoted text. Comments says whether a line such as "#tea #cake" is a
 	// comment where Spaces separate the cells.
 	Quotes, Comments Choice
+	// CommasInText says that a comma before a space is a part of a text, which lacks its quotes.
+	CommasInText bool
 	// HasComments allows comments with any separator. AsksAboutTabs refuses a row that tabs alone would divide otherwise than Spaces do.
 	HasComments, AsksAboutTabs bool
 	// NamesColumns recognizes the words of a comment that stands for a header. It may be nil.
@@ -70,17 +72,20 @@ func Open(text io.Reader, l Layout) (*Reader, error) {
 	if told := separatorLine.FindSubmatch(head); told != nil && l.Separator == 0 {
 		l.Separator = told[1][0]
 	}
-	var rival byte
 	if l.Separator == 0 {
-		l.Separator, rival = l.findSeparator(head)
+		if l.Separator, err = l.findSeparator(head); err != nil {
+			return nil, err
+		}
 	}
-	r := &Reader{lines: Lines(in), Separator: l.Separator, RivalSeparator: rival, layout: l}
+	r := &Reader{lines: Lines(in), Separator: l.Separator, layout: l}
 	if l.Names != nil {
 		return r, r.skipHeader()
 	}
 	if l.HeaderLine == 0 {
-		found := findHeader(l.sample(head, l.Separator))
-		l.HeaderLine, r.Rival = found.Line, found.Rival
+		l.HeaderLine = 1
+		if rows := l.sample(head, l.Separator); len(rows) > 0 {
+			l.HeaderLine = rows[findHeader(rows)].line
+		}
 	}
 	for err = nil; err == nil && r.read < l.HeaderLine-1; {
 		_, err = r.line()
@@ -93,10 +98,8 @@ func Open(text io.Reader, l Layout) (*Reader, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	r.cells, r.joins = joinOptions(r.cells), l.Separator == ','
-	for _, cell := range r.cells {
-		r.HeaderQuoted = append(r.HeaderQuoted, cell.Quoted)
-		r.Header, r.joins = append(r.Header, cell.Text), r.joins && !cell.spaced && !l.IsHeader(cell.Text)
+	for _, cell := range joinOptions(r.cells) {
+		r.Header, r.HeaderQuoted = append(r.Header, cell.Text), append(r.HeaderQuoted, cell.Quoted)
 	}
 	return r, nil
 }
@@ -136,69 +139,47 @@ func joinOptions(cells []Cell) (joined []Cell) {
 	return joined
 }
 
-func (l Layout) sample(head []byte, separator byte) (rows []sampled) {
-	r := &Reader{lines: Lines(bytes.NewReader(head)), Separator: separator, layout: Layout{HasComments: l.HasComments, Quotes: l.Quotes, Comments: cmp.Or(l.Comments, Yes)}}
+// sample returns the first rows as a separator divides them, from the given header on.
+func (l Layout) sample(head []byte, separator byte) (rows []shape) {
+	l.Comments = cmp.Or(l.Comments, Yes)
+	r := &Reader{lines: Lines(bytes.NewReader(head)), Separator: separator, layout: l}
 	for len(rows) < sampleRows {
 		if err := r.row(); errors.As(err, new(*record.Fault)) {
-			if len(r.cells) > 0 {
-				continue
-			}
 			r.cells = []Cell{{Text: "?"}} // the separator does not divide it
 		} else if err != nil {
 			break
 		}
-		if r.Line >= l.HeaderLine && !r.isFence() && (r.Line > 1 || !separatorLine.Match(head)) {
-			shape := shapeOf(r.Line, r.cells)
-			shape.header = len(rows) < titleRows && slices.ContainsFunc(joinOptions(r.cells), func(c Cell) bool { return l.IsHeader(c.Text) })
-			shape.end, shape.comment = r.read, len(r.cells) > 0 && !r.cells[0].Quoted && strings.HasPrefix(r.cells[0].Text, "# ")
-			rows = append(rows, shape)
+		if r.Line >= l.HeaderLine && filled(r.cells) > 0 && !r.isFence() && (r.Line > 1 || !separatorLine.Match(head)) {
+			cells := joinOptions(r.cells)
+			row := shapeOf(r.Line, cells)
+			row.hasRole = len(rows) < titleRows && slices.ContainsFunc(cells, func(c Cell) bool { return l.IsHeader(c.Text) })
+			row.comment = !cells[0].Quoted && strings.HasPrefix(cells[0].Text, "# ")
+			rows = append(rows, row)
 		}
 	}
 	return rows
 }
 
-// findSeparator returns the one that makes the best table: without lines of one field below its header; of those the one that
-// begins first; of those the largest. If none makes a table, there is one column. rival is another one that gives as large a table, or 0.
-func (l Layout) findSeparator(head []byte) (best, rival byte) {
+// findSeparator returns the one that gives the most rows the width of the header. If none divides the header, there is one column.
+func (l Layout) findSeparator(head []byte) (best byte, tie error) {
 	best = cmp.Or(l.Alone, ',')
-	var highest []int
+	most := 0
 	for _, separator := range []byte("\t;,|") {
 		rows := l.sample(head, separator)
-		width, count := usualWidth(rows)
-		header, unsplit := findHeader(rows), 0
-		top := max(header.Line, header.Rival)
-		if slices.ContainsFunc(rows, func(r sampled) bool { return r.line == top && r.width == 1 }) {
+		if l.HeaderLine == 0 && l.Names == nil {
+			rows = rows[findHeader(rows):]
+		}
+		if len(rows) == 0 {
 			continue
 		}
-		for _, row := range rows {
-			if row.line >= top && row.width == 1 {
-				unsplit += row.filled
-			}
-		}
-		switch rank := []int{-unsplit, -top, count * width}; {
-		case width > 1 && slices.Compare(rank, highest) > 0:
-			best, rival, highest = separator, 0, rank
-		case width > 1 && slices.Equal(rank, highest):
-			rival = separator
+		width := cmp.Or(len(l.Names), rows[0].width)
+		switch count := len(slices.DeleteFunc(rows, func(r shape) bool { return r.width != width })); {
+		case width < 2 || count == 0:
+		case count > most:
+			best, most, tie = separator, count, nil
+		case count == most:
+			tie = fmt.Errorf("either %q or %q may separate the cells: say which with --delimiter", best, separator)
 		}
 	}
-	return best, rival
-}
-
-// usualWidth returns the most frequent number of fields, and how many rows have it. Lines of one field above the others count
-// only if they are too many for a title.
-func usualWidth(rows []sampled) (width, count int) {
-	counts := map[int]int{}
-	if first := slices.IndexFunc(rows, func(r sampled) bool { return r.width > 1 }); first > 0 && first < min(titleRows, len(rows)-1) {
-		rows = rows[first:]
-	}
-	for _, row := range rows {
-		if row.filled == 0 {
-			continue
-		}
-		if counts[row.width]++; counts[row.width] > count {
-			width, count = row.width, counts[row.width]
-		}
-	}
-	return width, count
+	return best, tie
 }

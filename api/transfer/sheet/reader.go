@@ -27,7 +27,6 @@ const maxCells = 1 << 14
 type Cell struct {
 	Text   string
 	Quoted bool
-	spaced bool // a space follows the separator before it
 }
 
 // Lines returns a scanner of lines with their ends, which are \n, \r\n or \r. It never returns a line that an error cut off.
@@ -78,28 +77,21 @@ type Reader struct {
 	Header    []string
 	Line      int
 	Separator byte
-	// Joined counts the rows in which a comma without quotes was taken for text; FirstJoined is the line of the first.
-	Joined, FirstJoined int
 	// HeaderQuoted tells which names of the header stood in quotes.
 	HeaderQuoted []bool
 	// Unterminated says that the last line that was read had no line end.
 	Unterminated bool
-	// Rival is another line that may be the header; 0 for none. RivalSeparator is likewise another separator.
-	Rival          int
-	RivalSeparator byte
 	// Comments counts the comments; FirstComment is the line of the first.
 	Comments, FirstComment int
 
 	replaced string // the line of a header that Layout.Names replaces
 	layout   Layout
 	begun    bool // Next has found a row
-	shifted  bool // the first row had more fields than the header
 	lines    *bufio.Scanner
 	block    strings.Builder // holds the latest lines
 	read     int             // lines
 	rowBytes int
 	cells    []Cell
-	joins    bool // separators are commas without a space after them
 }
 
 // Next returns the next row that is not empty, with a cell for each column. It is valid until the next call. After a
@@ -112,7 +104,7 @@ func (r *Reader) Next() ([]Cell, error) {
 		}
 		first := !r.begun
 		if r.begun = true; err == nil {
-			err = r.fit(first)
+			err = r.fit()
 		}
 		fault, isFault := err.(*record.Fault)
 		switch {
@@ -120,7 +112,7 @@ func (r *Reader) Next() ([]Cell, error) {
 			if r.read > r.Line {
 				err = r.checkSpan()
 			}
-			return r.cells[:len(r.Header)], err
+			return r.cells, err
 		case isFault && first && r.read == r.Line && r.layout.Names == nil:
 			fault.Message += "; --header-line and --names name another header"
 		case isFault && first && r.read == r.Line:
@@ -146,7 +138,7 @@ func (r *Reader) checkSpan() error {
 		separators += "\t"
 	}
 	for at, cell := range r.cells {
-		mayBeRows := strings.ContainsAny(cell.Text, separators) || len(r.cells) >= 2*len(r.Header)-1
+		mayBeRows := strings.ContainsAny(cell.Text, separators) || len(r.Header) == 1
 		if r.layout.Quotes == 0 && r.Separator != ',' && strings.ContainsAny(cell.Text, "\r\n") && mayBeRows {
 			return fmt.Errorf("line %d, column %d: a quote joins the lines up to %d, which may be rows of their own: %s", r.Line, at+1, r.read, QuotesAdvice)
 		}
@@ -159,48 +151,30 @@ func (r *Reader) isFence() bool {
 	return len(r.cells) == 1 && len(r.Header) != 1 && strings.TrimSuffix(r.cells[0].Text, "csv") == "```" && !r.cells[0].Quoted
 }
 
-// fit gives the row at least one cell for each column. Empty fields beyond those are dropped, unless the row can be read in another way too: with a
-// comma in a text, or below a header that lacks a name, as the first row shows above the row names of R.
-func (r *Reader) fit(first bool) error {
-	width := len(r.Header)
-	surplus := r.cells[min(width, len(r.cells)):]
-	if r.joins && len(surplus) == 0 && slices.ContainsFunc(r.cells[1:], func(c Cell) bool { return c.spaced && !c.Quoted && c.Text != "" }) {
-		if r.joins = false; r.Joined > 0 {
-			return fmt.Errorf("line %d has too many fields, and line %d shows that a comma before a space may separate them: a text with a comma in it needs quotes", r.FirstJoined, r.Line)
-		}
-	}
-	switch joined := r.joined(); {
-	case joined != nil && filled(surplus) > 0:
-		r.cells, r.Joined, r.FirstJoined = joined, r.Joined+1, cmp.Or(r.FirstJoined, r.Line)
-	case len(surplus) > 0 && (joined != nil || filled(surplus) > 0 || r.shifted || first && r.layout.Names == nil):
-		r.shifted = r.shifted || first
+// fit refuses a row that has not one cell for each column. Only cells for which the header has no name may be missing.
+func (r *Reader) fit() error {
+	switch width := len(r.Header); {
+	case len(r.cells) > width && r.Separator == ',' && !r.layout.CommasInText:
+		return record.Faultf(r.Line, width+1, "the row has %d fields, the header %d: put a text with a comma in quotes, or say --quotes partial if every comma before a space is text", len(r.cells), width)
+	case len(r.cells) > width:
 		return record.Faultf(r.Line, width+1, "the row has %d fields, the header %d: a text with %q in it needs quotes", len(r.cells), width, r.Separator)
-	case len(r.cells) < width && strings.Join(r.Header[len(r.cells):], "") != "":
+	case strings.Join(r.Header[len(r.cells):], "") != "":
 		return record.Faultf(r.Line, len(r.cells)+1, "the row has %d fields, the header %d", len(r.cells), width)
 	}
-	for len(r.cells) < width {
+	for len(r.cells) < len(r.Header) {
 		r.cells = append(r.cells, Cell{})
 	}
 	return nil
 }
 
-// joined mends a row with a text such as `24, place Kléber` that lacks its quotes: if it has exactly as many fields too many as
-// commas that a space follows. It returns nil for any other row.
-func (r *Reader) joined() (joined []Cell) {
-	if !r.joins || len(r.cells) <= len(r.Header) || len(r.cells) >= 2*len(r.Header)+8 {
-		return nil
-	}
-	for i, cell := range r.cells {
-		if i > 0 && cell.spaced && !cell.Quoted && !r.cells[i-1].Quoted {
-			joined[len(joined)-1].Text += ", " + cell.Text
-		} else {
-			joined = append(joined, cell)
+// cellEnd returns the position of the separator that ends a cell, or the length of the text.
+func (r *Reader) cellEnd(text string, quoted bool) int {
+	for at := range len(text) {
+		if text[at] == r.Separator && (quoted || !r.layout.CommasInText || !strings.HasPrefix(text[at:], ", ")) {
+			return at
 		}
 	}
-	if len(joined) != len(r.Header) {
-		return nil
-	}
-	return joined
+	return len(text)
 }
 
 func filled(cells []Cell) (n int) {
@@ -247,17 +221,14 @@ func (r *Reader) row() error {
 		return r.words(rest)
 	}
 	for err == nil {
-		cell := Cell{spaced: strings.HasPrefix(rest, " ")}
+		var cell Cell
 		rest = strings.TrimLeft(rest, " ")
 		if cell.Quoted = r.layout.Quotes != No && strings.HasPrefix(rest, `"`); cell.Quoted {
 			if cell.Text, rest, err = r.quoted(rest[1:]); err != nil {
 				break
 			}
 		}
-		end := strings.IndexByte(rest, r.Separator)
-		if end < 0 {
-			end = len(rest)
-		}
+		end := r.cellEnd(rest, cell.Quoted)
 		if text := strings.TrimSpace(rest[:end]); !cell.Quoted {
 			cell.Text = text
 		} else if text != "" {

@@ -35,7 +35,7 @@ func (s Style) Plain(kind value.Kind, text string) string {
 		if isDigits(text) {
 			return text
 		}
-		plain, ok := number(width.Fold.String(strings.TrimSpace(text)), s.Decimal)
+		plain, ok := number(narrow(strings.TrimSpace(text)), s.Decimal)
 		switch {
 		case !ok && s.Decimal == ',' && strings.Contains(text, "."):
 			return "" // not a number in this style, though it would be in the plain one
@@ -52,6 +52,14 @@ func (s Style) Plain(kind value.Kind, text string) string {
 			}
 			return plain
 		}
+	}
+	return text
+}
+
+// narrow returns a text that begins with a wide digit, as ３２ does, in ASCII.
+func narrow(text string) string {
+	if text >= "０" && text < "：" {
+		return width.Fold.String(text)
 	}
 	return text
 }
@@ -105,29 +113,26 @@ func number(text string, decimal byte) (plain string, ok bool) {
 
 // datePattern has three parts of a date, the first mark between them, and hour, rest of the time, half of the day and zone.
 var datePattern = regexp.MustCompile(`^(\d{1,4}|\pL{3,9})([-./ ]) ?(\d\d?|\pL{3,9})[-./, ] ?(\d{1,4})` +
-	`(?:(?:T|,? )(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?) ?([AaPp][Mm])?((?:Z|[-+]\d\d(?::?\d\d)?)(?:\[.+\])?)?)?$`)
+	`(?:(?:T|,? )(\d\d?)(:\d\d(?::\d\d(?:\.\d{1,9})?)?) ?([AaPp][Mm])?((?:Z|[-+]\d\d(?::?\d\d)?)(?:\[.+\])?)?)?$`)
 
 var months = []string{"january", "february", "march", "april", "may", "june", "july", "august", "september", "october", "november", "december"}
-
-// dateParts returns the groups of datePattern, or nil.
-func dateParts(text string) []string {
-	if len(text) < len("1/1/24") || len(text) > 80 || !strings.ContainsAny(text[:min(len(text), 10)], "-./ ") || !strings.ContainsAny(text, "0123456789") {
-		return nil
-	}
-	return datePattern.FindStringSubmatch(text)
-}
 
 // date returns a date, perhaps with a time, in ISO 8601, and its kind; KindNull if the text is none, or needs an order.
 func date(text string, order Order) (string, value.Kind) {
 	if len(text) == len("2024-01-31") && digits(text) == 4 && text[4] == '-' && text[7] == '-' && text[5:7] <= "12" && isDigits(text[8:]) && text[8:] <= "31" {
 		return text, value.KindDate
 	}
-	parts := dateParts(text)
+	if len(text) < len("1/1/2024") || len(text) > 80 || !strings.ContainsAny(text[:min(len(text), 10)], "-./ ") || !strings.ContainsAny(text, "0123456789") {
+		return "", value.KindNull
+	}
+	parts := datePattern.FindStringSubmatch(text)
 	if parts == nil {
 		return "", value.KindNull
 	}
 	day, month, year := parts[1], parts[3], parts[4]
-	switch {
+	switch mark := parts[2]; {
+	case isDigits(day+month) && (mark == " " || !strings.Contains(text, month+mark) || mark == "." && len(day) == 4 && len(month+year) < 4):
+		return "", value.KindNull // a phone number, or a version such as 2024.1.15
 	case digits(day) == 4:
 		day, year = year, day
 	case !isDigits(month):
@@ -141,7 +146,7 @@ func date(text string, order Order) (string, value.Kind) {
 		m = 1 + slices.IndexFunc(months, func(name string) bool { return strings.HasPrefix(name, strings.ToLower(month)) })
 	}
 	d, _ := strconv.Atoi(day)
-	if len(year) != 4 || m < 1 || m > 12 || d < 1 || d > 31 {
+	if len(year) != 4 || year < "1" || year >= "3" || m < 1 || m > 12 || d < 1 || d > 31 {
 		return "", value.KindNull
 	}
 	return withTime(fmt.Sprintf("%s-%02d-%02d", year, m, d), parts[5:])

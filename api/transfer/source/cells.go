@@ -14,26 +14,14 @@ import (
 // missingInR is how R writes a missing value. It is also the code of Namibia.
 const missingInR = "NA"
 
-// place is where a column first has a cell of some sort. Its line is 0 if it has none.
-type place struct {
-	line int
-	text string
-}
-
-func (p *place) note(line int, text string) {
-	if p.line == 0 {
-		*p = place{line, strings.Clone(text)}
-	}
-}
-
 // quoting is what a column's cells show of their quotes.
 type quoting struct {
 	bare, quoted bool // whether some value stands without quotes, and in them
 	spaced       bool // whether quotes keep a space at an end of a text
 	// missing is a bare missingInR, and quotedNull a text for no value in quotes. The column's type does not depend on either.
-	missing, quotedNull place
+	missing, quotedNull sheet.Place
 	// needless is a text in quotes that has no separator, quote or line end.
-	needless place
+	needless sheet.Place
 	// missingIsNull is the decision about missing.
 	missingIsNull bool
 }
@@ -50,16 +38,16 @@ func (t *table) tallyQuotes(c *column, line int, cell sheet.Cell) bool {
 	case slices.Contains(t.nulls, text) && (!cell.Quoted || !defaults):
 		c.nullTexts, t.bareNull = c.nullTexts+1, t.bareNull || !cell.Quoted
 	case defaults && text == missingInR && !cell.Quoted:
-		c.missing.note(line, text)
+		c.missing.Note(line, text)
 	case defaults && (text == missingInR || slices.Contains(t.nulls, text)):
-		c.quotedNull.note(line, text)
+		c.quotedNull.Note(line, text)
 	case !cell.Quoted:
 		c.bare = true
 		return true
 	default:
 		c.quoted, c.spaced = true, c.spaced || strings.TrimSpace(text) != text
 		if t.mayLackQuotes() && !strings.ContainsAny(text, "\"\r\n") && strings.IndexByte(text, t.layout.Separator) < 0 {
-			c.needless.note(line, text)
+			c.needless.Note(line, text)
 		}
 		return true
 	}
@@ -78,10 +66,10 @@ func (t *table) settleQuotes() error {
 		switch fault := t.doubtQuotes(c); {
 		case fault != nil:
 			return fault
-		case c.quotedNull.line > 0 && !t.hasBare && !c.declared:
-			t.note("%s has the text %q in quotes, as in line %d; --null '%[2]s' reads that as no value", c.name, c.quotedNull.text, c.quotedNull.line)
+		case c.quotedNull.Line > 0 && !t.hasBare && !c.declared:
+			t.note("%s has the text %q in quotes, as in line %d; --null '%[2]s' reads that as no value", c.name, c.quotedNull.Text, c.quotedNull.Line)
 		case c.missingIsNull:
-			t.note("%s has no value where it says NA, as in line %d", c.name, c.missing.line)
+			t.note("%s has no value where it says NA, as in line %d", c.name, c.missing.Line)
 		}
 	}
 	return nil
@@ -90,21 +78,21 @@ func (t *table) settleQuotes() error {
 // doubtQuotes decides what missingInR means in a column, and refuses a cell that can be read in two ways.
 func (t *table) doubtQuotes(c *column) *record.Fault {
 	isText := c.typ.Kind == value.KindString
-	c.missingIsNull = c.missing.line > 0 && (!isText || t.quotesText && !c.declared && (c.quoted || c.quotedNull.line > 0))
+	c.missingIsNull = c.missing.Line > 0 && (!isText || t.quotesText && !c.declared && (c.quoted || c.quotedNull.Line > 0))
 	switch {
-	case c.needless.line > 0 && isText:
-		return record.Faultf(c.needless.line, c.at+1, "%s: the quotes around %.40q may be a part of the text: %s", c.name, c.needless.text, sheet.QuotesAdvice)
-	case c.quotedNull.line > 0 && !isText:
-		return record.Faultf(c.quotedNull.line, c.at+1, "%s: %q stands in quotes among values of the type %s: say --null '%[4]s' if it means no value, or else --column %[1]s:string",
-			c.name, c.quotedNull.text, c.typ, c.quotedNull.text)
-	case c.missing.line > 0 && !c.missingIsNull && !c.declared && c.property != "":
+	case c.needless.Line > 0 && isText:
+		return record.Faultf(c.needless.Line, c.at+1, "%s: the quotes around %.40q may be a part of the text: %s", c.name, c.needless.Text, sheet.QuotesAdvice)
+	case c.quotedNull.Line > 0 && !isText:
+		return record.Faultf(c.quotedNull.Line, c.at+1, "%s: %q stands in quotes among values of the type %s: say --null '%[4]s' if it means no value, or else --column %[1]s:string",
+			c.name, c.quotedNull.Text, c.typ, c.quotedNull.Text)
+	case c.missing.Line > 0 && !c.missingIsNull && !c.declared && c.property != "":
 		return c.doubtMissing()
 	}
 	return nil
 }
 
 func (c *column) doubtMissing() *record.Fault {
-	return record.Faultf(c.missing.line, c.at+1, "%s: NA may be a text, or no value as R writes it: say --null NA or --column %[1]s:string", c.name)
+	return record.Faultf(c.missing.Line, c.at+1, "%s: NA may be a text, or no value as R writes it: say --null NA or --column %[1]s:string", c.name)
 }
 
 // isNull reports whether a cell has no value. As for neo4j-admin, "" and NULL are texts in a column of strings under its header.

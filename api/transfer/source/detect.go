@@ -281,8 +281,7 @@ func isTable(start []byte) bool {
 	for ; err == nil; rows++ {
 		_, err = r.Next()
 	}
-	return err == io.EOF && rows > 0 && len(r.Header) > 1 && r.Header[1] != "" && r.Joined == 0 &&
-		!slices.ContainsFunc(r.Header, func(name string) bool { return len(strings.Fields(name)) > 4 })
+	return err == io.EOF && rows > 0 && len(r.Header) > 1 && r.Header[1] != "" && !slices.ContainsFunc(r.Header, func(name string) bool { return len(strings.Fields(name)) > 4 })
 }
 
 // wholeLines drops the line that the end of a file's beginning has cut.

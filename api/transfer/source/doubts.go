@@ -7,15 +7,11 @@ import (
 	"slices"
 	"strings"
 	"unicode"
-
-	"github.com/hivellm/nexus/graph/value"
 )
 
 var (
 	// idName matches Person.id, person_id and personID, but not paid.
 	idName = regexp.MustCompile(`(?i:[^\pL]id)$|\p{Ll}I[dD]$`)
-	// qualifiedName matches User.name.
-	qualifiedName = regexp.MustCompile(`^\p{Lu}\pL+\.\p{Ll}\pL+$`)
 	// anyExtension matches what may be the extension of an unknown format, as in iris.data.
 	anyExtension = regexp.MustCompile(`^[a-z]{1,4}$`)
 	oneWord      = regexp.MustCompile(`^[\p{Ll}\p{Lo}\pM]*$`)
@@ -25,16 +21,9 @@ var (
 // Person.id|Person.id, and a label or type from only a part of the file's name.
 func (t *table) refuseDoubts() error {
 	file := filepath.Base(t.Name)
-	for i, c := range t.columns {
-		first := c.repeats
-		if name, renamed := strings.CutSuffix(c.name, ".1"); first == nil && renamed { // by pandas
-			first = t.column(name)
-		}
-		if at := slices.IndexFunc(t.columns[:i], func(o *column) bool { return strings.EqualFold(o.name, c.name) }); first == nil && at >= 0 {
-			first = t.columns[at]
-		}
-		if first != nil && t.from == nil && t.namedByFile == "label" && (t.key == nil || t.key == first) && mayNameEnds(t, first) {
-			return fmt.Errorf("%s and %s seem to be the ends of relationships: say --from %[1]s:LABEL --to %[2]s:LABEL; or, if the rows are nodes, --label %[3]s=LABEL", first.name, c.name, file)
+	if len(t.columns) > 1 && t.from == nil && t.namedByFile == "label" {
+		if a, b := t.columns[0], t.columns[1]; b.repeats == a || strings.EqualFold(a.name, strings.TrimSuffix(b.name, ".1")) { // pandas renames the second
+			return fmt.Errorf("%s and %s seem to be the ends of relationships: say --from %[1]s:LABEL --to %[2]s:LABEL; or, if the rows are nodes, --label %[3]s=LABEL", a.name, b.name, file)
 		}
 	}
 	if t.namedByFile == "" || t.namedByFile == "label" && t.from != nil {
@@ -55,19 +44,18 @@ func (t *table) refuseDoubts() error {
 func (t *table) doubtEdges() error {
 	from, to := t.edgeList()
 	said := slices.ContainsFunc([]string{"type", "type-column", "from", "to", "ends"}, func(name string) bool { return t.given.one(name) != "" })
-	if !t.plain || from == nil || t.rows == 0 || said || t.edgeListed || t.holdsLinks() {
-		return nil
-	}
-	mayBeNodes := slices.ContainsFunc(t.columns[:max(from.at, to.at)], func(c *column) bool {
-		return c != from && c != to && c != t.column("type") && (c == t.likelyKey() || c.typ.Kind == value.KindString || idName.MatchString(c.name))
-	})
-	if t.typed != nil && t.Table == nil { // the fields of JSON are sorted
-		mayBeNodes = t.likelyKey() != nil || t.column("name", "title") != nil
-	}
-	if !mayBeNodes {
+	if !t.plain || from == nil || t.rows == 0 || said || t.edgeListed || t.holdsLinks() || !t.mayBeNodes(from, to) {
 		return nil
 	}
 	return fmt.Errorf("each row may be a relationship from %s to %s, or a node: say --type %sTYPE or --label %[3]sLABEL", from.name, to.name, t.optionScope())
+}
+
+// mayBeNodes reports whether another column than that of the types comes before the two ends. The fields of JSON have no order, so there an id or a name counts.
+func (t *table) mayBeNodes(from, to *column) bool {
+	if t.typed != nil && t.Table == nil {
+		return t.likelyKey() != nil || t.column("name", "title") != nil
+	}
+	return slices.ContainsFunc(t.columns[:max(from.at, to.at)], func(c *column) bool { return c != from && c != to && c != t.column("type") && !c.unnamed })
 }
 
 // optionScope returns what limits an option to the file.
@@ -76,12 +64,6 @@ func (f File) optionScope() string {
 		return ""
 	}
 	return filepath.Base(f.Name) + "="
-}
-
-// mayNameEnds reports whether a repeated column is named like a key, or like another table.
-func mayNameEnds(t *table, c *column) bool {
-	return idName.MatchString(c.name) || len(t.columns) <= 3 && strings.EqualFold(c.name, "id") || qualifiedName.MatchString(c.name) ||
-		slices.ContainsFunc(t.plan.keyedBeside(t), func(o *table) bool { return strings.EqualFold(o.labels[0], c.name) })
 }
 
 // nameParts cuts the table's name, without the extensions of formats, at its first dot.

@@ -56,31 +56,19 @@ func namesEnds(from, to string) bool {
 	return !strings.ContainsAny(from+to, ",;|") && among(startWords, from) && among(endWords, to)
 }
 
-// isEdgeList recognizes an edge list by rows of equal width that begin with two integers, or by the names of its ends or its attributes.
+// isEdgeList recognizes an edge list by the names of its ends or by its attributes. Rows that begin with two integers may be any table, so they also need an option for relationships.
 func (in *input) isEdgeList(start []byte) bool {
 	l := in.edgeLines(start)
-	if len(l.rows) == 0 || in.given.one("delimiter") != "" || in.given.one("header-line") != "" {
+	if len(l.rows) == 0 || len(l.rows[0]) < 2 || in.given.one("delimiter") != "" || in.given.one("header-line") != "" {
 		return false
 	}
-	if l.hasHeader() && !l.tabs {
-		return true
-	}
-	width, integers := len(l.rows[0]), true
-	for _, row := range l.rows {
-		if len(row) != width || width < 2 || slices.ContainsFunc(row, func(cell string) bool { return strings.ContainsAny(cell, ",;|") }) {
-			return false
-		}
-		integers = integers && strings.Trim(row[0]+row[1], "0123456789") == ""
-	}
-	switch {
+	switch first := l.rows[0]; {
 	case l.tabs && (l.hasHeader() || in.given.one("names") != "") && l.comment == nil: // an ordinary table
 		return false
-	case l.hasHeader(), l.rows[0][width-1] == "{}":
+	case l.hasHeader(), first[len(first)-1] == "{}", len(l.comment) == len(first) && namesEnds(l.comment[0], l.comment[1]):
 		return true
-	case integers:
-		return l.comment != nil || width == 2 || !l.tabs
 	}
-	return width == 2 && len(l.comment) == 2 && namesEnds(l.comment[0], l.comment[1])
+	return strings.Trim(l.rows[0][0]+l.rows[0][1], "0123456789") == "" && in.given.one("type")+in.given.one("from") != ""
 }
 
 // edgeListNames returns the names of the columns, or nil if the list has a header.

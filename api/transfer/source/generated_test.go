@@ -425,6 +425,40 @@ func TestTable_ChangesNoVersionOrMonth(t *testing.T) {
 	})
 }
 
+// Lists, codes and versions are made of the digits and marks of numbers and dates. Without an option, a cell is stored as it is written.
+func TestTable_ChangesNoListOrCode(t *testing.T) {
+	seed.Check(t, func(t *rapid.T) {
+		mark := rapid.SampledFrom([]string{",", ".", " ", "'"}).Draw(t, "mark")
+		items := rapid.SampledFrom([]string{"1", "7", "12", "101", "205", "310", "999"})
+		text, want := "id;x\n", ""
+		for i := range rapid.IntRange(1, 12).Draw(t, "rows") {
+			cell := strings.Join(rapid.SliceOfN(items, 1, 4).Draw(t, "items"), mark)
+			if i == 0 {
+				cell = strings.Join([]string{"12", "101", "205"}[:2+rapid.IntRange(0, 1).Draw(t, "third")], mark)
+			}
+			if i == 0 && mark == "." {
+				cell = "12.101.205"
+			}
+			text += fmt.Sprintf("%d;%s\n", i, cell)
+			want += fmt.Sprintf("[Item]%d id:long=%[1]d x:string=%s\n", i, cell)
+		}
+		wantOrAsked(t, "items.csv", text, Given{}, Given{"column": {"x:string"}, "totals": {"keep"}, "delimiter": {";"}}, want)
+	})
+}
+
+// Texts with commas lack their quotes, and some separators have a space after them too. No such row is imported without an option.
+func TestTable_RepairsNoRow(t *testing.T) {
+	seed.Check(t, func(t *rapid.T) {
+		row := "2"
+		for _, cell := range rapid.SliceOfN(rapid.SampledFrom([]string{"Bob", " Paris", "", " "}), 3, 5).Draw(t, "cells") {
+			row += "," + cell
+		}
+		if got := list("id,name,city\n1,Ada,Rome\n"+row+"\n", ""); strings.Contains(got, "[Item]2") || !strings.Contains(got, "--quotes partial") {
+			t.Fatalf("%q: got\n%s", row, got)
+		}
+	})
+}
+
 // A title is as wide as the table, and its second word stands above the table's numbers.
 func TestTable_BelowAWideTitleAsksForItsHeader(t *testing.T) {
 	seed.Check(t, func(t *rapid.T) {

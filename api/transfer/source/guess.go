@@ -79,7 +79,7 @@ func (c *column) holdsKeys() bool {
 	if c.kinds.counts[value.KindDate]+c.kinds.counts[value.KindLocalDateTime]+c.kinds.counts[value.KindLocalTime] > 0 {
 		return false
 	}
-	return c.typ.Kind == value.KindString || c.typ.Kind == value.KindInt || c.typ.Kind == value.KindFloat && c.tally.AllWhole()
+	return c.typ.Kind == value.KindString || c.typ.Kind == value.KindInt || c.typ.Kind == value.KindFloat && !c.spellings.broken
 }
 
 // edgeList returns the columns of a table that lists edges, or nil. A label for this table alone, without a type, makes its rows
@@ -110,11 +110,9 @@ func (t *table) guessRelationships() error {
 		switch {
 		case given > 0 || t.key != nil || t.given.one("label") != "" && from == nil:
 		case len(t.links) == 2:
-			t.from, t.to = t.columns[t.links[0].at], t.columns[t.links[1].at]
-			if t.from.target, t.to.target = t.links[0].target, t.links[1].target; t.from.target != t.to.target && strings.HasPrefix(strings.Join(t.words(), ""), t.to.target) {
-				t.from, t.to = t.to, t.from
+			if err := t.takeLinksAsEnds(); err != nil {
+				return err
 			}
-			t.links = nil
 		case from != nil:
 			t.from, t.to, t.links, t.plan.Guessed = from, to, nil, true
 		}
@@ -132,6 +130,24 @@ func (t *table) guessRelationships() error {
 	if guessedEnds {
 		return t.guessEnds(keyed)
 	}
+	return nil
+}
+
+// takeLinksAsEnds makes relationships of the rows of a table that begins with its two links. They lead from the first column to the second.
+func (t *table) takeLinksAsEnds() error {
+	slices.SortFunc(t.links, func(a, b *column) int { return a.at - b.at })
+	from, to := t.links[0], t.links[1]
+	named := strings.Join(t.words(), "")
+	isOpposed := from.target != to.target && strings.HasPrefix(named, to.target)
+	if t.typed != nil && t.Table == nil && isOpposed { // the fields of JSON are sorted
+		from, to, isOpposed = to, from, false
+	}
+	if isOpposed || t.given.one("type") == "" && t.mayBeNodes(t.columns[from.at], t.columns[to.at]) {
+		return fmt.Errorf("each row may be a relationship between %s and %s, or a node: say --from %[3]s%[1]s:%[4]s --to %[3]s%[2]s:%[5]s or the reverse, or --label %[3]sLABEL",
+			from.name, to.name, t.optionScope(), from.target, to.target)
+	}
+	t.from, t.to, t.links = t.columns[from.at], t.columns[to.at], nil
+	t.from.target, t.to.target = from.target, to.target
 	return nil
 }
 

@@ -31,6 +31,8 @@ type table struct {
 	// quotedHeader is set if all names stand in quotes, and hasBare if some cell below them does not.
 	quotedHeader, hasBare bool
 	bareNull              bool // a text for no value stands without quotes
+	// pointsGroup is set if a point may stand between thousands, as where commas mark decimals.
+	pointsGroup bool
 	// quotesText is set if all texts stand in quotes.
 	quotesText bool
 	// edgeListed is set for the format edgelist. names stand for the header of such a file, and of one with typed rows.
@@ -40,10 +42,7 @@ type table struct {
 	typed     typedRows
 	cells     []Cell
 	worksheet bool
-	// doubt is set if the header may be in either of two lines.
-	doubt error
-	echo  string // the first value that is a name of the header too
-	rows  int    // as far as the survey has read
+	rows      int // as far as the survey has read
 	// firstLine and lastLine are those of the first and the latest row, and lineOfSums that of a last row which has the sum of a column, or 0.
 	firstLine, lastLine, lineOfSums int
 	// partition has the cells that the file's directories add to each row, after those of names.
@@ -81,8 +80,6 @@ type column struct {
 	nested   bool    // a note has told of its objects
 	// asWritten is set if numbers are kept as the text that the file shows.
 	asWritten bool
-	// pointsGroup is set if a point may stand between thousands, as where commas mark decimals.
-	pointsGroup bool
 	// becomes is the kind of its property, if another file or the database has decided that.
 	becomes value.Kind
 	findings
@@ -90,7 +87,7 @@ type column struct {
 	kinds     kindTally
 	spellings spellings
 	tally     sheet.Tally
-	style     sheet.Style
+	sum       sum
 	plain     func(value.Kind, string) string
 	// Of a column with keys: their space, the nodes that they name as LABEL[.KEY], and the type of a link's relationships.
 	space, target, linkType string

@@ -44,6 +44,7 @@ func (t *table) tallyTyped(c *column, line int) {
 		}
 	case isNumber(kind) && t.worksheet:
 		c.spellings.add(line, cell.written())
+		c.sum.add(line, cellText(cell.Value))
 		if k.code == "" && leadingZero.MatchString(cell.Text) && !paddedAmount.MatchString(cell.Text) {
 			k.code = strings.Clone(cell.Text)
 		}
@@ -91,7 +92,7 @@ func (t *table) settleKinds(c *column) {
 		t.keepAsWritten(c, "the sheet shows "+k.code)
 	} else if cells < k.all {
 		t.noteMixed(c, kind)
-	} else if likely := c.tally.Kind(c.tally.Evidence()); kind == value.KindString && likely != kind {
+	} else if likely, _ := c.tally.Kind(); kind == value.KindString && likely != kind {
 		t.note("%s is text, because the sheet stores it so; --column %[1]s:%s converts it", c.name, record.Type{Kind: likely})
 	}
 }

@@ -26,14 +26,14 @@ var Options = []Option{
 	{"sheet", "`NAME` of a workbook's sheet to import; may be repeated (default: all visible ones)", nil, "workbooks that have this sheet"},
 	{"encoding", "`NAME` of the encoding, such as windows-1252 or shift_jis (default: by the byte order mark, else UTF-8)", nil, "text files"},
 	{"delimiter", "`CHARACTER` between fields, tab, or space for any run of spaces and tabs (default: as found)", nil, "CSV"},
-	{"quotes", "`KIND` of quotes around fields: double, or none if a quote is an ordinary character (default: double; a file that may have none is refused)",
-		[]string{"double", "none"}, "CSV and edge lists"},
+	{"quotes", "`KIND` of quotes around fields: double, none if a quote is an ordinary character, or partial if every comma before a space is text (default: double; a file that may have none is refused)",
+		[]string{"double", "none", "partial"}, "CSV and edge lists"},
 	{"comments", "`WHAT` to do about a line of an edge list such as \"#tea #cake\": skip it as a comment, or keep it as a row", []string{"skip", "keep"}, "tables with spaces between their fields"},
 	{"totals", "`WHAT` to do about a row that has a word such as Total: skip or keep (default: it is a bad line)", []string{"skip", "keep"}, "CSV and worksheets"},
 	{"array-delimiter", "`TEXT` between the items of a list (default: a semicolon)", nil, "columns of labels and of lists, such as --column tags:string[]"},
 	{"header-line", "`NUMBER` of the line with the column names (default: the first below a title)", nil, "CSV and worksheets"},
 	{"names", "`NAME,NAME`: the header of a file that has none", nil, "CSV, edge lists and worksheets"},
-	{"decimal", "decimal `MARK`: point or comma (default: as found)", []string{"point", "comma"}, "numbers in the text of a table"},
+	{"decimal", "decimal `MARK`: point or comma (default: point; a number that may have a comma for one is refused)", []string{"point", "comma"}, "numbers in the text of a table"},
 	{"dates", "`ORDER` of dates such as 01/02/2024: dmy or mdy (default: as found)", []string{"dmy", "mdy"}, "dates in the text of a table"},
 	{"null", "`TEXT` that means no value; may be repeated (default: NULL, null and \\N without quotes)", nil, "tables"},
 	{"label", "nodes get `LABEL[:LABEL]` (default: from the file's name)", nil, "nodes that a file lists; --from and --to give the labels of ends"},
@@ -261,7 +261,8 @@ func (g Given) one(name string) string {
 func (g Given) layout() (l sheet.Layout, err error) {
 	l.IsHeader = hasRole
 	l.NamesColumns = func(words []string) bool { return len(words) > 1 && namesEnds(words[0], words[1]) }
-	l.Quotes = map[string]sheet.Choice{"double": sheet.Yes, "none": sheet.No}[g.one("quotes")]
+	l.Quotes = map[string]sheet.Choice{"double": sheet.Yes, "partial": sheet.Yes, "none": sheet.No}[g.one("quotes")]
+	l.CommasInText = g.one("quotes") == "partial"
 	l.Comments = g.comments()
 	switch text := g.one("delimiter"); {
 	case strings.EqualFold(text, "tab"), text == `\t`:

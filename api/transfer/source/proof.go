@@ -2,6 +2,8 @@ package source
 
 import (
 	"cmp"
+	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,68 +17,92 @@ import (
 // shows that, and the user is asked about any other.
 
 var (
-	// word matches what may name a column of numbers.
-	word = regexp.MustCompile(`^[\pL_]`)
 	// noValue matches the words that may stand among numbers. It only causes a question.
-	noValue = regexp.MustCompile(`(?i)^(n[./]?[ad]\.?|nan|inf|nil|null|none|unknown|missing|tb[ad])$`)
-	// twoLetters matches ID, which is also a code like DE or TX.
-	twoLetters = regexp.MustCompile(`^\pL\pL$`)
+	noValue = regexp.MustCompile(`(?i)^(\PL*|#.*|n[./]?[ad]\.?|nil|null|none|unknown|missing|tb[ad])$`)
+	year    = regexp.MustCompile(`^(?:19|20)\d\d$`)
 )
 
 // columnOptions are those whose values begin with the name of a column.
 var columnOptions = []string{"id", "from", "to", "link", "merge", "relationship-key", "column", "label-column", "type-column"}
 
-// doubtHeader refuses a table whose header may be in another line.
-func (t *table) doubtHeader(rival int) {
-	line := t.layout.HeaderLine
-	t.doubt = record.Faultf(line, 0, "the header may be in this line or in line %d: say --header-line %d or --header-line %[1]d; --names gives a header to a file that has none", rival, line)
-}
-
-// checkHeader refuses a table whose header is not proven, and one without a header whose first row has what would prove it.
+// checkHeader refuses a table whose header is not proven, and one whose first rows may be a header too.
 func (t *table) checkHeader() error {
-	for _, c := range t.columns {
-		if t.layout.HeaderLine == 0 && !c.declared && t.firstLine > 0 && c.tally.OnlyText() == t.firstLine {
-			return record.Faultf(t.firstLine, c.at+1, "only this row has a text in %s, so it may be a header: say --header-line %d, or --column %[1]s:string", c.name, t.firstLine)
-		}
-	}
-	if t.doubt != nil || !t.plain || t.typed != nil && !t.worksheet || t.edgeListed || t.given.one("header-line")+t.given.one("names") != "" {
-		return t.doubt
+	switch {
+	case t.given.one("header-line") != "" || t.typed != nil && !t.worksheet:
+		return nil
+	case !t.plain || t.edgeListed || t.given.one("names") != "":
+		return t.findSecondHeader()
 	}
 	ask := func(column int, format string, arguments ...any) error {
 		fault := record.Faultf(t.layout.HeaderLine, column, format, arguments...)
-		if fault.Message += ": say --header-line with the line of the header, or give the names of all columns with --names"; len(t.names) == 1 && t.typed == nil {
-			fault.Message += "; if the file has several columns, say --delimiter space, or --format edgelist"
+		if fault.Message += ": say --header-line with the line of the header, or give the names of all columns with --names"; t.typed == nil && (len(t.names) == 1 || t.layout.Separator == '\t') {
+			fault.Message += "; a list of edges needs --format edgelist, and other columns between spaces --delimiter space"
 		}
 		return fault
 	}
 	proven := t.hasUsedName()
 	for at, name := range t.names {
-		switch c, isTyped := t.columns[at], t.columns[at].tally.Form() != value.KindString; {
-		case name == "" && c.empty < t.rows && !c.numbersRows(t.samplesOf(c)):
-			return ask(at+1, "the column has no name, so the row may be data or a title, or lack a name as above the row names of R")
+		var alone sheet.Tally
+		alone.Add(1, name)
+		switch c := t.columns[at]; {
+		case name == "" && c.empty < t.rows && !t.hasRowNames(c):
+			return ask(at+1, "the column has no name, so the row may be data or a title, or lack a name as above the row names of R or of an adjacency matrix")
 		case name == "" && t.worksheet && c.empty == t.rows && cmp.Or(t.names[:at]...) != "" && cmp.Or(t.names[at:]...) != "":
 			return ask(at+1, "column %d is empty, so the sheet may have two tables, of which each needs a sheet of its own", at+1)
 		case name == "":
-		case kindOf(name) != value.KindString, name == t.echo, isTyped && (noValue.MatchString(name) || slices.Contains(t.nulls, name)):
-			return ask(at+1, "%.40q looks like data, not like a column's name", name)
-		case isTyped && word.MatchString(name):
+		case alone.Figure.Line > 0, at == 0 && strings.HasPrefix(name, "# "), t.hasFigures(c) && slices.Contains(t.nulls, name):
+			return ask(at+1, "%.40q looks like data or a comment, not like a column's name", name)
+		case t.hasFigures(c) && !noValue.MatchString(name):
 			proven = true
 		}
 	}
-	if !proven {
-		return ask(0, "nothing shows that the row with %.40q is the header, and not data or a title", t.names[0])
+	if err := t.findSecondHeader(); err != nil || proven {
+		return err
+	}
+	return ask(0, "nothing shows that the row with %.40q is the header, and not data or a title", cmp.Or(t.names...))
+}
+
+// hasFigures reports whether a column has figures from the first row on, and no word. A lone year in that row may be the column's name,
+// and the figures of an only column may be rows with an unknown separator.
+func (t *table) hasFigures(c *column) bool {
+	first := t.samplesOf(c)
+	if kind, _ := c.tally.Kind(); len(t.names) == 1 && kind == value.KindString && strings.Trim(cmp.Or(first...), "0123456789") != "" {
+		return false
+	}
+	return c.tally.Figure.Line > 0 && (c.empty == 0 || c.tally.Figure.Line == t.firstLine) && c.tally.LastWord == 0 &&
+		(len(first) < 2 || !year.MatchString(first[0]) || len(first[1]) == len(first[0]))
+}
+
+// findSecondHeader asks about a column whose words all stand above the table's first figure, or in the first row of a table without a header.
+func (t *table) findSecondHeader() error {
+	begin := math.MaxInt
+	for _, c := range t.columns {
+		begin = min(begin, cmp.Or(c.tally.Figure.Line, begin))
+	}
+	for _, c := range t.columns {
+		if line := c.tally.LastWord; !c.declared && line > 0 && c.tally.Figure.Line > 0 && (line < begin || t.layout.HeaderLine == 0 && line == t.firstLine) {
+			advice := fmt.Sprintf("--header-line %d or --header-line %d; --names gives a header to a file that has none", t.layout.HeaderLine, line)
+			if t.layout.HeaderLine == 0 {
+				advice = fmt.Sprintf("--header-line %d, or --column %s:string", line, c.name)
+			}
+			return record.Faultf(line, c.at+1, "only figures follow the word in %s, so this row may be a header: say %s", c.name, advice)
+		}
 	}
 	return nil
 }
 
-// numbersRows reports whether a column is the first, and its samples count the rows from 0 or 1, as the one that pandas and R leave without a name.
-func (c *column) numbersRows(samples []string) bool {
-	first := strings.Join(samples, " ") + " "
-	return c.at == 0 && c.empty == 0 && (strings.HasPrefix("0 1 2 ", first) || strings.HasPrefix("1 2 3 ", first))
+// hasRowNames reports whether a column is the one that pandas and R leave without a name: it counts the rows, or all names stand in quotes.
+func (t *table) hasRowNames(c *column) bool {
+	first := strings.Join(t.samplesOf(c), " ") + " "
+	return c.at == 0 && c.empty == 0 && (t.quotedHeader || strings.HasPrefix("0 1 2 ", first) || strings.HasPrefix("1 2 3 ", first))
 }
 
 // hasUsedName reports whether the import looks for one of the names: an option has it, or it is that of the key or of the ends of edges.
+// That shows nothing if a name is among the first values too.
 func (t *table) hasUsedName() bool {
+	if slices.ContainsFunc(slices.Concat(t.preview.samples...), func(text string) bool { return slices.Contains(t.names, text) }) {
+		return false
+	}
 	for _, option := range columnOptions {
 		for _, text := range t.given[option] {
 			name, _, qualified := strings.Cut(text, ":")
@@ -90,14 +116,7 @@ func (t *table) hasUsedName() bool {
 	if from != nil || key == nil {
 		return from != nil
 	}
-	isCode := twoLetters.MatchString(key.name) && slices.ContainsFunc(t.samplesOf(key), twoLetters.MatchString)
-	isTitle := key.at+1 < len(t.names) && strings.ContainsAny(t.names[key.at+1], "0123456789") // Report ID,R-17
+	isCode := len(key.name) == 2 && slices.ContainsFunc(t.samplesOf(key), func(text string) bool { return len(text) == 2 && !strings.ContainsAny(text, "0123456789") }) // ID, TX
+	isTitle := key.at+1 < len(t.names) && strings.ContainsAny(t.names[key.at+1], "0123456789")                                                                          // Report ID,R-17
 	return !isCode && !isTitle
-}
-
-// kindOf returns the kind of a text by itself.
-func kindOf(text string) value.Kind {
-	var alone sheet.Tally
-	alone.Add(1, text)
-	return alone.Form()
 }

@@ -18,6 +18,9 @@ func TestTable_AsksWhetherRowsAreNodesOrEdges(t *testing.T) {
 	const sent = "id,source,dest\n1,7,8\n"
 	checkAll(t,
 		one("sent.csv", sent, "", "--type sent.csv=TYPE or --label sent.csv=LABEL"),
+		reading{[]string{"movies.csv", "id\n1\n", "people.csv", "id\n2\n", "saw.csv", "personId,movieId\n2,1\n"}, "", []string{"[SAW]2>1"}},
+		reading{[]string{"movies.csv", "id\n1\n", "people.csv", "id\n2\n", "movie_fans.csv", "personId,movieId\n2,1\n"}, "", []string{"refused", "or the reverse"}},
+		reading{[]string{"movies.csv", "id\n1\n", "people.csv", "id\n2\n", "tickets.csv", "number,personId,movieId\n7,2,1\n"}, "", []string{"refused", "--label tickets.csv=LABEL"}},
 		one("sent.csv", sent, "type=T", "[T]7>8"),
 		one("sent.csv", sent, "label=L", "[L]1 dest"),
 		one("sent.csv", "source,dest,id\n7,8,1\n", "", "[SENT]7>8"),

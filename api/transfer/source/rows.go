@@ -7,6 +7,7 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -52,7 +53,7 @@ func (t *table) eachOf(r *sheet.Reader, row func(line int, cells []sheet.Cell) e
 			}
 			for at, cell := range cells {
 				if t.plain && !cell.Quoted {
-					cells[at].Text = norm.NFC.String(cell.Text)
+					cells[at].Text = composed(cell.Text)
 				}
 			}
 			err = row(r.Line, append(cells, t.partition...))
@@ -64,6 +65,14 @@ func (t *table) eachOf(r *sheet.Reader, row func(line int, cells []sheet.Cell) e
 		return bad(cutFault(r.Line - 1))
 	}
 	return err
+}
+
+// composed joins letters with their accents. A text that has none to join stays as it is, for NFC would also replace old forms of Chinese characters.
+func composed(text string) string {
+	if joined := norm.NFC.String(text); joined != text && utf8.RuneCountInString(joined) < utf8.RuneCountInString(text) {
+		return joined
+	}
+	return text
 }
 
 // readRows gives a record for each row.
@@ -239,6 +248,9 @@ func (t *table) parseOwn(c *column, text string) (value.Value, error) {
 		return t.parseNeptuneList(c, text)
 	case t.dialect == apocCSV && c.json > 0 && c.json == c.tally.Cells() && !c.spelled:
 		return record.Type{}.Parse(text, t.separator, nil)
+	}
+	if !c.declared && c.typ != stringType && !c.tally.Fits(text) {
+		return value.Null, fmt.Errorf("%.60q is not a %s", text, c.typ)
 	}
 	return c.typ.Parse(t.text(text), t.separator, c.plain)
 }

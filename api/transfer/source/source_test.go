@@ -57,7 +57,7 @@ func TestTable_AsPeopleSaveIt(t *testing.T) {
 	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(with(", ", ", ", ",", "\t"))
 	for name, text := range map[string]string{
 		"clean": clean, "mark": "\ufeff" + clean, "German": german, "UTF-16 with tabs": wide,
-		"title": "Report,,,\n,,,\n" + clean, "title with a comma": "Report, May\n" + german, "sep": "sep=;\n" + german,
+		"title": "Report,,,\n,,,\n" + clean, "title with a comma": "Report, May, June\n" + german, "sep": "sep=;\n" + german,
 		"empty rows and columns": with("id,", ",id,", "\n1,", ",\n\n,1,", "\n2,", ",\n,,,,,\n,2,"),
 		"upper case":             with("id,name,price,day", "ID,NAME,PRICE,DAY"),
 		"American":               with("1234.5", `"1,234.5"`, "2024-01-31", "1/31/2024", "2024-02-01", "2/1/2024"),
@@ -65,11 +65,18 @@ func TestTable_AsPeopleSaveIt(t *testing.T) {
 		"names of months":        with("2024-01-31", "31 Jan 2024", "2024-02-01", `"February 1, 2024"`),
 		"old Mac":                with("\nb", "\nb", "\n", "\r"),
 	} {
-		if got := list(text, ""); got != want {
+		got := list(text, "")
+		if mark := map[bool]string{true: "point", false: "comma"}[name == "American"]; strings.Contains(text, "234,5") || mark == "point" {
+			if !strings.Contains(got, "--decimal "+mark) {
+				t.Errorf("%s: got\n%s\nwant the question for --decimal", name, got)
+			}
+			got = list(text, "decimal="+mark)
+		}
+		if got != want {
 			t.Errorf("%s: got\n%s", name, got)
 		}
 	}
-	if got := list(windows, "encoding=windows-1252"); got != want {
+	if got := list(windows, "encoding=windows-1252&decimal=comma"); got != want {
 		t.Errorf("Windows-1252: got\n%s", got)
 	}
 	unmarked := strings.TrimPrefix(wide, "\xff\xfe")
@@ -84,7 +91,7 @@ func TestTable_AsPeopleSaveIt(t *testing.T) {
 }
 
 var readings = []struct{ text, options, want string }{
-	{"a;b\nx;1,234\n", "", `refused: items, line 2, column 2: b: "1,234" may have a decimal mark`},
+	{"a;b\nx;1,234\n", "", `refused: items, line 2, column 2: b: "1,234" may be a list`},
 	{"a;b\nx;1,234\n", "decimal=comma", "b:double=1.234"},
 	{"a;b\n0,5;1.234\n", "", `b: "1.234" may have a decimal mark`},
 	{"a,b\nx,1.234\n", "", "b:double=1.234"},
@@ -92,18 +99,20 @@ var readings = []struct{ text, options, want string }{
 	{"a,b\nx,01/02/2024 12:30 AM\n", "dates=mdy", "b:localdatetime=2024-01-02T00:30:00"},
 	{"a,b\n01581,99999999999999999999\n", "", "a:string=01581 b:string=9"},
 	{"a,b\n1,1\n2,2\n3,n/a\n4,4\n", "", `line 4, column 2: b: "n/a" is not a long`},
-	{"a,b\n1,24, place Kléber\n2,x\n", "", "b:string=24, place Kléber"},
+	{"a,b\n1,24, place Kléber\n2,x\n", "", "--quotes partial"},
+	{"a,b\n1,24, place Kléber\n\"2\", x\n", "quotes=partial", "b:string=24, place Kléber"},
 	{"a,b\n1,x,y\n2,x\n", "", "line 2, column 3: the row has 3 fields"},
-	{"a;b;c\nx;1,5;y\nx;2,5;y;z\nx;3,5;y;z\nx;4,5;y\n", "", "b:double=1.5"},
+	{"a;b;c\nx;1,5;y\nx;2,5;y;z\nx;3,5;y;z\nx;4,5;y\n", "header-line=1&decimal=comma", "b:double=1.5"},
 	{"a,b\n1,x;y;z\n2,x;y;z\n", "", "a:long=1 b:string=x;y;z"},
 	{"a,b\n1,\"x\n2,y\n", "", "refused: items: line 2, column 2: the quote is never closed"},
 	{"1,x\n2,y\n", "", "looks like data"},
-	{"a,a,a_2,,a\n1,2,3,4,5\n", "header-line=1", "a:long=1 a_2:long=3 a_3:long=2 a_4:long=5 column4:long=4"},
+	{"a,a,a_2,,a\n1,2,3,4,5\n", "header-line=1&label=A", "a:long=1 a_2:long=3 a_3:long=2 a_4:long=5 column4:long=4"},
 	{"a,b\n1,\x93\x8c\x8b\x9e\n", "encoding=Shift_JIS", "東京"},
 	{"a,b\n1,\xb1\xb1\xbe\xa9\n", "encoding=gb2312", "北京"},
 	{"a,b\n1,\x93\n", "encoding=sjis", "bytes that are not sjis"},
 	{",5,5\n,6,7\n", "", "looks like data"},
-	{"id,rev\n1,950.70\n2,12.05\n3,12000\n", "", "rev:double=950.7"},
+	{"id,rev\n1,950.70\n2,12.05\n3,12000.00\n", "", "rev:double=950.7"},
+	{"id,rev\n1,950.70\n2,12.05\n3,12000\n", "", "--column rev:double"},
 	{"id,rev\n1,1.10\n2,1.9\n", "", "--column rev:string"},
 	{"id,release\n1,3.10\n2,3.11\n", "", "--column release:string"},
 	{"id,name\n1,Rene\u0301\n", "", "name:string=René"},
@@ -151,7 +160,7 @@ func FuzzPlan(f *testing.F) {
 }
 
 func TestTable_TellsOfASurprisingType(t *testing.T) {
-	for cell, want := range map[string]string{"$14.00": "have a unit", "1/2/24": "no year of four digits", "12.0": "is a double", "5.467E+03": "is a double"} {
+	for cell, want := range map[string]string{"$14.00": "neither a number", "1/2/24": "year of four digits", "12.0": "is a double"} {
 		for _, rows := range []int{3, 5000} {
 			text := "name,x\n" + strings.Repeat("a,"+cell+"\n", rows)
 			plan, err := NewPlan([]File{{Name: "items", Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(text)), nil }}}, nil)

@@ -1,12 +1,15 @@
 package source
 
 import (
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/sheet"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // Spreadsheets and joined files have rows that are no data: totals, and the header again. No other cell of a row shows that it is data, since
@@ -55,9 +58,34 @@ func (t *table) mayHaveTotals() bool {
 	return t.plain && !t.edgeListed && (t.typed == nil || t.worksheet) && t.given.one("totals") != "keep"
 }
 
+// sum adds up the numbers of a column, with a decimal point and with a comma. last is the latest, which is not in above yet.
+type sum struct {
+	above, last     [2]float64
+	lastLine, terms int // terms counts all but zeros
+}
+
+func (s *sum) add(line int, text string) {
+	if text[0] > '9' {
+		return
+	}
+	for i, mark := range []byte(".,") {
+		s.above[i] += s.last[i]
+		s.last[i], _ = strconv.ParseFloat(sheet.Style{Decimal: mark}.Plain(value.KindFloat, text), 64) // 0 for no number
+	}
+	if s.lastLine = line; s.last != [2]float64{} {
+		s.terms++
+	}
+}
+
+// endsIn reports whether a line has the sum of three or more numbers above it. Two are too often so by chance, as 1, 2 and 3.
+func (s *sum) endsIn(line int) bool {
+	isSum := func(i int) bool { return math.Abs(s.above[i]-s.last[i]) < 1e-9*math.Abs(s.last[i]) }
+	return s.lastLine == line && s.terms > 3 && (isSum(0) || isSum(1))
+}
+
 // findSums looks whether the last row has the sum of a column, whatever it is called, and then surveys the table without it.
 func (t *table) findSums() error {
-	if t.Head != nil || !t.mayHaveTotals() || !slices.ContainsFunc(t.columns, func(c *column) bool { return c.tally.HasSumIn(t.lastLine) && c != t.likelyKey() }) {
+	if t.Head != nil || !t.mayHaveTotals() || !slices.ContainsFunc(t.columns, func(c *column) bool { return c.sum.endsIn(t.lastLine) && c != t.likelyKey() }) {
 		return nil
 	}
 	t.lineOfSums, t.rows = t.lastLine, 0

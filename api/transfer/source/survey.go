@@ -69,17 +69,11 @@ func (t *table) surveyText(text io.Reader) (err error) {
 		return err
 	}
 	t.layout.Separator, t.layout.HeaderLine, t.names = r.Separator, r.Line, r.Header
-	if r.RivalSeparator != 0 {
-		return fmt.Errorf("either %q or %q may separate the cells: say which with --delimiter", r.Separator, r.RivalSeparator)
-	}
 	if r.Unterminated && t.layout.Names == nil && len(r.Header) == 1 && t.given.one("encoding") != "" {
 		return fmt.Errorf("read as %s, the file has no line end: check --encoding, as UTF-16 has the two byte orders utf-16le and utf-16be", t.given.one("encoding"))
 	}
 	if err := t.readHeader(r.Header, r.HeaderQuoted); err != nil {
 		return err
-	}
-	if r.Rival > 0 {
-		t.doubtHeader(r.Rival)
 	}
 	if r.Separator == sheet.Spaces || t.edgeListed {
 		t.use("comments")
@@ -87,9 +81,6 @@ func (t *table) surveyText(text io.Reader) (err error) {
 	err = t.tally(func(row rowFunc) error { return t.eachOf(r, row, ignoreFault) })
 	if r.Comments > 0 {
 		t.note("left out: %d comments, from line %d on", r.Comments, r.FirstComment)
-	}
-	if r.Joined > 0 {
-		t.note("%d rows, from line %d on, have a text with a comma but no quotes: there a comma before a space is read as text", r.Joined, r.FirstJoined)
 	}
 	return err
 }
@@ -105,46 +96,25 @@ func (t *table) tally(each func(rowFunc) error) error {
 		}
 		return !t.isPlainText() && (c.property == "" || c.declared && !slices.Contains(styled, c.typ.Kind))
 	})
-	for _, c := range open {
-		c.tally.Hints = sheet.Hints{
-			Exact: t.dialect != neo4jAdmin || t.edgeListed && t.given.one("decimal") == "",
-			Given: t.given.style(), CommaSeparated: t.layout.Separator == ',',
-		}
+	for _, c := range t.columns {
+		c.tally.Given, c.tally.Exact = t.given.style(), t.dialect != neo4jAdmin
 	}
-	types, matrix, names := t.column("type"), 0, map[string]bool{}
-	for _, name := range t.names {
-		names[name] = name != ""
-	}
-	err := each(func(line int, cells []sheet.Cell) error {
+	types := t.column("type")
+	return each(func(line int, cells []sheet.Cell) error {
 		t.sample(cells)
 		t.firstLine = cmp.Or(t.firstLine, line)
 		if t.rows++; len(open) == 0 && !t.plain {
 			return io.EOF
 		}
-		if t.rows < len(t.names) && cells[0].Text == t.names[t.rows] {
-			matrix++
-		}
 		for _, c := range open {
 			t.tallyCell(c, line, cells[c.at])
-		}
-		for at := 0; at < len(t.names) && t.rows <= echoRows; at++ {
-			if text := cells[at].Text; t.echo == "" && names[text] {
-				t.echo = strings.Clone(text)
-			}
 		}
 		if types != nil && slices.Contains(directions, strings.ToLower(cells[types.at].Text)) {
 			types.directions++
 		}
 		return nil
 	})
-	if matrix > 1 && matrix == t.rows && matrix == len(t.names)-1 && t.names[0] == "" && t.names[1] != "0" && t.given.one("label") == "" {
-		return errors.New("this is an adjacency matrix, which is not read: save it as a list of edges, or say --label to get a node for each row")
-	}
-	return err
 }
-
-// echoRows is how many rows are compared with the names in the header.
-const echoRows = 100_000
 
 func (t *table) tallyCell(c *column, line int, cell sheet.Cell) {
 	if t.isPlainText() && (!t.tallyQuotes(c, line, cell) || c.property == "" || c.declared && !slices.Contains(styled, c.typ.Kind)) {
@@ -168,6 +138,7 @@ func (t *table) tallyCell(c *column, line int, cell sheet.Cell) {
 	default:
 		c.tally.Add(line, text)
 		c.spellings.add(line, text)
+		c.sum.add(line, text)
 	}
 }
 
@@ -182,13 +153,13 @@ func (t *table) checkUnsurveyed(line int, cells []sheet.Cell) *record.Fault {
 		if c.property == "" && !t.hasKeys(c) || c.declared && !t.plain && !slices.Contains(styled, c.typ.Kind) || isText && !cell.Quoted && cell.Text != missingInR {
 			continue
 		}
-		late := *c
+		late, counted := *c, c.tally.Cells()
 		late.property = c.name
 		surveyed.tallyCell(&late, line, cell)
-		if fault := cmp.Or(surveyed.doubtQuotes(&late), late.doubtStyle()); fault != nil && fault.Line == line {
+		if fault := cmp.Or(surveyed.doubtQuotes(&late), t.doubtStyle(&late)); fault != nil && fault.Line == line {
 			return fault
 		}
-		if late.missingIsNull != c.missingIsNull || !c.declared && !isText && late.differsFrom(c) {
+		if late.missingIsNull != c.missingIsNull || !c.declared && !isText && (late.spaced || late.tally.Cells() > counted) && late.isContradictedBy(cell.Text) {
 			return record.Faultf(line, c.at+1, "%s: %.40q is unlike the values at the beginning of the body, which have decided the type %s: say --column %[1]s:string, --column %[1]s:TYPE or --null TEXT",
 				c.name, cell.Text, c.typ)
 		}
@@ -196,24 +167,25 @@ func (t *table) checkUnsurveyed(line int, cells []sheet.Cell) *record.Fault {
 	return nil
 }
 
-// differsFrom reports whether a further cell has changed what the column shows of its type.
-func (c *column) differsFrom(before *column) bool {
-	return c.spaced || c.tally.Kind(c.style) != c.typ.Kind || c.typ.Kind == value.KindFloat && c.spellings != before.spellings && c.respelled().line > 0
+// isContradictedBy reports whether a further cell, which the column has counted, changes what it shows of its type.
+func (c *column) isContradictedBy(text string) bool {
+	kind, _ := c.tally.Kind()
+	return c.spaced || kind != c.typ.Kind || isNumber(kind) && c.respelled().Line > 0 || !c.tally.Fits(text)
 }
 
 // doubtStyle refuses a column that has a number or a date with two readings.
-func (c *column) doubtStyle() *record.Fault {
-	if line, why := c.tally.Doubt(c.style, c.pointsGroup); line > 0 && c.typ.Kind != value.KindString {
-		return record.Faultf(line, c.at+1, "%s: %s", c.name, why)
+func (t *table) doubtStyle(c *column) *record.Fault {
+	if cell, why := c.tally.Doubt(t.pointsGroup && (t.plain || c.typ.Kind == value.KindInt)); cell.Line > 0 && c.typ.Kind != value.KindString && (c.declared || c.tally.Marked.Line == 0) {
+		return record.Faultf(cell.Line, c.at+1, "%s: %.40q %s; --column %[1]s:string keeps it as it is written", c.name, cell.Text, why)
 	}
 	return nil
 }
 
 // settleTypes gives each column its type and its style: the one that was given, else its own.
 func (t *table) settleTypes() error {
-	pointsGroup := strings.IndexByte(";\t|", t.layout.Separator) >= 0 || slices.ContainsFunc(t.columns, func(c *column) bool {
-		style := c.tally.Evidence()
-		return style.Decimal == ',' && isNumber(c.tally.Kind(style))
+	t.pointsGroup = strings.IndexByte(";\t|", t.layout.Separator) >= 0 || slices.ContainsFunc(t.columns, func(c *column) bool {
+		kind, _ := c.tally.Kind()
+		return c.tally.Style().Decimal == ',' && isNumber(kind)
 	})
 	for _, c := range t.columns {
 		if c.unnamed && c.property != "" && c.empty < t.rows {
@@ -222,38 +194,25 @@ func (t *table) settleTypes() error {
 		if c.nullTexts > 0 && t.given["null"] == nil && t.plain {
 			t.note("%s has no value in %d cells that say NULL, null or \\N; --null TEXT replaces these texts", c.name, c.nullTexts)
 		}
-		style := t.given.style().Or(c.tally.Evidence())
-		c.style = style
-		switch c.plain = style.Plain; {
+		kind, why := c.tally.Kind()
+		if c.spaced && kind != value.KindString {
+			kind, why = value.KindString, "quotes keep a space in a value"
+		}
+		switch c.plain = c.tally.Style().Plain; {
 		case t.typed != nil && !c.declared:
 			c.typ, c.plain = record.Type{Kind: c.kinds.common(t.worksheet)}, sheet.Style{Decimal: '.'}.Plain
 			continue
 		case t.typed != nil && slices.Contains(styled, c.typ.Kind):
 			t.use("decimal")
 			t.use("dates")
-		case !c.declared && c.spaced:
-			c.typ = stringType
-			if c.tally.Kind(style) != value.KindString {
-				t.note("%s is text, because quotes keep a space in a value; --column %[1]s:%s converts it", c.name, record.Type{Kind: c.tally.Kind(style)})
-			}
 		case !c.declared:
-			c.typ = record.Type{Kind: c.tally.Kind(style)}
-			t.noteType(c, style)
+			if c.typ = (record.Type{Kind: kind}); why != "" {
+				t.note("%s is text, because %s", c.name, why)
+			}
 		}
-		c.pointsGroup = pointsGroup && (t.plain || c.typ.Kind == value.KindInt)
-		if fault := c.doubtStyle(); fault != nil {
+		if fault := t.doubtStyle(c); fault != nil {
 			return fault
 		}
 	}
 	return t.settleQuotes()
-}
-
-// noteType tells of a guess that may surprise.
-func (t *table) noteType(c *column, style sheet.Style) {
-	switch likely, why := c.tally.Likely(style); {
-	case why != "":
-		t.note("%s is text, because %s; --column %[1]s:%[3]s converts it", c.name, why, record.Type{Kind: likely})
-	case c.typ.Kind == value.KindString && c.tally.WhyText() != "":
-		t.note("%s is text, because %s", c.name, c.tally.WhyText())
-	}
 }

@@ -6,11 +6,10 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/api/transfer/record"
-	"github.com/hivellm/nexus/api/transfer/sheet"
 )
 
 // headerRows is how many rows of a worksheet show where its header is.
-const headerRows = 200
+const headerRows = 30
 
 func (t *table) findWorksheetHeader() error {
 	given, err := t.given.layout()
@@ -26,61 +25,61 @@ func (t *table) findWorksheetHeader() error {
 		return nil
 	}
 	top, err := t.worksheetTop(given.HeaderLine)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case top.rows == nil, given.HeaderLine > 0 && top.first != given.HeaderLine:
+	} else if top == nil || given.HeaderLine > 0 && top[0].line != given.HeaderLine {
 		return fmt.Errorf("line %d has no header", given.HeaderLine)
-	case given.HeaderLine == 0:
-		found := sheet.FindHeader(top.rows)
-		t.layout.HeaderLine = top.first + found.Line - 1
-		if found.Rival > 0 {
-			t.doubtHeader(top.first + found.Rival - 1)
-		} else if top.mayContinue(found.Line) {
-			t.doubtHeader(t.layout.HeaderLine + 1)
+	}
+	if given.HeaderLine == 0 {
+		top = top[max(0, slices.IndexFunc(top, sheetRow.hasSeveral)):]
+		if line := top[0].line; len(top) > 1 && top[1].line == line+1 && top[1].continues(top[0]) {
+			return record.Faultf(line, 0, "a merged cell joins this row and the next: say --header-line %d or --header-line %d", line, line+1)
 		}
 	}
-	copy(t.names, top.rows[t.layout.HeaderLine-top.first])
+	t.layout.HeaderLine = top[0].line
+	copy(t.names, top[0].texts())
 	return nil
 }
 
-// sheetTop has the texts of a worksheet from the line first on.
-type sheetTop struct {
-	first int
-	rows  [][]string
-	cells [][]Cell
+// sheetRow is a row of a worksheet.
+type sheetRow struct {
+	line  int
+	cells []Cell
 }
 
-// mayContinue reports whether a row may be a part of the header above it: it shares a merged cell with that, or divides one.
-func (top *sheetTop) mayContinue(row int) bool {
-	for at := 0; row < len(top.cells) && at < len(top.cells[row]); at++ {
-		cell, above := top.cells[row][at], top.cells[row-1]
-		if cell.FromAbove || at < len(above) && above[at].FromLeft && !cell.FromLeft && !cell.Value.IsNull() {
+func (r sheetRow) texts() []string {
+	texts := make([]string, len(r.cells))
+	for at, cell := range r.cells {
+		if !cell.FromLeft { // a title across all columns is one cell
+			texts[at] = cellText(cell.Value)
+		}
+	}
+	return texts
+}
+
+func (r sheetRow) hasSeveral() bool {
+	return len(slices.DeleteFunc(r.texts(), func(text string) bool { return text == "" })) > 1
+}
+
+// continues reports whether a row may be a part of the header above it: it shares a merged cell with that, or divides one.
+func (r sheetRow) continues(above sheetRow) bool {
+	for at, cell := range r.cells {
+		if cell.FromAbove || at < len(above.cells) && above.cells[at].FromLeft && !cell.FromLeft && !cell.Value.IsNull() {
 			return true
 		}
 	}
 	return false
 }
 
-func (t *table) worksheetTop(from int) (sheetTop, error) {
-	var top sheetTop
-	err := t.Table.ReadCells(func(line int, cells []Cell) error {
-		if line < from {
-			return nil
-		} else if top.first == 0 {
-			top.first = line
+// worksheetTop returns the first rows from a line on that are not empty.
+func (t *table) worksheetTop(from int) (top []sheetRow, err error) {
+	err = t.Table.ReadCells(func(line int, cells []Cell) error {
+		if line >= from && slices.ContainsFunc(cells, func(cell Cell) bool { return !cell.Value.IsNull() }) {
+			top = append(top, sheetRow{line, slices.Clone(cells)})
 		}
-		if line-top.first >= headerRows {
+		if len(top) == headerRows {
 			return io.EOF
 		}
-		texts := make([]string, len(cells))
-		for at, cell := range cells {
-			if !cell.FromLeft { // a title across all columns is one cell
-				texts[at] = cellText(cell.Value)
-			}
-		}
-		top.cells = append(append(top.cells, make([][]Cell, line-top.first-len(top.cells))...), slices.Clone(cells))
-		top.rows = append(append(top.rows, make([][]string, line-top.first-len(top.rows))...), texts)
 		return nil
 	})
 	if err == io.EOF {

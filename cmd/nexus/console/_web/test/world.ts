@@ -162,7 +162,8 @@ export class World {
     const form = new FormData();
     for (const path of northwind) form.append("file", new Blob([readFileSync(path)]), path.slice(NORTHWIND.length + 1));
     await this.cypher("CREATE DATABASE northwind");
-    await this.ask("/ingest?database=northwind&link=employees.csv=reportsTo:REPORTS_TO:Employee", form, this.dev.tenants[0].key);
+    const options = "database=northwind&quotes=partial&link=employees.csv=reportsTo:REPORTS_TO:Employee";
+    await this.ask(`/ingest?${options}`, form, this.dev.tenants[0].key);
   }
 
   /** Drops files and directories of this machine on the page. */

@@ -7,7 +7,7 @@ const CHOICES: Partial<Record<Option, Record<string, string>>> = {
   format: { csv: "CSV", edgelist: "edge list", json: "JSON", cypher: "Cypher", graphml: "GraphML" },
   decimal: { point: "point: 1,234.5", comma: "comma: 1.234,5" },
   dates: { dmy: "day first", mdy: "month first" },
-  quotes: { double: "enclose a text", none: "are ordinary characters" },
+  quotes: { double: "enclose a text", none: "are ordinary characters", partial: "are missing around a comma before a space" },
   comments: { skip: "are comments", keep: "are rows" },
   totals: { skip: "leave out", keep: "import" },
   empty: { keep: "keep", delete: "delete" },
