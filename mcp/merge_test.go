@@ -228,8 +228,7 @@ func TestMerge_MatchesAModelWithoutMerges(t *testing.T) {
 	})
 }
 
-// A merge and its undo change nothing, whatever times the facts have. Once a fact was erased, the statements no longer explain the history, and any
-// write may divide it differently, so then only what holds is compared.
+// A merge and its undo change no fact of any time. The end that an erased fact has caused may pass into the statements of the fact that it ended.
 func TestMerge_UndoRestoresEveryFact(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -290,10 +289,11 @@ func TestMerge_UndoRestoresEveryFact(t *testing.T) {
 		state := func() string {
 			lines := graphListing(t, call("read_graph", object{}))
 			for _, f := range facts() {
-				f.ID = ""
-				if !erased {
-					lines = append(lines, string(must(json.Marshal(f))))
+				for i := 0; erased && f.Repeats != nil && i < len(f.Repeats.Statements); i++ {
+					f.Repeats.Statements[i].ValidTo = ""
 				}
+				f.ID = ""
+				lines = append(lines, string(must(json.Marshal(f))))
 			}
 			slices.Sort(lines)
 			return strings.Join(lines, "\n")
