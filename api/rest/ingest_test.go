@@ -62,8 +62,8 @@ func testIngestUse(_ *testing.T, w *world) {
 }
 
 func testEdgeList(_ *testing.T, w *world) {
-	wantIn(w, w.want(w.ingest("step_size=2", "# a comment\n1 2\n2 3\n1 3\n"), 200), `"nodes":3,"relationships":3`)
-	wantIn(w, w.want(w.ingest("merge&relationship_key=none", "3 4\n1 2\n"), 200), `"nodes":1,"relationships":1`)
+	wantIn(w, w.want(w.ingest("format=edgelist&step_size=2", "# a comment\n1 2\n2 3\n1 3\n"), 200), `"nodes":3,"relationships":3`)
+	wantIn(w, w.want(w.ingest("format=edgelist&merge&relationship_key=none", "3 4\n1 2\n"), 200), `"nodes":1,"relationships":1`)
 	w.wantRows("MATCH (a:Node)-[:RELATED]->(b) RETURN 10 * a.id + b.id AS n ORDER BY n", "[[12],[13],[23],[34]]")
 }
 

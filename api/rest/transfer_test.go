@@ -179,4 +179,6 @@ func testStoredNodes(_ *testing.T, w *world) {
 	w.want(w.ingest("", ":START_ID(Person),:END_ID,:TYPE\n1,2,T\n"), 200)
 	wantIn(w, w.want(w.ingest("type=U&from=x:Person&to=y:Person.mail&on_error=skip", "x,y\n2,a\n1,b\n"), 200), `"line":3,"column":2,"message":"several`)
 	w.wantRows("MATCH (a)-[r]->(b) RETURN a.mail + type(r) + b.mail AS t ORDER BY t", `[["aTb"],["bUa"]]`)
+	w.cypher(w.keyA, "CREATE (:Person {id: 2, personId: 3})")
+	wantIn(w, w.want(w.ingest("", ":START_ID(Person),:END_ID,:TYPE\n1,3,T\n"), 400), "LABEL.KEY")
 }

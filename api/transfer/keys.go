@@ -106,24 +106,28 @@ const lookupPage = 100_000
 
 // lookUp reads the keys of nodes in the database.
 func (im *Import) lookUp(ctx context.Context, l source.Lookup) (*space, error) {
-	label, key := "", "n[[k IN keys(n) WHERE replace(toLower(k), '_', '') IN ['id'] + [l IN labels(n) | toLower(l) + 'id']][0]]"
+	label, names := "", "[k IN keys(n) WHERE replace(toLower(k), '_', '') IN ['id'] + [l IN labels(n) | toLower(l) + 'id']]"
 	if l.Label != "" {
 		label = ":" + ast.QuoteName(l.Label)
 	}
 	if l.Property != "" {
-		key = "n." + ast.QuoteName(l.Property)
+		names = quotedList([]string{l.Property})
 	}
 	found := newSpace()
 	for from := uint64(0); ; {
 		row, err := im.config.Target.Query(ctx, "MATCH (n"+label+") WHERE id(n) >= "+strconv.FormatUint(from, 10)+
-			" WITH n ORDER BY id(n) LIMIT "+strconv.Itoa(lookupPage)+" RETURN collect(id(n)), collect(coalesce(toStringOrNull("+key+"), ''))")
+			" WITH n ORDER BY id(n) LIMIT "+strconv.Itoa(lookupPage)+" WITH n, [k IN "+names+" | coalesce(toStringOrNull(n[k]), '')] AS own "+
+			"RETURN collect(id(n)), collect(coalesce(own[0], '')), true IN collect(any(k IN own WHERE k <> own[0]))")
 		if err != nil {
 			return nil, err
 		}
 		var ids []uint64
 		var keys []string
-		if json.Unmarshal(row, &[]any{&ids, &keys}) != nil || len(ids) != len(keys) {
+		var ambiguous bool
+		if json.Unmarshal(row, &[]any{&ids, &keys, &ambiguous}) != nil || len(ids) != len(keys) {
 			return nil, fmt.Errorf("unexpected answer for the keys of %s", l.Space)
+		} else if ambiguous {
+			return nil, fmt.Errorf("a node has several properties that may be its id (%s): write LABEL.KEY in --from, --to or --link", l.Space)
 		}
 		bytes := 0
 		for i, id := range ids {

@@ -178,7 +178,7 @@ func (in *input) recognize(text, start []byte) (string, error) {
 		return "edgelist", nil
 	case named != "" && named != "jsonl" && named != "graphml":
 		return named, nil
-	case in.Found && named == "" && !isTable(start) && in.given.one("delimiter") == "":
+	case in.Found && named == "" && !isTable(start) && !in.edgeLines(start).hasIntegers() && in.given.one("delimiter") == "":
 		return "", errUnclear
 	case tableRow.Match(start):
 		return "csv", nil

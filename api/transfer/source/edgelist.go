@@ -46,6 +46,11 @@ func (l edgeLines) hasHeader() bool {
 	return len(l.rows) > 0 && len(l.rows[0]) > 1 && namesEnds(l.rows[0][0], l.rows[0][1])
 }
 
+// hasIntegers reports whether the first row begins with two integers.
+func (l edgeLines) hasIntegers() bool {
+	return len(l.rows) > 0 && len(l.rows[0]) > 1 && strings.Trim(l.rows[0][0]+l.rows[0][1], "0123456789") == ""
+}
+
 func namesEnds(from, to string) bool {
 	among := func(words []string, name string) bool {
 		return slices.ContainsFunc(words, func(word string) bool {
@@ -68,7 +73,7 @@ func (in *input) isEdgeList(start []byte) bool {
 	case l.hasHeader(), first[len(first)-1] == "{}", len(l.comment) == len(first) && namesEnds(l.comment[0], l.comment[1]):
 		return true
 	}
-	return strings.Trim(l.rows[0][0]+l.rows[0][1], "0123456789") == "" && in.given.one("type")+in.given.one("from") != ""
+	return l.hasIntegers() && in.given.one("type")+in.given.one("from") != ""
 }
 
 // edgeListNames returns the names of the columns, or nil if the list has a header.

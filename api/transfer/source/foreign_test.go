@@ -181,6 +181,7 @@ func TestTable_AsksWhereTwoReadingsDiffer(t *testing.T) {
 		one("a.txt", "\"a \"a\n", "format=edgelist", "follows the closing quote"),
 		one("a.tsv", "id\ta\tb\tc\n1\tx\tx\tx\n2\t\t\"Un\tx\n3\t12\"\tx\t\n", "", "a quote joins the lines 3 to 4", "--quotes none"),
 		one("a.csv", "id,name\nada,Ada\n", "", "[A]ada"),
+		one("a.csv", ":ID,n:int\nA,5\nTotal,5\n", "", "line 3, column 1", "--totals keep"),
 		one("a.csv", "item,n\nA,5\nTotal,5\n", "totals=keep", "item:string=Total"),
 		one("a.csv", "id,python\n1,3.9\n2,3.10\n", "", "--column python:string"),
 		one("a.csv", "id,price,lat\n1,3.90,1.234\n2,3.05,1.0\n", "", "lat:double=1.234 price:double=3.9"),
@@ -311,6 +312,7 @@ func TestPlan_ListsWhatAFolderLeavesOut(t *testing.T) {
 		"found/a.txt", "x\ty\n1\t2\n", "found/README.txt", "Hello, you.\nBye\n", "found/a.csv.bak", "x,y\n3,4\n", "found/g.gml", "graph [\n]",
 	}, "", []string{"[A] x:long=1 y:long=2\nleft out: README.txt", "left out: a.csv.bak", "left out: g.gml: this is GML"}}.check(t)
 	one("found/README.txt", "Hello.\nBye.\n", "format=csv", "refused: none of the files").check(t)
+	reading{[]string{"found/a.csv", "id\n1\n", "found/knows.txt", "1 1\n"}, "", []string{"refused: knows.txt", "--format edgelist"}}.check(t)
 	one("found/a.md", "# x\n", "", "refused: none of the files").check(t)
 }
 

@@ -62,14 +62,14 @@ func (t *table) checkHeader() error {
 	return ask(0, "nothing shows that the row with %.40q is the header, and not data or a title", cmp.Or(t.names...))
 }
 
-// hasFigures reports whether a column has figures from the first row on, and no word. A lone year in that row may be the column's name,
-// and the figures of an only column may be rows with an unknown separator.
+// hasFigures reports whether a column has figures and no word. If it begins with a lone year, or is the first and begins with an empty cell,
+// that row may be the real header. The figures of an only column may be rows with an unknown separator.
 func (t *table) hasFigures(c *column) bool {
 	first := t.samplesOf(c)
 	if kind, _ := c.tally.Kind(); len(t.names) == 1 && kind == value.KindString && strings.Trim(cmp.Or(first...), "0123456789") != "" {
 		return false
 	}
-	return c.tally.Figure.Line > 0 && (c.empty == 0 || c.tally.Figure.Line == t.firstLine) && c.tally.LastWord == 0 &&
+	return c.tally.Figure.Line > 0 && (c.at > 0 || c.empty == 0 || c.tally.Figure.Line == t.firstLine) && c.tally.LastWord == 0 &&
 		(len(first) < 2 || !year.MatchString(first[0]) || len(first[1]) == len(first[0]))
 }
 

@@ -35,7 +35,7 @@ func withoutStrays(t *table, row rowFunc, bad func(*record.Fault) error) rowFunc
 	return func(line int, cells []sheet.Cell) error {
 		if hasNames(cells, names) && (len(names) > 1 || t.given.one("header-line") == "") {
 			return bad(record.Faultf(line, 0, "the row repeats the header: delete it, or say --header-line if it is the header"))
-		} else if !mayHaveTotals {
+		} else if !mayHaveTotals && !t.hasTotalsAsID(cells) {
 			return row(line, cells)
 		}
 		at, alone := findTotals(cells[:len(names)], key)
@@ -52,6 +52,11 @@ func withoutStrays(t *table, row rowFunc, bad func(*record.Fault) error) rowFunc
 		}
 		return row(line, cells)
 	}
+}
+
+// hasTotalsAsID is the only sign that counts below a header with roles, whose format has no totals unless a spreadsheet has added them.
+func (t *table) hasTotalsAsID(cells []sheet.Cell) bool {
+	return !t.plain && t.key != nil && t.given.one("totals") != "keep" && slices.Contains(totals, strings.ToLower(cells[t.key.at].Text))
 }
 
 func (t *table) mayHaveTotals() bool {

@@ -106,7 +106,7 @@ func TestFiles_WorkbookHasATableInEachSheet(t *testing.T) {
 
 func TestFiles_FoldersAndArchivesListWhatIsLeftOut(t *testing.T) {
 	contents := map[string][]byte{
-		"d/people.csv": []byte("id\n1\n"), "d/sub/knows.txt": []byte("1 1\n"), "d/sub/items.parquet": parquetFile(t),
+		"d/people.csv": []byte("id\n1\n"), "d/sub/knows.txt": []byte("# source target\n1 1\n"), "d/sub/items.parquet": parquetFile(t),
 		"d/README.md": []byte("# Data\n"), "d/.old/people.csv": []byte("id\n2\n"), "d/more.zip": []byte("PK\x03\x04"),
 	}
 	wanted := []string{"[Person] id:long=1\n", "[KNOWS]\n", "zip:string=007", "d/README.md: ", "d/.old", "d/more.zip: "}

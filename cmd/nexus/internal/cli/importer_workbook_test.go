@@ -19,7 +19,7 @@ func workbook(t *testing.T, name string) map[string][]byte {
 func TestFiles_WorkbooksAsPeopleSaveThem(t *testing.T) {
 	for name, want := range map[string][]string{
 		// house / 1 / 2 / 3 / "4" / "12a"
-		"text-among-numbers": {"house:long=3", "house:string=4", "house:string=12a", "house has values of several types"},
+		"text-among-numbers": {"refused", "--header-line"},
 		// day, price / "31.01.2024", "1.234,50"
 		"stored-as-text": {"day:string=31.01.2024 price:string=1.234,50", "--column day:date", "--column price:double"},
 		// a, b, c, d / 1581 [00000], 7 ["No. "000], 171 ["0"General], 0 [000]
@@ -33,7 +33,7 @@ func TestFiles_WorkbooksAsPeopleSaveThem(t *testing.T) {
 		// a, n / x, 1 / Subtotal, 1 / y, 2
 		"subtotal": {`the row has "Subtotal"`},
 		// Staff / / name / Ada
-		"title-as-wide": {"--header-line 3"},
+		"title-as-wide": {"refused", "--header-line"},
 		// Staff, , draft / a, b, c / 1, 2, 3
 		"title-with-gap": {"refused", "--header-line"},
 		// a, b, , c / 1, 2, , 3
@@ -41,5 +41,6 @@ func TestFiles_WorkbooksAsPeopleSaveThem(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) { wantListed(t, workbook(t, name), "b.xlsx", want...) })
 	}
+	wantListedWith(t, workbook(t, "text-among-numbers"), "b.xlsx", source.Given{"header-line": {"1"}}, "house:long=3", "house:string=4", "house:string=12a", "house has values of several types")
 	wantListedWith(t, workbook(t, "merged"), "b.xlsx", source.Given{"id": {"name"}}, "name:string=Bo team:string=Sales")
 }

@@ -216,6 +216,13 @@ northwindStep("Northwind is chosen and imported", async (page) => {
   await visit("Import");
   await useDatabase("northwind");
   await page.locator("input[type=file]").setInputFiles(northwind);
+  for (const name of ["customers.csv", "orders.csv", "suppliers.csv"]) {
+    const table = region(name);
+    await click("Mapping", table);
+    await table.getByText("Format, numbers and dates").click();
+    await select("Quotes", "are missing around a comma before a space", table);
+    await click("Mapping", table);
+  }
   await says("1,104 nodes, 4,071 relationships");
   const details = region("order-details.csv");
   await click("Mapping", details);
