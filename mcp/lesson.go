@@ -61,7 +61,7 @@ func (r *reader) embedding(a arguments) value.Value {
 	return v
 }
 
-// exact returns a name or a turn as it is, and refuses a blank one.
+// exact returns a name or a text as it is, and refuses a blank one.
 func (r *reader) exact(text string) string {
 	r.words(text)
 	return text
@@ -102,7 +102,7 @@ func (r *reader) lesson(a arguments) memory.Lesson {
 }
 
 func (r *reader) entity(a arguments) memory.Entity {
-	e := memory.Entity{Name: r.exact(a.text("name")), Type: a.text("entityType"), Embedding: r.embedding(a)}
+	e := memory.Entity{Name: r.exact(a.text("name")), Type: a.text("entityType"), Embedding: r.embedding(a), Extras: memory.Properties{}}
 	for _, alias := range a.texts("aliases") {
 		e.Aliases = append(e.Aliases, r.exact(alias))
 	}
@@ -112,7 +112,7 @@ func (r *reader) entity(a arguments) memory.Entity {
 		}
 		o := arguments{item.Map()}
 		e.Observations = append(e.Observations, memory.Observation{
-			Text: r.words(o.text("text")), Topic: o.text("topic"), Replaces: o.text("replaces"), Span: r.validity(o, nil), Embedding: r.embedding(o),
+			Text: r.exact(o.text("text")), Topic: o.text("topic"), Replaces: o.text("replaces"), Span: r.validity(o, nil), Embedding: r.embedding(o),
 		})
 	}
 	names := map[string]string{} // by topic
@@ -122,7 +122,11 @@ func (r *reader) entity(a arguments) memory.Entity {
 			r.refuse("the properties %.60q and %.60q are one topic, so one would end the other: give them names that differ in more than letter case, spaces and _", other, name)
 		}
 		names[memory.TopicKey(name)] = name
-		e.Observations = append(e.Observations, memory.Observation{Text: name + ": " + cmp.Or(memory.TextOf(v), "none"), Topic: r.words(name)})
+		if v.IsNull() {
+			e.Extras[name] = v
+		} else {
+			e.Observations = append(e.Observations, memory.Observation{Text: name + ": " + memory.TextOf(v), Topic: r.words(name)})
+		}
 	}
 	return e
 }
@@ -130,7 +134,7 @@ func (r *reader) entity(a arguments) memory.Entity {
 func (r *reader) relation(a arguments) memory.Relation {
 	p := a.further(lessonRelation.fields)
 	for _, name := range []string{"episode", "speaker", "said_at", "valid_from", "valid_to", "memory_entry", "memory_statements", "memory_fields"} {
-		if _, has := p[name]; has {
+		if !p[name].IsNull() {
 			r.refuse("%s cannot be a property: valid_from and valid_to are fields of a relation; episode, speaker and said_at are arguments of the call", name)
 		}
 	}
@@ -145,10 +149,7 @@ func (r *reader) relation(a arguments) memory.Relation {
 func (a arguments) further(fields []field) memory.Properties {
 	p := memory.Properties{}
 	keep := func(name string, v value.Value) {
-		if v.IsNull() {
-			return
-		}
-		if value.Storable(v) != nil {
+		if !v.IsNull() && value.Storable(v) != nil {
 			v = value.String(string(value.AppendJSON(nil, v)))
 		}
 		p[name] = v

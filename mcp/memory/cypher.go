@@ -27,7 +27,7 @@ const (
 	scopeWritten check = "WITH row WHERE NOT EXISTS { MATCH (n) WHERE id(n) = row.id AND coalesce(n." + propertyWrites + ", '') = coalesce(row.was, '') }"
 	entityGone   check = "WITH row WHERE NOT EXISTS { MATCH (n) WHERE id(n) = row }"
 	slotFilled   check = "MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) WHERE id(r) > row.newest AND (row.whole OR id(o) IN row.others OR " +
-		"trim(toStringOrNull(o.text), ' ') IN row.names OR " +
+		"toStringOrNull(o.text) IN row.names OR " +
 		"replace(replace(toLower(CASE WHEN o:MemoryFact THEN toStringOrNull(o.topic) ELSE type(r) END), ' ', ''), '_', '') IN row.names)"
 	statementsChanged check = "WITH row WHERE size(keys(row.facts)) <> COUNT { MATCH (n) WHERE id(n) = row.id MATCH (n)-[r]-(o) " +
 		"WITH row, CASE WHEN o:MemoryFact THEN ['f' + id(o), o." + propertyStatements + "] ELSE ['r' + id(r), r." + propertyStatements + "] END AS f " +

@@ -57,7 +57,7 @@ func (p Properties) compare(newer Properties) (adds, contradicts bool) {
 	for name, v := range newer {
 		old, has := p[name]
 		adds = adds || !has
-		contradicts = contradicts || has && !value.Equivalent(old, v) && TextOf(old) != TextOf(v)
+		contradicts = contradicts || has && !value.Equivalent(old, v)
 	}
 	return adds, contradicts
 }

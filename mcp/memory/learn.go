@@ -8,56 +8,66 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 )
 
-// meant returns an observation like the one that a statement ends: that with the id or the text, or else the last turn with the text.
-func (l *learner) meant(e *entity, text string) *fact {
-	if old := l.byHandle(text); old != nil && old.subject == e {
-		return &fact{subject: e, text: old.text, turn: old.turn, topic: old.topic}
+// meant returns an observation like the one that has an id or a text, and fails the view if several may be meant. Ids count only if allowed.
+func (l *learner) meant(e *entity, text string, byID bool) *fact {
+	found := slices.DeleteFunc(slices.Clone(l.peek(e, wording(text))), func(f *fact) bool { return f.text != text })
+	named := l.byHandle(text)
+	if byID && named != nil && named.subject == e && named.object == nil {
+		found = append(found, named)
 	}
-	return l.observationOrTurn(e, text)
-}
-
-// observationOrTurn returns an observation like that with a text; if the entity has none, like its last turn with the text.
-func (l *learner) observationOrTurn(e *entity, text string) *fact {
-	like := &fact{subject: e, text: text}
-	if len(l.peek(e, like.identity())) == 0 {
-		for _, f := range l.peek(e, wording(text)) {
-			if f.text == text && !f.SaidAt.Before(like.SaidAt) {
-				like.turn, like.SaidAt = f.turn, f.SaidAt
+	if len(found) == 0 || !byID && slices.ContainsFunc(found, func(f *fact) bool { return f.turn == "" }) {
+		return &fact{subject: e, text: text}
+	}
+	old := &fact{subject: e, text: found[0].text, turn: found[0].turn}
+	if slices.ContainsFunc(found, func(f *fact) bool { return f.identity() != old.identity() }) {
+		l.fail(refusal.New(refusal.BadRequest, "%q can mean %q. Pass the id of one as replaces. Nothing was changed", shorten(text, maxLine), each(first(found, maxCandidates), (*fact).cited)))
+	}
+	if found[0] == named {
+		old.topic = named.topic
+		for _, f := range l.peek(e, old.identity()) {
+			if named.endedBy(l.now) && !f.endedBy(l.now) && typeKey(f.topic) == typeKey(named.topic) {
+				l.fail(refusal.New(refusal.BadRequest, "%s has ended, and holds again as %s. To end that one, pass its id as replaces. Nothing was changed", named.cited(), f.handle()))
 			}
 		}
 	}
-	return like
+	return old
+}
+
+// topicFor returns the topic of a statement that repeats or replaces a claim. If the claim has several, the caller must name one of them.
+func (l *learner) topicFor(c *claim, given string, replaces bool) string {
+	topics := map[string]string{}
+	for _, topic := range append(each(c.stored, func(f *fact) string { return f.topic }), l.topics[c]...) {
+		topics[typeKey(topic)] = topic
+	}
+	delete(topics, "")
+	list := slices.Sorted(maps.Values(topics))
+	if len(list) > 1 && (given == "" || replaces && topics[typeKey(given)] == "") {
+		l.fail(refusal.New(refusal.BadRequest, "%s has the topics %q. Pass the one that you mean as topic. Nothing was changed", c.like.line(), list))
+	}
+	return cmp.Or(given, cmp.Or(list...))
 }
 
 // observe adds the statement of an observation, which was made under one of the entity's names.
 func (l *learner) observe(e *entity, name string, o Observation) error {
 	s := &statement{Source: l.source, Span: o.Span, topic: o.Topic, names: [2]string{e.otherName(name)}}
 	if o.Replaces != "" {
-		old := l.meant(e, o.Replaces)
-		s.replaced = old.identity().fingerprint()
+		old := l.meant(e, o.Replaces, true)
 		replaced := l.claimOf(old)
-		topic, saidBefore := l.topics[replaced]
-		if len(replaced.stored) == 0 && !saidBefore {
+		if len(replaced.stored)+len(l.topics[replaced]) == 0 {
 			return refusal.New(refusal.NotFound, "%s has no observation %s to replace. Nothing was changed", shorten(e.name, maxLine), missingFact(old.text, l.facts(e)))
 		}
-		held := map[string]string{}
-		for _, f := range replaced.stored {
-			if f.topic != "" && !f.endedBy(l.now) {
-				held[typeKey(f.topic)] = f.topic
-			}
+		s.replaced, s.topic = old.identity().fingerprint(), l.topicFor(replaced, cmp.Or(s.topic, old.topic), true)
+		if old.topic != "" && typeKey(old.topic) != typeKey(s.topic) && slices.ContainsFunc(replaced.stored, func(f *fact) bool { return typeKey(f.topic) == typeKey(s.topic) }) {
+			return refusal.New(refusal.BadRequest, "replaces names an observation with the topic %q, and topic names another. Leave one of them out. Nothing was changed", shorten(old.topic, maxLine))
 		}
-		topics := slices.Sorted(maps.Values(held))
-		if s.topic = cmp.Or(s.topic, old.topic); s.topic == "" && len(topics) > 1 {
-			return refusal.New(refusal.BadRequest, "%s has the topics %q. Pass one as topic, or an id as replaces. Nothing was changed", old.line(), topics)
-		}
-		s.topic = cmp.Or(s.topic, cmp.Or(topics...), topicOf(replaced.events), topic)
 	}
 	like := &fact{subject: e, text: o.Text}
 	if s.onlyEnds() {
-		like = l.observationOrTurn(e, o.Text)
+		like = l.meant(e, o.Text, false)
 	}
 	c := l.claimOf(like)
-	l.topics[c] = cmp.Or(l.topics[c], s.topic)
+	l.topicFor(c, s.topic, false)
+	l.topics[c] = union(l.topics[c], []string{s.topic})
 	if c.like.form == asItem && o.Embedding.IsNull() && s.repeats(&statement{Source: Source{SaidAt: l.now}}) {
 		l.report.Known++ // the item stays in its entity's list, since nothing new is known of it
 		return nil
@@ -84,9 +94,9 @@ func (l *learner) spelling(like *fact, names [2]string) string {
 
 // relate adds the statement of a relation.
 func (l *learner) relate(subject, object *entity, r Relation) {
-	s := &statement{Source: l.source, Span: r.Span, properties: r.Properties, replaces: r.Replaces, takesOver: r.TakesOver}
-	s.names = [2]string{subject.otherName(r.Subject), object.otherName(r.Object)}
 	like := &fact{subject: subject, object: object, text: r.Type}
+	s := &statement{Source: l.source, Span: r.Span, properties: l.withoutNulls(r.Properties, l.heldProperties(like)...), replaces: r.Replaces, takesOver: r.TakesOver}
+	s.names = [2]string{subject.otherName(r.Subject), object.otherName(r.Object)}
 	s.text = l.spelling(like, s.names)
 	l.say(like, s, r.Embedding)
 }

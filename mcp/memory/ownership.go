@@ -184,7 +184,7 @@ func (p *plan) checkAdditions() error {
 			what, shorten(strings.Join(additions, ", "), 2*maxLine))
 	}
 	for _, f := range p.erased {
-		if f.added.unknown && (!p.public || len(f.properties) > 0) {
+		if f.added.unknown {
 			p.finder().isMemorys(f.cited())
 		}
 		var additions []string

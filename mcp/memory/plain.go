@@ -37,7 +37,8 @@ func (m Memory) CreateEntities(ctx context.Context, entities []Entity) (written 
 }
 
 func (p *plainWriter) createEntity(given Entity) Written {
-	kind := given.Type
+	kind, fields := given.Type, given.Extras
+	given.Extras = p.withoutNulls(fields)
 	if len(given.Observations)+len(given.Extras) == 0 { // with nothing to add, it does not matter which entity is meant
 		kind = ""
 	}
@@ -46,6 +47,7 @@ func (p *plainWriter) createEntity(given Entity) Written {
 	given.Aliases = textsOf(extras["aliases"])
 	delete(extras, "aliases")
 	changed, stored := Properties{}, p.valuesOf(e)
+	p.withoutNulls(fields, stored)
 	for _, name := range slices.Sorted(maps.Keys(extras)) {
 		switch r := p.record(e); {
 		case stored[name].IsNull():
@@ -114,6 +116,8 @@ func (m Memory) CreateRelations(ctx context.Context, relations []Relation) (writ
 			r.Properties = escaped(r.Properties, []string{"episode", "speaker", "said_at", "memory_entry", propertyStatements, propertyFields, propertyNames})
 			f := &fact{form: asRelationship, subject: p.mention(r.Subject, ""), object: p.mention(r.Object, ""), text: r.Type, properties: r.Properties}
 			p.relyOn(f.subject, f.identity())
+			r.Properties = p.withoutNulls(r.Properties, p.heldProperties(f)...)
+			f.properties = r.Properties
 			if known := p.write(f, [2]string{f.subject.otherName(r.Subject), f.object.otherName(r.Object)}); known == nil {
 				written = append(written, linkOf(f))
 			} else if adds, contradicts := known.properties.compare(r.Properties); adds || contradicts {
@@ -156,7 +160,6 @@ func (m Memory) AddObservations(ctx context.Context, entities []Entity) (added [
 // DeleteEntities deletes entities with their facts.
 func (m Memory) DeleteEntities(ctx context.Context, names []string, limit int) (Deleted, error) {
 	return m.delete(ctx, limit, func(d *deletion) {
-		d.public = true
 		for _, name := range names {
 			found := d.named(name)
 			if len(found) == 0 {
@@ -185,7 +188,6 @@ func (m Memory) DeleteObservations(ctx context.Context, entities []Entity, limit
 // DeleteRelations deletes relations that hold now.
 func (m Memory) DeleteRelations(ctx context.Context, relations []Relation, limit int) (Deleted, error) {
 	return m.delete(ctx, limit, func(d *deletion) {
-		d.public = true
 		for _, r := range relations {
 			if ends := []*entity{d.existing(r.Subject), d.existing(r.Object)}; !slices.Contains(ends, nil) {
 				d.eraseLike(&fact{form: asRelationship, subject: ends[0], object: ends[1], text: r.Type})

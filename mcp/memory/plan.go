@@ -2,6 +2,7 @@ package memory
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -22,10 +23,6 @@ type plan struct {
 	aliased    []string             // which must not become the name of an entity
 	turnsAfter position             // after which its conversation must get no other turns
 	erases     bool                 // it is there to erase, which no limit prevents
-
-	// public is set for a delete tool of the public server. Its caller names a relation, or an entity with its relations, and so decides
-	// about one that has no mark and no properties.
-	public     bool
 	tombstones tombstoneChanges
 
 	added   []*fact
@@ -68,6 +65,7 @@ type grouping uint8
 
 const (
 	byText     grouping = iota // the same observation
+	byTurn                     // the same turn
 	byWording                  // observations and turns that differ at most in letter case
 	byTopic                    // observations of a topic
 	byReplaced                 // observations that replace one
@@ -76,10 +74,9 @@ const (
 	byIncoming                 // and to it
 )
 
-// textKey is equal for texts that say the same. Letter case counts, as it does in a path or a password.
-func textKey(text string) string { return strings.Trim(text, " ") }
-
-func wording(text string) slot { return slot{by: byWording, name: strings.ToLower(textKey(text))} }
+func wording(text string) slot {
+	return slot{by: byWording, name: strings.ToLower(strings.Trim(text, " "))}
+}
 
 // fingerprint returns how a statement names the observations of a slot that it replaces. Earlier releases named them byWording.
 func (s slot) fingerprint() string {
@@ -100,10 +97,10 @@ var withoutSeparators = strings.NewReplacer(" ", "", "_", "")
 // identity is the slot of its subject in which a fact is with its repetitions. A turn has none.
 func (f *fact) identity() slot {
 	if f.turn != "" {
-		return slot{by: byText, name: " " + string(f.turn)} // no textKey begins with a space
+		return slot{by: byTurn, name: " " + string(f.turn)} // stored fingerprints include the space
 	}
 	if f.object == nil {
-		return slot{by: byText, name: textKey(f.text)}
+		return slot{by: byText, name: f.text}
 	}
 	return slot{byEnds, typeKey(f.text), f.object}
 }
@@ -151,7 +148,7 @@ func (r *record) file(f *fact) {
 // peek returns the facts in a slot of an entity.
 func (p *plan) peek(e *entity, s slot) []*fact {
 	r := p.load(e)
-	if s.by == byWording || s.by == byText && strings.HasPrefix(s.name, " ") {
+	if s.by == byWording || s.by == byTurn {
 		p.loadTurns(e)
 	}
 	return r.slots[s]
@@ -276,6 +273,36 @@ func (p *plan) claimAlias(e *entity, name string) bool {
 		p.aliased = append(p.aliased, name)
 	}
 	return p.alias(e, name)
+}
+
+// checkNull fails the view if a caller has passed null for a property that has a value, which may mean that it is unknown or gone.
+func (p *plan) checkNull(name string, hasValue bool) {
+	if hasValue {
+		p.fail(refusal.New(refusal.BadRequest, "The property %q is null, but has a value. To keep that, leave the property out. Otherwise pass a new value, "+
+			"or end its fact with valid_to. Nothing was changed", shorten(name, maxLine)))
+	}
+}
+
+// withoutNulls checks the nulls among given properties, and returns the others.
+func (p *plan) withoutNulls(given Properties, stored ...Properties) Properties {
+	given = maps.Clone(given)
+	for name, v := range given {
+		if v.IsNull() {
+			p.checkNull(name, slices.ContainsFunc(stored, func(has Properties) bool { return !has[name].IsNull() }))
+			delete(given, name)
+		}
+	}
+	return given
+}
+
+// heldProperties returns the properties of the relations like one that have not ended.
+func (p *plan) heldProperties(like *fact) (list []Properties) {
+	for _, f := range p.peek(like.subject, like.identity()) {
+		if !f.endedBy(p.now) {
+			list = append(list, f.properties)
+		}
+	}
+	return list
 }
 
 // confirm makes an entity of one that was only mentioned.

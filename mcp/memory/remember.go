@@ -17,7 +17,7 @@ type Entity struct {
 	Name, Type   string
 	Aliases      []string
 	Observations []Observation
-	// Extras are further properties of its node.
+	// Extras are further properties of its node. Those of a lesson are all null, and name topics.
 	Extras    Properties
 	Embedding value.Value
 }
@@ -105,8 +105,8 @@ type learner struct {
 	report   Remembered
 	resolved map[string]*entity
 	fresh    []wordedEntity
-	listed   []*entity         // those of Lesson.Entities
-	topics   map[*claim]string // of the observations of this lesson
+	listed   []*entity           // those of Lesson.Entities
+	topics   map[*claim][]string // of the observations of this lesson
 	// forgotten has the tombstones of its episode; without one, of all conversations that have none.
 	forgotten tombstones
 }
@@ -133,7 +133,7 @@ func (m Memory) Remember(ctx context.Context, lesson Lesson, limit int) (Remembe
 	}
 	var r Remembered
 	err = m.write(ctx, func(p *plan) error {
-		l := learner{revision: newRevision(p), topics: map[*claim]string{}, source: lesson.Source, resolved: map[string]*entity{}}
+		l := learner{revision: newRevision(p), topics: map[*claim][]string{}, source: lesson.Source, resolved: map[string]*entity{}}
 		l.source.SaidAt = cmp.Or(l.source.SaidAt, p.now)
 		if crowded {
 			l.note("the storage quota has no room for an index of the memory, so recall is slower")
@@ -179,6 +179,10 @@ func (l *learner) learn(lesson Lesson) error {
 			return l.err
 		}
 		e := l.resolve(given)
+		for topic := range given.Extras {
+			l.checkNull(topic, slices.ContainsFunc(l.relyOn(e, slot{by: byTopic, name: typeKey(topic)}), func(f *fact) bool { return !f.endedBy(l.now) }))
+		}
+		given.Extras = nil
 		l.describe(e, given)
 		l.listed = append(l.listed, e)
 		for _, o := range given.Observations {

@@ -195,7 +195,7 @@ func (r *revision) slotWith(e *entity, wanted string) (slot, bool) {
 	if r.fingerprints[e] == nil {
 		r.fingerprints[e] = map[string]slot{}
 		for s := range r.record(e).slots {
-			if (s.by == byText || s.by == byWording) && r.step() {
+			if (s.by == byText || s.by == byTurn || s.by == byWording) && r.step() {
 				r.fingerprints[e][s.fingerprint()] = s
 			}
 		}

@@ -259,18 +259,6 @@ func (p *period) duplicatedBy(e *event) bool {
 	})
 }
 
-// retypedBy reports whether a statement has a value that the period has under other names with another type, such as "1" for 1.
-// A fact has room for only one of them.
-func (p *period) retypedBy(e *event) bool {
-	for name, v := range e.properties {
-		if old, has := p.properties[name]; has && old.Kind() != v.Kind() &&
-			slices.ContainsFunc(p.events, func(o *event) bool { return o.names != e.names && !o.properties[name].IsNull() }) {
-			return true
-		}
-	}
-	return false
-}
-
 func (p *period) interruptedBefore(e *event) bool {
 	return p.endedAt != nil && compareEvents(p.endedAt, e) <= 0
 }
@@ -297,7 +285,7 @@ func periodsOf(events []*event) (periods []*period) {
 			continue
 		}
 		_, contradicts := current.inherited.with(current.properties).compare(e.properties)
-		switch contradicts = contradicts || current.retypedBy(e); {
+		switch {
 		case e.foreign() && current.hasForeign && (contradicts || !current.duplicatedBy(e)):
 			current = begin(e, e.From)
 		case e.onlyEnds() && contradicts:
