@@ -102,7 +102,7 @@ func testNorthwind(t *testing.T, w *world) {
 		part.Write(text)
 	}
 	form.Close()
-	wantIn(w, w.want(w.ingest("quotes=partial&link=employees.csv=reportsTo:REPORTS_TO:Employee", body.String(), "Content-Type", form.FormDataContentType()), 200), `"nodes":1104,"relationships":4079`)
+	wantIn(w, w.want(w.ingest("quotes=partial&decimal=point&link=employees.csv=reportsTo:REPORTS_TO:Employee", body.String(), "Content-Type", form.FormDataContentType()), 200), `"nodes":1104,"relationships":4079`)
 	w.wantRows("MATCH (:Customer)<-[:HAS_CUSTOMER]-(:Order)-[d:ORDER_DETAILS]->(:Product) RETURN count(d), sum(d.quantity)", "[[2155,51317]]")
 	w.wantRows("MATCH (o:Order {orderID: 10250}) RETURN o.shipAddress, o.shipCountry, o.orderDate.year", `[["Rua do Paço, 67","Brazil",1996]]`)
 	w.roundTrips()
@@ -181,4 +181,5 @@ func testStoredNodes(_ *testing.T, w *world) {
 	w.wantRows("MATCH (a)-[r]->(b) RETURN a.mail + type(r) + b.mail AS t ORDER BY t", `[["aTb"],["bUa"]]`)
 	w.cypher(w.keyA, "CREATE (:Person {id: 2, personId: 3})")
 	wantIn(w, w.want(w.ingest("", ":START_ID(Person),:END_ID,:TYPE\n1,3,T\n"), 400), "LABEL.KEY")
+	wantIn(w, w.want(w.ingest("label=Ticket&merge=id&link=owner:OWNED_BY:Person.mail&column=owner:ignore&on_error=skip", "id,owner\n1,a\n"), 400), "is not stored")
 }

@@ -106,6 +106,9 @@ func New(ctx context.Context, plan *source.Plan, c Config) (_ *Import, err error
 	if c.Rest == nil {
 		c.Rest = func() {}
 	}
+	if plan.Merge && c.Skip && plan.IgnoredLink != "" { // only the stored value shows that the database has refused a row
+		return nil, fmt.Errorf("a row that the database refuses would still change its links, because the column %s is not stored: store it, or say --on-error stop", plan.IgnoredLink)
+	}
 	im := &Import{plan: plan, config: c, stored: map[string]*space{}}
 	if err := im.adoptTypes(ctx); err != nil {
 		return nil, err

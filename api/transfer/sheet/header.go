@@ -9,21 +9,14 @@ import (
 // shape describes a row that is not empty.
 type shape struct {
 	line, width int
-	// several is set if it has two values, or one beside the row names of pandas and R. hasRole is set if Layout.IsHeader recognizes a cell.
-	several, hasRole, comment bool
-}
-
-func shapeOf(line int, cells []Cell) shape {
-	return shape{line: line, width: len(cells), several: filled(cells) > 1 || len(cells) == 2 && cells[0].Text == ""}
+	// several is set if it has two values, one beside the row names of pandas and R, or one that only a header has.
+	several, comment bool
 }
 
 // findHeader returns the position of the only row that may be the header: the first with several cells, or else the first of all.
 // A comment counts only if it is as wide as the row below it. Whether that row has names is for the caller to find out.
 func findHeader(rows []shape) int {
 	rows = rows[:min(len(rows), titleRows)]
-	if at := slices.IndexFunc(rows, func(r shape) bool { return r.hasRole }); at >= 0 {
-		return at
-	}
 	for at, row := range rows {
 		if row.several && (!row.comment || at+1 < len(rows) && !rows[at+1].comment && rows[at+1].width == row.width) {
 			return at

@@ -79,6 +79,9 @@ func Open(text io.Reader, l Layout) (*Reader, error) {
 	}
 	r := &Reader{lines: Lines(in), Separator: l.Separator, layout: l}
 	if l.Names != nil {
+		if separatorLine.Match(head) {
+			r.layout.HeaderLine = max(1, l.HeaderLine)
+		}
 		return r, r.skipHeader()
 	}
 	if l.HeaderLine == 0 {
@@ -151,10 +154,10 @@ func (l Layout) sample(head []byte, separator byte) (rows []shape) {
 		}
 		if r.Line >= l.HeaderLine && filled(r.cells) > 0 && !r.isFence() && (r.Line > 1 || !separatorLine.Match(head)) {
 			cells := joinOptions(r.cells)
-			row := shapeOf(r.Line, cells)
-			row.hasRole = len(rows) < titleRows && slices.ContainsFunc(cells, func(c Cell) bool { return l.IsHeader(c.Text) })
-			row.comment = !cells[0].Quoted && strings.HasPrefix(cells[0].Text, "# ")
-			rows = append(rows, row)
+			rows = append(rows, shape{
+				line: r.Line, width: len(cells), several: filled(cells) > 1 || len(cells) == 2 && cells[0].Text == "" || l.IsHeader(cells[0].Text),
+				comment: !cells[0].Quoted && strings.HasPrefix(cells[0].Text, "# "),
+			})
 		}
 	}
 	return rows

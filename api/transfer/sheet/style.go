@@ -130,9 +130,7 @@ func date(text string, order Order) (string, value.Kind) {
 		return "", value.KindNull
 	}
 	day, month, year := parts[1], parts[3], parts[4]
-	switch mark := parts[2]; {
-	case isDigits(day+month) && (mark == " " || !strings.Contains(text, month+mark) || mark == "." && len(day) == 4 && len(month+year) < 4):
-		return "", value.KindNull // a phone number, or a version such as 2024.1.15
+	switch {
 	case digits(day) == 4:
 		day, year = year, day
 	case !isDigits(month):

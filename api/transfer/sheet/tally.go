@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -159,13 +160,16 @@ func isRounded(number string) bool {
 	return written != significant(strconv.FormatFloat(x, 'e', len(written)-1, 64))
 }
 
+// dateLike matches versions such as 2024.10.15 and phone numbers, which are dates only in a column of that type.
+var dateLike = regexp.MustCompile(`^(\d{4}\.\d+\.\d+|\d+( \d+[-./, ]|[-./]\d+[, ])\d+)$`)
+
 func (t *Tally) addDate(line int, text string) bool {
 	dayFirst, kind := date(text, cmp.Or(t.Given.Order, DayFirst))
 	monthFirst, other := dayFirst, kind
 	if n := digits(text); t.Given.Order == 0 && (n == 1 || n == 2) {
 		monthFirst, other = date(text, MonthFirst)
 	}
-	if kind == value.KindNull && other == value.KindNull || t.Exact && dayFirst != text {
+	if kind == value.KindNull && other == value.KindNull || t.Exact && dayFirst != text || text != dayFirst && dateLike.MatchString(text) {
 		return false
 	}
 	if t.dateKind = max(t.dateKind, kind, other); max(kind, other) != value.KindDateTime {

@@ -98,7 +98,8 @@ func (c *column) doubtMissing() *record.Fault {
 // isNull reports whether a cell has no value. As for neo4j-admin, "" and NULL are texts in a column of strings under its header.
 func (t *table) isNull(c *column, cell sheet.Cell) bool {
 	if t.typed != nil && !c.declared && c.property != "" {
-		return t.cells[c.at].Value.IsNull() || slices.Contains(t.nulls, cell.Text)
+		isBlank := t.worksheet && c.typ.Kind != value.KindString && strings.TrimSpace(cell.Text) == ""
+		return t.cells[c.at].Value.IsNull() || isBlank || slices.Contains(t.nulls, cell.Text)
 	}
 	isText, given := c.typ.Kind == value.KindString, t.given["null"] != nil
 	switch {

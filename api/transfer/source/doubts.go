@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/hivellm/nexus/api/transfer/sheet"
 )
 
 var (
-	// idName matches Person.id, person_id and personID, but not paid.
-	idName = regexp.MustCompile(`(?i:[^\pL]id)$|\p{Ll}I[dD]$`)
 	// anyExtension matches what may be the extension of an unknown format, as in iris.data.
 	anyExtension = regexp.MustCompile(`^[a-z]{1,4}$`)
 	oneWord      = regexp.MustCompile(`^[\p{Ll}\p{Lo}\pM]*$`)
@@ -44,7 +44,11 @@ func (t *table) refuseDoubts() error {
 func (t *table) doubtEdges() error {
 	from, to := t.edgeList()
 	said := slices.ContainsFunc([]string{"type", "type-column", "from", "to", "ends"}, func(name string) bool { return t.given.one(name) != "" })
-	if !t.plain || from == nil || t.rows == 0 || said || t.edgeListed || t.holdsLinks() || !t.mayBeNodes(from, to) {
+	if !t.plain || from == nil || t.rows == 0 || said || t.edgeListed || t.holdsLinks() {
+		return nil
+	}
+	mayBeRanges := sheet.Fold(from.name) == "from" && isNumber(from.typ.Kind) && t.plan.files == 1
+	if !mayBeRanges && !t.mayBeNodes(from, to) {
 		return nil
 	}
 	return fmt.Errorf("each row may be a relationship from %s to %s, or a node: say --type %sTYPE or --label %[3]sLABEL", from.name, to.name, t.optionScope())

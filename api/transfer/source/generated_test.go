@@ -354,7 +354,7 @@ func TestEdgeList_EqualsItsFileOrNamesTheOptionThatMakesItSo(t *testing.T) {
 // The first row has what may stand among the other values of its columns, and so it is never their header.
 func TestTable_WithoutAHeaderAsksForOne(t *testing.T) {
 	columns := [][]string{
-		{"Ada", "Bob", "Cy"}, {"ID", "TX", "NV"}, {"id", "en", "de"}, {"None", "Gold", "Silver"}, {"Q1", "Q1", "Q2"}, {"/type/name", "/tv/actor", "/tv/genre"},
+		{"Ada", "Bob", "Cy"}, {"12a", "14", "16"}, {"ID", "Passport", "Licence"}, {"ID", "TX", "NV"}, {"id", "en", "de"}, {"None", "Gold", "Silver"}, {"Q1", "Q1", "Q2"}, {"/type/name", "/tv/actor", "/tv/genre"},
 		{"#N/A", "34", "45"}, {"n.a.", "3.5", "4.5"}, {"?", "2024-01-02", "2024-01-03"}, {"<5", "7", "8"}, {"", "7", "8"}, {"$5", "$6", "$7"}, {"1999", "450", "500"},
 	}
 	seed.Check(t, func(t *rapid.T) {
@@ -406,7 +406,7 @@ func TestTable_ChangesNoVersionOrMonth(t *testing.T) {
 		whole, lowest, highest int
 	}
 	schemes := []scheme{
-		{"%d.%d", 3, 1, 120}, {"%d.%d", 1, 100, 999}, {"%d.%02d", 2, 0, 59}, {"%d.%02d", 2020, 1, 53}, {"%d.%d", 10, 1990, 2030}, {"%d,%d", 10, 1990, 2030},
+		{"%d.%d", 3, 1, 120}, {"%d.%d", 1, 100, 999}, {"%d.%02d", 2, 0, 59}, {"%d.%02d", 250, 0, 99}, {"%d.%02d", 2020, 1, 53}, {"%d.%d", 10, 1990, 2030}, {"%d,%d", 10, 1990, 2030},
 	}
 	seed.Check(t, func(t *rapid.T) {
 		s := rapid.SampledFrom(schemes).Draw(t, "scheme")
@@ -420,7 +420,7 @@ func TestTable_ChangesNoVersionOrMonth(t *testing.T) {
 		if s.format != "%d,%d" && rapid.Bool().Draw(t, "placeholder") {
 			text, want = text+"9;-1.0\n", want+"[Item]9 id:long=9 x:string=-1.0\n"
 		}
-		truth := Given{"column": {"x:string"}, "decimal": {"point"}, "totals": {"keep"}}
+		truth := Given{"column": {"x:string"}, "totals": {"keep"}}
 		wantOrAsked(t, "items.csv", text, Given{}, truth, want)
 	})
 }

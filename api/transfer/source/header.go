@@ -42,7 +42,8 @@ type table struct {
 	typed     typedRows
 	cells     []Cell
 	worksheet bool
-	rows      int // as far as the survey has read
+	echo      sheet.Place // the first value that is a name of the header too
+	rows      int         // as far as the survey has read
 	// firstLine and lastLine are those of the first and the latest row, and lineOfSums that of a last row which has the sum of a column, or 0.
 	firstLine, lastLine, lineOfSums int
 	// partition has the cells that the file's directories add to each row, after those of names.

@@ -107,11 +107,9 @@ func (t *table) noteMixed(c *column, usual value.Kind) {
 	}
 }
 
-// worksheetValue widens a value like the others of its column. Spaces in a column without texts are an empty cell.
+// worksheetValue widens a value like the others of its column.
 func (c *column) worksheetValue(v value.Value) value.Value {
 	switch kind := c.kinds.widened(v.Kind()); {
-	case kind == value.KindString && c.typ.Kind != kind && strings.TrimSpace(v.Str()) == "":
-		return value.Null
 	case kind == v.Kind():
 	case kind == value.KindLocalDateTime:
 		return value.LocalDateTimeOf(value.LocalDateTime{EpochSeconds: v.Date().EpochDays * 86400})

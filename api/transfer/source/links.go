@@ -146,7 +146,9 @@ func (t *table) commonLabel(named string) string {
 func (t *table) typeLinks() {
 	for _, link := range t.links {
 		c := t.columns[link.at]
-		link.typ = record.Type{Kind: c.typ.Kind}
+		if link.typ = (record.Type{Kind: c.typ.Kind}); c.property == "" {
+			t.plan.IgnoredLink = c.name
+		}
 		if k := &c.kinds; k.counts[value.KindList] > 0 && !k.otherItems && k.counts[value.KindList]+k.counts[value.KindInt] == k.all {
 			link.typ.Kind = value.KindInt
 		}

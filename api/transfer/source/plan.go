@@ -58,6 +58,8 @@ type Plan struct {
 
 	// Merge says that nodes and relationships update those that the database has under their keys.
 	Merge bool
+	// IgnoredLink names a column that has links and is not stored; "" for none.
+	IgnoredLink string
 
 	memory *recordMemory
 	tables []*table

@@ -18,7 +18,7 @@ import (
 
 var (
 	// noValue matches the words that may stand among numbers. It only causes a question.
-	noValue = regexp.MustCompile(`(?i)^(\PL*|#.*|n[./]?[ad]\.?|nil|null|none|unknown|missing|tb[ad])$`)
+	noValue = regexp.MustCompile(`(?i)^(\PL*|[#\d].*|n[./]?[ad]\.?|nil|null|none|unknown|missing|tb[ad])$`)
 	year    = regexp.MustCompile(`^(?:19|20)\d\d$`)
 )
 
@@ -30,7 +30,7 @@ func (t *table) checkHeader() error {
 	switch {
 	case t.given.one("header-line") != "" || t.typed != nil && !t.worksheet:
 		return nil
-	case !t.plain || t.edgeListed || t.given.one("names") != "":
+	case t.layout.HeaderLine == 0 || t.given.one("names") != "" || t.exported:
 		return t.findSecondHeader()
 	}
 	ask := func(column int, format string, arguments ...any) error {
@@ -40,17 +40,18 @@ func (t *table) checkHeader() error {
 		}
 		return fault
 	}
-	proven := t.hasUsedName()
+	proven := !t.plain || t.hasUsedName()
 	for at, name := range t.names {
 		var alone sheet.Tally
 		alone.Add(1, name)
 		switch c := t.columns[at]; {
+		case !t.plain && alone.Figure.Line == 0:
 		case name == "" && c.empty < t.rows && !t.hasRowNames(c):
 			return ask(at+1, "the column has no name, so the row may be data or a title, or lack a name as above the row names of R or of an adjacency matrix")
 		case name == "" && t.worksheet && c.empty == t.rows && cmp.Or(t.names[:at]...) != "" && cmp.Or(t.names[at:]...) != "":
 			return ask(at+1, "column %d is empty, so the sheet may have two tables, of which each needs a sheet of its own", at+1)
 		case name == "":
-		case alone.Figure.Line > 0, at == 0 && strings.HasPrefix(name, "# "), t.hasFigures(c) && slices.Contains(t.nulls, name):
+		case alone.Figure.Line > 0, name == t.echo.Text, at == 0 && strings.HasPrefix(name, "# "), t.hasFigures(c) && slices.Contains(t.nulls, name):
 			return ask(at+1, "%.40q looks like data or a comment, not like a column's name", name)
 		case t.hasFigures(c) && !noValue.MatchString(name):
 			proven = true
@@ -70,7 +71,7 @@ func (t *table) hasFigures(c *column) bool {
 		return false
 	}
 	return c.tally.Figure.Line > 0 && (c.at > 0 || c.empty == 0 || c.tally.Figure.Line == t.firstLine) && c.tally.LastWord == 0 &&
-		(len(first) < 2 || !year.MatchString(first[0]) || len(first[1]) == len(first[0]))
+		(len(first) < 2 || !year.MatchString(first[0]) || year.MatchString(first[1]))
 }
 
 // findSecondHeader asks about a column whose words all stand above the table's first figure, or in the first row of a table without a header.
@@ -97,12 +98,8 @@ func (t *table) hasRowNames(c *column) bool {
 	return c.at == 0 && c.empty == 0 && (t.quotedHeader || strings.HasPrefix("0 1 2 ", first) || strings.HasPrefix("1 2 3 ", first))
 }
 
-// hasUsedName reports whether the import looks for one of the names: an option has it, or it is that of the key or of the ends of edges.
-// That shows nothing if a name is among the first values too.
+// hasUsedName reports whether the import looks for one of the names: an option has it, or it is that of the key in the first column, or those of the ends of edges.
 func (t *table) hasUsedName() bool {
-	if slices.ContainsFunc(slices.Concat(t.preview.samples...), func(text string) bool { return slices.Contains(t.names, text) }) {
-		return false
-	}
 	for _, option := range columnOptions {
 		for _, text := range t.given[option] {
 			name, _, qualified := strings.Cut(text, ":")
@@ -113,10 +110,10 @@ func (t *table) hasUsedName() bool {
 	}
 	from, _ := t.endColumns()
 	key := t.likelyKey()
-	if from != nil || key == nil {
-		return from != nil
+	if from != nil || key == nil || key.at > 0 {
+		return from != nil && !strings.Contains(from.name, "1") // node1 may be a node
 	}
 	isCode := len(key.name) == 2 && slices.ContainsFunc(t.samplesOf(key), func(text string) bool { return len(text) == 2 && !strings.ContainsAny(text, "0123456789") }) // ID, TX
-	isTitle := key.at+1 < len(t.names) && strings.ContainsAny(t.names[key.at+1], "0123456789")                                                                          // Report ID,R-17
+	isTitle := len(t.names) > 1 && strings.ContainsAny(t.names[1], "0123456789")                                                                                        // Report ID,R-17
 	return !isCode && !isTitle
 }

@@ -157,3 +157,31 @@ func TestWorksheet_AFormulaWithoutAResultDeletesNothing(t *testing.T) {
 		t.Errorf("got %v, want an error that names the cell", err)
 	}
 }
+
+func TestWorksheet_ACellOfSpacesAmongNumbersIsEmpty(t *testing.T) {
+	rows := [][]Cell{
+		{{Value: value.String("id")}, {Value: value.String("n")}}, {{Value: value.Int(1)}, {Value: value.String(" ")}}, {{Value: value.Int(2)}, {Value: value.Int(5)}},
+	}
+	table := &Table{Format: "xlsx", Width: 2, ReadCells: func(row func(int, []Cell) error) (err error) {
+		for i := 0; err == nil && i < len(rows); i++ {
+			err = row(i+1, slices.Clone(rows[i]))
+		}
+		return err
+	}}
+	plan, err := NewPlan([]File{{Name: "items.xlsx", Table: table}}, Given{"merge": {"true"}, "label": {"Item"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got emptyListing
+	if err := plan.Parts[0].Read(&got); err != nil || got.String() != "[n]\n[]\n" {
+		t.Errorf("got the empty cells %q and %v, want that of the first row", got.String(), err)
+	}
+}
+
+// emptyListing writes the names of each record's empty cells.
+type emptyListing struct{ listing }
+
+func (l *emptyListing) Record(r *record.Record) error {
+	_, err := fmt.Fprintln(l, r.Empty)
+	return err
+}

@@ -4,7 +4,7 @@ import "testing"
 
 func TestTable_ValuesDecideTypesAndRoles(t *testing.T) {
 	checkAll(t,
-		one("a.csv", "id,price\n3.1,3.00\n3.10,3.75\n", "", "id:string=3.10 price:double=3.75"),
+		one("a.csv", "id,price\n3.1,3.00\n3.10,3.75\n", "decimal=point", "id:string=3.10 price:double=3.75"),
 		one("a.json", `[{"id":1,"t":["x","y"]}]`, "link=t:T:Tag&ends=create", "[T]>x", "[T]>y"),
 		one("a.csv", "name,city,\nAda,Rome,\nBo,Oslo,away\nCy,Bern,\n", "header-line=1", "name:string=Ada", "column3:string=away", "column 3 has no name"),
 		one("found/orders/land=DE/part-0.csv", "id\n1\n", "", "[Order]1 id:long=1 land:string=DE"),

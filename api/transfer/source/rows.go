@@ -281,9 +281,9 @@ func (t *table) cell(c *column, cells []sheet.Cell) string {
 
 func (t *table) keyIn(c *column, cells []sheet.Cell) record.Key { return c.key(t.cell(c, cells)) }
 
-// key returns the key that a text names. Numbers are compared by value, unless the nodes have texts as keys.
+// key returns the key that a text names. Integers are compared by value, and so are other numbers if the import has their nodes with such keys.
 func (c *column) key(text string) record.Key {
-	if isNumber(c.typ.Kind) && isNumber(cmp.Or(c.namedKey, c).typ.Kind) {
+	if c.namedKey == nil && c.typ.Kind == value.KindInt || c.namedKey != nil && isNumber(c.typ.Kind) && isNumber(c.namedKey.typ.Kind) {
 		text = c.plain(value.KindInt, text)
 	}
 	return record.Key{Space: c.space, Text: text, Column: c.at + 1}

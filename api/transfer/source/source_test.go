@@ -111,7 +111,7 @@ var readings = []struct{ text, options, want string }{
 	{"a,b\n1,\xb1\xb1\xbe\xa9\n", "encoding=gb2312", "北京"},
 	{"a,b\n1,\x93\n", "encoding=sjis", "bytes that are not sjis"},
 	{",5,5\n,6,7\n", "", "looks like data"},
-	{"id,rev\n1,950.70\n2,12.05\n3,12000.00\n", "", "rev:double=950.7"},
+	{"id,rev\n1,950.70\n2,12.05\n3,12000.00\n", "decimal=point", "rev:double=950.7"},
 	{"id,rev\n1,950.70\n2,12.05\n3,12000\n", "", "--column rev:double"},
 	{"id,rev\n1,1.10\n2,1.9\n", "", "--column rev:string"},
 	{"id,release\n1,3.10\n2,3.11\n", "", "--column release:string"},

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math/bits"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,27 +12,18 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// A number is converted without a question if it is written as programs write it. 3.10 may be a version, 3.0 beside 3 another one, and 12,101 a list.
-// Only a column of amounts shows that such spellings carry no meaning.
-
-// identifierName matches the names of columns that are never taken for amounts. It only causes a question.
-var identifierName = regexp.MustCompile(`(?i)(version|firmware|revision|release|code|key|sku|identifier)s?$|^(ver|semver|version.*|build|edition|section|chapter|clause|paragraph|wbs|icd)$`)
+// A number is converted without a question only if it is written as programs write it. 3.10 may be a version, 250.60 a code, and 12,101 a list.
 
 // spellings notes how the numbers of a column are written.
 type spellings struct {
 	// lengths has a bit for each number of decimals that one is written with.
 	lengths uint64
-	// A count of versions or an item of a list has no leading zero, and a count of months, weeks, days or minutes stays below 60.
-	leadingZero, high bool
-	broken            bool // some fraction is not zero
+	broken  bool // some fraction is not zero
 	// padded is the first number like 3.10, and whole the first like 3.0.
 	padded, whole sheet.Place
 }
 
 func (s *spellings) add(line int, text string) {
-	if text == "" || text[0] > '9' {
-		return
-	}
 	before := strings.TrimRight(text, "0123456789")
 	fraction := text[len(before):]
 	if before == "" || before == "-" {
@@ -42,8 +32,7 @@ func (s *spellings) add(line int, text string) {
 	if fraction == "" || !strings.HasSuffix(before, ".") && !strings.HasSuffix(before, ",") {
 		return
 	}
-	s.lengths, s.leadingZero, s.high = s.lengths|1<<len(fraction), s.leadingZero || fraction[0] == '0', s.high || fraction[0] >= '6'
-	switch s.broken = s.broken || strings.Trim(fraction, "0") != ""; {
+	switch s.lengths, s.broken = s.lengths|1<<len(fraction), s.broken || strings.Trim(fraction, "0") != ""; {
 	case text[0] == '-' || before == "." || strings.HasSuffix(before, ","): // no version is written so
 	case fraction == "0":
 		s.whole.Note(line, text)
@@ -52,30 +41,21 @@ func (s *spellings) add(line int, text string) {
 	}
 }
 
-// hasAmounts reports whether all numbers have equally many decimals, so that no two become one, and whether those count nothing.
-// Three digits after a comma may be thousands.
-func (c *column) hasAmounts() bool {
-	s := &c.spellings
-	return bits.OnesCount64(s.lengths) == 1 && s.leadingZero && (s.high || !s.broken) && (s.lengths != 1<<3 || c.tally.Marked.Line == 0) &&
-		!identifierName.MatchString(c.name) && !idName.MatchString(c.name)
-}
-
-// respelled returns a number that may be something else, and that would be stored in another spelling. Its Line is 0 if there is none.
-func (c *column) respelled() sheet.Place {
-	switch s := &c.spellings; {
-	case c.tally.Marked.Line == 0 && s.padded.Line == 0 && s.whole.Line == 0, c.hasAmounts():
-		return sheet.Place{}
-	case c.isMarked():
-		return c.tally.Marked
+// respelled returns a number that may be something else, and the question about it. Its Line is 0 if there is none.
+// --decimal says that such cells are numbers, but not where two of them could become one.
+func (c *column) respelled() (sheet.Place, string) {
+	const version = "%s: %.40q may be a version or a code, which a double would change: say --column %[1]s:string or --column %[1]s:double"
+	switch s, isEven := &c.spellings, bits.OnesCount64(c.spellings.lengths) == 1; {
+	case c.tally.Given.Decimal == 0 && c.tally.Marked.Line > 0 && c.kinds.all == 0:
+		return c.tally.Marked, "%s: %.40q may be a list or a code, or have a decimal mark or a mark between thousands: say --column %[1]s:string, or --decimal point or --decimal comma"
+	case isEven && c.tally.Given.Decimal != 0:
+		return sheet.Place{}, ""
+	case isEven:
+		return s.padded, version + ", or --decimal point"
 	case s.padded.Line == 0 && s.lengths&1 != 0:
-		return s.whole
+		return s.whole, version
 	}
-	return c.spellings.padded
-}
-
-// isMarked reports whether a text of the column has a comma or groups of digits, and no option says what those mean.
-func (c *column) isMarked() bool {
-	return c.tally.Marked.Line > 0 && c.tally.Given.Decimal == 0 && c.kinds.all == 0
+	return c.spellings.padded, version
 }
 
 // hasKeys reports whether a column names the row's node, or the nodes of relationships.
@@ -86,7 +66,7 @@ func (t *table) hasKeys(c *column) bool {
 // settleValues decides what depends on both the cells and the role of a column, for all formats.
 func (t *table) settleValues() error {
 	mergeKey := t.column(t.mergeKey())
-	var doubtful []*column
+	var doubt *record.Fault
 	for _, c := range t.columns {
 		if c.declared || c.property == "" {
 			continue
@@ -94,44 +74,33 @@ func (t *table) settleValues() error {
 		if t.typed != nil {
 			t.settleKinds(c)
 		}
-		switch cell := cmp.Or(c.respelled(), c.spellings.padded); {
+		if c.spellings.lengths > 1 {
+			t.use("decimal")
+		}
+		switch cell, question := c.respelled(); {
 		case c.asWritten, !isNumber(c.typ.Kind) && c.kinds.counts[value.KindFloat] == 0:
-		case cell.Line > 0 && !c.isMarked() && (t.hasKeys(c) || c == mergeKey):
-			t.keepAsWritten(c, fmt.Sprintf("it is a key, and %.40s would change as a number", cell.Text))
-		case c.respelled().Line > 0:
-			doubtful = append(doubtful, c)
+		case (c.spellings.padded.Line > 0 || cell == c.spellings.whole && cell.Line > 0) && (t.hasKeys(c) || c == mergeKey):
+			t.keepAsWritten(c, fmt.Sprintf("it is a key, and %.40s would change as a number", cmp.Or(c.spellings.padded, cell).Text))
+		case cell.Line > 0 && doubt == nil:
+			doubt = record.Faultf(cell.Line, c.at+1, question, c.name, cell.Text)
+		case cell.Line > 0 && len(doubt.Message) < maxQuestionBytes: // --decimal would decide for this one too
+			doubt.Message += "; " + fmt.Sprintf(question, c.name, cell.Text)
 		case t.typed == nil && c.spellings.whole.Line > 0 && !c.spellings.broken:
 			t.note("%s is a double, because its whole numbers are written like 12.0; --column %[1]s:long reads them as integers", c.name)
 		}
 	}
-	if doubtful != nil {
-		return askAboutNumbers(doubtful)
+	if doubt != nil {
+		return doubt
 	}
-	if t.from != nil && t.to != nil && t.createsEnds && t.from.target == t.to.target {
-		t.from.namedKey, t.to.namedKey = t.to, t.from
+	if t.key != nil {
+		t.key.namedKey = t.key
 	}
 	t.typeLinks()
 	return nil
 }
 
-// askAboutNumbers names all columns in doubt at once, since --decimal would decide for each of them.
-func askAboutNumbers(columns []*column) *record.Fault {
-	var questions []string
-	for _, c := range columns[:min(len(columns), maxQuestions)] {
-		question := "%s: %.40q may be a version, a month or a code, which a double would change: say --column %[1]s:string or --column %[1]s:double"
-		if c.isMarked() {
-			question = "%s: %.40q may be a list or a code, or have a decimal mark or a mark between thousands: say --column %[1]s:string, or --decimal point or --decimal comma"
-		}
-		questions = append(questions, fmt.Sprintf(question, c.name, c.respelled().Text))
-	}
-	if len(columns) > maxQuestions {
-		questions = append(questions, fmt.Sprintf("%d more columns are in doubt", len(columns)-maxQuestions))
-	}
-	return record.Faultf(columns[0].respelled().Line, columns[0].at+1, "%s", strings.Join(questions, "; "))
-}
-
-// maxQuestions bounds the columns that an error names.
-const maxQuestions = 20
+// maxQuestionBytes bounds the questions in one error.
+const maxQuestionBytes = 4000
 
 func (t *table) keepAsWritten(c *column, why string) {
 	number := "double"

@@ -99,7 +99,10 @@ func (t *table) tally(each func(rowFunc) error) error {
 	for _, c := range t.columns {
 		c.tally.Given, c.tally.Exact = t.given.style(), t.dialect != neo4jAdmin
 	}
-	types := t.column("type")
+	types, names := t.column("type"), map[string]bool{}
+	for _, name := range t.names {
+		names[name] = name != ""
+	}
 	return each(func(line int, cells []sheet.Cell) error {
 		t.sample(cells)
 		t.firstLine = cmp.Or(t.firstLine, line)
@@ -109,12 +112,20 @@ func (t *table) tally(each func(rowFunc) error) error {
 		for _, c := range open {
 			t.tallyCell(c, line, cells[c.at])
 		}
+		for at := 0; at < len(t.names) && t.rows <= echoRows; at++ {
+			if names[cells[at].Text] {
+				t.echo.Note(line, cells[at].Text)
+			}
+		}
 		if types != nil && slices.Contains(directions, strings.ToLower(cells[types.at].Text)) {
 			types.directions++
 		}
 		return nil
 	})
 }
+
+// echoRows is how many rows are compared with the names in the header.
+const echoRows = 100_000
 
 func (t *table) tallyCell(c *column, line int, cell sheet.Cell) {
 	if t.isPlainText() && (!t.tallyQuotes(c, line, cell) || c.property == "" || c.declared && !slices.Contains(styled, c.typ.Kind)) {
@@ -170,7 +181,8 @@ func (t *table) checkUnsurveyed(line int, cells []sheet.Cell) *record.Fault {
 // isContradictedBy reports whether a further cell, which the column has counted, changes what it shows of its type.
 func (c *column) isContradictedBy(text string) bool {
 	kind, _ := c.tally.Kind()
-	return c.spaced || kind != c.typ.Kind || isNumber(kind) && c.respelled().Line > 0 || !c.tally.Fits(text)
+	doubtful, _ := c.respelled()
+	return c.spaced || kind != c.typ.Kind || isNumber(kind) && doubtful.Line > 0 || !c.tally.Fits(text)
 }
 
 // doubtStyle refuses a column that has a number or a date with two readings.

@@ -33,7 +33,7 @@ var examples = map[string][]string{
 	},
 	"nexus shell": {"nexus shell --database sales", "nexus shell --file schema.cypher"},
 	"nexus import": {
-		"nexus import --dry-run northwind/ --quotes partial",
+		"nexus import --dry-run northwind/ --quotes partial --decimal point",
 		"nexus import people.csv --label Person --id email --column zip:string",
 		"nexus import knows.csv --type KNOWS --from a:Person.email --to b:Person.email",
 		"nexus import neo4j+s://example.com --source-password-file password.txt",

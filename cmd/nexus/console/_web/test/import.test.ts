@@ -216,10 +216,11 @@ northwindStep("Northwind is chosen and imported", async (page) => {
   await visit("Import");
   await useDatabase("northwind");
   await page.locator("input[type=file]").setInputFiles(northwind);
-  for (const name of ["customers.csv", "orders.csv", "suppliers.csv"]) {
+  for (const name of ["products.csv", "order-details.csv", "orders.csv", "customers.csv", "suppliers.csv"]) {
     const table = region(name);
     await click("Mapping", table);
-    await table.getByText("Format, numbers and dates").click();
+    await table.locator("details").evaluate((details: HTMLDetailsElement) => (details.open = true));
+    await select("Decimal mark", "point: 1,234.5", table);
     await select("Quotes", "are missing around a comma before a space", table);
     await click("Mapping", table);
   }

@@ -162,7 +162,7 @@ export class World {
     const form = new FormData();
     for (const path of northwind) form.append("file", new Blob([readFileSync(path)]), path.slice(NORTHWIND.length + 1));
     await this.cypher("CREATE DATABASE northwind");
-    const options = "database=northwind&quotes=partial&link=employees.csv=reportsTo:REPORTS_TO:Employee";
+    const options = "database=northwind&quotes=partial&decimal=point&link=employees.csv=reportsTo:REPORTS_TO:Employee";
     await this.ask(`/ingest?${options}`, form, this.dev.tenants[0].key);
   }
 
