@@ -105,7 +105,7 @@ step("a sheet of a workbook is left out, and taken back", async (page) => {
 
 step("what cannot be guessed is asked for, and bad lines hold the import back", async (page) => {
   await drop(page.locator("main"), { "<b>=.csv": "day,n\n01/02/2024,1\n" });
-  await says("Under Mapping, see “Order of dates”.");
+  await says("Under Mapping, see “Order of dates” and “Columns”.");
   await page.getByLabel("Further options").fill("--dry-run false");
   await click("Check");
   await says("--dry-run is chosen elsewhere");
