@@ -276,9 +276,9 @@ func (p *plan) claimAlias(e *entity, name string) bool {
 }
 
 // checkNull fails the view if a caller has passed null for a property that has a value, which may mean that it is unknown or gone.
-func (p *plan) checkNull(name string, hasValue bool) {
+func (v *view) checkNull(name string, hasValue bool) {
 	if hasValue {
-		p.fail(refusal.New(refusal.BadRequest, "The property %q is null, but has a value. To keep that, leave the property out. Otherwise pass a new value, "+
+		v.fail(refusal.New(refusal.BadRequest, "The property %q is null, but has a value. To keep that, leave the property out. Otherwise pass a new value, "+
 			"or end its fact with valid_to. Nothing was changed", shorten(name, maxLine)))
 	}
 }

@@ -34,7 +34,7 @@ func (p *Plan) addTables() (first error) {
 			}
 		}
 	}
-	run((*table).checkHeader, (*table).settleTypes)
+	run(checkHeader, (*table).settleTypes)
 	p.tables = slices.DeleteFunc(slices.Clone(all), func(t *table) bool { return t.preview.problem != nil })
 	run((*table).doubtEdges, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships, (*table).refuseDoubts)
 	run((*table).settleValues, (*table).settle)

@@ -25,8 +25,13 @@ var (
 // columnOptions are those whose values begin with the name of a column.
 var columnOptions = []string{"id", "from", "to", "link", "merge", "relationship-key", "column", "label-column", "type-column"}
 
-// checkHeader refuses a table whose header is not proven, and one whose first rows may be a header too.
-func (t *table) checkHeader() error {
+// headerProof looks at what the survey of a table has shown about its first rows.
+type headerProof struct{ *table }
+
+func checkHeader(t *table) error { return headerProof{t}.check() }
+
+// check refuses a table whose header is not proven, and one whose first rows may be a header too.
+func (t headerProof) check() error {
 	switch {
 	case t.given.one("header-line") != "" || t.typed != nil && !t.worksheet:
 		return nil
@@ -65,7 +70,7 @@ func (t *table) checkHeader() error {
 
 // hasFigures reports whether a column has figures and no word. If it begins with a lone year, or is the first and begins with an empty cell,
 // that row may be the real header. The figures of an only column may be rows with an unknown separator.
-func (t *table) hasFigures(c *column) bool {
+func (t headerProof) hasFigures(c *column) bool {
 	first := t.samplesOf(c)
 	if kind, _ := c.tally.Kind(); len(t.names) == 1 && kind == value.KindString && strings.Trim(cmp.Or(first...), "0123456789") != "" {
 		return false
@@ -75,7 +80,7 @@ func (t *table) hasFigures(c *column) bool {
 }
 
 // findSecondHeader asks about a column whose words all stand above the table's first figure, or in the first row of a table without a header.
-func (t *table) findSecondHeader() error {
+func (t headerProof) findSecondHeader() error {
 	begin := math.MaxInt
 	for _, c := range t.columns {
 		begin = min(begin, cmp.Or(c.tally.Figure.Line, begin))
@@ -93,13 +98,13 @@ func (t *table) findSecondHeader() error {
 }
 
 // hasRowNames reports whether a column is the one that pandas and R leave without a name: it counts the rows, or all names stand in quotes.
-func (t *table) hasRowNames(c *column) bool {
+func (t headerProof) hasRowNames(c *column) bool {
 	first := strings.Join(t.samplesOf(c), " ") + " "
 	return c.at == 0 && c.empty == 0 && (t.quotedHeader || strings.HasPrefix("0 1 2 ", first) || strings.HasPrefix("1 2 3 ", first))
 }
 
 // hasUsedName reports whether the import looks for one of the names: an option has it, or it is that of the key in the first column, or those of the ends of edges.
-func (t *table) hasUsedName() bool {
+func (t headerProof) hasUsedName() bool {
 	for _, option := range columnOptions {
 		for _, text := range t.given[option] {
 			name, _, qualified := strings.Cut(text, ":")

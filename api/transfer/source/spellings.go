@@ -33,7 +33,7 @@ func (s *spellings) add(line int, text string) {
 		return
 	}
 	switch s.lengths, s.broken = s.lengths|1<<len(fraction), s.broken || strings.Trim(fraction, "0") != ""; {
-	case text[0] == '-' || before == "." || strings.HasSuffix(before, ","): // no version is written so
+	case before == "." || strings.TrimLeft(before, "0123456789") != ".": // no version has a sign, a unit or a comma
 	case fraction == "0":
 		s.whole.Note(line, text)
 	case strings.HasSuffix(fraction, "0"):
