@@ -154,16 +154,22 @@ func (a arguments) further(fields []field) memory.Properties {
 		}
 		p[name] = v
 	}
+	var inner *value.Map
 	for i := range a.members.Len() {
 		switch name, v := a.members.At(i); {
 		case name == "properties" && v.Kind() == value.KindMap:
-			for j := range v.Map().Len() {
-				keep(v.Map().At(j))
-			}
+			inner = v.Map()
 		case name == "type" && slices.Contains([]string{"entity", "relation"}, memory.TextOf(v)): // a line of the public server's file
 		case !slices.ContainsFunc(fields, func(f field) bool { return f.name == name }):
 			keep(name, v)
 		}
+	}
+	for i := range inner.Len() {
+		name, v := inner.At(i)
+		if !p[name].IsNull() && !value.Equivalent(p[name], v) { // a field has another value under this name
+			name = "properties." + name
+		}
+		keep(name, v)
 	}
 	return p
 }

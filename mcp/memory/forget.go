@@ -3,6 +3,7 @@ package memory
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -63,6 +64,8 @@ type Forgotten struct {
 	Facts    []string `json:"facts,omitempty"`
 	// Fields are the properties of other entities that were chosen as mentions.
 	Fields []string `json:"fields,omitempty"`
+	// Changed has the facts that stay with other values or times, as they were and as they are.
+	Changed []string `json:"facts_changed,omitempty"`
 	// Retracted counts the erased statements of facts that stay, because they were also said at another time.
 	Retracted int `json:"statements_removed,omitempty"`
 	// Unsourced counts facts that stay, without the speaker or episode that named a forgotten entity.
@@ -100,7 +103,7 @@ func (m Memory) Forget(ctx context.Context, s Selection) (report Forgotten, err 
 		report.Omitted = len(erased) - len(report.Facts)
 		return nil
 	})
-	report.Omitted += m.trim(s.Limit, &report.Entities, &report.Facts, &report.Fields, &report.Undecided, &report.MayMention)
+	report.Omitted += m.trim(s.Limit, &report.Entities, &report.Facts, &report.Changed, &report.Fields, &report.Undecided, &report.MayMention)
 	return report, err
 }
 
@@ -152,7 +155,11 @@ func (f *forgetting) choose() error {
 			return refusal.New(refusal.BadRequest, "Several entities have this fact: %q. Pass ids, or entities as well. Nothing was changed", each(first(found, maxSimilar), (*fact).cited))
 		}
 	}
-	f.revision.apply()
+	for _, o := range f.revision.apply() {
+		if o.before != nil && o.updated() {
+			f.told.Changed = append(f.told.Changed, fmt.Sprintf("%s becomes %s (from %q to %q)", o.before.cited(), o.line(), timeText(o.From), timeText(o.To)))
+		}
+	}
 	if f.Episode != "" && len(f.Facts)+len(f.Entities) == 0 && f.Said.open() && f.Began.open() {
 		f.forgetOrigins()
 		f.deleteTombstones(f.episode)

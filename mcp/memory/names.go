@@ -24,9 +24,10 @@ func setOf(words string) map[string]bool { return setFrom(strings.Fields(words))
 
 func wordsOf(text string) []string { return slices.Collect(fulltext.Split(fulltext.Fold(text))) }
 
-// aliasQuery finds the entities that may have a name as an alias. It is "" for a name without words.
+// aliasQuery finds the entities that may have a name as an alias. It is "" for a name without words, and for the scripts that the index divides otherwise.
 func aliasQuery(name string) string {
-	if words := first(wordsOf(name), maxCandidates); len(words) > 0 {
+	isUnspaced := func(r rune) bool { return unicode.In(r, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar) }
+	if words := first(wordsOf(name), maxCandidates); len(words) > 0 && !strings.ContainsFunc(name, isUnspaced) {
 		return `aliases:"` + strings.Join(each(words, fulltext.Stem), " ") + `"`
 	}
 	return ""

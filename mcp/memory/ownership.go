@@ -65,7 +65,7 @@ func (v *view) separateAdditions(f *fact, fields value.Value) {
 				delete(f.properties, name)
 			}
 		}
-	case v.isMarked(f.subject), v.isMarked(f.object), v.writer == ByApplication:
+	case f.added.external, v.isMarked(f.subject), v.isMarked(f.object), v.writer == ByApplication:
 		f.added.external = true
 	default:
 		f.added.unknown = v.writer == ""

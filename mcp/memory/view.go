@@ -226,7 +226,9 @@ func (v *view) relation(id graph.RelationshipID) *fact {
 	v.g.VisitRelationshipProperties(id, func(key graph.PropertyKey, x value.Value) bool {
 		if name := v.g.PropertyKeyName(key); name == propertyFields {
 			fields = x
-		} else if name != propertyNames {
+		} else if name == propertyNames { // a merge has moved it as an application's
+			f.added.external = true
+		} else {
 			f.load(name, x)
 		}
 		return true
