@@ -60,6 +60,8 @@ type Tally struct {
 
 	// Marked is the first number with a comma or with groups of digits. It may be a list or a phone number as well.
 	Marked Place
+	// Text is the first cell that is neither a number, a date nor a truth value.
+	Text Place
 	// Figure is the first cell that no column would be named like: a value of a type, or digits without a letter.
 	// LastWord is the line of the last other cell.
 	Figure   Place
@@ -70,7 +72,7 @@ type Tally struct {
 	decimals, orders                         readings
 	dateKind                                 value.Kind
 	// A code has digits that no number would keep, as 01581 has. An inexact number would be rounded as a double.
-	text, code, inexact, localDate Place
+	code, inexact, localDate Place
 }
 
 // plainText is the number of cells from which a column that has nothing but texts is no longer looked at.
@@ -95,7 +97,7 @@ func (t *Tally) Add(line int, text string) {
 	case strings.EqualFold(text, "true"), strings.EqualFold(text, "false"):
 		t.booleans++
 	default:
-		t.text.Note(line, text)
+		t.Text.Note(line, text)
 		if strings.ContainsFunc(text, unicode.IsLetter) || !strings.ContainsFunc(text, unicode.IsDigit) {
 			t.LastWord = line
 			return
@@ -135,7 +137,7 @@ func (t *Tally) addNumber(line int, text string) bool {
 		t.Marked.Note(line, text)
 	}
 	bare := strings.TrimPrefix(plain, "-")
-	if _, err := strconv.ParseInt(plain, 10, 64); digits(bare) > 1 && bare[0] == '0' || err != nil && !strings.ContainsAny(bare, ".+-") { // too long, or 12E45
+	if _, err := strconv.ParseInt(plain, 10, 64); digits(bare) > 1 && bare[0] == '0' || err != nil && !strings.Contains(bare, ".") && (digits(bare) > 1 || !strings.ContainsAny(bare, "+-")) { // too long, or 12E45
 		t.code.Note(line, text)
 	} else if isRounded(bare) {
 		t.inexact.Note(line, text)
@@ -160,8 +162,8 @@ func isRounded(number string) bool {
 	return written != significant(strconv.FormatFloat(x, 'e', len(written)-1, 64))
 }
 
-// dateLike matches versions such as 2024.10.15 and phone numbers, which are dates only in a column of that type.
-var dateLike = regexp.MustCompile(`^(\d{4}\.\d+\.\d+|\d+( \d+[-./, ]|[-./]\d+[, ])\d+)$`)
+// dateLike matches versions such as 2024.10.15, phone numbers and ranges of times such as 10:00-11:30, which are dates only in a column of that type.
+var dateLike = regexp.MustCompile(`^(\d{4}\.\d+\.\d+|\d+( \d+[-./, ]|[-./]\d+[, ])\d+)$| \d\d?:\d\d ?([AaPp][Mm])?-`)
 
 func (t *Tally) addDate(line int, text string) bool {
 	dayFirst, kind := date(text, cmp.Or(t.Given.Order, DayFirst))
@@ -200,8 +202,8 @@ func (t *Tally) Kind() (kind value.Kind, why string) {
 		return asText(t.localDate, "has no time zone, unlike other values")
 	case t.mostly(t.dates):
 		return t.dateKind, ""
-	case !isNumber && t.text.Line > 0 && t.Figure.Line > 0 && (t.LastWord == 0 || 2*(t.numbers+t.dates) >= t.all):
-		return asText(t.text, "is neither a number nor a date with a year of four digits")
+	case !isNumber && t.Text.Line > 0 && t.Figure.Line > 0 && (t.LastWord == 0 || 2*(t.numbers+t.dates) >= t.all):
+		return asText(t.Text, "is neither a number nor a date with a year of four digits")
 	case !isNumber, t.Exact && t.Marked.Line > 0:
 		return value.KindString, ""
 	case t.code.Line > 0:

@@ -84,13 +84,12 @@ func TestTable_AGuessChangesNoValue(t *testing.T) {
 		`1.5 "1,5" 1.234`:                           "have a decimal mark",
 		"13/01/2024 01/13/2024 01/02/2024 1/3/2024": "may begin with the day",
 	} {
-		one("a.csv", "key,x\nk,"+strings.ReplaceAll(cells, " ", "\nk,")+"\n", "", want).check(t)
+		one("a.csv", "key,x\nk,"+strings.ReplaceAll(cells, " ", "\nk,")+"\n", "header-line=1", want).check(t)
 	}
 	checkAll(t,
 		one("a.csv", "lat,lines,ip\n48.137,\"1,05\",192.168.178.101\n", "", `lat: "48.137" may have a decimal mark`),
 		one("a.csv", "lat,lines\n48.137,\"1,2\"\n", "column=lines:string", "lat:double=48.137"),
 		one("a.csv", "id,x\n1,1.5\n2,2.5\n3,3.5\n4,0x10p0\n", "", `"0x10p0" is not a double`),
-		one("a.csv", "id,x\n1,\ufa19\n", "", "x:string=\ufa19"),
 		one("a.csv", "a,b\n31/01/2024,01/02/2024\n", "", "b: \"01/02/2024\" may begin with the day"),
 		one("a.csv", "ip;x\n192.168.178.101;1.234.567\n", "decimal=comma", "ip:string=192.168.178.101 x:long=1234567"),
 		one("a.csv", "key,x\nk,\"1,2\"\n", "column=x:double", "x:double=1.2"),
@@ -197,6 +196,13 @@ func TestTable_AsksWhereTwoReadingsDiffer(t *testing.T) {
 		one("a.csv", "alice,ID\nbob,Passport\n", "", "refused", "--names"),
 		one("a.csv", "Population,in thousands\ncountry,2020\nNorway,5379\n", "", "refused", "--header-line"),
 		one("a.csv", "id,found\n7,1.0\n", "link=found:IN:Release.id", "[IN]>1.0"),
+		one("a.csv", "printer,fe80::1\nweb,10.0.0.2\n", "", "refused", "--names"),
+		one("a.csv", "id,at\n1,31.01.2024 10:00-11:30\n", "", "at:string"),
+		one("a.csv", "id,room\n.5,12E-101\n.50,14E-204\n", "", "id:string=.50 room:string=14E-204"),
+		one("a.csv", "id;n\n1;1.230\n2;2,5\n", "decimal=comma", "n:double=1230.0"),
+		one("a.json", `{"id":1,"orders":[{"id":5}]}`, "", "refused", "--format jsonl", "--format json "),
+		one("a.json", `{"id":1,"nodes":[{"id":5}]}`, "format=jsonl", `[A]1 id:long=1 nodes:string=[{"id":5}]`),
+		one("a.json", `{"count":1,"data":[{"id":5}]}`, "format=json", "[A]5 id:long=5\n", "left out"),
 		one("a.csv", "from,to,rate\n0,9999,0\n", "", "refused", "--label"),
 		one("a.csv", "sep=;\nx;1\n", "names=k,v", "[A] k:string=x v:long=1\n"),
 		one("a.csv", "id,python\n1,3.10\n2,3.11\n3,3.12\n", "", "--column python:string"),
@@ -290,7 +296,7 @@ func TestJSON_InAllItsShapes(t *testing.T) {
 		one("a.json", text, "", "[A]1\n[R]1>1\n").check(t)
 	}
 	const ada, bob = `{"id":1,"zip":"007","a":{"b":"]\""}}`, `{"id":2,"l":[1.5],"e":""}`
-	for _, text := range []string{ada + "\n" + bob, "[" + ada + "," + bob + "]", `{"n":2,"data":[` + ada + "," + bob + "]}", "{\n" + ada[1:] + bob} {
+	for _, text := range []string{ada + "\n" + bob, "[" + ada + "," + bob + "]", `{"data":[` + ada + "," + bob + "]}", "{\n" + ada[1:] + bob} {
 		one("people.csv", text, "", `[Person]1 a:string={"b":"]\""} id:long=1 zip:string=007`+"\n"+`[Person]2 e:json="" id:long=2 l:double[]=1.5`, "stored as JSON text").check(t)
 	}
 	checkAll(t,

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"regexp"
@@ -59,7 +60,7 @@ func drawDialect(t *rapid.T) savedAs {
 
 // needsQuotes reports whether a text without quotes would be read as something else in any dialect of its kind.
 func (d savedAs) needsQuotes(text string) bool {
-	return strings.ContainsAny(text, d.separator+"\r\n\u0301") || strings.TrimSpace(text) != text || slices.Contains([]string{"NULL", `\N`, d.missing}, text)
+	return strings.ContainsAny(text, d.separator+"\r\n") || strings.TrimSpace(text) != text || slices.Contains([]string{"NULL", `\N`, d.missing}, text)
 }
 
 func drawTable(t *rapid.T, d savedAs) (table drawnTable) {
@@ -266,12 +267,13 @@ func TestTable_AsAStreamEqualsItsFileOrNamesTheOptionThatMakesItSo(t *testing.T)
 	columns := [][]any{
 		{"long", 5, "1.234", 1234}, {"string", "5", "007", "007"}, {"string", "5", `" 7 "`, " 7 "}, {"string", "1.5", "9007199254740993", "9007199254740993"},
 		{"string", "3.9", "3.10", "3.10"}, {"string", "Ada", `"Heroes"`, `"Heroes"`}, {"string", "Ada", "NA", nil}, {"long", 5, "NA", nil}, {"long", 5, "6", 6},
+		{"long", nil, "6", 6},
 	}
 	seed.Check(t, func(t *rapid.T) {
 		c, rows := rapid.SampledFrom(columns).Draw(t, "column"), rapid.IntRange(1, 30).Draw(t, "rows in the head")
 		table, head := drawnTable{names: []string{"id", "x"}}, "id\tx\n"
 		for i := range rows {
-			table.rows, head = append(table.rows, []any{i + 1, c[1]}), head+fmt.Sprintf("%d\t%v\n", i+1, c[1])
+			table.rows, head = append(table.rows, []any{i + 1, c[1]}), head+fmt.Sprintf("%d\t%v\n", i+1, cmp.Or[any](c[1], ""))
 		}
 		table.rows = append(table.rows, []any{99, c[3]})
 		text := head + fmt.Sprintf("99\t%s\n", c[2])
@@ -354,7 +356,7 @@ func TestEdgeList_EqualsItsFileOrNamesTheOptionThatMakesItSo(t *testing.T) {
 // The first row has what may stand among the other values of its columns, and so it is never their header.
 func TestTable_WithoutAHeaderAsksForOne(t *testing.T) {
 	columns := [][]string{
-		{"Ada", "Bob", "Cy"}, {"12a", "14", "16"}, {"ID", "Passport", "Licence"}, {"ID", "TX", "NV"}, {"id", "en", "de"}, {"None", "Gold", "Silver"}, {"Q1", "Q1", "Q2"}, {"/type/name", "/tv/actor", "/tv/genre"},
+		{"Ada", "Bob", "Cy"}, {"12a", "14", "16"}, {"latest", "2.3.1", "1.0.4"}, {"ID", "Passport", "Licence"}, {"ID", "TX", "NV"}, {"id", "en", "de"}, {"None", "Gold", "Silver"}, {"Q1", "Q1", "Q2"}, {"/type/name", "/tv/actor", "/tv/genre"},
 		{"#N/A", "34", "45"}, {"n.a.", "3.5", "4.5"}, {"?", "2024-01-02", "2024-01-03"}, {"<5", "7", "8"}, {"", "7", "8"}, {"$5", "$6", "$7"}, {"1999", "450", "500"},
 	}
 	seed.Check(t, func(t *rapid.T) {

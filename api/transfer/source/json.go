@@ -100,7 +100,8 @@ func (in *input) addJSON() error {
 		shape, malformed = in.jsonShape(text) // lines tell again what is wrong with them
 		return nil
 	})
-	p, inLines := in.plan, slices.Contains([]string{".jsonl", ".ndjson"}, extension(in.Name))
+	p, format := in.plan, in.given.one("format")
+	inLines := format == "jsonl" || format == "" && slices.Contains([]string{".jsonl", ".ndjson"}, extension(in.Name))
 	if shape.inner != nil {
 		shape.others, shape.collections = slices.Concat(shape.others, shape.collections, shape.inner.others), shape.inner.collections
 	} else if len(shape.collections) == 2 && slices.Contains(shape.collections, "elements") && slices.Contains(shape.collections, "style") { // of Cytoscape
@@ -109,11 +110,13 @@ func (in *input) addJSON() error {
 	switch {
 	case err != nil:
 		return err
-	case errors.Is(malformed, ErrHeadEnd) && shape.collections != nil:
+	case errors.Is(malformed, ErrHeadEnd) && shape.collections != nil && !inLines:
 		return errors.New("the JSON document is too large to be read several times: send an array or lines of records, or use nexus import")
 	case malformed != nil && (shape.multiline || shape.collections != nil && !inLines):
 		return in.named(malformed)
-	case shape.alone && shape.collections != nil && (!inLines || shape.scalars == 0 || slices.Contains(shape.collections, "nodes")):
+	case shape.alone && shape.collections != nil && !inLines && format == "" && shape.others != nil && !shape.isGraph():
+		return in.named(fmt.Errorf("the JSON object may be one record, or hold the records in %.100q: say --format jsonl for the object, or --format json for its arrays", shape.collections))
+	case shape.alone && shape.collections != nil && !inLines:
 		return in.addDocument(shape)
 	case shape.alone && shape.scalars == 0 && shape.others != nil && !inLines:
 		return in.named(errors.New(`the JSON object holds no array of records, as in [{"name":"Ada"}]; pandas writes one with orient="records"`))
@@ -121,6 +124,13 @@ func (in *input) addJSON() error {
 		return in.addCollection(p.jsonSequence)
 	}
 	return in.addCollection(p.jsonLines)
+}
+
+// isGraph reports whether an object has the members that NetworkX, D3, Cytoscape or APOC write.
+func (shape *jsonShape) isGraph() bool {
+	members := slices.Concat(shape.collections, shape.others)
+	return shape.inner != nil || slices.Contains(members, "elements") && slices.Contains(members, "style") ||
+		slices.ContainsFunc(members, isNodeArray) && slices.ContainsFunc(members, isLinkArray)
 }
 
 // addDocument adds each array of records in an object, such as the nodes and links of NetworkX and D3.

@@ -43,7 +43,7 @@ func (t *table) tallyTyped(c *column, line int) {
 			k.otherItems = k.otherItems || item.Kind() != value.KindInt && !item.IsNull()
 		}
 	case isNumber(kind) && t.worksheet:
-		c.spellings.add(line, cell.written())
+		c.spellings.add(line, cell.written(), '.')
 		c.sum.add(line, cellText(cell.Value))
 		if k.code == "" && leadingZero.MatchString(cell.Text) && !paddedAmount.MatchString(cell.Text) {
 			k.code = strings.Clone(cell.Text)

@@ -94,13 +94,15 @@ func elementData(items jsonItems, edges bool) jsonItems {
 // positionField is what D3 calls the position of a node in its array.
 const positionField = "index"
 
-func (in *input) holdsNodes() bool {
-	return in.document != nil && (in.array == "nodes" || in.array == "vertices")
+func isNodeArray(name string) bool { return name == "nodes" || name == "vertices" }
+
+func isLinkArray(name string) bool {
+	return slices.Contains([]string{"links", "edges", "relationships", "rels"}, name)
 }
 
-func (in *input) holdsLinks() bool {
-	return in.document != nil && slices.Contains([]string{"links", "edges", "relationships", "rels"}, in.array)
-}
+func (in *input) holdsNodes() bool { return in.document != nil && isNodeArray(in.array) }
+
+func (in *input) holdsLinks() bool { return in.document != nil && isLinkArray(in.array) }
 
 // numberNodes gives the nodes of a document that have no id a column with their positions.
 func (t *table) numberNodes() {

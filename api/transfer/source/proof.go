@@ -10,7 +10,6 @@ import (
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/sheet"
-	"github.com/hivellm/nexus/graph/value"
 )
 
 // Nothing in a plain table marks its header, and the first row may as well be data or a title. So a row is the header only if something
@@ -68,14 +67,11 @@ func (t headerProof) check() error {
 	return ask(0, "nothing shows that the row with %.40q is the header, and not data or a title", cmp.Or(t.names...))
 }
 
-// hasFigures reports whether a column has figures and no word. If it begins with a lone year, or is the first and begins with an empty cell,
-// that row may be the real header. The figures of an only column may be rows with an unknown separator.
+// hasFigures reports whether a column has only numbers, dates and truth values. If it begins with a lone year, or is the first and begins with
+// an empty cell, that row may be the real header.
 func (t headerProof) hasFigures(c *column) bool {
 	first := t.samplesOf(c)
-	if kind, _ := c.tally.Kind(); len(t.names) == 1 && kind == value.KindString && strings.Trim(cmp.Or(first...), "0123456789") != "" {
-		return false
-	}
-	return c.tally.Figure.Line > 0 && (c.at > 0 || c.empty == 0 || c.tally.Figure.Line == t.firstLine) && c.tally.LastWord == 0 &&
+	return c.tally.Figure.Line > 0 && c.tally.Text.Line == 0 && (c.at > 0 || c.empty == 0 || c.tally.Figure.Line == t.firstLine) &&
 		(len(first) < 2 || !year.MatchString(first[0]) || year.MatchString(first[1]))
 }
 

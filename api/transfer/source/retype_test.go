@@ -74,7 +74,7 @@ func TestAdoptTypes_ConvertsOnlyWithoutLoss(t *testing.T) {
 		want          string
 	}{
 		{"12345", "", kinds(value.KindString), "v:string=12345"},
-		{"-12.00", "", kinds(value.KindString), "v:string=-12.00"},
+		{"-12.00", "decimal=point", kinds(value.KindString), "v:string=-12.00"},
 		{"31.01.2024", "", kinds(value.KindString), "v:string=31.01.2024"},
 		{"12", "", kinds(value.KindFloat), "v:double=12.0"},
 		{"12.0", "", kinds(value.KindInt), "v:long=12"},

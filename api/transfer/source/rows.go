@@ -5,11 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
-
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/sheet"
@@ -51,11 +49,6 @@ func (t *table) eachOf(r *sheet.Reader, row func(line int, cells []sheet.Cell) e
 					return bad(record.Faultf(r.Line, 0, "the export is incomplete: its last line has no end"))
 				}
 			}
-			for at, cell := range cells {
-				if t.plain && !cell.Quoted {
-					cells[at].Text = composed(cell.Text)
-				}
-			}
 			err = row(r.Line, append(cells, t.partition...))
 		} else if fault, ok := err.(*record.Fault); ok {
 			err = bad(fault)
@@ -65,14 +58,6 @@ func (t *table) eachOf(r *sheet.Reader, row func(line int, cells []sheet.Cell) e
 		return bad(cutFault(r.Line - 1))
 	}
 	return err
-}
-
-// composed joins letters with their accents. A text that has none to join stays as it is, for NFC would also replace old forms of Chinese characters.
-func composed(text string) string {
-	if joined := norm.NFC.String(text); joined != text && utf8.RuneCountInString(joined) < utf8.RuneCountInString(text) {
-		return joined
-	}
-	return text
 }
 
 // readRows gives a record for each row.
@@ -223,7 +208,8 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 		r.Set(c.property, v)
 	}
 	if t.plan.Merge {
-		t.applyMergeOptions(r, r.Kind == record.Node && t.labelColumns != nil)
+		saysNothing := func(c *column) bool { return t.isAbsent(c) || t.cell(c, cells) == "" && t.given.one("empty") == "keep" }
+		t.applyMergeOptions(r, r.Kind == record.Node && t.labelColumns != nil && !slices.ContainsFunc(t.labelColumns, saysNothing))
 		if r.HasAnyType = t.typeColumn != nil; r.Kind == record.Relationship && t.key != nil { // in a table of a whole graph, each type has its own columns
 			r.MergeKey = firstKey(r, t.relationshipProperties)
 		}

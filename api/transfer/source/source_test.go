@@ -115,7 +115,7 @@ var readings = []struct{ text, options, want string }{
 	{"id,rev\n1,950.70\n2,12.05\n3,12000\n", "", "--column rev:double"},
 	{"id,rev\n1,1.10\n2,1.9\n", "", "--column rev:string"},
 	{"id,release\n1,3.10\n2,3.11\n", "", "--column release:string"},
-	{"id,name\n1,Rene\u0301\n", "", "name:string=René"},
+	{"id,name\n1,Rene\u0301\n", "", "name:string=Rene\u0301"},
 	{"a,b\n1,\xcc\xee\xf1\xea\xe2\xe0\n", "", "--encoding"},
 	{"a,b\n1,\xcc\xee\xf1\xea\xe2\xe0\n", "encoding=cp1251", "Москва"},
 	{"UNIT PRICE,B\n1,2\n", "column=unitPrice:double&column=b:ignore", "[Item] unitPrice:double=1.0\n"},
@@ -163,7 +163,7 @@ func TestTable_TellsOfASurprisingType(t *testing.T) {
 	for cell, want := range map[string]string{"$14.00": "neither a number", "1/2/24": "year of four digits", "12.0": "is a double"} {
 		for _, rows := range []int{3, 5000} {
 			text := "name,x\n" + strings.Repeat("a,"+cell+"\n", rows)
-			plan, err := NewPlan([]File{{Name: "items", Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(text)), nil }}}, nil)
+			plan, err := NewPlan([]File{{Name: "items", Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(text)), nil }}}, Given{"header-line": {"1"}})
 			if err != nil {
 				t.Fatal(err)
 			}

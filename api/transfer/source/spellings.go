@@ -23,17 +23,18 @@ type spellings struct {
 	padded, whole sheet.Place
 }
 
-func (s *spellings) add(line int, text string) {
+// add notes a cell, whose decimal mark is a point unless another is given.
+func (s *spellings) add(line int, text string, mark byte) {
 	before := strings.TrimRight(text, "0123456789")
 	fraction := text[len(before):]
 	if before == "" || before == "-" {
 		s.lengths |= 1
 	}
-	if fraction == "" || !strings.HasSuffix(before, ".") && !strings.HasSuffix(before, ",") {
+	if fraction == "" || !strings.HasSuffix(before, string(cmp.Or(mark, '.'))) {
 		return
 	}
 	switch s.lengths, s.broken = s.lengths|1<<len(fraction), s.broken || strings.Trim(fraction, "0") != ""; {
-	case before == "." || strings.TrimLeft(before, "0123456789") != ".": // no version has a sign, a unit or a comma
+	case strings.Trim(before, "-0123456789.,") != "": // a worksheet shows it with a unit
 	case fraction == "0":
 		s.whole.Note(line, text)
 	case strings.HasSuffix(fraction, "0"):

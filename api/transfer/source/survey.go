@@ -148,7 +148,7 @@ func (t *table) tallyCell(c *column, line int, cell sheet.Cell) {
 		}
 	default:
 		c.tally.Add(line, text)
-		c.spellings.add(line, text)
+		c.spellings.add(line, text, c.tally.Given.Decimal)
 		c.sum.add(line, text)
 	}
 }
@@ -161,7 +161,7 @@ func (t *table) checkUnsurveyed(line int, cells []sheet.Cell) *record.Fault {
 	surveyed := *t
 	for _, c := range t.columns {
 		cell, isText := cells[c.at], c.typ.Kind == value.KindString
-		if c.property == "" && !t.hasKeys(c) || c.declared && !t.plain && !slices.Contains(styled, c.typ.Kind) || isText && !cell.Quoted && cell.Text != missingInR {
+		if c.property == "" && !t.hasKeys(c) || c.declared && !t.plain && !slices.Contains(styled, c.typ.Kind) || isText && c.tally.Cells() > 0 && !cell.Quoted && cell.Text != missingInR {
 			continue
 		}
 		late, counted := *c, c.tally.Cells()
@@ -170,7 +170,8 @@ func (t *table) checkUnsurveyed(line int, cells []sheet.Cell) *record.Fault {
 		if fault := cmp.Or(surveyed.doubtQuotes(&late), t.doubtStyle(&late)); fault != nil && fault.Line == line {
 			return fault
 		}
-		if late.missingIsNull != c.missingIsNull || !c.declared && !isText && (late.spaced || late.tally.Cells() > counted) && late.isContradictedBy(cell.Text) {
+		kind, _ := late.tally.Kind()
+		if late.missingIsNull != c.missingIsNull || !c.declared && counted == 0 && kind != value.KindString || !c.declared && !isText && (late.spaced || late.tally.Cells() > counted) && late.isContradictedBy(cell.Text) {
 			return record.Faultf(line, c.at+1, "%s: %.40q is unlike the values at the beginning of the body, which have decided the type %s: say --column %[1]s:string, --column %[1]s:TYPE or --null TEXT",
 				c.name, cell.Text, c.typ)
 		}
