@@ -304,7 +304,7 @@ func testMergeKeepsTheLinksOfBadLines(_ *testing.T, w *world) {
 	const options, owners = "merge&link=tickets=owner:HAS:User&old_links=delete&on_error=skip", "MATCH (t:Ticket)-->(u) RETURN t.id, u.id ORDER BY t.id"
 	w.want(w.ingestFiles(options, "users", "id\n1\n2\n", "tickets", "id,code,owner\n7,a,1\n8,b,1\n"), 200)
 	w.cypher(w.keyA, "CREATE CONSTRAINT FOR (t:Ticket) REQUIRE t.code IS UNIQUE")
-	wantIn(w, w.want(w.ingestFiles(options, "users", "id\n3\n", "tickets", "id,code,owner\n7,a,1\n"), 200), "--ends match")
+	wantIn(w, w.want(w.ingestFiles(options, "users", "id\n3\n", "tickets", "id,code,owner\n7,a,1\n"), 400), "--ends match")
 	w.want(w.ingestFiles(options, "users", "id\n2\n", "tickets", "id,code,owner\n7,b,2\n"), 200)
 	w.want(w.ingestFiles(options+"&empty=delete", "users", "id\n2\n", "tickets", "id,code,owner\n7,b,\n"), 200)
 	w.wantRows(owners, "[[7,1],[8,1]]")

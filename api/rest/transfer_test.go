@@ -182,4 +182,6 @@ func testStoredNodes(_ *testing.T, w *world) {
 	w.cypher(w.keyA, "CREATE (:Person {id: 2, personId: 3})")
 	wantIn(w, w.want(w.ingest("", ":START_ID(Person),:END_ID,:TYPE\n1,3,T\n"), 400), "LABEL.KEY")
 	wantIn(w, w.want(w.ingest("label=Ticket&merge=id&link=owner:OWNED_BY:Person.mail&column=owner:ignore&on_error=skip", "id,owner\n1,a\n"), 400), "is not stored")
+	wantIn(w, w.want(w.ingest("label=Ticket&merge=id&link=owner:OWNED_BY:Person.mail&old_links=delete&on_error=skip", "id,owner\n1,nobody\n"), 400), "--old-links keep")
+	wantIn(w, w.want(w.ingest("label=Blob&merge=k", "k:base64,n:int\nYQ==,\n"), 400), "--empty")
 }

@@ -121,6 +121,9 @@ func (c *conflicts) add(shape probeShape, keys [3]value.Value, s *suspect) error
 	}
 	var spellings [3]string
 	for i, key := range keys {
+		if slices.Contains([]value.Kind{value.KindBytes, value.KindPoint, value.KindVector, value.KindList}, key.Kind()) {
+			return fmt.Errorf("a merge by keys of the type %s cannot be compared with the database: say --empty and --old-labels with keep or delete, and %s", record.TypeOf(key), keepLinks)
+		}
 		before := len(p.keys[i])
 		p.keys[i], spellings[i] = appendKey(p.keys[i], key), strings.Clone(spelling(key))
 		c.bytes += len(p.keys[i]) - before

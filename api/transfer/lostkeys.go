@@ -15,11 +15,8 @@ import (
 const keepLinks = "--old-links keep"
 
 // linksToKeys finds the relationships from nodes to those with a value. Each of its rows has a number, a node's id and the values.
-// A property of which most values repeat is no key.
 const linksToKeys = "UNWIND %s AS row MATCH (a)-[x]->(b) WHERE id(a) = row[1] UNWIND [k IN keys(b) WHERE b[k] IN row[2]] AS k " +
-	"WITH type(x) AS type, labels(b) AS labels, k, collect(DISTINCT row[0]) AS numbers WHERE EXISTS { MATCH (o:$(labels)) WHERE o[k] IS NOT NULL " +
-	"WITH o LIMIT 1000 WITH count(*) AS nodes, count(DISTINCT o[k]) AS different WHERE 2 * different > nodes RETURN 1 } " +
-	"UNWIND numbers AS number RETURN collect([number, type, labels, k])"
+	"RETURN collect(DISTINCT [row[0], type(x), labels(b), k])"
 
 // change is a property of which a row replaces or deletes a value.
 type change struct {

@@ -212,7 +212,9 @@ func (p *pass) find(line int, key record.Key) (node, *record.Fault) {
 func (p *pass) takeOldLinks(e entry) error {
 	for _, key := range e.Replaces.Kept {
 		n, fault := p.find(e.Line, key)
-		if fault != nil { // it is a bad line of its own, and any stored link may be the one that it means
+		if fault != nil && p.config.Skip { // the row would be written, and any stored link may be the one that it means
+			return record.Faultf(e.Line, key.Column, "%s, so the row's old links can neither stay nor go: correct it, or say --ends match or %s", fault.Message, keepLinks)
+		} else if fault != nil { // it is a bad line of its own
 			return nil
 		}
 		e.kept = append(e.kept, n)

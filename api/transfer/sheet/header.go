@@ -6,23 +6,26 @@ import (
 	"unicode"
 )
 
-// shape describes a row that is not empty.
-type shape struct {
-	line, width int
-	// several is set if it has two values, one beside the row names of pandas and R, or one that only a header has.
-	several, comment bool
+// Shape describes a row that is not empty.
+type Shape struct {
+	Line, Width int
+	// Several is set if it has more than one value, and Apart if an empty row precedes it.
+	Several, Apart, Comment bool
 }
 
-// findHeader returns the position of the only row that may be the header: the first with several cells, or else the first of all.
-// A comment counts only if it is as wide as the row below it. Whether that row has names is for the caller to find out.
-func findHeader(rows []shape) int {
+// FindHeader returns the position of the only row that may be the header: the first one below a title. A title consists of comments, and of rows
+// with one value that an empty row sets apart. A comment as wide as the row below it is none. Whether the row has names is for the caller to find out.
+func FindHeader(rows []Shape) (header int) {
 	rows = rows[:min(len(rows), titleRows)]
 	for at, row := range rows {
-		if row.several && (!row.comment || at+1 < len(rows) && !rows[at+1].comment && rows[at+1].width == row.width) {
-			return at
+		if row.Apart || at > 0 && rows[at-1].Comment {
+			header = at
+		}
+		if row.Several && (!row.Comment || at+1 < len(rows) && !rows[at+1].Comment && rows[at+1].Width == row.Width) {
+			return header
 		}
 	}
-	return max(0, slices.IndexFunc(rows, func(r shape) bool { return !r.comment }))
+	return max(0, slices.IndexFunc(rows, func(r Shape) bool { return !r.Comment }))
 }
 
 // Fold returns the letters and digits of a name in lower case, so that "Order ID" equals "order_id".

@@ -29,8 +29,6 @@ type Layout struct {
 	Alone byte
 	// Names stand for the header of a table that has none. If it has one, HeaderLine says where, and they replace it.
 	Names []string
-	// IsHeader recognizes a cell that only a header has.
-	IsHeader func(cell string) bool
 	// Quotes says whether a double quote at the beginning of a cell opens a quoted text. Comments says whether a line such as "#tea #cake" is a
 	// comment where Spaces separate the cells.
 	Quotes, Comments Choice
@@ -87,7 +85,7 @@ func Open(text io.Reader, l Layout) (*Reader, error) {
 	if l.HeaderLine == 0 {
 		l.HeaderLine = 1
 		if rows := l.sample(head, l.Separator); len(rows) > 0 {
-			l.HeaderLine = rows[findHeader(rows)].line
+			l.HeaderLine = rows[FindHeader(rows)].Line
 		}
 	}
 	for err = nil; err == nil && r.read < l.HeaderLine-1; {
@@ -121,7 +119,7 @@ func (r *Reader) skipHeader() (err error) {
 
 // SplitNames returns the names in a header that stands by itself.
 func SplitNames(header string) ([]string, error) {
-	r, err := Open(strings.NewReader(header), Layout{HeaderLine: 1, IsHeader: func(string) bool { return false }})
+	r, err := Open(strings.NewReader(header), Layout{HeaderLine: 1})
 	if err != nil {
 		return nil, err
 	}
@@ -143,21 +141,18 @@ func joinOptions(cells []Cell) (joined []Cell) {
 }
 
 // sample returns the first rows as a separator divides them, from the given header on.
-func (l Layout) sample(head []byte, separator byte) (rows []shape) {
+func (l Layout) sample(head []byte, separator byte) (rows []Shape) {
 	l.Comments = cmp.Or(l.Comments, Yes)
 	r := &Reader{lines: Lines(bytes.NewReader(head)), Separator: separator, layout: l}
-	for len(rows) < sampleRows {
+	for apart := false; len(rows) < sampleRows; apart = filled(r.cells) == 0 {
 		if err := r.row(); errors.As(err, new(*record.Fault)) {
 			r.cells = []Cell{{Text: "?"}} // the separator does not divide it
 		} else if err != nil {
 			break
 		}
 		if r.Line >= l.HeaderLine && filled(r.cells) > 0 && !r.isFence() && (r.Line > 1 || !separatorLine.Match(head)) {
-			cells := joinOptions(r.cells)
-			rows = append(rows, shape{
-				line: r.Line, width: len(cells), several: filled(cells) > 1 || len(cells) == 2 && cells[0].Text == "" || l.IsHeader(cells[0].Text),
-				comment: !cells[0].Quoted && strings.HasPrefix(cells[0].Text, "# "),
-			})
+			isComment := !r.cells[0].Quoted && strings.HasPrefix(r.cells[0].Text, "# ")
+			rows = append(rows, Shape{r.Line, len(joinOptions(r.cells)), filled(r.cells) > 1, apart, isComment})
 		}
 	}
 	return rows
@@ -170,13 +165,13 @@ func (l Layout) findSeparator(head []byte) (best byte, tie error) {
 	for _, separator := range []byte("\t;,|") {
 		rows := l.sample(head, separator)
 		if l.HeaderLine == 0 && l.Names == nil {
-			rows = rows[findHeader(rows):]
+			rows = rows[FindHeader(rows):]
 		}
 		if len(rows) == 0 {
 			continue
 		}
-		width := cmp.Or(len(l.Names), rows[0].width)
-		switch count := len(slices.DeleteFunc(rows, func(r shape) bool { return r.width != width })); {
+		width := cmp.Or(len(l.Names), rows[0].Width)
+		switch count := len(slices.DeleteFunc(rows, func(r Shape) bool { return r.Width != width })); {
 		case width < 2 || count == 0:
 		case count > most:
 			best, most, tie = separator, count, nil

@@ -73,6 +73,9 @@ type Tally struct {
 	dateKind                                 value.Kind
 	// A code has digits that no number would keep, as 01581 has. An inexact number would be rounded as a double.
 	code, inexact, localDate Place
+	// odd is a date that may be a version or a code, or whose marks are not dateMark, which the first of those with an order has.
+	odd      Place
+	dateMark byte
 }
 
 // plainText is the number of cells from which a column that has nothing but texts is no longer looked at.
@@ -162,8 +165,12 @@ func isRounded(number string) bool {
 	return written != significant(strconv.FormatFloat(x, 'e', len(written)-1, 64))
 }
 
-// dateLike matches versions such as 2024.10.15, phone numbers and ranges of times such as 10:00-11:30, which are dates only in a column of that type.
-var dateLike = regexp.MustCompile(`^(\d{4}\.\d+\.\d+|\d+( \d+[-./, ]|[-./]\d+[, ])\d+)$| \d\d?:\d\d ?([AaPp][Mm])?-`)
+var (
+	// noDate matches phone numbers, and ranges of times such as 10:00-11:30.
+	noDate = regexp.MustCompile(`^\d+( \d+[-./, ]|[-./]\d+[, ])\d+$| \d\d?:\d\d ?([AaPp][Mm])?-`)
+	// clearDate matches the spellings that no version or code has: ISO 8601, a month's name, and a recent year with slashes or two digits for day and month.
+	clearDate = regexp.MustCompile(`^(\d{4}-\d\d-\d\d|.{0,4}\pL|(\d\d?/\d\d?/|\d\d[-.] ?\d\d[-.] ?)(1[89]|2[01])\d\d|(1[89]|2[01])\d\d(/|-\pL))`)
+)
 
 func (t *Tally) addDate(line int, text string) bool {
 	dayFirst, kind := date(text, cmp.Or(t.Given.Order, DayFirst))
@@ -171,11 +178,19 @@ func (t *Tally) addDate(line int, text string) bool {
 	if n := digits(text); t.Given.Order == 0 && (n == 1 || n == 2) {
 		monthFirst, other = date(text, MonthFirst)
 	}
-	if kind == value.KindNull && other == value.KindNull || t.Exact && dayFirst != text || text != dayFirst && dateLike.MatchString(text) {
+	if kind == value.KindNull && other == value.KindNull || t.Exact && dayFirst != text || text != dayFirst && noDate.MatchString(text) {
 		return false
 	}
 	if t.dateKind = max(t.dateKind, kind, other); max(kind, other) != value.KindDateTime {
 		t.localDate.Note(line, text)
+	}
+	if n := digits(text); (n == 1 || n == 2) && digits(text[n+1:]) > 0 {
+		if t.dateMark = cmp.Or(t.dateMark, text[n]); text[n] != t.dateMark {
+			t.odd.Note(line, text)
+		}
+	}
+	if text != dayFirst && !clearDate.MatchString(text) {
+		t.odd.Note(line, text)
 	}
 	t.orders.add(line, text, kind != value.KindNull, other != value.KindNull, dayFirst != monthFirst)
 	return true
@@ -222,13 +237,16 @@ func (t *Tally) Style() Style {
 }
 
 // Doubt returns a cell that the style leaves ambiguous, and the question. Numbers such as 1.234 count only if points may stand between thousands.
-func (t *Tally) Doubt(pointsGroup bool) (Place, string) {
+func (t *Tally) Doubt(pointsGroup, isDeclared bool) (Place, string) {
 	style := t.Style()
 	if p := cmp.Or(t.decimals.both, t.decimals.second); style.Decimal == 0 && p.Line > 0 && (pointsGroup || t.Marked.Line > 0) {
 		return p, "may have a decimal mark or a mark between thousands, or be a list: say --decimal point or --decimal comma"
 	}
 	if p := cmp.Or(t.orders.both, t.orders.second); style.Order == 0 && p.Line > 0 {
 		return p, "may begin with the day or with the month: say --dates dmy or --dates mdy"
+	}
+	if t.odd.Line > 0 && t.Given.Order == 0 && (!isDeclared || t.orders.both.Line > 0) {
+		return t.odd, "may be a version or a code, or a date in another order than the others: say --dates dmy or --dates mdy"
 	}
 	return Place{}, ""
 }

@@ -276,7 +276,7 @@ func (in *input) isBinary(raw []byte) bool {
 
 // isTable reports whether the beginning of a text has rows of several columns, and none that is wrong.
 func isTable(start []byte) bool {
-	r, err := sheet.Open(bytes.NewReader(wholeLines(start)), sheet.Layout{HeaderLine: 1, IsHeader: hasRole})
+	r, err := sheet.Open(bytes.NewReader(wholeLines(start)), sheet.Layout{HeaderLine: 1})
 	rows := -1
 	for ; err == nil; rows++ {
 		_, err = r.Next()

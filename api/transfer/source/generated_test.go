@@ -430,8 +430,8 @@ func TestTable_ChangesNoVersionOrMonth(t *testing.T) {
 // Lists, codes and versions are made of the digits and marks of numbers and dates. Without an option, a cell is stored as it is written.
 func TestTable_ChangesNoListOrCode(t *testing.T) {
 	seed.Check(t, func(t *rapid.T) {
-		mark := rapid.SampledFrom([]string{",", ".", " ", "'"}).Draw(t, "mark")
-		items := rapid.SampledFrom([]string{"1", "7", "12", "101", "205", "310", "999"})
+		mark := rapid.SampledFrom([]string{",", ".", " ", "'", "-"}).Draw(t, "mark")
+		items := rapid.SampledFrom([]string{"1", "7", "12", "101", "205", "310", "999", "1118"})
 		text, want := "id;x\n", ""
 		for i := range rapid.IntRange(1, 12).Draw(t, "rows") {
 			cell := strings.Join(rapid.SliceOfN(items, 1, 4).Draw(t, "items"), mark)
@@ -439,7 +439,7 @@ func TestTable_ChangesNoListOrCode(t *testing.T) {
 				cell = strings.Join([]string{"12", "101", "205"}[:2+rapid.IntRange(0, 1).Draw(t, "third")], mark)
 			}
 			if i == 0 && mark == "." {
-				cell = "12.101.205"
+				cell = "15.2.1118"
 			}
 			text += fmt.Sprintf("%d;%s\n", i, cell)
 			want += fmt.Sprintf("[Item]%d id:long=%[1]d x:string=%s\n", i, cell)

@@ -29,7 +29,7 @@ var Options = []Option{
 	{"quotes", "`KIND` of quotes around fields: double, none if a quote is an ordinary character, or partial if every comma before a space is text (default: double; a file that may have none is refused)",
 		[]string{"double", "none", "partial"}, "CSV and edge lists"},
 	{"comments", "`WHAT` to do about a line of an edge list such as \"#tea #cake\": skip it as a comment, or keep it as a row", []string{"skip", "keep"}, "tables with spaces between their fields"},
-	{"totals", "`WHAT` to do about a row that has a word such as Total: skip or keep (default: it is a bad line)", []string{"skip", "keep"}, "CSV and worksheets"},
+	{"totals", "`WHAT` to do about a row that may hold totals or a remark: skip or keep (default: it is a bad line)", []string{"skip", "keep"}, "CSV and worksheets"},
 	{"array-delimiter", "`TEXT` between the items of a list (default: a semicolon)", nil, "columns of labels and of lists, such as --column tags:string[]"},
 	{"header-line", "`NUMBER` of the line with the column names (default: the first below a title)", nil, "CSV and worksheets"},
 	{"names", "`NAME,NAME`: the header of a file that has none", nil, "CSV, edge lists and worksheets"},
@@ -259,7 +259,6 @@ func (g Given) one(name string) string {
 }
 
 func (g Given) layout() (l sheet.Layout, err error) {
-	l.IsHeader = hasRole
 	l.NamesColumns = func(words []string) bool { return len(words) > 1 && namesEnds(words[0], words[1]) }
 	l.Quotes = map[string]sheet.Choice{"double": sheet.Yes, "partial": sheet.Yes, "none": sheet.No}[g.one("quotes")]
 	l.CommasInText = g.one("quotes") == "partial"

@@ -52,12 +52,12 @@ func TestTable_AsPeopleSaveIt(t *testing.T) {
 	const want = "[Item]1 day:date=2024-01-31 id:long=1 name:string=Café, \"x\"\nb price:double=1234.5\n" +
 		"[Item]2 day:date=2024-02-01 id:long=2 name:string=€ price:double=0.25\n"
 	with := func(pairs ...string) string { return strings.NewReplacer(pairs...).Replace(clean) }
-	german := with("1234.5", "1.234,5", "0.25", "0,25", "2024-01-31", "31.01.2024", "2024-02-01", "1.2.2024", ", ", ", ", ",", ";", "\nb", "\nb", "\n", "\r\n")
+	german := with("1234.5", "1.234,5", "0.25", "0,25", "2024-01-31", "31.01.2024", "2024-02-01", "01.02.2024", ", ", ", ", ",", ";", "\nb", "\nb", "\n", "\r\n")
 	windows, _ := charmap.Windows1252.NewEncoder().String(german)
 	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(with(", ", ", ", ",", "\t"))
 	for name, text := range map[string]string{
 		"clean": clean, "mark": "\ufeff" + clean, "German": german, "UTF-16 with tabs": wide,
-		"title": "Report,,,\n,,,\n" + clean, "title with a comma": "Report, May, June\n" + german, "sep": "sep=;\n" + german,
+		"title": "Report,,,\n,,,\n" + clean, "title with a comma": "Report, May, June\n\n" + german, "sep": "sep=;\n" + german,
 		"empty rows and columns": with("id,", ",id,", "\n1,", ",\n\n,1,", "\n2,", ",\n,,,,,\n,2,"),
 		"upper case":             with("id,name,price,day", "ID,NAME,PRICE,DAY"),
 		"American":               with("1234.5", `"1,234.5"`, "2024-01-31", "1/31/2024", "2024-02-01", "2/1/2024"),

@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// Spreadsheets and joined files have rows that are no data: totals, and the header again. No other cell of a row shows that it is data, since
+// Spreadsheets and joined files have rows that are no data: totals, the header again, and remarks or another table below an empty row. No other cell of a row shows that it is data, since
 // totals may have a count where the id is.
 
 // totals are the words that name a row of totals. Without --totals they only cause a question.
@@ -32,7 +32,14 @@ func withoutStrays(t *table, row rowFunc, bad func(*record.Fault) error) rowFunc
 	}
 	slices.Sort(names)
 	mayHaveTotals, skips := t.mayHaveTotals(), t.given.one("totals") == "skip"
+	var previous int // line
+	var first []bool // by column, whether the first row has a figure
 	return func(line int, cells []sheet.Cell) error {
+		isApart := previous > 0 && line > previous+1
+		for at := 0; previous == 0 && at < len(names); at++ {
+			first = append(first, beginsWithDigit(cells[at].Text))
+		}
+		previous = line
 		if hasNames(cells, names) && (len(names) > 1 || t.given.one("header-line") == "") {
 			return bad(record.Faultf(line, 0, "the row repeats the header: delete it, or say --header-line if it is the header"))
 		} else if !mayHaveTotals && !t.hasTotalsAsID(cells) {
@@ -47,11 +54,30 @@ func withoutStrays(t *table, row rowFunc, bad func(*record.Fault) error) rowFunc
 			return bad(record.Faultf(line, at+1, "the row has %.40q, and may hold totals: say --totals skip or --totals keep", cells[at].Text))
 		case line == t.lineOfSums:
 			return bad(record.Faultf(line, 0, "the last row has the sum of a column, and may hold totals: say --totals skip or --totals keep"))
+		case isApart && isUnlike(cells, first):
+			return bad(record.Faultf(line, 0, "the row follows an empty one, and may be a remark or begin another table: delete those rows, or say --totals keep"))
 		case at >= 0:
 			return bad(record.Faultf(line, at+1, "the row has %.40q, which may be a name or stand for totals: say --totals keep, or delete the row", cells[at].Text))
 		}
 		return row(line, cells)
 	}
+}
+
+func beginsWithDigit(text string) bool {
+	return strings.IndexAny(strings.TrimLeft(text, "-."), "0123456789") == 0
+}
+
+// isUnlike reports whether a row has none of the figures that the first row has, or in a table without any only one of several values.
+func isUnlike(cells []sheet.Cell, first []bool) bool {
+	filled := 0
+	for at, isFigure := range first {
+		if isFigure && beginsWithDigit(cells[at].Text) {
+			return false
+		} else if cells[at].Text != "" {
+			filled++
+		}
+	}
+	return slices.Contains(first, true) || filled == 1 && len(first) > 1
 }
 
 // hasTotalsAsID is the only sign that counts below a header with roles, whose format has no totals unless a spreadsheet has added them.

@@ -188,7 +188,7 @@ func (c *column) isContradictedBy(text string) bool {
 
 // doubtStyle refuses a column that has a number or a date with two readings.
 func (t *table) doubtStyle(c *column) *record.Fault {
-	if cell, why := c.tally.Doubt(t.pointsGroup && (t.plain || c.typ.Kind == value.KindInt)); cell.Line > 0 && c.typ.Kind != value.KindString && (c.declared || c.tally.Marked.Line == 0) {
+	if cell, why := c.tally.Doubt(t.pointsGroup && (t.plain || c.typ.Kind == value.KindInt), c.declared); cell.Line > 0 && c.typ.Kind != value.KindString && (c.declared || c.tally.Marked.Line == 0) {
 		return record.Faultf(cell.Line, c.at+1, "%s: %.40q %s; --column %[1]s:string keeps it as it is written", c.name, cell.Text, why)
 	}
 	return nil

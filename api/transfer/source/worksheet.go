@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/api/transfer/sheet"
 )
 
 // headerRows is how many rows of a worksheet show where its header is.
@@ -31,7 +32,12 @@ func (t *table) findWorksheetHeader() error {
 		return fmt.Errorf("line %d has no header", given.HeaderLine)
 	}
 	if given.HeaderLine == 0 {
-		top = top[max(0, slices.IndexFunc(top, sheetRow.hasSeveral)):]
+		shapes := make([]sheet.Shape, len(top))
+		for i, row := range top {
+			values := slices.DeleteFunc(row.texts(), func(text string) bool { return text == "" })
+			shapes[i] = sheet.Shape{Several: len(values) > 1, Apart: i > 0 && row.line > top[i-1].line+1}
+		}
+		top = top[sheet.FindHeader(shapes):]
 		if line := top[0].line; len(top) > 1 && top[1].line == line+1 && top[1].continues(top[0]) {
 			return record.Faultf(line, 0, "a merged cell joins this row and the next: say --header-line %d or --header-line %d", line, line+1)
 		}
@@ -55,10 +61,6 @@ func (r sheetRow) texts() []string {
 		}
 	}
 	return texts
-}
-
-func (r sheetRow) hasSeveral() bool {
-	return len(slices.DeleteFunc(r.texts(), func(text string) bool { return text == "" })) > 1
 }
 
 // continues reports whether a row may be a part of the header above it: it shares a merged cell with that, or divides one.
@@ -88,23 +90,13 @@ func (t *table) worksheetTop(from int) (top []sheetRow, err error) {
 	return top, err
 }
 
-// worksheetRows is the typedRows of what stands below the header. It tells of rows that may not belong to the table.
+// worksheetRows is the typedRows of what stands below the header.
 func (t *table) worksheetRows(_ io.Reader, row func(int, []Cell) error, bad func(*record.Fault) error) error {
-	previous, told, left := 0, map[string]bool{}, make([]bool, len(t.names)) // left: the column has left the cell of its name
-	tell := func(format string, line int) {
-		if !told[format] {
-			told[format] = true
-			t.note(format, line)
-		}
-	}
+	left := make([]bool, len(t.names)) // the column has left the cell of its name
 	return t.Table.ReadCells(func(line int, cells []Cell) error {
 		if line <= t.layout.HeaderLine {
 			return nil
 		}
-		if previous > 0 && line > previous+1 {
-			tell("line %d follows an empty row, and is read like any other: delete it if it begins a remark or another table", line)
-		}
-		previous = line
 		for at := range left {
 			if left[at] = left[at] || at >= len(cells) || !cells[at].FromAbove || t.layout.HeaderLine == 0; !left[at] {
 				cells[at] = Cell{}
@@ -121,7 +113,7 @@ func (t *table) worksheetRows(_ io.Reader, row func(int, []Cell) error, bad func
 			case cell.FromLeft && heading:
 				return bad(record.Faultf(line, 0, "the row has only a cell across several columns, as a heading has: delete it, or unmerge the cell"))
 			case cell.FromLeft, cell.FromAbove:
-				tell("a merged cell gives its value to each of its rows and columns, as in line %d", line)
+				t.note("a merged cell gives its value to each of its rows and columns")
 			}
 		}
 		return row(line, cells)

@@ -29,7 +29,7 @@ func TestFiles_WorkbooksAsPeopleSaveThem(t *testing.T) {
 		// a / 45000 [[$-411]ggge"年"m"月"]
 		"era": {"a:date=2023-03-15"},
 		// Staff / team, name / Sales, Ada / , Bo; with A1:B1 and A3:A4 merged
-		"merged": {"line 2: nothing shows"},
+		"merged": {"refused", "--header-line 2"},
 		// a, n / x, 1 / Subtotal, 1 / y, 2
 		"subtotal": {`the row has "Subtotal"`},
 		// Staff / / name / Ada
@@ -42,5 +42,5 @@ func TestFiles_WorkbooksAsPeopleSaveThem(t *testing.T) {
 		t.Run(name, func(t *testing.T) { wantListed(t, workbook(t, name), "b.xlsx", want...) })
 	}
 	wantListedWith(t, workbook(t, "text-among-numbers"), "b.xlsx", source.Given{"header-line": {"1"}}, "house:long=3", "house:string=4", "house:string=12a", "house has values of several types")
-	wantListedWith(t, workbook(t, "merged"), "b.xlsx", source.Given{"id": {"name"}}, "name:string=Bo team:string=Sales")
+	wantListedWith(t, workbook(t, "merged"), "b.xlsx", source.Given{"header-line": {"2"}}, "name:string=Bo team:string=Sales")
 }
