@@ -95,7 +95,16 @@ func TestMemory_GuardsWhatItReadsAgainstAnotherWriter(t *testing.T) {
 		writers.Go(func() {
 			set = w.call(w.keyA, "write_cypher", fmt.Sprintf(`{"query":"MATCH (:Entity {name: 'A%d'})-[r:knows]->() SET r.app = 1 RETURN 1"}`, i))
 		})
+		writers.Go(func() {
+			w.call(w.keyA, "create_entities", fmt.Sprintf(`{"entities":[{"name":"Al%d","entityType":"t","observations":[]}]}`, i))
+		})
+		writers.Go(func() {
+			w.call(w.keyA, "remember", fmt.Sprintf(`{"entities":[{"name":"Alan%d","aliases":["Al%[1]d"]}]}`, i))
+		})
 		writers.Wait()
+		if got := firstCell(w.cypher(w.keyA, fmt.Sprintf("MATCH (e:Entity) WHERE e.name = 'Al%d' OR 'Al%[1]d' IN e.aliases RETURN count(e)", i))); got != json.Number("1") {
+			t.Fatalf("%v entities answer to one name", got)
+		}
 		got := firstCell(w.cypher(w.keyA, fmt.Sprintf("MATCH (e:Entity {name: 'A%d'}) RETURN [COUNT { (e)<-[:ABOUT]-() }, COUNT { (e)-[:knows]->() }]", i)))
 		if want := fmt.Sprintf("[1 %v]", set.structured["row_count"]); fmt.Sprint(got) != want {
 			t.Fatalf("got %v observations and relations, want %s", got, want)

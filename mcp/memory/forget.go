@@ -136,6 +136,8 @@ func (f *forgetting) choose() error {
 	isWord := func(id string) bool { return f.frequency(id, len(wordFields)) > 0 } // so it may be the text of another fact
 	if byID := each(f.Facts, f.byHandle); len(byID) > 0 && !slices.Contains(byID, nil) && !slices.ContainsFunc(f.Facts, isWord) {
 		candidates = slices.Values(byID)
+	} else if err := f.checkOrphans(); err != nil {
+		return err
 	}
 	for candidate := range candidates {
 		f.consider(candidate)
@@ -157,7 +159,8 @@ func (f *forgetting) choose() error {
 	}
 	for _, o := range f.revision.apply() {
 		if o.before != nil && o.updated() {
-			f.told.Changed = append(f.told.Changed, fmt.Sprintf("%s becomes %s (from %q to %q)", o.before.cited(), o.line(), timeText(o.From), timeText(o.To)))
+			f.told.Changed = append(f.told.Changed, fmt.Sprintf("%s (from %q to %q) becomes %s (from %q to %q)",
+				o.before.cited(), timeText(o.before.From), timeText(o.before.To), o.line(), timeText(o.From), timeText(o.To)))
 		}
 	}
 	if f.Episode != "" && len(f.Facts)+len(f.Entities) == 0 && f.Said.open() && f.Began.open() {

@@ -86,7 +86,7 @@ func (f *forgetting) considerMention(c *fact) bool {
 		line += fmt.Sprintf(" (the fact would stay, and lose only its source %q)", shorten(*doubtful[0], maxLine))
 	}
 	mentioned := inText || len(doubtful) > 0
-	resembles := mentioned || f.mentions.partlyIn(text) || f.unknown.in(text)
+	resembles := mentioned || f.mentions.partlyIn(text) || f.unknown.in(text+c.sources())
 	_, listed := f.chosen[c.handle()]
 	if listed && resembles {
 		f.chosen[c.handle()] = true
@@ -137,6 +137,11 @@ func (f *forgetting) sourcesWithNames(c *fact) (certain, doubtful []*string) {
 		}
 	}
 	return certain, doubtful
+}
+
+// sources returns the speakers and episodes of a fact's statements, each after a character that ends a name.
+func (f *fact) sources() string {
+	return strings.Join(each(f.statements(), func(s *statement) string { return "\x00" + s.Speaker + "\x00" + s.Episode }), "")
 }
 
 // content returns all that a fact says, without the names of its entities and an application's properties.

@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -212,7 +213,7 @@ func (p *plan) checkAdditions() error {
 	}
 	for _, id := range p.tombstones.deleted {
 		if additions := append(p.finder().additionsToFact(id), p.finder().additionsToAbout(id)...); len(additions) > 0 {
-			return refuse("a node with the label "+labelTombstone, additions)
+			return refuse(fmt.Sprint("the node ", id), additions)
 		}
 	}
 	return nil

@@ -97,7 +97,7 @@ func (p *plan) mention(name, kind string) *entity {
 	e := p.lookUp(name, kind)
 	if e == nil {
 		e = p.create(name)
-		e.mentioned = true
+		e.mentioned, p.claimed = true, append(p.claimed, name)
 	}
 	return e
 }

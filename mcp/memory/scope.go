@@ -70,15 +70,8 @@ func (v *view) unmarked() []graph.NodeID {
 		return v.outsiders
 	}
 	v.outsiders = []graph.NodeID{}
-	if search, found := v.partition(wordIndex, wordFields); found {
-		count := uint64(0)
-		for id := range v.nodes(labelEntity) {
-			count += 1 + v.aboutDegree(id)
-		}
-		index, err := search.Texts()
-		if v.fail(err); err != nil || index.Len() == count {
-			return nil
-		}
+	if v.isIndexedWhole() {
+		return nil
 	}
 	for _, id := range slices.Concat(v.scopeNodes(labelFact), v.scopeNodes(labelEntry)) {
 		if v.step() && v.text(id, propertyScope) != v.scope {
@@ -86,6 +79,21 @@ func (v *view) unmarked() []graph.NodeID {
 		}
 	}
 	return v.outsiders
+}
+
+// isIndexedWhole reports whether the scope's index of words has as many nodes as its entities lead to.
+func (v *view) isIndexedWhole() bool {
+	search, found := v.partition(wordIndex, wordFields)
+	if !found {
+		return false
+	}
+	count := uint64(0)
+	for id := range v.nodes(labelEntity) {
+		count += 1 + v.aboutDegree(id)
+	}
+	index, err := search.Texts()
+	v.fail(err)
+	return err != nil || index.Len() == count
 }
 
 // aboutDegree returns how many nodes are about an entity.
@@ -214,7 +222,7 @@ func (m Memory) EraseScope(ctx context.Context, limit int) (report Forgotten, er
 		for id := range d.nodes(labelEntity) {
 			d.removeEntity(d.entity(id))
 		}
-		d.traceless, d.tombstones.deleted = true, slices.Collect(d.withScope(labelTombstone, d.scope))
+		d.traceless, d.tombstones.deleted = true, slices.AppendSeq(d.orphans(), d.withScope(labelTombstone, d.scope))
 	})
 	return report, err
 }
