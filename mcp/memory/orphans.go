@@ -10,17 +10,17 @@ import (
 )
 
 // orphans returns the nodes of facts whose entity or relation Cypher has deleted. No tool shows them, but they still have their texts.
-func (v *view) orphans() (found []graph.NodeID) {
+func (d *deletion) orphans() (found []graph.NodeID) {
 	reached := map[graph.NodeID]bool{}
-	for f := range v.allFacts() {
-		if id, hasNode := v.indexed(f); hasNode {
-			reached[id], v.bytes = true, v.bytes+16
+	for f := range d.allFacts() {
+		if id, hasNode := d.indexed(f); hasNode {
+			reached[id], d.bytes = true, d.bytes+16
 		}
 	}
 	for _, label := range []string{labelFact, labelEntry} {
-		ids := v.nodes(label)
-		if v.scope != "" && !v.isIndexedWhole() { // this reads the facts of all scopes
-			ids = v.withScope(v.label(label), v.scope)
+		ids := d.nodes(label)
+		if d.scope != "" && !d.isIndexedWhole() { // this reads the facts of all scopes
+			ids = d.withScope(d.label(label), d.scope)
 		}
 		for id := range ids {
 			if !reached[id] {

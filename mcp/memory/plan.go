@@ -276,7 +276,7 @@ func (p *plan) claimAlias(e *entity, name string) bool {
 }
 
 // checkNull fails the view if a caller has passed null for a property that has a value, which may mean that it is unknown or gone.
-func (v *view) checkNull(name string, hasValue bool) {
+func checkNull(v *view, name string, hasValue bool) {
 	if hasValue {
 		v.fail(refusal.New(refusal.BadRequest, "The property %q is null, but has a value. To keep that, leave the property out. Otherwise pass a new value, "+
 			"or end its fact with valid_to. Nothing was changed", shorten(name, maxLine)))
@@ -288,7 +288,7 @@ func (p *plan) withoutNulls(given Properties, stored ...Properties) Properties {
 	given = maps.Clone(given)
 	for name, v := range given {
 		if v.IsNull() {
-			p.checkNull(name, slices.ContainsFunc(stored, func(has Properties) bool { return !has[name].IsNull() }))
+			checkNull(p.view, name, slices.ContainsFunc(stored, func(has Properties) bool { return !has[name].IsNull() }))
 			delete(given, name)
 		}
 	}

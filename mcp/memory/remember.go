@@ -180,7 +180,7 @@ func (l *learner) learn(lesson Lesson) error {
 		}
 		e := l.resolve(given)
 		for topic := range given.Extras {
-			l.checkNull(topic, slices.ContainsFunc(l.relyOn(e, slot{by: byTopic, name: typeKey(topic)}), func(f *fact) bool { return !f.endedBy(l.now) }))
+			checkNull(l.view, topic, slices.ContainsFunc(l.relyOn(e, slot{by: byTopic, name: typeKey(topic)}), func(f *fact) bool { return !f.endedBy(l.now) }))
 		}
 		given.Extras = nil
 		l.describe(e, given)
