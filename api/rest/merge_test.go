@@ -110,7 +110,14 @@ func TestIngest_MergesLikeAModel(t *testing.T) {
 				files = append(files, "owners", "ownerId\n1\n2\n")
 			}
 			got := w.ingestFiles(options, files...)
-			switch open := listTickets(outcome("keep")) != listTickets(outcome("delete")); {
+			open := listTickets(outcome("keep")) != listTickets(outcome("delete"))
+			for id, row := range rows { // without the owners, nothing shows which column has made a link
+				for name, text := range row {
+					changes := text != stored[id][name] && (text != "" || given["empty"] != "keep")
+					open = open || changes && !linked && given["old_links"] == "" && stored[id]["link"] != ""
+				}
+			}
+			switch {
 			case !open && got.Code == 200:
 				stored = outcome("keep")
 			case !open, got.Code != 400, !strings.Contains(got.Body.String(), "say --empty keep") && !strings.Contains(got.Body.String(), "say --old-links keep"):
@@ -285,7 +292,7 @@ func testMergeAsksAboutRelationships(_ *testing.T, w *world) {
 		w.want(w.ingest(options+"&empty=delete", "source,target,k,w\n1,2,1,\n"), 200)
 	}
 	w.wantRows("MATCH ()-[r]->() RETURN count(r), count(r.w)", "[[4,0]]")
-	wantIn(w, w.refused(w.ingest("label=P&merge", "ID,Role\n1,x\n"), 400, "BAD_REQUEST"), "--column id:auto")
+	wantIn(w, w.refused(w.ingest("label=P&merge", "ID,Role\n1,x\n"), 400, "BAD_REQUEST"), "--column ID:auto:id")
 	wantIn(w, w.refused(w.ingest("type=U&merge=k", "source,target,k\n1,1,1\n"), 400, "BAD_REQUEST"), "has other ends")
 	wantIn(w, w.refused(w.ingest("type=U&merge=k&old_links=delete", "source,target,k\n1,1,1\n"), 400, "BAD_REQUEST"), "would have no effect")
 	w.want(w.ingest("type=U&merge=k&old_links=keep", "source,target,k\n1,1,1\n"), 200)
@@ -301,6 +308,14 @@ func testMergeAsksAboutRelationships(_ *testing.T, w *world) {
 }
 
 func testMergeKeepsTheLinksOfBadLines(_ *testing.T, w *world) {
+	w.cypher(w.keyA, "CREATE (:User {Email: 'a', Role: 'admin'})-[:IN]->(:Team)")
+	for _, options := range []string{"label=User&merge=email", "label=User&merge=email&column=email:string", "label_column=kind&merge=email&old_labels=keep"} {
+		wantIn(w, w.want(w.ingest(options, "Email,kind,n\na,User,1\n"), 400), "--column email:auto:Email")
+	}
+	wantIn(w, w.want(w.ingest("label=User&merge=Email", "Email,team\na,2\n"), 400), "--link none")
+	w.want(w.ingest("label=User&merge=Email", "Email,Role\na,admin\n"), 200)
+	w.cypher(w.keyA, "MATCH (n) DETACH DELETE n")
+
 	const options, owners = "merge&link=tickets=owner:HAS:User&old_links=delete&on_error=skip", "MATCH (t:Ticket)-->(u) RETURN t.id, u.id ORDER BY t.id"
 	w.want(w.ingestFiles(options, "users", "id\n1\n2\n", "tickets", "id,code,owner\n7,a,1\n8,b,1\n"), 200)
 	w.cypher(w.keyA, "CREATE CONSTRAINT FOR (t:Ticket) REQUIRE t.code IS UNIQUE")

@@ -3,97 +3,58 @@ package transfer
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// No relationship says from which column an earlier import has made it. So a merge stops if a node loses a value that is the key of a node
-// to which it has a relationship, unless the row itself has a link of that type.
+// No relationship says from which column an earlier import has made it, and neither that column nor the key that it names need be stored.
+// So a merge stops if a row changes a node that has a relationship to another, unless the row itself has a link of that type.
 
 const keepLinks = "--old-links keep"
 
-// linksToKeys finds the relationships from nodes to those with a value. Each of its rows has a number, a node's id and the values.
-const linksToKeys = "UNWIND %s AS row MATCH (a)-[x]->(b) WHERE id(a) = row[1] UNWIND [k IN keys(b) WHERE b[k] IN row[2]] AS k " +
-	"RETURN collect(DISTINCT [row[0], type(x), labels(b), k])"
-
-// change is a property of which a row replaces or deletes a value.
-type change struct {
-	*suspect
-	property string
-}
-
 func (c *conflicts) findLostKeys(shape probeShape, p *probe) error {
-	rows, err := c.query(keepLinks, fmt.Sprintf("%s AND EXISTS { (a)-->() } RETURN collect([%s, id(a), [k IN %s WHERE a[k] IS NOT NULL | [k, a[k]]]])",
-		shape.match(p), shape.a.of("a"), p.propertyList()))
-	var changes []change
-	var literals []byte
-	for i := 0; i < len(rows) && err == nil; i++ {
-		s := p.rows[[3]string{spelling(rows[i][0])}]
-		for _, stored := range rows[i][2].List() {
-			name := stored.List()[0].Str()
-			if lost := s.lost(name, stored.List()[1]); lost != nil {
-				literals = fmt.Appendf(literals, "[%d,%d,%s],", len(changes), rows[i][1].Int(), list(lost))
-				changes = append(changes, change{s, name})
+	rows, err := c.query(keepLinks, fmt.Sprintf("%s MATCH (a)-[x]->(b) WITH a, collect(DISTINCT [type(x), labels(b)]) AS links "+
+		"RETURN collect([%s, links, [k IN %s WHERE a[k] IS NOT NULL | [k, a[k]]]])", shape.match(p), shape.a.of("a"), p.propertyList()))
+	for _, row := range rows {
+		s := p.rows[[3]string{spelling(row[0])}]
+		if s == nil {
+			continue
+		}
+		for _, property := range s.changes(row[2].List()) {
+			for _, link := range row[1].List() {
+				c.checkChange(s, property, link.List()[0].Str(), link.List()[1])
 			}
 		}
-		if len(literals) > probeBytes || i == len(rows)-1 && len(literals) > 0 {
-			err = c.findLinksTo(changes, literals)
-			changes, literals = nil, nil
-		}
 	}
 	return err
 }
 
-// lost returns the literals of the keys that a stored property has, and the row's value lacks. The suspect may be nil.
-func (s *suspect) lost(property string, stored value.Value) (literals []byte) {
-	if s == nil {
-		return nil
+// changes returns the properties that the row adds, replaces or deletes, given pairs of the stored names and values.
+func (s *suspect) changes(stored []value.Value) (changed []string) {
+	spellings := map[string]string{}
+	for _, pair := range stored {
+		spellings[pair.List()[0].Str()] = spelling(pair.List()[1])
 	}
-	kept := map[string]bool{}
-	if at, found := slices.BinarySearch(s.row.Keys, property); found {
-		for _, key := range keysIn(s.row.Values[at]) {
-			kept[spelling(key)] = true
-		}
-	} else if !slices.Contains(s.empty, property) {
-		return nil
-	}
-	for _, key := range keysIn(stored) {
-		if kind := key.Kind(); kind != value.KindNull && kind != value.KindList && kind != value.KindMap && !kept[spelling(key)] {
-			literals = appendKey(literals, key)
+	for at, name := range s.row.Keys {
+		if spellings[name] != spelling(s.row.Values[at]) {
+			changed = append(changed, name)
 		}
 	}
-	return literals
+	return append(changed, slices.DeleteFunc(slices.Clone(s.empty), func(name string) bool { return spellings[name] == "" })...)
 }
 
-// keysIn returns what a link may take for keys: a value, and the items of a list, which may be a text in JSON.
-func keysIn(v value.Value) []value.Value {
-	items := v
-	if v.Kind() == value.KindString && strings.HasPrefix(v.Str(), "[") {
-		items, _ = value.FromJSON([]byte(v.Str())) // any other text has no items
+// checkChange reports a changed property from which the stored relationships of a type, to nodes with some labels, may have been made.
+func (c *conflicts) checkChange(s *suspect, property, linkType string, labels value.Value) {
+	own := slices.IndexFunc(s.row.Links, func(l *record.OldLinks) bool {
+		return l.Type == linkType && (l.Label == "" || mergeKey{label: l.Label}.isAmong(labels))
+	})
+	switch {
+	case own >= 0 && s.row.Links[own].Partial && slices.Contains(s.row.Links[own].Properties, property):
+		c.report(lostKeys, s, "%s changes, but its link %s may also be that of a column about which the row says nothing: give the row all of these columns, or say %s",
+			property, linkType, keepLinks)
+	case own < 0 && !s.row.OnlyLinks:
+		c.report(lostKeys, s, "the row changes a node that has a relationship %s, which may have been made from a column such as %s: say %s, or --link none if only the columns of other --link options "+
+			"have links, or --link COLUMN:%[1]s:LABEL.KEY with --old-links delete", linkType, property, keepLinks)
 	}
-	if items.Kind() != value.KindList {
-		return []value.Value{v}
-	}
-	return append([]value.Value{v}, items.List()...)
-}
-
-func (c *conflicts) findLinksTo(changes []change, literals []byte) error {
-	rows, err := c.query(keepLinks, fmt.Sprintf(linksToKeys, list(literals)))
-	for _, row := range rows {
-		changed, linkType, labels := changes[row[0].Int()], row[1].Str(), append(row[2].List(), value.String("LABEL"))
-		own := slices.IndexFunc(changed.row.Links, func(l *record.OldLinks) bool {
-			return l.Type == linkType && (l.Label == "" || slices.ContainsFunc(labels, func(label value.Value) bool { return label.Str() == l.Label }))
-		})
-		switch {
-		case own >= 0 && changed.row.Links[own].Partial && slices.Contains(changed.row.Links[own].Properties, changed.property):
-			c.report(lostKeys, changed.suspect, "%s changes, but its link %s may also be that of a column about which the row says nothing: give the row all of these columns, or say %s",
-				changed.property, linkType, keepLinks)
-		case own < 0 && !changed.row.OnlyLinks:
-			c.report(lostKeys, changed.suspect, "%s changes, and the node has a relationship %s that may have been made from it: say %s, or --link %[1]s:%[2]s:%[4]s.%s with --old-links delete; "+
-				"--link none says that only the columns of other --link options have links", changed.property, linkType, keepLinks, labels[0].Str(), row[3].Str())
-		}
-	}
-	return err
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/source"
-	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -44,9 +43,9 @@ func (im *Import) adoptTypes(ctx context.Context) error {
 
 // storedKinds asks again for the properties that a sample lacks, until there is no further entity with one of them.
 func storedKinds(ctx context.Context, target Target, o source.Owner, wanted []string) (map[string][]value.Kind, error) {
-	kinds, pattern := map[string][]value.Kind{}, "(e:"+ast.QuoteName(o.Name)+")"
+	kinds, pattern := map[string][]value.Kind{}, mergeKey{label: o.Name}.node("e")
 	if o.Relationship {
-		pattern = "()-[e:" + ast.QuoteName(o.Name) + "]->()"
+		pattern = "()-[" + pattern[1:len(pattern)-1] + "]->()"
 	}
 	for len(wanted) > 0 {
 		var list []byte

@@ -81,7 +81,7 @@ type Record struct {
 	DeletesEmpty bool
 	// KeepsLinks says that a merged node keeps the links which were made from a property that changes. Without it, such a link stops the import.
 	KeepsLinks bool
-	// Links are those of a merged node's row. OnlyLinks says that no other link was made from one of its properties.
+	// Links are those of a merged node's row, and the types of the import's tables of relationships. OnlyLinks says that no other link was made from one of its properties.
 	Links     []*OldLinks
 	OnlyLinks bool
 	// A stored label that a merged node lacks stops the import with ChecksLabels, and is removed with DeletesLabels.

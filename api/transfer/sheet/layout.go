@@ -158,7 +158,7 @@ func (l Layout) sample(head []byte, separator byte) (rows []Shape) {
 	return rows
 }
 
-// findSeparator returns the one that gives the most rows the width of the header. If none divides the header, there is one column.
+// findSeparator returns the only one that divides the header and a row alike, or else the header alone. If there is none, the table has one column.
 func (l Layout) findSeparator(head []byte) (best byte, tie error) {
 	best = cmp.Or(l.Alone, ',')
 	most := 0
@@ -171,7 +171,7 @@ func (l Layout) findSeparator(head []byte) (best byte, tie error) {
 			continue
 		}
 		width := cmp.Or(len(l.Names), rows[0].Width)
-		switch count := len(slices.DeleteFunc(rows, func(r Shape) bool { return r.Width != width })); {
+		switch count := min(2, len(slices.DeleteFunc(rows, func(r Shape) bool { return r.Width != width }))); {
 		case width < 2 || count == 0:
 		case count > most:
 			best, most, tie = separator, count, nil

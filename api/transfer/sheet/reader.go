@@ -77,6 +77,8 @@ type Reader struct {
 	Header    []string
 	Line      int
 	Separator byte
+	// Apart says that an empty row precedes the last one.
+	Apart bool
 	// HeaderQuoted tells which names of the header stood in quotes.
 	HeaderQuoted []bool
 	// Unterminated says that the last line that was read had no line end.
@@ -97,7 +99,7 @@ type Reader struct {
 // Next returns the next row that is not empty, with a cell for each column. It is valid until the next call. After a
 // *record.Fault reading can go on.
 func (r *Reader) Next() ([]Cell, error) {
-	for {
+	for r.Apart = false; ; r.Apart = true {
 		err := r.row()
 		if err == nil && (filled(r.cells) == 0 || r.isFence()) {
 			continue

@@ -56,7 +56,7 @@ func (t *table) tallyQuotes(c *column, line int, cell sheet.Cell) bool {
 
 // mayLackQuotes reports whether a quote may be an ordinary character of the file.
 func (t *table) mayLackQuotes() bool {
-	return t.layout.MayLackQuotes() && t.layout.Separator != sheet.Spaces && !t.quotedHeader
+	return t.layout.MayLackQuotes() && !t.quotedHeader
 }
 
 // settleQuotes calls doubtQuotes for all columns, which have their types, and tells what was decided.

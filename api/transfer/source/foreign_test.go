@@ -209,6 +209,8 @@ func TestTable_AsksWhereTwoReadingsDiffer(t *testing.T) {
 		one("a.json", `{"id":1,"orders":[{"id":5}]}`, "", "refused", "--format jsonl", "--format json "),
 		one("a.json", `{"id":1,"nodes":[{"id":5}]}`, "format=jsonl", `[A]1 id:long=1 nodes:string=[{"id":5}]`),
 		one("a.json", `{"count":1,"data":[{"id":5}]}`, "format=json", "[A]5 id:long=5\n", "left out"),
+		one("a.csv", "Name;Preis, netto\nA;1,50\nB;2,75\nStand: Mai, 2024\n", "", "refused", "--delimiter"),
+		one("a.csv", "id,note,n\nA1,\"two\nlines\",5\nA2,x,\n", "", "[A]A2"),
 		one("a.csv", "from,to,rate\n0,9999,0\n", "", "refused", "--label"),
 		one("a.csv", "sep=;\nx;1\n", "names=k,v", "[A] k:string=x v:long=1\n"),
 		one("a.csv", "id,python\n1,3.10\n2,3.11\n3,3.12\n", "", "--column python:string"),

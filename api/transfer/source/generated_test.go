@@ -298,7 +298,7 @@ func TestTable_BelowATitleEqualsItsFileOrAsksForItsHeader(t *testing.T) {
 		for range 20 {
 			names := rapid.Permutation([]string{"name", "role", "city", "note"}).Draw(t, "names")[:rapid.IntRange(1, 4).Draw(t, "width")]
 			lines := strings.Split(pick("", "Report/", "Report//", "Report/Printed,2024-01-02//", "Company,ACME//", "Company,ACME/Author,Bob//", "Account name,Acme/", "Item ID,R-17/", "# by me, today/"), "/")
-			truth := Given{"names": {strings.Join(names, ",")}, "header-line": {strconv.Itoa(len(lines))}}
+			truth := Given{"names": {strings.Join(names, ",")}, "header-line": {strconv.Itoa(len(lines))}, "totals": {"keep"}}
 			if lines[len(lines)-1] = truth.one("names"); len(lines) == 1 && rapid.Bool().Draw(t, "no header") {
 				lines, truth["header-line"] = nil, nil
 			}
@@ -330,7 +330,7 @@ func TestEdgeList_EqualsItsFileOrNamesTheOptionThatMakesItSo(t *testing.T) {
 		separator := rapid.SampledFrom([]string{" ", "\t", "  "}).Draw(t, "separator")
 		text := rapid.SampledFrom([]string{"", "# A graph\n", "% sym\n", "#FromNodeId ToNodeId\n"}).Draw(t, "comment")
 		truth := Given{"comments": {"keep"}, "quotes": {"none"}, "column": {"source:string", "target:string"}}
-		names := []string{"tea", "jam", "7", "3.10", "#tea", "##ing", "%x", `"a`, `b"`}
+		names := []string{"tea", "jam", "7", "3.10", "#tea", "##ing", "%x", `"a`, `b"`, `"tea"`}
 		if strings.HasPrefix(text, "#From") {
 			truth["comments"], names = []string{"skip"}, names[:4]
 		}

@@ -123,6 +123,7 @@ func (s *shaper) Record(r *record.Record) error {
 		}
 	}
 	s.file.applyMergeOptions(r, r.Kind == record.Node && (len(r.Names) > len(s.labels) || s.labelProperty != ""))
+	r.OnlyLinks = true // the file itself has the relationships
 	return s.Sink.Record(r)
 }
 

@@ -46,6 +46,8 @@ type table struct {
 	rows      int         // as far as the survey has read
 	// firstLine and lastLine are those of the first and the latest row, and lineOfSums that of a last row which has the sum of a column, or 0.
 	firstLine, lastLine, lineOfSums int
+	// isApart says that an empty row precedes the current one.
+	isApart bool
 	// partition has the cells that the file's directories add to each row, after those of names.
 	partition []sheet.Cell
 	// numbered is set if the last of names is no field, but the position of each record.
@@ -75,6 +77,7 @@ type column struct {
 	typ      record.Type
 	declared bool    // typ was given, and is not to be guessed
 	spelled  bool    // an option has spelled the property
+	renamed  bool    // --column has named the property besides the column
 	unnamed  bool    // the header has no name for it
 	repeats  *column // the earlier column that has its name in the header, or nil
 	emptyKey bool    // an export has stored it under the key ""
@@ -269,7 +272,7 @@ func (t *table) declareColumns() error {
 		if c.unnamed {
 			c.property, c.unnamed = c.name, false
 		}
-		switch c.property = cmp.Or(parts[3], c.property); strings.ToLower(parts[2]) {
+		switch c.property, c.renamed = cmp.Or(parts[3], c.property), c.renamed || parts[3] != ""; strings.ToLower(parts[2]) {
 		case "auto":
 			c.declared = false
 		case "ignore":

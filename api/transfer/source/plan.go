@@ -72,7 +72,9 @@ type Plan struct {
 	given         Given
 	noted         map[string]bool // those in Notes
 	// named has all that FILE= can name: the files, and the arrays of documents.
-	named      []File
+	named []File
+	// written has the types of the relationships that are rows of tables, and so were made from no column of their nodes.
+	written    []*record.OldLinks
 	partitions map[partitionColumn]value.Kind
 }
 

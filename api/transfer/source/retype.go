@@ -198,8 +198,11 @@ func (p *Plan) AdoptTypes(stored func(o Owner, properties []string) (map[string]
 	members := map[Owner][]member{}
 	for _, t := range p.tables {
 		o, named := t.owner()
+		if !named { // any label or type, for the spellings alone
+			o.Name = ""
+		}
 		for _, c := range t.properties {
-			if m := (member{t, c}); named && (m.open() || p.Merge && !c.spelled) {
+			if m := (member{t, c}); named && m.open() || p.Merge && !c.renamed && !t.exported {
 				if members[o] == nil {
 					owners = append(owners, o)
 				}
@@ -219,7 +222,7 @@ func (p *Plan) AdoptTypes(stored func(o Owner, properties []string) (map[string]
 			return err
 		}
 		for _, m := range members[o] {
-			if m.t.preview.problem = m.t.named(cmp.Or(m.checkSpelling(o, kinds), m.adopt(o, kinds[m.property]))); m.t.preview.problem != nil {
+			if m.t.preview.problem = m.t.named(cmp.Or(m.checkSpelling(kinds), m.adopt(o, kinds[m.property]))); m.t.preview.problem != nil {
 				return m.t.preview.problem
 			}
 		}
@@ -228,10 +231,10 @@ func (p *Plan) AdoptTypes(stored func(o Owner, properties []string) (map[string]
 }
 
 // checkSpelling refuses to merge a column beside a stored property that differs from it only in letter case or signs.
-func (m member) checkSpelling(o Owner, stored map[string][]value.Kind) error {
+func (m member) checkSpelling(stored map[string][]value.Kind) error {
 	for _, name := range slices.Sorted(maps.Keys(stored)) {
-		if m.t.plan.Merge && !m.spelled && stored[m.property] == nil && sheet.Fold(name) == sheet.Fold(m.property) && m.t.column(name) == m.column {
-			return fmt.Errorf("%s has the property %s in the database, and %s would be another: say --column %[2]s:auto or --column %[3]s:auto", o.Name, name, m.property)
+		if m.t.plan.Merge && !m.renamed && stored[m.property] == nil && sheet.Fold(name) == sheet.Fold(m.property) && m.t.column(name) == m.column {
+			return fmt.Errorf("the database has the property %s, and %s would be another: say --column %[2]s:auto:%[1]s, or --column %[2]s:auto:%[2]s to have both", name, m.property)
 		}
 	}
 	return nil
@@ -239,7 +242,7 @@ func (m member) checkSpelling(o Owner, stored map[string][]value.Kind) error {
 
 // adopt gives a column the first of some kinds that holds its values, unless it has one of them.
 func (m member) adopt(o Owner, kinds []value.Kind) (refused error) {
-	if !m.open() || slices.Contains(kinds, m.kind()) {
+	if o.Name == "" || !m.open() || slices.Contains(kinds, m.kind()) {
 		return nil
 	}
 	for _, kind := range kinds {

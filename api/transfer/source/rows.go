@@ -49,6 +49,7 @@ func (t *table) eachOf(r *sheet.Reader, row func(line int, cells []sheet.Cell) e
 					return bad(record.Faultf(r.Line, 0, "the export is incomplete: its last line has no end"))
 				}
 			}
+			t.isApart = r.Apart
 			err = row(r.Line, append(cells, t.partition...))
 		} else if fault, ok := err.(*record.Fault); ok {
 			err = bad(fault)
@@ -218,6 +219,7 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 				r.Links = append(r.Links, old)
 			}
 		}
+		r.Links = append(r.Links, t.plan.written...)
 	}
 	return nil
 }

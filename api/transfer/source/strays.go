@@ -32,14 +32,12 @@ func withoutStrays(t *table, row rowFunc, bad func(*record.Fault) error) rowFunc
 	}
 	slices.Sort(names)
 	mayHaveTotals, skips := t.mayHaveTotals(), t.given.one("totals") == "skip"
-	var previous int // line
 	var first []bool // by column, whether the first row has a figure
 	return func(line int, cells []sheet.Cell) error {
-		isApart := previous > 0 && line > previous+1
-		for at := 0; previous == 0 && at < len(names); at++ {
+		isApart := t.isApart && first != nil
+		for at := len(first); at < len(names); at++ {
 			first = append(first, beginsWithDigit(cells[at].Text))
 		}
-		previous = line
 		if hasNames(cells, names) && (len(names) > 1 || t.given.one("header-line") == "") {
 			return bad(record.Faultf(line, 0, "the row repeats the header: delete it, or say --header-line if it is the header"))
 		} else if !mayHaveTotals && !t.hasTotalsAsID(cells) {
@@ -67,17 +65,14 @@ func beginsWithDigit(text string) bool {
 	return strings.IndexAny(strings.TrimLeft(text, "-."), "0123456789") == 0
 }
 
-// isUnlike reports whether a row has none of the figures that the first row has, or in a table without any only one of several values.
+// isUnlike reports whether a row has no figure in any column where the first row has one.
 func isUnlike(cells []sheet.Cell, first []bool) bool {
-	filled := 0
 	for at, isFigure := range first {
 		if isFigure && beginsWithDigit(cells[at].Text) {
 			return false
-		} else if cells[at].Text != "" {
-			filled++
 		}
 	}
-	return slices.Contains(first, true) || filled == 1 && len(first) > 1
+	return true
 }
 
 // hasTotalsAsID is the only sign that counts below a header with roles, whose format has no totals unless a spreadsheet has added them.

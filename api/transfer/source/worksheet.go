@@ -92,7 +92,7 @@ func (t *table) worksheetTop(from int) (top []sheetRow, err error) {
 
 // worksheetRows is the typedRows of what stands below the header.
 func (t *table) worksheetRows(_ io.Reader, row func(int, []Cell) error, bad func(*record.Fault) error) error {
-	left := make([]bool, len(t.names)) // the column has left the cell of its name
+	previous, left := 0, make([]bool, len(t.names)) // left: the column has left the cell of its name
 	return t.Table.ReadCells(func(line int, cells []Cell) error {
 		if line <= t.layout.HeaderLine {
 			return nil
@@ -105,6 +105,7 @@ func (t *table) worksheetRows(_ io.Reader, row func(int, []Cell) error, bad func
 		if !slices.ContainsFunc(cells, func(cell Cell) bool { return !cell.Value.IsNull() }) {
 			return nil
 		}
+		t.isApart, previous = line > previous+1, line
 		heading := isHeading(cells)
 		for at, cell := range cells {
 			switch {
