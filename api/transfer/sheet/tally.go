@@ -168,8 +168,8 @@ func isRounded(number string) bool {
 var (
 	// noDate matches phone numbers, and ranges of times such as 10:00-11:30.
 	noDate = regexp.MustCompile(`^\d+( \d+[-./, ]|[-./]\d+[, ])\d+$| \d\d?:\d\d ?([AaPp][Mm])?-`)
-	// clearDate matches the spellings that no version or code has: ISO 8601, a month's name, and a recent year with slashes or two digits for day and month.
-	clearDate = regexp.MustCompile(`^(\d{4}-\d\d-\d\d|.{0,4}\pL|(\d\d?/\d\d?/|\d\d[-.] ?\d\d[-.] ?)(1[89]|2[01])\d\d|(1[89]|2[01])\d\d(/|-\pL))`)
+	// clearDate matches the spellings that no version or code has: ISO 8601, a month's name, and a year from 1500 with slashes or two digits for day and month.
+	clearDate = regexp.MustCompile(`^(\d{4}-\d\d-\d\d|.{0,4}\pL|(\d\d?/\d\d?/|\d\d[-.] ?\d\d[-.] ?)(1[5-9]|2[01])\d\d|(1[5-9]|2[01])\d\d(/|-\pL))`)
 )
 
 func (t *Tally) addDate(line int, text string) bool {

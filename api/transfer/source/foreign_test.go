@@ -187,6 +187,7 @@ func TestTable_AsksWhereTwoReadingsDiffer(t *testing.T) {
 		one("a.csv", "id,python\n1,3.9\n2,3.10\n", "decimal=point", "refused", "--column python:string"),
 		one("a.csv", "id,v\n1,2024.10.15\n", "", "refused", "--column v:string"),
 		one("a.csv", "id,v\n1,15.2.1118\n", "column=v:date", "v:date=1118-02-15"),
+		one("a.csv", "id,born\n1,26.12.1791\n", "", "born:date=1791-12-26"),
 		one("a.csv", "id,v\n1,15.2.1118\n", "", "refused", "--column v:string"),
 		one("a.csv", "id,v\n1001-1-2,5\n", "", "refused", "--column id:string"),
 		one("a.csv", "id,v\n1,03/25/2024\n2,01.02.2024\n", "", "refused", "--dates"),
