@@ -314,6 +314,12 @@ func testMergeKeepsTheLinksOfBadLines(_ *testing.T, w *world) {
 	}
 	wantIn(w, w.want(w.ingest("label=User&merge=Email", "Email,team\na,2\n"), 400), "--link none")
 	w.want(w.ingest("label=User&merge=Email", "Email,Role\na,admin\n"), 200)
+	wantIn(w, w.want(w.ingestFiles("merge&merge=users=Email&relationship_key=none&type=in=IN", "users", "Email,team\na,2\n", "teams", "id\n1\n", "in", "teamId,teamId\n1,1\n"), 400), "--link none")
+	wantIn(w, w.want(w.ingest("label=User&merge=e_mail", "e_mail,n\na,1\n"), 400), "--column e_mail:auto:Email")
+	const emptyRole = `<graphml><node id="1"><data key="Email">a</data><data key="Role"/></node></graphml>`
+	wantIn(w, w.want(w.ingest("label=User&merge=Email", emptyRole), 400), "--empty keep")
+	w.want(w.ingest("label=User&merge=Email&empty=keep", emptyRole), 200)
+	w.wantRows("MATCH (u:User) RETURN u.Role", `[["admin"]]`)
 	w.cypher(w.keyA, "MATCH (n) DETACH DELETE n")
 
 	const options, owners = "merge&link=tickets=owner:HAS:User&old_links=delete&on_error=skip", "MATCH (t:Ticket)-->(u) RETURN t.id, u.id ORDER BY t.id"

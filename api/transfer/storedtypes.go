@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/transfer/sheet"
 	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -41,6 +42,9 @@ func (im *Import) adoptTypes(ctx context.Context) error {
 	})
 }
 
+// folded is the name k without letter case and the signs between words.
+const folded = "replace(replace(replace(replace(toLower(k), ' ', ''), '_', ''), '-', ''), '.', '')"
+
 // storedKinds asks again for the properties that a sample lacks, until there is no further entity with one of them.
 func storedKinds(ctx context.Context, target Target, o source.Owner, wanted []string) (map[string][]value.Kind, error) {
 	kinds, pattern := map[string][]value.Kind{}, mergeKey{label: o.Name}.node("e")
@@ -52,7 +56,7 @@ func storedKinds(ctx context.Context, target Target, o source.Owner, wanted []st
 		for _, name := range wanted {
 			list = append(value.AppendJSON(list, value.String(name)), ',')
 		}
-		row, err := target.Inspect(ctx, fmt.Sprintf("WITH [k IN [%s] | toLower(k)] AS wanted MATCH %s WHERE any(k IN keys(e) WHERE toLower(k) IN wanted) WITH e LIMIT %d "+
+		row, err := target.Inspect(ctx, fmt.Sprintf("WITH [k IN [%s] | "+folded+"] AS wanted MATCH %s WHERE any(k IN keys(e) WHERE "+folded+" IN wanted) WITH e LIMIT %d "+
 			"UNWIND keys(e) AS k RETURN count(DISTINCT e), collect(DISTINCT [k, valueType(e[k])])", list[:len(list)-1], pattern, typeSample))
 		if err != nil {
 			return kinds, err
@@ -71,7 +75,7 @@ func storedKinds(ctx context.Context, target Target, o source.Owner, wanted []st
 			}
 		}
 		wanted = slices.DeleteFunc(wanted, func(name string) bool {
-			return slices.ContainsFunc(found, func(pair [2]string) bool { return strings.EqualFold(pair[0], name) })
+			return slices.ContainsFunc(found, func(pair [2]string) bool { return sheet.Fold(pair[0]) == sheet.Fold(name) })
 		})
 		if entities < typeSample || len(wanted) == before {
 			break

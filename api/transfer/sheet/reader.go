@@ -101,7 +101,10 @@ type Reader struct {
 func (r *Reader) Next() ([]Cell, error) {
 	for r.Apart = false; ; r.Apart = true {
 		err := r.row()
-		if err == nil && (filled(r.cells) == 0 || r.isFence()) {
+		if err == nil && r.isFence() {
+			r.Comments, r.FirstComment = r.Comments+1, cmp.Or(r.FirstComment, r.Line)
+			continue
+		} else if err == nil && filled(r.cells) == 0 {
 			continue
 		}
 		first := !r.begun
@@ -133,7 +136,7 @@ func (r *Reader) Next() ([]Cell, error) {
 // noQuotes ends the message about a row whose quotes are wrong.
 const noQuotes = "; --quotes none reads a file that has no quoting"
 
-// checkSpan refuses a row over several lines whose quotes hide a separator, or that has the fields of two rows, if the file may have no quoting.
+// checkSpan refuses a row over several lines whose quotes may be ordinary characters: they hide a separator or, between commas, just those of whole rows.
 func (r *Reader) checkSpan() error {
 	separators := string(r.Separator)
 	if r.Separator == Spaces {
@@ -141,7 +144,11 @@ func (r *Reader) checkSpan() error {
 	}
 	for at, cell := range r.cells {
 		mayBeRows := strings.ContainsAny(cell.Text, separators) || len(r.Header) == 1
-		if r.layout.Quotes == 0 && r.Separator != ',' && strings.ContainsAny(cell.Text, "\r\n") && mayBeRows {
+		if end := strings.IndexAny(cell.Text, "\r\n"); r.Separator == ',' && end >= 0 {
+			commas, ends := len(r.Header)-1, max(strings.Count(cell.Text, "\n"), 1)
+			mayBeRows = at+strings.Count(cell.Text[:end], ",") == commas && strings.Count(cell.Text, ",") == ends*commas
+		}
+		if r.layout.Quotes == 0 && strings.ContainsAny(cell.Text, "\r\n") && mayBeRows {
 			return fmt.Errorf("line %d, column %d: a quote joins the lines up to %d, which may be rows of their own: %s", r.Line, at+1, r.read, QuotesAdvice)
 		}
 	}

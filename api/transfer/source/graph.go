@@ -122,6 +122,9 @@ func (s *shaper) Record(r *record.Record) error {
 			return s.Fault(record.Faultf(r.Line, 0, `the relationship has no type: give it a "label", or say --type TYPE`))
 		}
 	}
+	for i := 0; i < len(r.Empty) && s.file.given.one("empty") == "keep"; i++ {
+		takeProperty(r, r.Empty[i])
+	}
 	s.file.applyMergeOptions(r, r.Kind == record.Node && (len(r.Names) > len(s.labels) || s.labelProperty != ""))
 	r.OnlyLinks = true // the file itself has the relationships
 	return s.Sink.Record(r)

@@ -213,6 +213,8 @@ func (cells graphCells) set(r *record.Record) *record.Fault {
 		if cell.typ.Kind != value.KindString && cell.typ.Kind != value.KindBytes && strings.TrimSpace(cell.text) == "" {
 			r.Empty = append(r.Empty, name)
 			continue
+		} else if cell.text == "" {
+			r.Empty = append(r.Empty, name)
 		}
 		v, err := cell.typ.Parse(cell.text, record.Separator, nil)
 		if err != nil {

@@ -109,11 +109,11 @@ var (
 	roles = []string{"ID", "START_ID", "END_ID", "LABEL", "TYPE"}
 )
 
-// hasRole reports whether a cell has one of neo4j-admin's words. Names such as rdfs:label and dc:type have none.
+// hasRole reports whether a cell has one of neo4j-admin's words. Names such as rdfs:label, dc:type and osm:id have none.
 func hasRole(cell string) bool {
 	parts := field.FindStringSubmatch(cell)
 	return parts != nil && slices.Contains(roles, strings.ToUpper(parts[2])) && !strings.Contains(cell, ": "+parts[2]) &&
-		(parts[1] == "" || parts[2] != "label" && parts[2] != "type")
+		(parts[1] == "" || parts[2] != "label" && parts[2] != "type" && (parts[2] != "id" || parts[3] != ""))
 }
 
 // readHeader reads the names of the columns. quoted tells which stood in quotes, and may be nil.

@@ -317,8 +317,9 @@ func (t *table) lookUp(c *column, l Lookup) {
 func (t *table) addParts() {
 	p := t.plan
 	t.input.addParts(t.readRows, t.from != nil && t.key != nil && !t.exported, t.from != nil && t.key == nil)
-	if t.from != nil && !slices.ContainsFunc(p.written, func(l *record.OldLinks) bool { return l.Type == t.relationshipType }) {
-		p.written = append(p.written, &record.OldLinks{Type: t.relationshipType})
+	if t.from != nil && t.to.endLabel != "" {
+		isSame := func(l *record.OldLinks) bool { return l.Type == t.relationshipType && l.Label == t.to.endLabel }
+		p.written[t.from.endLabel] = append(slices.DeleteFunc(p.written[t.from.endLabel], isSame), &record.OldLinks{Type: t.relationshipType, Label: t.to.endLabel})
 	}
 	if len(t.links) > 0 {
 		p.Parts = append(p.Parts, Part{t.input, relationships, t.readLinks})

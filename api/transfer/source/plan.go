@@ -73,8 +73,8 @@ type Plan struct {
 	noted         map[string]bool // those in Notes
 	// named has all that FILE= can name: the files, and the arrays of documents.
 	named []File
-	// written has the types of the relationships that are rows of tables, and so were made from no column of their nodes.
-	written    []*record.OldLinks
+	// written has, by the label of their starts, the relationships that are rows of tables, and so were made from no column of those nodes.
+	written    map[string][]*record.OldLinks
 	partitions map[partitionColumn]value.Kind
 }
 
@@ -143,7 +143,7 @@ func NewPlan(files []File, given Given) (*Plan, error) { return NewPlanWithin(fi
 // NewPlanWithin reads the files as far as is needed to know how to import them. Now and when its parts are read, one at a
 // time, grow is asked for the memory of a record before it is parsed, and for none as a checkpoint within a long one. Its error ends the reading.
 func NewPlanWithin(files []File, given Given, grow func(bytes int64) error) (*Plan, error) {
-	p := &Plan{memory: newRecordMemory(grow), files: len(files), used: map[givenValue]bool{}, noted: map[string]bool{}, Merge: given.merges()}
+	p := &Plan{memory: newRecordMemory(grow), files: len(files), used: map[givenValue]bool{}, noted: map[string]bool{}, written: map[string][]*record.OldLinks{}, Merge: given.merges()}
 	p.given, p.named, p.partitions = given, slices.Clone(files), partitionKinds(files)
 	for _, file := range files {
 		in := &input{File: file, plan: p}

@@ -219,7 +219,7 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 				r.Links = append(r.Links, old)
 			}
 		}
-		r.Links = append(r.Links, t.plan.written...)
+		r.Links = append(r.Links, t.plan.written[cmp.Or(t.labels...)]...)
 	}
 	return nil
 }

@@ -54,6 +54,9 @@ func (t *table) surveyText(text io.Reader) (err error) {
 	for _, name := range []string{"delimiter", "quotes", "totals", "header-line", "names", "decimal", "dates"} {
 		t.use(name)
 	}
+	if t.input.exported {
+		t.layout.Quotes = cmp.Or(t.layout.Quotes, sheet.Yes)
+	}
 	if extension(t.Name) == ".tsv" {
 		t.layout.Alone = '\t'
 	}
