@@ -51,7 +51,8 @@ func (l *learner) converse(lesson Lesson) error {
 	said := l.utterances(lesson)
 	if lesson.Episode == "" {
 		conversation = l.conversationOf(said)
-	} else if err := l.align(said, conversation, lesson.Position); err != nil {
+	}
+	if err := l.align(said, conversation, lesson.Position); err != nil {
 		return err
 	}
 	l.turnsAfter = conversation
@@ -142,6 +143,10 @@ func (l *learner) align(said []*utterance, episode position, from *int) error {
 	if from == nil {
 		anonymous := slices.ContainsFunc(places, func(f *fact) bool { return f.message == "" })
 		if len(places) > 0 && slices.ContainsFunc(said, func(u *utterance) bool { return u.message == "" || anonymous && u.stored == nil }) {
+			if l.source.Episode == "" {
+				return refusal.New(refusal.BadRequest, "An id shows that these messages continue a stored conversation, but since some lack ids, nothing shows which are new. "+
+					"Send a conversation with an id on every message from its beginning, or with an episode and a position. Nothing was changed")
+			}
 			return refusal.New(refusal.BadRequest, "This episode has %d turns, and since they or these messages lack ids, nothing shows which messages are new. "+
 				"Pass position: %[1]d if all are new, 0 if they begin with the episode's first turn, or else the number of turns before messages[0]. Nothing was changed", len(places))
 		}

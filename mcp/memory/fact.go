@@ -128,9 +128,15 @@ type factKey struct {
 	form    form
 	subject graph.NodeID
 	id      uint64
+	item    string // whose checksum another may share
 }
 
-func (f *fact) key() factKey { return factKey{f.form, f.subject.id, f.id} }
+func (f *fact) key() factKey {
+	if f.form == asItem {
+		return factKey{f.form, f.subject.id, f.id, f.text}
+	}
+	return factKey{f.form, f.subject.id, f.id, ""}
+}
 
 func itemOf(e *entity, text string) *fact {
 	return &fact{form: asItem, id: uint64(crc32.ChecksumIEEE([]byte(text))), subject: e, text: text}

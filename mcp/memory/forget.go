@@ -96,7 +96,9 @@ func (m Memory) Forget(ctx context.Context, s Selection) (report Forgotten, err 
 			report, err = f.ask(m)
 			return err
 		}
-		report = f.told
+		if report = f.told; len(f.unknown.names) > 0 && len(report.MayMention) > 0 {
+			report.Note = `What has a name that is no entity's is erased only by its id in "mention_ids"`
+		}
 		report.Deleted, report.Preview = f.finish(m), m.Preview
 		erased := slices.DeleteFunc(slices.Clone(p.erased), func(f *fact) bool { return f.joined })
 		report.Facts = each(first(erased, m.Offset+s.Limit), (*fact).cited)
@@ -206,7 +208,7 @@ func (f *forgetting) findTargets() error {
 			}
 		}
 	}
-	if len(f.targets) == 0 || f.narrows() {
+	if len(f.Entities) == 0 || f.narrows() {
 		return nil
 	}
 	for id := range f.nodes(labelEntity) {

@@ -42,7 +42,7 @@ func (f *forgetting) considerEntity(e *entity) {
 	for _, name := range slices.Sorted(maps.Keys(extras)) {
 		text := name + ": " + strings.Join(textsOf(extras[name]), "\x00")
 		mentioned := f.mentions.in(text)
-		if !mentioned && !f.mentions.partlyIn(text) {
+		if !mentioned && !f.mentions.partlyIn(text) && !f.unknown.in(text) {
 			continue
 		}
 		id := fmt.Sprintf("p%d-%x", e.id, crc32.ChecksumIEEE([]byte(name)))

@@ -145,7 +145,7 @@ func (v additionFinder) additionsToEntity(e *entity) []string {
 		return v.isAbout(x, labelFact) || v.isAbout(x, labelEntry)
 	})
 	// The tools of every release give an entity a list of observations.
-	if !v.isMarked(e) && !e.mentioned && v.property(e.id, "observations").IsNull() && !v.isMemorys("the entity "+shorten(e.name, maxLine)) {
+	if !v.isMarked(e) && !e.mentioned && (v.writer == ByApplication || v.property(e.id, "observations").IsNull()) && !v.isMemorys("the entity "+shorten(e.name, maxLine)) {
 		found = append(found, "the node")
 	}
 	return found

@@ -146,7 +146,7 @@ func (l *learner) placesOf(episode position) (places []*fact) {
 		l.bytes += itemBytes
 	}
 	if len(l.forgotten) > 0 {
-		places = append(places, l.forgotten...)
+		places = append(places, l.forgotten.between(episode, episode+positionEnd)...)
 		slices.SortStableFunc(places, byPosition)
 	}
 	return slices.CompactFunc(places, func(a, b *fact) bool { return a.turn == b.turn })
