@@ -26,7 +26,7 @@ type mentions struct {
 const (
 	// A root lacks up to maxEnding letters of its word, and keeps at least minNameRoot.
 	maxEnding, minNameRoot = 2, 3
-	// minJoined is the length in bytes from which a name without its spaces may have an ending.
+	// minJoined is the length in bytes from which a name may be divided otherwise and have an ending too.
 	minJoined = 4
 )
 
@@ -59,7 +59,7 @@ func (m *mentions) in(text string) bool {
 	return slices.ContainsFunc(plain, m.dividedIn) || m.anyIn(m.names, append(plain, text))
 }
 
-// dividedIn reports whether a folded text has a name with other spaces: IBM in "i b m". A short name must fill whole words, unless its script has no spaces.
+// dividedIn reports whether a folded text has a name with other spaces: IBM in "i b m". A short name must fill whole words or lie within one, unless its script has no spaces.
 func (m *mentions) dividedIn(plain string) bool {
 	squeezed := strings.ReplaceAll(plain, " ", "")
 	return slices.ContainsFunc(m.joined, func(name string) bool {
@@ -76,7 +76,7 @@ func (m *mentions) dividedIn(plain string) bool {
 			}
 			at += len(word)
 		}
-		return len(name) >= minJoined && strings.Contains(plain, name)
+		return utf8.RuneCountInString(name) > 1 && strings.Contains(plain, name)
 	})
 }
 
