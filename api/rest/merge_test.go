@@ -316,6 +316,11 @@ func testMergeKeepsTheLinksOfBadLines(_ *testing.T, w *world) {
 	w.want(w.ingest("label=User&merge=Email", "Email,Role\na,admin\n"), 200)
 	wantIn(w, w.want(w.ingestFiles("merge&merge=users=Email&relationship_key=none&type=in=IN", "users", "Email,team\na,2\n", "teams", "id\n1\n", "in", "teamId,teamId\n1,1\n"), 400), "--link none")
 	wantIn(w, w.want(w.ingest("label=User&merge=e_mail", "e_mail,n\na,1\n"), 400), "--column e_mail:auto:Email")
+	w.want(w.ingest("format=edgelist", "1 2\na 1\n"), 200)
+	w.want(w.ingest("format=edgelist&merge&relationship_key=none", "2 3\n"), 200)
+	w.wantRows("MATCH (n:Node {id: '3'}) RETURN count(n)", "[[1]]")
+	w.cypher(w.keyA, "UNWIND range(1, 1100) AS id CREATE (:Item {id: id}) WITH count(*) AS items CREATE (:Item {id: 0, `Price (EUR)`: 5})")
+	wantIn(w, w.want(w.ingest("label=Item&merge", "id,price_eur\n0,7\n"), 400), "--column price_eur:auto:Price (EUR)")
 	const emptyRole = `<graphml><node id="1"><data key="Email">a</data><data key="Role"/></node></graphml>`
 	wantIn(w, w.want(w.ingest("label=User&merge=Email", emptyRole), 400), "--empty keep")
 	w.want(w.ingest("label=User&merge=Email&empty=keep", emptyRole), 200)

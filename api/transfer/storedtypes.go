@@ -42,8 +42,8 @@ func (im *Import) adoptTypes(ctx context.Context) error {
 	})
 }
 
-// folded is the name k without letter case and the signs between words.
-const folded = "replace(replace(replace(replace(toLower(k), ' ', ''), '_', ''), '-', ''), '.', '')"
+// folded is sheet.Fold of the name k.
+const folded = `apoc.text.replace(toLower(k), '[^\\p{L}\\p{Nd}]', '')`
 
 // storedKinds asks again for the properties that a sample lacks, until there is no further entity with one of them.
 func storedKinds(ctx context.Context, target Target, o source.Owner, wanted []string) (map[string][]value.Kind, error) {

@@ -136,7 +136,7 @@ func (r *Reader) Next() ([]Cell, error) {
 // noQuotes ends the message about a row whose quotes are wrong.
 const noQuotes = "; --quotes none reads a file that has no quoting"
 
-// checkSpan refuses a row over several lines whose quotes may be ordinary characters: they hide a separator or, between commas, just those of whole rows.
+// checkSpan refuses a row over several lines whose quotes may be ordinary characters: they hide a separator or, between commas, its first and its last line would be whole rows.
 func (r *Reader) checkSpan() error {
 	separators := string(r.Separator)
 	if r.Separator == Spaces {
@@ -145,8 +145,8 @@ func (r *Reader) checkSpan() error {
 	for at, cell := range r.cells {
 		mayBeRows := strings.ContainsAny(cell.Text, separators) || len(r.Header) == 1
 		if end := strings.IndexAny(cell.Text, "\r\n"); r.Separator == ',' && end >= 0 {
-			commas, ends := len(r.Header)-1, max(strings.Count(cell.Text, "\n"), 1)
-			mayBeRows = at+strings.Count(cell.Text[:end], ",") == commas && strings.Count(cell.Text, ",") == ends*commas
+			last := cell.Text[strings.LastIndexAny(cell.Text, "\r\n"):]
+			mayBeRows = at+strings.Count(cell.Text[:end], ",") == len(r.Header)-1 && strings.Count(last, ",") == at
 		}
 		if r.layout.Quotes == 0 && strings.ContainsAny(cell.Text, "\r\n") && mayBeRows {
 			return fmt.Errorf("line %d, column %d: a quote joins the lines up to %d, which may be rows of their own: %s", r.Line, at+1, r.read, QuotesAdvice)

@@ -292,6 +292,9 @@ func (t *table) findTargets() error {
 			c.endLabel = label
 			t.lookUp(c, Lookup{Label: label, Property: property})
 		}
+		if own := t.columns[c.at]; own.missingIsNull && own.typ != stringType && !own.declared && (c.namedKey == nil || !isNumber(c.namedKey.typ.Kind)) {
+			return own.doubtMissing() // it may be a key
+		}
 	}
 	return nil
 }

@@ -103,6 +103,9 @@ func (p *Plan) alignTypes() error {
 			}
 		}
 		for _, m := range family {
+			if common == value.KindString && m.kind() != common && m.missingIsNull {
+				return m.t.named(m.doubtMissing())
+			}
 			m.become(common, fmt.Sprintf("it must suit %s too", by))
 		}
 	}
@@ -211,6 +214,9 @@ func (p *Plan) AdoptTypes(stored func(o Owner, properties []string) (map[string]
 		}
 	}
 	defer p.describeTables()
+	if err := p.adoptTypesOfEnds(stored); err != nil {
+		return err
+	}
 	for _, o := range owners {
 		var properties []string
 		for _, m := range members[o] {
@@ -225,6 +231,27 @@ func (p *Plan) AdoptTypes(stored func(o Owner, properties []string) (map[string]
 			if m.t.preview.problem = m.t.named(cmp.Or(m.checkSpelling(kinds), m.adopt(o, kinds[m.property]))); m.t.preview.problem != nil {
 				return m.t.preview.problem
 			}
+		}
+	}
+	return nil
+}
+
+// adoptTypesOfEnds gives the nodes that relationships create a text as their key, if the stored ones have that.
+func (p *Plan) adoptTypesOfEnds(stored func(Owner, []string) (map[string][]value.Kind, error)) error {
+	isText := map[[2]string]bool{} // by label and property
+	for _, t := range p.tables {
+		for _, c := range append([]*column{t.from, t.to}, t.links...) {
+			if c == nil || c.implied == nil || !c.implied.integer || c.namedKey != nil || t.columns[c.at].declared {
+				continue
+			}
+			key := [2]string{c.implied.labels[0], c.implied.property}
+			if _, asked := isText[key]; !asked {
+				kinds, err := stored(Owner{Name: key[0]}, key[1:])
+				if isText[key] = slices.Equal(kinds[key[1]], []value.Kind{value.KindString}); err != nil {
+					return err
+				}
+			}
+			c.implied.integer = !isText[key]
 		}
 	}
 	return nil
