@@ -246,7 +246,7 @@ func (p *Plan) adoptTypesOfEnds(stored func(Owner, []string) (map[string][]value
 			}
 			key := [2]string{c.implied.labels[0], c.implied.property}
 			if _, asked := isText[key]; !asked {
-				kinds, err := stored(Owner{Name: key[0]}, key[1:])
+				kinds, err := stored(Owner{Name: key[0]}, []string{key[1]})
 				if isText[key] = slices.Equal(kinds[key[1]], []value.Kind{value.KindString}); err != nil {
 					return err
 				}
