@@ -160,3 +160,14 @@ func TestRemember_TurnsAtOnceDoNotMingle(t *testing.T) {
 		t.Errorf("got %+v, want nine replies, each to its question", facts)
 	}
 }
+
+func TestForget_KeepsAFactWhoseSourceHasANameOfNoEntity(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.works(w.keyA, "remember", `{"episode":"chat with Jordan","entities":[{"name":"Bob","observations":["Allergic"]}]}`)
+	id := firstCell(w.cypher(w.keyA, "MATCH (f:MemoryFact) RETURN 'f' + id(f)"))
+	w.works(w.keyA, "forget", fmt.Sprintf(`{"entities":["Jordan"],"mention_ids":[%q]}`, id))
+	if got := fmt.Sprint(firstCell(w.cypher(w.keyA, "MATCH (f:MemoryFact) RETURN collect([f.text, f.episode IS NULL])"))); got != "[[Allergic true]]" {
+		t.Errorf("got %s, want the fact without its episode", got)
+	}
+}

@@ -74,10 +74,11 @@ func (f *forgetting) considerEntity(e *entity) {
 // considerMention reports whether a fact of other entities is to be erased. From one that stays, it removes the sources that are to go.
 func (f *forgetting) considerMention(c *fact) bool {
 	text := c.content()
-	inText := f.mentions.in(text)
+	_, listed := f.chosen[c.handle()]
+	inText, hasSources := f.mentions.in(text), !f.narrows() && !c.added.external
 	var certain, doubtful []*string
-	if !f.narrows() && !c.added.external {
-		certain, doubtful = f.sourcesWithNames(c)
+	if hasSources {
+		certain, doubtful = f.sourcesWithNames(c, func(source string) bool { return f.mentions.in(source) || listed && f.unknown.in(source) })
 	}
 	line := c.cited()
 	if inText && !f.mentions.in(strings.TrimPrefix(c.line(), c.subject.name)) {
@@ -86,8 +87,7 @@ func (f *forgetting) considerMention(c *fact) bool {
 		line += fmt.Sprintf(" (the fact would stay, and lose only its source %q)", shorten(*doubtful[0], maxLine))
 	}
 	mentioned := inText || len(doubtful) > 0
-	resembles := mentioned || f.mentions.partlyIn(text) || f.unknown.in(text+c.sources())
-	_, listed := f.chosen[c.handle()]
+	resembles := mentioned || f.mentions.partlyIn(text) || f.unknown.in(text) || hasSources && f.unknown.in(c.sources())
 	if listed && resembles {
 		f.chosen[c.handle()] = true
 	}
@@ -95,7 +95,7 @@ func (f *forgetting) considerMention(c *fact) bool {
 	case mentioned && !f.Mentions.Made:
 		f.told.Undecided, f.bytes = append(f.told.Undecided, line), f.bytes+itemBytes
 		return false
-	case chosen && (inText || !mentioned):
+	case chosen && (inText || !mentioned || listed && f.unknown.in(text)):
 		return true
 	case chosen:
 		certain = append(certain, doubtful...)
@@ -118,16 +118,16 @@ func (f *forgetting) considerMention(c *fact) bool {
 }
 
 // sourcesWithNames returns the speakers of a fact that are forgotten entities, and its other sources that contain one of their names.
-func (f *forgetting) sourcesWithNames(c *fact) (certain, doubtful []*string) {
+func (f *forgetting) sourcesWithNames(c *fact, hasName func(string) bool) (certain, doubtful []*string) {
 	sources := []*Source{&c.Source}
 	for _, s := range c.statements() {
 		sources = append(sources, &s.Source)
 	}
 	for _, s := range sources {
-		if s.Episode != erasedEpisode && f.mentions.in(s.Episode) {
+		if s.Episode != erasedEpisode && hasName(s.Episode) {
 			doubtful = append(doubtful, &s.Episode)
 		}
-		if !f.mentions.in(s.Speaker) {
+		if !hasName(s.Speaker) {
 			continue
 		}
 		if found := f.called(s.Speaker); len(found) == 1 && slices.Contains(f.targets, found[0]) {

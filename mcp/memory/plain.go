@@ -48,6 +48,11 @@ func (p *plainWriter) createEntity(given Entity) Written {
 	delete(extras, "aliases")
 	changed, stored := Properties{}, p.valuesOf(e)
 	p.withoutNulls(fields, stored)
+	for name := range fields {
+		if stored[name].IsNull() && p.hasTopic(e, name) {
+			p.fail(refusal.New(refusal.BadRequest, "%q is a topic of %s. Change it with remember, or leave that field out. Nothing was changed", shorten(name, maxLine), shorten(e.name, maxLine)))
+		}
+	}
 	for _, name := range slices.Sorted(maps.Keys(extras)) {
 		switch r := p.record(e); {
 		case stored[name].IsNull():

@@ -279,8 +279,13 @@ func (p *plan) claimAlias(e *entity, name string) bool {
 func checkNull(v *view, name string, hasValue bool) {
 	if hasValue {
 		v.fail(refusal.New(refusal.BadRequest, "The property %q is null, but has a value. To keep that, leave the property out. Otherwise pass a new value, "+
-			"or end its fact with valid_to. Nothing was changed", shorten(name, maxLine)))
+			"end its fact with valid_to, or remove a field of create_entities with Cypher. Nothing was changed", shorten(name, maxLine)))
 	}
+}
+
+// hasTopic reports whether an observation with a topic holds.
+func (r *revision) hasTopic(e *entity, topic string) bool {
+	return slices.ContainsFunc(r.peek(e, slot{by: byTopic, name: typeKey(topic)}), func(f *fact) bool { return !f.endedBy(r.now) })
 }
 
 // withoutNulls checks the nulls among given properties, and returns the others.

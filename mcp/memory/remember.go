@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -179,9 +180,7 @@ func (l *learner) learn(lesson Lesson) error {
 			return l.err
 		}
 		e := l.resolve(given)
-		for topic := range given.Extras {
-			checkNull(l.view, topic, slices.ContainsFunc(l.relyOn(e, slot{by: byTopic, name: typeKey(topic)}), func(f *fact) bool { return !f.endedBy(l.now) }))
-		}
+		l.checkTopics(e, given)
 		given.Extras = nil
 		l.describe(e, given)
 		l.listed = append(l.listed, e)
@@ -203,6 +202,23 @@ func (l *learner) learn(lesson Lesson) error {
 	}
 	l.noteEpisode(lesson.Entities)
 	return nil
+}
+
+// checkTopics fails the view if a null meets a value, or if a topic is a field that create_entities has written, which no observation ends.
+func (l *learner) checkTopics(e *entity, given Entity) {
+	topics := each(given.Observations, func(o Observation) string { return typeKey(o.Topic) })
+	for topic := range given.Extras {
+		checkNull(l.view, topic, l.hasTopic(e, topic))
+		topics = append(topics, typeKey(topic))
+	}
+	if !l.isMarked(e) {
+		return
+	}
+	for _, field := range textsOf(l.property(e.id, propertyFields)) {
+		if typeKey(field) != "" && slices.Contains(topics, typeKey(field)) && !l.extras(e)[field].IsNull() {
+			l.fail(refusal.New(refusal.BadRequest, "%q is a field of %s. Set it with create_entities, or remove it with Cypher first. Nothing was changed", shorten(field, maxLine), shorten(e.name, maxLine)))
+		}
+	}
 }
 
 func (l *learner) note(format string, arguments ...any) {
