@@ -300,9 +300,8 @@ func mayBeRow(comment string) bool {
 
 // comment counts a comment, and refuses one that may be a row.
 func (r *Reader) comment(line string) error {
-	words := strings.Fields(line)
-	fits := len(words) == len(r.Header) || len(words) > len(r.Header) && strings.ContainsAny(line, `{"`)
-	if r.layout.Comments == 0 && mayBeRow(line) && (r.begun || fits && (r.layout.NamesColumns == nil || !r.layout.NamesColumns(words))) {
+	words := strings.FieldsFunc(line, func(c rune) bool { return unicode.IsSpace(c) || c == rune(r.Separator) })
+	if r.layout.Comments == 0 && mayBeRow(line) && (r.begun || r.layout.NamesColumns == nil || !r.layout.NamesColumns(words)) {
 		return fmt.Errorf("line %d: %.40q may be a comment or a row: say --comments skip or --comments keep", r.Line, line)
 	}
 	r.Comments, r.FirstComment = r.Comments+1, cmp.Or(r.FirstComment, r.Line)

@@ -277,7 +277,9 @@ func (m member) adopt(o Owner, kinds []value.Kind) (refused error) {
 		if err != nil {
 			return err
 		}
-		if kind == value.KindString && m.missingIsNull {
+		if m.t.plan.Merge && m.property == m.t.mergeProperty && isNumber(kind) && isNumber(m.kind()) {
+			return fmt.Errorf("%s: the stored keys are of the type %s, so 3.0 and 3 may be one key or two: say --column %[1]s:%[2]s or --column %[1]s:string", m.name, record.Type{Kind: kind})
+		} else if kind == value.KindString && m.missingIsNull {
 			return m.doubtMissing()
 		} else if obstacle == "" {
 			m.become(kind, "the database has it so")

@@ -82,6 +82,7 @@ func TestAdoptTypes_ConvertsOnlyWithoutLoss(t *testing.T) {
 		{"12", "", kinds(value.KindString, value.KindInt), "v:long=12"},
 		{"12", "column=v:long", kinds(value.KindString), "v:long=12"},
 		{"01581", "", kinds(value.KindInt), `would change "01581": say --column v:long`},
+		{"12.0", "merge=v&label=A", kinds(value.KindInt), "--column v:long or"},
 		{"12.5", "", kinds(value.KindInt), "--column v:double"},
 		{"9007199254740993", "", kinds(value.KindFloat), "--column v:long"},
 		{"12\n2,NA", "", kinds(value.KindString), "--null NA"},

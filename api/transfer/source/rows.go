@@ -194,7 +194,7 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 		if t.plan.Merge && (isNull || isBlank) && !t.isAbsent(c) {
 			r.Empty = append(r.Empty, c.property)
 		}
-		if isNull || isBlank && t.given.one("empty") == "keep" {
+		if isNull || isBlank && t.given.one("empty") != "" {
 			continue
 		}
 		v, err := t.parse(c, cells[c.at].Text)
