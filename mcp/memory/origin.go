@@ -91,7 +91,7 @@ func (f *forgetting) forgetOrigins() {
 		e, episodes := f.entity(id), textsOf(stored)
 		others := without(episodes, f.Episode)
 		switch named := len(others) < len(episodes); {
-		case len(others) == 0 && (named || lost[e]) && !gains[e] && f.isEmpty(e) && len(f.finder().additionsToEntity(e)) == 0:
+		case len(others) == 0 && (named || lost[e]) && !gains[e] && f.isEmpty(e):
 			f.record(e).whole = true
 			f.forgetEntity(e)
 		case named:
@@ -102,12 +102,12 @@ func (f *forgetting) forgetOrigins() {
 	}
 }
 
-// isEmpty reports whether an entity has no facts, properties or relationships besides those that the plan erases.
+// isEmpty reports whether an entity has no facts or fields besides those that the plan erases. An application's additions do not count.
 func (p *plan) isEmpty(e *entity) bool {
 	for x := range p.links(e, graph.Both) {
-		if f := p.linked(e, x); f == nil && !p.is(x.Other(), labelEntry) || f != nil && !p.gone[f.key()] {
+		if f := p.linked(e, x); f != nil && !f.added.external && !p.gone[f.key()] {
 			return false
 		}
 	}
-	return len(p.items(e)) == 0 && len(p.extras(e)) == 0
+	return len(p.items(e)) == 0 && (len(p.extras(e)) == 0 || p.isMarked(e) && len(p.finder().fieldsOf(e)) == 0)
 }
