@@ -223,7 +223,7 @@ func (b *importBatch) record(a *command.Admission) {
 	for _, key := range keys { // imports of earlier releases may have put a key into several records
 		b.records.System().Set(store.Directory, keyHolderSuffix(key), sysrecord.TenantSuffix(id))
 	}
-	a.Facts = record.Facts
+	a.Facts = b.keepVerdict(id).Facts // with the keys of HiveHub that have just ended
 	b.records.System().Set(store.Directory, tenantKeyed(admittedPrefix, id), sysrecord.Encode(2, (&admitted{a.Nonce, a.Epoch}).fields))
 	if a.Cell == 0 {
 		return

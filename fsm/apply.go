@@ -209,8 +209,7 @@ func (b *batch) applyCommand(c command.Command) (result Result) {
 	case *command.ReassignKey:
 		return b.keys.reassign(c, &b.directory)
 	case *command.AddTombstone:
-		b.keys.queueTombstone(lastingQueue, command.Revocation{Key: c.Key, Final: true})
-		return Result{}
+		return b.keys.revokeLost(c.Key)
 	case *command.CopyDirectory:
 		return b.cells.copyDirectory(c)
 	case *command.NoteKeyOrigins:

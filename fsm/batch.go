@@ -43,6 +43,8 @@ type batchContext struct {
 	state   *state
 	records *store.Batch
 	stopper interface{ fail(index uint64, err error) }
+	// gateway follows the keys of HiveHub that end in a tenant's record, whichever command stores that.
+	gateway interface{ endAtGateway(hubID string) }
 
 	// entry and term are the index and term of the log entry that is being applied.
 	entry, term uint64
@@ -67,6 +69,7 @@ func (m *Machine) begin() *batch {
 // connect gives each component its dependencies.
 func (b *batch) connect(m *Machine) {
 	c := &b.batchContext
+	c.gateway = &b.hub
 	b.tenants = tenantBatch{
 		batchContext: c, keys: &b.keys, databases: &b.databases, cells: &b.cells, moves: &b.moves,
 		ledger: &b.ledger, hub: &b.hub, billing: &b.billing,

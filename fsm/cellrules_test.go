@@ -75,8 +75,10 @@ func TestFork_RepeatsWhatWasWithdrawnSinceTheBackup(t *testing.T) {
 	} {
 		withdrawn.Note(c)
 	}
-	if want := []string{operator, "rotated", "revoked"}; !slices.Equal(withdrawn.Keys, want) {
-		t.Errorf("got the keys %v, want %v", withdrawn.Keys, want)
+	for id, want := range map[string]bool{operator: true, "rotated": true, "revoked": true, "live": false} {
+		if got := withdrawn.Ends(&tenancy.KeyRecord{ID: id}); got != want {
+			t.Errorf("key %s has ended: %t, want %t", id, got, want)
+		}
 	}
 	offline := &Offline{r.m}
 	if !offline.EndsWith(r.log[len(r.log)-1]) || offline.EndsWith(r.log[0]) {

@@ -25,11 +25,7 @@ func (b *cellBatch) copyDirectory(c *command.CopyDirectory) Result {
 		}
 	}
 	for _, revocation := range c.Revocations {
-		queue := lastingQueue
-		if revocation.ExpiresAtMs != 0 {
-			queue = shortLivedQueue
-		}
-		b.keys.queueTombstone(queue, revocation)
+		b.keys.keepRevocation(revocation)
 	}
 	return Result{}
 }

@@ -176,8 +176,28 @@ func (b *hubBatch) applyValidatedKey(key hivehub.ValidatedKey, out *HubOutcome) 
 		out.Refused++
 		return
 	}
-	key.ValidatedAtMs = b.clock.notAhead(key.ValidatedAtMs)
-	b.storeValidatedKey(key)
+	ended, _, err := readAnyRevocation(b.records.System().System, tenancy.RouteOfHubKey(key.HubID))
+	b.must(err)
+	if !ended || !b.atLevel(command.LevelIdentities) {
+		key.ValidatedAtMs = b.clock.notAhead(key.ValidatedAtMs)
+		b.storeValidatedKey(key)
+	}
+}
+
+// endAtGateway keeps the gateway from naming a revoked key that HiveHub has generated. The hub may not have heard of the revocation,
+// and the key's record, which decides while the cluster has it, may be lost.
+func (b *hubBatch) endAtGateway(hubID string) {
+	(&directoryBatch{b.batchContext}).addRevocation(command.Revocation{Key: tenancy.RouteOfHubKey(hubID), Final: true})
+	var copies []string
+	b.state.hub.polls.keys.Ascend(hivehub.ValidatedKeyID(hubID, ""), func(id string, key *hivehub.ValidatedKey) bool {
+		if key.HubID == hubID {
+			copies = append(copies, id)
+		}
+		return key.HubID == hubID
+	})
+	for _, id := range copies {
+		b.forgetKey(id)
+	}
 }
 
 func (b *hubBatch) storeValidatedKey(key hivehub.ValidatedKey) {

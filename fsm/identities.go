@@ -75,6 +75,14 @@ func (b *batchContext) roster() *roster {
 	return &roster{sys: b.records.System().System, Registry: b.state.registry(), hubUsers: b.state.hub.users, history: b.state.cluster.history, nowMs: b.state.clock.revisionMs()}
 }
 
+// readRoster is consult for Apply.
+func readRoster[T any](b *batchContext, ask func(*roster) T) T {
+	r := b.roster()
+	answer := ask(r)
+	b.must(r.err)
+	return answer
+}
+
 func consult[T any](d Directory, ask func(*roster) T) (answer T, err error) {
 	err = d.read(func(sys store.System) error {
 		now := d.machine.published.Load() // the store is never older
@@ -121,6 +129,9 @@ func (r *roster) identity(id tenancy.ID) tenancy.Identity {
 
 // storedIDs returns the ids of an identity in ascending order.
 func (r *roster) storedIDs(identity tenancy.Identity) (ids []tenancy.ID) {
+	if identity == "" {
+		return nil
+	}
 	prefix := []byte(identityIDPrefix + identity)
 	err := r.sys.Scan(store.Directory, prefix, func(suffix, _ []byte) error {
 		number, within := bytes.CutPrefix(suffix, prefix)
@@ -230,8 +241,7 @@ func (d Directory) Find(account *tenancy.Account) (Standing, error) {
 // HasElder reports whether a cell has a tenant's identity under an earlier id, which a restored home had forgotten.
 func (d Directory) HasElder(id tenancy.ID) (bool, error) {
 	return consult(d, func(r *roster) bool {
-		identity := r.storedRecord(id).Identity
-		return identity != "" && slices.ContainsFunc(r.storedIDs(identity), func(other tenancy.ID) bool {
+		return slices.ContainsFunc(r.storedIDs(r.storedRecord(id).Identity), func(other tenancy.ID) bool {
 			return other.Compare(id) < 0 && r.standing(other).State == StatePlaced
 		})
 	})
@@ -257,10 +267,7 @@ func (b *directoryBatch) grantID(c *command.GrantTenantID) Result {
 	r, id := b.roster(), c.Issued
 	_, inRegistry := b.state.tenants.Get(id.Number())
 	unused := !id.IsZero() && id.Number() < b.state.cluster.history.FirstTenant && !inRegistry && r.placement(id).Cell == 0 && r.identity(id) == ""
-	var granted []tenancy.ID
-	if c.Identity != "" {
-		granted = r.storedIDs(c.Identity)
-	}
+	granted := r.storedIDs(c.Identity)
 	if b.must(r.err); len(granted) > 0 {
 		id = granted[0]
 	} else if !unused {

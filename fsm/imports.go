@@ -255,10 +255,13 @@ func (b *importBatch) finish(c *command.FinishImport) Result {
 	return Result{}
 }
 
+// AdmissionNumber returns the tenancy.Account.Admission of an import. Its 40 bits keep the ids of the tenant's databases short.
+func AdmissionNumber(nonce tenancy.Route) uint64 { return binary.BigEndian.Uint64(nonce[:]) >> 24 }
+
 // activate serves an admitted import. checkUnobstructed must have passed.
 func (b *importBatch) activate(a *command.Admission) {
 	account, id := a.Account, a.Account.ID
-	account.Admission = binary.BigEndian.Uint64(a.Nonce[:]) >> 24 // 40 bits keep the ids of its databases short
+	account.Admission = AdmissionNumber(a.Nonce)
 	record := b.readRecord(id).Merged(tenancy.Record{Identity: tenancy.IdentityOf(&account), Complete: true, Facts: a.Facts})
 	b.putRecord(record)
 	if account.Status = tenancy.StatusActive; len(record.Holds()) > 0 {

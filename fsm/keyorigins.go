@@ -39,15 +39,6 @@ func readKeyOrigin(sys store.System, key tenancy.Route) (origin KeyOrigin, known
 	return origin, known, err
 }
 
-// KeyOrigin returns the origin of a key, if the service remembers it.
-func (d Directory) KeyOrigin(key tenancy.Route) (origin KeyOrigin, known bool, err error) {
-	err = d.read(func(sys store.System) (err error) {
-		origin, known, err = readKeyOrigin(sys, key)
-		return err
-	})
-	return origin, known, err
-}
-
 func (b *directoryBatch) noteKeyOrigins(c *command.NoteKeyOrigins) Result {
 	if b.state.cells.Self != tenancy.HomeCell {
 		return Result{Err: errNotHome}

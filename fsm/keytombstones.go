@@ -99,6 +99,15 @@ func (b *keyBatch) addTombstone(id string) {
 	}
 }
 
+// keepRevocation adds the tombstone of a key whose record is not known.
+func (b *keyBatch) keepRevocation(r command.Revocation) {
+	queue := lastingQueue
+	if r.ExpiresAtMs != 0 {
+		queue = shortLivedQueue
+	}
+	b.queueTombstone(queue, r)
+}
+
 func (b *keyBatch) queueTombstone(queue byte, r command.Revocation) {
 	if !b.atLevel(command.LevelLastingRevocations) || b.expired(r.ExpiresAtMs) {
 		return

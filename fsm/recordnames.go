@@ -84,9 +84,7 @@ func (d Directory) FormerNameHolder(name string) (tenancy.ID, error) {
 
 // indexName follows a change of a tenant's fact about a name.
 func (b *batchContext) indexName(id tenancy.ID, name string) {
-	r := b.roster()
-	claims := r.claimsOn(name, id)
-	b.must(r.err)
+	claims := readRoster(b, func(r *roster) []claim { return r.claimsOn(name, id) })
 	var ids []tenancy.ID
 	for _, c := range claims[:min(len(claims), maxNameHolders)] {
 		ids = append(ids, c.record.Tenant)

@@ -52,15 +52,33 @@ func (r *roster) facts(id tenancy.ID) tenancy.Record {
 	return record.Merged(r.converted(id))
 }
 
-// record is facts with all keys.
+// record is facts with all keys, and with the endings of HiveHub's keys.
 func (r *roster) record(id tenancy.ID) tenancy.Record {
-	var keys []tenancy.Route
+	var news tenancy.Record
 	for _, keyID := range valuesOf(r.tenantKeys, id.Number()) {
-		if key, _ := r.keys.Get(keyID); !id.IsZero() && key.Narrowing.Parent == "" && !key.Temporary() {
-			keys = append(keys, tenancy.RouteOfKey(keyID))
+		if key, _ := r.keys.Get(keyID); !id.IsZero() {
+			noteKey(&news, key)
 		}
 	}
-	return r.facts(id).Merged(tenancy.Record{Keys: keys})
+	record := r.facts(id).Merged(news)
+	for i, fact := range record.Facts {
+		if fact.Kind == tenancy.FactHubKey && !fact.Ended {
+			revoked, _, err := readAnyRevocation(r.sys, fact.ID)
+			r.note(err)
+			record.Facts[i].Ended = revoked
+		}
+	}
+	return record
+}
+
+// noteKey appends a key to a record that is yet to be merged. Derived and temporary keys are in no record.
+func noteKey(news *tenancy.Record, key *tenancy.KeyRecord) {
+	if key.Narrowing.Parent == "" && !key.Temporary() {
+		news.Keys = append(news.Keys, tenancy.RouteOfKey(key.ID))
+	}
+	if key.Narrowing.HubID != "" {
+		news.Facts = append(news.Facts, tenancy.HubKeyFact(key))
+	}
 }
 
 // Record returns all that this cluster knows of a tenant.
@@ -68,16 +86,24 @@ func (d Directory) Record(id tenancy.ID) (tenancy.Record, error) {
 	return consult(d, func(r *roster) tenancy.Record { return r.record(id) })
 }
 
-// Verdict is Record at the home. It also ends a name that another tenant has taken later, so all cells must have reported.
+// Verdict is Record with what the records of other tenants decide. At the home, all cells must have reported.
 func (d Directory) Verdict(id tenancy.ID) (tenancy.Record, error) {
-	return consult(d, func(r *roster) tenancy.Record {
-		record := r.record(id)
-		if name, named := record.Name(); named && !r.stands(&record, name) {
-			name.Ended = true
-			record.Add(name)
+	return consult(d, func(r *roster) tenancy.Record { return r.verdict(id) })
+}
+
+// verdict ends a name that another tenant has taken later, and adds the keys of HiveHub that the user's other tenants have had.
+func (r *roster) verdict(id tenancy.ID) tenancy.Record {
+	record := r.record(id)
+	if name, named := record.Name(); named && !r.stands(&record, name) {
+		name.Ended = true
+		record.Add(name)
+	}
+	for _, other := range r.storedIDs(record.Identity) {
+		if other != id {
+			record.Add(slices.DeleteFunc(r.record(other).Facts, func(f tenancy.Fact) bool { return f.Kind != tenancy.FactHubKey })...)
 		}
-		return record
-	})
+	}
+	return record
 }
 
 // Lacks reports whether merging a record would change the stored one.
@@ -97,13 +123,40 @@ func (r *roster) formerHolder(key tenancy.Route) tenancy.ID {
 	return tenancy.IDFromNumber(binary.BigEndian.Uint64(raw))
 }
 
-// FormerKeyHolder returns the tenant that has had a key which nobody has now, or zero.
-func (d Directory) FormerKeyHolder(key string) (tenancy.ID, error) {
-	return consult(d, func(r *roster) tenancy.ID {
-		if !r.keyHolder(key).IsZero() {
-			return tenancy.ID{}
+// FormerKey is what the records say of a key.
+type FormerKey struct {
+	// Tenant has had the key; zero if no record has it.
+	Tenant tenancy.ID
+	// HubID is "" unless HiveHub has generated the key. Reaches is then the present tenant of its user, if a cell has one.
+	HubID   string
+	Reaches tenancy.Location
+}
+
+// FormerKey describes a key that its tenant's cell no longer has.
+func (d Directory) FormerKey(id string) (FormerKey, error) {
+	route := tenancy.RouteOfKey(id)
+	return consult(d, func(r *roster) FormerKey {
+		former := FormerKey{Tenant: r.formerHolder(route)}
+		record := r.storedRecord(former.Tenant)
+		if at := slices.IndexFunc(record.Facts, func(f tenancy.Fact) bool { return f.Kind == tenancy.FactHubKey && f.ID == route }); at >= 0 {
+			former.HubID = record.Facts[at].Name
+			if present := r.find(&tenancy.Account{Identity: record.Identity}); present.State == StatePlaced {
+				former.Reaches = present.Location
+			}
 		}
-		return r.formerHolder(tenancy.RouteOfKey(key))
+		return former
+	})
+}
+
+// KeyRival returns a tenant of another identity that has a tenant's key too, or zero. Only earlier releases have made such pairs.
+func (d Directory) KeyRival(key string, own tenancy.ID) (tenancy.ID, error) {
+	return consult(d, func(r *roster) tenancy.ID {
+		for _, other := range []tenancy.ID{r.keyHolder(key), r.route(tenancy.RouteOfKey(key))} {
+			if !other.IsZero() && other != own && r.standing(other).State == StatePlaced && r.identity(other) != r.identity(own) {
+				return other
+			}
+		}
+		return tenancy.ID{}
 	})
 }
 
@@ -112,9 +165,13 @@ func (b *batchContext) readRecord(id tenancy.ID) tenancy.Record {
 	if !b.atLevel(command.LevelIdentities) {
 		return tenancy.Record{}
 	}
-	r := b.roster()
-	record := r.record(id)
-	b.must(r.err)
+	return readRoster(b, func(r *roster) tenancy.Record { return r.record(id) })
+}
+
+// keepVerdict stores and returns a tenant's verdict.
+func (b *batchContext) keepVerdict(id tenancy.ID) tenancy.Record {
+	record := readRoster(b, func(r *roster) tenancy.Record { return r.verdict(id) })
+	b.putRecord(record)
 	return record
 }
 
@@ -140,14 +197,25 @@ func (b *batchContext) putRecord(news tenancy.Record) {
 		}
 	}
 	for _, fact := range record.Facts {
-		if fact.Kind == tenancy.FactName && !slices.Contains(before.Facts, fact) {
+		switch {
+		case slices.Contains(before.Facts, fact):
+		case fact.Kind == tenancy.FactName:
 			b.indexName(id, fact.Name)
+		case fact.Kind == tenancy.FactHubKey && fact.Ended:
+			b.gateway.endAtGateway(fact.Name)
 		}
 	}
 }
 
 // keepRecord stores what only a tenant's account and keys say, before they are deleted or become outdated.
 func (b *batchContext) keepRecord(id tenancy.ID) { b.putRecord(b.readRecord(id)) }
+
+// revokeLost revokes a key of which the cluster has no record. Storing its tenant's record ends a key of HiveHub at the gateway.
+func (b *keyBatch) revokeLost(key tenancy.Route) Result {
+	b.keepRevocation(command.Revocation{Key: key, Final: true})
+	b.keepRecord(readRoster(b.batchContext, func(r *roster) tenancy.ID { return r.formerHolder(key) }))
+	return Result{}
+}
 
 func (b *tenantBatch) mergeRecords(c *command.MergeRecords) Result {
 	if !b.state.cells.Member() {

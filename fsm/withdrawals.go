@@ -9,49 +9,40 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Withdrawals lists the keys that were revoked and the tenants that were deleted after a backup was taken, so that a
-// restore does not revive them. It also follows the names of tenants, so that none leads back to its former owner, and their
-// suspensions and resumptions, so that the last one holds.
+// Withdrawals has what an archive shows after the moment of a restore, and the restore must not undo: revocations, deletions,
+// suspensions, and names that have passed to other tenants. That includes what other cells have reported, since they may be lost too.
 type Withdrawals struct {
-	Keys    []string
-	Tenants []tenancy.ID
+	// revoked has the keys that have ended, and expiries the ends of later keys. renewed has the tenants whose import has ended all keys.
+	revoked  map[tenancy.Route]command.Revocation
+	expiries map[string]int64
+	renewed  []tenancy.ID
+	// deleted has the tenants that this cluster has deleted, and deletions the last deletion of each tenant that a cell has published.
+	deleted   []tenancy.ID
+	deletions map[tenancy.ID]command.Publication
+	records   map[tenancy.ID]laterRecord
 
-	names []Rename // in the order of the log. A new tenant has no id, and a deleted one no name
+	names []rename // in the order of the log. A new tenant has no id, and a deleted one no name
 	// statuses has the operator's suspensions and resumptions, and userEnded HiveHub's last suspension or deletion of each user.
 	// userActive has the first time after that at which HiveHub reported the user as active. All count positions in noted commands.
 	statuses              []statusChange
 	userEnded, userActive map[string]int
 	noted                 int
-	// laterKeys has the keys that were created or have arrived after the backup. An export may have them.
-	laterKeys map[string]laterKey
-	hub       hubVerdicts
-	// routes has the keys that were revoked while no tenant had them, and renewed the tenants whose import has ended all earlier keys.
-	routes   []tenancy.Route
-	renewed  []tenancy.ID
-	imported []laterRecord
-	reported reportedWithdrawals
+	hub                   hubVerdicts
 }
 
-// laterRecord is what an import or another cell has added to a tenant's record, at a position in the noted commands.
+// laterRecord is what new keys, imports and other cells have added to a tenant's record. position is that of its last new hold.
 type laterRecord struct {
 	tenancy.Record
 	position int
 }
 
-// recordAfter returns the record, given the operator's last change of the tenant's status. A later resumption ends its holds.
-func (i laterRecord) recordAfter(last statusChange) tenancy.Record {
-	if last.status == tenancy.StatusActive && last.position > i.position {
-		i.End(tenancy.FactSuspension)
-		i.End(tenancy.FactHubSuspension)
+// after returns the record, given the operator's last change of the tenant's status. A later resumption ends its holds.
+func (r laterRecord) after(last statusChange) tenancy.Record {
+	if last.status == tenancy.StatusActive && last.position > r.position {
+		r.End(tenancy.FactSuspension)
+		r.End(tenancy.FactHubSuspension)
 	}
-	return i.Record
-}
-
-type laterKey struct {
-	tenant      tenancy.ID
-	expiresAtMs int64
-	queue       byte // of its tombstone
-	derived     bool
+	return r.Record
 }
 
 // statusChange is from the log, which has refused commands too.
@@ -73,41 +64,37 @@ const (
 	nameInDoubt
 )
 
-// Rename gives a tenant a name.
-type Rename struct {
+type rename struct {
 	Tenant tenancy.ID
 	Name   string
 }
 
-// Note adds the keys that a command revokes or rotates, and the tenant that it creates, renames, suspends, resumes or deletes.
+// Note takes the next command after the moment. The log has refused commands too.
 func (w *Withdrawals) Note(c command.Command) {
-	if w.noted++; w.userEnded == nil {
-		w.userEnded = map[string]int{}
-		w.userActive = map[string]int{}
-		w.laterKeys = map[string]laterKey{}
+	if w.noted++; w.revoked == nil {
+		w.revoked, w.expiries = map[tenancy.Route]command.Revocation{}, map[string]int64{}
+		w.deletions, w.records = map[tenancy.ID]command.Publication{}, map[tenancy.ID]laterRecord{}
+		w.userEnded, w.userActive = map[string]int{}, map[string]int{}
 	}
-	w.Keys = append(w.Keys, w.hub.note(c)...)
-	w.reported.note(c, w.noted)
+	w.revokeKeys(w.hub.note(c)...)
 	switch c := c.(type) {
 	case *command.RevokeKey:
-		w.Keys = append(w.Keys, c.KeyID)
+		w.revokeKeys(c.KeyID)
 	case *command.AddTombstone:
-		w.routes = append(w.routes, c.Key)
+		w.revoke(command.Revocation{Key: c.Key, Final: true})
 	case *command.CreateKey:
-		w.noteKey(&c.Record)
+		w.noteKeys(c.Record)
 		if c.Rotation != nil {
-			w.Keys = append(w.Keys, c.Rotation.KeyID)
+			w.revokeKeys(c.Rotation.KeyID)
 		}
 	case *command.AddArrivingRecords:
-		for i := range c.Keys {
-			w.noteKey(&c.Keys[i])
-		}
+		w.noteKeys(c.Keys...)
 	case *command.DeleteTenant:
-		w.Tenants, w.names = append(w.Tenants, c.Tenant), append(w.names, Rename{Tenant: c.Tenant})
+		w.deleted, w.names = append(w.deleted, c.Tenant), append(w.names, rename{Tenant: c.Tenant})
 	case *command.CreateTenant:
-		w.names = append(w.names, Rename{Name: c.Name})
+		w.names = append(w.names, rename{Name: c.Name})
 	case *command.AdoptTenant:
-		w.names = append(w.names, Rename{Name: c.Account.Name})
+		w.names = append(w.names, rename{Name: c.Account.Name})
 	case *command.AdmitTenant:
 		w.noteImport(&c.Admission)
 	case *command.FinishImport:
@@ -115,71 +102,114 @@ func (w *Withdrawals) Note(c command.Command) {
 			w.noteImport(c.Admitted)
 		}
 	case *command.UpdateTenant:
-		w.names = append(w.names, Rename{c.Account.ID, c.Account.Name})
+		w.names = append(w.names, rename{c.Account.ID, c.Account.Name})
 	case *command.ChangeTenant:
-		rename := -1
+		position := -1
 		if c.Name != nil {
-			rename, w.names = len(w.names), append(w.names, Rename{c.Tenant, *c.Name})
+			position, w.names = len(w.names), append(w.names, rename{c.Tenant, *c.Name})
 		}
 		if c.Status != nil {
-			w.statuses = append(w.statuses, statusChange{c.Tenant, *c.Status, w.noted, c.Header, rename, c.Reset != nil})
+			w.statuses = append(w.statuses, statusChange{c.Tenant, *c.Status, w.noted, c.Header, position, c.Reset != nil})
 		}
 	case *command.HubChange:
-		// Deleted users need no entry: HiveHub reports them again when it is read from the backup's cursor.
-		for _, row := range c.Change.Users {
-			if row.Status == tenancy.StatusSuspended || row.Status == tenancy.StatusDeleted {
-				w.userEnded[row.UserID] = w.noted
-				delete(w.userActive, row.UserID)
-			} else if row.Status == tenancy.StatusActive && w.userActive[row.UserID] == 0 {
-				w.userActive[row.UserID] = w.noted
-			}
+		w.noteHubChange(c)
+	case *command.PublishTenants:
+		w.notePublications(c)
+	case *command.MergeRecords:
+		for _, news := range c.Records {
+			w.merge(news)
 		}
-		for _, row := range c.Change.Keys {
-			if row.RevokedAtMs != 0 {
-				w.Keys = append(w.Keys, row.KeyID)
-			}
+	}
+}
+
+func (w *Withdrawals) revoke(r command.Revocation) {
+	if !w.revoked[r.Key].Final {
+		w.revoked[r.Key] = r
+	}
+}
+
+func (w *Withdrawals) revokeKeys(ids ...string) {
+	for _, id := range ids {
+		w.revoke(command.Revocation{Key: tenancy.RouteOfKey(id), Final: true, ExpiresAtMs: w.expiries[id]})
+	}
+}
+
+func (w *Withdrawals) merge(news tenancy.Record) {
+	later := w.records[news.Tenant]
+	before := later.Holds()
+	later.Tenant, later.Record = news.Tenant, news.Merged(later.Record)
+	if slices.ContainsFunc(later.Holds(), func(hold tenancy.Fact) bool { return !slices.Contains(before, hold) }) {
+		later.position = w.noted
+	}
+	w.records[news.Tenant] = later
+}
+
+// noteKeys takes keys that the restored state lacks. An export may have them.
+func (w *Withdrawals) noteKeys(keys ...tenancy.KeyRecord) {
+	for _, key := range keys {
+		later := w.records[key.Tenant]
+		later.Tenant = key.Tenant
+		noteKey(&later.Record, &key)
+		w.records[key.Tenant], w.expiries[key.ID] = later, key.ExpiresAtMs
+		if key.RevokedAtMs != 0 {
+			w.revokeKeys(key.ID)
 		}
 	}
 }
 
 func (w *Withdrawals) noteImport(a *command.Admission) {
-	w.names = append(w.names, Rename{Name: a.Account.Name})
-	holds := tenancy.Record{Facts: a.Facts}.Holds()
-	w.imported = append(w.imported, laterRecord{tenancy.Record{Tenant: a.Account.ID, Identity: tenancy.IdentityOf(&a.Account), Facts: holds}, w.noted})
+	id := a.Account.ID
+	w.names = append(w.names, rename{Name: a.Account.Name})
+	w.merge(tenancy.Record{Tenant: id, Identity: tenancy.IdentityOf(&a.Account), Facts: a.Facts})
 	if a.EndsKeys {
-		w.routes = append(w.routes, a.Ended...)
-		w.renewed = append(w.renewed, a.Account.ID)
-		for _, id := range slices.Sorted(maps.Keys(w.laterKeys)) {
-			admitted := slices.ContainsFunc(a.Keys, func(key tenancy.KeyRecord) bool { return key.ID == id })
-			if w.laterKeys[id].tenant == a.Account.ID && !admitted {
-				w.Keys = append(w.Keys, id)
+		w.renewed = append(w.renewed, id)
+		for _, route := range slices.Concat(a.Ended, w.records[id].Keys) {
+			if !slices.ContainsFunc(a.Keys, func(key tenancy.KeyRecord) bool { return tenancy.RouteOfKey(key.ID) == route }) {
+				w.revoke(command.Revocation{Key: route, Final: true})
 			}
 		}
 	}
-	for i := range a.Keys {
-		w.noteKey(&a.Keys[i])
+	for _, key := range a.Keys {
+		key.Tenant = id // the command has that of the file
+		w.noteKeys(key)
 	}
 }
 
-func (w *Withdrawals) noteKey(key *tenancy.KeyRecord) {
-	w.laterKeys[key.ID] = laterKey{key.Tenant, key.ExpiresAtMs, tombstoneQueueOf(key), key.Narrowing.Parent != ""}
-	if key.RevokedAtMs != 0 {
-		w.Keys = append(w.Keys, key.ID)
+func (w *Withdrawals) noteHubChange(c *command.HubChange) {
+	for _, row := range c.Change.Users {
+		if row.Status == tenancy.StatusSuspended || row.Status == tenancy.StatusDeleted {
+			w.userEnded[row.UserID] = w.noted
+			delete(w.userActive, row.UserID)
+		} else if row.Status == tenancy.StatusActive && w.userActive[row.UserID] == 0 {
+			w.userActive[row.UserID] = w.noted
+		}
+	}
+	for _, row := range c.Change.Keys {
+		if row.RevokedAtMs != 0 {
+			w.revokeKeys(row.KeyID)
+		}
 	}
 }
 
-// Renames returns the tenants of a restored state whose names have since gone to others, each with its newest name. OAuth tokens and
-// commands find a tenant by its name, so the old one would show its data to another customer.
+func (w *Withdrawals) notePublications(c *command.PublishTenants) {
+	for i, news := range c.Publications {
+		if p := (Placement{Publication: news}); p.Deleted() && news.Epoch >= w.deletions[news.Tenant].Epoch {
+			w.deletions[news.Tenant] = news
+		}
+		if c.Facts != nil && i < len(c.Facts.Tenants) {
+			for _, revocation := range c.Facts.Tenants[i].Revoked {
+				w.revoke(revocation)
+			}
+		}
+	}
+}
+
+// followNames returns the tenants of a restored state whose names have since gone to others, each with its newest name, and the outcome
+// of each element of names. OAuth tokens and commands find a tenant by its name, so the old one would show its data to another customer.
 //
-// The log has refused commands too, and not the ids of new tenants. So a name that a new tenant has had may or may not have become
-// free again, and a tenant that has asked for it gets its Unnamed name.
-func (w *Withdrawals) Renames(restored *Registry) []Rename {
-	list, _ := w.followNames(restored)
-	return list
-}
-
-// followNames returns the Renames, and the outcome of each element of names.
-func (w *Withdrawals) followNames(restored *Registry) (list []Rename, outcomes []nameOutcome) {
+// The log does not have the ids of new tenants. So a name that a new tenant has had may or may not have become free again, and a
+// tenant that has asked for it gets its Unnamed name.
+func (w *Withdrawals) followNames(restored *Registry) (list []rename, outcomes []nameOutcome) {
 	outcomes = make([]nameOutcome, len(w.names))
 	holders, names, displaced := map[string]tenancy.ID{}, map[tenancy.ID]string{}, map[tenancy.ID]bool{}
 	for _, account := range restored.Tenants() {
@@ -217,15 +247,17 @@ func (w *Withdrawals) followNames(restored *Registry) (list []Rename, outcomes [
 	}
 	for _, id := range slices.SortedFunc(maps.Keys(displaced), byNumber) {
 		if name, exists := names[id]; exists {
-			list = append(list, Rename{id, name})
+			list = append(list, rename{id, name})
 		}
 	}
 	return list, outcomes
 }
 
-// Ends reports whether a key of the restored state was revoked or rotated later.
+// Ends reports whether a key of the restored state was revoked or rotated later. One that another cell has reported in its grace
+// period keeps the rest of it, if the state has it so.
 func (w *Withdrawals) Ends(key *tenancy.KeyRecord) bool {
-	return w.reported.ends(key) || slices.Contains(w.Keys, key.ID) || slices.Contains(w.routes, tenancy.RouteOfKey(key.ID)) || slices.Contains(w.renewed, key.Tenant)
+	revocation, revoked := w.revoked[tenancy.RouteOfKey(key.ID)]
+	return revoked && (revocation.Final || key.RevokedAtMs == 0) || slices.Contains(w.renewed, key.Tenant)
 }
 
 // LastHolds returns the suspensions of a tenant that have begun after a restored state, and last: the operator's latest one, and those
@@ -233,12 +265,7 @@ func (w *Withdrawals) Ends(key *tenancy.KeyRecord) bool {
 // commands that may have been refused, only suspensions count. If HiveHub has had the last word, it has it again when its changes are read.
 func (w *Withdrawals) LastHolds(restored *Registry, id tenancy.ID) (holds []tenancy.Fact, changed bool) {
 	change, changed := w.lastChanges(restored)[id]
-	for _, later := range w.imported {
-		if later.Tenant == id {
-			holds = append(holds, later.recordAfter(change).Holds()...)
-		}
-	}
-	holds = append(holds, w.reported.holds[id].recordAfter(change).Holds()...)
+	holds = w.records[id].after(change).Holds()
 	switch {
 	case change.status != tenancy.StatusSuspended:
 		return holds, changed
@@ -271,37 +298,75 @@ func (w *Withdrawals) lastChanges(restored *Registry) map[tenancy.ID]statusChang
 
 func byNumber(a, b tenancy.ID) int { return cmp.Compare(a.Number(), b.Number()) }
 
-// withdraw repeats the withdrawals in a fork. Of later keys it stores what an import is checked against.
+// withdraw repeats the withdrawals in a fork, which has command.LevelIdentities if there are any.
 func (b *clusterBatch) withdraw(w *Withdrawals) {
+	restored := b.committed.Registry()
+	changes := w.lastChanges(restored)
 	w.hub.repeat(b.tenants.hub)
-	for _, id := range w.Keys {
-		if b.keys.revoke(&command.RevokeKey{KeyID: id}).Err != nil {
-			key := w.laterKeys[id]
-			b.keys.queueTombstone(key.queue, command.Revocation{Key: tenancy.RouteOfKey(id), Final: true, ExpiresAtMs: key.expiresAtMs})
+	b.repeatRevocations(w)
+	b.repeatDeletions(w)
+	b.repeatStatuses(w, changes)
+	renames, _ := w.followNames(restored)
+	for _, r := range renames { // first all give up their names, since they may have swapped them
+		b.tenants.change(&command.ChangeTenant{Tenant: r.Tenant, Name: new(Unnamed(r.Tenant, r.Name))})
+	}
+	for _, r := range renames {
+		b.tenants.change(&command.ChangeTenant{Tenant: r.Tenant, Name: &r.Name})
+	}
+	affected := slices.SortedFunc(maps.Keys(w.records), byNumber)
+	for _, id := range affected {
+		b.putRecord(b.readRecord(id).Merged(w.records[id].after(changes[id])))
+		for _, fact := range w.records[id].Facts {
+			if number, named := b.state.names.Get(fact.Name); named && fact.Kind == tenancy.FactName {
+				affected = append(affected, tenancy.IDFromNumber(number))
+			}
 		}
 	}
-	routes := slices.Clone(w.routes)
+	for _, id := range affected {
+		b.keepVerdict(id)
+		b.tenants.settle(id)
+	}
+}
+
+func (b *clusterBatch) repeatRevocations(w *Withdrawals) {
+	revocations := slices.SortedFunc(maps.Values(w.revoked), func(a, b command.Revocation) int { return tenancy.CompareRoutes(a.Key, b.Key) })
 	for _, id := range w.renewed {
-		routes = append(routes, b.readRecord(id).Keys...)
+		for _, route := range b.readRecord(id).Keys {
+			revocations = append(revocations, command.Revocation{Key: route, Final: true})
+		}
 	}
-	for _, route := range routes {
-		b.keys.queueTombstone(lastingQueue, command.Revocation{Key: route, Final: true})
+	for _, key := range b.state.registry().Keys() {
+		if w.Ends(&key) && !revokedForGood(&key) {
+			b.keys.revoke(&command.RevokeKey{KeyID: key.ID}) // a derived key may have gone with its parent
+		}
 	}
-	deleted := map[tenancy.ID]bool{}
-	for _, id := range w.Tenants {
+	for _, r := range revocations {
+		if b.state.cells.Self <= tenancy.HomeCell {
+			(&directoryBatch{b.batchContext}).addRevocation(r)
+		} else {
+			b.keys.keepRevocation(r)
+		}
+	}
+}
+
+// repeatDeletions also deletes the tenants that have left the home after the moment, and were deleted in another cell.
+func (b *clusterBatch) repeatDeletions(w *Withdrawals) {
+	for _, id := range w.deleted {
 		b.tenants.delete(&command.DeleteTenant{Tenant: id})
-		deleted[id] = true
 	}
-	for _, id := range slices.Sorted(maps.Keys(w.laterKeys)) {
-		key := w.laterKeys[id]
-		if deleted[key.tenant] && !key.derived {
-			b.retireKey(tenancy.RouteOfKey(id), key.tenant, true)
+	for _, id := range slices.SortedFunc(maps.Keys(w.deletions), byNumber) {
+		news := w.deletions[id]
+		if t, exists := b.tenants.find(id); exists && t.phase().Owns() && t.residenceOrZero().Epoch < news.Epoch {
+			b.tenants.drop(t)
 		}
-		if key.queue == lastingQueue {
-			b.putRecord(tenancy.Record{Tenant: key.tenant, Keys: []tenancy.Route{tenancy.RouteOfKey(id)}})
+		if b.state.cells.Self == tenancy.HomeCell {
+			(&directoryBatch{b.batchContext}).publishTenant(&news, &command.TenantFacts{})
 		}
 	}
-	changes := w.lastChanges(b.committed.Registry())
+}
+
+// repeatStatuses repeats the last suspension or resumption of each tenant. The record keeps it for one that the state lacks.
+func (b *clusterBatch) repeatStatuses(w *Withdrawals, changes map[tenancy.ID]statusChange) {
 	for _, change := range w.statuses { // a file may have a suspension that was both begun and ended after the state
 		if last := changes[change.tenant]; change.status == tenancy.StatusSuspended && last.status == tenancy.StatusActive && change.position < last.position {
 			hold := holdOf(tenancy.FactSuspension, &change.header)
@@ -311,36 +376,20 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 		}
 	}
 	for _, id := range slices.SortedFunc(maps.Keys(changes), byNumber) {
-		if !deleted[id] || b.atLevel(command.LevelIdentities) { // an import can bring a deleted tenant back
-			b.repeatStatus(w, changes[id])
+		change := changes[id]
+		c := &command.ChangeTenant{Header: change.header, Tenant: id, Status: &change.status}
+		b.tenants.change(c)
+		if t, exists := b.tenants.find(id); !exists {
+			b.tenants.recordChange(b.readRecord(id), c, &tenancy.Account{})
+		} else if resumed := w.userActive[t.account.UserID]; resumed != 0 && resumed < change.position {
+			b.cells.stamp(id, tenancy.StatusActive, 0, true) // so the hub's resumption, which is read again, does not undo it
+			b.tenants.recordChange(b.readRecord(id), c, &tenancy.Account{Name: t.account.Name})
 		}
 	}
-	for _, later := range w.imported {
-		b.putRecord(later.recordAfter(changes[later.Tenant]))
-	}
-	b.repeatReported(&w.reported, changes)
-	renames := w.Renames(b.committed.Registry())
-	for _, r := range renames { // first all give up their names, since they may have swapped them
-		b.tenants.change(&command.ChangeTenant{Tenant: r.Tenant, Name: new(Unnamed(r.Tenant, r.Name))})
-	}
-	for _, r := range renames {
-		b.tenants.change(&command.ChangeTenant{Tenant: r.Tenant, Name: &r.Name})
-	}
-}
-
-// repeatStatus repeats an operator's last change of a status, or stores it for the import of a tenant that the state lacks.
-func (b *clusterBatch) repeatStatus(w *Withdrawals, change statusChange) {
-	c := &command.ChangeTenant{Header: change.header, Tenant: change.tenant, Status: &change.status}
-	b.tenants.change(c)
-	t, exists := b.tenants.find(change.tenant)
-	switch {
-	case !b.atLevel(command.LevelLastingRevocations):
-	case !exists && b.atLevel(command.LevelIdentities):
-		b.tenants.recordChange(b.readRecord(change.tenant), c, &tenancy.Account{})
-	case !exists && b.cells.status(change.tenant).Status == "": // any cell's own record is later
-		b.cells.setStatus(&command.TenantStatus{Tenant: change.tenant, Status: change.status, Chosen: true})
-	case exists && w.userActive[t.account.UserID] != 0 && w.userActive[t.account.UserID] < change.position:
-		b.cells.stamp(change.tenant, tenancy.StatusActive, 0, true) // so the hub's resumption, which is read again, does not undo it
-		b.tenants.recordChange(b.readRecord(change.tenant), c, &tenancy.Account{Name: t.account.Name})
+	for _, user := range slices.Sorted(maps.Keys(w.userEnded)) { // until the hub is read again, which decides
+		id := b.state.registry().TenantOfUser(user)
+		if w.userActive[user] == 0 && changes[id].status != tenancy.StatusActive {
+			b.cells.suspendUser(id)
+		}
 	}
 }

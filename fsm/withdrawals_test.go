@@ -92,9 +92,9 @@ func TestFork_RemembersTheEndOfKeysThatItsStateLacks(t *testing.T) {
 		if want := key.ID == revoked.ID || key.ID == arrivedRevoked.ID; r.hasTombstone(key.ID) != want {
 			t.Errorf("key %s has a tombstone: %v, want %v", key.ID, !want, want)
 		}
-		former, err := r.m.Directory().FormerKeyHolder(key.ID)
-		if err != nil || former != key.Tenant {
-			t.Errorf("key %s is known as that of %q (%v), want %s", key.ID, former, err, key.Tenant)
+		former, err := r.m.Directory().FormerKey(key.ID)
+		if err != nil || former.Tenant != key.Tenant {
+			t.Errorf("key %s is known as that of %q (%v), want %s", key.ID, former.Tenant, err, key.Tenant)
 		}
 	}
 }
@@ -244,5 +244,49 @@ func TestFork_KeepsWhatOtherCellsHaveReported(t *testing.T) {
 	}
 	if ended, _, err := r.m.Directory().Revocation(elsewhere); !ended {
 		t.Errorf("the key of another cell's tenant is not known as revoked (%v)", err)
+	}
+}
+
+func TestFork_RepeatsADeletionInAnotherCellOnlyIfItEndsALaterStay(t *testing.T) {
+	r := newRig(t)
+	left, returned := r.tenant("left"), r.tenant("returned")
+	r.must(r.becomeCell(tenancy.HomeCell))
+	r.must(&command.MoveTenant{Header: r.header(), Tenant: returned, Step: tenancy.Step{Kind: tenancy.StepRelocate, Epoch: 3}})
+	elsewhere := tenancy.IDFromNumber(100)
+	place := command.Publication{Location: tenancy.Location{Tenant: elsewhere, Cell: 2, Epoch: 2}, RevisionMs: 1, Routes: []tenancy.Route{tenancy.RouteOfName("elsewhere")}}
+	r.must(&command.PublishTenants{Header: r.header(), Publications: []command.Publication{place}})
+	var withdrawn Withdrawals
+	for _, id := range []tenancy.ID{left, returned, elsewhere} {
+		withdrawn.Note(&command.PublishTenants{Publications: []command.Publication{{Location: tenancy.Location{Tenant: id, Cell: 2, Epoch: 2}, RevisionMs: 2}}})
+	}
+	if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: testCluster, Withdrawn: withdrawn}); err != nil {
+		t.Fatal(err)
+	}
+	for id, want := range map[tenancy.ID]State{left: StateDeleted, returned: StatePlaced, elsewhere: StateDeleted} {
+		if got, err := r.m.Directory().Standing(id); err != nil || got.State != want {
+			t.Errorf("tenant %s has the state %d (%v), want %d", id, got.State, err, want)
+		}
+	}
+}
+
+func TestFork_KeepsTheLastSuspensionOfAnExtendedHubUntilItIsReadAgain(t *testing.T) {
+	r := newRig(t)
+	r.hub(hivehub.Change{Users: []hivehub.UserRow{userRow("ann", 1, tenancy.StatusActive), userRow("bob", 1, tenancy.StatusActive)}})
+	var withdrawn Withdrawals
+	for _, row := range []hivehub.UserRow{userRow("ann", 2, tenancy.StatusSuspended), userRow("bob", 2, tenancy.StatusSuspended), userRow("bob", 3, tenancy.StatusActive)} {
+		withdrawn.Note(&command.HubChange{Change: hivehub.Change{Users: []hivehub.UserRow{row}}})
+	}
+	if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: testCluster, Withdrawn: withdrawn}); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]tenancy.AccountStatus{"ann": tenancy.StatusSuspended, "bob": tenancy.StatusActive} {
+		if account, _ := r.account(name); account.Status != want {
+			t.Errorf("%s is %s, want %s", name, account.Status, want)
+		}
+	}
+	r.log, r.term = append(r.log, nil), r.term+1 // the fork's entry
+	r.hub(hivehub.Change{Users: []hivehub.UserRow{userRow("ann", 3, tenancy.StatusActive)}})
+	if ann, _ := r.account("ann"); ann.Status != tenancy.StatusActive {
+		t.Errorf("after the hub's resumption, the tenant is %s", ann.Status)
 	}
 }

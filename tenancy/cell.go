@@ -85,6 +85,9 @@ type Route [16]byte
 // RouteOfKey returns the route of a key's id.
 func RouteOfKey(id string) Route { return routeOf('k', id) }
 
+// RouteOfHubKey returns the route of a key by HiveHub's id for it. Only revocations have one.
+func RouteOfHubKey(hubID string) Route { return routeOf('g', hubID) }
+
 // RouteOfUser returns the route of a HiveHub user.
 func RouteOfUser(id string) Route { return routeOf('u', id) }
 

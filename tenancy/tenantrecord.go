@@ -22,12 +22,14 @@ const (
 	FactDeletion
 	// FactAdmission is the last import that has brought the tenant in. It has the epoch of that stay, and AtMs counts the imports.
 	FactAdmission
+	// FactHubKey is a key that HiveHub has generated. It has the key's route, and as its name the hub's id, by which the gateway knows it.
+	FactHubKey
 )
 
-// Fact is a name that a tenant has had, a hold, or its last import.
+// Fact is a name that a tenant has had, a hold, its last import, or a key that HiveHub has generated for it.
 type Fact struct {
 	Kind FactKind `json:"kind"`
-	// ID is the route of a name, or tells a hold from all others. It is zero for a stamp.
+	// ID is the route of a name or a key, or tells a hold from all others. It is zero for a stamp.
 	ID   Route  `json:"id"`
 	Name string `json:"name,omitempty"`
 	// Turn orders the tenants that have had one name. The home grants turns from FirstTurn on.
@@ -44,6 +46,11 @@ const FirstTurn = 1
 // NewHold returns the hold that a seed stands for. No other hold of the tenant may have that seed.
 func NewHold(kind FactKind, seed string, atMs int64) Fact {
 	return Fact{Kind: kind, ID: routeOf('h', seed), AtMs: atMs}
+}
+
+// HubKeyFact returns the fact about a key that HiveHub has generated. It has ended if the key was revoked or rotated.
+func HubKeyFact(key *KeyRecord) Fact {
+	return Fact{Kind: FactHubKey, ID: RouteOfKey(key.ID), Name: key.Narrowing.HubID, AtMs: key.CreatedAtMs, Ended: key.RevokedAtMs != 0}
 }
 
 // IsStamp reports whether a hold is the last status that feature level 23 has stamped. It has ended if that status is active.
@@ -93,7 +100,8 @@ func (r Record) Equal(other Record) bool {
 	return r.Identity == other.Identity && r.Complete == other.Complete && slices.Equal(r.Facts, other.Facts) && slices.Equal(r.Keys, other.Keys)
 }
 
-// Add merges facts into the record, and leaves its earlier copies alone. Beyond MaxFacts, the oldest that no longer count make room.
+// Add merges facts into the record, and leaves its earlier copies alone. Beyond MaxFacts, the oldest keys of the hub make room,
+// and then the oldest facts that no longer count.
 func (r *Record) Add(news ...Fact) {
 	r.Facts = slices.Clone(r.Facts)
 	for _, fact := range news {
@@ -114,10 +122,13 @@ func (r *Record) Add(news ...Fact) {
 	for len(r.Facts) > MaxFacts {
 		name, _ := r.Name()
 		weight := func(f Fact) int {
-			if f == name || f.Kind != FactName && !f.Ended {
-				return 1
+			switch {
+			case f.Kind == FactHubKey:
+				return 0
+			case f == name || f.Kind != FactName && !f.Ended:
+				return 2
 			}
-			return 0
+			return 1
 		}
 		least := slices.MinFunc(r.Facts, func(a, b Fact) int { return cmp.Or(cmp.Compare(weight(a), weight(b)), cmp.Compare(a.AtMs, b.AtMs)) })
 		r.Facts = slices.DeleteFunc(r.Facts, func(f Fact) bool { return f == least })

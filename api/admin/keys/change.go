@@ -86,11 +86,14 @@ func (a *Admin) createKey(ctx context.Context, _ tenancy.Principal, spec Spec) (
 func (a *Admin) revokeKey(ctx context.Context, _ tenancy.Principal, id string) (tenancy.KeyRecord, uint64, error) {
 	if _, known := a.config.Machine.Registry().Key(id); !known { // only the hash of such an id goes into the log, never arbitrary input
 		lost, err := a.config.Placer.RevokeLostKey(ctx, id)
+		if lost.HubID != "" && a.config.Control != nil && a.config.Control.Polls() {
+			a.config.Control.RevokeKey(lost.HubID)
+		}
 		if err != nil {
 			return tenancy.KeyRecord{}, 0, err
 		}
 		if _, imported := a.config.Machine.Registry().Key(id); !imported {
-			return tenancy.KeyRecord{ID: id, Tenant: lost, Role: tenancy.RoleTenant, RevokedAtMs: a.config.Node.NowMs()}, 0, nil
+			return tenancy.KeyRecord{ID: id, Tenant: lost.Tenant, Role: tenancy.RoleTenant, RevokedAtMs: a.config.Node.NowMs()}, a.config.Machine.Applied(), nil
 		}
 	}
 	return a.endKey(ctx, id, nil, func(h command.Header) command.Command { return &command.RevokeKey{Header: h, KeyID: id} })

@@ -33,8 +33,9 @@ type TenantImport struct {
 	NewKeys bool
 	// Holds are the suspensions that the file shows.
 	Holds []tenancy.Fact
-	// Version is that of Begun, in the request that admits the import.
+	// Version is that of Begun, in the request that admits the import. Nonce tells this run of the command from all others.
 	Version uint64
+	Nonce   tenancy.Route
 	// Plan has no tenant. Keep is how long what Replace replaces is retained.
 	Plan Plan
 	Keep time.Duration
@@ -139,10 +140,13 @@ func (a *Admin) admissionOf(r *TenantImport) (*command.Admission, error) {
 	if r.Replace || r.FromOtherTenant || r.Plan.Only != "" || r.NewKeys && !r.SameTenant {
 		return nil, refusal.New(refusal.BadRequest, "An import is a copy, the same tenant, or only data")
 	}
+	if r.Nonce == (tenancy.Route{}) {
+		return nil, refusal.New(refusal.BadRequest, "The import has no nonce")
+	}
 	if len(r.Keys) > command.MaxImportedKeys {
 		return nil, refusal.New(refusal.PayloadTooLarge, "An import may have %d keys, and this one has %d", command.MaxImportedKeys, len(r.Keys))
 	}
-	admission := &command.Admission{Account: *file, KeepsName: r.SameTenant && r.Name == "", EndsKeys: r.NewKeys}
+	admission := &command.Admission{Nonce: r.Nonce, Account: *file, KeepsName: r.SameTenant && r.Name == "", EndsKeys: r.NewKeys}
 	if admission.Facts, err = a.holdsOf(r); err != nil {
 		return nil, err
 	}
@@ -303,9 +307,14 @@ func (a *Admin) admitImport(ctx context.Context, _ tenancy.Principal, c Completi
 			return Admitted{}, 0, err
 		}
 	}
-	account, err := a.outcomeOf(id, &c)
-	if err != nil {
-		return Admitted{}, 0, err
+	registry := a.config.Machine.Registry()
+	account, exists := registry.Account(id)
+	if !exists || !registry.MadeLive(id, c.Restore.Set) {
+		return Admitted{}, 0, fsm.ErrSetUnknown
+	}
+	if account.Admission != fsm.AdmissionNumber(c.Request.Nonce) { // two commands can fill one import
+		return Admitted{}, 0, refusal.New(refusal.AlreadyExists, "Another command has finished this import, as tenant %s with the name %q. "+
+			"The keys, revocations and suspensions of this command were not applied", id, account.Name)
 	}
 	return Admitted{Account: *account}, a.config.Machine.Applied(), nil
 }
@@ -338,37 +347,4 @@ func (a *Admin) verifyImport(ctx context.Context, id tenancy.ID, set *fsm.Databa
 	}
 	verified, err := a.verifySet(ctx, id, set)
 	return verified, explainRestoreMemory(err)
-}
-
-// outcomeOf returns the tenant that an import has become. Two commands can fill one import, and only the keys and holds of one are admitted.
-func (a *Admin) outcomeOf(id tenancy.ID, c *Completion) (*tenancy.Account, error) {
-	registry, r := a.config.Machine.Registry(), &c.Request
-	account, exists := registry.Account(id)
-	if !exists || !registry.MadeLive(id, c.Restore.Set) {
-		return nil, fsm.ErrSetUnknown
-	}
-	wanted, err := a.admissionOf(r)
-	if err != nil {
-		return nil, err
-	}
-	lacks := func(key tenancy.KeyRecord) bool {
-		stored, known := registry.Key(key.ID)
-		return key.RevokedAtMs == 0 && (!known || stored.Tenant != id)
-	}
-	if r.Name != "" && account.Name != r.Name || (!r.SameTenant || r.NewKeys) && slices.ContainsFunc(wanted.Keys, lacks) {
-		return nil, refusal.New(refusal.AlreadyExists, "Another command has finished this import, as tenant %s with the name %q and its own keys", id, account.Name)
-	}
-	unrevoked := func(key tenancy.KeyRecord) bool {
-		stored, known := registry.Key(key.ID)
-		return key.RevokedAtMs != 0 && known && stored.Tenant == id && stored.RevokedAtMs == 0
-	}
-	lacksHold, err := a.config.Machine.Directory().Lacks(tenancy.Record{Tenant: id, Facts: wanted.Facts})
-	if err != nil {
-		return nil, err
-	}
-	if lacksHold || slices.ContainsFunc(wanted.Keys, unrevoked) {
-		return nil, refusal.New(refusal.AlreadyExists, "Another command has finished this import as tenant %s, from a file that lacks a suspension or a revocation of this one: "+
-			"repeat those, or delete the tenant and import this file", id)
-	}
-	return account, nil
 }

@@ -144,7 +144,7 @@ func (a *Admin) deleteTenant(ctx context.Context, _ tenancy.Principal, id string
 	if lost, err := a.config.Cells.IsLost(parsed); err != nil {
 		return struct{}{}, 0, err
 	} else if lost {
-		_, err := a.config.Cells.Discard(ctx, parsed)
+		err := a.config.Cells.DeleteLost(ctx, parsed)
 		return struct{}{}, a.config.Machine.Applied(), err
 	}
 	account, err := admission.FindTenant(a.config.Machine.Registry(), id)

@@ -139,9 +139,6 @@ func (d *directory) record(ctx context.Context, a *announcement, c *command.Publ
 	if err := d.takeLastNames(ctx, a.LastNames, c.Publications); err != nil {
 		return err
 	}
-	if err := d.cedeReimportedKeys(ctx, c); err != nil {
-		return err
-	}
 	if err := d.proposePublications(ctx, c); err != nil {
 		return err
 	}

@@ -69,7 +69,7 @@ func (c copyState) correction(p placement) correction {
 		return vacate
 	case c.tombstone && newer:
 		return relocate
-	case p.Superseded && !c.tombstone: // its HiveHub user, or a key that it has imported, has another tenant
+	case p.Superseded && !c.tombstone: // its HiveHub user or its identity has another tenant
 		return diverge
 	case p.Held && !c.tombstone && p.At.Cell == c.self && p.At.Epoch >= c.Epoch: // deleted at a restored home
 		return fenceDeleted

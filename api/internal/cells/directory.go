@@ -35,8 +35,7 @@ type moveRequest struct {
 type placement struct {
 	At, Attempt tenancy.Location
 	RevisionMs  int64
-	// Named says that it has routes, and Superseded that the route of its user or of an imported key leads to another tenant,
-	// or that its identity has an earlier id.
+	// Named says that it has routes, and Superseded that its user or its identity has another tenant.
 	Named, Superseded bool
 	// Naming is nil unless the call has named the tenant.
 	Naming *naming
@@ -66,7 +65,6 @@ func (d *directory) serve(l *links) {
 	place.serve(l, d.place)
 	publish.serve(l, d.publish)
 	announce.serve(l, d.announce)
-	cedeKeys.serve(l, d.cedeKeys)
 	revoked.serve(l, d.revoked)
 	grant.serve(l, d.grant)
 	placements.serve(l, d.placements)

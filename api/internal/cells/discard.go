@@ -9,35 +9,54 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Discard deletes a lost tenant or a diverged copy, in the cell that has lost the tenant or keeps the copy. The home deletes the tenants
-// of removed cells. Once the matter is settled, the error is NOT_FOUND.
+// Discard deletes this cell's diverged copy of a tenant or, if it has none, the lost tenant. Once the matter is settled, the error is NOT_FOUND.
 func (a *Admin) Discard(ctx context.Context, id tenancy.ID) (none struct{}, err error) {
-	registry := a.Machine.Registry()
-	cells := registry.Cells()
-	if !cells.Member() {
+	if !a.cells().Member() {
 		return none, errNoCells
 	}
-	defer signal(a.member.wakeup)
-	if residence, _ := registry.Residence(id); residence.Phase == tenancy.PhaseDiverged {
-		return none, a.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepDrop})
+	if dropped, err := a.dropDiverged(ctx, id); dropped {
+		return none, err
 	}
+	return none, a.DeleteLost(ctx, id)
+}
+
+func (a *Admin) dropDiverged(ctx context.Context, id tenancy.ID) (found bool, _ error) {
+	if residence, _ := a.Machine.Registry().Residence(id); residence.Phase != tenancy.PhaseDiverged {
+		return false, nil
+	}
+	defer signal(a.member.wakeup)
+	return true, a.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepDrop})
+}
+
+// DeleteLost deletes a tenant that this cell has lost, with its diverged copy. The home also deletes the tenants of removed cells.
+func (a *Admin) DeleteLost(ctx context.Context, id tenancy.ID) error {
+	defer signal(a.member.wakeup)
+	if _, err := a.dropDiverged(ctx, id); err != nil {
+		return err
+	}
+	cells := a.cells()
 	if epoch := cells.LostAt(id); epoch != 0 {
 		if _, err := a.propose(ctx, &command.DeleteLostTenant{Tenant: id}); err != nil {
-			return none, err
+			return err
 		}
-		return none, a.publishDeleted(ctx, tenancy.Location{Tenant: id, Cell: cells.Self, Epoch: epoch})
+		return a.publishDeleted(ctx, tenancy.Location{Tenant: id, Cell: cells.Self, Epoch: epoch})
 	}
 	s, err := a.Machine.Directory().Standing(id)
 	if err != nil {
-		return none, err
+		return err
 	}
 	if s.State != fsm.StateStranded || cells.Self != tenancy.HomeCell {
-		return none, refusal.New(refusal.NotFound, "Cell %s has not lost tenant %s, and has no diverged copy of it to discard", a.nameOf(cells.Self), id)
+		return refusal.New(refusal.NotFound, "Cell %s has not lost tenant %s, and has no diverged copy of it to discard", a.nameOf(cells.Self), id)
 	}
-	return none, a.publishDeleted(ctx, s.Location)
+	if s.Target != 0 && !isRemoved(cells, s.Target) { // its last move may have ended
+		if there, err := askPresence.call(ctx, a.links, s.Target, presenceQuestion{Tenant: id}); err != nil || there.Unsettled || !there.Served.IsZero() {
+			return errMayHave(a.nameOf(s.Target), id)
+		}
+	}
+	return a.publishDeleted(ctx, s.Location)
 }
 
-// IsLost reports whether Discard would delete a lost tenant.
+// IsLost reports whether DeleteLost would delete a tenant.
 func (a *Admin) IsLost(id tenancy.ID) (bool, error) {
 	if cells := a.cells(); cells.LostAt(id) != 0 || cells.Self != tenancy.HomeCell {
 		return cells.LostAt(id) != 0, nil

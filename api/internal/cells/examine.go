@@ -92,11 +92,6 @@ func (d *directory) examine(_ context.Context, from tenancy.CellID, copies []own
 		if list[i].Superseded, err = d.superseded(c); err != nil {
 			return nil, err
 		}
-		if !list[i].Superseded {
-			if list[i].Superseded, err = d.originalIsBack(c.Tenant, p.Routes); err != nil {
-				return nil, err
-			}
-		}
 		if list[i].Status, err = d.machine.Directory().Status(c.Tenant); err != nil {
 			return nil, err
 		}

@@ -75,7 +75,7 @@ func (i *Importer) survey(ctx context.Context, q presenceQuestion, last fsm.Stan
 			case refusal.CodeOf(err) == refusal.NotFound, err == nil && answer.Level < command.LevelIdentities:
 				errs[k] = errLowLevel("Cell " + cell.Name)
 			case err != nil && needed:
-				errs[k] = refusal.New(refusal.NotReady, `Cell %s may have tenant %s, and is not ready: start it, or give it up with "nexus cell remove %[1]s --force"`, cell.Name, last.Tenant).Because(err)
+				errs[k] = errMayHave(cell.Name, last.Tenant).Because(err)
 			case answer.Unsettled:
 				errs[k] = fsm.ErrImportPending
 			}
@@ -91,6 +91,10 @@ func (i *Importer) survey(ctx context.Context, q presenceQuestion, last fsm.Stan
 		return served, nil
 	}
 	return served, cmp.Or(errs...)
+}
+
+func errMayHave(cell string, id tenancy.ID) *refusal.Error {
+	return refusal.New(refusal.NotReady, `Cell %s may have tenant %s, and is not ready: start it, or give it up with "nexus cell remove %[1]s --force"`, cell, id)
 }
 
 func errLowLevel(who string) error {
@@ -117,6 +121,3 @@ func (p *Placer) CheckFormerName(ctx context.Context, id tenancy.ID, name string
 	}
 	return refusal.New(refusal.AlreadyExists, "Tenant %s has had the name %q, so its OAuth tokens would reach the next tenant with that name. If they have all ended, use --reuse-name", former, name)
 }
-
-// askFormerKey returns the tenant that has had a key which nobody has now.
-var askFormerKey = method[string, tenancy.ID]{name: "former-key"}

@@ -3,7 +3,6 @@ package cells
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"fmt"
 
 	"github.com/hivellm/nexus/api/operation"
@@ -39,8 +38,8 @@ func newImporter(c *Config, l *links, h *home, p *Placer) *Importer {
 	askFormerName.serve(l, func(_ context.Context, _ tenancy.CellID, name string) (tenancy.ID, error) {
 		return c.Machine.Directory().FormerNameHolder(name)
 	})
-	askFormerKey.serve(l, func(_ context.Context, _ tenancy.CellID, id string) (tenancy.ID, error) {
-		return c.Machine.Directory().FormerKeyHolder(id)
+	askFormerKey.serve(l, func(_ context.Context, _ tenancy.CellID, id string) (fsm.FormerKey, error) {
+		return c.Machine.Directory().FormerKey(id)
 	})
 	return i
 }
@@ -194,7 +193,6 @@ func (i *Importer) Begin(ctx context.Context, source Source, a command.Admission
 func (i *Importer) Admit(ctx context.Context, c *command.AdmitTenant) error {
 	residence, _ := i.Machine.Registry().Residence(c.Account.ID)
 	c.Cell, c.Epoch = i.cells().Self, max(residence.Epoch, residence.Move, i.cells().LostAt(c.Account.ID))
-	rand.Read(c.Nonce[:]) // never fails
 	if c.Cell <= tenancy.HomeCell {
 		_, err := i.decide(ctx, c)
 		i.member.publishSoon(ctx)

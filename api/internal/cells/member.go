@@ -45,8 +45,11 @@ type member struct {
 func newMember(c *Config, l *links) *member {
 	m := &member{Config: c, links: l, wakeup: make(chan struct{}, 1), changed: make(chan struct{}, 1), publishing: newGate(), syncing: newGate()}
 	recheck.serve(l, func(ctx context.Context, _ tenancy.CellID, at tenancy.Location) (struct{}, error) {
-		m.outdated.Store(true) // its record may have changed there too
+		m.outdated.Store(true) // its keys may have ended there too
 		_, err := m.compare(ctx, []tenancy.Location{at})
+		if err == nil {
+			err = l.exchangeRecords(ctx, []tenancy.ID{at.Tenant}, true)
+		}
 		return struct{}{}, err
 	})
 	remind.serve(l, m.serveReminder)

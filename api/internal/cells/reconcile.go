@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// recheck has a cell's own leader reconcile the tenant of a request, whose sender knows a newer location than the cell.
+// recheck has a cell's leader reconcile one tenant, whose location or record the caller knows to have changed.
 var recheck = method[tenancy.Location, struct{}]{name: "recheck"}
 
 // reconcile compares the tenants with the directory in each term, and after every join, removal or restore of a cell, until ctx ends. A cell
@@ -64,7 +64,10 @@ func (m *member) compareAll(ctx context.Context, findLost bool) (err error) {
 	if err := m.links.exchangeRecords(ctx, all, true); err != nil { // after the copies that must go have freed their names
 		return err
 	}
-	if err := m.settleKeys(ctx); err != nil {
+	if err := m.restoreRoutes(ctx); err != nil {
+		return err
+	}
+	if err := m.repeatRevocations(ctx); err != nil {
 		return err
 	}
 	if err := m.publishAgain(ctx, outdated); err != nil {
@@ -77,18 +80,6 @@ func (m *member) compareAll(ctx context.Context, findLost bool) (err error) {
 		}
 	}
 	return m.relearn(ctx, deleted)
-}
-
-func (m *member) settleKeys(ctx context.Context) error {
-	if err := m.yieldKeys(ctx); err != nil {
-		return err
-	}
-	if m.cells().Unconfirmed {
-		if err := m.restoreRoutes(ctx); err != nil {
-			return err
-		}
-	}
-	return m.repeatRevocations(ctx)
 }
 
 // publishAgain publishes tenants whose routes the directory lacks. A restored cell does so when it compares again, after it is confirmed.

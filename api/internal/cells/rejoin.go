@@ -8,6 +8,7 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -109,4 +110,46 @@ func (m *member) fenceIfReplaced(ctx context.Context) error {
 	fenced.Unconfirmed = true
 	_, err = m.propose(ctx, &command.SetCells{Membership: &fenced})
 	return err
+}
+
+// restoreRoutes gives a restored home's tenants the routes that they have published while a tenant of its backup still had them.
+func (m *member) restoreRoutes(ctx context.Context) error {
+	if cells := m.cells(); cells.Self != tenancy.HomeCell || !cells.Unconfirmed {
+		return nil
+	}
+	directory := m.Machine.Directory()
+	for after, more := uint64(0), true; more; {
+		var page []command.Publication
+		if err := directory.Scan(after, func(p *fsm.Placement) bool {
+			page, after = append(page, p.Publication), p.Tenant.Number()
+			return len(page) < command.MaxPlacements
+		}); err != nil {
+			return err
+		}
+		more = len(page) == command.MaxPlacements
+		for _, p := range page {
+			if err := m.restoreRoutesOf(ctx, p); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (m *member) restoreRoutesOf(ctx context.Context, p command.Publication) error {
+	for _, route := range p.Routes {
+		holder, err := m.Machine.Directory().Tenant(route)
+		if err != nil {
+			return err
+		} else if holder == p.Tenant || isRemoved(m.cells(), p.Cell) {
+			continue
+		}
+		if held, err := m.Machine.Directory().Placement(holder); err != nil {
+			return err
+		} else if holder.IsZero() || isRemoved(m.cells(), held.Cell) {
+			_, err := m.propose(ctx, &command.PublishTenants{Publications: []command.Publication{p}})
+			return err
+		}
+	}
+	return nil
 }

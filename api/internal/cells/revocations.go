@@ -1,6 +1,7 @@
 package cells
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"slices"
@@ -18,16 +19,23 @@ var revoked = method[[]backedKey, []int]{name: "revoked"}
 type backedKey struct {
 	Route   tenancy.Route
 	Rotated bool
+	// ID and Tenant are set if the key also ends when another tenant has it too.
+	ID     string     `msgpack:",omitempty"`
+	Tenant tenancy.ID `msgpack:",omitempty"`
 }
 
 func backedKeyOf(key *tenancy.KeyRecord) backedKey {
-	return backedKey{tenancy.RouteOfKey(key.ID), key.RevokedAtMs != 0}
+	return backedKey{Route: tenancy.RouteOfKey(key.ID), Rotated: key.RevokedAtMs != 0}
 }
 
-// ended reports whether a cluster knows that the key has ended since the backup.
+// ended reports whether a cluster knows that the key has ended since the backup. A key of two tenants could reach either, so it ends too.
 func (k backedKey) ended(machine *fsm.Machine) (bool, error) {
 	revoked, final, err := machine.Directory().Revocation(k.Route)
-	return revoked && (final || !k.Rotated), err
+	if ended := revoked && (final || !k.Rotated); ended || err != nil || k.Tenant.IsZero() {
+		return ended, err
+	}
+	rival, err := machine.Directory().KeyRival(k.ID, k.Tenant)
+	return !rival.IsZero(), err
 }
 
 func (d *directory) revoked(_ context.Context, from tenancy.CellID, keys []backedKey) ([]int, error) {
@@ -56,6 +64,9 @@ func (m *member) endedSince(ctx context.Context, keys []tenancy.KeyRecord) (ende
 		question := make([]backedKey, len(some))
 		for i, key := range some {
 			question[i] = backedKeyOf(&key)
+			if m.level.Load() >= command.LevelIdentities {
+				question[i].ID, question[i].Tenant = key.ID, key.Tenant
+			}
 		}
 		positions, err := revoked.call(ctx, m.links, tenancy.HomeCell, question)
 		if err != nil {
@@ -79,45 +90,56 @@ func (m *member) repeatRevocations(ctx context.Context) error {
 		if err := m.amend(ctx, key.Tenant, &command.RevokeKey{KeyID: key.ID}); err != nil {
 			return err
 		}
+		m.Logger.Warn("a key has ended elsewhere, or two tenants have it, so it is revoked", "key", key.ID, "tenant", key.Tenant)
 	}
+	m.revokeElsewhere(ctx, ended...)
 	return err
 }
 
-// RevokeLostKey revokes a key of which this cell has no record, so that no import brings it back. It returns the lost or deleted tenant
-// that has had the key, and NOT_FOUND if the service knows of none. It runs on the leader.
-func (p *Placer) RevokeLostKey(ctx context.Context, id string) (tenancy.ID, error) {
+// askFormerKey returns what the home's records say of a key.
+var askFormerKey = method[string, fsm.FormerKey]{name: "former-key"}
+
+// RevokeLostKey revokes a key of which this cell has no record, so that no import brings it back, and HiveHub's gateway cannot name it.
+// The error is NOT_FOUND if the service knows of no tenant that has had the key. It runs on the leader.
+func (p *Placer) RevokeLostKey(ctx context.Context, id string) (former fsm.FormerKey, err error) {
 	if tenancy.CheckKeyID(id) != nil {
-		return tenancy.ID{}, fsm.ErrKeyUnknown
+		return former, fsm.ErrKeyUnknown
 	}
-	holder, err := p.formerHolder(ctx, id)
-	if err == nil {
-		err = p.addTombstone(ctx, id)
+	if former, err = p.formerKey(ctx, id); err != nil {
+		return former, err
 	}
-	if err == nil && holder.IsZero() {
-		err = refusal.New(refusal.NotFound, "There is no such key. If a file has it, no import will bring it back")
+	if err := p.addTombstone(ctx, id); err != nil {
+		return former, err
 	}
-	return holder, err
+	if former.Tenant.IsZero() {
+		return former, refusal.New(refusal.NotFound, "There is no such key. If a file has it, no import will bring it back. If HiveHub has generated it, revoke it there")
+	}
+	if at := former.Reaches; at.Cell != 0 {
+		if _, err := recheck.call(ctx, p.links, at.Cell, at); err != nil {
+			return former, refusal.New(refusal.NotReady, "Cell %s has not confirmed the revocation, so the key may still work through HiveHub's gateway: try again", p.nameOf(at.Cell)).Because(err)
+		}
+	}
+	return former, nil
 }
 
-// formerHolder returns the tenant that has had a key, or zero.
-func (p *Placer) formerHolder(ctx context.Context, id string) (tenancy.ID, error) {
+func (p *Placer) formerKey(ctx context.Context, id string) (fsm.FormerKey, error) {
 	cells := p.cells()
 	if !cells.Member() {
-		return p.Machine.Directory().FormerKeyHolder(id)
+		return p.Machine.Directory().FormerKey(id)
 	}
 	found, err := locate.call(ctx, p.links, tenancy.HomeCell, []Name{{Key: id}})
-	switch {
-	case err != nil || len(found) != 1:
-		return tenancy.ID{}, err
-	case cells.LostAt(found[0].Tenant) != 0, isRemoved(cells, found[0].Cell):
-		return found[0].Tenant, nil
-	case found[0].Cell != 0 && found[0].Cell != cells.Self:
-		return tenancy.ID{}, fsm.ErrKeyUnknown // --cell has named another cell than the key's
+	if err != nil {
+		return fsm.FormerKey{}, err
+	}
+	at := found[0]
+	if at.Cell != 0 && at.Cell != cells.Self && cells.LostAt(at.Tenant) == 0 && !isRemoved(cells, at.Cell) {
+		return fsm.FormerKey{}, fsm.ErrKeyUnknown // --cell has named another cell than the key's
 	}
 	former, err := askFormerKey.call(ctx, p.links, tenancy.HomeCell, id)
-	if refusal.CodeOf(err) == refusal.NotFound { // a home of release 0.23.0 remembers none
+	if refusal.CodeOf(err) == refusal.NotFound { // a home of release 0.23.0 has no records
 		err = nil
 	}
+	former.Tenant = cmp.Or(at.Tenant, former.Tenant)
 	return former, err
 }
 

@@ -31,23 +31,30 @@ func (m *member) serveRevokeShared(ctx context.Context, _ tenancy.CellID, id str
 
 // RevokeElsewhere tells the other cells of a tenant's key that this one has revoked. It waits for them for at most publishPatience.
 func (p *Placer) RevokeElsewhere(ctx context.Context, id string) {
-	key, known := p.Machine.Registry().Key(id)
-	if !known || key.RevokedAtMs == 0 || key.GraceUntilMs != 0 { // the record of a temporary key is gone
-		return
+	if key, known := p.Machine.Registry().Key(id); known && key.RevokedAtMs != 0 && key.GraceUntilMs == 0 { // the record of a temporary key is gone
+		p.member.revokeElsewhere(ctx, *key)
 	}
+}
+
+func (m *member) revokeElsewhere(ctx context.Context, keys ...tenancy.KeyRecord) {
 	ctx, cancel := context.WithTimeout(ctx, publishPatience)
 	defer cancel()
 	var calls errgroup.Group
 	calls.SetLimit(cellsTogether)
-	for _, cell := range p.cells().All() {
-		if cell.ID != p.cells().Self && cell.State != tenancy.CellRemoved {
-			calls.Go(func() error {
-				_, err := revokeShared.call(ctx, p.links, cell.ID, id)
-				return err
-			})
+	for _, cell := range m.cells().All() {
+		if cell.ID == m.cells().Self || cell.State == tenancy.CellRemoved {
+			continue
 		}
+		calls.Go(func() error {
+			for _, key := range keys {
+				if _, err := revokeShared.call(ctx, m.links, cell.ID, key.ID); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
 	}
 	if err := calls.Wait(); err != nil {
-		p.Logger.Debug("a cell was not told of a revoked key", "key", id, "error", err)
+		m.Logger.Debug("a cell was not told of a revoked key", "error", err)
 	}
 }

@@ -126,7 +126,7 @@ func (t *term) followKey(key *knownKey, atHub *hivehub.AccessKey, asked time.Tim
 	if key.record == nil {
 		return
 	}
-	if works && key.userID != "" && !slices.ContainsFunc(key.copies, func(k *hivehub.ValidatedKey) bool { return k.UserID == key.userID }) {
+	if works && key.record.RevokedAtMs == 0 && key.userID != "" && !slices.ContainsFunc(key.copies, func(k *hivehub.ValidatedKey) bool { return k.UserID == key.userID }) {
 		changes.poll.Keys = append(changes.poll.Keys, validated(atHub, key.userID, asked))
 	}
 	switch {

@@ -37,6 +37,9 @@ func (t *term) admitKey(userID, hubID string) *outcome {
 		return settled(ErrKeyRejected)
 	}
 	return t.newKeys.join(id, userID, func(ctx context.Context) error {
+		if err := t.checkNotRevoked(ctx, hubID); err != nil {
+			return err
+		}
 		asked := time.Now()
 		key, err := t.Client.AccessKey(t.pacer.paced(ctx, waitedFor), hubID)
 		if errors.Is(err, hivehub.ErrNotFound) {
@@ -53,6 +56,20 @@ func (t *term) admitKey(userID, hubID string) *outcome {
 		t.count(func(c *hivehub.Counts) { c.Learned++ })
 		return t.recordKey(&key, userID, asked).wait(ctx)
 	})
+}
+
+// checkNotRevoked refuses a key that an operator has revoked, and whose record is lost. The hub may still have it, and is told again.
+func (t *term) checkNotRevoked(ctx context.Context, hubID string) error {
+	if cells, ok := t.Placer.(interface{ Publish(context.Context) }); ok {
+		cells.Publish(ctx) // the home answers a new tenant with the keys of its user's earlier ones
+	}
+	revoked, _, err := t.Machine.Directory().Revocation(tenancy.RouteOfHubKey(hubID))
+	if err != nil || !revoked {
+		return err
+	}
+	t.RevokeKey(hubID)
+	t.rejected.set(hubID, absentMemory)
+	return ErrKeyRejected
 }
 
 // confirmUnknownKey follows the 404 for a key, which a proxy may have answered in the hub's place. If the route answers for another

@@ -78,7 +78,7 @@ func PrepareTarget(dir string) error {
 }
 
 // create fills a hidden folder and then moves its content to dir: the files of a node without its data would start an empty
-// cluster. Afterwards the image can only be closed.
+// cluster. Afterwards only the registry of the image can be read.
 func (i *Image) create(dir string, fill func(staged string) error) error {
 	if i.Tenant != "" {
 		return fmt.Errorf(`this is the export of tenant %s, not a backup of a cluster: use "nexus tenant import"`, i.Tenant)

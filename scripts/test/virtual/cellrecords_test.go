@@ -117,6 +117,7 @@ func TestRecord_ARestoredCellServesNoCopyFromBeforeAnImport(t *testing.T) {
 		east.recoverFrom(t, earlier)
 		time.Sleep(untilSilent)
 		expect(t, "its key", home.query(0, key.Key, "RETURN 1"), refusal.NotReady)
+		wantNote(t, cli.imports(refusal.ExitConflict, export, "--same-tenant"), "nexus cell discard")
 		cli.save("tenant", "export", "id:"+shop.ID, "--cell", "east")
 		cli.run(0, "cell", "discard", "east", shop.ID, "--yes")
 		cli.bringBack(export)
@@ -198,4 +199,21 @@ func TestImport_ThatWasOvertakenAtAnyRequestUndoesNoDeletion(t *testing.T) {
 			})
 		}
 	}
+}
+
+// The restored cell has a diverged copy of an earlier stay, and has lost the tenant.
+func TestDelete_OfALostTenantLeavesNeitherItNorItsDivergedCopy(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		shop, _ := s.tenantIn(home, "shop", "east")
+		export, earlier := cli.save("tenant", "export", "shop"), east.copyOf(t)
+		s.deleteTenant(shop.ID)
+		cli.bringBack(export, "--cell", "east")
+		east.recoverFrom(t, earlier)
+		time.Sleep(untilSilent)
+		cli.run(0, "tenant", "delete", "id:"+shop.ID, "--yes")
+		time.Sleep(3 * time.Second)
+		cli.run(refusal.ExitNotFound, "cell", "discard", "east", shop.ID, "--yes")
+		cli.run(0, "tenant", "create", "shop")
+	})
 }

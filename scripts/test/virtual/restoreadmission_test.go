@@ -214,7 +214,7 @@ func TestImport_FailsIfAnotherHasAdmittedItsDataWithoutItsRevocationOrSuspension
 				there.run(0, "tenant", "suspend", "shop")
 			}
 			overtaken := here.at("/admit", func() { here.bringBack(older) })
-			wantNote(t, overtaken.imports(refusal.ExitConflict, there.save("tenant", "export", "shop"), "--same-tenant"), "lacks a suspension or a revocation")
+			wantNote(t, overtaken.imports(refusal.ExitConflict, there.save("tenant", "export", "shop"), "--same-tenant"), "were not applied")
 		})
 	}
 }

@@ -113,23 +113,31 @@ func TestRestore_KeepsAnImportAndItsOriginalThatIsBack(t *testing.T) {
 	}
 }
 
-func TestRestore_LeavesAKeyThatRelease22HasSharedWithItsOriginal(t *testing.T) {
-	for original := range 2 {
-		withCells(t, func(t *testing.T, s *service, _, _ *cell) {
-			own, other := s.cells[original], s.cells[1-original]
-			_, key := s.tenantIn(own, "shop", own.name)
-			copied, _ := s.tenantIn(own, "copy", other.name)
-			record := recordOf(own, key)
-			proposeFor(t, other, copied.ID, func(h command.Header, id tenancy.ID) command.Command {
-				record.Tenant = id
-				return &command.CreateKey{Header: h, Record: record}
-			})
-			time.Sleep(3 * time.Second)
-			own.recoverFrom(t, own.copyOf(t))
-			time.Sleep(untilSilent)
-			if _, has := own.Nodes[0].Machine.Registry().Key(key.KeyID); !has {
-				t.Errorf("the original in %s has lost its key", own.name)
+// share gives a key to a second tenant, as an import of an earlier release could.
+func share(t *testing.T, c *cell, tenant string, record tenancy.KeyRecord) {
+	proposeFor(t, c, tenant, func(h command.Header, id tenancy.ID) command.Command {
+		record.Tenant = id
+		return &command.CreateKey{Header: h, Record: record}
+	})
+	time.Sleep(3 * time.Second)
+}
+
+func TestUpgrade_RevokesAKeyThatTwoTenantsStillShare(t *testing.T) {
+	for _, cells := range [][2]int{{0, 1}, {1, 0}, {1, 2}} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newService(t, 1, beforeIdentities)
+			s.addCell("east")
+			s.addCell("west")
+			own, other := s.cells[cells[0]], s.cells[cells[1]]
+			_, shared := s.tenantIn(own, "shop", own.name)
+			copied, unshared := s.tenantIn(own, "copy", other.name)
+			share(t, other, copied.ID, recordOf(own, shared))
+			s.wantNodes(shared.Key, 0)
+			s.finalize()
+			for _, via := range s.cells {
+				expect(t, "the shared key through "+via.name, via.query(0, shared.Key, "RETURN 1"), refusal.InvalidToken)
 			}
+			s.wantNodes(unshared.Key, 0)
 		})
 	}
 }
@@ -227,24 +235,19 @@ func TestRestore_AHomeGivesANameToTheTenantThatTookItLast(t *testing.T) {
 	})
 }
 
-func TestRestore_AHomeCedesAKeyWithoutOriginThatWasImportedAgain(t *testing.T) {
+func TestRestore_RevokesAKeyThatItWouldLeaveWithTwoTenants(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		first, key := s.tenantIn(home, "first", home.name)
 		second, _ := s.tenantIn(home, "second", "east")
 		time.Sleep(3 * time.Second)
 		earlier, record := home.copyOf(t), recordOf(home, key)
 		s.deleteTenant(first.ID)
-		proposeFor(t, east, second.ID, func(h command.Header, id tenancy.ID) command.Command {
-			record.Tenant = id
-			return &command.CreateKey{Header: h, Record: record}
-		})
-		time.Sleep(3 * time.Second)
+		share(t, east, second.ID, record)
 		home.recoverFrom(t, earlier)
 		time.Sleep(untilSilent)
-		if _, has := home.Nodes[0].Machine.Registry().Key(key.KeyID); has {
-			t.Error("two tenants have the key")
+		for _, via := range s.cells {
+			expect(t, "through "+via.name, via.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
 		}
-		expect(t, "through the home", home.query(0, key.Key, "RETURN 1"), "")
 	})
 }
 
@@ -257,12 +260,7 @@ func TestRevoke_EndsAKeyThatRelease22HasSharedInBothCells(t *testing.T) {
 			withCells(t, func(t *testing.T, s *service, home, east *cell) {
 				_, key := s.tenantIn(home, "shop", "east")
 				copied, _ := s.tenantIn(home, "copy", "home")
-				record := recordOf(east, key)
-				proposeFor(t, home, copied.ID, func(h command.Header, id tenancy.ID) command.Command {
-					record.Tenant = id
-					return &command.CreateKey{Header: h, Record: record}
-				})
-				time.Sleep(3 * time.Second)
+				share(t, home, copied.ID, recordOf(east, key))
 				if otherIsDown {
 					east.kill(t, 0)
 				}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/internal/storage"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/cmd/nexus/restore"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // sourceHelp explains the argument of the commands that read a backup.
@@ -150,14 +150,7 @@ func (p *program) restoreCluster(ctx context.Context, o *sourceOptions, dir stri
 			state += "\nit was a cell, and serves no tenant until it has joined again with \"nexus cell add NAME --replace\", or run \"nexus cell leave --force\""
 		}
 		state += "\nit may lack the revocations, suspensions and deletions after the last moment that its source has: repeat those that no other cell knows"
-		for _, account := range image.Registry().Tenants() {
-			if slices.Contains(image.Withdrawn.Tenants, account.ID) {
-				state += fmt.Sprintf("\ntenant %s (%s) is left out, since it was deleted after that moment: --tenant id:%[1]s --same-tenant brings it back", account.ID, account.Name)
-			}
-		}
-		for _, r := range image.Withdrawn.Renames(image.Registry()) {
-			state += fmt.Sprintf("\ntenant %s is named %q, since another tenant has taken its name after that moment", r.Tenant, r.Name)
-		}
+		before := image.Registry().Tenants()
 		if image.Expiries().Count() > 0 {
 			state += "\n" + clusterExpiryPaused
 		}
@@ -165,7 +158,7 @@ func (p *program) restoreCluster(ctx context.Context, o *sourceOptions, dir stri
 			if err := image.SeedStandalone(dir); err != nil {
 				return err
 			}
-			p.printer().Note("%s\nnext: nexus serve --mode standalone --data_dir %s", state, dir)
+			p.printer().Note("%s\nnext: nexus serve --mode standalone --data_dir %s", state+changesSince(before, image), dir)
 			return nil
 		}
 		made, err := image.SeedCluster(dir, nodes)
@@ -173,7 +166,20 @@ func (p *program) restoreCluster(ctx context.Context, o *sourceOptions, dir stri
 			return err
 		}
 		defer p.printer().Note("%s\nthe backup's keys work, and so does %s\nnext: copy each directory to its node and start it; clients need %s",
-			state, filepath.Join(dir, provision.FileOperatorKey), filepath.Join(dir, provision.FileAuthority))
+			state+changesSince(before, image), filepath.Join(dir, provision.FileOperatorKey), filepath.Join(dir, provision.FileAuthority))
 		return p.printNodes(made)
 	})
+}
+
+// changesSince describes the tenants that the restore has deleted or renamed, because the archive shows that after its moment.
+func changesSince(before []tenancy.Account, restored *restore.Image) (lines string) {
+	for _, was := range before {
+		switch now, exists := restored.Registry().Account(was.ID); {
+		case !exists:
+			lines += fmt.Sprintf("\ntenant %s (%s) is left out, since it was deleted after that moment: --tenant id:%[1]s --same-tenant brings it back", was.ID, was.Name)
+		case now.Name != was.Name:
+			lines += fmt.Sprintf("\ntenant %s is named %q, since it has given up the name %q after that moment", was.ID, now.Name, was.Name)
+		}
+	}
+	return lines
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"net/http"
@@ -120,6 +121,7 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 		Replace: o.replace, FromOtherTenant: o.fromOtherTenant, Name: o.name, ReuseName: o.reuseName, NewKeys: o.newKeys, Keep: time.Duration(o.swap.keep),
 	}
 	t.request.SameTenant = o.sameTenant
+	rand.Read(t.request.Nonce[:]) // never fails
 	if err := t.findTarget(ctx, cluster.InCell(""), o.into); err != nil {
 		return err
 	}

@@ -1,0 +1,71 @@
+package virtual
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/cmd/nexus/config"
+	"github.com/hivellm/nexus/cmd/nexus/provision"
+	"github.com/hivellm/nexus/cmd/nexus/restore"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// The home goes back to a moment, and the cell in which things have happened since is lost too. Only the home's archive knows of them.
+func TestRestore_ToAMomentKeepsWhatALostCellHasReported(t *testing.T) {
+	for _, moment := range []string{"before its first cell", "with that cell"} {
+		t.Run(moment, func(t *testing.T) {
+			startCompressors(t)
+			synctest.Test(t, func(t *testing.T) {
+				archive := t.TempDir()
+				s := newService(t, 1, func(o *apitest.Options) {
+					o.Settings = func(_ string, c *config.Config) { c.Backup.ArchiveDir = archive }
+				})
+				home := s.cells[0]
+				cli, ids := commandLine{s: s, via: home}, map[string]string{}
+				for _, name := range []string{"deleted", "suspended", "moved", "renamed", "kept"} {
+					tenant, _ := s.tenantIn(home, name, "")
+					ids[name] = tenant.ID
+				}
+				backup, index := cli.save("backup", "create"), home.Nodes[0].Machine.Applied()
+				east := s.addCell("east")
+				if moment == "with that cell" {
+					index = home.Nodes[0].Machine.Applied()
+				}
+				for _, name := range []string{"deleted", "suspended", "moved", "kept"} {
+					s.move(ids[name], east)
+				}
+				s.deleteTenant(ids["deleted"])
+				cli.run(0, "tenant", "suspend", "suspended")
+				cli.run(0, "tenant", "set", "moved", "--name", "moved-on")
+				cli.run(0, "tenant", "set", "renamed", "--name", "another")
+				s.tenantIn(home, "moved", "home")
+				s.tenantIn(home, "renamed", "east")
+				time.Sleep(5 * time.Second)
+
+				var got []string
+				for _, account := range restoredAt(t, backup, archive, index).Tenants() {
+					if got = append(got, account.Name); account.Status == tenancy.StatusSuspended != (account.Name == "suspended") {
+						t.Errorf("tenant %s is %s", account.Name, account.Status)
+					}
+				}
+				if want := []string{"suspended", "moved-on", "unnamed-" + ids["renamed"] + "-renamed", "kept"}; !slices.Equal(got, want) {
+					t.Errorf("the restored home has the tenants %q, want %q", got, want)
+				}
+			})
+		})
+	}
+}
+
+// restoredAt returns the registry with which a cluster begins that is restored up to an entry.
+func restoredAt(t *testing.T, backup, archive string, index uint64) *fsm.Registry {
+	image, err := restore.Open(t.Context(), restore.Source{Path: backup, Archive: archive, Index: index, Progress: func(_, _ uint64) {}}, t.TempDir())
+	check(t, err)
+	defer image.Close()
+	_, err = image.SeedCluster(t.TempDir(), []provision.NodeSpec{succeeded(provision.ParseNode("n1=127.0.0.1:15476"))})
+	check(t, err)
+	return image.Registry()
+}
