@@ -45,7 +45,7 @@ var (
 	droppedUser = granted("HIVEHUB_INTEGRATION.md", "The data is dropped after `tenant.retention`")
 	lostCell    = granted("CELLS.md", "`nexus cell remove --force` gives up a cell that is lost")
 	afterBackup = granted("CELLS.md", "No other cell knows of a tenant that was created at the home after its backup, so such a tenant is lost")
-	lostTenant  = granted("CELLS.md", "| **lost**: it came to the cell after the backup | get 503, which says so |")
+	lostTenant  = granted("CELLS.md", "A tenant is *lost* if no cell has its data")
 )
 
 // The restore of a tenant may be refused.
