@@ -104,6 +104,9 @@ func TestCells_ARenameThatFailsFreesItsName(t *testing.T) {
 				if got := s.rename(home, blog.ID, "store"); got.code != refusal.AlreadyExists {
 					t.Errorf("while nobody knows whether the name was taken: %s", got)
 				}
+				if got := s.rename(home, blog.ID, "shop"); got.code != refusal.AlreadyExists {
+					t.Errorf("while nobody knows whether the old name was given up: %s", got)
+				}
 				east.restart(t, 0)
 			}
 			time.Sleep(10 * time.Second)

@@ -418,6 +418,38 @@ var table = []row{
 	{"earlier-stay-served", "restores", "./scripts/test/virtual", "TestRecord_ARestoreBringsNothingOfADeletedStayBack"},
 	// Every diverged copy is deleted. Trigger: a restored home has written to one.
 	{"aside-always-dropped", "restores", "./scripts/test/virtual", "TestCells_KeepBothCopiesThatTookWrites"},
+	// An import keeps a foreign id that is free here. Trigger: a restore has erased the tenant that had it.
+	{"import-keeps-foreign-id", "restores", "./scripts/test/virtual", "TestImport_OfAFormerCellsTenantTakesNoIDThatARestoreHasSkipped"},
+	// An import is admitted before its last piece. Trigger: the request to admit it comes too early.
+	{"admit-unsealed", "restores", "./scripts/test/virtual", "TestImport_IsNotAdmittedBeforeItsLastPiece"},
+	// A restored cell serves a half copy whose move has ended since. Trigger: a backup of the target during the move.
+	{"serve-unsealed", "restores", "./scripts/test/virtual", "TestRestore_OfATargetServesNoHalfCopy"},
+	// A restored home decides before its cells have reported. Trigger: one of them has imported the tenant since.
+	{"admit-while-waiting", "restores", "./scripts/test/virtual", "TestImport_WaitsForTheCellsOfARestoredHome"},
+	// The tenants of a removed cell are lost without asking the targets of their moves. Trigger: the home has not heard of the end of one.
+	{"removal-forgets-moves", "restores", "./scripts/test/virtual", "TestCells_TheTargetOfAnUnreportedMoveIsAwaited/removed"},
+	// A restored cell does not ask the targets of its moves. Trigger: likewise.
+	{"restore-forgets-moves", "restores", "./scripts/test/virtual", "TestCells_TheTargetOfAnUnreportedMoveIsAwaited/restored"},
+	// The home does not note the target of a move that it grants. Trigger: likewise.
+	{"report-lacks-moves", "restores", "./scripts/test/virtual", "TestCells_TheTargetOfAnUnreportedMoveIsAwaited"},
+	// A restored home ignores a cell that it knows only from another. Trigger: that cell has one of its tenants.
+	{"unknown-cell-ignored", "restores", "./scripts/test/virtual", "TestCells_TheHomeWaitsForACellThatItLearnsOf"},
+	// The directory takes the last publication instead of the one with the higher epoch. Trigger: a restored cell publishes.
+	{"merge-takes-last-place", "restores", "./scripts/test/virtual", "TestCells_ARecoveredCellGivesUpWhatHasMovedSince"},
+	// The former cell of a deleted tenant revokes its key without the home. Trigger: the tenant is imported elsewhere.
+	{"deleted-kept-by-cell", "restores", "./scripts/test/virtual", "TestRevoke_OfADeletedTenantsKeyNeedsTheHome"},
+	// A cell tells a restored home nothing of the tenants that have left it. Trigger: they have moved to the home.
+	{"departed-record-dropped", "restores", "./scripts/test/virtual", "TestRestore_AHomeLearnsWhatASurvivingCellHasSeen"},
+	// The home frees a name before the tenant's cell has given it up. Trigger: that cell dies during the rename.
+	{"home-ends-old-name", "restores", "./scripts/test/virtual", "TestCells_ARenameThatFailsFreesItsName"},
+	// An import overwrites a diverged copy. Trigger: the cell has also lost the tenant.
+	{"import-displaces-copy", "restores", "./scripts/test/virtual", "TestRecord_ARestoredCellServesNoCopyFromBeforeAnImport"},
+	// A revocation ends only the record of a key that HiveHub has generated. Trigger: that record is lost.
+	{"gateway-forgets-endings", "restores", "./scripts/test/virtual", "TestRestore_ARevokedKeyOfTheHubEndsAtTheGatewayWithoutItsRecord"},
+	// A restore to a moment repeats only the cluster's own deletions. Trigger: the tenant has moved first.
+	{"moment-forgets-deletion", "restores", "./scripts/test/virtual", "TestRestore_ToAMomentKeepsWhatALostCellHasReported"},
+	// Two tenants keep one key. Trigger: an import of an earlier release has given it to the second.
+	{"shared-key-kept", "restores", "./scripts/test/virtual", "TestUpgrade_RevokesAKeyThatTwoTenantsStillShare"},
 	// A fill above the limits swaps whatever the target holds, and discards that. Trigger: the target writes before the swap.
 	{"fill-erases-writes", "restores", "./scripts/test/simulation", "TestSimulation/fill_above_limits_erases_write"},
 	// A restored cell repeats only the revocations of its tenants' keys. Trigger: its own operator key was revoked after the backup.
