@@ -21,7 +21,7 @@ type Withdrawals struct {
 	deletions map[tenancy.ID]command.Publication
 	records   map[tenancy.ID]laterRecord
 
-	names []rename // in the order of the log. A new tenant has no id, and a deleted one no name
+	names []nameChange // in the order of the log. A new tenant has no id, and a deleted one no name
 	// statuses has the operator's suspensions and resumptions, and userEnded HiveHub's last suspension or deletion of each user.
 	// userActive has the first time after that at which HiveHub reported the user as active. All count positions in noted commands.
 	statuses              []statusChange
@@ -64,7 +64,7 @@ const (
 	nameInDoubt
 )
 
-type rename struct {
+type nameChange struct {
 	Tenant tenancy.ID
 	Name   string
 }
@@ -90,11 +90,11 @@ func (w *Withdrawals) Note(c command.Command) {
 	case *command.AddArrivingRecords:
 		w.noteKeys(c.Keys...)
 	case *command.DeleteTenant:
-		w.deleted, w.names = append(w.deleted, c.Tenant), append(w.names, rename{Tenant: c.Tenant})
+		w.deleted, w.names = append(w.deleted, c.Tenant), append(w.names, nameChange{Tenant: c.Tenant})
 	case *command.CreateTenant:
-		w.names = append(w.names, rename{Name: c.Name})
+		w.names = append(w.names, nameChange{Name: c.Name})
 	case *command.AdoptTenant:
-		w.names = append(w.names, rename{Name: c.Account.Name})
+		w.names = append(w.names, nameChange{Name: c.Account.Name})
 	case *command.AdmitTenant:
 		w.noteImport(&c.Admission)
 	case *command.FinishImport:
@@ -102,11 +102,11 @@ func (w *Withdrawals) Note(c command.Command) {
 			w.noteImport(c.Admitted)
 		}
 	case *command.UpdateTenant:
-		w.names = append(w.names, rename{c.Account.ID, c.Account.Name})
+		w.names = append(w.names, nameChange{c.Account.ID, c.Account.Name})
 	case *command.ChangeTenant:
 		position := -1
 		if c.Name != nil {
-			position, w.names = len(w.names), append(w.names, rename{c.Tenant, *c.Name})
+			position, w.names = len(w.names), append(w.names, nameChange{c.Tenant, *c.Name})
 		}
 		if c.Status != nil {
 			w.statuses = append(w.statuses, statusChange{c.Tenant, *c.Status, w.noted, c.Header, position, c.Reset != nil})
@@ -159,7 +159,7 @@ func (w *Withdrawals) noteKeys(keys ...tenancy.KeyRecord) {
 
 func (w *Withdrawals) noteImport(a *command.Admission) {
 	id := a.Account.ID
-	w.names = append(w.names, rename{Name: a.Account.Name})
+	w.names = append(w.names, nameChange{Name: a.Account.Name})
 	w.merge(tenancy.Record{Tenant: id, Identity: tenancy.IdentityOf(&a.Account), Facts: a.Facts})
 	if a.EndsKeys {
 		w.renewed = append(w.renewed, id)
@@ -209,7 +209,7 @@ func (w *Withdrawals) notePublications(c *command.PublishTenants) {
 //
 // The log does not have the ids of new tenants. So a name that a new tenant has had may or may not have become free again, and a
 // tenant that has asked for it gets its Unnamed name.
-func (w *Withdrawals) followNames(restored *Registry) (list []rename, outcomes []nameOutcome) {
+func (w *Withdrawals) followNames(restored *Registry) (list []nameChange, outcomes []nameOutcome) {
 	outcomes = make([]nameOutcome, len(w.names))
 	holders, names, displaced := map[string]tenancy.ID{}, map[tenancy.ID]string{}, map[tenancy.ID]bool{}
 	for _, account := range restored.Tenants() {
@@ -247,7 +247,7 @@ func (w *Withdrawals) followNames(restored *Registry) (list []rename, outcomes [
 	}
 	for _, id := range slices.SortedFunc(maps.Keys(displaced), byNumber) {
 		if name, exists := names[id]; exists {
-			list = append(list, rename{id, name})
+			list = append(list, nameChange{id, name})
 		}
 	}
 	return list, outcomes

@@ -42,10 +42,11 @@ var (
 
 // A tenant is not checked any more.
 var (
-	droppedUser = granted("HIVEHUB_INTEGRATION.md", "The data is dropped after `tenant.retention`")
-	lostCell    = granted("CELLS.md", "`nexus cell remove --force` gives up a cell that is lost")
-	afterBackup = granted("CELLS.md", "No other cell knows of a tenant that was created at the home after its backup, so such a tenant is lost")
-	lostTenant  = granted("CELLS.md", "A tenant is *lost* if no cell has its data")
+	droppedUser     = granted("HIVEHUB_INTEGRATION.md", "The data is dropped after `tenant.retention`")
+	lostCell        = granted("CELLS.md", "`nexus cell remove --force` gives up a cell that is lost")
+	afterBackup     = granted("CELLS.md", "No other cell knows of a tenant that was created at the home after its backup, so such a tenant is lost")
+	unknownDeletion = granted("CELLS.md", "So a restore undoes one only if the home and the tenant's cell have both forgotten it.")
+	lostTenant      = granted("CELLS.md", "A tenant is *lost* if no cell has its data")
 )
 
 // The restore of a tenant may be refused.

@@ -10,6 +10,9 @@ import (
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
+// archiveTime is the time within which an entry is in the archive. The log is uploaded every ten seconds.
+const archiveTime = 11 * time.Second
+
 // backup is a file or a moment of the archived log, and what the model held then.
 type backup struct {
 	name, kind string
@@ -123,7 +126,7 @@ func (b *backup) advertised(w *world) bool {
 	if w.repair(); b.kind != "moment" {
 		return true
 	}
-	time.Sleep(time.Until(b.time.Add(11 * time.Second))) // the log is archived every ten
+	time.Sleep(time.Until(b.time.Add(archiveTime)))
 	// Only the first entry after a clock's correction measures that, and an idle leader writes one within five seconds.
 	time.Sleep(time.Until(w.wrongUntil.Add(16 * time.Second)))
 	if age := time.Since(b.time); (w.pruning && age > 90*time.Second || age > 72*time.Hour) && slices.Contains(w.cells, b.cell) {

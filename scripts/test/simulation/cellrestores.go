@@ -31,6 +31,9 @@ func (r restoration) hasMoment() bool {
 	return slices.ContainsFunc(r.backups(), func(b *backup) bool { return b.kind == "moment" })
 }
 
+// keepsLaterDeletions reports whether the home goes back to a moment, so that its archive has every cell's deletions.
+func (r restoration) keepsLaterDeletions() bool { return r.home != nil && r.home.kind == "moment" }
+
 // now is after the number of every backup.
 const now = math.MaxInt
 
@@ -92,6 +95,9 @@ func restore(s step, r restoration) {
 		s.need(b.advertised(s.world))
 		s.omit(onlyUser, !hubCanConfirm(s.world, r, b))
 	}
+	if r.keepsLaterDeletions() {
+		time.Sleep(archiveTime)
+	}
 	checkUsage(s.world)
 	checkPlans(s.world)
 	for _, b := range r.backups() {
@@ -111,6 +117,7 @@ func restore(s step, r restoration) {
 		// Other backups of the cell belong to a history that has ended.
 		s.backups = filter(s.backups, func(other *backup) bool { return other.cell != b.cell })
 	}
+	var written []*backup
 	if rollBackOperatorKeys(s.world, r); r.home == nil {
 		joinCell(s.world, r.other.cell, "--replace")
 	} else {
@@ -118,10 +125,13 @@ func restore(s step, r restoration) {
 		if len(s.cells) == len(r.backups()) { // other cells have the newer plans
 			s.ownNodes = slices.MaxFunc(r.backups(), func(a, b *backup) int { return a.number - b.number }).ownNodes
 		}
+		written = writeOutdatedCopies(s, r)
 		rejoinHome(s.world, r.home)
+		exportOutdatedCopies(s, written)
 	}
 	s.moveCount++ // what older backups know of other cells is outdated
 	reconcile(s, r)
+	importOutdatedCopies(s, written)
 }
 
 // hubCanConfirm is false if a suspension since a backup would not count again: the published hub must answer about another user.
@@ -182,8 +192,11 @@ func rollBack(w *world, r restoration, b *backup, t *tenant) {
 	then, held := b.accounts[t]
 	newest, _ := r.newestFacts(t)
 	switch {
-	case t.user == "" && t.Status == model.Deleted && newest.deleted && (r.home == nil || t.cell != r.home.cell):
+	case t.user == "" && t.Status == model.Deleted && r.keepsLaterDeletions():
+	case t.user == "" && t.Status == model.Deleted && newest.deleted && (r.home == nil || t.cell != r.home.cell && slices.Contains(w.cells, t.cell)):
 		// It stays deleted.
+	case t.Status == model.Deleted && r.home != nil && !r.home.facts[t].deleted && !slices.Contains(w.cells, t.cell):
+		w.forget(unknownDeletion, t)
 	case t.cell != b.cell && !(held && (t.Status == model.Deleted || t.ID != then.ID)):
 	case !held || t.ID != then.ID || t.Status == model.Deleted || then.Status == model.Deleted || t.user != "" && w.hub.published && t.Status != model.Active:
 		w.forget(afterBackup, t)
@@ -208,6 +221,9 @@ func restoredStatus(w *world, r restoration, t *tenant, newest facts) string {
 func rollBackTo(w *world, r restoration, t *tenant, then model.Account, newest facts) {
 	if t.user == "" {
 		t.Status, t.Plan = restoredStatus(w, r, t, newest), w.current(then.Plan)
+	}
+	if r.home == nil {
+		revokeLostKeysOfHub(w, t, then.Keys)
 	}
 	t.Content, t.Keys = then.Content, unchanged(t.Keys, slices.Concat(then.Keys, newest.ended))
 	t.announced, t.open, t.importing, t.undo = true, nil, nil, nil

@@ -212,7 +212,9 @@ func loseCell(s step) {
 	}
 	users := filter(s.tenantsIn(c), func(t *tenant) bool { return t.user != "" && t.works() })
 	for _, t := range s.tenantsIn(c) {
-		s.forget(lostCell, t)
+		if t.user != "" || t.Status != model.Deleted { // the home remembers a deletion
+			s.forget(lostCell, t)
+		}
 	}
 	deleteStranded(s.world)
 	for _, t := range users {

@@ -1,12 +1,14 @@
 package simulation
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
@@ -130,24 +132,43 @@ func checkWithheld(w *world, t *tenant) {
 func restoreLost(s step, r restoration, t *tenant, newest facts) bool {
 	w := s.world
 	checkWithheld(w, t)
-	at := slices.IndexFunc(w.backups, func(b *backup) bool {
+	files := filter(w.backups, func(b *backup) bool {
 		then := b.accounts[t]
-		return b.kind == "full" && slices.Contains(b.active(w), t) && then.ID == t.ID && then.Status == model.Active && len(then.Possible) == 0
+		return b.kind != "moment" && slices.Contains(b.active(w), t) && then.ID == t.ID && then.Status == model.Active && len(then.Possible) == 0
 	})
-	if at >= 0 {
-		newest.ended = slices.Concat(newest.ended, revokeLostKey(w, r, t, w.backups[at].accounts[t].Keys))
-		arguments := w.backups[at].restoreCommand("--tenant", t.argument(), "--same-tenant", "--reuse-name")
-		if !slices.Contains(w.cells, t.cell) && t.cell.dedicated {
-			arguments = append(arguments, "--cell", w.cells[0].name)
-		}
-		bringBack(s, t, arguments)
-		then := w.backups[at].accounts[t]
-		then.Keys = filter(then.Keys, func(k model.Key) bool { return k.Parent == "" }) // their parents derive new ones
-		rollBackTo(w, r, t, then, newest)
-		time.Sleep(spreadTime)
-		compare(w, "lost", t, w.hosts()...)
+	if len(files) == 0 {
+		return false
 	}
-	return at >= 0
+	file := files[s.Number%len(files)]
+	then, arguments := file.accounts[t], file.restoreCommand("--tenant", t.argument(), "--same-tenant", "--reuse-name")
+	newest.ended = slices.Concat(newest.ended, revokeLostKey(w, r, t, then.Keys))
+	if !slices.Contains(w.cells, t.cell) && t.cell.dedicated {
+		arguments = append(arguments, "--cell", w.cells[0].name)
+	}
+	bringBack(s, t, arguments)
+	then.Keys = filter(then.Keys, func(k model.Key) bool { return k.Parent == "" }) // their parents derive new ones
+	rollBackTo(w, r, t, then, newest)
+	time.Sleep(spreadTime)
+	compare(w, "lost", t, w.hosts()...)
+	return true
+}
+
+// revokeLostKeysOfHub revokes the keys that HiveHub has generated after a file was made. The service has lost their records, and must
+// still end them at the hub.
+func revokeLostKeysOfHub(w *world, t *tenant, inFile model.Keys) {
+	for _, key := range lasting(t.Keys) {
+		if key.HubID == "" || slices.ContainsFunc(inFile, func(k model.Key) bool { return k.ID == key.ID }) {
+			continue
+		}
+		w.must("key", "revoke", key.ID)
+		w.eventually("credential", 10*hubPoll, func() string {
+			r := w.site.Call(hubAddress, "", "GET /api/internal/access-keys/"+key.HubID, nil, hivehub.HeaderServiceKey, serviceKey)
+			if r.OK() && decode[struct{ Active bool }](w, r.Body).Active {
+				return fmt.Sprintf("key %s of %s is revoked, and the hub has it as active", key, t)
+			}
+			return ""
+		})
+	}
 }
 
 // revokeLostKey revokes a spare key that a lost tenant has in a backup, unless the home was restored too. It returns the keys that the
