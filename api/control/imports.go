@@ -55,10 +55,12 @@ func (p *Plane) confirmPublished(ctx context.Context, userID string, keys []tena
 	for _, key := range keys {
 		if key.Narrowing.HubID != "" && key.RevokedAtMs == 0 {
 			switch atHub, err := p.ReadKey(ctx, key.Narrowing.HubID); {
-			case errors.Is(err, hivehub.ErrNotFound), err == nil && !atHub.Works(time.Now()):
-				key = key.Revoked(time.Now().UnixMilli())
+			case errors.Is(err, hivehub.ErrNotFound): // the hub may have lost it for a while, and the poller gives its permissions back
+				key.AllowedFunctions = (&hivehub.AccessKey{}).Functions()
 			case err != nil:
 				return "", nil, nil, err
+			case !atHub.Active:
+				key = key.Revoked(time.Now().UnixMilli())
 			default:
 				key.AllowedFunctions, key.ExpiresAtMs = atHub.Functions(), atHub.ExpiresAtMs
 			}

@@ -76,3 +76,20 @@ func loseKeyOfTheHub(t *testing.T, fate, when string) {
 		t.Error("the hub was not told")
 	}
 }
+
+// A hub that has lost its keys for a while answers 404, as it does for a key that it has deleted.
+func TestImport_RevokesNoKeyOfTheHubForA404(t *testing.T) {
+	startCompressors(t)
+	synctest.Test(t, func(t *testing.T) {
+		hub, abroad, s := newDevelopmentHub(t), &service{t: t}, &service{t: t}
+		source, target := startPublished(t, hub, 1, nil), startPublished(t, hub, 1, nil)
+		who := source.callerOf(hub.newUsers(t, 1)[0], byHubKey)
+		export := commandLine{s: abroad, via: abroad.add("home", source.Cluster)}.save("tenant", "export", "of "+who.id)
+		target.line.failWith(failing("GET", "access-keys", http.StatusNotFound))
+		commandLine{s: s, via: s.add("home", target.Cluster)}.imports(0, export, "--same-tenant")
+		target.want(target.Nodes[0], who, "RETURN 1", refusal.InvalidToken)
+		target.line.failWith(func(*http.Request) int { return 0 })
+		time.Sleep(2 * onePoll)
+		target.want(target.Nodes[0], who, "RETURN 1", "")
+	})
+}
