@@ -195,6 +195,11 @@ func (r *Router) enterTenant(ctx context.Context, registry *fsm.Registry, at ten
 	if decided {
 		return pass, nil
 	}
+	if registry.Cells().Self == tenancy.HomeCell && request.byOperator() { // another cell's enterStranded may have sent it
+		if now, err := r.ask(ctx, Name{Tenant: at.Tenant}); err == nil && isRemoved(r.cells(), now.Cell) {
+			return Pass{}, nil
+		}
+	}
 	return r.await(ctx, at, request)
 }
 

@@ -1,7 +1,9 @@
 package simulation
 
 import (
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
@@ -177,7 +179,7 @@ func importForeigner(s step) {
 // exportForeigner gives a tenant a key and data in a cluster of its own, and returns its export.
 func exportForeigner(s step, t *tenant) (file string) {
 	c := createCluster(s, "abroad", 1, "cluster", "init")
-	clear(c.settings)
+	maps.DeleteFunc(c.settings, func(name, _ string) bool { return !strings.HasPrefix(name, "compatibility.") }) // the model has one form of ids
 	c.hosts[0].Partition(-1)
 	startCluster(s.world, c)
 	defer c.destroy()

@@ -118,3 +118,19 @@ func TestRestore_OfATargetServesNoHalfCopy(t *testing.T) {
 		s.says(home, "GET /cluster/doctor", "", `east has lost 1 tenant: `+shop.ID)
 	})
 }
+
+func TestCells_AnyCellPassesCommandsAboutATenantOfARemovedCellToTheHome(t *testing.T) {
+	for _, origin := range []string{"home", "west", "east"} {
+		withCells(t, func(t *testing.T, s *service, home, east *cell) {
+			west, cli := s.addCell("west"), commandLine{s: s, via: east}
+			shop, key := s.tenantIn(home, "shop", origin)
+			if origin != "west" {
+				s.move(shop.ID, west)
+			}
+			s.giveUp(west)
+			time.Sleep(3 * time.Second)
+			cli.run(0, "key", "revoke", key.KeyID)
+			cli.run(0, "tenant", "delete", "id:"+shop.ID, "--yes")
+		})
+	}
+}
