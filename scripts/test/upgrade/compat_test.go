@@ -49,6 +49,7 @@ func TestCompat(t *testing.T) {
 			if commit != formerReleases[0] { // the first release has no backups
 				t.Run("backup and export", func(t *testing.T) { checkBackupAndExport(t, archive, current) })
 			}
+			t.Run("into another service", func(t *testing.T) { checkImportsElsewhere(t, archive, current, commit != formerReleases[0]) })
 			alone, err := cluster.Alone(cluster.Within(t, 10*time.Minute))
 			must(t, err)
 			t.Cleanup(alone)
@@ -105,6 +106,45 @@ func checkBackupAndExport(t *testing.T, archive, current string) {
 	checkExpected(t, ctx, &cluster.Development{Cluster: c, Tenants: tenantsOf(t, c, dir)}, want)
 	checkImport(t, ctx, c, current, want.Digest[0], "t2", "tenant", "import", filepath.Join(dir, "tenant.nxb"))
 	ask(t, ctx, tenantsOf(t, c, dir)[1], c.Nodes[0], cluster.Query{Text: "RETURN 1"})
+}
+
+// checkImportsElsewhere imports the second tenant into a new cluster with each intent, from a node's directory and from the files.
+func checkImportsElsewhere(t *testing.T, archive, current string, hasFiles bool) {
+	dir, want := unpack(t, archive)
+	c := cluster.New(t, cluster.Options{Nodes: 1, Binary: current})
+	ctx, original := cluster.Within(t, 3*time.Minute), tenantsOf(t, c, dir)[1]
+	sources := []string{"n1"}
+	if hasFiles {
+		sources = append(sources, "backup.nxb", "tenant.nxb")
+	}
+	for _, source := range sources {
+		run := func(name string, flags ...string) (imported struct{ ID string }) {
+			t.Helper()
+			out := nexus(t, ctx, c, current, append([]string{"tenant", "import", filepath.Join(dir, source), "--tenant", "id:t2"}, flags...)...)
+			must(t, json.Unmarshal([]byte(out), &imported))
+			checkDatabases(t, ctx, c, current, want.Digest[0], "t2", name)
+			return imported
+		}
+		wantReached := func(when, id string) {
+			t.Helper()
+			var self struct {
+				ID string `json:"tenant_id"`
+			}
+			if err := original.Client.Call(ctx, "GET", c.Nodes[0], "/cluster/stats/self", nil, &self); self.ID != id {
+				t.Errorf("%s, %s: the key reaches tenant %q (%v), want %q", source, when, self.ID, err, id)
+			}
+		}
+		run("copy", "--name", "copy")
+		nexus(t, ctx, c, current, "tenant", "create", "empty", "--plan", "enterprise")
+		run("empty", "--into", "empty", "--from-other-tenant")
+		wantReached("after a copy and its data alone", "")
+		same := run("itself", "--same-tenant", "--name", "itself")
+		wantReached("after the tenant itself", same.ID)
+		run("itself", "--replace")
+		for _, name := range []string{"copy", "empty", "itself"} {
+			nexus(t, ctx, c, current, "tenant", "delete", name, "--yes")
+		}
+	}
 }
 
 // tenantsOf returns the tenants that dev has created in a folder, as clients of a cluster.

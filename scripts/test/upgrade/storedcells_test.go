@@ -4,6 +4,7 @@ package upgrade
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -14,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
@@ -81,6 +83,10 @@ func (s *storedCells) fill(binary string) (export string) {
 	s.user("user in the east")
 	s.tenant("suspended")
 	s.tenant("deleted")
+	var revoked types.Key
+	must(t, json.Unmarshal([]byte(nexus(t, ctx, s.home, binary, "key", "create", "--name", "revoked", "--tenant", "moved")), &revoked))
+	s.callers["revoked"] = s.home.Client(revoked.Key)
+	nexus(t, ctx, s.home, binary, "key", "revoke", revoked.KeyID)
 	nexus(t, ctx, s.home, binary, "tenant", "suspend", "suspended")
 	nexus(t, ctx, s.home, binary, "tenant", "delete", "deleted", "--yes")
 
@@ -95,7 +101,7 @@ func (s *storedCells) fill(binary string) (export string) {
 	must(t, err, node.Stop(ctx), os.RemoveAll(node.Dir), os.Rename(earlier, node.Dir))
 	s.run(status.ClusterID+"\n", binary, "cluster", "recover", "--data", node.Dir)
 	must(t, node.Start(), s.east.Ready(ctx))
-	maps.Copy(s.want, map[string]string{"suspended": "403", "deleted": "401", "lost": "503"})
+	maps.Copy(s.want, map[string]string{"suspended": "403", "deleted": "401", "revoked": "401", "lost": "503"})
 	return export
 }
 
