@@ -63,22 +63,29 @@ func (r *roster) stands(record *tenancy.Record, name tenancy.Fact) bool {
 	})
 }
 
-// FormerNameHolder returns the last tenant that has given a name up; zero if there is none, or if a tenant has the name now.
-func (d Directory) FormerNameHolder(name string) (tenancy.ID, error) {
-	return consult(d, func(r *roster) (former tenancy.ID) {
-		if !r.nameHolder(name).IsZero() {
-			return former
+// NameUse says which tenant has had a name last, and whether it still has it. It is zero if none has.
+type NameUse struct {
+	Tenant  tenancy.ID
+	Present bool
+}
+
+// LastUse returns the last use of a name. A tenant that is only placed has not used it yet.
+func (d Directory) LastUse(name string) (NameUse, error) {
+	return consult(d, func(r *roster) (last NameUse) {
+		holder, claims := r.nameHolder(name), r.claimsOn(name)
+		if slices.ContainsFunc(claims, func(c claim) bool { return c.record.Tenant == holder }) {
+			return NameUse{holder, true}
 		}
-		if claims := r.claimsOn(name); len(claims) > 0 {
-			return claims[0].record.Tenant
+		if len(claims) > 0 {
+			return NameUse{Tenant: claims[0].record.Tenant}
 		}
 		r.tenants.Scan(func(_ uint64, t *tenant) bool { // a deletion before feature level 24 has stored no record
 			if t.account.Name == name && t.dropped() && t.phase().Owns() && tenancy.IdentityOf(t.account) != "" {
-				former = t.account.ID
+				last.Tenant = t.account.ID
 			}
 			return true
 		})
-		return former
+		return last
 	})
 }
 

@@ -228,7 +228,7 @@ func TestFork_KeepsWhatOtherCellsHaveReported(t *testing.T) {
 	r.must(&command.CreateKey{Header: r.header(), Record: key})
 	revoked := []command.Revocation{{Key: tenancy.RouteOfKey(key.ID)}, {Key: elsewhere, Final: true}}
 	var withdrawn Withdrawals
-	withdrawn.Note(&command.PublishTenants{Facts: &command.Facts{Tenants: []command.TenantFacts{{Revoked: revoked}}}})
+	withdrawn.Note(&command.PublishTenants{Publications: make([]command.Publication, 1), Facts: &command.Facts{Tenants: []command.TenantFacts{{Revoked: revoked}}}})
 	withdrawn.Note(&command.MergeRecords{Records: []tenancy.Record{{Tenant: id, Facts: []tenancy.Fact{tenancy.NewHold(tenancy.FactSuspension, "east", 1)}}}})
 	if holds, _ := withdrawn.LastHolds(r.m.Registry(), id); len(holds) != 1 || !withdrawn.Ends(&key) {
 		t.Errorf("an import from the archive has the holds %+v, and ends the key: %t", holds, withdrawn.Ends(&key))

@@ -16,7 +16,7 @@ type Spec struct {
 	Limits             tenancy.Limits
 	// Settings without a value are those of the node's [compatibility].
 	Settings tenancy.Settings `msgpack:"-"`
-	// ReuseName accepts another tenant's former name. Only Place reads it.
+	// ReuseName accepts another tenant's former name. The leader does not read it.
 	ReuseName bool `msgpack:"-"`
 }
 
@@ -44,7 +44,8 @@ func (a *Admin) Place(ctx context.Context, p tenancy.Principal, spec Spec, label
 		}
 	}
 	if !spec.ReuseName {
-		if err := a.config.Placer.CheckFormerName(ctx, tenancy.ID{}, spec.Name); err != nil {
+		// The request may be the repetition of one that has created the tenant, whose cell then has the answer.
+		if err := a.config.Placer.CheckFormerName(ctx, tenancy.ID{}, spec.Name); err != nil && err != cells.ErrNameInUse {
 			return tenancy.Location{}, false, err
 		}
 	}
@@ -70,6 +71,11 @@ func (a *Admin) checkTenantSpec(spec Spec) error {
 
 // Create creates a tenant and its database "default".
 func (a *Admin) Create(ctx context.Context, p tenancy.Principal, spec Spec) (tenancy.Account, error) {
+	if !spec.ReuseName && p.Allows(tenancy.FunctionTenantWrite) {
+		if err := a.config.Placer.CheckFormerName(ctx, tenancy.ID{}, spec.Name); err != nil {
+			return tenancy.Account{}, err
+		}
+	}
 	spec.Settings = spec.Settings.Or(a.config.Settings).WithoutDefaults()
 	return a.create.Do(ctx, p, spec)
 }

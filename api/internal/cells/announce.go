@@ -55,31 +55,11 @@ func (d *directory) checkFree(id tenancy.ID, name string) error {
 	if _, err := d.check(1); err != nil {
 		return err
 	}
-	rivals, err := d.rivals(id, name)
-	if err == nil && len(rivals) > 0 {
+	holder, err := d.machine.Directory().NameHolder(name)
+	if err == nil && !holder.IsZero() && holder != id {
 		return fsm.ErrTenantExists
 	}
 	return err
-}
-
-// rivals returns the other tenants that have a name: the one to which its route leads, and one in the home's own registry.
-func (d *directory) rivals(id tenancy.ID, name string) (rivals []tenancy.ID, err error) {
-	registry := d.machine.Registry()
-	own, err := d.registered(registry, Name{Account: name}) // before the route, which may replace it at any moment
-	if err != nil {
-		return nil, err
-	}
-	routed, err := d.machine.Directory().Tenant(tenancy.RouteOfName(name))
-	if err == nil && !routed.IsZero() && routed != id {
-		var s fsm.Standing // release 0.23.0 may have given one of the home's first tenants the name of a stranded one
-		if s, err = d.machine.Directory().Standing(routed); !isRemoved(registry.Cells(), s.Cell) || s.Exists() && own != id {
-			rivals = append(rivals, routed)
-		}
-	}
-	if !own.IsZero() && own != id && own != routed {
-		rivals = append(rivals, own)
-	}
-	return rivals, err
 }
 
 func (d *directory) announce(ctx context.Context, from tenancy.CellID, a announcement) (none struct{}, err error) {

@@ -17,9 +17,8 @@ import (
 
 var (
 	// askPresence asks a cell whether it has a tenant. Unlike a report, the answer is a strong read.
-	askPresence = method[presenceQuestion, presence]{name: "presence"}
-	// askFormerName returns the last tenant that has given a name up, or zero.
-	askFormerName = method[string, tenancy.ID]{name: "former-name"}
+	askPresence   = method[presenceQuestion, presence]{name: "presence"}
+	askFormerName = method[string, fsm.NameUse]{name: "former-name"}
 )
 
 type presenceQuestion struct {
@@ -101,23 +100,29 @@ func errLowLevel(who string) error {
 	return refusal.New(refusal.Conflict, `%s is below feature level %d, which imports need: run "nexus upgrade finalize" there`, who, command.LevelIdentities)
 }
 
-// CheckFormerName refuses a name that another tenant than id has had, if tokens name their tenants. Any node answers.
+// ErrNameInUse refuses a name that a tenant still has. That tenant may give it up before anything else checks it.
+var ErrNameInUse = refusal.New(refusal.AlreadyExists, "%s", fsm.ErrTenantExists)
+
+// CheckFormerName refuses a name that another tenant than id has or has had, if tokens name their tenants. Any node answers.
 func (p *Placer) CheckFormerName(ctx context.Context, id tenancy.ID, name string) error {
 	if p.Tokens == nil || p.Tokens.Settings().WithDefaults().TenantBy != oauth.ByName {
 		return nil
 	}
-	var former tenancy.ID
+	var former fsm.NameUse
 	var err error
 	if p.cells().Member() {
 		former, err = askFormerName.call(ctx, p.links, tenancy.HomeCell, name)
 	} else if err = p.Leader.CatchUp(ctx); err == nil {
-		former, err = p.Machine.Directory().FormerNameHolder(name)
+		former, err = p.Machine.Directory().LastUse(name)
 	}
 	if err != nil && refusal.CodeOf(err) != refusal.NotFound { // a home of release 0.23.0 remembers no names
 		return p.Explainer.Explain(err)
 	}
-	if former.IsZero() || former == id {
+	if former.Tenant.IsZero() || former.Tenant == id {
 		return nil
 	}
-	return refusal.New(refusal.AlreadyExists, "Tenant %s has had the name %q, so its OAuth tokens would reach the next tenant with that name. If they have all ended, use --reuse-name", former, name)
+	if former.Present {
+		return ErrNameInUse
+	}
+	return refusal.New(refusal.AlreadyExists, "Tenant %s has had the name %q, so its OAuth tokens would reach the next tenant with that name. If they have all ended, use --reuse-name", former.Tenant, name)
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // planImport asks the home where an import goes. It refuses what the admission would refuse, so that nothing is copied in vain.
-var planImport = method[importQuestion, importPlan]{name: "plan-import"}
+var planImport = method[importQuestion, Grant]{name: "plan-import"}
 
 // planTimeout leaves the home time to ask every cell.
 const planTimeout = 4 * callTimeout
@@ -46,7 +46,8 @@ type importQuestion struct {
 	CopyID tenancy.ID
 }
 
-type importPlan struct {
+// Grant is what the home allows an import.
+type Grant struct {
 	// Location has no tenant until one is granted.
 	tenancy.Location
 	// Name is the one that the tenant will get. Known says that the service has had it, and Lost that it still has it.
@@ -59,7 +60,7 @@ type importPlan struct {
 }
 
 // plan runs on the leader of the home, or of a single cluster.
-func (i *Importer) plan(ctx context.Context, from tenancy.CellID, q importQuestion) (plan importPlan, err error) {
+func (i *Importer) plan(ctx context.Context, from tenancy.CellID, q importQuestion) (plan Grant, err error) {
 	if err := i.checkDeciding(ctx); err != nil {
 		return plan, err
 	}
@@ -210,14 +211,14 @@ func (i *Importer) checkChosenName(file *tenancy.Account, source *Source, origin
 		"Use --tenant id:%[2]s for the earlier one's data, or --tenant id:%[3]s for the present one's, if the backup has it", source.ChosenAs, file.ID, holder)
 }
 
-func (i *Importer) planData(original fsm.Standing) (importPlan, error) {
+func (i *Importer) planData(original fsm.Standing) (Grant, error) {
 	if !original.Exists() {
-		return importPlan{}, refusal.New(refusal.NotFound, "The file's tenant does not exist here: --same-tenant brings it back, and --into names another tenant for its data")
+		return Grant{}, refusal.New(refusal.NotFound, "The file's tenant does not exist here: --same-tenant brings it back, and --into names another tenant for its data")
 	}
 	if original.State == fsm.StateStranded {
-		return importPlan{}, ErrLostTarget(original.Tenant)
+		return Grant{}, ErrLostTarget(original.Tenant)
 	}
-	return importPlan{Location: original.Location}, nil
+	return Grant{Location: original.Location}, nil
 }
 
 // ErrLostTarget refuses to give only data to a lost tenant: its keys and its plan were lost with it, and are only in its own files.

@@ -35,8 +35,8 @@ func newImporter(c *Config, l *links, h *home, p *Placer) *Importer {
 	planImport.serve(l, i.plan)
 	admit.serve(l, i.serveAdmit)
 	askPresence.serve(l, p.member.servePresence)
-	askFormerName.serve(l, func(_ context.Context, _ tenancy.CellID, name string) (tenancy.ID, error) {
-		return c.Machine.Directory().FormerNameHolder(name)
+	askFormerName.serve(l, func(_ context.Context, _ tenancy.CellID, name string) (fsm.NameUse, error) {
+		return c.Machine.Directory().LastUse(name)
 	})
 	askFormerKey.serve(l, func(_ context.Context, _ tenancy.CellID, id string) (fsm.FormerKey, error) {
 		return c.Machine.Directory().FormerKey(id)
@@ -73,7 +73,7 @@ func (o OpenImport) continues(source *Source, a *command.Admission, original ten
 }
 
 // ask has the home plan an import. In a single cluster it must run on the leader.
-func (i *Importer) ask(ctx context.Context, q importQuestion, a *command.Admission) (plan importPlan, err error) {
+func (i *Importer) ask(ctx context.Context, q importQuestion, a *command.Admission) (plan Grant, err error) {
 	if i.Machine.FeatureLevel() < command.LevelIdentities {
 		return plan, errLowLevel("The cluster")
 	}
@@ -141,18 +141,6 @@ func (i *Importer) FindTarget(ctx context.Context, source Source) (tenancy.ID, e
 	return plan.Tenant, err
 }
 
-// Grant is what the home allows an import.
-type Grant struct {
-	// Label is for command.BeginImport.
-	OpenImport
-	Name string
-	// Known says that the service has had the tenant, and Lost that it still has it.
-	Known, Lost bool
-	// Version and Issued are for command.Admission.
-	Version uint64
-	Issued  tenancy.ID
-}
-
 // Check returns an error if the home would refuse an admission in this cell. With id zero it returns the id that the import is to have,
 // as far as that is known; Begin grants one otherwise.
 func (i *Importer) Check(ctx context.Context, source Source, a command.Admission, id tenancy.ID, reuseName bool) (Grant, error) {
@@ -168,11 +156,11 @@ func (i *Importer) Check(ctx context.Context, source Source, a command.Admission
 		}
 	}
 	fixed := i.cells().Member() || !id.IsZero() // in a service, Locate has asked whether the original is served
-	plan, err := i.ask(ctx, importQuestion{Source: source, Fixed: fixed, CopyID: id}, &a)
+	grant, err := i.ask(ctx, importQuestion{Source: source, Fixed: fixed, CopyID: id}, &a)
 	if err == nil && !reuseName {
-		err = i.placer.CheckFormerName(ctx, plan.Tenant, plan.Name)
+		err = i.placer.CheckFormerName(ctx, grant.Tenant, grant.Name)
 	}
-	return Grant{OpenImport{plan.Tenant, label}, plan.Name, plan.Known, plan.Lost, plan.Version, plan.Issued}, err
+	return grant, err
 }
 
 // Begin returns the prepared set of an import that Check has allowed.
@@ -184,7 +172,7 @@ func (i *Importer) Begin(ctx context.Context, source Source, a command.Admission
 		}
 	}
 	restore.Tenant = g.Tenant
-	result, err := i.propose(ctx, &command.BeginImport{PrepareRestore: restore, Label: g.Label})
+	result, err := i.propose(ctx, &command.BeginImport{PrepareRestore: restore, Label: labelOf(&source, &a)})
 	signal(i.member.wakeup)
 	return g.Tenant, result, err
 }

@@ -1,12 +1,14 @@
 package virtual
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
@@ -98,4 +100,20 @@ func TestCells_NeedTheSameOAuthSettings(t *testing.T) {
 	apitest.WaitFor(t, "the doctor's warning", func() bool {
 		return strings.Contains(home.Nodes[0].Do(http.MethodGet, "/cluster/doctor", home.OperatorKey, "").Body.String(), "[oauth] settings differ: east")
 	})
+}
+
+// A creation is routed while another tenant still has the name. That tenant gives it up before the creation runs.
+func TestCreate_TakesNoNameThatWasGivenUpSinceItsRouting(t *testing.T) {
+	provider := oidctest.Start(t, nil)
+	c := apitest.StartWith(t, 1, apitest.Options{Configure: func(_ string, c *api.Config) {
+		c.OAuth = &api.OAuthSettings{Issuer: provider.URL, Resource: oidctest.Resource, MetadataURL: oidctest.Resource, TenantClaim: "tenant", TenantBy: "name"}
+	}})
+	admin, operator, spec := c.Nodes[0].Service.Components().Tenants, c.Operator(t, c.Nodes[0]), tenants.Spec{Name: "shop"}
+	first := succeeded(admin.Create(t.Context(), operator, spec))
+	_, _, err := admin.Place(t.Context(), operator, spec, "")
+	check(t, err)
+	check(t, admin.Delete(t.Context(), operator, first.ID.String()))
+	if _, err := admin.Create(t.Context(), operator, spec); !strings.Contains(fmt.Sprint(err), "--reuse-name") {
+		t.Errorf("got %v, want the refusal of a former name", err)
+	}
 }
