@@ -145,7 +145,8 @@ func (b *importBatch) admit(c *command.AdmitTenant) Result {
 	}
 	if repeated {
 		record := b.readRecord(a.Account.ID)
-		a.Facts, a.Ended = record.Facts, b.otherKeys(a, record.Keys)
+		ended := b.endedKeys(a, record.Keys)
+		a.Facts, a.Ended = record.Facts, ended[:min(len(ended), command.MaxRoutes)]
 		return Result{Value: a}
 	}
 	local := a.Cell == b.state.cells.Self
@@ -205,10 +206,11 @@ func (b *importBatch) record(a *command.Admission) {
 	before := b.directory.placement(id)
 	b.directory.keepEarlierRecord(&before)
 	record := b.readRecord(id).Merged(tenancy.Record{Identity: tenancy.IdentityOf(&a.Account), Complete: true, Facts: a.Facts, Keys: keys})
-	for _, key := range b.otherKeys(a, slices.Concat(record.Keys, before.aliases)) {
+	ended := b.endedKeys(a, slices.Concat(record.Keys, before.aliases))
+	for _, key := range ended {
 		b.directory.addRevocation(command.Revocation{Key: key, Final: true})
-		a.Ended = append(a.Ended, key)
 	}
+	a.Ended = ended[:min(len(ended), command.MaxRoutes)]
 	record.Add(inherited...)
 	last := record.Admission()
 	record.Add(tenancy.Fact{Kind: tenancy.FactAdmission, Epoch: max(last.Epoch, a.Epoch), AtMs: last.AtMs + 1})
@@ -234,10 +236,10 @@ func (b *importBatch) record(a *command.Admission) {
 	}
 }
 
-// otherKeys returns the former keys of a tenant that its admission ends. It leaves out those that release 0.23.0 has given to another.
-func (b *importBatch) otherKeys(a *command.Admission, had []tenancy.Route) []tenancy.Route {
+// endedKeys returns the keys without a record that an admission ends. It leaves out those that release 0.23.0 has given to another tenant.
+func (b *importBatch) endedKeys(a *command.Admission, had []tenancy.Route) []tenancy.Route {
 	if !a.EndsKeys {
-		return nil
+		had = nil
 	}
 	r, kept := b.roster(), map[tenancy.Route]bool{tenancy.RouteOfUser(a.Account.UserID): true}
 	for i := range a.Keys {
@@ -247,10 +249,10 @@ func (b *importBatch) otherKeys(a *command.Admission, had []tenancy.Route) []ten
 		kept[tenancy.RouteOfKey(id)] = true
 		return true
 	})
-	ended := slices.DeleteFunc(slices.Clone(had), func(key tenancy.Route) bool {
+	ended := slices.DeleteFunc(slices.Concat(a.Ended, had), func(key tenancy.Route) bool {
 		holder := r.routeHolder(key)
 		return kept[key] || !holder.IsZero() && holder != a.Account.ID
 	})
 	b.must(r.err)
-	return ended[:min(len(ended), command.MaxRoutes)]
+	return ended
 }

@@ -13,6 +13,7 @@ import (
 // A key's record is deleted when its tenant leaves or is deleted, while backups still have the key as valid. From
 // command.LevelLastingRevocations on, a cluster keeps a tombstone of each revoked key that it deletes. It checks imported keys against
 // them, and a cell sends them to a home that may have lost them. Tombstones are only in the store, in queues whose oldest make room.
+// From command.LevelIdentities on, the home and a single cluster keep those of lasting keys with the revocations of the directory instead.
 
 // Prefixes of the records of kind store.Directory: a tombstone by its key's route, one by its queue and position, and a queue's ends.
 const (
@@ -110,6 +111,12 @@ func (b *keyBatch) keepRevocation(r command.Revocation) {
 
 func (b *keyBatch) queueTombstone(queue byte, r command.Revocation) {
 	if !b.atLevel(command.LevelLastingRevocations) || b.expired(r.ExpiresAtMs) {
+		return
+	}
+	if queue == lastingQueue && b.state.cells.Self <= tenancy.HomeCell && b.atLevel(command.LevelIdentities) { // no other cluster would remember it
+		directory := directoryBatch{b.batchContext}
+		directory.forgetExpired()
+		directory.addRevocation(r)
 		return
 	}
 	sys, t := b.records.System(), tombstone{Revocation: r}

@@ -36,8 +36,18 @@ func TestTombstones_OutliveTheTenantFromTheirLevelOn(t *testing.T) {
 
 func numberedKey(n int) string { return fmt.Sprintf("%0*d", len(operatorKey().ID), n) }
 
-func TestTombstones_TheOldestMakeRoom(t *testing.T) {
+func TestTombstones_OfLastingKeysAreInNoQueueThatIsTheirOnlyCopy(t *testing.T) {
 	r := newRig(t)
+	id := r.tenant("shop")
+	key := tenantKey(numberedKey(1), id).Revoked(1)
+	r.apply(&command.CreateKey{Header: r.header(), Record: key}, &command.DeleteTenant{Header: r.header(), Tenant: id})
+	if queued, _, err := r.m.Directory().Tombstones(TombstoneCursor{}, 1); err != nil || len(queued) > 0 || !r.hasTombstone(key.ID) {
+		t.Errorf("the queue has %v (%v), and the key is known as revoked: %t", queued, err, r.hasTombstone(key.ID))
+	}
+}
+
+func TestTombstones_TheOldestMakeRoom(t *testing.T) {
+	r := newRigAt(t, vfs.NewMem(), command.LevelLastingRevocations)
 	const together = 1024
 	revoked := size.Long(2*together, maxTombstones+together) // only the long size passes the bound
 	gone := max(0, revoked-maxTombstones)

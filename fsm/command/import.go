@@ -100,7 +100,7 @@ type Admission struct {
 	// KeepsName prefers the present name of a lost tenant to the account's.
 	KeepsName bool
 	Keys      []tenancy.KeyRecord
-	// EndsKeys revokes the tenant's other keys. A result lists them in Ended.
+	// EndsKeys revokes the tenant's other keys. Ended has further revoked keys of the file, and in a result also those others.
 	EndsKeys bool
 	Ended    []tenancy.Route
 	// Facts are the file's suspensions, and in a result all those of the tenant's record.

@@ -31,6 +31,8 @@ type TenantImport struct {
 	// Keys are results of tenancy.EncodeKeyRecord: the new keys of a copy, or those of the tenant itself with the revoked ones.
 	Keys    [][]byte
 	NewKeys bool
+	// Revoked has the revoked keys for whose records an admission has no room.
+	Revoked []tenancy.Route
 	// Holds are the suspensions that the file shows.
 	Holds []tenancy.Fact
 	// Version is that of Begun, in the request that admits the import. Nonce tells this run of the command from all others.
@@ -96,7 +98,7 @@ func (a *Admin) Locate(ctx context.Context, p tenancy.Principal, r *TenantImport
 }
 
 func (a *Admin) allowImport(p tenancy.Principal, r *TenantImport) error {
-	if err := a.config.Gate.Allow(p, tenancy.FunctionTenantWrite); err != nil || len(r.Keys) == 0 && !r.NewKeys {
+	if err := a.config.Gate.Allow(p, tenancy.FunctionTenantWrite); err != nil || len(r.Keys)+len(r.Revoked) == 0 && !r.NewKeys {
 		return err
 	}
 	return a.config.Gate.Allow(p, tenancy.FunctionKeyWrite)
@@ -144,9 +146,11 @@ func (a *Admin) admissionOf(r *TenantImport) (*command.Admission, error) {
 		return nil, refusal.New(refusal.BadRequest, "The import has no nonce")
 	}
 	if len(r.Keys) > command.MaxImportedKeys {
-		return nil, refusal.New(refusal.PayloadTooLarge, "An import may have %d keys, and this one has %d", command.MaxImportedKeys, len(r.Keys))
+		return nil, refusal.New(refusal.PayloadTooLarge, "An import may have %d keys that work, and this one has %d: "+
+			"create a tenant, and give it the data with --into and --from-other-tenant", command.MaxImportedKeys, len(r.Keys))
 	}
 	admission := &command.Admission{Nonce: r.Nonce, Account: *file, KeepsName: r.SameTenant && r.Name == "", EndsKeys: r.NewKeys}
+	admission.Ended = r.Revoked[:min(len(r.Revoked), command.MaxRoutes)]
 	if admission.Facts, err = a.holdsOf(r); err != nil {
 		return nil, err
 	}

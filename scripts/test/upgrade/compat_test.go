@@ -120,8 +120,8 @@ func checkImportsElsewhere(t *testing.T, archive, current string, hasFiles bool)
 	for _, source := range sources {
 		run := func(name string, flags ...string) (imported struct{ ID string }) {
 			t.Helper()
-			out := nexus(t, ctx, c, current, append([]string{"tenant", "import", filepath.Join(dir, source), "--tenant", "id:t2"}, flags...)...)
-			must(t, json.Unmarshal([]byte(out), &imported))
+			nexus(t, ctx, c, current, append([]string{"tenant", "import", filepath.Join(dir, source), "--tenant", "id:t2"}, flags...)...)
+			must(t, json.Unmarshal([]byte(nexus(t, ctx, c, current, "tenant", "show", name)), &imported))
 			checkDatabases(t, ctx, c, current, want.Digest[0], "t2", name)
 			return imported
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -266,5 +268,39 @@ func TestImport_ThatAWriteHasStoppedSaysThatItHasChangedTheFormOfElementIDs(t *t
 		disturbed := cli.at("/import", func() { home.must(s.t, key.Key, "CREATE ()") })
 		wantNote(s.t, disturbed.imports(refusal.ExitConflict, export, "--into", "store", "--from-other-tenant"), "has changed only the tenant's setting cypher")
 		s.says(home, "GET /admin/tenants/"+store.ID, "", `"cypher":"nexus"`)
+	})
+}
+
+func TestImport_HasRoomForMoreRevokedKeysThanRecords(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, abroad := newService(t, 1), newService(t, 1)
+		here, there, source := commandLine{s: s, via: s.cells[0]}, commandLine{s: abroad, via: abroad.cells[0]}, abroad.cells[0]
+		shop, key := abroad.tenantIn(source, "shop", "")
+		var leaked types.Key
+		abroad.operate(source, http.MethodPost, "/admin/keys", types.KeyRequest{Name: "leaked", TenantID: shop.ID}).into(t, &leaked)
+		older := there.save("tenant", "export", "shop")
+		there.run(0, "key", "revoke", leaked.KeyID)
+		var creating sync.WaitGroup
+		for n := range command.MaxImportedKeys {
+			record := recordOf(source, leaked)
+			record.ID = fmt.Sprintf("zzzzzzzzzz%06d", n) // these come last, so the leaked key gets no record
+			creating.Go(func() {
+				proposeFor(t, source, shop.ID, func(h command.Header, _ tenancy.ID) command.Command {
+					return &command.CreateKey{Header: h, Record: record}
+				})
+			})
+			if n%250 == 0 {
+				creating.Wait()
+			}
+		}
+		creating.Wait()
+		synctest.Wait()
+		if got := len(source.Nodes[0].Machine.Registry().KeysOf(recordOf(source, key).Tenant)); got <= command.MaxImportedKeys {
+			t.Fatalf("the tenant has only %d keys", got)
+		}
+		s.deleteTenant(*here.bringBack(there.save("tenant", "export", "shop")).TenantID)
+		here.bringBack(older)
+		s.wantNodes(key.Key, 0)
+		expect(t, "the leaked key", s.cells[0].query(0, leaked.Key, "RETURN 1"), refusal.InvalidToken)
 	})
 }

@@ -111,6 +111,10 @@ func (t *tenantImport) describeKeys() error {
 		}
 	}
 	for i := range keys {
+		if surplus := len(keys) - len(r.Revoked) - command.MaxImportedKeys; surplus > 0 && keys[i].RevokedAtMs != 0 && keys[i].GraceUntilMs <= nowMs {
+			r.Revoked = append(r.Revoked, tenancy.RouteOfKey(keys[i].ID))
+			continue
+		}
 		encoded, err := tenancy.EncodeKeyRecord(&keys[i])
 		if err != nil {
 			return err
