@@ -48,8 +48,8 @@ func (v *hubVerdicts) note(c command.Command) (revoked []string) {
 	return revoked
 }
 
-// repeat applies the verdicts to the keys and users that the state has.
-func (v *hubVerdicts) repeat(b *hubBatch) {
+// repeatKeys applies the verdicts to the keys that the state has.
+func (v *hubVerdicts) repeatKeys(b *hubBatch) {
 	var unread HubOutcome
 	for _, id := range slices.Sorted(maps.Keys(v.keys)) {
 		b.updateKey(v.keys[id], &unread)
@@ -61,6 +61,10 @@ func (v *hubVerdicts) repeat(b *hubBatch) {
 			b.forgetKey(id)
 		}
 	}
+}
+
+func (v *hubVerdicts) repeatUsers(b *hubBatch) {
+	var unread HubOutcome
 	for _, id := range slices.Sorted(maps.Keys(v.suspended)) {
 		if _, known := b.state.hub.users.Get(id); known {
 			b.applyPolledUser(v.suspended[id], &unread)

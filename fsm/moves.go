@@ -115,6 +115,7 @@ func (b *moveBatch) step(c *command.MoveTenant) Result {
 	}
 	if next.Phase.Owns() && !before.Owns() && !b.state.cells.Unconfirmed { // supersedes what any cell has kept of an earlier stay
 		b.cells.stampStatus(c.Tenant, b.cells.hubStatus(t.account))
+		b.recordArrival(c.Tenant, next.Epoch)
 	}
 	if next.Phase.Owns() != before.Owns() || kind == tenancy.StepRelocate {
 		b.cells.markUnpublished(c.Tenant)

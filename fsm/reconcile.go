@@ -74,6 +74,7 @@ func (b *cellBatch) markLost(id tenancy.ID, s tenancy.Step) Result {
 	case s.Kind == tenancy.StepLose && (!known || t.phase().Left() && t.residence.Epoch < s.Epoch):
 		cells.lost.Set(id.Number(), s.Epoch)
 		sys.Set(store.Cells, tenantKeyed(lostTenantPrefix, id), binary.BigEndian.AppendUint64(nil, s.Epoch))
+		(&directoryBatch{b.batchContext}).routeLost(id)
 	default:
 		return Result{Err: tenancy.ErrStep}
 	}

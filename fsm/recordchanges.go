@@ -141,6 +141,27 @@ func (b *tenantBatch) settle(id tenancy.ID) {
 	}
 }
 
+// regainKeys gives a restored tenant the keys that it has got since the backup, and their rotations.
+func (b *keyBatch) regainKeys(id tenancy.ID) {
+	if t, known := b.state.tenants.Get(id.Number()); !known || !t.phase().Serves() || !b.state.registry().hasData(id) {
+		return
+	}
+	for _, key := range b.readRecord(id).UnrevokedKeys() {
+		own, known := b.state.keys.Get(key.ID)
+		_, final, err := readAnyRevocation(b.records.System().System, tenancy.RouteOfKey(key.ID))
+		if b.must(err); !final && !b.expired(key.ExpiresAtMs) && (!known || own.Tenant == id && own.RevokedAtMs == 0 && key.RevokedAtMs != 0) {
+			b.must(b.set(&key))
+		}
+	}
+}
+
+// recordArrival notes that a move has begun a stay. A backup from an earlier stay in this cell lacks what the tenant has written elsewhere.
+func (b *moveBatch) recordArrival(id tenancy.ID, epoch uint64) {
+	record := b.readRecord(id)
+	record.Add(tenancy.Fact{Kind: tenancy.FactAdmission, Epoch: epoch, AtMs: record.Admission().AtMs})
+	b.putRecord(record)
+}
+
 // amendAccount changes an account, and not its record. It keeps the name if another tenant has the new one.
 func (b *tenantBatch) amendAccount(t *tenant, name string, status tenancy.AccountStatus) {
 	account := *t.account

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"slices"
 
@@ -52,17 +53,29 @@ func (r *roster) facts(id tenancy.ID) tenancy.Record {
 	return record.Merged(r.converted(id))
 }
 
-// record is facts with all keys, and with the endings of HiveHub's keys.
+// newestKeys bounds the keys of a tenant that become facts at one time, and so outlive the loss of its cell.
+const newestKeys = 256
+
+// record is facts with all keys, and with their endings.
 func (r *roster) record(id tenancy.ID) tenancy.Record {
-	var news tenancy.Record
+	var keys []*tenancy.KeyRecord
 	for _, keyID := range valuesOf(r.tenantKeys, id.Number()) {
-		if key, _ := r.keys.Get(keyID); !id.IsZero() {
-			noteKey(&news, key)
+		if key, _ := r.keys.Get(keyID); !id.IsZero() && isLasting(key) {
+			keys = append(keys, key)
+		}
+	}
+	slices.SortStableFunc(keys, func(a, b *tenancy.KeyRecord) int {
+		return cmp.Compare(max(b.CreatedAtMs, b.RevokedAtMs), max(a.CreatedAtMs, a.RevokedAtMs))
+	})
+	var news tenancy.Record
+	for i, key := range keys {
+		if news.Keys = append(news.Keys, tenancy.RouteOfKey(key.ID)); i < newestKeys {
+			news.Facts = append(news.Facts, tenancy.KeyFact(key))
 		}
 	}
 	record := r.facts(id).Merged(news)
 	for i, fact := range record.Facts {
-		if fact.Kind == tenancy.FactHubKey && !fact.Ended {
+		if fact.Kind == tenancy.FactKey && !fact.Ended {
 			revoked, _, err := readAnyRevocation(r.sys, fact.ID)
 			r.note(err)
 			record.Facts[i].Ended = revoked
@@ -71,15 +84,8 @@ func (r *roster) record(id tenancy.ID) tenancy.Record {
 	return record
 }
 
-// noteKey appends a key to a record that is yet to be merged. Derived and temporary keys are in no record.
-func noteKey(news *tenancy.Record, key *tenancy.KeyRecord) {
-	if key.Narrowing.Parent == "" && !key.Temporary() {
-		news.Keys = append(news.Keys, tenancy.RouteOfKey(key.ID))
-	}
-	if key.Narrowing.HubID != "" {
-		news.Facts = append(news.Facts, tenancy.HubKeyFact(key))
-	}
-}
+// isLasting is false for derived and temporary keys, which are in no record.
+func isLasting(key *tenancy.KeyRecord) bool { return key.Narrowing.Parent == "" && !key.Temporary() }
 
 // Record returns all that this cluster knows of a tenant.
 func (d Directory) Record(id tenancy.ID) (tenancy.Record, error) {
@@ -91,7 +97,7 @@ func (d Directory) Verdict(id tenancy.ID) (tenancy.Record, error) {
 	return consult(d, func(r *roster) tenancy.Record { return r.verdict(id) })
 }
 
-// verdict ends a name that another tenant has taken later, and adds the keys of HiveHub that the user's other tenants have had.
+// verdict ends a name that another tenant has taken later, and adds HiveHub's ended keys of the user's other tenants.
 func (r *roster) verdict(id tenancy.ID) tenancy.Record {
 	record := r.record(id)
 	if name, named := record.Name(); named && !r.stands(&record, name) {
@@ -99,8 +105,13 @@ func (r *roster) verdict(id tenancy.ID) tenancy.Record {
 		record.Add(name)
 	}
 	for _, other := range r.storedIDs(record.Identity) {
-		if other != id {
-			record.Add(slices.DeleteFunc(r.record(other).Facts, func(f tenancy.Fact) bool { return f.Kind != tenancy.FactHubKey })...)
+		if other == id {
+			continue
+		}
+		for _, fact := range r.record(other).Facts {
+			if fact.Key = ""; fact.Kind == tenancy.FactKey && fact.Name != "" && fact.Ended {
+				record.Add(fact)
+			}
 		}
 	}
 	return record
@@ -138,7 +149,7 @@ func (d Directory) FormerKey(id string) (FormerKey, error) {
 	return consult(d, func(r *roster) FormerKey {
 		former := FormerKey{Tenant: r.formerHolder(route)}
 		record := r.storedRecord(former.Tenant)
-		if at := slices.IndexFunc(record.Facts, func(f tenancy.Fact) bool { return f.Kind == tenancy.FactHubKey && f.ID == route }); at >= 0 {
+		if at := slices.IndexFunc(record.Facts, func(f tenancy.Fact) bool { return f.Kind == tenancy.FactKey && f.ID == route && f.Name != "" }); at >= 0 {
 			former.HubID = record.Facts[at].Name
 			if present := r.find(&tenancy.Account{Identity: record.Identity}); present.State == StatePlaced {
 				former.Reaches = present.Location
@@ -201,7 +212,7 @@ func (b *batchContext) putRecord(news tenancy.Record) {
 		case slices.Contains(before.Facts, fact):
 		case fact.Kind == tenancy.FactName:
 			b.indexName(id, fact.Name)
-		case fact.Kind == tenancy.FactHubKey && fact.Ended:
+		case fact.Kind == tenancy.FactKey && fact.Name != "" && fact.Ended:
 			b.gateway.endAtGateway(fact.Name)
 		}
 	}
@@ -230,6 +241,9 @@ func (b *tenantBatch) mergeRecords(c *command.MergeRecords) Result {
 		}
 		if b.putRecord(news); c.Settle {
 			b.settle(news.Tenant)
+		}
+		if c.Settle && b.state.cells.Unconfirmed {
+			b.keys.regainKeys(news.Tenant)
 		}
 	}
 	return Result{}

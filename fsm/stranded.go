@@ -39,6 +39,25 @@ func (b *directoryBatch) isStranded(p *Placement) bool {
 	return status.Successor.IsZero()
 }
 
+// routeLost lets the name and the keys of a tenant that the home has lost lead to it. Its backup may have no routes, and only the owner publishes any.
+func (b *directoryBatch) routeLost(id tenancy.ID) {
+	p := b.placement(id)
+	if b.state.cells.Self != tenancy.HomeCell || !b.atLevel(command.LevelIdentities) || p.Cell != tenancy.HomeCell || p.Deleted() {
+		return
+	}
+	record, had := b.readRecord(id), routeSet(p.Routes)
+	for _, key := range record.Keys {
+		if !had[key] && len(p.Routes) < command.MaxRoutes && b.placementOf(key).Cell == 0 {
+			p.Routes = append(p.Routes, key)
+			b.setRoute(key, id)
+		}
+	}
+	b.setPlacement(&p)
+	if name, named := record.Name(); named {
+		b.routeName(name.Name)
+	}
+}
+
 // markAllStranded follows the removal of a cell, and the raise to command.LevelIdentities.
 func (b *directoryBatch) markAllStranded() {
 	if b.state.cells.Self != tenancy.HomeCell {

@@ -149,7 +149,9 @@ func (w *Withdrawals) noteKeys(keys ...tenancy.KeyRecord) {
 	for _, key := range keys {
 		later := w.records[key.Tenant]
 		later.Tenant = key.Tenant
-		noteKey(&later.Record, &key)
+		if isLasting(&key) {
+			later.Keys, later.Facts = append(later.Keys, tenancy.RouteOfKey(key.ID)), append(later.Facts, tenancy.KeyFact(&key))
+		}
 		w.records[key.Tenant], w.expiries[key.ID] = later, key.ExpiresAtMs
 		if key.RevokedAtMs != 0 {
 			w.revokeKeys(key.ID)
@@ -260,6 +262,11 @@ func (w *Withdrawals) Ends(key *tenancy.KeyRecord) bool {
 	return revoked && (revocation.Final || key.RevokedAtMs == 0) || slices.Contains(w.renewed, key.Tenant)
 }
 
+// LaterRevoked returns the keys that a tenant has got after the restored state, and that have ended.
+func (w *Withdrawals) LaterRevoked(id tenancy.ID) []tenancy.Route {
+	return slices.DeleteFunc(slices.Clone(w.records[id].Keys), func(key tenancy.Route) bool { return !w.revoked[key].Final })
+}
+
 // LastHolds returns the suspensions of a tenant that have begun after a restored state, and last: the operator's latest one, and those
 // that imports and other cells have brought. changed says that the operator has suspended or resumed the tenant, so that the state's own do not count. Of
 // commands that may have been refused, only suspensions count. If HiveHub has had the last word, it has it again when its changes are read.
@@ -302,7 +309,7 @@ func byNumber(a, b tenancy.ID) int { return cmp.Compare(a.Number(), b.Number()) 
 func (b *clusterBatch) withdraw(w *Withdrawals) {
 	restored := b.committed.Registry()
 	changes := w.lastChanges(restored)
-	w.hub.repeat(b.tenants.hub)
+	w.hub.repeatUsers(b.tenants.hub)
 	b.repeatRevocations(w)
 	b.repeatDeletions(w)
 	b.repeatStatuses(w, changes)
@@ -325,7 +332,9 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 	for _, id := range affected {
 		b.keepVerdict(id)
 		b.tenants.settle(id)
+		b.keys.regainKeys(id)
 	}
+	w.hub.repeatKeys(b.tenants.hub)
 }
 
 func (b *clusterBatch) repeatRevocations(w *Withdrawals) {

@@ -20,13 +20,14 @@ const (
 	FactHubSuspension
 	// FactDeletion is the deletion of a copy in a restored home, which may not know that another cell has the tenant.
 	FactDeletion
-	// FactAdmission is the last import that has brought the tenant in. It has the epoch of that stay, and AtMs counts the imports.
+	// FactAdmission is the last import or move that has brought the tenant into a cell. It has the epoch of that stay, and AtMs counts the imports.
 	FactAdmission
-	// FactHubKey is a key that HiveHub has generated. It has the key's route, and as its name the hub's id, by which the gateway knows it.
-	FactHubKey
+	// FactKey is one of the tenant's newest keys. It has the key's route, and its version as the epoch. If HiveHub has generated the key,
+	// its name is the hub's id, by which the gateway knows it.
+	FactKey
 )
 
-// Fact is a name that a tenant has had, a hold, its last import, or a key that HiveHub has generated for it.
+// Fact is a name that a tenant has had, a hold, its last arrival, or a key.
 type Fact struct {
 	Kind FactKind `json:"kind"`
 	// ID is the route of a name or a key, or tells a hold from all others. It is zero for a stamp.
@@ -38,6 +39,8 @@ type Fact struct {
 	Epoch uint64 `json:"epoch,omitempty"`
 	AtMs  int64  `json:"at_ms"`
 	Ended bool   `json:"ended,omitempty"`
+	// Key is the result of EncodeKeyRecord for a key that may still work.
+	Key string `json:"-"`
 }
 
 // FirstTurn is the lowest turn that the home grants. A name without one is from before feature level 24, or that of a HiveHub user.
@@ -48,9 +51,16 @@ func NewHold(kind FactKind, seed string, atMs int64) Fact {
 	return Fact{Kind: kind, ID: routeOf('h', seed), AtMs: atMs}
 }
 
-// HubKeyFact returns the fact about a key that HiveHub has generated. It has ended if the key was revoked or rotated.
-func HubKeyFact(key *KeyRecord) Fact {
-	return Fact{Kind: FactHubKey, ID: RouteOfKey(key.ID), Name: key.Narrowing.HubID, AtMs: key.CreatedAtMs, Ended: key.RevokedAtMs != 0}
+// MaxKeyFactBytes bounds Fact.Key. It is part of the log's format.
+const MaxKeyFactBytes = 2048
+
+// KeyFact returns the fact about a key. It has ended if the key was revoked or rotated.
+func KeyFact(key *KeyRecord) Fact {
+	fact := Fact{Kind: FactKey, ID: RouteOfKey(key.ID), Name: key.Narrowing.HubID, Epoch: key.AuthVersion, AtMs: key.CreatedAtMs, Ended: key.RevokedAtMs != 0}
+	if encoded, err := EncodeKeyRecord(key); err == nil && len(encoded) <= MaxKeyFactBytes && (!fact.Ended || key.GraceUntilMs != 0) {
+		fact.Key = string(encoded)
+	}
+	return fact
 }
 
 // IsStamp reports whether a hold is the last status that feature level 23 has stamped. It has ended if that status is active.
@@ -100,7 +110,7 @@ func (r Record) Equal(other Record) bool {
 	return r.Identity == other.Identity && r.Complete == other.Complete && slices.Equal(r.Facts, other.Facts) && slices.Equal(r.Keys, other.Keys)
 }
 
-// Add merges facts into the record, and leaves its earlier copies alone. Beyond MaxFacts, the oldest keys of the hub make room,
+// Add merges facts into the record, and leaves its earlier copies alone. Beyond MaxFacts, revoked and then old keys make room,
 // and then the oldest facts that no longer count.
 func (r *Record) Add(news ...Fact) {
 	r.Facts = slices.Clone(r.Facts)
@@ -116,6 +126,7 @@ func (r *Record) Add(news ...Fact) {
 			r.Facts[at] = fact
 		case order == 0:
 			r.Facts[at].Ended = own.Ended || fact.Ended
+			r.Facts[at].Key = max(own.Key, fact.Key)
 		}
 		r.Facts[at].Turn = max(own.Turn, fact.Turn)
 	}
@@ -123,12 +134,14 @@ func (r *Record) Add(news ...Fact) {
 		name, _ := r.Name()
 		weight := func(f Fact) int {
 			switch {
-			case f.Kind == FactHubKey:
+			case f.Kind == FactKey && f.Key == "" && f.Name == "":
 				return 0
+			case f.Kind == FactKey:
+				return 1
 			case f == name || f.Kind != FactName && !f.Ended:
-				return 2
+				return 3
 			}
-			return 1
+			return 2
 		}
 		least := slices.MinFunc(r.Facts, func(a, b Fact) int { return cmp.Or(cmp.Compare(weight(a), weight(b)), cmp.Compare(a.AtMs, b.AtMs)) })
 		r.Facts = slices.DeleteFunc(r.Facts, func(f Fact) bool { return f == least })
@@ -153,7 +166,18 @@ func (r Record) Holds() []Fact {
 	return slices.DeleteFunc(slices.Clone(r.Facts), func(f Fact) bool { return f.Ended || f.Kind != FactSuspension && f.Kind != FactHubSuspension })
 }
 
-// Admission returns the FactAdmission, whose numbers are zero if the tenant was never imported.
+// UnrevokedKeys returns the keys of the record's facts that have not ended, or have only been rotated.
+func (r Record) UnrevokedKeys() (keys []KeyRecord) {
+	for _, fact := range r.Facts {
+		if key, err := DecodeKeyRecord([]byte(fact.Key)); err == nil && (!fact.Ended || key.RevokedAtMs != 0) {
+			key.Tenant = r.Tenant
+			keys = append(keys, *key)
+		}
+	}
+	return keys
+}
+
+// Admission returns the FactAdmission, whose numbers are zero if the tenant has never moved or been imported.
 func (r Record) Admission() Fact {
 	if at := slices.IndexFunc(r.Facts, func(f Fact) bool { return f.Kind == FactAdmission }); at >= 0 {
 		return r.Facts[at]

@@ -22,14 +22,14 @@ func differences(o *cells.Overview, cell *cells.Status) (found []Finding) {
 	discard := "nexus cell discard " + cell.Name + " ID --yes"
 	if r.LostCount > 0 {
 		found = append(found, grave.Because("%s has lost %s", cell.Name, listTenants(r.Lost, r.LostCount)).
-			Next("nexus tenant import BACKUP --tenant id:ID --same-tenant, with a backup of any cell that had it; to give one up: "+discard))
+			Next("nexus tenant import BACKUP --tenant id:ID --same-tenant, with a backup of any cell that had it; to give one up: nexus tenant delete id:ID --yes"))
 	}
 	if r.StrandedCount > 0 {
 		found = append(found, grave.Because("removed cells have lost %s", listTenants(r.Stranded, r.StrandedCount)).
 			Next("nexus tenant import BACKUP --tenant id:ID --same-tenant, with a backup of any cell that had it; to give one up: nexus tenant delete id:ID --yes"))
 	}
 	if r.DivergedCount > 0 {
-		found = append(found, Warning.Because("%s keeps diverged copies, which have unserved writes, or whose tenants were deleted or lost since its backup, of %s", cell.Name, listTenants(r.Diverged, r.DivergedCount)).
+		found = append(found, Warning.Because("%s keeps diverged copies, which have unserved writes, or whose tenants were deleted, moved or lost since its backup, of %s", cell.Name, listTenants(r.Diverged, r.DivergedCount)).
 			Next("nexus tenant export id:ID FILE --cell "+cell.Name+", which nexus tenant import can put beside the tenant or in its place; then "+discard))
 	}
 	if len(r.Unnamed) > 0 {

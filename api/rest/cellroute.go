@@ -57,8 +57,6 @@ func (s *Server) routeOperator(r route, c *call) (pass cells.Pass, err error) {
 	var to tenancy.Location
 	switch wanted := c.request.Header.Get(types.HeaderCell); {
 	case celllink.CellOf(c.context) != 0:
-	case strings.HasSuffix(r.path, "/resolve") && s.cells.WasRemoved(wanted): // the home keeps the lost tenants of such a cell
-		name, to, err = aboutCells(s, c)
 	case wanted != "" && !r.places:
 		to.Cell, err = s.cells.OtherCell(wanted)
 	case r.places, r.subjectOf() != nil && s.cells.Active():

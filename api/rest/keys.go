@@ -74,6 +74,9 @@ func (c *call) answerKeys(list func(context.Context, tenancy.Principal) ([]tenan
 }
 
 func (h keyHandlers) show(c *call) error {
+	if err := h.keys.RefuseEarlierImport(c.parameter("id")); err != nil {
+		return err
+	}
 	records, err := h.keys.List(c.context, c.principal)
 	if err != nil {
 		return err

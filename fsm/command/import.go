@@ -35,6 +35,12 @@ func fact(f *fields.Codec, fact *tenancy.Fact) {
 	f.Uint(&fact.Epoch)
 	f.Int(&fact.AtMs)
 	f.Bool(&fact.Ended)
+	if fact.Kind == tenancy.FactKey {
+		key := []byte(fact.Key)
+		if f.Bytes(&key, tenancy.MaxKeyFactBytes); f.Reading() {
+			fact.Key = string(key)
+		}
+	}
 }
 
 // MergeRecords merges what another cell knows of tenants into this cluster's records.

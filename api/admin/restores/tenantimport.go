@@ -31,7 +31,7 @@ type TenantImport struct {
 	// Keys are results of tenancy.EncodeKeyRecord: the new keys of a copy, or those of the tenant itself with the revoked ones.
 	Keys    [][]byte
 	NewKeys bool
-	// Revoked has the revoked keys for whose records an admission has no room.
+	// Revoked has the revoked keys that come without a record.
 	Revoked []tenancy.Route
 	// Holds are the suspensions that the file shows.
 	Holds []tenancy.Fact
@@ -232,7 +232,22 @@ func (a *Admin) check(ctx context.Context, r *TenantImport, id tenancy.ID) (ok a
 	if err := a.checkLimits(r, &ok); err != nil {
 		return ok, err
 	}
+	if !r.NewKeys {
+		ok.addNewerKeys()
+	}
 	return ok, a.confirmUser(ctx, r, &ok)
+}
+
+// addNewerKeys adds the keys that the tenant has got after the file was made, and the grace periods of their predecessors.
+func (ok *allowed) addNewerKeys() {
+	for _, key := range (tenancy.Record{Tenant: ok.grant.Tenant, Facts: ok.grant.Keys}).UnrevokedKeys() {
+		switch at := slices.IndexFunc(ok.Keys, func(k tenancy.KeyRecord) bool { return k.ID == key.ID }); {
+		case at >= 0 && ok.Keys[at].RevokedAtMs == 0 && key.RevokedAtMs != 0:
+			ok.Keys[at] = key
+		case at < 0 && len(ok.Keys) < command.MaxImportedKeys && !slices.Contains(ok.Ended, tenancy.RouteOfKey(key.ID)):
+			ok.Keys = append(ok.Keys, key)
+		}
+	}
 }
 
 // checkLimits lets a tenant come back above its limits if it is lost, or if they are those of the file: it was above them there too.

@@ -30,7 +30,7 @@ const (
 	diverge                 // stop serving, and keep the copy if it was written
 	purge                   // delete a departed copy, which leaves the tenant lost
 	fenceDeleted            // keep the copy of a deleted tenant for the operator
-	vacate                  // set aside a deletion or a copy, after which the tenant was imported into this cell again: it is then lost
+	vacate                  // set aside a deletion or a copy, after which the tenant has come to this cell again: it is then lost
 )
 
 // copyState is what a correction depends on, besides the directory.
@@ -47,7 +47,7 @@ type copyState struct {
 	revisionMs   int64
 }
 
-// predates reports whether the directory has the tenant in this cell, from an import that is later than the copy.
+// predates reports whether the directory has the tenant in this cell, from an import or a move that is later than the copy.
 func (c copyState) predates(p placement) bool {
 	return p.At.Cell == c.self && c.Epoch < p.Admitted && p.Admitted <= p.At.Epoch
 }

@@ -41,7 +41,7 @@ type placement struct {
 	Naming *naming
 	// Held says that a restored home has deleted its own copy, and so the tenant.
 	Held bool `msgpack:",omitempty"`
-	// Admitted is the epoch of its last import. Older copies are from before its deletion or loss.
+	// Admitted is the epoch of its last import or move. Older copies are from earlier stays.
 	Admitted uint64 `msgpack:",omitempty"`
 	// Status is the latest stamp of its status, for cells of release 0.23.0.
 	Status command.TenantStatus

@@ -9,13 +9,17 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Discard deletes this cell's diverged copy of a tenant or, if it has none, the lost tenant. Once the matter is settled, the error is NOT_FOUND.
+// Discard deletes this cell's diverged copy of a tenant or a tenant that it has lost. Once the matter is settled, the error is NOT_FOUND.
+// So a repetition after the copy must not go on to delete the tenant.
 func (a *Admin) Discard(ctx context.Context, id tenancy.ID) (none struct{}, err error) {
 	if !a.cells().Member() {
 		return none, errNoCells
 	}
 	if dropped, err := a.dropDiverged(ctx, id); dropped {
 		return none, err
+	}
+	if self := a.cells().Self; a.cells().LostAt(id) == 0 || a.Machine.Registry().Location(id).Cell == self {
+		return none, refusal.New(refusal.NotFound, `Cell %s has nothing of tenant %s to discard. If the tenant is lost, "nexus tenant delete id:%[2]s --yes" gives it up`, a.nameOf(self), id)
 	}
 	return none, a.DeleteLost(ctx, id)
 }
@@ -46,7 +50,7 @@ func (a *Admin) DeleteLost(ctx context.Context, id tenancy.ID) error {
 		return err
 	}
 	if s.State != fsm.StateStranded || cells.Self != tenancy.HomeCell {
-		return refusal.New(refusal.NotFound, "Cell %s has not lost tenant %s, and has no diverged copy of it to discard", a.nameOf(cells.Self), id)
+		return fsm.ErrTenantUnknown
 	}
 	if s.Target != 0 && !isRemoved(cells, s.Target) { // its last move may have ended
 		if there, err := askPresence.call(ctx, a.links, s.Target, presenceQuestion{Tenant: id}); err != nil || there.Unsettled || !there.Served.IsZero() {

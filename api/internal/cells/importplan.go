@@ -57,6 +57,8 @@ type Grant struct {
 	Version uint64
 	// Issued is the id in the file, if this service has issued it to the tenant itself.
 	Issued tenancy.ID
+	// Keys are the facts about the keys of the tenant itself. They may be newer than the file.
+	Keys []tenancy.Fact
 }
 
 // plan runs on the leader of the home, or of a single cluster.
@@ -85,7 +87,12 @@ func (i *Importer) plan(ctx context.Context, from tenancy.CellID, q importQuesti
 		return plan, refusal.New(refusal.AlreadyExists, "The file's tenant exists here as %s: --replace gives it the file's data, and --name makes a copy", original.Tenant)
 	case q.SameTenant:
 		plan.Tenant, plan.Known, plan.Lost = original.Tenant, original.State != fsm.StateUnknown, original.Exists()
+		record, err := i.Machine.Directory().Record(original.Tenant)
+		if err != nil {
+			return plan, err
+		}
 		plan.Version = original.Version()
+		plan.Keys = slices.DeleteFunc(record.Facts, func(f tenancy.Fact) bool { return f.Key == "" })
 		if i.IsOwn(&q.Source) {
 			plan.Issued = file.ID
 		}
@@ -116,8 +123,12 @@ func (i *Importer) checkDeciding(ctx context.Context) error {
 		return nil
 	}
 	cells, err := i.home.directory.check(1)
-	if err == nil {
-		i.home.rooms.awaitReports(ctx, cells)
+	if err != nil {
+		return err
+	}
+	i.home.rooms.awaitReports(ctx, cells)
+	if slices.ContainsFunc(i.home.statuses(), func(s Status) bool { return !s.Silent() && s.Report.Level < command.LevelIdentities }) {
+		_, err = i.survey(ctx, presenceQuestion{}, fsm.Standing{}) // a report may be a second old
 	}
 	return err
 }

@@ -32,7 +32,7 @@ const recordBytesTogether = 512 << 10
 func sizeOf(r *tenancy.Record) int {
 	size := 64 + 18*len(r.Keys)
 	for _, fact := range r.Facts {
-		size += 56 + len(fact.Name)
+		size += 60 + len(fact.Name) + len(fact.Key)
 	}
 	return size
 }
@@ -154,7 +154,7 @@ func (l *links) settleRecords(ctx context.Context, sent []tenancy.Record, answer
 		if err := cmp.Or(badRecord, badAccount); err != nil {
 			return err
 		}
-		if lacks || unsettled {
+		if lacks || unsettled || l.cells().Unconfirmed { // a restored cell may lack keys that it has in the record
 			c.Records = append(c.Records, record)
 		}
 	}

@@ -2,7 +2,6 @@ package cells
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -329,12 +328,6 @@ func (r *Router) OtherCell(name string) (tenancy.CellID, error) {
 		return 0, err
 	}
 	return cell.ID, nil
-}
-
-// WasRemoved reports whether only a removed cell has a name.
-func (r *Router) WasRemoved(name string) bool {
-	_, missing := cellNamed(r.cells(), name)
-	return missing != nil && slices.ContainsFunc(r.cells().All(), func(c *tenancy.Cell) bool { return c.Name == name })
 }
 
 // Self returns this cluster's record; nil unless it is a cell.

@@ -23,7 +23,11 @@ func factsOf(t *tenant) facts {
 }
 
 // restoration is the backups from which cells are restored together. Either may be nil.
-type restoration struct{ home, other *backup }
+type restoration struct {
+	home, other *backup
+	// returns says that a deleted tenant is imported. The service may have forgotten its newer keys.
+	returns bool
+}
 
 func (r restoration) backups() []*backup { return without([]*backup{r.home, r.other}, nil) }
 
@@ -222,8 +226,8 @@ func rollBackTo(w *world, r restoration, t *tenant, then model.Account, newest f
 	if t.user == "" {
 		t.Status, t.Plan = restoredStatus(w, r, t, newest), w.current(then.Plan)
 	}
-	if r.home == nil {
-		revokeLostKeysOfHub(w, t, then.Keys)
+	if r.home == nil && !r.returns { // the home has the keys that are newer than the file
+		then.Keys = slices.Concat(then.Keys, filter(t.Keys, func(k model.Key) bool { return k.Parent == "" && !k.Temporary }))
 	}
 	t.Content, t.Keys = then.Content, unchanged(t.Keys, slices.Concat(then.Keys, newest.ended))
 	t.announced, t.open, t.importing, t.undo = true, nil, nil, nil

@@ -1,14 +1,12 @@
 package simulation
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
 
@@ -86,7 +84,7 @@ func discardForgottenStays(w *world, r restoration) {
 			if at >= 0 {
 				w.forget(lostTenant, w.tenants[at])
 			}
-			w.must("cell", "discard", c.name, "--yes", id)
+			w.must("tenant", "delete", "id:"+id, "--yes")
 		}
 	}
 }
@@ -99,6 +97,13 @@ func resolveLosses(s step, r restoration, restored *backup) (others []*tenant) {
 	for _, t := range w.tenants {
 		then, held := restored.accounts[t]
 		held = held && (then.Status != model.Deleted || t.Status == model.Deleted || t.user != "") // or it has returned since
+		earlierStay := held && t.cell == c && restored.moves[t] != t.moves && slices.Contains(lost, t.ID)
+		if held = held && !earlierStay; earlierStay && slices.Contains(namedByDoctor(w, c, divergedCopies), t.ID) {
+			w.must("cell", "discard", c.name, "--yes", t.ID)
+		}
+		if held && t.cell == c && t.works() && r.home == nil && restored.moves[t] != t.moves {
+			w.fail("lost", "the restored cell %s serves its copy of %s from an earlier stay", c, t)
+		}
 		missing, marked := t.cell == c && !held, slices.Contains(lost, t.ID)
 		// The home's own losses are known only to the cells from which they came.
 		newest, since := r.newestFacts(t)
@@ -113,8 +118,8 @@ func resolveLosses(s step, r restoration, restored *backup) (others []*tenant) {
 			w.forget(lostTenant, t)
 		}
 	}
-	if len(lost) > 0 {
-		w.must(append([]string{"cell", "discard", c.name, "--yes"}, lost...)...)
+	for _, id := range lost {
+		w.must("tenant", "delete", "id:"+id, "--yes")
 	}
 	return others
 }
@@ -151,24 +156,6 @@ func restoreLost(s step, r restoration, t *tenant, newest facts) bool {
 	time.Sleep(spreadTime)
 	compare(w, "lost", t, w.hosts()...)
 	return true
-}
-
-// revokeLostKeysOfHub revokes the keys that HiveHub has generated after a file was made. The service has lost their records, and must
-// still end them at the hub.
-func revokeLostKeysOfHub(w *world, t *tenant, inFile model.Keys) {
-	for _, key := range lasting(t.Keys) {
-		if key.HubID == "" || slices.ContainsFunc(inFile, func(k model.Key) bool { return k.ID == key.ID }) {
-			continue
-		}
-		w.must("key", "revoke", key.ID)
-		w.eventually("credential", 10*hubPoll, func() string {
-			r := w.site.Call(hubAddress, "", "GET /api/internal/access-keys/"+key.HubID, nil, hivehub.HeaderServiceKey, serviceKey)
-			if r.OK() && decode[struct{ Active bool }](w, r.Body).Active {
-				return fmt.Sprintf("key %s of %s is revoked, and the hub has it as active", key, t)
-			}
-			return ""
-		})
-	}
 }
 
 // revokeLostKey revokes a spare key that a lost tenant has in a backup, unless the home was restored too. It returns the keys that the

@@ -120,7 +120,7 @@ func returnTenant(s step) {
 		s.fail("placement", "%s has returned to %s, want %s", t, t.cell, to)
 	}
 	then.Keys = filter(then.Keys, func(k model.Key) bool { return k.Parent == "" })
-	rollBackTo(s.world, restoration{}, t, then, newest)
+	rollBackTo(s.world, restoration{returns: true}, t, then, newest)
 	if newKeys || !slices.Contains(t.Keys, then.Keys[0]) {
 		for _, key := range filter(t.Keys, func(model.Key) bool { return newKeys }) {
 			t.Keys = t.Keys.Ending(key.Name, began, time.Now())

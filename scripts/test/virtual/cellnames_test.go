@@ -57,7 +57,7 @@ func TestCells_OnlyTakingANameNeedsTheHome(t *testing.T) {
 		if got := east.query(0, key.Key, "RETURN 1"); got.code != refusal.InvalidToken {
 			t.Errorf("after the restore, the key gets %s", got)
 		}
-		s.wantDoctor("were deleted or lost since its backup, of 1 tenant: "+blog.ID, true)
+		s.wantDoctor("were deleted, moved or lost since its backup, of 1 tenant: "+blog.ID, true)
 		if got := s.operate(home, http.MethodGet, "/admin/tenants/"+blog.ID+"/export", nil, types.HeaderCell, "east"); !got.ok() {
 			t.Errorf("the export of the fenced copy: %.200s", got)
 		}

@@ -138,7 +138,7 @@ func TestImport_UndoesNoLaterDeletion(t *testing.T) {
 	})
 }
 
-// The tenant's first stay has a node and a key that the file of its second stay lacks.
+// The tenant's first stay has a node that the file of its second stay lacks, and a key that was revoked.
 func TestRecord_ARestoreBringsNothingOfADeletedStayBack(t *testing.T) {
 	for _, stays := range [][3]string{{"east", "east", "east"}, {"east", "home", "home"}, {"east", "home", "east"}, {"home", "east", "east"}, {"home", "east", "home"}} {
 		t.Run(strings.Join(stays[:], ","), func(t *testing.T) {
@@ -150,6 +150,7 @@ func TestRecord_ARestoreBringsNothingOfADeletedStayBack(t *testing.T) {
 				s.operate(home, "POST", "/admin/keys", types.KeyRequest{Name: "ended", TenantID: shop.ID}).into(t, &ended)
 				home.must(t, ended.Key, "CREATE ()")
 				earlier := cells[stays[0]].copyOf(t)
+				cli.run(0, "key", "revoke", ended.KeyID)
 				s.deleteTenant(shop.ID)
 				cli.bringBack(export, "--cell", stays[1])
 				if stays[1] != stays[2] {
@@ -216,4 +217,36 @@ func TestDelete_OfALostTenantLeavesNeitherItNorItsDivergedCopy(t *testing.T) {
 		cli.run(refusal.ExitNotFound, "cell", "discard", "east", shop.ID, "--yes")
 		cli.run(0, "tenant", "create", "shop")
 	})
+}
+
+func TestRecord_KeepsTheKeysThatAreNewerThanABackup(t *testing.T) {
+	for _, fate := range []string{"restored", "given up", "deleted"} {
+		t.Run(fate, func(t *testing.T) {
+			withCells(t, func(t *testing.T, s *service, home, east *cell) {
+				cli := commandLine{s: s, via: home}
+				shop, old := s.tenantIn(home, "shop", "east")
+				export, earlier := cli.save("tenant", "export", "shop"), east.copyOf(t)
+				var successor, revoked types.Key
+				s.operate(home, "POST", "/admin/keys/"+old.KeyID+"/rotate", map[string]int{"grace_seconds": 300}).into(t, &successor)
+				s.operate(home, "POST", "/admin/keys", types.KeyRequest{Name: "revoked", TenantID: shop.ID}).into(t, &revoked)
+				cli.run(0, "key", "revoke", revoked.KeyID)
+				switch fate {
+				case "restored":
+					east.recoverFrom(t, earlier)
+					time.Sleep(untilSilent)
+				case "given up":
+					s.giveUp(east)
+					cli.imports(0, export, "--same-tenant")
+				default:
+					s.deleteTenant(shop.ID)
+					cli.imports(0, export, "--same-tenant")
+				}
+				s.wantNodes(successor.Key, 0)
+				s.wantNodes(old.Key, 0)
+				expect(t, "the revoked key", home.query(0, revoked.Key, "RETURN 1"), refusal.InvalidToken)
+				time.Sleep(5 * time.Minute)
+				expect(t, "the rotated key after its grace period", home.query(0, old.Key, "RETURN 1"), refusal.InvalidToken)
+			})
+		})
+	}
 }

@@ -44,6 +44,7 @@ func TestCells_ARecoveredCellGivesUpWhatHasMovedSince(t *testing.T) {
 				earlier := lost.copyOf(t)
 				s.move(leaver.ID, other)
 				s.move(returner.ID, other)
+				export := commandLine{s: s, via: other}.save("tenant", "export", "returns")
 				s.move(returner.ID, lost)
 				lost.must(t, leaves.Key, "CREATE ()")
 
@@ -57,6 +58,11 @@ func TestCells_ARecoveredCellGivesUpWhatHasMovedSince(t *testing.T) {
 
 				lost.Links.Heal(lost.Nodes[0].Name)
 				time.Sleep(untilSilent)
+				expect(t, "the copy from an earlier stay", lost.query(0, returns.Key, "RETURN 1"), refusal.NotReady)
+				cli := commandLine{s: s, via: lost}
+				cli.run(0, "cell", "discard", name, returner.ID, "--yes")
+				cli.run(refusal.ExitNotFound, "cell", "discard", name, returner.ID, "--yes")
+				cli.bringBack(export)
 				if s.settle(leaver.ID) != other || s.settle(returner.ID) != lost {
 					t.Error("a tenant is not where it last moved to")
 				}

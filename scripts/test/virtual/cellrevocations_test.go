@@ -52,6 +52,7 @@ func TestCells_AFormerCellTellsARestoredHomeOfRevocations(t *testing.T) {
 		s.says(east, "DELETE /admin/tenants/"+deleted.ID, "", `^20`)
 		home.recoverFrom(t, oldHome)
 		time.Sleep(untilSilent)
+		s.acceptEarlierStay(home, returns.ID)
 		expect(t, "the key of a tenant that has returned", home.query(0, returnsKey.Key, "RETURN 1"), refusal.InvalidToken)
 		cli.imports(0, export, "--same-tenant", "--cell", "home")
 		expect(t, "the imported key of a deleted tenant", home.query(0, deletedKey.Key, "RETURN 1"), refusal.InvalidToken)
@@ -89,6 +90,10 @@ func TestCells_TheLaterOfASuspensionAndAResumptionHolds(t *testing.T) {
 				for _, at := range test.restored {
 					s.cells[at].recoverFrom(t, backups[at])
 					time.Sleep(untilSilent)
+				}
+				if test.away {
+					s.acceptEarlierStay(owner, suspended.ID)
+					s.acceptEarlierStay(owner, resumed.ID)
 				}
 				expect(t, "the suspended tenant", owner.query(0, suspendedKey.Key, "RETURN 1"), refusal.TenantSuspended)
 				expect(t, "the resumed tenant", owner.query(0, resumedKey.Key, "RETURN 1"), "")

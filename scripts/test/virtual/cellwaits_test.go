@@ -134,3 +134,12 @@ func TestCells_AnyCellPassesCommandsAboutATenantOfARemovedCellToTheHome(t *testi
 		})
 	}
 }
+
+// acceptEarlierStay lets a restored cell serve the copy that it has of a tenant which has been away since the backup.
+func (s *service) acceptEarlierStay(c *cell, id string) {
+	s.t.Helper()
+	cli := commandLine{s: s, via: c}
+	export := cli.save("tenant", "export", "id:"+id, "--cell", c.name)
+	cli.run(0, "cell", "discard", c.name, id, "--yes")
+	cli.imports(0, export, "--same-tenant")
+}

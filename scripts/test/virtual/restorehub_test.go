@@ -28,6 +28,8 @@ func TestRestore_AKeyOfTheHubStaysRevoked(t *testing.T) {
 			revoke()
 			s.move(ann.tenant, home)
 			home.recoverFrom(s.t, earlier)
+			time.Sleep(untilSilent)
+			s.acceptEarlierStay(home, ann.tenant)
 		},
 		"its cell is given up": func(s *service, ann *customer, revoke func()) {
 			revoke()

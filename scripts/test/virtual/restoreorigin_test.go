@@ -139,6 +139,9 @@ func TestRestore_OfAHomeFromBeforeItsFirstCellLearnsWhatEndedThere(t *testing.T)
 		cli.run(0, "tenant", "resume", "resumed-since")
 		s.rejoin(east)
 		for name, code := range want {
+			expect(t, "the copy of "+name+" from an earlier stay", home.query(0, keys[name].Key, "RETURN 1"), refusal.NotReady)
+			cli.run(refusal.ExitConflict, "tenant", "create", name)
+			s.acceptEarlierStay(home, ids[name])
 			for _, via := range s.cells {
 				expect(t, name+" through "+via.name, via.query(0, keys[name].Key, "RETURN 1"), code)
 			}
@@ -218,7 +221,7 @@ func TestRestore_ATenantThatWasGivenUpTakesItsLastStatus(t *testing.T) {
 			if discarded {
 				east.recoverFrom(t, earlier)
 				for _, id := range ids {
-					cli.run(0, "cell", "discard", "east", id, "--yes")
+					cli.run(0, "tenant", "delete", "id:"+id, "--yes")
 				}
 				time.Sleep(untilSilent)
 			} else {

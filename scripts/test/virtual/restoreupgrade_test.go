@@ -182,3 +182,18 @@ func TestImport_OfAFirstTenantKeepsTheSuspensionOfTheLastOneWithItsKey(t *testin
 		})
 	}
 }
+
+func TestImport_BetweenTwoFinalizationsNamesTheCellThatItWaitsFor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newService(t, 1, beforeIdentities)
+		home, cli := s.cells[0], commandLine{s: s, via: s.cells[0]}
+		s.tenantIn(home, "shop", s.addCell("east").name)
+		export := cli.save("tenant", "export", "shop")
+		s.says(home, "GET /admin/keys/any", "", `^404`)
+		cli.run(0, "upgrade", "finalize")
+		for _, intent := range []string{"--replace", "--same-tenant", "--name=copy"} {
+			wantNote(t, cli.imports(refusal.ExitConflict, export, intent), "Cell east is below feature level")
+		}
+		s.says(home, "GET /admin/keys/any", "", `^409.*need the nexus command of release 0.24.0`)
+	})
+}

@@ -270,6 +270,9 @@ func (t *tenantImport) report(done types.ImportedTenant, databases []migratedDat
 	if t.request.SameTenant && !t.request.NewKeys && len(done.Keys) > 0 {
 		t.printer().Note("the listed keys work. Revoke any that was revoked elsewhere after the file was made")
 	}
+	if !t.request.DataOnly() && len(done.Keys) == 0 {
+		t.printer().Note(`it has no key that works: "nexus key create --tenant id:%s" makes one`, to.ID)
+	}
 	for i, key := range done.Keys {
 		done.Keys[i].Key = t.secrets[key.KeyID]
 	}

@@ -36,7 +36,7 @@ func (t *tenantImport) choose(argument string) (byName bool, _ error) {
 		at = named
 	}
 	if at < 0 {
-		return false, &client.Problem{Code: refusal.NotFound, Detail: fmt.Sprintf(`there was no tenant %q at %s; "nexus backup verify" lists them`, argument, restore.Format(t.image.Time))}
+		return false, &client.Problem{Code: refusal.NotFound, Detail: fmt.Sprintf(`there was no tenant %q at %s; "nexus backup verify" lists them, and --to chooses an earlier moment`, argument, restore.Format(t.image.Time))}
 	}
 	if t.account = accounts[at]; t.image.Registry().Incomplete(t.account.ID) {
 		return false, &client.Problem{
@@ -110,8 +110,8 @@ func (t *tenantImport) describeKeys() error {
 			keys = append(keys, key)
 		}
 	}
-	for i := range keys {
-		if surplus := len(keys) - len(r.Revoked) - command.MaxImportedKeys; surplus > 0 && keys[i].RevokedAtMs != 0 && keys[i].GraceUntilMs <= nowMs {
+	for i := range keys { // the service may add as many newer keys as a record has facts
+		if surplus := len(keys) - len(r.Revoked) - (command.MaxImportedKeys - tenancy.MaxFacts); surplus > 0 && keys[i].RevokedAtMs != 0 && keys[i].GraceUntilMs <= nowMs {
 			r.Revoked = append(r.Revoked, tenancy.RouteOfKey(keys[i].ID))
 			continue
 		}
@@ -120,6 +120,9 @@ func (t *tenantImport) describeKeys() error {
 			return err
 		}
 		r.Keys = append(r.Keys, encoded)
+	}
+	if r.SameTenant {
+		r.Revoked = append(r.Revoked, t.image.Withdrawn.LaterRevoked(t.account.ID)...)
 	}
 	return nil
 }
