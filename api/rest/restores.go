@@ -160,6 +160,9 @@ func (h restoreHandlers) swap(c *call) error {
 	if err != nil {
 		return err
 	}
+	if err := h.restores.RefuseUnadmitted(id); err != nil {
+		return err
+	}
 	keep := cmp.Or(time.Duration(request.KeepSeconds)*time.Second, restores.DefaultRetention)
 	swap := restores.Swap{Restore: id, Keep: keep, IgnoreLimits: request.IgnoreLimits}
 	if swap.Terms.ExactKeep, err = c.boolQuery("exact_keep"); err != nil {

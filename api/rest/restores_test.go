@@ -25,11 +25,10 @@ func restoreSample(w *world, method, path string) sample {
 	case strings.HasSuffix(path, "/import"):
 		return sample{one + "/import", piece, 200, func(w *world, a answer) { wantIn(w, a, meta.Digest.String()) }}
 	}
-	w.refused(w.do("POST", one+"/swap", w.operator, ""), 400, "BAD_REQUEST") // it is still empty
 	w.want(w.do("POST", one+"/import", w.operator, piece), 200)
-	return sample{one + "/swap", `{"keep_seconds":86400}`, 200, func(w *world, a answer) {
-		wantIn(w, a, `"state":"replaced"`)
-		wantIn(w, w.want(w.do("GET", "/admin/tenants/"+tenant+"/usage", w.operator, ""), 200), `"nodes":{"used":2,`)
+	return sample{one + "/swap", `{"keep_seconds":86400}`, 409, func(w *world, a answer) { // only an admission says whose data it is
+		wantIn(w, a, "is only prepared")
+		wantIn(w, w.want(w.do("GET", "/admin/tenants/"+tenant+"/usage", w.operator, ""), 200), `"nodes":{"used":0,`)
 	}}
 }
 

@@ -42,6 +42,15 @@ func (a *Admin) findTarget(id tenancy.ID, r *TenantImport) (*tenancy.Account, er
 	return target, nil
 }
 
+// RefuseUnadmitted refuses the plain swap of prepared data once tenants have identities: nothing has said whose data that is.
+func (a *Admin) RefuseUnadmitted(id ID) error {
+	_, set, _ := a.findSet(id) // the swap reports a missing one
+	if set == nil || set.Retained() || set.Copy || a.config.Machine.FeatureLevel() < command.LevelIdentities {
+		return nil
+	}
+	return refusal.New(refusal.Conflict, `Restore %d is only prepared: "nexus tenant import" of release 0.24.0 or later finishes it, after comparing its file with the tenant`, set.ID)
+}
+
 // guardEmpty returns the versions of a tenant's databases if a swap would erase nothing of them.
 func (a *Admin) guardEmpty(id tenancy.ID, r *TenantImport) (*command.SwapGuard, error) {
 	guard := &command.SwapGuard{}
