@@ -65,7 +65,8 @@ func (a *Admin) List(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRec
 	return registry.Keys(), nil
 }
 
-// ListOfTenant is like List, for one tenant. Its cost does not depend on the number of tenants.
+// ListOfTenant is like List, for one tenant. Its cost does not depend on the number of tenants. Of a lost tenant it lists
+// the unrevoked keys that the service knows.
 func (a *Admin) ListOfTenant(ctx context.Context, p tenancy.Principal, id string) ([]tenancy.KeyRecord, error) {
 	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionKeyRead)
 	if err != nil {
@@ -73,6 +74,10 @@ func (a *Admin) ListOfTenant(ctx context.Context, p tenancy.Principal, id string
 	}
 	account, err := admission.FindTenant(registry, id)
 	if err != nil {
+		parsed, _ := tenancy.ParseID(id) // zero if it is none
+		if record, lost, unread := a.config.Cells.LostRecord(parsed); lost && unread == nil {
+			return record.UnrevokedKeys(), nil
+		}
 		return nil, err
 	}
 	return registry.KeysOf(account.ID), nil

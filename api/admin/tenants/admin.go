@@ -84,7 +84,30 @@ func (a *Admin) ListNamed(ctx context.Context, p tenancy.Principal, name string)
 	if account, found := registry.AccountNamed(name); found {
 		return []tenancy.Account{*account}, nil
 	}
+	if !registry.Cells().Member() {
+		return nil, nil
+	}
+	last, err := a.config.Machine.Directory().LastUse(name)
+	if err != nil {
+		return nil, a.config.Gate.Explain(err)
+	}
+	if present, lost := a.explainLost(last.Tenant, refusal.Conflict); present == name {
+		return nil, lost
+	}
 	return nil, nil
+}
+
+// explainLost returns the name of a lost tenant, and the error that says what became of it. For any other tenant it returns neither.
+func (a *Admin) explainLost(id tenancy.ID, code refusal.Code) (name string, _ error) {
+	record, lost, err := a.config.Cells.LostRecord(id)
+	if err != nil {
+		return "", a.config.Gate.Explain(err)
+	}
+	if !lost {
+		return "", nil
+	}
+	last, _ := record.Name()
+	return last.Name, refusal.New(code, `Tenant %s (%q) is lost. Bring it back with "nexus tenant import FILE --tenant id:%[1]s --same-tenant", or give it up with "nexus tenant delete id:%[1]s --yes"`, id, last.Name)
 }
 
 // Elsewhere yields the tenants that this cell knows but does not own. Call it after one of the lists, which checks the permission.
@@ -117,6 +140,10 @@ func (a *Admin) Get(ctx context.Context, p tenancy.Principal, id string) (tenanc
 	}
 	account, err := admission.FindTenant(registry, id)
 	if err != nil {
+		parsed, _ := tenancy.ParseID(id) // zero if it is none
+		if _, lost := a.explainLost(parsed, refusal.NotFound); lost != nil {
+			return tenancy.Account{}, lost
+		}
 		return tenancy.Account{}, a.config.Gate.Explain(err)
 	}
 	return *account, nil

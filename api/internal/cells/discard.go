@@ -77,3 +77,11 @@ func (a *Admin) publishDeleted(ctx context.Context, at tenancy.Location) error {
 	}
 	return a.links.publish(ctx, &command.PublishTenants{Publications: []command.Publication{{Location: at, RevisionMs: record[0].RevisionMs + 1}}})
 }
+
+// LostRecord returns the record of a tenant that this cell has lost. The home also has those of removed cells.
+func (a *Admin) LostRecord(id tenancy.ID) (record tenancy.Record, lost bool, err error) {
+	if lost, err = a.IsLost(id); lost && err == nil {
+		record, err = a.Machine.Directory().Record(id)
+	}
+	return record, lost, err
+}

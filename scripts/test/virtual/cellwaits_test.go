@@ -143,3 +143,19 @@ func (s *service) acceptEarlierStay(c *cell, id string) {
 	cli.run(0, "cell", "discard", c.name, id, "--yes")
 	cli.imports(0, export, "--same-tenant")
 }
+
+func TestCells_ALostTenantIsShownWithItsNameAndItsKeys(t *testing.T) {
+	for _, givenUp := range []bool{false, true} {
+		withCells(t, func(t *testing.T, s *service, home, east *cell) {
+			cli, empty := commandLine{s: s, via: home}, east.copyOf(t)
+			shop, key := s.tenantIn(home, "shop", "east")
+			s.lose(east, givenUp, empty)
+			_, notes := cli.run(refusal.ExitNotFound, "tenant", "show", "id:"+shop.ID)
+			wantNote(t, notes, `("shop") is lost`)
+			_, notes = cli.run(refusal.ExitConflict, "tenant", "show", "shop")
+			wantNote(t, notes, "id:"+shop.ID)
+			listed, _ := cli.run(0, "key", "ls", "--tenant", "id:"+shop.ID)
+			wantNote(t, string(listed), key.KeyID)
+		})
+	}
+}
