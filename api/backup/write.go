@@ -73,7 +73,9 @@ func Write(out io.Writer, machine *fsm.Machine, only tenancy.ID, now func() time
 	}
 	if !only.IsZero() {
 		header.Service, header.Written = machine.Service(), machine.Registry().WrittenAfter(only, machine.History().Term)
-		header.StatusEpoch, header.StatusMs = stamp.Epoch, stamp.RevisionMs
+		if !record.Complete || stamp.Status == tenancy.StatusSuspended { // a diverged copy keeps its status when its tenant is resumed
+			header.StatusEpoch, header.StatusMs = stamp.Epoch, stamp.RevisionMs
+		}
 		header.Holds = record.Holds()
 	}
 	return write(out, header, dump.Records)

@@ -151,7 +151,7 @@ func restoreLost(s step, r restoration, t *tenant, newest facts) bool {
 		arguments = append(arguments, "--cell", w.cells[0].name)
 	}
 	bringBack(s, t, arguments)
-	then.Keys = filter(then.Keys, func(k model.Key) bool { return k.Parent == "" }) // their parents derive new ones
+	then.Keys = filter(then.Keys, func(k model.Key) bool { return k.Parent == "" && !k.Temporary }) // their parents derive new ones
 	rollBackTo(w, r, t, then, newest)
 	time.Sleep(spreadTime)
 	compare(w, "lost", t, w.hosts()...)

@@ -119,7 +119,7 @@ func returnTenant(s step) {
 	if t.cell != to {
 		s.fail("placement", "%s has returned to %s, want %s", t, t.cell, to)
 	}
-	then.Keys = filter(then.Keys, func(k model.Key) bool { return k.Parent == "" })
+	then.Keys = filter(then.Keys, func(k model.Key) bool { return k.Parent == "" && !k.Temporary })
 	rollBackTo(s.world, restoration{returns: true}, t, then, newest)
 	if newKeys || !slices.Contains(t.Keys, then.Keys[0]) {
 		for _, key := range filter(t.Keys, func(model.Key) bool { return newKeys }) {
