@@ -118,28 +118,21 @@ func checkImportsElsewhere(t *testing.T, archive, current string, hasFiles bool)
 		sources = append(sources, "backup.nxb", "tenant.nxb")
 	}
 	for _, source := range sources {
-		run := func(name string, flags ...string) (imported struct{ ID string }) {
+		run := func(name string, flags ...string) {
 			t.Helper()
 			nexus(t, ctx, c, current, append([]string{"tenant", "import", filepath.Join(dir, source), "--tenant", "id:t2"}, flags...)...)
-			must(t, json.Unmarshal([]byte(nexus(t, ctx, c, current, "tenant", "show", name)), &imported))
 			checkDatabases(t, ctx, c, current, want.Digest[0], "t2", name)
-			return imported
-		}
-		wantReached := func(when, id string) {
-			t.Helper()
 			var self struct {
 				ID string `json:"tenant_id"`
 			}
-			if err := original.Client.Call(ctx, "GET", c.Nodes[0], "/cluster/stats/self", nil, &self); self.ID != id {
-				t.Errorf("%s, %s: the key reaches tenant %q (%v), want %q", source, when, self.ID, err, id)
+			if original.Client.Call(ctx, "GET", c.Nodes[0], "/cluster/stats/self", nil, &self) == nil {
+				t.Errorf("%s with %v: the original's key reaches tenant %q", source, flags, self.ID)
 			}
 		}
 		run("copy", "--name", "copy")
 		nexus(t, ctx, c, current, "tenant", "create", "empty", "--plan", "enterprise")
 		run("empty", "--into", "empty", "--from-other-tenant")
-		wantReached("after a copy and its data alone", "")
-		same := run("itself", "--same-tenant", "--name", "itself")
-		wantReached("after the tenant itself", same.ID)
+		run("itself", "--same-tenant", "--name", "itself", "--new-keys") // no hub here could revoke the keys of a hub's user
 		run("itself", "--replace")
 		for _, name := range []string{"copy", "empty", "itself"} {
 			nexus(t, ctx, c, current, "tenant", "delete", name, "--yes")
