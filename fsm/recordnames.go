@@ -29,6 +29,15 @@ func nameHoldersCodec(ids *[]tenancy.ID) func(*fields.Codec) {
 	return func(f *fields.Codec) { fields.List(f, ids, maxNameHolders, command.TenantNumber) }
 }
 
+// laterNamePrefix begins the records of kind store.Directory that mark, by its route, a name that was taken after the moment of a restore.
+// The log does not tell by which tenant.
+const laterNamePrefix = "m"
+
+func laterNameSuffix(name string) []byte {
+	route := tenancy.RouteOfName(name)
+	return append([]byte(laterNamePrefix), route[:]...)
+}
+
 // claim is a tenant's right to a name.
 type claim struct {
 	record tenancy.Record
@@ -67,6 +76,8 @@ func (r *roster) stands(record *tenancy.Record, name tenancy.Fact) bool {
 type NameUse struct {
 	Tenant  tenancy.ID
 	Present bool
+	// Forgotten says that it may have been a tenant that a restore has lost.
+	Forgotten bool
 }
 
 // LastUse returns the last use of a name. A tenant that is only placed has not used it yet.
@@ -74,10 +85,13 @@ func (d Directory) LastUse(name string) (NameUse, error) {
 	return consult(d, func(r *roster) (last NameUse) {
 		holder, claims := r.nameHolder(name), r.claimsOn(name)
 		if slices.ContainsFunc(claims, func(c claim) bool { return c.record.Tenant == holder }) {
-			return NameUse{holder, true}
+			return NameUse{Tenant: holder, Present: true}
 		}
-		if len(claims) > 0 {
-			return NameUse{Tenant: claims[0].record.Tenant}
+		_, forgotten, err := r.sys.Read(store.Directory, laterNameSuffix(name))
+		r.note(err)
+		if last.Forgotten = forgotten; len(claims) > 0 {
+			last.Tenant = claims[0].record.Tenant
+			return last
 		}
 		r.tenants.Scan(func(_ uint64, t *tenant) bool { // a deletion before feature level 24 has stored no record
 			if t.account.Name == name && t.dropped() && t.phase().Owns() && tenancy.IdentityOf(t.account) != "" {

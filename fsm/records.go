@@ -117,6 +117,14 @@ func (r *roster) verdict(id tenancy.ID) tenancy.Record {
 	return record
 }
 
+// Barred reports whether the operator has suspended the last tenant that a HiveHub user has had before another id.
+func (d Directory) Barred(user string, next tenancy.ID) (bool, error) {
+	return consult(d, func(r *roster) bool {
+		earlier := slices.DeleteFunc(r.storedIDs(tenancy.IdentityOf(&tenancy.Account{UserID: user})), func(id tenancy.ID) bool { return id.Compare(next) >= 0 })
+		return len(earlier) > 0 && r.facts(earlier[len(earlier)-1]).Held(tenancy.FactSuspension)
+	})
+}
+
 // Lacks reports whether merging a record would change the stored one.
 func (d Directory) Lacks(news tenancy.Record) (bool, error) {
 	return consult(d, func(r *roster) bool {

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/fsm/internal/sysrecord"
+	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -313,7 +315,12 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 	b.repeatRevocations(w)
 	b.repeatDeletions(w)
 	b.repeatStatuses(w, changes)
-	renames, _ := w.followNames(restored)
+	renames, outcomes := w.followNames(restored)
+	for i, change := range w.names {
+		if own, _ := restored.Account(change.Tenant); change.Name != "" && outcomes[i] != nameRefused && (own == nil || own.Name != change.Name) {
+			b.records.System().Set(store.Directory, laterNameSuffix(change.Name), []byte{sysrecord.Format})
+		}
+	}
 	for _, r := range renames { // first all give up their names, since they may have swapped them
 		b.tenants.change(&command.ChangeTenant{Tenant: r.Tenant, Name: new(Unnamed(r.Tenant, r.Name))})
 	}

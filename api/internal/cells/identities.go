@@ -118,6 +118,10 @@ func (p *Placer) CheckFormerName(ctx context.Context, id tenancy.ID, name string
 	if err != nil && refusal.CodeOf(err) != refusal.NotFound { // a home of release 0.23.0 remembers no names
 		return p.Explainer.Explain(err)
 	}
+	if former.Forgotten {
+		return refusal.New(refusal.AlreadyExists, "A tenant has taken the name %q after the moment of a restore, so its OAuth tokens would reach the next tenant with that name. "+
+			"If that is the same customer, or they have all ended, use --reuse-name", name)
+	}
 	if former.Tenant.IsZero() || former.Tenant == id {
 		return nil
 	}

@@ -211,12 +211,15 @@ func (i *Importer) checkBelongsTo(id tenancy.ID, file *tenancy.Account, q *impor
 
 // checkChosenName refuses a name that means one tenant in a backup of this service, and another one now.
 func (i *Importer) checkChosenName(file *tenancy.Account, source *Source, original fsm.Standing) error {
-	if source.ChosenAs == "" || original.Tenant.IsZero() && !i.IsOwn(source) {
+	if source.ChosenAs == "" || original.State == fsm.StateUnknown && !i.IsOwn(source) {
 		return nil
 	}
 	holder, err := i.Machine.Directory().NameHolder(source.ChosenAs)
 	if err != nil || holder.IsZero() || holder == cmp.Or(original.Tenant, file.ID) {
 		return err
+	}
+	if holder == file.ID { // two services have given out that id
+		return refusal.New(refusal.BadRequest, "The backup's %q is tenant %s here, and another tenant has that name. Use --tenant id:%s if you mean the backup's", source.ChosenAs, original.Tenant, file.ID)
 	}
 	return refusal.New(refusal.BadRequest, "%q is tenant %s in the backup, and tenant %s now, so they may be two customers. "+
 		"Use --tenant id:%[2]s for the earlier one's data, or --tenant id:%[3]s for the present one's, if the backup has it", source.ChosenAs, file.ID, holder)

@@ -35,6 +35,7 @@ func newImporter(c *Config, l *links, h *home, p *Placer) *Importer {
 	planImport.serve(l, i.plan)
 	admit.serve(l, i.serveAdmit)
 	askPresence.serve(l, p.member.servePresence)
+	askBarred.serve(l, c.serveBarred)
 	askFormerName.serve(l, func(_ context.Context, _ tenancy.CellID, name string) (fsm.NameUse, error) {
 		return c.Machine.Directory().LastUse(name)
 	})

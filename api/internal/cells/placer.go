@@ -205,6 +205,7 @@ func (p *Placer) placeAll(ctx context.Context, users []hivehub.UserRow, position
 		}
 	}
 	note, registry := &command.NoteDirectory{}, p.Machine.Registry()
+	var reserved []userTenant
 	for k, i := range positions {
 		residence, known := registry.Residence(found[k].Tenant)
 		switch {
@@ -217,6 +218,7 @@ func (p *Placer) placeAll(ctx context.Context, users []hivehub.UserRow, position
 		default:
 			hosts[i] = hivehub.HostedHere
 			note.Reservations = append(note.Reservations, command.Reservation{Route: names[k].route(), Location: found[k]})
+			reserved = append(reserved, userTenant{users[i].UserID, found[k].Tenant})
 		}
 	}
 	if len(note.Reservations) == 0 {
@@ -225,6 +227,45 @@ func (p *Placer) placeAll(ctx context.Context, users []hivehub.UserRow, position
 	if err := p.fetchInherited(ctx, note.Reservations); err != nil {
 		return err
 	}
+	if err := p.inheritSuspensions(ctx, reserved); err != nil {
+		return err
+	}
 	_, err = p.propose(ctx, note)
+	return err
+}
+
+// userTenant is a HiveHub user, and the id of the tenant that it is about to get.
+type userTenant struct {
+	User   string
+	Tenant tenancy.ID
+}
+
+// askBarred returns the ids for the users whose previous tenants the operator has suspended.
+var askBarred = method[[]userTenant, []tenancy.ID]{name: "barred-users"}
+
+func (c *Config) serveBarred(_ context.Context, _ tenancy.CellID, users []userTenant) (ids []tenancy.ID, _ error) {
+	for _, u := range users {
+		if barred, err := c.Machine.Directory().Barred(u.User, u.Tenant); err != nil {
+			return nil, err
+		} else if barred {
+			ids = append(ids, u.Tenant)
+		}
+	}
+	return ids, nil
+}
+
+// inheritSuspensions lets those tenants begin suspended. Giving a tenant up is no decision to resume its user.
+func (p *Placer) inheritSuspensions(ctx context.Context, users []userTenant) error {
+	ids, err := askBarred.call(ctx, p.links, tenancy.HomeCell, users)
+	if refusal.CodeOf(err) == refusal.NotFound { // a home of release 0.23.0
+		return nil
+	} else if len(ids) == 0 {
+		return err
+	}
+	c := &command.NoteStatuses{}
+	for _, id := range ids {
+		c.Statuses = append(c.Statuses, command.TenantStatus{Tenant: id, Status: tenancy.StatusSuspended, Chosen: true, RevisionMs: 1})
+	}
+	_, err = p.propose(ctx, c)
 	return err
 }

@@ -103,6 +103,26 @@ func TestRestore_AUsersLostTenantComesBackWithItsLastStatus(t *testing.T) {
 	})
 }
 
+func TestRestore_GivingUpATenantDoesNotResumeItsUser(t *testing.T) {
+	for _, next := range []string{"home", "west"} {
+		withCells(t, func(t *testing.T, s *service, home, east *cell) {
+			cli, ann := commandLine{s: s, via: home}, s.registerIn(east, "ann")
+			if next == "west" {
+				s.addCell(next)
+				cli.run(0, "cell", "set", "home", "--dedicated")
+			}
+			cli.run(0, "tenant", "suspend", ann.tenant)
+			s.giveUp(east)
+			s.deleteTenant(ann.tenant)
+			time.Sleep(time.Minute)
+			expect(t, "the new tenant in "+next, home.query(0, ann.key, "RETURN 1"), refusal.TenantSuspended)
+			cli.run(0, "tenant", "resume", ann.id)
+			time.Sleep(time.Minute)
+			expect(t, "after its resumption", home.query(0, ann.key, "RETURN 1"), "")
+		})
+	}
+}
+
 func TestRestore_GivesNoUserTheFileOfAnother(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		cli, ann, bob := commandLine{s: s, via: home}, s.registerIn(east, "ann"), s.registerIn(east, "bob")

@@ -47,7 +47,7 @@ func TestRestore_ToAMomentKeepsWhatALostCellHasReported(t *testing.T) {
 				time.Sleep(5 * time.Second)
 
 				var got []string
-				for _, account := range restoredAt(t, backup, archive, index).Tenants() {
+				for _, account := range restoredAt(t, backup, archive, index).Registry().Tenants() {
 					if got = append(got, account.Name); account.Status == tenancy.StatusSuspended != (account.Name == "suspended") {
 						t.Errorf("tenant %s is %s", account.Name, account.Status)
 					}
@@ -60,12 +60,41 @@ func TestRestore_ToAMomentKeepsWhatALostCellHasReported(t *testing.T) {
 	}
 }
 
-// restoredAt returns the registry with which a cluster begins that is restored up to an entry.
-func restoredAt(t *testing.T, backup, archive string, index uint64) *fsm.Registry {
+func TestRestore_ToAMomentRemembersTheNamesThatWereTakenLater(t *testing.T) {
+	startCompressors(t)
+	synctest.Test(t, func(t *testing.T) {
+		archive := t.TempDir()
+		s := newService(t, 1, func(o *apitest.Options) {
+			o.Settings = func(_ string, c *config.Config) { c.Backup.ArchiveDir = archive }
+		})
+		single := s.cells[0]
+		cli := commandLine{s: s, via: single}
+		for _, name := range []string{"passed-on", "deleted", "renamed"} {
+			s.tenantIn(single, name, "")
+		}
+		backup, index := cli.save("backup", "create"), single.Nodes[0].Machine.Applied()
+		cli.run(0, "tenant", "delete", "passed-on", "--yes")
+		cli.run(0, "tenant", "delete", "deleted", "--yes")
+		cli.run(0, "tenant", "set", "renamed", "--name", "second")
+		s.tenantIn(single, "passed-on", "")
+		s.tenantIn(single, "new", "")
+		time.Sleep(5 * time.Second)
+
+		directory := restoredAt(t, backup, archive, index).Directory()
+		for name, want := range map[string]bool{"passed-on": true, "second": true, "new": true, "deleted": false, "renamed": false, "unused": false} {
+			if last := succeeded(directory.LastUse(name)); last.Forgotten != want {
+				t.Errorf("the last use of %q is %+v", name, last)
+			}
+		}
+	})
+}
+
+// restoredAt returns the state with which a cluster begins that is restored up to an entry.
+func restoredAt(t *testing.T, backup, archive string, index uint64) *fsm.Machine {
 	image, err := restore.Open(t.Context(), restore.Source{Path: backup, Archive: archive, Index: index, Progress: func(_, _ uint64) {}}, t.TempDir())
 	check(t, err)
-	defer image.Close()
+	t.Cleanup(func() { image.Close() })
 	_, err = image.SeedCluster(t.TempDir(), []provision.NodeSpec{succeeded(provision.ParseNode("n1=127.0.0.1:15476"))})
 	check(t, err)
-	return image.Registry()
+	return image.Machine
 }

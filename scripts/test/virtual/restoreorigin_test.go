@@ -319,3 +319,17 @@ func TestImport_OfAFormerCellsTenantTakesNoIDThatARestoreHasSkipped(t *testing.T
 		}
 	})
 }
+
+func TestImport_OfAnotherServicesTenantMayChooseItByANameThatIsTakenHere(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var lines []commandLine
+		for range 2 {
+			s := newService(t, 1)
+			s.tenantIn(s.cells[0], "shop", "")
+			lines = append(lines, commandLine{s: s, via: s.cells[0]})
+		}
+		backup := lines[0].save("backup", "create")
+		lines[1].imports(0, backup, "--tenant", "shop", "--same-tenant", "--name", "shop2")
+		wantNote(t, lines[1].imports(refusal.ExitUsage, backup, "--tenant", "shop", "--replace"), "is tenant t2 here")
+	})
+}

@@ -265,7 +265,7 @@ func (t *tenantImport) report(done types.ImportedTenant, databases []migratedDat
 		return t.printValue(result, "databases", []string{"database", "nodes", "relationships", "bytes", "digest"})
 	}
 	if to.Status == string(tenancy.StatusSuspended) && !t.request.DataOnly() {
-		t.printer().Note(`tenant %s is suspended, since its file or this service has a suspension that may last: "nexus tenant resume id:%[1]s" serves it`, to.ID)
+		t.printer().Note(`tenant %s is suspended, since its file or this service has a suspension that may last. "nexus tenant resume id:%[1]s" ends it, unless it is HiveHub's`, to.ID)
 	}
 	if t.request.SameTenant && !t.request.NewKeys && len(done.Keys) > 0 {
 		t.printer().Note("the listed keys work. Revoke any that was revoked elsewhere after the file was made")
