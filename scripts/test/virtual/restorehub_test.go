@@ -107,16 +107,16 @@ func TestRestore_GivingUpATenantDoesNotResumeItsUser(t *testing.T) {
 	for _, next := range []string{"home", "west"} {
 		withCells(t, func(t *testing.T, s *service, home, east *cell) {
 			cli, ann := commandLine{s: s, via: home}, s.registerIn(east, "ann")
+			cli.run(0, "tenant", "suspend", ann.tenant)
+			s.giveUp(east)
 			if next == "west" {
 				s.addCell(next)
 				cli.run(0, "cell", "set", "home", "--dedicated")
 			}
-			cli.run(0, "tenant", "suspend", ann.tenant)
-			s.giveUp(east)
 			s.deleteTenant(ann.tenant)
 			time.Sleep(time.Minute)
 			expect(t, "the new tenant in "+next, home.query(0, ann.key, "RETURN 1"), refusal.TenantSuspended)
-			cli.run(0, "tenant", "resume", ann.id)
+			cli.run(0, "tenant", "resume", "id:"+s.cells[len(s.cells)-1].Nodes[0].Machine.Registry().TenantOfUser(ann.id).String())
 			time.Sleep(time.Minute)
 			expect(t, "after its resumption", home.query(0, ann.key, "RETURN 1"), "")
 		})

@@ -1,6 +1,7 @@
 package virtual
 
 import (
+	"path/filepath"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -93,8 +94,11 @@ func TestRestore_ToAMomentRemembersTheNamesThatWereTakenLater(t *testing.T) {
 func restoredAt(t *testing.T, backup, archive string, index uint64) *fsm.Machine {
 	image, err := restore.Open(t.Context(), restore.Source{Path: backup, Archive: archive, Index: index, Progress: func(_, _ uint64) {}}, t.TempDir())
 	check(t, err)
-	t.Cleanup(func() { image.Close() })
-	_, err = image.SeedCluster(t.TempDir(), []provision.NodeSpec{succeeded(provision.ParseNode("n1=127.0.0.1:15476"))})
+	defer image.Close()
+	dir := t.TempDir()
+	_, err = image.SeedCluster(dir, []provision.NodeSpec{succeeded(provision.ParseNode("n1=127.0.0.1:15476"))})
 	check(t, err)
-	return image.Machine
+	seeded := succeeded(restore.Open(t.Context(), restore.Source{Path: filepath.Join(dir, "n1"), Progress: func(_, _ uint64) {}}, t.TempDir()))
+	t.Cleanup(func() { check(t, seeded.Close()) })
+	return seeded.Machine
 }
