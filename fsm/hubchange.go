@@ -134,7 +134,21 @@ func (b *hubBatch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) e
 	}
 	u.tenant, u.droppedPeriod = made.ID, ""
 	out.Tenants = append(out.Tenants, made.ID)
+	if !b.state.cells.Member() && b.atLevel(command.LevelIdentities) && u.row.Status == tenancy.StatusActive {
+		b.suspendAsBeforeRestore(made)
+	}
 	return b.inheritSuspension(made.ID, u.row.Status)
+}
+
+// suspendAsBeforeRestore suspends a user's new tenant in a single cluster, if the operator had suspended the one that a restore has lost.
+func (b *hubBatch) suspendAsBeforeRestore(account *tenancy.Account) {
+	barred := readRoster(b.batchContext, func(r *roster) bool {
+		earlier := r.suspendedBefore(account.UserID, account.ID)
+		return !earlier.IsZero() && r.standing(earlier).State == StateUnknown
+	})
+	if barred {
+		b.tenants.change(&command.ChangeTenant{Tenant: account.ID, Status: new(tenancy.StatusSuspended)})
+	}
 }
 
 // inheritSuspension suspends a user's new tenant if an operator had suspended the one that was given up with its cell.

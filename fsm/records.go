@@ -119,10 +119,16 @@ func (r *roster) verdict(id tenancy.ID) tenancy.Record {
 
 // Barred reports whether the operator has suspended the last tenant that a HiveHub user has had before another id.
 func (d Directory) Barred(user string, next tenancy.ID) (bool, error) {
-	return consult(d, func(r *roster) bool {
-		earlier := slices.DeleteFunc(r.storedIDs(tenancy.IdentityOf(&tenancy.Account{UserID: user})), func(id tenancy.ID) bool { return id.Compare(next) >= 0 })
-		return len(earlier) > 0 && r.facts(earlier[len(earlier)-1]).Held(tenancy.FactSuspension)
-	})
+	return consult(d, func(r *roster) bool { return !r.suspendedBefore(user, next).IsZero() })
+}
+
+// suspendedBefore returns that tenant, or zero if it is not suspended.
+func (r *roster) suspendedBefore(user string, next tenancy.ID) tenancy.ID {
+	earlier := slices.DeleteFunc(r.storedIDs(tenancy.IdentityOf(&tenancy.Account{UserID: user})), func(id tenancy.ID) bool { return id.Compare(next) >= 0 })
+	if len(earlier) == 0 || !r.facts(earlier[len(earlier)-1]).Held(tenancy.FactSuspension) {
+		return tenancy.ID{}
+	}
+	return earlier[len(earlier)-1]
 }
 
 // Lacks reports whether merging a record would change the stored one.
@@ -237,7 +243,7 @@ func (b *keyBatch) revokeLost(key tenancy.Route) Result {
 }
 
 func (b *tenantBatch) mergeRecords(c *command.MergeRecords) Result {
-	if !b.state.cells.Member() {
+	if !b.state.cells.Member() && (c.Settle || c.Current) {
 		return Result{Err: ErrNotPlaced}
 	}
 	for _, news := range c.Records {

@@ -45,7 +45,7 @@ func tenantImportSample(w *world, path string) sample {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	request := restores.TenantImport{Name: "copy-" + rand.Text()}
+	request := restores.TenantImport{Name: "copy-" + rand.Text(), Nonce: tenancy.RouteOfName(rand.Text())}
 	request.Account, request.Plan.Databases = account, []command.RestoreDatabase{{Name: "default", Digest: source.Meta().Digest, Size: command.Size{Bytes: source.Meta().Bytes}}}
 	body, err := restores.EncodeTenantImport(&request)
 	if err != nil {

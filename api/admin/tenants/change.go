@@ -86,6 +86,11 @@ func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Ch
 	if err != nil {
 		return tenancy.Account{}, 0, err
 	}
+	if c.Status != nil && *c.Status == tenancy.StatusSuspended {
+		if err := a.logIdentity(ctx, account); err != nil {
+			return tenancy.Account{}, 0, err
+		}
+	}
 	err = a.guardIDForm(ctx, account, change.Settings.Cypher, func(ctx context.Context) error {
 		propose := func() (err error) {
 			changed, index, err = a.changeTenant(ctx, c)
@@ -97,6 +102,18 @@ func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Ch
 		return a.config.Placer.Rename(ctx, account.ID, *change.Name, propose)
 	})
 	return changed, index, err
+}
+
+// logIdentity puts into the log which HiveHub user a tenant belongs to. A restore to a moment before the user's first tenant needs that
+// to keep a suspension, since the user then gets a tenant with another id.
+func (a *Admin) logIdentity(ctx context.Context, account *tenancy.Account) error {
+	if account.UserID == "" || a.config.Machine.FeatureLevel() < command.LevelIdentities {
+		return nil
+	}
+	_, err := a.config.Leader.Command(ctx, func(h command.Header) command.Command {
+		return &command.MergeRecords{Header: h, Records: []tenancy.Record{{Tenant: account.ID, Identity: tenancy.IdentityOf(account)}}}
+	})
+	return err
 }
 
 // guardIDForm calls change. If that gives the tenant another form of element ids, it must have no nodes, and get none meanwhile.
