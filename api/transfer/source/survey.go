@@ -134,7 +134,8 @@ func (t *table) tallyCell(c *column, line int, cell sheet.Cell) {
 	if t.isPlainText() && (!t.tallyQuotes(c, line, cell) || c.property == "" || c.declared && !slices.Contains(styled, c.typ.Kind)) {
 		return
 	}
-	switch text := strings.TrimSpace(cell.Text); {
+	text := strings.TrimSpace(cell.Text)
+	switch c.spaced = c.spaced || cell.Quoted && t.typed == nil && text != cell.Text; {
 	case text == "":
 		c.empty++
 	case slices.Contains(t.nulls, text):
