@@ -95,6 +95,13 @@ func (p *Plan) alignTypes() error {
 			}
 		}
 		family = slices.DeleteFunc(family, func(m member) bool { return !m.open() })
+		if common == value.KindFloat {
+			if doubt, isKey := respelledAmong(family); isKey {
+				common = value.KindString
+			} else if doubt != nil {
+				return doubt
+			}
+		}
 		for _, m := range family {
 			if _, obstacle, err := m.obstacle(common); err != nil {
 				return err

@@ -37,6 +37,18 @@ func TestTable_PartFilesAgreeOnText(t *testing.T) {
 	}, "", []string{"id:long=1 n:long=5 zip:string=90210", "id:long=3 zip:long=90210"}})
 }
 
+func TestTable_PartFilesJoinNoVersions(t *testing.T) {
+	checkAll(t,
+		reading{[]string{"a_1.csv", "id,v\n1,3\n2,4\n", "a_2.csv", "id,v\n3,3.0\n4,3.1\n"}, "", []string{"--column v:string"}},
+		reading{[]string{"a_1.csv", "id,v\n1,3.1\n2,3.9\n", "a_2.csv", "id,v\n3,3.10\n4,3.11\n"}, "decimal=point", []string{"--column v:string"}},
+		reading{[]string{"a_1.csv", "id,n\n3,1\n4,2\n", "a_2.csv", "id,n\n3.0,3\n3.1,4\n"}, "", []string{"id:string=3 ", "id:string=3.0 "}},
+	)
+}
+
+func TestTable_OfAPOCKeepsTheSpacesOfAText(t *testing.T) {
+	checkAll(t, one("a.csv", `"_id","_labels","v","_start","_end","_type"`+"\n"+`"1",":A"," 4711 ",,,`+"\n"+`"2",":A","4711",,,`+"\n", "", "v:string= 4711 ", "v:string=4711"))
+}
+
 func TestTable_StopsWhereANameIsInDoubt(t *testing.T) {
 	const knows = "Person.id|Person.id|since\n1|2|2010\n"
 	checkAll(t,

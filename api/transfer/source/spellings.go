@@ -59,6 +59,22 @@ func (c *column) respelled() (sheet.Place, string) {
 	return c.spellings.padded, version
 }
 
+// respelledAmong returns the question that the numbers of several files would cause in one file, and whether they are keys there.
+func respelledAmong(family []member) (doubt error, isKey bool) {
+	var lengths uint64
+	for _, m := range family {
+		lengths |= m.spellings.lengths
+	}
+	for _, m := range family {
+		joined := *m.column
+		joined.spellings.lengths = lengths
+		if cell, question := joined.respelled(); cell.Line > 0 {
+			return m.t.named(record.Faultf(cell.Line, m.at+1, question, m.name, cell.Text)), m.t.hasKeys(m.column) || m.column == m.t.column(m.t.mergeKey())
+		}
+	}
+	return nil, false
+}
+
 // hasKeys reports whether a column names the row's node, or the nodes of relationships.
 func (t *table) hasKeys(c *column) bool {
 	return c == t.key || c == t.from || c == t.to || slices.ContainsFunc(t.links, func(l *column) bool { return l.at == c.at })
