@@ -19,7 +19,7 @@
 // entities that lacked a property when they were written are checked again.
 //
 // A version also has state records, which are content but not graph data (state.go), and may have expiry rules (expiry.go)
-// and a stream of its changes (capture.go).
+// and a stream of its changes (capture.go). Its roles (role.go) say what restricted readers see, and a View is a graph with only that.
 //
 // Every version knows how much memory it takes (MemoryBytes): pages are counted as they are written, trees by their size.
 // LoadWithin stops loading a version that takes too much, a draft estimates index entries before it builds them

@@ -56,6 +56,9 @@ func (d *Draft) Rebase(later *Graph) (*Draft, error) {
 
 // replayFrom is Replay for changes that were made on an earlier version. With guarded, no entity that they write may have changed since.
 func replayFrom(d *Draft, earlier *Graph, c Changes, guarded bool) error {
+	if err := checkRolesUnchanged(c, earlier.state, d.m.g.state); err != nil {
+		return err
+	}
 	if guarded && earlier.meta.Stamp != d.origin.meta.Stamp {
 		if err := checkUnchanged(c, earlier, d.origin); err != nil {
 			return err
