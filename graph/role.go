@@ -21,6 +21,8 @@ const (
 	MaxRoles = 1000
 	// MaxRoleBytes bounds the record of one role, which is about a thousand privileges.
 	MaxRoleBytes = 64 << 10
+	// LimitRoleBytes is the Limit of a *LimitError about that.
+	LimitRoleBytes = "bytes of a role's privileges"
 )
 
 // A role's record is named rolePrefix and the role's name. It begins with one of two marks of equal length, so that a pause
@@ -210,7 +212,7 @@ func SetRole(d *Draft, role Role) error {
 		return malformed("the role %q: %v", role.Name, err)
 	}
 	if len(rules) > MaxRoleBytes {
-		return &LimitError{Limit: "bytes of a role's privileges", Max: MaxRoleBytes, Found: uint64(len(rules))}
+		return &LimitError{Limit: LimitRoleBytes, Max: MaxRoleBytes, Found: uint64(len(rules))}
 	}
 	if state := d.m.g.state; !RoleIn(state, role.Name).Exists() && countRoles(state) >= MaxRoles {
 		return &LimitError{Limit: "roles in a database", Max: MaxRoles, Found: MaxRoles + 1}

@@ -99,6 +99,7 @@ func (s *viewSync) defineIndexes() error {
 			return err
 		}
 		s.m.putIndex(made)
+		s.m.g.meta.SchemaVersion++
 		if err := s.step(0); err != nil {
 			return err
 		}

@@ -109,6 +109,8 @@ func conflicting(err error) error {
 		rule      *graph.ExpiryError
 	)
 	switch {
+	case errors.Is(err, graph.ErrRoleChanged):
+		return &lane.ConflictError{About: graph.ErrRoleChanged.Error()}
 	case errors.As(err, &rule):
 		return &lane.ConflictError{About: rule.Message}
 	case errors.As(err, &written):

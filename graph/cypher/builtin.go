@@ -11,7 +11,7 @@ import (
 )
 
 // builtins holds the procedures that are available unless the caller provides others.
-var builtins = fn.NewProcedures(slices.Concat(apoc.Procedures(), gds.Procedures(), nameProcedures(), indexProcedures(), searchProcedures(), embeddingProcedures(), schemaProcedures(), serverProcedures(), metadataProcedures(), migrationProcedures(), expiryProcedures(), changeProcedures(), clusterProcedures(), statisticsProcedures())...)
+var builtins = fn.NewProcedures(slices.Concat(apoc.Procedures(), gds.Procedures(), nameProcedures(), indexProcedures(), searchProcedures(), embeddingProcedures(), schemaProcedures(), serverProcedures(), metadataProcedures(), migrationProcedures(), expiryProcedures(), roleProcedures(), changeProcedures(), clusterProcedures(), statisticsProcedures())...)
 
 // nameProcedures list the names in the database.
 func nameProcedures() []*fn.Procedure {

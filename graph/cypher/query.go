@@ -23,7 +23,7 @@ const (
 	KindRead        Kind = iota // reads the graph
 	KindWrite                   // may change the graph
 	KindSchemaRead              // shows the schema or the language
-	KindSchemaWrite             // creates or drops an index or a constraint
+	KindSchemaWrite             // changes an index, a constraint or a role
 	KindDatabase                // creates or drops a database
 )
 
@@ -203,6 +203,9 @@ func runWith(ctx context.Context, q *Query, g *graph.Graph, d *graph.Draft, in e
 
 // runBound runs a bound form of a query with the plans of q.
 func runBound(ctx context.Context, q *Query, bound *bind.Query, g *graph.Graph, d *graph.Draft, in exec.Inputs, sink Sink) (Summary, error) {
+	if err := fn.CheckCalls(in.Server, bound.Calls); err != nil {
+		return Summary{}, err
+	}
 	if in.Projections != nil {
 		in.Projections.Restart()
 	}

@@ -46,7 +46,8 @@ func DrawRole(t *rapid.T) graph.Role {
 		for i := upTo(t, "conditions", 2); i > 0 && p.Action == graph.GrantMatch && p.Entity == graph.NodeEntity; i-- {
 			c := graph.Condition{Property: pick(t, "key", "a", "b"), In: rapid.Bool().Draw(t, "in"), Attribute: pick(t, "attribute", "user", "teams", "")}
 			if c.Attribute == "" {
-				c.Literal = value.AppendEncoded(nil, pick(t, "literal", operands...))
+				literal := pick(t, "literal", operands...)
+				c.Literal, c.In = value.AppendEncoded(nil, literal), c.In && literal.Kind() == value.KindList
 			}
 			p.Conditions = append(p.Conditions, c)
 		}

@@ -18,7 +18,7 @@ type Node interface {
 }
 
 // Statement is what a Query holds: *RegularQuery, *CreateIndex, *DropIndex, *CreateConstraint,
-// *DropConstraint, *CreateDatabase, *AlterDatabase or *DropDatabase.
+// *DropConstraint, *CreateDatabase, *AlterDatabase, *DropDatabase, *CreateRole, *DropRole or *Privilege.
 type Statement interface {
 	Node
 	statement()

@@ -322,10 +322,14 @@ func (p *printer) show(c *Show) {
 	if c.Listing != Terminate {
 		p.write("SHOW ")
 	}
-	p.write(c.Listing)
-	if c.Names != nil {
-		p.write(" ")
+	switch {
+	case c.Listing == RolePrivileges:
+		p.write("ROLE ", QuoteName(c.Names.(*StringLiteral).Value), " PRIVILEGES AS COMMANDS")
+	case c.Names != nil:
+		p.write(c.Listing, " ")
 		p.expr(c.Names)
+	default:
+		p.write(c.Listing)
 	}
 	if c.HasYield {
 		p.write(" YIELD ")
@@ -346,6 +350,13 @@ func (p *printer) schema(s Statement) {
 		p.write("DROP DATABASE ")
 		p.schemaName(&x.Name)
 		p.ifExists(x.IfExists)
+	case *CreateRole:
+		p.createRole(x)
+	case *DropRole:
+		p.write("DROP ROLE ", QuoteName(x.Name.Text))
+		p.ifExists(x.IfExists)
+	case *Privilege:
+		p.privilege(x)
 	case *DropIndex:
 		p.write("DROP INDEX ")
 		p.schemaName(&x.Name)

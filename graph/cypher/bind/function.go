@@ -18,6 +18,9 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 		if f.Projections && x.Distinct {
 			return AnyType, b.unsupported(x, "DISTINCT in "+f.Name+"()", "use WITH DISTINCT before it")
 		}
+		if f.Projections {
+			b.noteCall(f.Name)
+		}
 		b.query.Volatile, b.query.Projections = b.query.Volatile || f.Projections, b.query.Projections || f.Projections
 		return b.aggregate(x, f, x.Distinct, x.Args, s)
 	}
@@ -44,6 +47,9 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 		return AnyType, b.fail(x, ast.SyntaxError, "NonConstantExpression", "%s() cannot be used in an aggregate function", f.Name)
 	}
 	b.bindPosition(x)
+	if f.Projections {
+		b.noteCall(f.Name)
+	}
 	b.query.Volatile, b.query.Projections = b.query.Volatile || f.Volatile, b.query.Projections || f.Projections
 	b.query.ReadsGraph = b.query.ReadsGraph || strings.HasPrefix(f.Name, "gds.util.asNode") // other functions get their nodes from a pattern
 	for i, arg := range x.Args {

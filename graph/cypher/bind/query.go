@@ -76,6 +76,8 @@ type Query struct {
 	Unbilled bool
 	// Projections reports whether the query uses projected graphs.
 	Projections bool
+	// Calls has the procedures, the listings and the functions with projections that the query uses, for fn.CheckCalls.
+	Calls []string
 	// Apart reports whether the query's nodes and relationships are those of a graph that a procedure makes up.
 	Apart bool
 	// Deletes reports whether nodes or relationships may be deleted while the query runs.

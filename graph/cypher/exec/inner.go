@@ -86,7 +86,7 @@ func (r *run) allows(q *bind.Query) error {
 	case q.Writes && (!r.granted || r.draft == nil):
 		return refused("InvalidClauseComposition", "the inner query writes, but was called by a function or procedure that only reads")
 	}
-	return nil
+	return fn.CheckCalls(r.inputs.Server, q.Calls)
 }
 
 func refused(detail, format string, args ...any) error {

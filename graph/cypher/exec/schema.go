@@ -38,6 +38,8 @@ func runSchema(ctx context.Context, q *bind.Query, d *graph.Draft, in *Inputs, s
 		err = createConstraint(ctx, q, s, d, in, &result.Stats)
 	case *ast.DropConstraint:
 		err = dropConstraint(s, d, in, &result.Stats)
+	case *ast.CreateRole, *ast.DropRole, *ast.Privilege:
+		err = runRoleCommand(s, d, in)
 	default:
 		err = fail(q.Schema, ast.SemanticError, "UnsupportedFeature", "%T is not supported", q.Schema)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
+	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -31,7 +32,7 @@ func (o *listing) push(r *run) error {
 	if err != nil {
 		return err
 	}
-	return o.clause.Listing.Rows(&r.fn, names, func(row []value.Value) error {
+	err = o.clause.Listing.Rows(&r.fn, names, func(row []value.Value) error {
 		before := r.built
 		defer func() { r.built = before }()
 		if err := cmp.Or(r.step(), r.Charge(value.List(row).Spread())); err != nil { // a definition can have megabytes
@@ -42,6 +43,10 @@ func (o *listing) push(r *run) error {
 		}
 		return r.pass(o.next)
 	})
+	if own, failed := err.(*fn.Error); failed { // not an error of the rows that follow
+		return fail(o.clause.Names, own.Type, own.Detail, "%s", own.Message)
+	}
+	return err
 }
 
 // chosen returns the names that rows must have, or nil for all rows.

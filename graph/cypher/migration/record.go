@@ -58,18 +58,26 @@ type Record struct {
 // Exists reports whether the database has a record. Without one it may have markers.
 func (r *Record) Exists() bool { return !r.state.Empty() }
 
-// ownState returns a database's state without the one record that is not about migrations.
+// isOwn reports whether a state record is about migrations.
+func isOwn(name string) bool {
+	return strings.HasPrefix(name, entryPrefix) || name == importRecord || name == cursorRecord || name == idsRecord
+}
+
+// ownState returns the records of a database's state that are about migrations.
 func ownState(state graph.State) graph.State {
-	if state.Get(graph.CaptureRecord) == "" {
-		return state
+	own := state
+	for name := range state.All() {
+		if !isOwn(name) {
+			own = own.With(name, "")
+		}
 	}
-	return state.With(graph.CaptureRecord, "")
+	return own
 }
 
 // hasRecord is Exists for the record of a version, without reading it.
 func hasRecord(g *graph.Graph) bool {
 	for name := range graph.StateOf(g).All() {
-		if name != graph.CaptureRecord {
+		if isOwn(name) {
 			return true
 		}
 	}
@@ -113,7 +121,7 @@ func RecordOf(g *graph.Graph) (*Record, error) {
 		return RecordIn(graph.StateOf(g))
 	}
 	r := &Record{markers: markersOf(g)}
-	r.hasData = g.Meta().Nodes > uint64(len(r.markers)) || len(g.Indexes())+len(g.Constraints()) > 0
+	r.hasData = g.Meta().Nodes > uint64(len(r.markers)) || len(g.Indexes())+len(g.Constraints()) > 0 || graph.HasRoles(graph.StateOf(g))
 	return r, nil
 }
 

@@ -23,6 +23,9 @@ func (p *parser) query() *ast.Query {
 }
 
 func (p *parser) statement() ast.Statement {
+	if s := (roleParser{p}).roleStatement(); s != nil {
+		return s
+	}
 	if s := (schemaParser{p}).schemaStatement(); s != nil {
 		return s
 	}

@@ -8,9 +8,9 @@ type refusal struct{ name, hint string }
 // refusals holds, by its first word, each unsupported clause or command that has an error message of its own.
 var refusals = map[string]refusal{
 	"ALTER":    {"ALTER", "manage databases and tenants over HTTP"},
-	"GRANT":    {"GRANT", keyHint},
-	"DENY":     {"DENY", keyHint},
-	"REVOKE":   {"REVOKE", keyHint},
+	"GRANT":    {"GRANT inside a query", ownStatementHint},
+	"DENY":     {"DENY inside a query", ownStatementHint},
+	"REVOKE":   {"REVOKE inside a query", ownStatementHint},
 	"RENAME":   {"RENAME", ""},
 	"START":    {"START", "use MATCH"},
 	"STOP":     {"STOP", ""},
@@ -24,16 +24,18 @@ var refusals = map[string]refusal{
 // schemaRefusals holds the words that are refused after CREATE, DROP and SHOW, with a hint.
 var schemaRefusals = map[string]string{
 	"DATABASE": databaseHint, "DATABASES": databaseHint, "ALIAS": databaseHint, "ALIASES": databaseHint, "COMPOSITE": databaseHint,
-	"USER": keyHint, "USERS": keyHint, "ROLE": keyHint, "ROLES": keyHint, "PRIVILEGE": keyHint, "PRIVILEGES": keyHint,
+	"USER": keyHint, "USERS": keyHint, "ROLE": ownStatementHint, "PRIVILEGE": privilegesHint, "PRIVILEGES": privilegesHint,
 	"BTREE": rangeHint, "OR": "use DROP … IF EXISTS, then CREATE",
 	"UNIQUE": "write CREATE CONSTRAINT … FOR (n:Label) REQUIRE n.key IS UNIQUE", "SERVER": "", "SERVERS": "", "SUPPORTED": keyHint, "ALL": keyHint,
 }
 
 const (
-	databaseHint    = "manage databases over HTTP (/databases)"
-	keyHint         = "manage API keys and their permissions over HTTP"
-	transactionHint = "use transactions over HTTP (/tx)"
-	rangeHint       = "use CREATE INDEX, which creates a range index"
+	databaseHint     = "manage databases over HTTP (/databases)"
+	keyHint          = "manage API keys and their permissions over HTTP"
+	ownStatementHint = "send it as a statement of its own"
+	privilegesHint   = "write SHOW ROLE name PRIVILEGES AS COMMANDS, or SHOW USER PRIVILEGES"
+	transactionHint  = "use transactions over HTTP (/tx)"
+	rangeHint        = "use CREATE INDEX, which creates a range index"
 )
 
 // refuseClause notes an error if the next token starts a clause that is refused by name.

@@ -47,7 +47,7 @@ func (p *parser) showClause() *ast.Show {
 	if terminates && !p.isText("TRANSACTION") && !p.isText("TRANSACTIONS") {
 		p.unexpected("TRANSACTIONS", keywordTransactions)
 	}
-	if !p.ownPrivileges(c) && !p.listing(c, first) && !p.refuseSchema("SHOW", 0) {
+	if !p.ownPrivileges(c) && !(roleParser{p}).roleListing(c) && !p.listing(c, first) && !p.refuseSchema("SHOW", 0) {
 		p.unexpected("INDEXES, CONSTRAINTS, FUNCTIONS, PROCEDURES, DATABASES, TRANSACTIONS, SETTINGS or CURRENT USER",
 			keywordIndexes, keywordConstraints, keywordDatabases, keywordTransactions)
 	}
@@ -98,7 +98,7 @@ func (p *parser) ownPrivileges(c *ast.Show) bool {
 	}
 	p.at += 2
 	if c.Listing = "USER PRIVILEGES"; p.isKeyword(keywordAs) {
-		p.unsupported("SHOW USER PRIVILEGES AS COMMANDS", "leave out AS COMMANDS: there is no GRANT")
+		p.unsupported("SHOW USER PRIVILEGES AS COMMANDS", "leave out AS COMMANDS, or write SHOW ROLE name PRIVILEGES AS COMMANDS")
 	}
 	return true
 }

@@ -96,7 +96,7 @@ func (l *Listing) without(columns ...string) *Listing {
 }
 
 // listings holds all listings by name.
-var listings = index(slices.Concat(indexListings(), constraintListings(), functionListings(), []*Listing{
+var listings = index(slices.Concat(indexListings(), constraintListings(), functionListings(), roleListings(), []*Listing{
 	procedures.listing("PROCEDURES", nil),
 	databases.listing("DATABASES", nil),
 	databases.listing("DEFAULT DATABASES", isDefault).without("default", "home"),
