@@ -165,7 +165,7 @@ func (s *Service) inspect(ctx context.Context, p tenancy.Principal, function ten
 	if err != nil {
 		return s.Explain(err)
 	}
-	pinned, err := s.machine.Pin(ctx, p.Tenant(), database.Number)
+	pinned, err := s.views.Pin(ctx, p, database)
 	if err != nil {
 		return s.Explain(err)
 	}

@@ -32,6 +32,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/residents"
 	"github.com/hivellm/nexus/api/internal/top"
 	"github.com/hivellm/nexus/api/internal/txnumber"
+	"github.com/hivellm/nexus/api/internal/views"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
@@ -116,6 +117,7 @@ type Service struct {
 	txs       *tx.Table // of the term that this node leads
 	reads     *tx.Table // held by connections, and have only read
 	running   *running.Table
+	views     *views.Cache
 	messages  messagesize.Policy
 	digests   *digest.Keeper
 	health    *health.Monitor
@@ -160,6 +162,7 @@ func New(c Config) (*Service, error) {
 	}
 	s.messages = messagesize.Policy{Machine: c.Machine, Node: messagesize.OfNode(s.running.MemoryLimit()), ByPlan: c.MessagesByPlan}
 	s.running.CountProcessorTime(s.recent)
+	s.views = views.New(c.Machine, s.running)
 	replaced := func(place fsm.Place, g *graph.Graph) uint64 {
 		return fsm.PinnedVersion{Machine: c.Machine, Place: place, Graph: g}.Bytes()
 	}
@@ -245,7 +248,7 @@ func (s *Service) openParts(c Config) (err error) {
 	s.Engine, err = query.New(query.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Group: s.Group, Lanes: s.lanes, Txs: s.txs, Reads: s.reads, Running: s.running,
 		Sealer: sealer, Secret: c.Secret, ClusterID: c.ClusterID, MaxStaleness: c.MaxStaleness, Explainer: s.Explainer, Databases: s, Files: c.Files,
-		Commands: s.databases, Records: s.records, Stopping: s.pipeline.Stopping(), Tracer: c.Tracer,
+		Views: s.views, Commands: s.databases, Records: s.records, Stopping: s.pipeline.Stopping(), Tracer: c.Tracer,
 	})
 	return err
 }
@@ -274,6 +277,7 @@ func (s *Service) Close() {
 	s.lanes.Close()
 	s.txs.Close()
 	s.reads.Close()
+	s.views.Close()
 	s.owned.Wait()
 	s.cells.Close()
 	s.digests.Close()

@@ -235,10 +235,10 @@ func countRoles(s State) (count int) {
 func DropRole(d *Draft, name string) error { return SetState(d, rolePrefix+name, "") }
 
 // PauseChangedRoles returns the changes that pause each role of a database which is not active, with equal rules, in the database that
-// it replaces. They have no operations if there is none. incoming is the state of the version with the stamp base.
+// it replaces. They have no operations if there is none. incoming is the state of the version with the stamp base, which they keep.
 func PauseChangedRoles(base Stamp, incoming, replaced State) (Changes, error) {
 	empty := Empty().Advanced(base, 0, 0)
-	d := NewDraft(empty, Stamp{Term: base.Term, Sequence: base.Sequence + 1}, DraftLimits{})
+	d := NewDraft(empty, base, DraftLimits{})
 	for name, record := range RolesIn(incoming) {
 		if !record.Active() || record == RoleIn(replaced, name) {
 			continue

@@ -53,10 +53,12 @@ func (v *View) WithAttributes(attributes *value.Map, pace ViewPace) (*View, erro
 	return s.addGranted(func(r *rule) bool { return r.personal })
 }
 
-// SameIndexes reports whether two versions are of one database in memory, and have the same indexes. A view can catch up only
-// between such versions.
+// SameLoad reports whether two versions stem from one load of a database, so that their stamps can be compared.
+func SameLoad(a, b *Graph) bool { return a.columns == b.columns }
+
+// SameIndexes reports whether two versions of one load have the same indexes. A view can catch up only between such versions.
 func SameIndexes(a, b *Graph) bool {
-	return a.columns == b.columns && a.meta.SchemaVersion == b.meta.SchemaVersion
+	return SameLoad(a, b) && a.meta.SchemaVersion == b.meta.SchemaVersion
 }
 
 // CatchUp returns the view of another version, for which SameIndexes holds. It reads only the pages that the two do not share.

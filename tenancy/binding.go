@@ -17,11 +17,12 @@ const (
 	MaxScopeBytes = 200
 )
 
-// Binding confines a caller to some of its tenant's databases, to one scope of the agents' memory, or to both. Databases
-// are bound by name, whether or not they exist. The zero value confines nothing.
+// Binding confines a caller to some of its tenant's databases, to one scope of the agents' memory, or to both. In place of a
+// scope it may have a data role (restriction.go). Databases are bound by name, whether or not they exist. The zero value confines nothing.
 type Binding struct {
-	databases string // canonical names joined by commas, so that a Principal stays comparable
-	scope     string
+	databases   string // canonical names joined by commas, so that a Principal stays comparable
+	scope       string
+	restriction Restriction
 }
 
 // NewBinding returns the binding to the databases, nil for all, and to a scope, "" for all. The first database is the home
@@ -47,7 +48,7 @@ func NewBinding(databases []string, scope string) (Binding, error) {
 			return Binding{}, err
 		}
 	}
-	return Binding{strings.Join(names, ","), scope}, nil
+	return Binding{databases: strings.Join(names, ","), scope: scope}, nil
 }
 
 // CheckScope returns an error for a string that cannot name a scope of the agents' memory.
@@ -124,6 +125,12 @@ func (b Binding) Narrow(child Binding) (Binding, error) {
 	if child.scope == "" {
 		child.scope = b.scope
 	}
+	if child.restriction.IsZero() {
+		child.restriction = b.restriction
+	}
+	if !child.restriction.IsZero() && child.scope != "" || !b.restriction.IsZero() && child.restriction != b.restriction {
+		return Binding{}, &BindingError{Wanted: "a data role or a scope that it does not have", Binding: b}
+	}
 	return child, nil
 }
 
@@ -136,6 +143,8 @@ var (
 // limit removes the functions that would reach past the binding.
 func (b Binding) limit(bits functionBits) functionBits {
 	switch {
+	case !b.restriction.IsZero():
+		return bits.and(restrictedBits)
 	case b.scope != "":
 		return bits.and(scopeBoundBits)
 	case b.databases != "":
@@ -167,6 +176,9 @@ func (b Binding) describe() string {
 	if b.scope != "" {
 		parts = append(parts, "one scope of the memory")
 	}
+	if role := b.restriction.role; role != "" {
+		parts = append(parts, "the data role "+role)
+	}
 	return strings.Join(parts, " and ")
 }
 
@@ -184,13 +196,15 @@ func (e *BindingError) Error() string {
 
 // storedBinding is the encoding of a Binding.
 type storedBinding struct {
-	Databases []string `msgpack:"databases,omitempty"`
-	Scope     string   `msgpack:"scope,omitempty"`
+	Databases  []string `msgpack:"databases,omitempty"`
+	Scope      string   `msgpack:"scope,omitempty"`
+	DataRole   string   `msgpack:"data_role,omitempty"`
+	Attributes string   `msgpack:"attributes,omitempty"`
 }
 
 // EncodeMsgpack implements msgpack.CustomEncoder.
 func (b Binding) EncodeMsgpack(encoder *msgpack.Encoder) error {
-	return encoder.Encode(storedBinding{b.Databases(), b.scope})
+	return encoder.Encode(storedBinding{b.Databases(), b.scope, b.restriction.role, b.restriction.attributes})
 }
 
 // DecodeMsgpack decodes what EncodeMsgpack wrote.
@@ -199,6 +213,8 @@ func (b *Binding) DecodeMsgpack(decoder *msgpack.Decoder) (err error) {
 	if err := decoder.Decode(&stored); err != nil {
 		return err
 	}
-	*b, err = NewBinding(stored.Databases, stored.Scope)
-	return err
+	binding, badBinding := NewBinding(stored.Databases, stored.Scope)
+	restriction, badRestriction := ParseRestriction(stored.DataRole, stored.Attributes)
+	*b, err = binding.Restrict(restriction, DefaultDatabase)
+	return errors.Join(badBinding, badRestriction, err)
 }

@@ -80,7 +80,7 @@ func (p Principal) HubKeyID() string { return p.hubKeyID }
 // AuthVersion returns the version of the key's record that was checked.
 func (p Principal) AuthVersion() uint64 { return p.authVersion }
 
-// Binding returns the databases and the scope to which the caller is confined.
+// Binding returns the databases, the scope and the data role to which the caller is confined.
 func (p Principal) Binding() Binding { return p.binding }
 
 // Role returns the kind of owner of the key.

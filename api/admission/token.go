@@ -31,6 +31,11 @@ func (g *Gate) authenticateToken(token string) (tenancy.Principal, error) {
 	if err != nil {
 		return tenancy.Principal{}, err
 	}
+	if principal.Restricted() { // a node of the previous release would take its forwarded requests for unrestricted ones
+		if err := g.config.Machine.Features().CheckRoles(); err != nil {
+			return tenancy.Principal{}, err
+		}
+	}
 	return principal, g.checkTenant(registry, principal)
 }
 

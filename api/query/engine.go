@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/stopping"
+	"github.com/hivellm/nexus/api/internal/views"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
@@ -42,6 +43,7 @@ type Config struct {
 	Txs     *tx.Table // transactions of the term that this node leads
 	Reads   *tx.Table // held transactions that have only read, on this node
 	Running *running.Table
+	Views   *views.Cache
 	Sealer  *bookmark.Sealer
 	// Secret and ClusterID are the cluster's; transaction ids are sealed with both.
 	Secret    []byte
@@ -78,6 +80,7 @@ type Engine struct {
 	group        *members.Group
 	lanes        *lane.Lanes
 	running      *running.Table
+	views        *views.Cache
 	databases    Databases
 	commands     *databases.Admin
 	records      *idempotency.Records
@@ -108,14 +111,14 @@ func New(c Config) (*Engine, error) {
 	}
 	e := &Engine{
 		Explainer: c.Explainer, machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, group: c.Group, lanes: c.Lanes,
-		running: c.Running, databases: c.Databases, commands: c.Commands, records: c.Records, tracer: c.Tracer, maxStaleness: c.MaxStaleness, files: files, stopping: cmp.Or(c.Stopping, stopping.New()),
+		running: c.Running, views: c.Views, databases: c.Databases, commands: c.Commands, records: c.Records, tracer: c.Tracer, maxStaleness: c.MaxStaleness, files: files, stopping: cmp.Or(c.Stopping, stopping.New()),
 		consistency: consistency.New(c.Machine, c.Node, c.Leader, c.Sealer),
 	}
 	e.activity = activity.New(activity.Config{
 		Machine: c.Machine, Node: c.Node, Gate: c.Gate, Running: c.Running, Txs: c.Txs, Explainer: c.Explainer, Secret: c.Secret,
 	})
 	e.preparer = statement.NewPreparer(statement.Config{
-		Machine: c.Machine, Node: c.Node, Leader: c.Leader, Gate: c.Gate, Running: c.Running, Activity: e.activity, Files: files,
+		Machine: c.Machine, Node: c.Node, Leader: c.Leader, Gate: c.Gate, Running: c.Running, Activity: e.activity, Files: files, Views: c.Views,
 	})
 	e.steps = bulk.NewStepWriter(c.Machine, c.Lanes, e.preparer)
 	e.transfers = bulk.New(bulk.Config{
@@ -126,7 +129,7 @@ func New(c Config) (*Engine, error) {
 	e.transactions = transaction.New(transaction.Config{
 		Machine: c.Machine, Node: c.Node, Leader: c.Leader, Gate: c.Gate, Group: c.Group, Lanes: c.Lanes, Txs: c.Txs, Reads: c.Reads,
 		IDs: ids, Running: c.Running, Preparer: e.preparer, Consistency: e.consistency, Activity: e.activity, Files: files,
-		Explainer: c.Explainer, AutoCommit: e, Records: c.Records, Tracer: c.Tracer,
+		Explainer: c.Explainer, AutoCommit: e, Records: c.Records, Tracer: c.Tracer, Views: c.Views,
 	})
 	e.remoteWrites = &remoteWrites{}
 	c.Node.HandleStream(MethodCypher, tenancy.FunctionPeerForward, e.serveCypher)

@@ -115,11 +115,11 @@ func (e *Engine) evaluate(ctx context.Context, r *statement.Run, index uint64, s
 	ctx, executing := phase.Enter(ctx, phase.Execute)
 	defer executing.End()
 	rows := statement.NewRowSink(sink, r)
-	rows.ChargeVersionTo(r, e.machine)
+	rows.ChargeVersionTo(r)
 	done, err := cypher.Read(ctx, r.Query, pinned.Graph, r.Options, rows)
 	if errors.Is(err, graph.ErrBuilding) && !rows.Started() { // the query needs an index that this node is still building
 		pinned.Release()
-		if pinned, err = e.machine.Writable(ctx, r.Input.Principal.Tenant(), r.Database.Number, graph.NeedAll); err != nil {
+		if pinned, err = e.views.PinIndexed(ctx, r.Input.Principal, r.Database, graph.NeedAll); err != nil {
 			return statement.Summary{}, err
 		}
 		done, err = cypher.Read(ctx, r.Query, pinned.Graph, r.Options, rows)
@@ -147,7 +147,7 @@ func (e *Engine) pin(ctx context.Context, r *statement.Run) (fsm.Pinned, error) 
 	if err := r.ResolveAgain(); err != nil {
 		return fsm.Pinned{}, err
 	}
-	return e.machine.Pin(ctx, r.Input.Principal.Tenant(), r.Database.Number)
+	return e.views.Pin(ctx, r.Input.Principal, r.Database)
 }
 
 // localStaleness returns the measured age of this node's data, or an error if that exceeds what the read accepts (R5).

@@ -64,7 +64,7 @@ func (e *Engine) view(ctx context.Context, r *statement.Run, view Viewer) error 
 	if err := show(); !errors.Is(err, graph.ErrBuilding) {
 		return err
 	}
-	if pinned, err = e.machine.Writable(ctx, r.Input.Principal.Tenant(), r.Database.Number, graph.NeedAll); err != nil {
+	if pinned, err = e.views.PinIndexed(ctx, r.Input.Principal, r.Database, graph.NeedAll); err != nil {
 		return err
 	}
 	return show()

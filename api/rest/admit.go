@@ -184,6 +184,11 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 			return err
 		}
 		defer leave()
+		if principal.Restricted() {
+			if err := admitRestricted(principal, &r, c.Request()); err != nil {
+				return s.service.Explain(err)
+			}
+		}
 		if err := s.takeSlot(principal); err != nil {
 			return err
 		}

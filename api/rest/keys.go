@@ -32,7 +32,7 @@ func keyRowOf(r tenancy.KeyRecord) types.Key {
 		CreatedAt:        timestamp(r.CreatedAtMs), ExpiresAt: timestamp(r.ExpiresAtMs),
 		RevokedAt: timestamp(r.RevokedAtMs), GraceUntil: timestamp(r.GraceUntilMs),
 		Databases: r.Narrowing.Binding.Databases(), Scope: r.Narrowing.Binding.Scope(), ParentKeyID: r.Narrowing.Parent,
-		HubKeyID: r.Narrowing.HubID,
+		HubKeyID: r.Narrowing.HubID, DataRole: r.Narrowing.Binding.Restriction().Role(), Attributes: r.Narrowing.Binding.Restriction().Attributes(),
 	}
 }
 
@@ -93,7 +93,7 @@ func (h keyHandlers) show(c *call) error {
 func (h keyHandlers) create(c *call) error {
 	var spec keys.Spec
 	err := c.fields(func(o *body.Object) { spec = readKeySpec(o) })
-	if err != nil {
+	if err = cmp.Or(err, h.keys.CheckBinding(spec.Binding)); err != nil {
 		return err
 	}
 	made, err := h.keys.Create(c.context, c.principal, spec)
@@ -129,8 +129,9 @@ func readKeySpec(o *body.Object) keys.Spec {
 		o.Refuse("tenant_id", "is required for a tenant key")
 	}
 	spec.Functions, spec.Binding = readFunctions(o, request.AllowedFunctions, role), readBinding(o, request.Databases, request.Scope)
+	spec.Binding = readRestriction(o, spec.Binding, request.DataRole, request.Attributes, tenancy.DefaultDatabase)
 	if spec.Operator && !spec.Binding.IsZero() {
-		o.Refuse("role", "must be \"tenant\" for a key with databases or a scope")
+		o.Refuse("role", "must be \"tenant\" for a key with databases, a scope or a data role")
 	}
 	if err := spec.Binding.CheckFunctions(spec.Functions); err != nil {
 		o.Refuse("allowed_functions", "is invalid: %s", err)
@@ -254,8 +255,9 @@ func (h keyHandlers) derive(c *call) error {
 			Name: request.Name, Lifetime: time.Duration(request.LifetimeSeconds) * time.Second,
 			Functions: readFunctions(o, request.AllowedFunctions, tenancy.RoleTenant), Binding: readBinding(o, request.Databases, request.Scope),
 		}
+		spec.Binding = readRestriction(o, spec.Binding, request.DataRole, request.Attributes, c.principal.Binding().Home())
 	})
-	if err != nil {
+	if err = cmp.Or(err, h.keys.CheckBinding(spec.Binding)); err != nil {
 		return err
 	}
 	made, err := h.keys.Derive(c.context, c.principal, spec, &c.charge)

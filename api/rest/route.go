@@ -21,6 +21,8 @@ type route struct {
 	handle       func(*Server, *call) error
 	// doc describes the route in /openapi.json, by the Go types of its bodies. Requests may have only what it describes (strict.go).
 	doc openapi.Operation
+	// filtered marks a route that reaches data only through package views. Any other refuses a caller with a data role.
+	filtered bool
 	// streams marks a route whose response may take long. Its handler sets the write deadlines.
 	streams bool
 	// uploads marks a route whose body is not JSON. Its handler reads it, and sets the read deadlines.
@@ -58,50 +60,50 @@ type anyObject = map[string]any
 
 // routes is the table. With FunctionByPlan, the service checks the function that the query's plan needs.
 var routes = []route{
-	{method: http.MethodPost, path: "/cypher", function: tenancy.FunctionByPlan, retry: byHandler, handle: (*Server).cypher, streams: true, takesFiles: true, timed: true,
+	{method: http.MethodPost, path: "/cypher", function: tenancy.FunctionByPlan, filtered: true, retry: byHandler, handle: (*Server).cypher, streams: true, takesFiles: true, timed: true,
 		doc: openapi.Describe("cypher", "Run a query").Query("database").Takes(types.CypherRequest{}).TakesMedia("multipart/form-data").Returns(200, types.QueryResult{}).ReturnsMedia(200, "application/x-ndjson")},
 
-	{method: http.MethodPost, path: "/tx", function: tenancy.FunctionTx, handle: (*Server).beginTx,
+	{method: http.MethodPost, path: "/tx", function: tenancy.FunctionTx, filtered: true, handle: (*Server).beginTx,
 		doc: openapi.Describe("beginTransaction", "Begin a transaction").Query("database").Takes(types.BeginRequest{}).Returns(201, types.Transaction{})},
-	{method: http.MethodPost, path: "/tx/:id", function: tenancy.FunctionByPlan, retry: byHandler, handle: (*Server).txStatement, streams: true, takesFiles: true, timed: true,
+	{method: http.MethodPost, path: "/tx/:id", function: tenancy.FunctionByPlan, filtered: true, retry: byHandler, handle: (*Server).txStatement, streams: true, takesFiles: true, timed: true,
 		doc: openapi.Describe("runStatement", "Run a query in a transaction").Query("database").Takes(types.StatementRequest{}).TakesMedia("multipart/form-data").Returns(200, types.QueryResult{}).ReturnsMedia(200, "application/x-ndjson")},
-	{method: http.MethodPost, path: "/tx/:id/commit", function: tenancy.FunctionTx, retry: repeatable, handle: (*Server).commitTx,
+	{method: http.MethodPost, path: "/tx/:id/commit", function: tenancy.FunctionTx, filtered: true, retry: repeatable, handle: (*Server).commitTx,
 		doc: openapi.Describe("commitTransaction", "Commit a transaction").Returns(200, types.Commit{})},
-	{method: http.MethodDelete, path: "/tx/:id", function: tenancy.FunctionTx, retry: repeatable, handle: (*Server).rollbackTx,
+	{method: http.MethodDelete, path: "/tx/:id", function: tenancy.FunctionTx, filtered: true, retry: repeatable, handle: (*Server).rollbackTx,
 		doc: openapi.Describe("rollbackTransaction", "Roll a transaction back").Returns(204, nil)},
 
-	{method: http.MethodPost, path: "/db/:name/tx/commit", function: tenancy.FunctionByPlan, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.AutoCommit), streams: true,
+	{method: http.MethodPost, path: "/db/:name/tx/commit", function: tenancy.FunctionByPlan, filtered: true, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.AutoCommit), streams: true,
 		doc: neo4jhttp.Transactional.Describe(neo4jhttp.AutoCommit, "neo4jRunStatements", "Run statements and commit them")},
-	{method: http.MethodPost, path: "/db/:name/tx", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Begin), streams: true,
+	{method: http.MethodPost, path: "/db/:name/tx", function: tenancy.FunctionTx, filtered: true, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Begin), streams: true,
 		doc: neo4jhttp.Transactional.Describe(neo4jhttp.Begin, "neo4jBegin", "Begin a transaction")},
-	{method: http.MethodPost, path: "/db/:name/tx/:id", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Continue), streams: true,
+	{method: http.MethodPost, path: "/db/:name/tx/:id", function: tenancy.FunctionTx, filtered: true, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Continue), streams: true,
 		doc: neo4jhttp.Transactional.Describe(neo4jhttp.Continue, "neo4jContinue", "Run statements in a transaction")},
-	{method: http.MethodPost, path: "/db/:name/tx/:id/commit", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Commit), streams: true,
+	{method: http.MethodPost, path: "/db/:name/tx/:id/commit", function: tenancy.FunctionTx, filtered: true, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Commit), streams: true,
 		doc: neo4jhttp.Transactional.Describe(neo4jhttp.Commit, "neo4jCommit", "Commit a transaction")},
-	{method: http.MethodDelete, path: "/db/:name/tx/:id", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Rollback), streams: true,
+	{method: http.MethodDelete, path: "/db/:name/tx/:id", function: tenancy.FunctionTx, filtered: true, retry: byHandler, handle: neo4j(neo4jhttp.Transactional, neo4jhttp.Rollback), streams: true,
 		doc: neo4jhttp.Transactional.Describe(neo4jhttp.Rollback, "neo4jRollback", "Roll a transaction back")},
 
-	{method: http.MethodPost, path: "/db/:name/query/v2", function: tenancy.FunctionByPlan, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.AutoCommit), streams: true,
+	{method: http.MethodPost, path: "/db/:name/query/v2", function: tenancy.FunctionByPlan, filtered: true, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.AutoCommit), streams: true,
 		doc: neo4jhttp.Query.Describe(neo4jhttp.AutoCommit, "neo4jQuery", "Run a query")},
-	{method: http.MethodPost, path: "/db/:name/query/v2/tx", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.Begin), streams: true,
+	{method: http.MethodPost, path: "/db/:name/query/v2/tx", function: tenancy.FunctionTx, filtered: true, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.Begin), streams: true,
 		doc: neo4jhttp.Query.Describe(neo4jhttp.Begin, "neo4jQueryBegin", "Begin a transaction")},
-	{method: http.MethodPost, path: "/db/:name/query/v2/tx/:id", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.Continue), streams: true,
+	{method: http.MethodPost, path: "/db/:name/query/v2/tx/:id", function: tenancy.FunctionTx, filtered: true, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.Continue), streams: true,
 		doc: neo4jhttp.Query.Describe(neo4jhttp.Continue, "neo4jQueryContinue", "Run a query in a transaction")},
-	{method: http.MethodPost, path: "/db/:name/query/v2/tx/:id/commit", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.Commit), streams: true,
+	{method: http.MethodPost, path: "/db/:name/query/v2/tx/:id/commit", function: tenancy.FunctionTx, filtered: true, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.Commit), streams: true,
 		doc: neo4jhttp.Query.Describe(neo4jhttp.Commit, "neo4jQueryCommit", "Commit a transaction")},
-	{method: http.MethodDelete, path: "/db/:name/query/v2/tx/:id", function: tenancy.FunctionTx, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.Rollback), streams: true,
+	{method: http.MethodDelete, path: "/db/:name/query/v2/tx/:id", function: tenancy.FunctionTx, filtered: true, retry: byHandler, handle: neo4j(neo4jhttp.Query, neo4jhttp.Rollback), streams: true,
 		doc: neo4jhttp.Query.Describe(neo4jhttp.Rollback, "neo4jQueryRollback", "Roll a transaction back")},
 
 	{method: http.MethodPost, path: "/data/nodes", function: tenancy.FunctionCypherWrite, retry: byHandler, handle: on(databaseHandlers.createNode),
 		doc: openapi.Describe("createNode", "Create a node, unless one has its external id").Query("database").Takes(types.NodeRequest{}).Returns(200, sdk.CreatedNode{})},
-	{method: http.MethodGet, path: "/data/nodes/by-external-id", function: tenancy.FunctionCypherRead, handle: on(databaseHandlers.findNode),
+	{method: http.MethodGet, path: "/data/nodes/by-external-id", function: tenancy.FunctionCypherRead, filtered: true, handle: on(databaseHandlers.findNode),
 		doc: openapi.Describe("findNode", "Find a node by its external id").RequiredQuery("external_id").Query("database").Returns(200, sdk.FoundNode{})},
 
-	{method: http.MethodPost, path: pathAgents, function: tenancy.FunctionAnyKey, retry: byHandler, handle: (*Server).agents, streams: true,
+	{method: http.MethodPost, path: pathAgents, function: tenancy.FunctionAnyKey, filtered: true, retry: byHandler, handle: (*Server).agents, streams: true,
 		doc: openapi.Describe("mcp", "Send a message of the Model Context Protocol").Query(mcpParameters...).Takes(anyObject{}).Returns(200, anyObject{}).Returns(202, nil).Returns(400, anyObject{})},
-	{method: http.MethodGet, path: pathAgents, function: tenancy.FunctionAnyKey, handle: (*Server).agents,
+	{method: http.MethodGet, path: pathAgents, function: tenancy.FunctionAnyKey, filtered: true, handle: (*Server).agents,
 		doc: openapi.Describe("mcpStream", "Not supported: MCP is served without streams").Query(mcpParameters...).Returns(405, nil)},
-	{method: http.MethodDelete, path: pathAgents, function: tenancy.FunctionAnyKey, retry: repeatable, handle: (*Server).agents,
+	{method: http.MethodDelete, path: pathAgents, function: tenancy.FunctionAnyKey, filtered: true, retry: repeatable, handle: (*Server).agents,
 		doc: openapi.Describe("mcpEndSession", "Not supported: MCP is served without sessions").Query(mcpParameters...).Returns(405, nil)},
 
 	{method: http.MethodPost, path: "/ingest", function: tenancy.FunctionDataImport, retry: byHandler, handle: on(transferHandlers.ingest), streams: true, uploads: true, repeats: ingestOptions(), doc: describeIngest()},
@@ -128,26 +130,26 @@ var routes = []route{
 	{method: http.MethodDelete, path: "/databases/:name", function: tenancy.FunctionDatabaseWrite, retry: byHandler, handle: on(databaseHandlers.drop),
 		doc: openapi.Describe("dropDatabase", "Delete a database with its data").Query("database_id").Returns(204, nil)},
 
-	{method: http.MethodGet, path: "/schema", function: tenancy.FunctionSchemaRead, handle: on(databaseHandlers.schema),
+	{method: http.MethodGet, path: "/schema", function: tenancy.FunctionSchemaRead, filtered: true, handle: on(databaseHandlers.schema),
 		doc: openapi.Describe("getSchema", "Show the schema of a database").Query("database").Returns(200, types.Schema{})},
-	{method: http.MethodGet, path: "/schema/labels", function: tenancy.FunctionSchemaRead, handle: on(databaseHandlers.schemaLabels),
+	{method: http.MethodGet, path: "/schema/labels", function: tenancy.FunctionSchemaRead, filtered: true, handle: on(databaseHandlers.schemaLabels),
 		doc: openapi.Describe("listLabels", "List labels").Query("database").Returns(200, types.LabelList{})},
-	{method: http.MethodGet, path: "/schema/rel_types", function: tenancy.FunctionSchemaRead, handle: on(databaseHandlers.schemaTypes),
+	{method: http.MethodGet, path: "/schema/rel_types", function: tenancy.FunctionSchemaRead, filtered: true, handle: on(databaseHandlers.schemaTypes),
 		doc: openapi.Describe("listRelationshipTypes", "List relationship types").Query("database").Returns(200, types.TypeList{})},
-	{method: http.MethodGet, path: "/schema/indexes", function: tenancy.FunctionSchemaRead, handle: on(databaseHandlers.schemaIndexes),
+	{method: http.MethodGet, path: "/schema/indexes", function: tenancy.FunctionSchemaRead, filtered: true, handle: on(databaseHandlers.schemaIndexes),
 		doc: openapi.Describe("listIndexes", "List indexes and constraints").Query("database").Returns(200, types.IndexList{})},
-	{method: http.MethodGet, path: "/stats", function: tenancy.FunctionStatsRead, handle: on(databaseHandlers.stats),
+	{method: http.MethodGet, path: "/stats", function: tenancy.FunctionStatsRead, filtered: true, handle: on(databaseHandlers.stats),
 		doc: openapi.Describe("getStats", "Count what a database holds").Query("database").Returns(200, types.DatabaseStats{})},
 	{method: http.MethodGet, path: "/cluster/stats/self", function: tenancy.FunctionStatsRead, handle: on(tenantHandlers.ownUsage), ownUsage: true,
 		doc: openapi.Describe("getUsage", "Show the tenant's usage and limits").Returns(200, types.Usage{})},
 
-	{method: http.MethodGet, path: "/", function: tenancy.FunctionHealthRead, handle: (*Server).index,
+	{method: http.MethodGet, path: "/", function: tenancy.FunctionHealthRead, filtered: true, handle: (*Server).index,
 		doc: openapi.Describe("getIdentity", "Show the node's name and version").Returns(200, types.Identity{})},
-	{method: http.MethodGet, path: "/health", function: tenancy.FunctionHealthRead, handle: (*Server).health,
+	{method: http.MethodGet, path: "/health", function: tenancy.FunctionHealthRead, filtered: true, handle: (*Server).health,
 		doc: openapi.Describe("getHealth", "Check that the node runs").Returns(200, types.Health{})},
-	{method: http.MethodGet, path: "/ready", function: tenancy.FunctionHealthRead, handle: (*Server).ready,
+	{method: http.MethodGet, path: "/ready", function: tenancy.FunctionHealthRead, filtered: true, handle: (*Server).ready,
 		doc: openapi.Describe("getReadiness", "Check that the node should get traffic").Returns(200, types.Readiness{}).Returns(503, types.Readiness{})},
-	{method: http.MethodGet, path: "/openapi.json", function: tenancy.FunctionHealthRead, handle: (*Server).openAPI,
+	{method: http.MethodGet, path: "/openapi.json", function: tenancy.FunctionHealthRead, filtered: true, handle: (*Server).openAPI,
 		doc: openapi.Describe("getOpenAPI", "Return this document").Returns(200, anyObject{})},
 
 	{method: http.MethodPost, path: "/hivehub/events", function: tenancy.FunctionHiveHubEvents, retry: repeatable, handle: (*Server).hubEvent,

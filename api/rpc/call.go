@@ -129,6 +129,11 @@ func (c *call) admit() (err error) {
 	if c.verb.handle == nil {
 		return refusal.New(refusal.NotFound, "The command %q is not supported", c.name)
 	}
+	if c.verb.needsKey() && !c.verb.filtered {
+		if err := c.lifecycle.Principal.CheckUnrestricted(c.name); err != nil {
+			return c.service.Explain(err)
+		}
+	}
 	if err = c.load.HoldToDecode(c.body); err == nil {
 		c.arguments, err = tagged.ReadArguments(c.body, c.decoded)
 	}

@@ -11,6 +11,8 @@ type verb struct {
 	function  tenancy.Function
 	arguments []argument
 	handle    func(*call) error
+	// filtered marks a verb that reaches data only through package views. Any other refuses a key with a data role.
+	filtered bool
 	// changesSession marks a verb that is answered before the next request is read.
 	changesSession bool
 	// long marks a verb whose time the service limits.
@@ -33,24 +35,24 @@ var verbs = map[string]verb{
 	"AUTH":  {arguments: []argument{text("key-or-user"), optional("key", value.KindString)}, handle: (*call).auth},
 	"QUIT":  {handle: (*call).quit},
 
-	"PING":   {function: tenancy.FunctionHealthRead, handle: (*call).ping},
-	"HEALTH": {function: tenancy.FunctionHealthRead, handle: (*call).health},
+	"PING":   {function: tenancy.FunctionHealthRead, filtered: true, handle: (*call).ping},
+	"HEALTH": {function: tenancy.FunctionHealthRead, filtered: true, handle: (*call).health},
 
-	"CYPHER":             {function: tenancy.FunctionByPlan, arguments: []argument{text("query"), optional("parameters", value.KindMap)}, handle: (*call).cypher, long: true},
+	"CYPHER":             {function: tenancy.FunctionByPlan, filtered: true, arguments: []argument{text("query"), optional("parameters", value.KindMap)}, handle: (*call).cypher, long: true},
 	"NODE_CREATE_EXT":    {function: tenancy.FunctionCypherWrite, arguments: []argument{text("json")}, handle: (*call).createNode},
-	"NODE_GET_BY_EXT_ID": {function: tenancy.FunctionCypherRead, arguments: []argument{text("id")}, handle: (*call).findNode},
+	"NODE_GET_BY_EXT_ID": {function: tenancy.FunctionCypherRead, filtered: true, arguments: []argument{text("id")}, handle: (*call).findNode},
 
-	"STATS":         {function: tenancy.FunctionStatsRead, handle: (*call).stats},
-	"LABELS":        {function: tenancy.FunctionSchemaRead, handle: fromSchema(labels)},
-	"REL_TYPES":     {function: tenancy.FunctionSchemaRead, handle: fromSchema(relationshipTypes)},
-	"PROPERTY_KEYS": {function: tenancy.FunctionSchemaRead, handle: fromSchema(propertyKeys)},
-	"INDEXES":       {function: tenancy.FunctionSchemaRead, handle: fromSchema(indexes)},
+	"STATS":         {function: tenancy.FunctionStatsRead, filtered: true, handle: (*call).stats},
+	"LABELS":        {function: tenancy.FunctionSchemaRead, filtered: true, handle: fromSchema(labels)},
+	"REL_TYPES":     {function: tenancy.FunctionSchemaRead, filtered: true, handle: fromSchema(relationshipTypes)},
+	"PROPERTY_KEYS": {function: tenancy.FunctionSchemaRead, filtered: true, handle: fromSchema(propertyKeys)},
+	"INDEXES":       {function: tenancy.FunctionSchemaRead, filtered: true, handle: fromSchema(indexes)},
 
 	"DB_LIST":    {function: tenancy.FunctionDatabaseRead, handle: (*call).listDatabases},
 	"DB_CREATE":  {function: tenancy.FunctionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).createDatabase},
 	"DB_DROP":    {function: tenancy.FunctionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).dropDatabase},
 	"DB_USE":     {function: tenancy.FunctionDatabaseRead, arguments: []argument{text("name")}, handle: (*call).useDatabase, changesSession: true},
-	"DB_CURRENT": {function: tenancy.FunctionAnyKey, handle: (*call).currentDatabase},
+	"DB_CURRENT": {function: tenancy.FunctionAnyKey, filtered: true, handle: (*call).currentDatabase},
 }
 
 // verbNamed returns a row of the table. An unknown verb has no handler, and only a valid key learns that.

@@ -86,8 +86,8 @@ func NewSealer(clusterSecret []byte, clusterID string) (*Sealer, error) {
 // Seal returns id with a new text, for a tenant's transaction. A node's id may have at most 100 bytes.
 func (s *Sealer) Seal(tenant tenancy.ID, id ID) (ID, error) { return s.seal(ofTenant(tenant), id) }
 
-// SealFor is Seal for a caller. Only callers with the same binding can open the id, so that none commits or ends a transaction
-// in a database that it cannot use.
+// SealFor is Seal for a caller. Only callers with the same databases, data role and attributes can open the id, so that none
+// reads, commits or ends a transaction on data that it cannot use.
 func (s *Sealer) SealFor(p tenancy.Principal, id ID) (ID, error) { return s.seal(ofCaller(p), id) }
 
 func (s *Sealer) seal(owner []byte, id ID) (ID, error) {
@@ -132,5 +132,9 @@ func ofTenant(tenant tenancy.ID) []byte {
 }
 
 func ofCaller(p tenancy.Principal) []byte {
-	return append(ofTenant(p.Tenant()), strings.Join(p.Binding().Databases(), ",")...)
+	owner := append(ofTenant(p.Tenant()), strings.Join(p.Binding().Databases(), ",")...)
+	if r := p.Binding().Restriction(); !r.IsZero() {
+		owner = fmt.Appendf(owner, "\x00%s\x00%s", r.Role(), r.AttributeText())
+	}
+	return owner
 }

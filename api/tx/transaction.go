@@ -69,6 +69,8 @@ type Spec struct {
 	Confirm func(ctx context.Context) error
 	// ReadCommitted makes every statement run on the newest data, whatever earlier ones have read. It needs Locks and Confirm.
 	ReadCommitted bool
+	// ViewBytes is nil unless Base is the view of a data role. It returns the memory that only the transaction's view keeps.
+	ViewBytes func(view *graph.Graph) uint64
 }
 
 // Transaction is an open transaction. Between Table.Take and Release or End it belongs to the caller of Take.
@@ -81,6 +83,7 @@ type Transaction struct {
 	readOnly    bool
 	idleFor     time.Duration
 	release     func()
+	viewBytes   func(*graph.Graph) uint64 // see Spec
 	began       value.Instant
 	locks       *lock.Owner            // nil if it takes none
 	client      atomic.Pointer[client] // nil before the first statement, and without locks
@@ -135,7 +138,7 @@ func New(s Spec) *Transaction {
 	t := &Transaction{
 		id: s.ID, place: s.Place, database: s.Database, readOnly: s.ReadOnly, idleFor: min(s.Idle, MaxIdle),
 		base: s.Base, index: s.Index, release: s.Release, began: value.Instant{EpochSeconds: s.Now.Unix(), Nano: int32(s.Now.Nanosecond())},
-		turn: make(chan struct{}, 1), reserve: s.Reserve, giveBack: s.GiveBack,
+		turn: make(chan struct{}, 1), reserve: s.Reserve, giveBack: s.GiveBack, viewBytes: s.ViewBytes,
 	}
 	if t.release == nil {
 		t.release = func() {}

@@ -30,6 +30,7 @@ func (t *Table) measureLater() {
 
 // chargeVersions charges each old version with what the next one that is kept does not share, so that no page counts twice.
 func (t *Table) chargeVersions() {
+	t.chargeViews()
 	measured := map[versionPair]uint64{}
 	for place, readers := range t.readers() {
 		versions := slices.SortedFunc(maps.Keys(readers), func(a, b *graph.Graph) int {
@@ -59,7 +60,7 @@ func (t *Table) readers() map[fsm.Place]map[*graph.Graph][]*Transaction {
 	defer t.mu.Unlock()
 	all, youngest := map[fsm.Place]map[*graph.Graph][]*Transaction{}, time.Now().Add(MaxAge-measureEvery)
 	for _, one := range t.open {
-		if one.ends.After(youngest) {
+		if one.ends.After(youngest) || one.viewBytes != nil {
 			continue
 		}
 		if all[one.place] == nil {

@@ -68,24 +68,28 @@ type Copy struct {
 
 // KeyRequest is the body of POST /admin/keys. An empty, non-nil AllowedFunctions grants no permission.
 type KeyRequest struct {
-	Name             string   `json:"name" doc:"What the key is for, in at most 128 bytes."`
-	Role             string   `json:"role,omitempty" enum:"tenant,operator" doc:"By default tenant. An operator's key administers the cluster, and belongs to no tenant."`
-	TenantID         string   `json:"tenant_id,omitempty" doc:"Required for a tenant's key."`
-	AllowedFunctions []string `json:"allowed_functions,omitzero" doc:"By default every function of the role."`
-	ExpiresAt        string   `json:"expires_at,omitempty" doc:"When the key ends, as an RFC 3339 time. By default never."`
-	Databases        []string `json:"databases,omitzero" doc:"Binds the key to these databases; the first serves requests that name none."`
-	Scope            *string  `json:"scope,omitempty" doc:"Binds the key to one scope of the agents' memory."`
-	Hub              bool     `json:"hub,omitempty" doc:"Has HiveHub generate the key, for a tenant of one of its users. The hub then decides whether the key works and what it may do."`
-	HubPermissions   []string `json:"hub_permissions,omitzero" doc:"With hub, in place of allowed_functions: any of read, write, delete and admin. By default all four."`
+	Name             string         `json:"name" doc:"What the key is for, in at most 128 bytes."`
+	Role             string         `json:"role,omitempty" enum:"tenant,operator" doc:"By default tenant. An operator's key administers the cluster, and belongs to no tenant."`
+	TenantID         string         `json:"tenant_id,omitempty" doc:"Required for a tenant's key."`
+	AllowedFunctions []string       `json:"allowed_functions,omitzero" doc:"By default every function of the role."`
+	ExpiresAt        string         `json:"expires_at,omitempty" doc:"When the key ends, as an RFC 3339 time. By default never."`
+	Databases        []string       `json:"databases,omitzero" doc:"Binds the key to these databases; the first serves requests that name none."`
+	Scope            *string        `json:"scope,omitempty" doc:"Binds the key to one scope of the agents' memory."`
+	DataRole         *string        `json:"data_role,omitempty" doc:"The key only reads, and sees only what this role grants. Unless it has databases, it is bound to the default one."`
+	Attributes       map[string]any `json:"attributes,omitzero" doc:"With data_role: up to 16 strings, integers or lists of those, for auth.attribute() in its rules."`
+	Hub              bool           `json:"hub,omitempty" doc:"Has HiveHub generate the key, for a tenant of one of its users. The hub then decides whether the key works and what it may do."`
+	HubPermissions   []string       `json:"hub_permissions,omitzero" doc:"With hub, in place of allowed_functions: any of read, write, delete and admin. By default all four."`
 }
 
 // DerivedKeyRequest is the body of POST /keys/derived. What it leaves out, the new key inherits.
 type DerivedKeyRequest struct {
-	Name             string   `json:"name" doc:"What the key is for, in at most 128 bytes."`
-	AllowedFunctions []string `json:"allowed_functions,omitzero" doc:"By default those of the calling key, except key.derive."`
-	Databases        []string `json:"databases,omitzero" doc:"Binds the key to these databases; the first serves requests that name none."`
-	Scope            *string  `json:"scope,omitempty" doc:"Binds the key to one scope of the agents' memory."`
-	LifetimeSeconds  int64    `json:"lifetime_seconds,omitempty" range:"1,7776000" doc:"By default one hour."`
+	Name             string         `json:"name" doc:"What the key is for, in at most 128 bytes."`
+	AllowedFunctions []string       `json:"allowed_functions,omitzero" doc:"By default those of the calling key, except key.derive."`
+	Databases        []string       `json:"databases,omitzero" doc:"Binds the key to these databases; the first serves requests that name none."`
+	Scope            *string        `json:"scope,omitempty" doc:"Binds the key to one scope of the agents' memory."`
+	DataRole         *string        `json:"data_role,omitempty" doc:"The key only reads, and sees only what this role grants. Unless it has databases, it is bound to the default one."`
+	Attributes       map[string]any `json:"attributes,omitzero" doc:"With data_role: up to 16 strings, integers or lists of those, for auth.attribute() in its rules."`
+	LifetimeSeconds  int64          `json:"lifetime_seconds,omitempty" range:"1,7776000" doc:"By default one hour."`
 }
 
 // RotateRequest is the body of POST /admin/keys/{id}/rotate.
@@ -95,20 +99,22 @@ type RotateRequest struct {
 
 // Key describes an API key.
 type Key struct {
-	KeyID            string      `json:"key_id" doc:"The key's public id, as in the audit log."`
-	Key              string      `json:"key,omitempty" doc:"The secret. Only the response that creates the key has it."`
-	TenantID         *string     `json:"tenant_id" doc:"Its tenant; null for an operator's key."`
-	Role             string      `json:"role" doc:"tenant or operator."`
-	Name             string      `json:"name" doc:"What the key is for, in at most 128 bytes."`
-	AllowedFunctions Permissions `json:"allowed_functions" doc:"Its permissions; null means all of its role."`
-	CreatedAt        *string     `json:"created_at" doc:"When it was created."`
-	ExpiresAt        *string     `json:"expires_at" doc:"When it ends; null for never."`
-	RevokedAt        *string     `json:"revoked_at" doc:"When it was revoked or rotated, or null."`
-	GraceUntil       *string     `json:"grace_until,omitempty" doc:"Until when a rotated key still works."`
-	Databases        []string    `json:"databases,omitempty" doc:"The databases to which it is bound. Absent for all."`
-	Scope            string      `json:"scope,omitempty" doc:"The scope of the agents' memory to which it is bound."`
-	ParentKeyID      string      `json:"parent_key_id,omitempty" doc:"The key from which it is derived."`
-	HubKeyID         string      `json:"hub_key_id,omitempty" doc:"HiveHub's id of the key, if the hub generated it."`
+	KeyID            string         `json:"key_id" doc:"The key's public id, as in the audit log."`
+	Key              string         `json:"key,omitempty" doc:"The secret. Only the response that creates the key has it."`
+	TenantID         *string        `json:"tenant_id" doc:"Its tenant; null for an operator's key."`
+	Role             string         `json:"role" doc:"tenant or operator."`
+	Name             string         `json:"name" doc:"What the key is for, in at most 128 bytes."`
+	AllowedFunctions Permissions    `json:"allowed_functions" doc:"Its permissions; null means all of its role."`
+	CreatedAt        *string        `json:"created_at" doc:"When it was created."`
+	ExpiresAt        *string        `json:"expires_at" doc:"When it ends; null for never."`
+	RevokedAt        *string        `json:"revoked_at" doc:"When it was revoked or rotated, or null."`
+	GraceUntil       *string        `json:"grace_until,omitempty" doc:"Until when a rotated key still works."`
+	Databases        []string       `json:"databases,omitempty" doc:"The databases to which it is bound. Absent for all."`
+	Scope            string         `json:"scope,omitempty" doc:"The scope of the agents' memory to which it is bound."`
+	DataRole         string         `json:"data_role,omitempty" doc:"The role whose view it reads. Absent for a key that sees all data."`
+	Attributes       map[string]any `json:"attributes,omitempty" doc:"What auth.attribute() returns in the rules of that role."`
+	ParentKeyID      string         `json:"parent_key_id,omitempty" doc:"The key from which it is derived."`
+	HubKeyID         string         `json:"hub_key_id,omitempty" doc:"HiveHub's id of the key, if the hub generated it."`
 }
 
 // KeyList is the response to GET /admin/keys, GET /keys and GET /keys/derived.

@@ -118,6 +118,8 @@ const (
 	LevelMemoryMarks = 24
 	// LevelIdentities gives each tenant an identity and a record, and adds the commands of imports.
 	LevelIdentities = 24
+	// LevelRoles adds data roles, the keys that have one, and the pause of the roles that a swap changes.
+	LevelRoles = 24
 
 	// MinServedLevel is the lowest level at which a node serves. Only Apply knows the levels below it: a cluster that opens at one
 	// replays its log, and is raised to this level through the log before it accepts a request.

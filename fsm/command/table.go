@@ -188,6 +188,9 @@ func Level(c Command) uint32 {
 	if hasHubKey(c) {
 		return LevelHubSDK
 	}
+	if key, ok := c.(*CreateKey); ok && !key.Record.Narrowing.Binding.Restriction().IsZero() {
+		return LevelRoles
+	}
 	if key, ok := c.(*CreateKey); ok && !key.Record.Narrowing.IsZero() {
 		return LevelNarrowKeys
 	}

@@ -29,7 +29,7 @@ func (a *Admin) createAtHub(ctx context.Context, p tenancy.Principal, spec Spec)
 		return Issued{}, err
 	}
 	if !spec.Binding.IsZero() { // the gateway names a key by the hub's id, and a restored cluster may have no record with its binding
-		return Issued{}, refusal.New(refusal.BadRequest, "A key of HiveHub cannot be bound to databases or a scope, since the hub keeps no binding: derive a bound key from it")
+		return Issued{}, refusal.New(refusal.BadRequest, "A key of HiveHub cannot be bound to databases, a scope or a data role, since the hub keeps no binding: derive a bound key from it")
 	}
 	if err := a.checkHub(); err != nil { // here too, since the leader of a cluster below the level may lack the operation
 		return Issued{}, a.config.Gate.Explain(err)

@@ -99,6 +99,9 @@ func (a *Admin) writePiece(ctx context.Context, place fsm.Place, background bool
 			if err := write(on, draft); err != nil {
 				return cypher.Summary{}, err
 			}
+			if err := a.refuseEarlyRoles(draft); err != nil {
+				return cypher.Summary{}, err
+			}
 			made = draft.Graph().Meta()
 			return cypher.Summary{}, nil
 		},

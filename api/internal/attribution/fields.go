@@ -42,7 +42,7 @@ func restoreFields(t *fsm.ChangedTenant, id uint32) fields {
 	return nil
 }
 
-// keyFields leaves out a scope and the name of a derived key: tenants name their own users there.
+// keyFields leaves out a scope, attributes and the name of a derived key: tenants name their own users there.
 func keyFields(k *tenancy.KeyRecord) fields {
 	f := fields{"role": k.Role, "kind": k.Kind, "allowed_functions": k.AllowedFunctions}
 	if k.Narrowing.Parent == "" {
@@ -51,6 +51,7 @@ func keyFields(k *tenancy.KeyRecord) fields {
 	setUnlessZero(f, "hub_key_id", k.Narrowing.HubID)
 	setUnlessZero(f, "parent_key_id", k.Narrowing.Parent)
 	setUnlessZero(f, "scoped", k.Narrowing.Binding.Scope() != "")
+	setUnlessZero(f, "data_role", k.Narrowing.Binding.Restriction().Role())
 	if databases := k.Narrowing.Binding.Databases(); len(databases) > 0 {
 		f["databases"] = databases
 	}

@@ -91,6 +91,9 @@ func (c *Config) oauthIdentity() string {
 	s := c.Tokens.Settings().WithDefaults()
 	identity := fmt.Sprintf("the issuer %s, the audience %s, tenants by %s, and the claims %q", s.Issuer, s.Audience, s.TenantBy,
 		[]string{s.TenantClaim, s.PermissionsClaim, s.DatabasesClaim, s.MemoryScopeClaim})
+	if s.DataRoleClaim != "" {
+		identity += fmt.Sprintf(", data roles by %q with the attributes %q", s.DataRoleClaim, s.AttributeClaims)
+	}
 	if s.AcceptAtHash {
 		identity += ", also with at_hash"
 	}

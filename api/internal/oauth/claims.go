@@ -101,9 +101,13 @@ func (s Settings) bindingOf(c claims) (binding tenancy.Binding, err error) {
 		}
 	}
 	if binding, err = tenancy.NewBinding(databases, scope); err != nil {
-		err = fmt.Errorf("its databases or its memory scope are invalid: %w", err)
+		return binding, fmt.Errorf("its databases or its memory scope are invalid: %w", err)
 	}
-	return binding, err
+	restriction, err := s.restrictionOf(c)
+	if err != nil {
+		return binding, err
+	}
+	return binding.Restrict(restriction, tenancy.DefaultDatabase)
 }
 
 type claims map[string]any

@@ -20,6 +20,8 @@ type Explanation struct {
 	Permissions []string       `json:"permissions,omitempty"`
 	Databases   []string       `json:"databases,omitempty"`
 	MemoryScope string         `json:"memory_scope,omitempty"`
+	DataRole    string         `json:"data_role,omitempty"`
+	Attributes  map[string]any `json:"attributes,omitempty"`
 	Claims      map[string]any `json:"claims,omitempty"`
 }
 
@@ -68,6 +70,7 @@ func (s Settings) explain(ctx context.Context, token string, e *Explanation) err
 	id, version := grant.KeyID(tenancy.IDFromNumber(1))
 	p, err := Principal(anyTenant{}, id, version, 0)
 	e.ExpiresAt, e.Databases, e.MemoryScope = time.UnixMilli(grant.ExpiresAtMs).UTC(), p.Binding().Databases(), p.Binding().Scope()
+	e.DataRole, e.Attributes = p.Binding().Restriction().Role(), p.Binding().Restriction().Attributes()
 	for _, f := range tenancy.Functions() {
 		if f.Grantable() && p.Allows(f) {
 			e.Permissions = append(e.Permissions, f.Name())

@@ -1,7 +1,9 @@
 package oauth
 
 import (
+	"errors"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/tenancy"
@@ -54,7 +56,7 @@ type Grant struct {
 // Tokens have no record in the registry. Like HiveHub's callers, they get a key id from which any node derives the principal
 // again, with the time of expiry in place of a record's version:
 //
-//	oauth:<tenant>:<subject>?allow=<word>&database=<name>&scope=<scope>
+//	oauth:<tenant>:<subject>?allow=<word>&database=<name>&scope=<scope>&role=<data role>&attributes=<their text>
 //
 // No client can present such an id: only members forward it. A renewed token with the same rights has the same id, and so can
 // continue its predecessor's transactions.
@@ -65,7 +67,24 @@ func holderOf(subject string, words []string, binding tenancy.Binding) string {
 	if scope := binding.Scope(); scope != "" {
 		rights.Set("scope", scope)
 	}
+	if r := binding.Restriction(); !r.IsZero() {
+		rights.Set("role", r.Role())
+		rights.Set("attributes", r.AttributeText())
+	}
 	return url.PathEscape(subject) + "?" + rights.Encode()
+}
+
+// bindingIn reverses holderOf. It refuses a right of a later release, which might narrow the token.
+func bindingIn(rights url.Values) (tenancy.Binding, error) {
+	for name := range rights {
+		if !slices.Contains([]string{"allow", "database", "scope", "role", "attributes"}, name) {
+			return tenancy.Binding{}, tenancy.ErrInvalidToken
+		}
+	}
+	binding, badBinding := tenancy.NewBinding(rights["database"], rights.Get("scope"))
+	restriction, badRestriction := tenancy.ParseRestriction(rights.Get("role"), rights.Get("attributes"))
+	binding, err := binding.Restrict(restriction, tenancy.DefaultDatabase)
+	return binding, errors.Join(badBinding, badRestriction, err)
 }
 
 // KeyID returns the key id and the version that stand for the token in a tenant.
@@ -90,7 +109,7 @@ func Principal(directory tenancy.Directory, id string, version uint64, nowMs int
 	_, query, _ := strings.Cut(holder, "?")
 	tenant, badTenant := tenancy.ParseID(tenantText)
 	rights, badRights := url.ParseQuery(query)
-	binding, badBinding := tenancy.NewBinding(rights["database"], rights.Get("scope"))
+	binding, badBinding := bindingIn(rights)
 	var names []string
 	for _, word := range rights["allow"] {
 		names = append(names, permissionsByWord[word]...)

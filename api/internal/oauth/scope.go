@@ -74,7 +74,7 @@ func granting(permission string) func(word string) bool {
 
 // LacksScope reports whether p stands for a token none of whose words grants f, while another word would.
 func LacksScope(p tenancy.Principal, f tenancy.Function) bool {
-	if !IsKeyID(p.KeyID()) || f.IsZero() || permissionsByWord[f.Name()] == nil {
+	if !IsKeyID(p.KeyID()) || f.IsZero() || permissionsByWord[f.Name()] == nil || p.Restricted() && !p.Binding().Permits(f) {
 		return false
 	}
 	_, query, _ := strings.Cut(p.KeyID(), "?")

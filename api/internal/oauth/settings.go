@@ -7,6 +7,8 @@ import (
 	"net"
 	"net/url"
 	"strings"
+
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // The ways in which a claim can name a tenant.
@@ -35,6 +37,9 @@ type Settings struct {
 	PermissionsClaim string
 	// DatabasesClaim and MemoryScopeClaim, if set, bind every token.
 	DatabasesClaim, MemoryScopeClaim string
+	// DataRoleClaim, if set, gives every token a data role, or says that it has none. AttributeClaims names the claims that become
+	// its attributes, separated by commas.
+	DataRoleClaim, AttributeClaims string
 	// AcceptAtHash accepts tokens with the claim at_hash, which otherwise marks an ID token. Dex's access tokens have it.
 	AcceptAtHash bool
 }
@@ -70,6 +75,14 @@ func (s Settings) Check() error {
 		if scope == "" || !quotable(scope) {
 			return fmt.Errorf("oauth.scopes: %q is not a scope of OAuth", scope)
 		}
+	}
+	if names := s.attributeNames(); len(names) > 0 && s.DataRoleClaim == "" {
+		return errors.New("oauth.attribute_claims requires oauth.data_role_claim: a token without a role sees all data")
+	} else if len(names) > tenancy.MaxAttributes {
+		return fmt.Errorf("oauth.attribute_claims: %d claims, at most %d are allowed", len(names), tenancy.MaxAttributes)
+	}
+	if s.DataRoleClaim != "" && s.MemoryScopeClaim != "" {
+		return errors.New("oauth.data_role_claim cannot be combined with oauth.memory_scope_claim: a token with a data role lacks the memory's tools")
 	}
 	if by := s.WithDefaults().TenantBy; by != ByID && by != ByName && by != ByUser {
 		return fmt.Errorf("oauth.tenant_by: unknown value %q: use %s, %s or %s", by, ByID, ByName, ByUser)

@@ -86,7 +86,7 @@ func (m *Monitor) localOfKey(keyID string) (list []fn.RunningQuery) {
 // replacementsOfOthers returns the queries of other keys that will discard what p writes to a database. Their text stays private.
 func (m *Monitor) replacementsOfOthers(p tenancy.Principal) (list []fn.RunningQuery) {
 	for _, q := range m.running.Replacements(p.Tenant()) {
-		if q.KeyID == p.KeyID() || p.Binding().CheckDatabase(q.Database) != nil {
+		if q.KeyID == p.KeyID() || p.Restricted() || p.Binding().CheckDatabase(q.Database) != nil {
 			continue
 		}
 		name := databases.DisplayName(q.Database)

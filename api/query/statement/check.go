@@ -35,7 +35,20 @@ func (pr *Preparer) checkPlan(request Request, query *cypher.Query) error {
 	if request.ReadOnly && query.Writes() {
 		return refusal.ReadOnly("Only read-only queries are allowed here, but this query would change the %s", changedBy[kind])
 	}
+	if kind == cypher.KindSchemaWrite && query.Writes() && !definesOwnSchema(request.Function) && pr.machine.Features().CheckRoles() == nil {
+		return pr.gate.Check(request.Principal, tenancy.FunctionSchemaWrite)
+	}
 	return nil
+}
+
+// definesOwnSchema reports whether the schema commands under a permission are written by Nexus and not by the caller: the indexes
+// of upsert_graph and of the memory, and the option that ALTER DATABASE sets.
+func definesOwnSchema(f tenancy.Function) bool {
+	switch f {
+	case tenancy.FunctionMCPUpsertGraph, tenancy.FunctionMCPListScopes, tenancy.FunctionMCPLimitScopes, tenancy.FunctionDatabaseWrite:
+		return true
+	}
+	return f.Memory()
 }
 
 // changedBy names, for error messages, what a plan of each kind changes.

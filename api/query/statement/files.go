@@ -17,6 +17,8 @@ func (pr *Preparer) AttachFiles(request *Input, query *cypher.Query) error {
 		return refusal.New(refusal.BadRequest, "Files were sent, but the query does not use LOAD CSV")
 	case !query.LoadsFiles():
 		return nil
+	case request.Principal.Restricted(): // the tenant's files may hold what the role hides
+		return request.Principal.CheckUnrestricted("LOAD CSV")
 	}
 	request.Files = pr.files.Offer(request.Principal, query.Writes(), request.Charge)
 	return nil

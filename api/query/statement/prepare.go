@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/hivellm/nexus/api/internal/views"
 	"github.com/hivellm/nexus/graph/phase"
 
 	"github.com/hivellm/nexus/api/admission"
@@ -34,6 +35,7 @@ type Config struct {
 	Running  *running.Table
 	Activity *activity.Monitor
 	Files    *loadcsv.Store
+	Views    *views.Cache
 }
 
 // Preparer parses, authorizes and admits statements. It is safe for concurrent use.
@@ -45,6 +47,7 @@ type Preparer struct {
 	running  *running.Table
 	activity *activity.Monitor
 	files    *loadcsv.Store
+	views    *views.Cache
 	plans    *cypher.Cache
 	catalog  *projection.Catalog
 }
@@ -52,7 +55,7 @@ type Preparer struct {
 // NewPreparer returns a preparer with an empty plan cache.
 func NewPreparer(c Config) *Preparer {
 	return &Preparer{
-		machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, running: c.Running, activity: c.Activity, files: c.Files,
+		machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, running: c.Running, activity: c.Activity, files: c.Files, views: c.Views,
 		plans: cypher.NewCache(planCacheBytes),
 		catalog: projection.NewCatalog(projection.Config{Term: c.Leader.Term, Running: c.Running, Exists: func(p fsm.Place) bool {
 			registry := c.Machine.Registry()
@@ -123,7 +126,9 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	}
 	r.Options.Server, r.Options.IDForm = &r.server, answer.IDForm(account.Cypher)
 	r.Options.FormerSchema = !pr.machine.Features().OneCypher()
-	if !r.System && (query.UsesProjections() || query.Writes()) { // both run on the leader; a write may call gds in an inner query
+	if request.Principal.Restricted() {
+		r.Options.Server = restrictedServer{&r.server}
+	} else if !r.System && (query.UsesProjections() || query.Writes()) { // both run on the leader; a write may call gds in an inner query
 		r.projections = projection.Session{Catalog: pr.catalog, Place: r.Place(), Limit: int64(r.Options.Limits.MaxMemoryBytes)}
 		r.Options.Projections = &r.projections
 	}

@@ -116,8 +116,10 @@ func (r *Run) UseDatabase(database fsm.Database) {
 	r.Database, r.server.database, r.projections.Place.Database = database, database, database.Number
 }
 
-// NeedsLeader reports whether a read must run on the leader, which has the projections.
-func (r *Run) NeedsLeader() bool { return r.Query.UsesProjections() && !r.System }
+// NeedsLeader reports whether a read must run on the leader, which has the projections. A caller with a data role has none.
+func (r *Run) NeedsLeader() bool {
+	return r.Query.UsesProjections() && !r.System && !r.Input.Principal.Restricted()
+}
 
 // Consistency returns the level of a read: the requested one, else AtBookmark if there is a bookmark, else Strong.
 func (r *Run) Consistency() Consistency {

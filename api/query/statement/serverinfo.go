@@ -126,7 +126,7 @@ func (s *serverInfo) Terminate(ids []string) (ended []string, err error) {
 
 // Indexes implements fn.Server.
 func (s *serverInfo) Indexes() ([]graph.IndexDefinition, error) {
-	pinned, err := s.preparer.machine.Pin(s.ctx, s.principal.Tenant(), s.database.Number)
+	pinned, err := s.preparer.views.Pin(s.ctx, s.principal, s.database)
 	if err != nil {
 		return nil, err
 	}

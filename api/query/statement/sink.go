@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -54,7 +53,6 @@ type RowSink struct {
 	from        *graph.Graph // that of the last row
 	// charged is the run that is charged for the version once bytes exceeds bufferedBytes; nil for none.
 	charged *Run
-	machine *fsm.Machine
 	// running is charged reserved bytes for the entity that is being encoded. refused is why it could not be.
 	running  *running.Query
 	reserved int64
@@ -91,9 +89,7 @@ func (r *RowSink) grow(rowBytes int) bool {
 
 // ChargeVersionTo counts the version that is being read as memory of run, once the result is so large that a slow client could
 // keep that version alive. The version must be immutable, not a draft.
-func (r *RowSink) ChargeVersionTo(run *Run, machine *fsm.Machine) {
-	r.charged, r.machine = run, machine
-}
+func (r *RowSink) ChargeVersionTo(run *Run) { r.charged = run }
 
 // Started reports whether the query has produced a row.
 func (r *RowSink) Started() bool { return r.started }
@@ -127,7 +123,7 @@ func (r *RowSink) Row(g *graph.Graph, row []value.Value) error {
 		return err
 	}
 	if r.bytes += len(encoded) - start; r.bytes > bufferedBytes && r.charged != nil {
-		r.charged.Running.PinVersion(fsm.PinnedVersion{Machine: r.machine, Place: r.charged.Place(), Graph: g})
+		r.charged.Running.PinVersion(r.charged.server.preparer.views.Version(r.charged.Input.Principal, r.charged.Place(), g))
 		r.charged = nil
 	}
 	if r.Digest != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/idempotency"
+	"github.com/hivellm/nexus/api/internal/views"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
@@ -50,6 +51,7 @@ type Config struct {
 	Consistency *consistency.Resolver
 	Activity    *activity.Monitor
 	Files       *loadcsv.Store
+	Views       *views.Cache
 	Explainer   *refusal.Explainer
 	// AutoCommit runs those statements of a held transaction that commit by themselves or address the system database.
 	AutoCommit AutoCommitter
@@ -86,7 +88,7 @@ func New(c Config) *Coordinator {
 	own := newClaims()
 	local := &host{
 		machine: c.Machine, node: c.Node, leader: c.Leader, group: c.Group, lanes: c.Lanes, ids: c.IDs, preparer: c.Preparer,
-		consistency: c.Consistency, activity: c.Activity, outcomes: outcomes, txs: c.Txs, reads: c.Reads,
+		consistency: c.Consistency, activity: c.Activity, outcomes: outcomes, txs: c.Txs, reads: c.Reads, views: c.Views,
 		orphans: &orphans{self: c.Node.Self().ID, own: own, leader: c.Leader, txs: c.Txs, holders: map[string]*holder{}},
 	}
 	peers := &server{

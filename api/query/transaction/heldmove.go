@@ -128,7 +128,7 @@ func (h *host) pinIfCold(ctx context.Context, request statement.Input) (fsm.Pinn
 		return fsm.Pinned{}, err
 	}
 	defer r.End()
-	pinned, err := h.machine.Writable(ctx, tenant, r.Database.Number, graph.NeedConstraints)
+	pinned, err := h.views.PinIndexed(ctx, request.Principal, r.Database, graph.NeedConstraints)
 	if err != nil {
 		return fsm.Pinned{}, r.EndCause(ctx, err)
 	}

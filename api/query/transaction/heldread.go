@@ -164,17 +164,19 @@ func (h *host) beginReading(ctx context.Context, r *statement.Run, idle time.Dur
 		return nil, err
 	}
 	place := r.Place()
-	pinned, err := h.machine.Pin(ctx, place.Tenant, place.Database)
+	pinned, err := h.views.Pin(ctx, r.Input.Principal, r.Database)
 	if consistency.IsLocalFailure(err) && h.leader.Term() == 0 {
 		return nil, errMoveToLeader
 	}
 	if err != nil {
 		return nil, err
 	}
-	begun := tx.New(tx.Spec{
+	spec := tx.Spec{
 		ID: tx.Here(h.lastReadID.Add(1)), Place: place, Database: r.Database.Name, ReadOnly: true, Idle: idle,
 		Base: pinned.Graph, Index: max(index, pinned.Index), Release: pinned.Release, Now: began,
-	})
+	}
+	h.restrict(&spec, r.Input.Principal)
+	begun := tx.New(spec)
 	if err := h.reads.Begin(begun); err != nil {
 		pinned.Release()
 		return nil, err

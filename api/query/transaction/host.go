@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/internal/lock"
+	"github.com/hivellm/nexus/api/internal/views"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
@@ -25,6 +26,7 @@ import (
 // host runs the steps of the transactions that live on this node.
 type host struct {
 	machine     *fsm.Machine
+	views       *views.Cache
 	node        *raft.Node
 	leader      *leader.Leader
 	group       *members.Group
@@ -59,7 +61,7 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 	if err != nil {
 		return nil, err
 	}
-	pinned, err := h.machine.Writable(ctx, p.Tenant(), database.Number, graph.NeedConstraints)
+	pinned, err := h.views.PinIndexed(ctx, p, database, graph.NeedConstraints)
 	if err != nil {
 		return nil, err
 	}
@@ -72,7 +74,13 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 		},
 		GiveBack: func(unused [2]graph.Block) { h.lanes.ReleaseIDs(term, place, unused) },
 	}
+	spec.Newest = func(ctx context.Context) (*graph.Graph, uint64, error) {
+		newest, err := h.views.PinIndexed(ctx, p, database, graph.NeedConstraints)
+		defer newest.Release() // the transaction's own pin keeps the tenant in memory
+		return newest.Graph, newest.Index, err
+	}
 	h.isolate(&spec, term, start)
+	h.restrict(&spec, p)
 	begun := tx.New(spec)
 	err = h.txs.Begin(begun)
 	if err != nil {
@@ -102,11 +110,6 @@ func (h *host) isolate(spec *tx.Spec, term uint64, start txStart) {
 		spec.Locks = h.lanes.StrictLocks(term, place)
 	case start.Locks || start.held:
 		spec.Locks = h.lanes.Locks(term, place)
-	}
-	spec.Newest = func(ctx context.Context) (*graph.Graph, uint64, error) {
-		newest, err := h.machine.Writable(ctx, place.Tenant, place.Database, graph.NeedConstraints)
-		defer newest.Release() // the transaction's own pin keeps the tenant in memory
-		return newest.Graph, newest.Index, err
 	}
 	if spec.ReadCommitted || start.Current || start.held {
 		spec.Confirm = func(ctx context.Context) error {
@@ -199,7 +202,7 @@ func (h *host) runPrepared(ctx context.Context, r *statement.Run, transaction *t
 		}
 	}
 	if !transaction.Changed() && !r.Query.Writes() { // else the rows come from a draft, which is not safe to share
-		rows.ChargeVersionTo(r, h.machine)
+		rows.ChargeVersionTo(r)
 	}
 	if metadata, replaced := transaction.Metadata(); replaced {
 		r.ReplaceMetadata(metadata)

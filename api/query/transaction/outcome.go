@@ -193,8 +193,8 @@ func (o *resolver) endedOrLost(p tenancy.Principal, id tx.ID) error {
 }
 
 // fromAnotherCell reports whether an id that this cluster cannot read may be that of a transaction from before its tenant's move.
-// The record of its commit, if there is one, has moved too.
+// The record of its commit, if there is one, has moved too. A caller with a data role has committed no changes, and must not read those of another.
 func (o *resolver) fromAnotherCell(p tenancy.Principal, text string) bool {
 	residence, _ := o.machine.Registry().Residence(p.Tenant())
-	return tx.IsID(text) && residence.ArrivedMs != 0 && o.machine.Time().ElapsedMs-residence.ArrivedMs < idempotencyWindowMs
+	return !p.Restricted() && tx.IsID(text) && residence.ArrivedMs != 0 && o.machine.Time().ElapsedMs-residence.ArrivedMs < idempotencyWindowMs
 }

@@ -47,6 +47,7 @@ func (v *validator) checkSpec(p tenancy.Principal, spec *TxSpec) error {
 		}
 	}
 	spec.Idle = min(spec.Idle, tx.MaxIdle)
+	spec.ReadOnly = spec.ReadOnly || p.Restricted()
 	spec.Database = cmp.Or(spec.Database, p.Binding().Home())
 	return tenancy.CheckDatabaseName(tenancy.CanonicalDatabase(spec.Database))
 }

@@ -55,6 +55,8 @@ func (o *Object) Decode(request any) {
 				item.Decode(&database)
 				*target = append(*target, database)
 			})
+		case *map[string]any:
+			*target = o.attributes(name)
 		case *types.Limit:
 			if *target = o.limit(name); required && target.IsZero() {
 				o.Refuse(name, "is required")

@@ -40,7 +40,7 @@ type encoder interface {
 	end(dst []byte) []byte
 }
 
-// item is a node, a relationship, an index, a constraint, or a statement on the record of migrations, on expiry or on capture.
+// item is a node, a relationship, an index, a constraint, or a statement on a role, on the record of migrations, on expiry or on capture.
 type item struct {
 	kind           record.Kind
 	id, start, end uint64
@@ -225,7 +225,11 @@ func (w *walk) schema() ([]item, error) {
 	if w.graph.Meta().Expiry.Rules > 0 {
 		found = slices.Insert(found, 0, item{kind: record.Schema, names: []string{record.PauseExpiry}})
 	}
-	return found, nil
+	roles, err := cypher.RoleScript(w.graph)
+	for _, statement := range roles {
+		found = append(found, item{kind: record.Schema, names: []string{statement}})
+	}
+	return found, err
 }
 
 // definitions collects the rows of schemaQueries.

@@ -48,6 +48,8 @@ func (s *script) item(dst []byte, it *item) []byte {
 	case it.kind != record.Schema:
 	case strings.HasPrefix(it.names[0], "CALL "+migration.ExpectProcedure), it.names[0] == record.PauseExpiry, strings.HasPrefix(it.names[0], record.SetCapture):
 		return append(dst, it.names[0]+";\n"...)
+	case record.IsOnRole(it.names[0]):
+		return append(s.flush(dst), it.names[0]+";\n"...)
 	case strings.HasPrefix(it.names[0], "CALL "+migration.SetProcedure):
 		s.last = it.names[0] + ";\n"
 		return dst

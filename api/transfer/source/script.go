@@ -136,7 +136,7 @@ func takeStatement(r *record.Record, text string, column int, pace cypher.Checkp
 	return nil
 }
 
-// takeSchema takes the statement in a file of data, which may only create an index or a constraint, pause expiry, or carry the record of
+// takeSchema takes the statement in a file of data, which may only create an index, a constraint or a role, pause expiry, or carry the record of
 // migrations or the mode of capture.
 func takeSchema(r *record.Record, text string) *record.Fault {
 	const maxSymbolBytes = 1 << 20 // far more than those statements have
@@ -152,7 +152,7 @@ func takeSchema(r *record.Record, text string) *record.Fault {
 	}
 	isRecord := strings.HasPrefix(text, "CALL "+migration.ExpectProcedure+"(") || strings.HasPrefix(text, "CALL "+migration.SetProcedure+"(") ||
 		strings.HasPrefix(text, record.SetCapture+"(")
-	if r.Kind != record.Schema || !strings.HasPrefix(strings.ToUpper(text), "CREATE") && !isRecord && text != record.PauseExpiry {
+	if r.Kind != record.Schema || !strings.HasPrefix(strings.ToUpper(text), "CREATE") && !isRecord && text != record.PauseExpiry && !record.IsOnRole(text) {
 		return record.Faultf(r.Line, 0, "%v", other)
 	}
 	return nil

@@ -41,6 +41,9 @@ func (c *Config) sharedOAuth() map[string]any {
 		"oauth.scopes": append([]string{}, o.Scopes...), "oauth.tenant_claim": o.TenantClaim, "oauth.tenant_by": o.TenantBy,
 		"oauth.permissions_claim": o.PermissionsClaim, "oauth.databases_claim": o.DatabasesClaim, "oauth.memory_scope_claim": o.MemoryScopeClaim,
 	}
+	if o.DataRoleClaim != "" { // earlier releases do not know the keys
+		values["oauth.data_role_claim"], values["oauth.attribute_claims"] = o.DataRoleClaim, o.AttributeClaims
+	}
 	if o.AcceptAtHash { // earlier releases do not know the key
 		values["oauth.accept_at_hash"] = true
 	}

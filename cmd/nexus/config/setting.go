@@ -125,6 +125,8 @@ var settings = []setting{
 	{"oauth.permissions_claim", kindText, "claim with the permissions, or several with commas between them (default scope)", text(func(c *Config) *string { return &c.OAuth.PermissionsClaim })},
 	{"oauth.databases_claim", kindText, "claim that binds each token to databases (default: none)", text(func(c *Config) *string { return &c.OAuth.DatabasesClaim })},
 	{"oauth.memory_scope_claim", kindText, "claim that binds each token to a scope of the agents' memory (default: none)", text(func(c *Config) *string { return &c.OAuth.MemoryScopeClaim })},
+	{"oauth.data_role_claim", kindText, "claim with each token's data role, or * for all data (default: none)", text(func(c *Config) *string { return &c.OAuth.DataRoleClaim })},
+	{"oauth.attribute_claims", kindText, "claims that become attributes for that role, with commas between them (default: none)", text(func(c *Config) *string { return &c.OAuth.AttributeClaims })},
 	{"oauth.accept_at_hash", kindBool, "accept tokens with at_hash: Dex's access tokens, but also ID tokens (default false)", boolean(func(c *Config) *bool { return &c.OAuth.AcceptAtHash })},
 	{"mcp.embedders", kindList, `services for embeddings that agents may name, each as "NAME URL MODEL [KEY_FILE]"`, embedders},
 	{"log.level", kindText, "debug, info, warn or error", oneOf(func(c *Config) *string { return &c.Log.Level }, "debug", "info", "warn", "error")},

@@ -122,6 +122,7 @@ var examples = map[string][]string{
 	"nexus key derive": {
 		"nexus key derive --name agent --scope user-17 --lifetime 8h --key-file shop.key",
 		"nexus key derive --name report --databases sales --allow cypher.read --key-file shop.key",
+		`nexus key derive --name assistant --data-role member --attributes '{"user": "ann"}' --key-file shop.key`,
 	},
 	"nexus oauth":          {"nexus oauth metadata --config nexus.toml"},
 	"nexus oauth explain":  {"nexus oauth explain --config nexus.toml < token.txt"},

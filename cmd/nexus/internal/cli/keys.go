@@ -17,7 +17,7 @@ import (
 )
 
 // keyColumns are the columns of a key in tables.
-var keyColumns = []string{"key_id", "name", "role", "tenant_id", "allowed_functions", "created_at", "expires_at", "revoked_at", "databases", "scope", "parent_key_id", "hub_key_id"}
+var keyColumns = []string{"key_id", "name", "role", "tenant_id", "allowed_functions", "created_at", "expires_at", "revoked_at", "databases", "scope", "parent_key_id", "hub_key_id", "data_role", "attributes"}
 
 func (p *program) keyCommand() *cobra.Command {
 	command := &cobra.Command{Use: "key", Short: "Create, list, rotate and revoke API keys (operator key), or derive narrower ones", Args: cobra.NoArgs, RunE: needsSubcommand}
@@ -62,6 +62,7 @@ type keyRights struct {
 	flags            *pflag.FlagSet
 	allow, databases []string
 	scope            string
+	role             keyRole
 }
 
 func (r *keyRights) register(flags *pflag.FlagSet, allowByDefault string) {
@@ -69,10 +70,11 @@ func (r *keyRights) register(flags *pflag.FlagSet, allowByDefault string) {
 	flags.StringSliceVar(&r.allow, "allow", nil, "permissions of the key, such as cypher.read (default: "+allowByDefault+")")
 	flags.StringSliceVar(&r.databases, "databases", nil, "bind the key to these databases; the first serves requests that name none")
 	flags.StringVar(&r.scope, "scope", "", "bind the key to one scope of the agents' memory")
+	r.role.register(flags)
 }
 
 func (r *keyRights) given() bool {
-	return slices.ContainsFunc([]string{"allow", "databases", "scope"}, r.flags.Changed)
+	return slices.ContainsFunc([]string{"allow", "databases", "scope", "data-role", "attributes"}, r.flags.Changed)
 }
 
 // fields returns the flags as a request has them. One that is given but empty is sent, since an absent one allows everything.
@@ -99,7 +101,7 @@ func (p *program) keyCreateCommand() *cobra.Command {
 	var rights keyRights
 	command := &cobra.Command{
 		Use: "create --name NAME (--tenant TENANT | --operator)", Short: "Create a key; its secret is shown only once", Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
+		RunE: func(c *cobra.Command, _ []string) (err error) {
 			body := types.KeyRequest{Name: name, ExpiresAt: expires, Hub: hub}
 			switch {
 			case name == "":
@@ -117,12 +119,14 @@ func (p *program) keyCreateCommand() *cobra.Command {
 			case operator:
 				body.Role = "operator"
 			default:
-				var err error
 				if body.TenantID, err = p.tenantID(c.Context(), tenant); err != nil {
 					return err
 				}
 			}
 			body.AllowedFunctions, body.Databases, body.Scope = rights.fields()
+			if body.DataRole, body.Attributes, err = rights.role.fields(c.Flags()); err != nil {
+				return err
+			}
 			if c.Flags().Changed("permissions") {
 				body.HubPermissions = append([]string{}, permissions...)
 			}
@@ -148,7 +152,7 @@ func (p *program) keyDeriveCommand() *cobra.Command {
 	var rights keyRights
 	command := &cobra.Command{
 		Use: "derive --name NAME", Short: "With a tenant's key: create a narrower key that expires, and ends with that key", Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
+		RunE: func(c *cobra.Command, _ []string) (err error) {
 			switch {
 			case name == "":
 				return usage("--name is required")
@@ -157,6 +161,9 @@ func (p *program) keyDeriveCommand() *cobra.Command {
 			}
 			body := types.DerivedKeyRequest{Name: name, LifetimeSeconds: int64(lifetime / time.Second)}
 			body.AllowedFunctions, body.Databases, body.Scope = rights.fields()
+			if body.DataRole, body.Attributes, err = rights.role.fields(c.Flags()); err != nil {
+				return err
+			}
 			return p.printObject(c.Context(), http.MethodPost, "/keys/derived", body, []string{"key_id", "name", "expires_at", "key"})
 		},
 	}

@@ -1,0 +1,34 @@
+package cli
+
+import (
+	"encoding/json"
+	"strings"
+
+	"github.com/spf13/pflag"
+)
+
+// keyRole holds the flags that give a new key a data role.
+type keyRole struct {
+	role, attributes string
+}
+
+func (r *keyRole) register(flags *pflag.FlagSet) {
+	flags.StringVar(&r.role, "data-role", "", "the key only reads, and sees only what this `ROLE` grants")
+	flags.StringVar(&r.attributes, "attributes", "", "with --data-role: a JSON `OBJECT` of strings, integers or lists of those, for auth.attribute()")
+}
+
+// fields returns the flags as a request has them. A role that is given but empty is sent, since an absent one shows everything.
+func (r *keyRole) fields(flags *pflag.FlagSet) (role *string, attributes map[string]any, err error) {
+	if flags.Changed("data-role") {
+		role = &r.role
+	}
+	if !flags.Changed("attributes") {
+		return role, nil, nil
+	}
+	decoder := json.NewDecoder(strings.NewReader(r.attributes))
+	decoder.UseNumber() // a float would round a large id
+	if !json.Valid([]byte(r.attributes)) || decoder.Decode(&attributes) != nil || attributes == nil {
+		return nil, nil, usage(`--attributes must be a JSON object, such as '{"user": "ann"}'`)
+	}
+	return role, attributes, nil
+}
