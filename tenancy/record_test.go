@@ -33,7 +33,7 @@ func sampleKey() *KeyRecord {
 
 func sampleDerivedKey() *KeyRecord {
 	record := sampleKey()
-	record.Narrowing = Narrowing{Binding: Binding{"sales,default", "ann é"}, Parent: "ParentParent0123"}
+	record.Narrowing = Narrowing{Binding: Binding{databases: "sales,default", scope: "ann é"}, Parent: "ParentParent0123"}
 	return record
 }
 
