@@ -107,7 +107,7 @@ func (s *Service) memoryFigures() []Figure {
 		{Name: "nexus_cache_loads_total", Help: loads, Counter: true, Label: "source", Of: "records", Value: float64(cache.Misses)},
 		{Name: "nexus_cache_disk_bytes", Help: "Disk space that the graph cache takes.", Value: float64(cache.DiskBytes)},
 		{Name: "nexus_views", Help: "Cached views of data roles.", Value: float64(s.views.Len())},
-		{Name: "nexus_view_bytes", Help: "Estimated memory that the views of data roles take.", Value: float64(s.machine.Residency().ViewBytes())},
+		{Name: "nexus_view_bytes", Help: "Estimated memory that the views of data roles take.", Value: float64(s.machine.Residency().Views().Bytes())},
 		{Name: "nexus_resident_bytes", Help: "Estimated memory that databases take.", Value: float64(s.machine.Residency().ResidentBytes())},
 	}
 }

@@ -46,7 +46,7 @@ type Residency struct {
 
 	// bytes is the total of all tenants. It is written under the machine's apply lock.
 	bytes atomic.Uint64
-	views viewMemory
+	views viewAccount
 	// tenants holds the tenants in memory in LRU order. They are added and removed under the apply lock.
 	tenants recency
 	// unloading lists the retained databases that may be in memory. It is guarded by the apply lock.
@@ -126,13 +126,13 @@ func (r *Residency) oldest() (number uint64, memory *tenantMemory) {
 
 // fits reports whether this many more bytes stay within the budget.
 func (r *Residency) fits(more uint64) bool {
-	return more <= r.budgetBytes && r.bytes.Load()+r.ViewBytes() <= r.budgetBytes-more
+	return more <= r.budgetBytes && r.bytes.Load()+r.Views().Bytes() <= r.budgetBytes-more
 }
 
 // makeRoom evicts views and then tenants until this many more bytes fit, and reports whether they do. The caller holds apply, between
 // batches.
 func (r *Residency) makeRoom(more uint64) bool {
-	if r.evictViews(more) {
+	if r.Views().evictFor(more) {
 		return true
 	}
 	if r.unloadRetained(math.MaxInt64); r.fits(more) {
@@ -253,7 +253,7 @@ const (
 // a load, and never displace the only tenant. The caller holds apply, between batches.
 func (r *Residency) yieldToAccounts(more uint64) {
 	accounts := min(uint64(max(0, r.env.registry().TenantCount()-freeAccounts))*bytesPerAccount, r.budgetBytes/2)
-	for left := r.tenants.len(); accounts > 0 && left > 1 && !r.evictViews(more+accounts); left-- {
+	for left := r.tenants.len(); accounts > 0 && left > 1 && !r.Views().evictFor(more+accounts); left-- {
 		number, memory := r.oldest()
 		if memory == nil {
 			return

@@ -2,23 +2,30 @@ package fsm
 
 import "sync/atomic"
 
-// viewMemory is the part of the budget that the views of data roles take. Their cache is above this package.
-type viewMemory struct {
+// viewAccount is the part of the budget that the views of data roles take. Their cache is above this package.
+type viewAccount struct {
 	bytes atomic.Uint64
 	// evictOne is nil until there is a cache.
 	evictOne atomic.Pointer[func() bool]
 }
 
-// EvictViewsBy sets the function that evicts one view, and reports whether there was one. It is called before any database is
-// evicted, under the lock of Apply. So its owner must not hold a lock that it needs while calling ReserveForViews or Pinned.Release.
-func (r *Residency) EvictViewsBy(evictOne func() bool) { r.views.evictOne.Store(&evictOne) }
+// ViewMemory accounts for the views of data roles in a machine's memory budget.
+type ViewMemory struct{ residency *Residency }
 
-// ViewBytes returns the memory that views take or have reserved.
-func (r *Residency) ViewBytes() uint64 { return r.views.bytes.Load() }
+// Views returns the account of the views.
+func (r *Residency) Views() ViewMemory { return ViewMemory{r} }
 
-// ReserveForViews accounts for more memory of views, and reports whether there was room. It evicts other views first, and then
+// EvictBy sets the function that evicts one view, and reports whether there was one. It is called before any database is
+// evicted, under the lock of Apply. So its owner must not hold a lock that it needs while calling Reserve or Pinned.Release.
+func (v ViewMemory) EvictBy(evictOne func() bool) { v.residency.views.evictOne.Store(&evictOne) }
+
+// Bytes returns the memory that views take or have reserved.
+func (v ViewMemory) Bytes() uint64 { return v.residency.views.bytes.Load() }
+
+// Reserve accounts for more memory of views, and reports whether there was room. It evicts other views first, and then
 // tenants that nobody uses.
-func (r *Residency) ReserveForViews(more uint64) bool {
+func (v ViewMemory) Reserve(more uint64) bool {
+	r := v.residency
 	if !r.fits(more) {
 		r.env.apply.Lock()
 		defer r.env.apply.Unlock()
@@ -30,18 +37,18 @@ func (r *Residency) ReserveForViews(more uint64) bool {
 	return true
 }
 
-// RecountViews replaces accounted bytes of views by others. It never blocks, and evicts nothing.
-func (r *Residency) RecountViews(before, after uint64) {
-	r.views.bytes.Add(after - before)
+// Recount replaces accounted bytes of views by others. It never blocks, and evicts nothing.
+func (v ViewMemory) Recount(before, after uint64) {
+	v.residency.views.bytes.Add(after - before)
 	if after < before {
-		r.wake()
+		v.residency.wake()
 	}
 }
 
-// evictViews evicts views until this many more bytes fit, and reports whether they do. The caller holds apply.
-func (r *Residency) evictViews(more uint64) bool {
-	evictOne := r.views.evictOne.Load()
-	for !r.fits(more) {
+// evictFor evicts views until this many more bytes fit, and reports whether they do. The caller holds apply.
+func (v ViewMemory) evictFor(more uint64) bool {
+	evictOne := v.residency.views.evictOne.Load()
+	for !v.residency.fits(more) {
 		if evictOne == nil || !(*evictOne)() {
 			return false
 		}

@@ -67,7 +67,7 @@ type entry struct {
 func New(machine *fsm.Machine, queries *running.Table) *Cache {
 	c := &Cache{machine: machine, running: queries, databases: map[fsm.Place]*database{}}
 	c.alive, c.stop = context.WithCancel(context.Background())
-	machine.Residency().EvictViewsBy(c.evictOne)
+	machine.Residency().Views().EvictBy(c.evictOne)
 	return c
 }
 
@@ -191,14 +191,14 @@ func (c *Cache) drop(e *entry) {
 	}
 	c.recent.Remove(e.place)
 	e.place = nil
-	c.machine.Residency().RecountViews(e.bytes(), 0)
+	c.machine.Residency().Views().Recount(e.bytes(), 0)
 	delete(e.database.entries, e.restriction)
 	c.forgetIfUnused(e.database)
 }
 
 func (c *Cache) forgetIfUnused(d *database) {
 	if len(d.entries) == 0 && d.updates == 0 {
-		c.machine.Residency().RecountViews(d.oldBytes, 0)
+		c.machine.Residency().Views().Recount(d.oldBytes, 0)
 		d.oldBytes = 0
 		delete(c.databases, d.place)
 	}

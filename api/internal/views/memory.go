@@ -111,7 +111,7 @@ func (c *Cache) startSweeping() {
 			for _, k := range kept {
 				c.chargeOldVersions(k)
 			}
-			c.machine.Residency().ReserveForViews(0) // evicts what no longer fits
+			c.machine.Residency().Views().Reserve(0) // evicts what no longer fits
 		}
 	})
 }
@@ -136,7 +136,7 @@ func (c *Cache) sweep() (kept []keptVersions) {
 				c.drop(e)
 			} else if view := e.current.view; view != nil {
 				columnBytes := view.Graph().ColumnBytes()
-				residency.RecountViews(e.columnBytes, columnBytes)
+				residency.Views().Recount(e.columnBytes, columnBytes)
 				e.columnBytes = columnBytes
 				k.sources[view.Source()] = true
 				k.copies += uint64(min(len(e.dependants), 1))
@@ -171,7 +171,7 @@ func (c *Cache) chargeOldVersions(k keptVersions) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.databases[d.place] == d {
-		c.machine.Residency().RecountViews(d.oldBytes, total*k.copies)
+		c.machine.Residency().Views().Recount(d.oldBytes, total*k.copies)
 		d.oldBytes = total * k.copies
 	}
 }

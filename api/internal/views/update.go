@@ -71,7 +71,7 @@ func (c *Cache) endUpdate(e *entry, w *updater, err error) {
 	d.updates--
 	close(d.updateEnded)
 	d.updateEnded = make(chan struct{})
-	w.residency.RecountViews(w.reserved, 0)
+	w.residency.Views().Recount(w.reserved, 0)
 	if err == nil {
 		u.made = shown{w.view, w.index}
 	}
@@ -83,7 +83,7 @@ func (c *Cache) endUpdate(e *entry, w *updater, err error) {
 	default:
 		before := e.bytes()
 		e.current, e.size = u.made, w.size
-		w.residency.RecountViews(before, e.bytes())
+		w.residency.Views().Recount(before, e.bytes())
 		if c.touch(e); e.bytes() > before {
 			c.boundSmallViews(e)
 		}
@@ -167,7 +167,7 @@ func valueOf(attribute any) value.Value {
 func (w *updater) paceFrom(accounted uint64) graph.ViewPace {
 	return func(memoryBytes uint64) error {
 		if grown := memoryBytes - min(memoryBytes, accounted); grown > w.reserved {
-			if !w.residency.ReserveForViews(grown - w.reserved) {
+			if !w.residency.Views().Reserve(grown - w.reserved) {
 				return errNoRoom
 			}
 			w.reserved = grown

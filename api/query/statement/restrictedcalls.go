@@ -6,7 +6,7 @@ import (
 )
 
 // restrictedProcedures are the procedures that a caller with a data role may call, sorted. Each reads only the query's graph, or
-// what restrictedServer tells. TestRights_Procedures in package api checks that for every one, and needs arguments for a new one.
+// what restrictedServer tells. TestRights_EveryWayToData in package api checks that for every one, and needs arguments for a new one.
 var restrictedProcedures = []string{
 	"apoc.algo.aStar", "apoc.algo.aStarConfig", "apoc.algo.allSimplePaths", "apoc.algo.cover", "apoc.algo.dijkstra", "apoc.case", "apoc.coll.elements",
 	"apoc.coll.pairWithOffset", "apoc.coll.partition", "apoc.coll.split", "apoc.coll.zipToRows", "apoc.convert.toTree", "apoc.create.uuids",

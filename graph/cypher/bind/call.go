@@ -18,7 +18,7 @@ func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
 		}
 		return nil, ast.WithCondition(err, ast.NewCondition(ast.ConditionUnknownProcedure, name))
 	}
-	b.noteCall(name)
+	b.query.noteCall(name)
 	if p.DeprecatedBy != "" {
 		b.query.Warnings.Add(Warning{"FEATURE_DEPRECATION_WARNING", "The procedure is deprecated", name + " is deprecated. It is replaced by " + p.DeprecatedBy})
 	}

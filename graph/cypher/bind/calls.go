@@ -2,9 +2,9 @@ package bind
 
 import "slices"
 
-// noteCall adds a name to Query.Calls. The names of the library bound that list.
-func (b *binder) noteCall(name string) {
-	if !slices.Contains(b.query.Calls, name) {
-		b.query.Calls = append(b.query.Calls, name)
+// noteCall adds a name to Calls. The names of the library bound that list.
+func (q *Query) noteCall(name string) {
+	if !slices.Contains(q.Calls, name) {
+		q.Calls = append(q.Calls, name)
 	}
 }

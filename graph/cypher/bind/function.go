@@ -19,7 +19,7 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 			return AnyType, b.unsupported(x, "DISTINCT in "+f.Name+"()", "use WITH DISTINCT before it")
 		}
 		if f.Projections {
-			b.noteCall(f.Name)
+			b.query.noteCall(f.Name)
 		}
 		b.query.Volatile, b.query.Projections = b.query.Volatile || f.Projections, b.query.Projections || f.Projections
 		return b.aggregate(x, f, x.Distinct, x.Args, s)
@@ -48,7 +48,7 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 	}
 	b.bindPosition(x)
 	if f.Projections {
-		b.noteCall(f.Name)
+		b.query.noteCall(f.Name)
 	}
 	b.query.Volatile, b.query.Projections = b.query.Volatile || f.Volatile, b.query.Projections || f.Projections
 	b.query.ReadsGraph = b.query.ReadsGraph || strings.HasPrefix(f.Name, "gds.util.asNode") // other functions get their nodes from a pattern

@@ -14,7 +14,7 @@ func (b *binder) show(c *ast.Show, s *scope) (Clause, *scope, error) {
 	if !ok {
 		return nil, nil, b.unsupported(c, "SHOW "+c.Listing, "")
 	}
-	b.noteCall("SHOW " + c.Listing)
+	b.query.noteCall("SHOW " + c.Listing)
 	b.query.ReadsSchema = b.query.ReadsSchema || listing.Schema
 	b.showsGraph = b.showsGraph || listing.Graph
 	b.query.Volatile = true

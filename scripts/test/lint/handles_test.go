@@ -13,7 +13,7 @@ import (
 // These are the ways to a tenant's data and to the parser of Cypher: the names of methods with their numbers of arguments, and
 // those of functions.
 var (
-	costlyMethods   = map[string]int{"Pin": 3, "Writable": 4, "Events": 4}
+	costlyMethods   = map[string]int{"Pin": 3, "PinIndexed": 4, "Writable": 4, "Events": 4}
 	costlyFunctions = []string{"cypher.Prepare", "cypher.PreparePaced", "parse.Parse"}
 )
 
@@ -25,6 +25,8 @@ var accountedFor = map[string]string{
 	"api/internal/cells/copy.go":           "an operator's move",
 	"api/internal/changes/stream.go":       "the reader's load or query",
 	"api/internal/databases/copy.go":       "a load for each piece",
+	"api/internal/views/pin.go":            "the query of its caller",
+	"api/internal/views/update.go":         "the load of each update",
 	"api/lane/compute.go":                  "the query or the load of each job",
 	"api/lane/locks.go":                    "the query, whose load it only brings forward",
 	"api/query/batches.go":                 "the query",
