@@ -124,9 +124,10 @@ var actions = []action{
 	{"visits", "copies", 5, addVisits},
 	{"expiry-resume", "copies", 3, resumeExpiry},
 	{"capture", "changes", 6, capture},
+	{"role", "roles", 8, whenFinalized(changeRole)},
 }
 
-// whenFinalized is for the actions of cells. A new cell has the newest feature level, and no tenant moves from it to a lower one.
+// whenFinalized is for the actions of roles and cells. A new cell has the newest feature level, and no tenant moves from it to a lower one.
 func whenFinalized(run func(step)) func(step) {
 	return func(s step) {
 		s.need(s.level == newest)

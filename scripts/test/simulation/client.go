@@ -159,6 +159,13 @@ func readLines(w *world, t *tenant, at *site.Host) (lines []string, o outcome) {
 			}
 			lines = append(lines, record...)
 		}
+		if w.hasRoles {
+			var role []string
+			if role, o = readRole(w, t, at, d.Name); !o.OK() {
+				return nil, o
+			}
+			lines = append(lines, role...)
+		}
 	}
 	slices.Sort(lines)
 	return lines, o
@@ -177,6 +184,7 @@ func compare(w *world, check string, t *tenant, hosts ...*site.Host) {
 		}
 		t.Content, t.Possible = content, nil
 		checkVisits(w, t, h)
+		checkViews(w, t, h)
 	}
 	if w.capturing && len(hosts) > 0 && slices.Contains(w.tenants, t) && slices.Contains(w.hosts(), hosts[0]) { // not in a backup that is opened beside
 		followChanges(w, t, hosts[0])

@@ -31,6 +31,8 @@ type world struct {
 	defaultNamed bool
 	// migrated says that a database may have a record of migrations.
 	migrated bool
+	// hasRoles says that a database may have a role.
+	hasRoles bool
 	// capturing says that a database may capture its changes. ending is set during each of streamEnders, which streamEnds counts.
 	capturing, ending bool
 	streamEnds        int
@@ -115,6 +117,9 @@ type tenant struct {
 	meter     model.Meter
 	unmetered bool
 	months    map[string]model.Usage // as last shown by "tenant usage"
+
+	// reader is the text of its key with a data role, or "".
+	reader string
 
 	followers map[string]*follower // by database
 	open      *openTransaction

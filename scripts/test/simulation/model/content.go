@@ -29,6 +29,7 @@ type Database struct {
 	// Migrations has the numbers of the scripts in its record.
 	Migrations map[int]bool
 	Expiry     *Expiry
+	Role       *Role
 }
 
 // Content is all data of a tenant, by the names of its databases. It is never changed: its methods return another.
@@ -40,7 +41,7 @@ func Empty() Content { return Content{}.With(DefaultDatabase) }
 // With returns the content after some changes of a database, which is created if there is none.
 func (c Content) With(database string, changes ...func(Database)) Content {
 	next, old := maps.Clone(c), c[database]
-	next[database] = Database{cloned(old.Items), cloned(old.Links), cloned(old.Schema), cloned(old.Entities), cloned(old.Migrations), old.Expiry.clone()}
+	next[database] = Database{cloned(old.Items), cloned(old.Links), cloned(old.Schema), cloned(old.Entities), cloned(old.Migrations), old.Expiry.clone(), old.Role.clone()}
 	for _, change := range changes {
 		change(next[database])
 	}
@@ -98,6 +99,9 @@ func (c Content) Lines() (lines []string) {
 		}
 		for entity := range d.Entities {
 			add("entity %s", entity)
+		}
+		for _, line := range d.Role.lines() {
+			add("%s", line)
 		}
 	}
 	slices.Sort(lines)
