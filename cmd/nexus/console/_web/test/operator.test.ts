@@ -88,6 +88,18 @@ step("a tenant and its key are created, limited, suspended and revoked", async (
   await confirm(/^Revoke/, "Revoke");
   await see("revoked", dialog());
   await answers(key, 401);
+
+  await click("New key…");
+  await dialog().getByLabel("Name").fill("assistant");
+  await dialog().getByLabel("Attributes").fill('{"user": 9007199254740993}');
+  await click("Create", dialog());
+  await see(/requires data_role/, dialog());
+  await dialog().getByLabel("Data role").fill("member");
+  const sent = page.waitForRequest((request) => request.url().endsWith("/admin/keys"));
+  await confirm(/^New key/, "Create");
+  assert.match((await sent).postData()!, /"user":9007199254740993/);
+  await confirm("The new key", "Copy and close");
+  await see("as member: reads in default", dialog());
   await click("Close", dialog());
 });
 

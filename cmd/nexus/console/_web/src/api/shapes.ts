@@ -60,6 +60,7 @@ export interface KeyRecord {
   revoked_at: string | null;
   grace_until?: string;
   databases?: string[];
+  data_role?: string;
 }
 
 export interface AuditRecord {

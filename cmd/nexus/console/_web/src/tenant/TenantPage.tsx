@@ -106,12 +106,17 @@ function Keys({ tenant }: { tenant: Key }) {
                 <span class="line">
                   <Text of={key.name} />
                   {key.key_id === tenant.id && <Badge tone="accent">in use here</Badge>}
+                  {key.data_role && <Badge>role {key.data_role}</Badge>}
                 </span>
               ),
               Id: (key) => <code>{key.key_id}</code>,
-              "May use": ({ allowed_functions: functions }) =>
+              "May use": ({ allowed_functions: functions, data_role: role }) =>
                 !functions ? (
-                  "every function of a tenant"
+                  role ? (
+                    "the functions that read"
+                  ) : (
+                    "every function of a tenant"
+                  )
                 ) : !functions.length ? (
                   "nothing"
                 ) : (

@@ -3,6 +3,7 @@ import { Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { change, type Key } from "../api/http";
 import type { KeyRecord, Tenant } from "../api/shapes";
+import { parseExact } from "../api/values";
 import { keyState } from "../tenant/TenantPage";
 import { Button, Text } from "../ui/controls";
 import { Dialog } from "../ui/Dialog";
@@ -18,6 +19,12 @@ const MAX_DAYS = 36_500;
 function listIn(form: FormData, field: string) {
   const text = String(form.get(field)).trim();
   return text ? text.split(/[\s,]+/).filter(Boolean) : undefined;
+}
+
+/** The attributes of a data role. Integers keep all their digits, since another number would be another user. */
+function attributesIn(form: FormData) {
+  const text = String(form.get("attributes")).trim();
+  return text ? parseExact(text) : undefined;
 }
 
 function expiryIn(form: FormData) {
@@ -37,6 +44,8 @@ export function TenantKeys({ operator, tenant }: { operator: Key; tenant: Tenant
       name: form.get("name"),
       allowed_functions: listIn(form, "functions"),
       databases: listIn(form, "databases"),
+      data_role: form.get("role") || undefined,
+      attributes: attributesIn(form),
       expires_at: expiryIn(form),
     };
     setSecret((await (await change(operator, "POST", "/admin/keys", body)).json()).key);
@@ -61,10 +70,11 @@ export function TenantKeys({ operator, tenant }: { operator: Key; tenant: Tenant
                     <code class="muted">{key.key_id}</code>
                   </>
                 ),
-                "May use": ({ allowed_functions: functions, databases }) => (
+                "May use": ({ allowed_functions: functions, databases, data_role: role }) => (
                   <Text
                     of={
-                      (functions ? functions.join(", ") || "nothing" : "everything") +
+                      (role ? `as ${role}: ` : "") +
+                      (functions ? functions.join(", ") || "nothing" : role ? "reads" : "everything") +
                       (databases ? ` in ${databases.join(", ")}` : "")
                     }
                     length={40}
@@ -95,6 +105,14 @@ export function TenantKeys({ operator, tenant }: { operator: Key; tenant: Tenant
           <label class="field">
             Databases
             <input name="databases" autocomplete="off" placeholder="all" />
+          </label>
+          <label class="field">
+            Data role
+            <input name="role" maxLength={64} autocomplete="off" placeholder="none: it sees all data" />
+          </label>
+          <label class="field">
+            Attributes
+            <input name="attributes" autocomplete="off" placeholder='for the role, such as {"user": "ann"}' />
           </label>
           <label class="field">
             Days until it expires
