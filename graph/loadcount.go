@@ -14,7 +14,7 @@ type pagePart struct {
 // countPart returns the figures of the nodes and relationships in a part. While loading it gives large records their
 // digests; otherwise it only reads.
 func (g *Graph) countPart(part pagePart, loading bool) Meta {
-	scan := Graph{names: g.names, schema: g.schema}
+	scan := Graph{names: g.names, schema: g.schema, state: g.state}
 	m := newMutation(&scan)
 	keeper := func(p *packed, slot uint64) *largeRecord {
 		if loading && p != nil && p.isLarge(slot) {
@@ -63,7 +63,7 @@ func (m *Meta) addCounts(part Meta) {
 
 // RecomputeDigest computes the digest and storage size from the data. They must equal those of Meta.
 func (g *Graph) RecomputeDigest() (Digest, uint64) {
-	scan := Graph{names: g.names, schema: g.schema}
+	scan := Graph{names: g.names, schema: g.schema, state: g.state}
 	for _, part := range g.usedParts() {
 		scan.meta.addCounts(g.countPart(part, false))
 	}
