@@ -7,6 +7,7 @@ import (
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -86,7 +87,7 @@ func (x *Runner) stored(at fsm.Place, load *running.Load) (r *migration.Record, 
 	if r, err = migration.RecordIn(state); err == nil {
 		err = load.SetScratch(entryBytes * int64(len(r.Entries)))
 	}
-	return r, err == nil && !r.Exists() && meta.Digest == state.Digest(), err
+	return r, err == nil && !r.Exists() && meta.Digest == state.Digest() && !graph.HasRoles(state), err
 }
 
 // whole returns all that a plan depends on. That takes the graph if it has no record, and may have markers.
