@@ -64,6 +64,30 @@ func TestRights_GoingBackPausesChangedRoles(t *testing.T) {
 	}
 }
 
+// TestRights_ADatabaseThatComesBackIsPaused: keys are bound to a name, so a drop in between must not avoid the pause.
+func TestRights_ADatabaseThatComesBackIsPaused(t *testing.T) {
+	t.Parallel()
+	c := apitest.Start(t, 3)
+	r := newRestricted(t, c, 1)
+	key, file := r.derive(`"data_role": "member", "attributes": {"user": "ann"}, "databases": ["app"]`), r.node.Do("GET", "/export?format=jsonl", r.owner, "").Body.String()
+	for _, r.node = range c.Nodes {
+		apitest.Authenticate(t, r.node, key)
+		for _, create := range []string{"CREATE DATABASE app AS COPY OF neo4j", "CREATE OR REPLACE DATABASE app AS COPY OF neo4j", "CREATE DATABASE app"} {
+			got, warning := overHTTP(r.node, r.owner, create), "ROLES_PAUSED"
+			if !strings.Contains(create, "COPY") {
+				got, warning = r.node.Do("POST", "/ingest?format=jsonl&database=app", r.owner, file).Body.String(), "db.roles.resume"
+			}
+			if !strings.Contains(got, warning) {
+				t.Errorf("%s on %s does not warn: %s", create, r.node.Name, got)
+			}
+			r.wantRefusal(key, "USE app "+documents, "paused")
+			r.run("USE app CALL db.roles.resume('member')")
+			r.want(key, "USE app "+documents, `["ann"]`)
+			r.run("DROP DATABASE app")
+		}
+	}
+}
+
 func TestRights_ExportsAndMigrationsCarryRoles(t *testing.T) {
 	t.Parallel()
 	c := apitest.Start(t, 1)
@@ -78,7 +102,7 @@ func TestRights_ExportsAndMigrationsCarryRoles(t *testing.T) {
 			t.Fatalf("%s: got %s", format, got.Body)
 		}
 		r.want(fresh, privileges, want)
-		r.want(fresh, listRoles, `["idle",true]["member",false]`)
+		r.want(fresh, listRoles, `["idle",true]["member",true]`)
 
 		_, taken := c.Tenant(t, "taken "+format)
 		must(t, r.node, taken, "CREATE ROLE member")
@@ -93,6 +117,14 @@ func TestRights_ExportsAndMigrationsCarryRoles(t *testing.T) {
 		t.Fatal(got)
 	}
 	r.want(migrated, privileges, want)
+
+	_, early := c.Tenant(t, "early")
+	must(t, r.node, early, "CREATE ROLE member")
+	for _, step := range [][2]string{{``, "MIGRATION_BASELINE"}, {`, "baseline": "1"`, "200 "}} {
+		if got := said(r.node, "POST", "/migrations", early, `{"scripts": [{"name": "1", "text": "CREATE ()"}]`+step[0]+`}`); !strings.Contains(got, step[1]) {
+			t.Errorf("a database with only a role: got %s, want %s", got, step[1])
+		}
+	}
 }
 
 // TestRights_ViewsFollowConcurrentWrites: each strong read has the write before it, although others update the same views.

@@ -13,23 +13,19 @@ import (
 // An example: a denial is added at 10:00, and the database is restored to 9:00. The role lacks the denial again, so its keys are
 // refused until somebody has looked at it and resumed it. The other roles go on working.
 
-// pauseChangedRoles pauses the roles that a swap is about to change. A copy or an import that replaces nothing changes none, but a
-// restore that brings back a dropped database does.
-func (b *restoreBatch) pauseChangedRoles(incoming, outgoing []*database, isCopy bool) {
-	if !b.atLevel(command.LevelRoles) {
+// pauseChangedRoles pauses the roles that a swap is about to change. That is all of them in a database that replaces none: keys
+// are bound to its name, which a dropped database with narrower rules may have had. Only a new tenant has no such keys.
+func (b *restoreBatch) pauseChangedRoles(incoming, outgoing []*database, isNewTenant bool) {
+	if !b.atLevel(command.LevelRoles) || isNewTenant {
 		return
 	}
 	for _, d := range incoming {
-		at := slices.IndexFunc(outgoing, func(old *database) bool { return old.Name == d.Name })
-		if at < 0 && isCopy {
-			continue
-		}
 		state := b.stateOf(d)
 		if !graph.HasRoles(state) {
 			continue
 		}
 		var replaced graph.State
-		if at >= 0 {
+		if at := slices.IndexFunc(outgoing, func(old *database) bool { return old.Name == d.Name }); at >= 0 {
 			replaced = b.stateOf(outgoing[at])
 		}
 		b.pauseRoles(d, state, replaced)

@@ -235,15 +235,19 @@ func countRoles(s State) (count int) {
 func DropRole(d *Draft, name string) error { return SetState(d, rolePrefix+name, "") }
 
 // PauseChangedRoles returns the changes that pause each role of a database which is not active, with equal rules, in the database that
-// it replaces. They have no operations if there is none. incoming is the state of the version with the stamp base, which they keep.
+// it replaces, and resume the others. They may have no operations. incoming is the state of the version with the stamp base, which they keep.
 func PauseChangedRoles(base Stamp, incoming, replaced State) (Changes, error) {
 	empty := Empty().Advanced(base, 0, 0)
 	d := NewDraft(empty, base, DraftLimits{})
 	for name, record := range RolesIn(incoming) {
-		if !record.Active() || record == RoleIn(replaced, name) {
+		next := RoleIn(replaced, name)
+		if !next.Active() || next.Rules() != record.Rules() {
+			next.text = pausedMark + record.Rules()
+		}
+		if next == record {
 			continue
 		}
-		if err := SetState(d, rolePrefix+name, pausedMark+record.Rules()); err != nil {
+		if err := SetState(d, rolePrefix+name, next.text); err != nil {
 			return Changes{}, err
 		}
 	}
@@ -265,4 +269,14 @@ func checkRolesUnchanged(c Changes, earlier, later State) error {
 		}
 	}
 	return nil
+}
+
+// HasPausedRole reports whether a database with some state refuses the keys of one of its roles.
+func HasPausedRole(state State) bool {
+	for _, record := range RolesIn(state) {
+		if !record.Active() {
+			return true
+		}
+	}
+	return false
 }

@@ -177,7 +177,7 @@ func TestPauseChangedRoles_KeepsOnlyEqualActiveRoles(t *testing.T) {
 	changes := must(graph.PauseChangedRoles(incoming.Stamp(), graph.StateOf(incoming), graph.StateOf(replaced)))
 	after := must(graph.Apply(graph.Input{Meta: incoming.Meta(), Graph: incoming, Changes: changes})).Graph
 	for name, record := range graph.RolesIn(graph.StateOf(after)) {
-		if record.Active() != (name == "equal") || record.Rules() != graph.RoleIn(graph.StateOf(incoming), name).Rules() {
+		if record.Active() != (name == "equal" || name == "came") || record.Rules() != graph.RoleIn(graph.StateOf(incoming), name).Rules() {
 			t.Errorf("the role %s has the record %v", name, record)
 		}
 	}

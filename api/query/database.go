@@ -121,6 +121,9 @@ func notificationsOfCopy(name string, outcome databases.Outcome) (list []cypher.
 	if outcome.ExpiryPaused {
 		warn(types.WarningExpiryPaused, "Expiry is paused in the copy", "Nothing expires in the database %q until CALL db.expiry.resume() runs there")
 	}
+	if outcome.RolesPaused {
+		warn(types.WarningRolesPaused, "Data roles are paused in the copy", "The database %q refuses the keys of the roles that SHOW ROLES lists as paused, until CALL db.roles.resume(role) runs there")
+	}
 	if outcome.CaptureEnded {
 		warn(types.WarningCaptureEnded, "Change capture is off", "The database %q has taken its source's mode, and captures no changes until you set its option txLogEnrichment")
 	}

@@ -38,6 +38,7 @@ func restoreRowOf(info restores.Info) types.Restore {
 	for _, d := range info.Databases {
 		row.Databases = append(row.Databases, types.RestoreDatabase{
 			Name: d.Name, Digest: d.State.Digest.String(), Nodes: d.State.Nodes, Relationships: d.State.Relationships, Bytes: d.State.Bytes, ExpiryRules: uint64(d.ExpiryRules),
+			HasRoles: d.HasRoles,
 		})
 	}
 	return row

@@ -22,6 +22,8 @@ type batch struct {
 	ends    []node
 	faults  []*record.Fault // of the lines that were skipped meanwhile
 	last    bool
+	// hasRole says that it has a statement by which an export carries a role.
+	hasRole bool
 }
 
 // place is what must be remembered of a record until its step is written.
@@ -69,6 +71,7 @@ func (b *batch) add(e entry, size int) *batch {
 		b.files = append(b.files, e.file)
 	}
 	b.builder.Add(e.Record)
+	b.hasRole = b.hasRole || e.Kind == record.Schema && record.IsOnRole(e.Names[0])
 	if b.records = append(b.records, place{e.Line, e.ID, int32(len(b.files) - 1), e.Kind, e.merges != nil, e.Whole}); e.Kind == record.Relationship {
 		b.ends = append(b.ends, e.ends[:]...)
 	}

@@ -41,11 +41,17 @@ func (im *Import) Write(ctx context.Context) (Report, error) {
 	if w.pausedExpiry {
 		w.report.Notes = append(w.report.Notes, NotePausedExpiry)
 	}
+	if w.broughtRoles {
+		w.report.Notes = append(w.report.Notes, notePausedRoles)
+	}
 	return w.report, cmp.Or(writeErr, readErr)
 }
 
 // NotePausedExpiry is among the notes of a report if nothing expires in the database after the import.
 const NotePausedExpiry = "expiry is paused in the database: CALL db.expiry.status() shows what is overdue, and CALL db.expiry.resume() lets it go"
+
+// notePausedRoles is among the notes of a report if an export has brought data roles.
+const notePausedRoles = "the data roles that an export has added are paused: SHOW ROLES lists them, and CALL db.roles.resume(role) lets their keys read"
 
 // fill reads the files into batches, unless Check has kept those.
 func (im *Import) fill(ctx context.Context, batches chan<- *batch) error {
@@ -84,6 +90,7 @@ func (im *Import) fill(ctx context.Context, batches chan<- *batch) error {
 // writer writes batch after batch.
 type writer struct {
 	pausedExpiry bool // after the latest step
+	broughtRoles bool
 
 	config Config
 	report Report
@@ -108,7 +115,7 @@ func (w *writer) write(ctx context.Context, b *batch) error {
 		return b.locate(err)
 	}
 	w.learn(b, receipt)
-	w.pausedExpiry = receipt.PausedExpiry
+	w.pausedExpiry, w.broughtRoles = receipt.PausedExpiry, w.broughtRoles || b.hasRole
 	r := &w.report
 	if b.records[0].merges {
 		r.Merged += receipt.Statements - min(receipt.Statements, receipt.Nodes+receipt.Relationships)

@@ -113,6 +113,9 @@ type ImportTarget struct {
 // WarningExpiryPaused is the code of the notification that a new expiry rule, or the rule of a copy, deletes nothing yet.
 const WarningExpiryPaused = "EXPIRY_PAUSED"
 
+// WarningRolesPaused is the code of the notification that a copy refuses the keys of some of its data roles.
+const WarningRolesPaused = "ROLES_PAUSED"
+
 // WarningBatchesFailed is the code of the notification that apoc.periodic.iterate or commit has not written all of its batches. The
 // statement succeeds as in Neo4j, but a script must not go on.
 const WarningBatchesFailed = "BATCHES_FAILED"

@@ -17,6 +17,7 @@ type RestoreDatabase struct {
 	Bytes         uint64 `json:"bytes" doc:"The size that counts against the storage quota."`
 	CreatedAt     string `json:"created_at,omitempty" doc:"In a request: when the database was created, as an RFC 3339 time."`
 	ExpiryRules   uint64 `json:"expiry_rules,omitempty" doc:"In a list: the number of its expiry rules, which a swap pauses."`
+	HasRoles      bool   `json:"has_roles,omitempty" doc:"In a list: it has data roles, of which a swap pauses those whose rules it changes."`
 }
 
 // SwapRequest is the body of POST /admin/tenants/{id}/restores/{restore}/swap.

@@ -22,9 +22,9 @@ func roleProcedures() []*fn.Procedure {
 		roleProcedure(roles.ResumeProcedure, "no rows; ends the pause of a role", func(d *graph.Draft, args []value.Value) error {
 			return roles.SetPaused(d, args[0].Str(), false)
 		}),
-		roleProcedure(roles.ExpectProcedure, "no rows; precedes a role in an export, and fails if the database has that role with other privileges",
+		roleProcedure(roles.ExpectProcedure, "no rows; precedes a role in an export; creates it paused, and fails if the database has it with other privileges",
 			func(d *graph.Draft, args []value.Value) error {
-				return roles.Expect(d.View(), args[0].Str(), args[1].Str())
+				return roles.Expect(d, args[0].Str(), args[1].Str())
 			}, fn.Param{Name: "hash", Types: fn.Text}),
 	}
 }

@@ -54,7 +54,7 @@ func TestRoles_Statements(t *testing.T) {
 func TestRoleScript_MakesTheSameRoles(t *testing.T) {
 	seed.Check(t, func(drawn *rapid.T) {
 		role, source, target := viewtest.DrawRole(drawn), emptyDraft(), emptyDraft()
-		role.Paused = rapid.Bool().Draw(drawn, "paused")
+		role.Paused = true // as any imported role is
 		if err := graph.SetRole(source, role); err != nil {
 			drawn.Fatal(err)
 		}

@@ -80,8 +80,9 @@ type Info struct {
 type DatabaseInfo struct {
 	Name  string
 	State ImportState
-	// ExpiryRules is set only by List.
+	// ExpiryRules and HasRoles are set only by List.
 	ExpiryRules uint32 `msgpack:"-"`
+	HasRoles    bool   `msgpack:"-"`
 }
 
 // Config holds what an Admin depends on. All fields but Control are required.

@@ -18,8 +18,8 @@ func (a *Admin) describeSet(tenant tenancy.ID, set fsm.DatabaseSet) Info {
 	info := Info{Set: set}
 	for _, m := range set.Members {
 		database, found := a.config.Machine.Registry().DatabaseAt(fsm.Place{Tenant: tenant, Database: m.Number})
-		if meta, err := a.config.Machine.Meta(tenant, m.Number); found && err == nil {
-			info.Databases = append(info.Databases, DatabaseInfo{database.Name, importStateOf(meta), meta.Expiry.Rules})
+		if meta, state, err := a.config.Machine.DatabaseState(fsm.Place{Tenant: tenant, Database: m.Number}); found && err == nil {
+			info.Databases = append(info.Databases, DatabaseInfo{database.Name, importStateOf(meta), meta.Expiry.Rules, graph.HasRoles(state)})
 		}
 	}
 	return info

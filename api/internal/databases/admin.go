@@ -80,6 +80,8 @@ type Outcome struct {
 	ExpiryPaused bool
 	// CaptureEnded says that the replaced database captured its changes, and its source does not. Only the client's node sets it.
 	CaptureEnded bool `msgpack:"-"`
+	// RolesPaused says that the copy has a paused data role. Only the client's node sets it.
+	RolesPaused bool `msgpack:"-"`
 	// MoreWrites is what the leader has billed for the size of a copy.
 	MoreWrites uint64
 }
@@ -166,6 +168,7 @@ func (a *Admin) Run(ctx context.Context, p tenancy.Principal, c Command, charged
 		if record, found := a.config.Machine.IdempotencyRecord(p.Tenant(), c.Idempotency.Key); found {
 			outcome, err := replayed(record, c.Idempotency)
 			outcome.ExpiryPaused = c.CopyOf != "" && outcome.Changed && a.isPaused(p.Tenant(), c.Name)
+			outcome.RolesPaused = c.CopyOf != "" && outcome.Changed && a.hasPausedRole(p.Tenant(), c.Name)
 			return outcome, err
 		}
 	}
@@ -265,6 +268,13 @@ func replayed(record *fsm.IdempotencyRecord, key *command.IdempotencyKey) (Outco
 func (a *Admin) isPaused(tenant tenancy.ID, name string) bool {
 	database, _ := a.config.Machine.Registry().Database(tenant, name)
 	return slices.Contains(a.config.Machine.Expiries().Paused(), fsm.Place{Tenant: tenant, Database: database.Number})
+}
+
+// hasPausedRole reports whether a database has a paused data role.
+func (a *Admin) hasPausedRole(tenant tenancy.ID, name string) bool {
+	database, exists := a.config.Machine.Registry().Database(tenant, name)
+	_, state, err := a.config.Machine.DatabaseState(fsm.Place{Tenant: tenant, Database: database.Number})
+	return exists && err == nil && graph.HasPausedRole(state)
 }
 
 func outcomeOf(result fsm.Result) Outcome {

@@ -66,6 +66,7 @@ func (a *Admin) runCopy(ctx context.Context, p tenancy.Principal, c *Command, ch
 	if made, exists := a.config.Machine.Registry().Database(p.Tenant(), c.Name); exists && order.Replaces != nil {
 		outcome.CaptureEnded = a.captures(p.Tenant(), *order.Replaces) && !a.captures(p.Tenant(), made.Number)
 	}
+	outcome.RolesPaused = err == nil && a.hasPausedRole(p.Tenant(), c.Name)
 	if charged != nil {
 		charged.AddWrites(outcome.MoreWrites)
 	}

@@ -22,7 +22,7 @@ func chooseCopy(s step, conditions ...func(*tenant) bool) (t *tenant, source, ta
 func withCopy(c model.Content, target string, source model.Database) model.Content {
 	next := maps.Clone(c)
 	next[target] = source
-	return next.With(target, model.Pause(time.Now())).Replacing(c, false)
+	return next.With(target, model.Pause(time.Now())).Replacing(c)
 }
 
 // copyDatabase copies a database through one of the interfaces, or replaces one with a copy.
@@ -59,7 +59,7 @@ func copyDatabase(s step) {
 	next := withCopy(t.Content, target, t.Content[source])
 	if o.unknown { // the source may be pinned later, and expire until then
 		next[target] = t.Content[source]
-		next = next.Replacing(t.Content, false)
+		next = next.Replacing(t.Content)
 	}
 	if conclude(s.world, t, o, next) && replaces && target == model.DefaultDatabase {
 		t.importing = nil

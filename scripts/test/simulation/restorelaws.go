@@ -124,7 +124,7 @@ func (r *tenantRestore) checkWrites(writes *writer) {
 	case succeeded && r.flags.has("replace"):
 		r.checkSwap(writes, live, undone)
 	case succeeded:
-		t.Content = writes.applied(r.restored(before).Replacing(before, false), 0, all)
+		t.Content = writes.applied(r.restored(before).Replacing(before), 0, all)
 	case swapped:
 		r.fail("undo", "data of %s was replaced by a command that ends with %s", t, r.result)
 	default:
@@ -167,15 +167,15 @@ func (r *tenantRestore) checkSwap(writes *writer, live, undone []string) {
 	t, all, database := r.target, len(writes.acknowledged), r.flags["database"]
 	for at := range all + 1 {
 		replaced := writes.applied(t.Content, 0, at)
-		next, back := writes.applied(r.restored(replaced).Replacing(replaced, true), at, all), replaced
+		next, back := writes.applied(r.restored(replaced).Replacing(replaced), at, all), replaced
 		if d, existed := replaced[database]; existed {
 			back = maps.Clone(next)
 			back[database] = d
 		} else if database != "" {
 			back = next.Without(database)
 		}
-		if back = back.Replacing(next, true); slices.Equal(next.Lines(), live) && slices.Equal(back.Lines(), undone) {
-			if t.Content = next.Replacing(back, true); database == "" {
+		if back = back.Replacing(next); slices.Equal(next.Lines(), live) && slices.Equal(back.Lines(), undone) {
+			if t.Content = next.Replacing(back); database == "" {
 				t.undo, t.undoSince = back, time.Now()
 			}
 			return

@@ -57,7 +57,7 @@ func restoreInPlace(s step) {
 		compare(s.world, "data", t, s.next(s.hosts()))
 		b.checkMoment(s.world, s.must(arguments...))
 	}
-	t.undo, t.undoSince, t.Content, t.importing = t.Content.WithEach(model.Pause(time.Now())), time.Now(), next.Replacing(t.Content, true), nil
+	t.undo, t.undoSince, t.Content, t.importing = t.Content.WithEach(model.Pause(time.Now())), time.Now(), next.Replacing(t.Content), nil
 	if t.restores++; slices.Contains(arguments, "--database") {
 		t.undo = nil
 	}
@@ -89,7 +89,7 @@ func undoRestore(s step) {
 	t := s.working(func(t *tenant) bool { return t.undo != nil })
 	s.repair()
 	s.must("tenant", "restores", "undo", t.argument(), "--ignore-limits")
-	t.undo, t.undoSince, t.Content, t.importing = t.Content.WithEach(model.Pause(time.Now())), time.Now(), t.undo.Replacing(t.Content, true), nil
+	t.undo, t.undoSince, t.Content, t.importing = t.Content.WithEach(model.Pause(time.Now())), time.Now(), t.undo.Replacing(t.Content), nil
 }
 
 func discardRestore(s step) {

@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
 )
 
 // clusterExpiryPaused is the note of the commands that pause a cluster's expiry.
@@ -35,11 +37,14 @@ func (p *program) clusterExpiryCommand() *cobra.Command {
 	return command
 }
 
-// noteRules tells the operator in which of the databases expiry is paused at the target.
+// noteRules tells the operator in which of the databases expiry or data roles are paused at the target.
 func (s *source) noteRules(p *program) {
 	for _, d := range s.databases {
 		if meta, err := s.machine.Meta(s.tenant, d.Number); err == nil && meta.Expiry.Rules > 0 {
 			p.notePausedExpiry(d.Name)
+		}
+		if _, state, err := s.machine.DatabaseState(fsm.Place{Tenant: s.tenant, Database: d.Number}); err == nil && graph.HasRoles(state) {
+			p.notePausedRoles(d.Name)
 		}
 	}
 }

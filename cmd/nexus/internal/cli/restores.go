@@ -192,6 +192,9 @@ func (p *program) undoRestore(ctx context.Context, argument string, id uint32, o
 		if d.ExpiryRules > 0 {
 			p.notePausedExpiry(d.Name)
 		}
+		if d.HasRoles {
+			p.notePausedRoles(d.Name)
+		}
 	}
 	p.printer().Note("tenant %s has back what was replaced at %s\n%s", tenant, *chosen.AsOf, undoHint(tenant, replaced))
 	return p.printRestores([]types.Restore{replaced})

@@ -268,7 +268,7 @@ func (r *Report) add(line int, result *apiclient.Result) {
 	r.Results = append(r.Results, Result{line, result.Columns, rows, result.Summary.Stats})
 	for _, n := range result.Summary.Notifications {
 		switch n.Code {
-		case types.WarningExpiryPaused, types.WarningDatabaseKept, types.WarningCaptureEnded: // the others concern the text, not this tenant
+		case types.WarningExpiryPaused, types.WarningRolesPaused, types.WarningDatabaseKept, types.WarningCaptureEnded: // the others concern the text, not this tenant
 			r.warn(n.Description)
 		}
 	}

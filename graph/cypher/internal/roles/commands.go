@@ -136,8 +136,7 @@ func Script(g *graph.Graph) (statements []string, err error) {
 			return nil, err
 		}
 		quoted := ast.String(&ast.StringLiteral{Value: name})
-		statements = append(statements,
-			fmt.Sprintf("CALL %s(%s, '%s')", ExpectProcedure, quoted, HashOf(record)), ast.String(&ast.CreateRole{Name: ast.Name{Text: name}, IfNotExists: true}))
+		statements = append(statements, fmt.Sprintf("CALL %s(%s, '%s')", ExpectProcedure, quoted, HashOf(record)))
 		if role.Paused {
 			statements = append(statements, fmt.Sprintf("CALL %s(%s)", PauseProcedure, quoted))
 		}

@@ -102,9 +102,16 @@ func HashOf(record graph.RoleRecord) string {
 }
 
 // Expect precedes a role in an export. It refuses if the database has a role of that name with other privileges, which the export's
-// would add to.
-func Expect(g *graph.Graph, name, hash string) error {
-	if record := graph.RoleIn(graph.StateOf(g), name); record.Exists() && HashOf(record) != hash {
+// would add to. A role that the database lacks is created paused: keys may have its name, and the export may be older than a denial.
+func Expect(d *graph.Draft, name, hash string) error {
+	record := graph.RoleIn(graph.StateOf(d.View()), name)
+	if !record.Exists() {
+		if err := Create(d, &ast.CreateRole{Name: ast.Name{Text: name}}); err != nil {
+			return err
+		}
+		return SetPaused(d, name, true)
+	}
+	if HashOf(record) != hash {
 		return refused("AlreadyExists", "the database has the role %q with other privileges than the export: "+
 			"run DROP ROLE %s to take the export's, or export with --only nodes,relationships to keep the database's", name, ast.QuoteName(name))
 	}

@@ -87,12 +87,11 @@ func (d Database) Visible() (lines []string) {
 }
 
 // Replacing returns the content as it is once it has taken the place of another: a role is paused unless it was active with the same
-// privileges. A database that replaces none has its role paused only if it comes back by a restore.
-func (c Content) Replacing(old Content, restored bool) Content {
+// privileges.
+func (c Content) Replacing(old Content) Content {
 	for name, d := range c {
-		was, existed := old[name]
-		if d.Role.Active() && (existed || restored) && !(was.Role.Active() && maps.Equal(d.Role.Granted, was.Role.Granted)) {
-			c = c.With(name, func(d Database) { d.Role.Paused = true })
+		if was := old[name].Role; d.Role != nil && d.Role.Exists {
+			c = c.With(name, func(d Database) { d.Role.Paused = !was.Active() || !maps.Equal(d.Role.Granted, was.Granted) })
 		}
 	}
 	return c
