@@ -22,7 +22,7 @@ type batch struct {
 	ends    []node
 	faults  []*record.Fault // of the lines that were skipped meanwhile
 	last    bool
-	// hasRole says that it has a statement by which an export carries a role.
+	// hasRole says that it or an earlier one has a statement by which an export carries a role. The spool keeps that of the last.
 	hasRole bool
 }
 
@@ -63,7 +63,7 @@ func (b *batch) takes(e entry, size int) bool {
 // add adds a record. If it does not belong into the batch, the result is the next one, which has it.
 func (b *batch) add(e entry, size int) *batch {
 	if !b.takes(e, size) {
-		next := &batch{records: make([]place, 0, len(b.records)), ends: make([]node, 0, len(b.ends))}
+		next := &batch{records: make([]place, 0, len(b.records)), ends: make([]node, 0, len(b.ends)), hasRole: b.hasRole}
 		next.builder.Grow(b.builder.Len() * 9 / 8)
 		b = next
 	}

@@ -115,7 +115,7 @@ func (w *writer) write(ctx context.Context, b *batch) error {
 		return b.locate(err)
 	}
 	w.learn(b, receipt)
-	w.pausedExpiry, w.broughtRoles = receipt.PausedExpiry, w.broughtRoles || b.hasRole
+	w.pausedExpiry, w.broughtRoles = receipt.PausedExpiry, b.hasRole
 	r := &w.report
 	if b.records[0].merges {
 		r.Merged += receipt.Statements - min(receipt.Statements, receipt.Nodes+receipt.Relationships)
