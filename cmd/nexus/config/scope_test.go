@@ -22,7 +22,7 @@ func TestSettings_EachIsTheNodesOrTheClusters(t *testing.T) {
 	c := defaults()
 	c.HiveHub.URL, c.HiveHub.Contract, c.OAuth.Issuer = "https://hub.example", hivehub.ContractPublished, "https://issuer.example"
 	c.Cypher, c.Isolation = "neo4j", "read-committed"
-	c.OAuth.AcceptAtHash = true
+	c.OAuth.AcceptAtHash, c.OAuth.DataRoleClaim = true, "role"
 	shared := c.Shared()
 	for _, s := range settings {
 		_, clusters := shared[s.key]

@@ -44,7 +44,7 @@ func (s *source) noteRules(p *program) {
 			p.notePausedExpiry(d.Name)
 		}
 		if _, state, err := s.machine.DatabaseState(fsm.Place{Tenant: s.tenant, Database: d.Number}); err == nil && graph.HasRoles(state) {
-			p.notePausedRoles(d.Name)
+			p.printer().Note(pausedRolesNote, d.Name)
 		}
 	}
 }

@@ -33,7 +33,6 @@ func (r *keyRole) fields(flags *pflag.FlagSet) (role *string, attributes map[str
 	return role, attributes, nil
 }
 
-func (p *program) notePausedRoles(database string) {
-	p.printer().Note("database %s has data roles. Those whose rules this has changed are paused, and their keys get 403, "+
-		"until its tenant checks SHOW ROLES and runs CALL db.roles.resume(role) there", database)
-}
+// pausedRolesNote is the note of the commands that restore a database with data roles. It takes the database's name.
+const pausedRolesNote = "database %s has data roles. Those whose rules this has changed are paused, and their keys get 403, " +
+	"until its tenant checks SHOW ROLES and runs CALL db.roles.resume(role) there"

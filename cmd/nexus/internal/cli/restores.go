@@ -193,7 +193,7 @@ func (p *program) undoRestore(ctx context.Context, argument string, id uint32, o
 			p.notePausedExpiry(d.Name)
 		}
 		if d.HasRoles {
-			p.notePausedRoles(d.Name)
+			p.printer().Note(pausedRolesNote, d.Name)
 		}
 	}
 	p.printer().Note("tenant %s has back what was replaced at %s\n%s", tenant, *chosen.AsOf, undoHint(tenant, replaced))
