@@ -107,10 +107,12 @@ func TestRights_ExportsAndMigrationsCarryRoles(t *testing.T) {
 		_, taken := c.Tenant(t, "taken "+format)
 		must(t, r.node, taken, "CREATE ROLE member")
 		must(t, r.node, taken, "GRANT MATCH {*} ON GRAPH * NODES * TO member")
-		if got := r.node.Do("POST", "/ingest?on_error=skip&format="+format, taken, file); got.Code < 400 {
+		if got := r.node.Do("POST", "/ingest?format="+format, taken, file); got.Code < 400 {
 			t.Errorf("%s: an import has joined two roles: %s", format, got.Body)
 		}
 		r.want(taken, countAll, "[0]")
+		r.node.Do("POST", "/ingest?on_error=skip&format="+format, taken, file)
+		r.want(taken, privileges, `["GRANT MATCH {*} ON GRAPH * NODES * TO member"]`)
 	}
 	_, migrated := c.Tenant(t, "migrated")
 	if got := said(r.node, "POST", "/migrations", migrated, fmt.Sprintf(`{"scripts": [{"name": "1", "text": %q}]}`, memberRole)); !strings.HasPrefix(got, "200") {

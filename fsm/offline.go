@@ -128,6 +128,7 @@ func (o *Offline) Fork(f Fork) (term uint64, err error) {
 		defer b.release()
 		b.entry, b.term = b.entry+1, term
 		b.cluster.fork(f)
+		b.restores.pauseAllRoles()
 		b.commit()
 	})
 }

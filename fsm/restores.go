@@ -199,7 +199,7 @@ func (b *restoreBatch) swap(c *command.SwapRestore) Result {
 func (b *restoreBatch) complete(t *tenant, set, retained *DatabaseSet, usage tenancy.Usage) {
 	incoming := t.membersOf(set)
 	outgoing := t.replacedBy(set)
-	b.pauseChangedRoles(incoming, outgoing, retained.Copy && retained.Only == "")
+	b.pauseChangedRoles(incoming, outgoing)
 	retained.Members = b.exchange(incoming, outgoing)
 	b.databases.streams.exchange(t, incoming, outgoing)
 	sets := t.setsWithout(set.ID)

@@ -7,16 +7,16 @@ import (
 	"github.com/hivellm/nexus/graph"
 )
 
-// Going back never widens a view: a swap pauses each role whose rules are not the active ones of the database that it replaces.
-// Apply does that itself, so that no read can come between the swap and the pause.
+// Going back never widens a view. Rules that were not just written by a statement get into a live database in two ways, a swap and a
+// fork, and both pause every role that was not active with equal rules just before. There is no exception: where Apply knows no
+// earlier rules, it pauses all roles, since keys and tokens may still name them. No read can come before the pause.
 //
 // An example: a denial is added at 10:00, and the database is restored to 9:00. The role lacks the denial again, so its keys are
 // refused until somebody has looked at it and resumed it. The other roles go on working.
 
-// pauseChangedRoles pauses the roles that a swap is about to change. That is all of them in a database that replaces none: keys
-// are bound to its name, which a dropped database with narrower rules may have had. Only a new tenant has no such keys.
-func (b *restoreBatch) pauseChangedRoles(incoming, outgoing []*database, isNewTenant bool) {
-	if !b.atLevel(command.LevelRoles) || isNewTenant {
+// pauseChangedRoles pauses the roles of some databases, but for those that are active with equal rules in the ones that they replace.
+func (b *restoreBatch) pauseChangedRoles(incoming, outgoing []*database) {
+	if !b.atLevel(command.LevelRoles) {
 		return
 	}
 	for _, d := range incoming {
@@ -32,7 +32,17 @@ func (b *restoreBatch) pauseChangedRoles(incoming, outgoing []*database, isNewTe
 	}
 }
 
-// pauseRoles writes the pauses without a new stamp, which the swap gives next. A node that has lost the database gets the same one.
+// pauseAllRoles is the part of a fork: the lost history may have had any denial. The databases of sets meet a swap before they are read.
+func (b *restoreBatch) pauseAllRoles() {
+	b.state.tenants.Scan(func(_ uint64, t *tenant) bool {
+		if !t.dropped() {
+			b.pauseChangedRoles(slices.DeleteFunc(slices.Clone(t.databases), func(d *database) bool { return t.setOf(d.Number) != nil }), nil)
+		}
+		return true
+	})
+}
+
+// pauseRoles writes the pauses without a new stamp, so that a node which has lost the database keeps the same one.
 func (b *restoreBatch) pauseRoles(d *database, state, replaced graph.State) {
 	now, space := d.current(), b.databases.space(d)
 	changes, err := graph.PauseChangedRoles(now.meta.Stamp, state, replaced)

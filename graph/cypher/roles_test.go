@@ -62,6 +62,9 @@ func TestRoleScript_MakesTheSameRoles(t *testing.T) {
 		if err != nil {
 			drawn.Fatal(err)
 		}
+		if len(script) != 1 {
+			drawn.Fatalf("an import could stop between %q", script)
+		}
 		for range 2 { // an import into a database that has the roles changes nothing
 			for _, text := range script {
 				if _, err := runOnDraft(t, target, text, cypher.Options{}); err != nil {
@@ -76,7 +79,8 @@ func TestRoleScript_MakesTheSameRoles(t *testing.T) {
 }
 
 func TestRoles_AreSchemaCommandsOfLevel24(t *testing.T) {
-	for _, text := range []string{"CREATE ROLE r", "DROP ROLE IF IF EXISTS", "DENY TRAVERSE ON GRAPH * NODES * TO r", "REVOKE MATCH {*} ON GRAPH * NODES * FROM r"} {
+	for _, text := range []string{"CREATE ROLE r", "DROP ROLE IF IF EXISTS", "DENY TRAVERSE ON GRAPH * NODES * TO r", "REVOKE MATCH {*} ON GRAPH * NODES * FROM r",
+		"CALL db.roles.import('r', [])", "CALL db.roles.pause('r')", "CALL db.roles.resume('r')"} {
 		if kind := mustPrepare(t, text).Kind(); kind != cypher.KindSchemaWrite {
 			t.Errorf("%s is of kind %d", text, kind)
 		}

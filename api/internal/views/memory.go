@@ -20,8 +20,8 @@ const (
 	SweepEvery = 2 * time.Second
 	// entryBytes is the memory of an entry besides its graph.
 	entryBytes = 4 << 10
-	// A view with attributes is small with up to smallEntities of its own. The small views of a database may always take smallFloorBytes.
-	smallEntities, smallFloorBytes = 1000, 8 << 20
+	// A view with attributes is small with up to smallEntities of its own. A database may always have smallViews of those.
+	smallEntities, smallViews = 1000, 500
 )
 
 // size describes what a view has beyond that of its role. A role's own view has only bytes.
@@ -48,27 +48,25 @@ func entitiesBeyond(view, other *graph.View) uint64 {
 
 // boundSmallViews evicts the least recently used small views of a database while all its views take more than the database itself.
 // They are quick to make again, and each has search indexes of its own, so those of all users would take more than their data.
-// Beside large views, the small ones keep half of that room. The caller holds mu.
+// The caller holds mu.
 func (c *Cache) boundSmallViews(grown *entry) {
+	if len(grown.database.entries) <= smallViews {
+		return
+	}
 	var small []*entry
-	var smallBytes, otherBytes uint64
+	var bytes uint64
 	for _, e := range grown.database.entries {
-		if e.ofRole == nil || e.size.entities > smallEntities {
-			otherBytes += e.bytes()
-			continue
-		}
-		if smallBytes += e.bytes(); e != grown && e.update == nil {
+		if bytes += e.bytes(); e.ofRole != nil && e.size.entities <= smallEntities && e != grown && e.update == nil {
 			small = append(small, e)
 		}
 	}
-	own := grown.latest.MemoryBytes()
-	most := max(own-min(own, otherBytes), own/2, smallFloorBytes)
-	if smallBytes <= most {
+	most := grown.latest.MemoryBytes()
+	if bytes <= most {
 		return
 	}
 	slices.SortFunc(small, func(a, b *entry) int { return a.used.Compare(b.used) })
-	for ; smallBytes > most && len(small) > 0; small = small[1:] {
-		smallBytes -= small[0].bytes()
+	for ; bytes > most && len(small) >= smallViews; small = small[1:] {
+		bytes -= small[0].bytes()
 		c.drop(small[0])
 	}
 }

@@ -171,7 +171,7 @@ func (w *writer) statement(r *record.Record, parameters *value.Map) error {
 		return refusal.New(refusal.BadRequest, "In a script only CREATE and DROP can change indexes and constraints")
 	}
 	if err != nil {
-		if code, _ := judge(err); code == "" || w.PartsSent() != sent || record.IsOnRole(r.Names[0]) {
+		if code, _ := judge(err); code == "" || w.PartsSent() != sent {
 			w.skip = false
 		} else {
 			w.Draft.RollbackTo(before)

@@ -12,6 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 )
 
@@ -203,6 +204,9 @@ func recoverCell(s step) {
 	c.hosts = []*site.Host{survivor}
 	s.offline(id+"\n", "cluster", "recover", "--data", survivor.Dir)
 	s.loseUsage(unitsOfLostNode, s.tenantsIn(c)...)
+	for _, t := range s.tenantsIn(c) {
+		t.Content = t.Content.WithEach(model.PauseRole)
+	}
 	s.faults["crash"] = true
 	s.repair()
 }

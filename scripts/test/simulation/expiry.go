@@ -32,7 +32,7 @@ func addVisitsTo(s step, t *tenant, database string, paused bool) {
 	}
 	if paused {
 		switchExpiry(s.world, t, database, "pause", func(d model.Database) { d.Expiry.ByHand = true })
-		t.Content = t.Content.With(database, model.Pause(time.Now()))
+		t.Content = t.Content.With(database, model.PauseExpiry(time.Now()))
 	}
 	var due []time.Time
 	for _, span := range []time.Duration{time.Second, 12 * time.Second, 40 * time.Second, time.Hour, 40 * 24 * time.Hour} {

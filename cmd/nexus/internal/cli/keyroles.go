@@ -34,5 +34,8 @@ func (r *keyRole) fields(flags *pflag.FlagSet) (role *string, attributes map[str
 }
 
 // pausedRolesNote is the note of the commands that restore a database with data roles. It takes the database's name.
-const pausedRolesNote = "database %s has data roles. Those whose rules this has changed are paused, and their keys get 403, " +
-	"until its tenant checks SHOW ROLES and runs CALL db.roles.resume(role) there"
+const pausedRolesNote = "database %s has data roles. Each is paused unless it was active there with the same rules just before: " +
+	"its keys get 403 until its tenant checks SHOW ROLES and runs CALL db.roles.resume(role) there"
+
+// clusterRolesPaused is the note of the commands that restore or recover a cluster.
+const clusterRolesPaused = "if tenants have data roles, those are paused: their keys get 403 until CALL db.roles.resume(role) runs in their database"

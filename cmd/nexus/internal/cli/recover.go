@@ -85,8 +85,8 @@ func (p *program) recoverCluster(ctx context.Context, o recoverOptions) (err err
 	if err != nil {
 		return err
 	}
-	p.printer().Note("recovered; what was replaced is in %s\nif tenants have expiry rules, %s\nnext: start this node, then add two with \"nexus cluster invite\" and make a backup",
-		kept, clusterExpiryPaused)
+	p.printer().Note("recovered; what was replaced is in %s\nif tenants have expiry rules, %s\n%s\nnext: start this node, then add two with \"nexus cluster invite\" and make a backup",
+		kept, clusterExpiryPaused, clusterRolesPaused)
 	return nil
 }
 

@@ -1,8 +1,6 @@
 package roles
 
 import (
-	"fmt"
-
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
@@ -126,21 +124,4 @@ func commandOf(role string, privileges []graph.Privilege) *ast.Privilege {
 		s.Conditions = append(s.Conditions, ast.PrivilegeCondition{Property: ast.Name{Text: c.Property}, In: c.In, Attribute: c.Attribute, Literal: literalOf(literal)})
 	}
 	return s
-}
-
-// Script returns the statements that give another database the roles of a version.
-func Script(g *graph.Graph) (statements []string, err error) {
-	for name, record := range graph.RolesIn(graph.StateOf(g)) {
-		role, err := record.Decode(name)
-		if err != nil {
-			return nil, err
-		}
-		quoted := ast.String(&ast.StringLiteral{Value: name})
-		statements = append(statements, fmt.Sprintf("CALL %s(%s, '%s')", ExpectProcedure, quoted, HashOf(record)))
-		if role.Paused {
-			statements = append(statements, fmt.Sprintf("CALL %s(%s)", PauseProcedure, quoted))
-		}
-		statements = append(statements, Commands(role)...)
-	}
-	return statements, nil
 }

@@ -3,7 +3,6 @@
 package roles
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"regexp"
 
@@ -16,7 +15,7 @@ import (
 const (
 	PauseProcedure  = "db.roles.pause"
 	ResumeProcedure = "db.roles.resume"
-	ExpectProcedure = "db.roles.expect"
+	ImportProcedure = "db.roles.import"
 )
 
 // validName accepts the names that an API key can have as its data role (tenancy.NewRestriction).
@@ -94,26 +93,4 @@ func SetPaused(d *graph.Draft, name string, paused bool) error {
 	}
 	role.Paused = paused
 	return graph.SetRole(d, role)
-}
-
-// HashOf identifies the privileges of a role.
-func HashOf(record graph.RoleRecord) string {
-	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(record.Rules())))
-}
-
-// Expect precedes a role in an export. It refuses if the database has a role of that name with other privileges, which the export's
-// would add to. A role that the database lacks is created paused: keys may have its name, and the export may be older than a denial.
-func Expect(d *graph.Draft, name, hash string) error {
-	record := graph.RoleIn(graph.StateOf(d.View()), name)
-	if !record.Exists() {
-		if err := Create(d, &ast.CreateRole{Name: ast.Name{Text: name}}); err != nil {
-			return err
-		}
-		return SetPaused(d, name, true)
-	}
-	if HashOf(record) != hash {
-		return refused("AlreadyExists", "the database has the role %q with other privileges than the export: "+
-			"run DROP ROLE %s to take the export's, or export with --only nodes,relationships to keep the database's", name, ast.QuoteName(name))
-	}
-	return nil
 }

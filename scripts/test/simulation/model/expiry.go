@@ -55,8 +55,16 @@ func (e *Expiry) clone() *Expiry {
 // HasRule reports whether the database has the rule.
 func (d Database) HasRule() bool { return d.Expiry != nil && d.Expiry.Visits != nil }
 
-// Pause returns the change after which nothing expires, if the database has the rule.
+// Pause returns the change that a restore or a copy makes: expiry and the role are paused.
 func Pause(now time.Time) func(Database) {
+	return func(d Database) {
+		PauseExpiry(now)(d)
+		PauseRole(d)
+	}
+}
+
+// PauseExpiry returns the change after which nothing expires, if the database has the rule.
+func PauseExpiry(now time.Time) func(Database) {
 	return func(d Database) {
 		if d.HasRule() && d.Expiry.PausedSince.IsZero() {
 			d.Expiry.PausedSince = now

@@ -59,6 +59,9 @@ func (r *Role) lines() (lines []string) {
 	return append(lines, fmt.Sprintf("role %s paused %t", RoleName, r.Paused))
 }
 
+// PauseRole pauses the role of a database, if there is one.
+func PauseRole(d Database) { d.Role.Paused = d.Role.Exists }
+
 // The statements on the role as a whole.
 var (
 	CreateRole = Statement{Query: "CREATE ROLE " + RoleName, Apply: func(d Database) { d.Role.Exists = true }}
