@@ -113,3 +113,15 @@ func TestCallGuard_DecidesBeforeAnyRow(t *testing.T) {
 		}
 	}
 }
+
+func TestRoleImport_TakesOnlyPrivilegesOfItsRole(t *testing.T) {
+	for _, item := range []string{
+		"null", "1", "'CREATE ()'", "'GRANT'", "'GRANT MATCH {*} ON GRAPH * NODES * TO other'", "'REVOKE MATCH {*} ON GRAPH * NODES * FROM r'",
+	} {
+		d := emptyDraft()
+		_, err := runOnDraft(t, d, "CALL db.roles.import('r', ["+item+"])", cypher.Options{})
+		if err == nil || !strings.Contains(err.Error(), "item 1") || graph.HasRoles(graph.StateOf(d.Graph())) {
+			t.Errorf("%s: got the error %v, want a refusal without an effect", item, err)
+		}
+	}
+}
