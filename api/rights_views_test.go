@@ -12,7 +12,9 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/internal/views"
 	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -86,6 +88,41 @@ func TestRights_ADatabaseThatComesBackIsPaused(t *testing.T) {
 			r.run("DROP DATABASE app")
 		}
 	}
+}
+
+func TestRights_AChunkBringsNoActiveRole(t *testing.T) {
+	t.Parallel()
+	c := apitest.Start(t, 1)
+	r := newRestricted(t, c, 1)
+	target, key := c.Tenant(t, "target")
+	source := restorer{t, c, r.node, r.tenant, r.owner}.version()
+	var err error
+	for pieces := graph.NewCopy(source, graph.DraftLimits{}); err == nil && pieces.Made().Digest != source.Meta().Digest; {
+		piece := restores.ImportPiece{Before: pieces.Made().Digest}
+		piece.Changes = succeeded(pieces.Next())
+		piece.After = pieces.Made().Digest
+		_, err = r.node.Service.Components().Restores.Import(t.Context(), c.Operator(t, r.node), restores.Import{Tenant: target.ID.String(), Piece: &piece})
+	}
+	if wantCode(t, "a copy with an active role", err, refusal.BadRequest); !strings.Contains(fmt.Sprint(err), "must be paused") {
+		t.Errorf("got %v", err)
+	}
+	r.want(key, listRoles, "")
+}
+
+// TestRights_NoTransactionStaysOnAReplacedDatabase: no denial could reach it there.
+func TestRights_NoTransactionStaysOnAReplacedDatabase(t *testing.T) {
+	t.Parallel()
+	c := apitest.Start(t, 3)
+	r := newRestricted(t, c, 1)
+	if got := said(r.node, "PATCH", "/admin/tenants/"+r.tenant.String(), c.OperatorKey, `{"isolation": "read-committed"}`); !strings.HasPrefix(got, "200") {
+		t.Fatal(got)
+	}
+	r.run("CREATE DATABASE old AS COPY OF neo4j")
+	s := mustBegin(t, c, r.ann, transaction.TxSpec{})
+	s.mustRun(t, documents, `["ann"]`)
+	r.run("CREATE OR REPLACE DATABASE neo4j AS COPY OF old; DROP ROLE member")
+	_, err := s.run(documents)
+	wantCode(t, "a read after the replacement", err, refusal.Conflict)
 }
 
 func TestRights_ExportsAndMigrationsCarryRoles(t *testing.T) {

@@ -87,7 +87,12 @@ func (a *Admin) importTenant(ctx context.Context, _ tenancy.Principal, in Import
 	if err != nil {
 		return ImportState{}, 0, err
 	}
-	return a.writePiece(ctx, place, false, func(on *graph.Graph, draft *graph.Draft) error { return importPiece(on, draft, in.Piece) })
+	return a.writePiece(ctx, place, false, func(on *graph.Graph, draft *graph.Draft) error {
+		if err := importPiece(on, draft, in.Piece); err != nil {
+			return err
+		}
+		return refuseActiveRoles(on, draft)
+	})
 }
 
 // writePiece runs the write of a piece in the database's lane, and returns what the database holds after it.

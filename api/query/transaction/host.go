@@ -176,14 +176,15 @@ func (h *host) runStatement(ctx context.Context, transaction *tx.Transaction, re
 }
 
 // stayOnSnapshot handles a statement whose database is no longer the one on which its transaction began. After a restore, a
-// transaction that only reads continues on its snapshot. One that writes gets a conflict, so that its client begins again.
+// transaction that only reads continues on its snapshot. One that writes gets a conflict, so that its client begins again. So does one
+// with a data role: nobody can change the roles of a replaced database.
 func (h *host) stayOnSnapshot(r *statement.Run, transaction *tx.Transaction) error {
 	registry, place := h.machine.Registry(), transaction.Place()
 	old, exists := registry.DatabaseAt(place)
 	switch {
 	case !exists && !registry.Restored(place.Tenant, transaction.Database()):
 		return refusal.New(refusal.NotFound, "The transaction's database was deleted; %q is now a different database", transaction.Database())
-	case !exists || transaction.Changed() || r.Query.Writes():
+	case !exists || transaction.Changed() || r.Query.Writes() || r.Input.Principal.Restricted():
 		return lane.ErrReplaced
 	}
 	r.UseDatabase(old)

@@ -93,6 +93,7 @@ func (p *program) migrate(ctx context.Context, o migrateOptions) (err error) {
 		return err
 	}
 	from := sourceOf(image.Machine, tenant)
+	from.pausesRoles = true
 	list, err := from.migrate(ctx, p, cluster, target, o.dryRun)
 	if err == nil && !o.dryRun {
 		from.noteRules(p)
@@ -142,10 +143,12 @@ type source struct {
 	machine   *fsm.Machine
 	tenant    tenancy.ID
 	databases []fsm.Database
+	// pausesRoles says that the copies go into live databases, which take only paused roles.
+	pausesRoles bool
 }
 
 func sourceOf(machine *fsm.Machine, tenant tenancy.ID) *source {
-	return &source{machine, tenant, machine.Registry().Databases(tenant)}
+	return &source{machine: machine, tenant: tenant, databases: machine.Registry().Databases(tenant)}
 }
 
 // migrate copies all databases, or only checks the limits.
@@ -233,7 +236,13 @@ func (s *source) migrateDatabase(ctx context.Context, p *program, to importTarge
 		return migratedDatabase{}, err
 	}
 	defer pinned.Release()
-	meta := pinned.Graph.Meta()
+	version := pinned.Graph
+	if s.pausesRoles {
+		if version, err = withPausedRoles(version); err != nil {
+			return migratedDatabase{}, err
+		}
+	}
+	meta := version.Meta()
 	result := migratedDatabase{d.Name, meta.Nodes, meta.Relationships, meta.Bytes, meta.Digest.String(), "fits"}
 	if dryRun {
 		state, err := to.Send(ctx, nil)
@@ -244,7 +253,7 @@ func (s *source) migrateDatabase(ctx context.Context, p *program, to importTarge
 	}
 	progress := p.progress(d.Name)
 	defer progress.end()
-	report, err := migrate.Database(ctx, pinned.Graph, to, progress.update)
+	report, err := migrate.Database(ctx, version, to, progress.update)
 	if errors.Is(err, migrate.ErrDiffers) {
 		err = &client.Problem{Code: refusal.AlreadyExists, Status: http.StatusConflict, Detail: err.Error()}
 	}
