@@ -180,6 +180,9 @@ func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *a
 	}
 	a.tenant = succeeded(a.service.Components().Tenants.Create(t.Context(), a.operator, tenant)).ID.String()
 	permissions, binding := []string{permission.Name()}, tenancy.Binding{}
+	if permission == tenancy.FunctionMCPExecuteCypher { // the tool of the statement that writes the schema
+		permissions = append(permissions, tenancy.FunctionSchemaWrite.Name())
+	}
 	switch c {
 	case operator:
 		a.key = n.cluster.OperatorKey
