@@ -125,6 +125,24 @@ func TestRights_NoTransactionStaysOnAReplacedDatabase(t *testing.T) {
 	wantCode(t, "a read after the replacement", err, refusal.Conflict)
 }
 
+func TestRights_ARepeatedDenialConflictsWithItsRevocation(t *testing.T) {
+	t.Parallel()
+	c := apitest.Start(t, 1)
+	r := newRestricted(t, c, 1)
+	if got := said(r.node, "PATCH", "/admin/tenants/"+r.tenant.String(), c.OperatorKey, `{"isolation": "read-committed"}`); !strings.HasPrefix(got, "200") {
+		t.Fatal(got)
+	}
+	const denial = "DENY READ {hushPay} ON GRAPH * NODES Person"
+	s := mustBegin(t, c, r.owner, transaction.TxSpec{})
+	s.mustRun(t, denial+" TO member", "")
+	r.run("REVOKE " + denial + " FROM member")
+	_, err := s.run("GRANT MATCH {*} ON GRAPH * NODES * TO member")
+	if err == nil {
+		_, err = s.commit()
+	}
+	wantCode(t, "a grant without the denial before it", err, refusal.Conflict)
+}
+
 func TestRights_ExportsAndMigrationsCarryRoles(t *testing.T) {
 	t.Parallel()
 	c := apitest.Start(t, 1)

@@ -127,7 +127,7 @@ func (m *mutation) setState(name string, encoded []byte) (int, error) {
 		return 0, cmp.Or(err, malformed("a state record"))
 	}
 	before := m.g.state
-	if before.Get(name) == text.Str() {
+	if before.Get(name) == text.Str() && !strings.HasPrefix(name, rolePrefix) { // a repeated denial must conflict with its revocation
 		return 0, nil
 	}
 	name = strings.Clone(name) // the version must not keep the command's memory
