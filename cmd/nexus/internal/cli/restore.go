@@ -154,6 +154,7 @@ func (p *program) restoreCluster(ctx context.Context, o *sourceOptions, dir stri
 		if image.Expiries().Count() > 0 {
 			state += "\n" + clusterExpiryPaused
 		}
+		state += "\n" + clusterRolesPaused
 		if len(nodes) == 0 {
 			if err := image.SeedStandalone(dir); err != nil {
 				return err
