@@ -480,4 +480,14 @@ var table = []row{
 	{"image-cache-off", "budgets", "./scripts/test/budget", "TestBudgets_ColdLoad"},
 	// The planner seeks in no index. Trigger: the hits of the query shapes.
 	{"index-seeks-off", "budgets", "./scripts/bench/shapes", "TestBudgets_ShapeHits"},
+	// A view that catches up misses one page of nodes. Trigger: a write to a node that is not among the first.
+	{"view-skips-a-page", "views", "./graph", "TestView_EqualsANaiveStrip"},
+	// Views are cached by their role alone. Trigger: two users with one role read on one node.
+	{"view-key-without-attributes", "views", "./api", "TestRights_EachKeySeesItsOwnRows"},
+	// A cached view keeps the rules that it was built with. Trigger: a denial after a read.
+	{"view-outlives-its-rules", "views", "./api", "TestRights_EachKeySeesItsOwnRows"},
+	// A swap leaves roles as they were in the backup. Trigger: a restore to before a denial.
+	{"role-not-paused", "views", "./api", "TestRights_GoingBackPausesChangedRoles"},
+	// A copy that replaces nothing keeps its roles active. Trigger: a database is dropped, and copied from a checkpoint.
+	{"role-not-paused-after-drop", "views", "./api", "TestRights_ADatabaseThatComesBackIsPaused"},
 }
