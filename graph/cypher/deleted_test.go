@@ -14,6 +14,25 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
+func TestRefactoring_RefusesWhatAnyBatchHasDeleted(t *testing.T) {
+	const setup = "CREATE (:P {id: 1})-[:PAID {amount: 500}]->(:P {id: 2})-[:PAID]->(:P {id: 3})"
+	for _, call := range []string{
+		"mergeNodes([a, b]) YIELD node", "cloneSubgraph([a], [r]) YIELD error", "cloneSubgraphFromPaths([p]) YIELD error", "cloneNodes([b]) YIELD error",
+		"collapseNode([b], 'X') YIELD error", "extractNode([r], ['X'], 'A', 'B') YIELD error", "invert(r) YIELD error", "deleteAndReconnect(p, [a]) YIELD nodes",
+	} {
+		for _, batches := range []string{"", " IN TRANSACTIONS"} {
+			g, _, err := cypher.AskWith(t, graph.Empty(), setup, cypher.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			text := "MATCH p = (a {id: 1})-[r]->(b) CALL (b) { DETACH DELETE b }" + batches + " CALL (*) { CALL apoc.refactor." + call + " RETURN 1 AS one }" + batches + " RETURN one"
+			if _, _, err := cypher.AskWith(t, g, text, cypher.Options{}); err == nil || !strings.Contains(err.Error(), "was deleted") {
+				t.Errorf("%s: got the error %v", text, err)
+			}
+		}
+	}
+}
+
 // Code that overlooks that a relationship is gone gets the zero value, and so the type and the node with the number 0. Both are decoys here.
 func TestCalls_TakeNoOtherRelationshipForADeletedOne(t *testing.T) {
 	g, _, err := cypher.AskWith(t, graph.Empty(), "CREATE (d:Decoy {decoy: 1})-[:DECOY]->(d) CREATE (:Customer {k: 1})-[:BOUGHT {k: 2}]->(:Item {k: 3})", cypher.Options{})

@@ -211,12 +211,7 @@ func mergeNodes(c *fn.Context, args []value.Value, yield func([]value.Value) err
 	if !exists(c, target) {
 		return fn.Deleted(target)
 	}
-	for _, v := range all { // one that an earlier row or batch has merged is left out, but DELETE has kept nothing of its node
-		if id := v.NodeID(); !exists(c, v) && !c.Absorbed[id] && (c.Before == nil || c.Before.HasNode(id) || uint64(id) >= c.Before.Meta().NextNode) {
-			return fn.Deleted(v)
-		}
-	}
-	all = slices.DeleteFunc(all, func(v value.Value) bool { return !exists(c, v) })
+	all = slices.DeleteFunc(all, func(v value.Value) bool { return !exists(c, v) }) // an earlier row has merged them
 	s := settings{m: mapOrEmpty(args[1])}
 	self, mergeRels, preserve := s.flag("produceSelfRel", true), s.flag("mergeRels", false), s.flag("preserveExistingSelfRels", true)
 	how, err := newMerging(c, args[1], value.KindNode)

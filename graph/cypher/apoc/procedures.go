@@ -23,6 +23,7 @@ func Procedures() []*fn.Procedure {
 			p.Check = refused.check(p)
 		}
 		refuseNullEntities(p)
+		refuseDeletedEntities(p)
 	}
 	slices.SortFunc(all, func(a, b *fn.Procedure) int { return strings.Compare(a.Name, b.Name) })
 	return all

@@ -253,6 +253,8 @@ func (r *run) fill(d *graph.Draft, at ast.Node, write func(inner *run) error) (*
 	defer d.SetReserver(nil)
 	inner.seed, inner.rows, inner.counts, inner.current = r.seed, r.rows, r.counts, r.current
 	inner.memory, inner.depth = r.memory+r.inRow+r.built, r.depth
+	inner.fn.Absorbed = r.fn.Absorbed
+	defer func() { r.fn.Absorbed = inner.fn.Absorbed }()
 	if err = write(inner); err == nil {
 		err = inner.deleteDoomed(true)
 	}

@@ -1,0 +1,61 @@
+package apoc
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hivellm/nexus/graph/cypher/fn"
+	"github.com/hivellm/nexus/graph/value"
+)
+
+// refuseDeletedEntities makes it an error to refactor something deleted, since its data cannot be carried over. The one exception is
+// a node that mergeNodes has merged already: programs merge duplicates in pairs, and its data is in another node.
+func refuseDeletedEntities(p *fn.Procedure) {
+	if !strings.HasPrefix(p.Name, "apoc.refactor.") {
+		return
+	}
+	earlier, merges := p.Check, p.Name == "apoc.refactor.mergeNodes"
+	p.Check = func(c *fn.Context, args []value.Value) error {
+		isLost := func(v value.Value) bool {
+			isNode := v.Kind() == value.KindNode
+			return (isNode || v.Kind() == value.KindRelationship) && !exists(c, v) && !(merges && isNode && c.Absorbed[v.NodeID()])
+		}
+		for _, arg := range args {
+			items := []value.Value{arg}
+			if arg.Kind() == value.KindList && arg.Packed() == nil {
+				items = arg.List()
+			}
+			if at := slices.IndexFunc(items, isLost); at >= 0 {
+				return fn.Deleted(items[at])
+			}
+			for _, item := range items {
+				if err := checkPath(c, item); err != nil {
+					return err
+				}
+			}
+		}
+		if earlier == nil {
+			return nil
+		}
+		return earlier(c, args)
+	}
+}
+
+// checkPath returns an error if a value is a path with something deleted. A deleted node has lost its relationships.
+func checkPath(c *fn.Context, v value.Value) error {
+	if v.Kind() != value.KindPath {
+		return nil
+	}
+	if first := value.Node(v.Path().Nodes[0]); !exists(c, first) {
+		return fn.Deleted(first)
+	}
+	for i, id := range v.Path().Relationships {
+		if err := c.Poll(i); err != nil {
+			return err
+		}
+		if r := value.Relationship(id); !exists(c, r) {
+			return fn.Deleted(r)
+		}
+	}
+	return nil
+}
