@@ -31,7 +31,7 @@ func (h databaseHandlers) findNode(c *call) error {
 		return err
 	}
 	lifecycleOf(c.echo).Err = found.Refused
-	return c.answer(http.StatusOK, found)
+	return c.answerRead(found)
 }
 
 // nodeQuery returns a request for package sdk to complete.

@@ -2,7 +2,10 @@ package rest
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -11,6 +14,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/rest/body"
+	"github.com/hivellm/nexus/api/running"
 )
 
 // writeJSON sends a response that fits in memory.
@@ -45,16 +49,44 @@ func (c *call) answer(status int, answer any) error {
 	return writeJSON(c.response, status, echo.MIMEApplicationJSON, answer)
 }
 
-// answerRead is answer for a tenant's request that has changed nothing, and whose response may be large. The encoding takes a time slice,
+// answerRead is answer for a tenant's request that has changed nothing, and whose response may be large. The encoding takes time slices,
 // and its result counts as the request's memory for as long as the client takes to read it.
 func (c *call) answerRead(answer any) error {
 	if c.principal.Operator() {
 		return c.answer(http.StatusOK, answer)
 	}
-	return c.answerEncoded(echo.MIMEApplicationJSON, func() ([]byte, error) { return encodeJSON(answer) })
+	out := &chargedBuffer{load: c.load}
+	err := jsonv2.MarshalWrite(out, answer, json.DefaultOptionsV1(), jsontext.EscapeForHTML(false))
+	if c.load.Yield(); err != nil {
+		return cmp.Or(out.refused, err)
+	}
+	return writeEncoded(c.response, http.StatusOK, echo.MIMEApplicationJSON, append(out.text, '\n'))
 }
 
-// answerEncoded is answerRead with an encoder of its own.
+// chargedBuffer collects a response. Each write is a checkpoint of the load, and reserves the memory that the buffer grows to.
+type chargedBuffer struct {
+	load    *running.Load
+	text    []byte // it has room for one more byte
+	refused error
+}
+
+// Write implements io.Writer.
+func (b *chargedBuffer) Write(part []byte) (int, error) {
+	if b.refused = b.load.Pace(); b.refused != nil {
+		return 0, b.refused
+	}
+	if needed := len(b.text) + len(part) + 1; needed > cap(b.text) {
+		size := max(needed, 2*cap(b.text))
+		if b.refused = b.load.SetScratch(int64(size + cap(b.text))); b.refused != nil {
+			return 0, b.refused
+		}
+		b.text = append(make([]byte, 0, size), b.text...)
+	}
+	b.text = append(b.text, part...)
+	return len(part), nil
+}
+
+// answerEncoded is answerRead for an encoder without checkpoints, whose input is bounded and charged.
 func (c *call) answerEncoded(mediaType string, encode func() ([]byte, error)) error {
 	var encoded []byte
 	err := c.load.Hold()
