@@ -253,7 +253,7 @@ func (s *eventSide) property(properties fields, name string) []byte {
 }
 
 func (s *eventSide) appendEntity(dst []byte, entity EntityKind, id uint64) []byte {
-	names, properties := s.namesOf(entity, id), s.fieldsOf(entity, id)
+	names, properties := s.namesOf(entity, id), fieldsOf(s.Graph, entity, id)
 	dst = appendTexts(appendUint(dst, id), names)
 	count := 0
 	for _, name := range names {
@@ -289,7 +289,7 @@ func (s *eventSide) appendState(dst []byte, entity EntityKind, id uint64, other 
 	}
 	var shared map[string][]byte
 	if other != nil {
-		theirs := other.fieldsOf(entity, id)
+		theirs := fieldsOf(other.Graph, entity, id)
 		labels = slices.DeleteFunc(slices.Clone(labels), func(label string) bool {
 			l, known := other.names[labelNames].id(label)
 			return known && theirs.hasLabel(Label(l))

@@ -55,7 +55,7 @@ func (g *Graph) IndexSubset(x *Index) (subset *Index, add func(id uint64) (bytes
 	subset = &Index{definition: x.definition, names: x.names, keys: x.keys}
 	return subset, func(id uint64) int64 {
 		var buffer [64]byte
-		values, _, ok := x.appendEntry(buffer[:0], g.fieldsOf(x.definition.Entity, id))
+		values, _, ok := x.appendEntry(buffer[:0], fieldsOf(g, x.definition.Entity, id))
 		if !ok {
 			return 0
 		}

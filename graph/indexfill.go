@@ -53,7 +53,7 @@ func (g *Graph) covered(entity EntityKind) *table[idSet] {
 func (m *mutation) eachCovered(entity EntityKind, name uint32, fn func(id uint64, properties fields) error) error {
 	c, n, size := setCursor{set: itemAt(m.g.covered(entity), uint64(name))}, uint64(0), 0
 	for id, ok := c.next(); ok; id, ok = c.next() {
-		properties := m.g.fieldsOf(entity, id)
+		properties := fieldsOf(m.g, entity, id)
 		if n, size = n+1, size+max(len(properties.record), len(properties.properties)); m.pause != nil && (n >= entitiesPerPause || size >= bytesPerPause) {
 			if m.progress != nil {
 				m.progress.done.Add(n)
@@ -79,7 +79,7 @@ func (g *Graph) propertiesOf(entity EntityKind, id uint64) []byte {
 }
 
 // fieldsOf returns the fields of an existing entity.
-func (g *Graph) fieldsOf(entity EntityKind, id uint64) fields {
+func fieldsOf(g *Graph, entity EntityKind, id uint64) fields {
 	if entity == RelationshipEntity {
 		return propertyFields(g.relationshipProperties(RelationshipID(id)))
 	}

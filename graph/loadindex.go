@@ -71,7 +71,7 @@ func (g *Graph) buildEntries(x *Index) error {
 	}, b.addLeaf)
 	x.entries, x.progress = b.Tree(), nil
 	for _, id := range doubled { // NaN may occur many times
-		if err := m.checkEntry(x, id, g.fieldsOf(x.definition.Entity, id)); err != nil {
+		if err := m.checkEntry(x, id, fieldsOf(g, x.definition.Entity, id)); err != nil {
 			return err
 		}
 	}

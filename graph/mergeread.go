@@ -121,7 +121,7 @@ func (s *shape) fits(g *Graph, id uint64) bool {
 		return false
 	}
 	var buffer [128]byte
-	ordered, properties := buffer[:0], g.fieldsOf(s.entity, id)
+	ordered, properties := buffer[:0], fieldsOf(g, s.entity, id)
 	for _, key := range s.keys {
 		k, known := g.names[keyNames].id(key)
 		raw := properties.find(PropertyKey(k))

@@ -165,7 +165,7 @@ func (g *Graph) entryOf(x *Index, id uint64) []byte {
 	if !g.belongsTo(x.definition.Entity, id, x.names[0]) {
 		return nil
 	}
-	if entry, _, ok := x.appendEntry(nil, g.fieldsOf(x.definition.Entity, id)); ok {
+	if entry, _, ok := x.appendEntry(nil, fieldsOf(g, x.definition.Entity, id)); ok {
 		return entry
 	}
 	return nil

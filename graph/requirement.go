@@ -113,7 +113,7 @@ func (m *mutation) checkRequirementsOf(entity EntityKind, id uint64) error {
 	if len(requirements) == 0 {
 		return nil
 	}
-	properties := m.g.fieldsOf(entity, id)
+	properties := fieldsOf(m.g, entity, id)
 	for _, i := range requirements {
 		d := m.g.schema.catalog.requirements.items[i]
 		if at := d.firstMissing(properties); at >= 0 {

@@ -19,7 +19,7 @@ func (d *deletion) orphans() (found []graph.NodeID) {
 	}
 	for _, label := range []string{labelFact, labelEntry} {
 		ids := d.nodes(label)
-		if d.scope != "" && !d.isIndexedWhole() { // this reads the facts of all scopes
+		if d.scope != "" && !isIndexedWhole(d.view) { // this reads the facts of all scopes
 			ids = d.withScope(d.label(label), d.scope)
 		}
 		for id := range ids {

@@ -70,7 +70,7 @@ func (v *view) unmarked() []graph.NodeID {
 		return v.outsiders
 	}
 	v.outsiders = []graph.NodeID{}
-	if v.isIndexedWhole() {
+	if isIndexedWhole(v) {
 		return nil
 	}
 	for _, id := range slices.Concat(v.scopeNodes(labelFact), v.scopeNodes(labelEntry)) {
@@ -82,7 +82,7 @@ func (v *view) unmarked() []graph.NodeID {
 }
 
 // isIndexedWhole reports whether the scope's index of words has as many nodes as its entities lead to.
-func (v *view) isIndexedWhole() bool {
+func isIndexedWhole(v *view) bool {
 	search, found := v.partition(wordIndex, wordFields)
 	if !found {
 		return false
