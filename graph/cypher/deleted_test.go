@@ -33,6 +33,13 @@ func TestRefactoring_RefusesWhatAnyBatchHasDeleted(t *testing.T) {
 	}
 }
 
+func TestRefactoring_RefusesADeletedNodeThatStillHasRelationships(t *testing.T) {
+	const text = "CREATE ()-[r:R]->(b), (c) DELETE b WITH * CALL apoc.refactor.mergeNodes([b, c]) YIELD node DELETE r"
+	if _, _, err := cypher.AskWith(t, graph.Empty(), text, cypher.Options{}); err == nil || !strings.Contains(err.Error(), "was deleted") {
+		t.Errorf("got the error %v", err)
+	}
+}
+
 // Code that overlooks that a relationship is gone gets the zero value, and so the type and the node with the number 0. Both are decoys here.
 func TestCalls_TakeNoOtherRelationshipForADeletedOne(t *testing.T) {
 	g, _, err := cypher.AskWith(t, graph.Empty(), "CREATE (d:Decoy {decoy: 1})-[:DECOY]->(d) CREATE (:Customer {k: 1})-[:BOUGHT {k: 2}]->(:Item {k: 3})", cypher.Options{})

@@ -4,9 +4,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 )
+
+// doomer is the fn.Budget of a run. It knows the deleted nodes that stay in the graph until their relationships are deleted too.
+type doomer interface {
+	DoomedNodes() map[graph.NodeID]bool
+}
 
 // refuseDeletedEntities makes it an error to refactor something deleted, since its data cannot be carried over. The one exception is
 // a node that mergeNodes has merged already: programs merge duplicates in pairs, and its data is in another node.
@@ -16,9 +22,15 @@ func refuseDeletedEntities(p *fn.Procedure) {
 	}
 	earlier, merges := p.Check, p.Name == "apoc.refactor.mergeNodes"
 	p.Check = func(c *fn.Context, args []value.Value) error {
+		var doomed map[graph.NodeID]bool
+		if run, ok := c.Budget.(doomer); ok {
+			doomed = run.DoomedNodes()
+		}
 		isLost := func(v value.Value) bool {
-			isNode := v.Kind() == value.KindNode
-			return (isNode || v.Kind() == value.KindRelationship) && !exists(c, v) && !(merges && isNode && c.Absorbed[v.NodeID()])
+			if v.Kind() == value.KindNode {
+				return doomed[v.NodeID()] || !exists(c, v) && !(merges && c.Absorbed[v.NodeID()])
+			}
+			return v.Kind() == value.KindRelationship && !exists(c, v)
 		}
 		for _, arg := range args {
 			items := []value.Value{arg}

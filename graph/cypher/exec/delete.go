@@ -158,6 +158,18 @@ func (r *run) deleteDoomed(end bool) error {
 	return nil
 }
 
+// DoomedNodes returns the set of doomed nodes, for the procedures that must take them for deleted.
+func (r *run) DoomedNodes() map[graph.NodeID]bool {
+	if len(r.doomed) == 0 {
+		return nil
+	}
+	nodes := make(map[graph.NodeID]bool, len(r.doomed))
+	for _, d := range r.doomed {
+		nodes[d.node] = true
+	}
+	return nodes
+}
+
 // hasDoomed reports whether one of some slots has a doomed node.
 func (r *run) hasDoomed(slots []int) bool {
 	return slices.ContainsFunc(r.doomed, func(d doomed) bool {
