@@ -171,7 +171,7 @@ func (r *run) DoomedNodes() map[graph.NodeID]bool {
 }
 
 // hasDoomed reports whether one of some slots has a doomed node.
-func (r *run) hasDoomed(slots []int) bool {
+func hasDoomed(r *run, slots []int) bool {
 	return slices.ContainsFunc(r.doomed, func(d doomed) bool {
 		return slices.ContainsFunc(slots, func(slot int) bool { return r.row[slot] == value.Node(d.node) })
 	})

@@ -66,7 +66,7 @@ func (o *merge) push(r *run) error {
 		tail := matches.add
 		if len(r.doomed) > 0 {
 			tail = func(r *run) error {
-				if r.hasDoomed(m.found) {
+				if hasDoomed(r, m.found) {
 					return nil
 				}
 				return matches.add(r)
