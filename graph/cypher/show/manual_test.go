@@ -19,6 +19,7 @@ func TestManual_HasTheColumnsOfEveryListing(t *testing.T) {
 	}
 	_, section, _ := strings.Cut(string(page), "\n## SHOW\n")
 	section, _, _ = strings.Cut(section, "\n## ")
+	section = strings.Replace(section, "ROLE member PRIVILEGES AS COMMANDS", "ROLE PRIVILEGES", 1)
 	documented := map[string]bool{}
 	for _, row := range regexp.MustCompile("(?m)^\\| `SHOW ([A-Z ]+)` \\| (.+?) \\| (.*?) ?\\|$").FindAllStringSubmatch(section, -1) {
 		l, ok := Lookup(row[1], false)
