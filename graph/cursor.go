@@ -12,6 +12,7 @@ import (
 type idCursor struct {
 	nodes         *spine[nodePage]
 	relationships *spine[relationshipPage]
+	pending       *idSet // the nodes to leave out
 	page          *entityPage
 	after         uint64 // the block at which to continue
 	live          uint32 // the slots of page that are left
@@ -55,6 +56,11 @@ func (c *idCursor) nextPage() bool {
 	for c.live = c.page.live; c.live != 0 && c.page.id(uint64(bits.TrailingZeros32(c.live))) < from; {
 		c.live &= c.live - 1
 	}
+	for rest := c.live; c.pending != nil && rest != 0; rest &= rest - 1 {
+		if slot := bits.TrailingZeros32(rest); c.pending.has(c.page.id(uint64(slot))) {
+			c.live &^= 1 << slot
+		}
+	}
 	return true
 }
 
@@ -82,7 +88,7 @@ func (g *Graph) Nodes() NodeCursor {
 	if g.reads != nil {
 		g.reads.allNodes = true
 	}
-	return NodeCursor{idCursor{nodes: &g.nodes}}
+	return NodeCursor{idCursor{nodes: &g.nodes, pending: g.pending}}
 }
 
 // NodesWithLabel returns a cursor over the nodes with a label.

@@ -187,7 +187,12 @@ func (d *Draft) Changes() Changes {
 // Check checks existence and key constraints, which apply at the end of a statement; uniqueness is checked by each
 // write. A *MissingPropertyError names the first entity that lacks a property. The draft must then be rolled back or
 // dropped.
-func (d *Draft) Check() error { return d.m.checkRequirements() }
+func (d *Draft) Check() error {
+	if err := checkNonePending(d.m.g); err != nil {
+		return err
+	}
+	return d.m.checkRequirements()
+}
 
 // Replay applies the operations of other changes to this draft and checks all constraints. It is how a transaction is
 // moved to a newer version. After an error the draft must be rolled back or dropped.

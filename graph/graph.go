@@ -23,6 +23,7 @@ type Graph struct {
 	setBytes      uint64 // memory of the sets in labelSets and typeSets
 	schema        schema
 	state         State
+	pending       *idSet   // the nodes that wait for the deletion of their relationships; nil if there are none
 	columns       *columns // shared by all versions of the database
 }
 
@@ -54,7 +55,7 @@ func (g *Graph) HasNode(id NodeID) bool {
 	if g.reads != nil {
 		g.reads.node(id)
 	}
-	return g.hasNode(id)
+	return g.hasNode(id) && !g.pending.has(uint64(id))
 }
 
 func (g *Graph) hasNode(id NodeID) bool {

@@ -221,7 +221,7 @@ func (m *mutation) lockRelationship(t Type, had, has fields) {
 
 func (g *Graph) hasEntity(kind EntityKind, id uint64) bool {
 	if kind == NodeEntity {
-		return g.nodeRecord(NodeID(id)) != nil
+		return g.nodeRecord(NodeID(id)) != nil && !g.pending.has(id)
 	}
 	return g.hasRelationship(RelationshipID(id))
 }

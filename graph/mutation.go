@@ -246,7 +246,7 @@ func (e *entities) node(id NodeID) ([]byte, error) {
 // existingNode returns a node's record or a NotFoundError.
 func (m *mutation) existingNode(id NodeID) ([]byte, error) {
 	record, err := m.node(id)
-	if err == nil && record == nil {
+	if err == nil && (record == nil || m.g.pending.has(uint64(id))) {
 		err = &NotFoundError{What: "node", ID: uint64(id)}
 	}
 	return record, err

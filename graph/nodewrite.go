@@ -71,9 +71,12 @@ func (m *mutation) changeLabels(id NodeID, change func([]Label) []Label) (int, e
 
 // deleteNode deletes a node without relationships. If the database is not in memory, it relies on the draft's check.
 func (m *mutation) deleteNode(id NodeID) error {
-	old, err := m.existingNode(id)
+	old, err := m.node(id)
 	if err != nil {
 		return err
+	}
+	if old == nil {
+		return &NotFoundError{What: "node", ID: uint64(id)}
 	}
 	if m.cold == nil {
 		m.link()
@@ -81,7 +84,11 @@ func (m *mutation) deleteNode(id NodeID) error {
 			return &ConnectedError{Node: id, Relationships: n}
 		}
 	}
-	return m.writeNode(id, old, nil)
+	if err := m.writeNode(id, old, nil); err != nil {
+		return err
+	}
+	endPending(m.g, id)
+	return nil
 }
 
 // writeNode replaces a node's record. old is nil for a new node, record for a deleted one. One call only adds or only

@@ -14,7 +14,7 @@ func (m *mutation) createRelationship(id RelationshipID, r Relationship, propert
 		return err
 	}
 	for _, end := range [...]NodeID{r.Start, r.End} {
-		if m.cold != nil || !m.g.hasNode(end) {
+		if m.cold != nil || m.g.pending != nil || !m.g.hasNode(end) {
 			if _, err := m.existingNode(end); err != nil {
 				return err
 			}

@@ -40,6 +40,55 @@ func TestRefactoring_RefusesADeletedNodeThatStillHasRelationships(t *testing.T) 
 	}
 }
 
+// A node is gone from the moment of its DELETE, whether its relationships go before it or after.
+func TestDelete_HidesANodeThatStillHasRelationships(t *testing.T) {
+	g := graph.Empty()
+	for _, text := range []string{
+		"CREATE CONSTRAINT FOR (a:Addr) REQUIRE a.k IS NODE KEY", "CREATE INDEX FOR (a:Addr) ON (a.rank)",
+		"CREATE (u:User {k: 1})-[:HAS]->(:Addr {k: 2, rank: 1}), (u)-[:HAS]->(:Addr {k: 3, rank: 2})",
+	} {
+		var err error
+		if g, _, err = cypher.AskWith(t, g, text, cypher.Options{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	outcome := func(text string) string {
+		after, rows, err := cypher.AskWith(t, g, text, cypher.Options{})
+		if err != nil {
+			return fmt.Sprint("an error about deletion: ", strings.Contains(err.Error(), "delete") || strings.Contains(err.Error(), "no node"))
+		}
+		_, stored, err := cypher.AskWith(t, after, "MATCH (n) RETURN labels(n), properties(n), COUNT { (n)--() } ORDER BY n.k", cypher.Options{})
+		return fmt.Sprint(rows, stored, err)
+	}
+	for _, between := range []string{
+		"MATCH (n:Addr) RETURN collect(n.k) AS x", "MATCH (n) RETURN collect(n.k) AS x", "MATCH (n) RETURN count(n) AS x",
+		"MATCH (n:Addr) RETURN count(n) AS x", "MATCH (n:Addr {k: 2}) RETURN count(*) AS x", "MATCH (n:Addr) WHERE n.rank > 0 RETURN sum(n.rank) AS x",
+		"MATCH (n:Addr) RETURN n.k AS x ORDER BY n.rank LIMIT 1", "MATCH (n) WHERE id(n) = id(old) RETURN count(*) AS x",
+		"MATCH (n) WHERE elementId(n) = elementId(old) RETURN count(*) AS x", "MATCH (u)-[:HAS]->(n:Addr) RETURN collect(n.k) AS x",
+		"MATCH (:User)-[:HAS]->(:Addr) RETURN count(*) AS x", "RETURN EXISTS { (:Addr {rank: 1}) } AS x",
+		"MERGE (n:Addr {k: 2}) RETURN n.rank AS x", "CREATE (n:Addr {k: 2}) RETURN n.k AS x", "MERGE (u)-[:HAS]->(n:Addr {k: 2}) RETURN n.rank AS x",
+		"RETURN old.k AS x", "RETURN properties(old) AS x", "RETURN labels(old) AS x", "RETURN keys(old) AS x", "RETURN old {.*} AS x",
+		"SET old.k = 5, old += {a: 1, b: 2} RETURN 1 AS x", "SET old:Addr WITH 1 AS one MATCH (n:Addr) RETURN count(n) AS x",
+		"CREATE (u)-[:NEW]->(old) RETURN 1 AS x", "RETURN apoc.any.isDeleted(old) AS x", "DETACH DELETE old RETURN 1 AS x",
+		"CALL apoc.cypher.run('MATCH (n) RETURN count(n) AS c', {}) YIELD value RETURN value.c AS x",
+	} {
+		const match = "MATCH (u:User)-[r:HAS]->(old:Addr {k: 2}) "
+		call := " WITH * CALL (*) { " + between + " } "
+		want, got := outcome(match+"DELETE r, old"+call+"RETURN x"), outcome(match+"DELETE old"+call+"DELETE r RETURN x")
+		if got != want || strings.HasSuffix(want, "false") {
+			t.Errorf("%s:\ngot  %s\nwant %s", between, got, want)
+		}
+	}
+	for _, text := range []string{
+		"MATCH (u:User) DELETE u WITH u MATCH (u)-[r]->() DELETE r", "MATCH (a:Addr) CALL (a) { MATCH (a)<-[r]-(u) DELETE r, u }",
+		"MATCH (u:User) DELETE u WITH u DETACH DELETE u",
+	} {
+		if got, want := outcome(text), outcome("MATCH (u:User) DETACH DELETE u"); got != want {
+			t.Errorf("%s:\ngot  %s\nwant %s", text, got, want)
+		}
+	}
+}
+
 // Code that overlooks that a relationship is gone gets the zero value, and so the type and the node with the number 0. Both are decoys here.
 func TestCalls_TakeNoOtherRelationshipForADeletedOne(t *testing.T) {
 	g, _, err := cypher.AskWith(t, graph.Empty(), "CREATE (d:Decoy {decoy: 1})-[:DECOY]->(d) CREATE (:Customer {k: 1})-[:BOUGHT {k: 2}]->(:Item {k: 3})", cypher.Options{})

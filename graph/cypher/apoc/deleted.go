@@ -4,15 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
 )
-
-// doomer is the fn.Budget of a run. It knows the deleted nodes that stay in the graph until their relationships are deleted too.
-type doomer interface {
-	DoomedNodes() map[graph.NodeID]bool
-}
 
 // refuseDeletedEntities makes it an error to refactor something deleted, since its data cannot be carried over. The one exception is
 // a node that mergeNodes has merged already: programs merge duplicates in pairs, and its data is in another node.
@@ -22,13 +16,9 @@ func refuseDeletedEntities(p *fn.Procedure) {
 	}
 	earlier, merges := p.Check, p.Name == "apoc.refactor.mergeNodes"
 	p.Check = func(c *fn.Context, args []value.Value) error {
-		var doomed map[graph.NodeID]bool
-		if run, ok := c.Budget.(doomer); ok {
-			doomed = run.DoomedNodes()
-		}
 		isLost := func(v value.Value) bool {
 			if v.Kind() == value.KindNode {
-				return doomed[v.NodeID()] || !exists(c, v) && !(merges && c.Absorbed[v.NodeID()])
+				return !exists(c, v) && !(merges && c.Absorbed[v.NodeID()])
 			}
 			return v.Kind() == value.KindRelationship && !exists(c, v)
 		}
@@ -53,13 +43,15 @@ func refuseDeletedEntities(p *fn.Procedure) {
 	}
 }
 
-// checkPath returns an error if a value is a path with something deleted. A deleted node has lost its relationships.
+// checkPath returns an error if a value is a path with something deleted.
 func checkPath(c *fn.Context, v value.Value) error {
 	if v.Kind() != value.KindPath {
 		return nil
 	}
-	if first := value.Node(v.Path().Nodes[0]); !exists(c, first) {
-		return fn.Deleted(first)
+	for _, id := range v.Path().Nodes {
+		if n := value.Node(id); !exists(c, n) {
+			return fn.Deleted(n)
+		}
 	}
 	for i, id := range v.Path().Relationships {
 		if err := c.Poll(i); err != nil {

@@ -30,7 +30,7 @@ func wholeGraph(c *fn.Context) *selection {
 	g := c.Graph
 	return &selection{
 		whole: true,
-		nodes: entitySequence{int(g.Meta().Nodes), func(visit func(value.Value) error) (err error) {
+		nodes: entitySequence{int(graph.NodeCount(g)), func(visit func(value.Value) error) (err error) {
 			all := g.Nodes()
 			for id, ok := all.Next(); ok && err == nil; id, ok = all.Next() {
 				err = visit(value.Node(id))

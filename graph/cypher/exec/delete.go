@@ -1,9 +1,6 @@
 package exec
 
 import (
-	"errors"
-	"slices"
-
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/plan"
@@ -122,57 +119,34 @@ func (o *remove) drop(r *run, g *graph.Graph) error {
 		r.stats.RelationshipsDeleted++
 	}
 	for _, id := range o.nodes.list {
-		if g.HasNode(id) {
-			r.doomed = value.Append(r.doomed, doomed{id, o.at})
+		if !g.HasNode(id) {
+			continue
+		}
+		gone, err := r.draft.DeleteNodeOrDefer(id)
+		if err != nil {
+			return convertError(o.at, err)
+		}
+		if r.stats.NodesDeleted++; !gone {
+			r.pending = value.Append(r.pending, pendingDelete{id, o.at})
 		}
 	}
-	return r.deleteDoomed(false)
+	return nil
 }
 
-// doomed is a node that DELETE named while it still had relationships. Since a query may delete those later, they are
-// only an error if they are still there at its end.
-type doomed struct {
+// pendingDelete is a node that DELETE named while it still had relationships. The graph treats it as deleted already. Since a query may
+// delete the relationships later, they are only an error if they are still there at its end.
+type pendingDelete struct {
 	node graph.NodeID
 	at   ast.Node
 }
 
-// deleteDoomed deletes the doomed nodes that have no relationships left. At the end of the query, any others are an
-// error.
-func (r *run) deleteDoomed(end bool) error {
-	left := r.doomed[:0]
-	for _, d := range r.doomed {
-		if !r.draft.Peek().HasNode(d.node) {
-			continue // a later clause detached it
-		}
-		err := r.draft.DeleteNode(d.node)
-		if connected := (*graph.ConnectedError)(nil); errors.As(err, &connected) && !end {
-			left = append(left, d)
-			continue
-		}
-		if err != nil {
+// finishDeletes removes the pending nodes at the end of a query.
+func (r *run) finishDeletes() error {
+	for _, d := range r.pending {
+		if err := r.draft.DeleteNode(d.node); err != nil {
 			return convertError(d.at, err)
 		}
-		r.stats.NodesDeleted++
 	}
-	r.doomed = left
+	r.pending = nil
 	return nil
-}
-
-// DoomedNodes returns the set of doomed nodes, for the procedures that must take them for deleted.
-func (r *run) DoomedNodes() map[graph.NodeID]bool {
-	if len(r.doomed) == 0 {
-		return nil
-	}
-	nodes := make(map[graph.NodeID]bool, len(r.doomed))
-	for _, d := range r.doomed {
-		nodes[d.node] = true
-	}
-	return nodes
-}
-
-// hasDoomed reports whether one of some slots has a doomed node.
-func hasDoomed(r *run, slots []int) bool {
-	return slices.ContainsFunc(r.doomed, func(d doomed) bool {
-		return slices.ContainsFunc(slots, func(slot int) bool { return r.row[slot] == value.Node(d.node) })
-	})
 }

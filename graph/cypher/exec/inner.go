@@ -169,7 +169,7 @@ const maxInnerMerges, maxInnerMergeText = 32, 512
 
 // takeOver makes a run continue where another one stopped.
 func (r *run) takeOver(from *run) {
-	r.stride, r.throttle, r.stats, r.doomed = from.stride, from.throttle, from.stats, from.doomed
+	r.stride, r.throttle, r.stats, r.pending = from.stride, from.throttle, from.stats, from.pending
 	r.warningCauses, r.made, r.slept = from.warningCauses, from.made, from.slept
 	r.fn.Absorbed = from.fn.Absorbed
 }

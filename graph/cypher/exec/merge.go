@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
@@ -64,9 +66,9 @@ func (o *merge) push(r *run) error {
 	err := o.evaluate(r)
 	if err == nil {
 		tail := matches.add
-		if len(r.doomed) > 0 {
+		if len(r.pending) > 0 {
 			tail = func(r *run) error {
-				if hasDoomed(r, m.found) {
+				if slices.ContainsFunc(m.found, func(slot int) bool { return isDeleted(r.draft.Peek(), r.row[slot]) }) {
 					return nil
 				}
 				return matches.add(r)

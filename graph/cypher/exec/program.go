@@ -130,7 +130,7 @@ func RunWith(
 		return Result{}, withPosition(q.Text, err)
 	}
 	if d != nil {
-		if err := r.deleteDoomed(true); err != nil {
+		if err := r.finishDeletes(); err != nil {
 			return Result{}, withPosition(q.Text, err)
 		}
 		if err := convertError(nil, d.Check()); err != nil {

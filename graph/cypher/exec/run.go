@@ -138,7 +138,7 @@ type run struct {
 	written   []written       // buffer for the items of SET for one row
 	assigned  []assignment    // properties that the row has yet to write
 	postponed []postponed     // writes of that row that wait for the others
-	doomed    []doomed        // nodes to delete once they have no relationships left
+	pending   []pendingDelete // deleted nodes that had relationships left
 	counts    []measure       // indexed by program.profile; nil without PROFILE
 	current   int             // index of the operator that is running
 	tallies   []*tally        // one for each of program.tallies

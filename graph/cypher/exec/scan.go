@@ -212,5 +212,5 @@ func storedCount(r *run, relationships bool, label, typ int) uint64 {
 	case relationships:
 		return g.Meta().Relationships
 	}
-	return g.Meta().Nodes
+	return graph.NodeCount(g)
 }

@@ -256,7 +256,7 @@ func (r *run) fill(d *graph.Draft, at ast.Node, write func(inner *run) error) (*
 	inner.fn.Absorbed = r.fn.Absorbed
 	defer func() { r.fn.Absorbed = inner.fn.Absorbed }()
 	if err = write(inner); err == nil {
-		err = inner.deleteDoomed(true)
+		err = inner.finishDeletes()
 	}
 	if err == nil {
 		err = d.Check()
