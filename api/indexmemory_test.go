@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // The words of a full-text index take several times the estimate by which its creation was accepted.
@@ -39,6 +41,38 @@ func TestMemory_AnIndexThatDoesNotFitFailsAndCanBeDropped(t *testing.T) {
 	must(t, n, key, "CREATE FULLTEXT INDEX words FOR (a:A) ON EACH [a.text]")
 	if got := must(t, n, key, "CALL db.index.fulltext.queryNodes('words', '000a') YIELD node RETURN node.i").text(); got != "[0]" {
 		t.Errorf("a smaller index finds %s", got)
+	}
+}
+
+// A partition of a full-text index takes thirty times the memory that it counts in storage.
+func TestMemory_IndexesTakeNoMoreThanTheQuotaAllows(t *testing.T) {
+	const (
+		quota, allowed = 6 << 20, 36 << 20
+		fill           = "UNWIND range($i * 500, $i * 500 + 499) AS i CREATE (:V {p: toString(i), t: 'a b c d e f g h i j k l m n o p q r s t u v w x y z'})"
+		index          = "CREATE FULLTEXT INDEX f$i FOR (n:V|X$i) ON EACH [n.t, n.p] OPTIONS {indexConfig: {`fulltext.partitioned`: true}}"
+	)
+	for name, steps := range map[string][]string{"the data comes first": {fill, index}, "the indexes come first": {index, fill}} {
+		t.Run(name, func(t *testing.T) {
+			c := apitest.Start(t, 1)
+			n := c.Nodes[0]
+			_, key := c.TenantWith(t, tenants.Spec{Name: "words", Plan: "free", Limits: tenancy.Limits{MaxStorageBytes: tenancy.LimitOf(quota)}})
+			refused := false
+			for _, step := range steps {
+				for i := range 8 {
+					_, err := ask(n, key, statement.Request{Query: strings.ReplaceAll(step, "$i", fmt.Sprint(i))})
+					if err == nil && step == index {
+						_, err = ask(n, key, statement.Request{Query: fmt.Sprintf("CALL db.awaitIndex('f%d')", i)})
+					}
+					if refused = refused || err != nil; err != nil && !strings.Contains(err.Error(), "max_storage_bytes") {
+						t.Fatalf("the error does not name the limit: %v", err)
+					}
+				}
+			}
+			if resident := n.Machine.Residency().ResidentBytes(); !refused || resident > allowed*8/7+1<<20 {
+				t.Errorf("%d bytes are in memory; refused: %t", resident, refused)
+			}
+			must(t, n, key, "MATCH (n:V) DELETE n")
+		})
 	}
 }
 

@@ -148,9 +148,11 @@ func (s *indexBuilds) interrupt() {
 // roomFor reports whether a database may take this much memory with the indexes that are being built. It evicts other
 // tenants for what all builds take beyond their estimates.
 func (s *indexBuilds) roomFor(b *indexBuild, bytes uint64) bool {
-	d, budget := b.database, s.residency.budgetBytes
-	if others := s.residency.measure(d, bytes, budget); bytes+others.resident > budget {
-		s.env.logger.Error("an index does not fit in memory.budget", "tenant", d.place.tenant.String(), "database", d.Name, "bytes", bytes)
+	d := b.database
+	allowed := s.residency.allowance(d) / growthShare * 8 // so that an index which writes have filled can be built again
+	most := min(s.residency.budgetBytes, allowed)
+	if others := s.residency.measure(d, bytes, most); bytes+others.resident > most {
+		s.env.logger.Error("an index does not fit in memory.budget, or in its tenant's quota", "most", most, "tenant", d.place.tenant.String(), "database", d.Name, "bytes", bytes)
 		return false
 	}
 	b.excessBytes = bytes - min(bytes, d.published.Load().memoryBytes)

@@ -79,7 +79,7 @@ func (r *Residency) KeepAge(id tenancy.ID) (restore func()) {
 const growthShare = 7
 
 // CheckRoom returns a *TooBigError if the write that turns version base into built would make the tenant too large for
-// this node's memory. A write that does not grow the database always passes. The leader calls it before proposing;
+// this node's memory, and a *tenancy.QuotaError if for its own allowance. A write that does not grow the database always passes. The leader calls it before proposing;
 // Apply must not, because budgets differ between nodes (LAW 4).
 func (r *Residency) CheckRoom(id tenancy.ID, db tenancy.DatabaseID, base, built *graph.Graph) error {
 	if d := r.growing(place{id, db}, base, built); d != nil {
@@ -106,9 +106,13 @@ func (r *Residency) CheckRoomForCopy(id tenancy.ID, source tenancy.DatabaseID) e
 }
 
 func (r *Residency) checkGrowth(d *database, own uint64) error {
-	most := r.MaxTenantBytes()
-	size := own + r.measure(d, own, most).all
-	if size > most {
+	most := min(r.MaxTenantBytes(), r.allowance(d))
+	others := r.measure(d, own, most).all
+	size := own + others
+	switch {
+	case size > most && most < r.MaxTenantBytes():
+		return &tenancy.QuotaError{Quota: tenancy.QuotaMemoryBytes, Limit: most, Used: d.published.Load().memoryBytes + others, Wanted: size}
+	case size > most:
 		return &TooBigError{SizeBytes: size, BudgetBytes: r.budgetBytes, Growth: true}
 	}
 	r.measureSoon(d, most-size)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // A tenant is evicted as a whole, so its databases must fit into the budget together. The size of a cold one is an estimate, which can
@@ -30,6 +31,8 @@ type siblingSizes struct {
 	all, resident, required uint64
 	// unmeasured estimates the search indexes that the resident ones are building again.
 	unmeasured uint64
+	// stored is their storage size.
+	stored uint64
 	// cold counts those that are not in memory.
 	cold int
 }
@@ -52,7 +55,7 @@ func (r *Residency) siblings(d *database) iter.Seq[*database] {
 func (r *Residency) siblingSizes(d *database) (sum siblingSizes) {
 	for one := range r.siblings(d) {
 		v := one.published.Load()
-		sum.all += v.memoryBytes
+		sum.all, sum.stored = sum.all+v.memoryBytes, sum.stored+v.meta.Bytes
 		if v.graph != nil {
 			sum.resident += v.memoryBytes
 			sum.required += graph.RequiredMemory(v.graph)
@@ -62,6 +65,15 @@ func (r *Residency) siblingSizes(d *database) (sum siblingSizes) {
 		}
 	}
 	return sum
+}
+
+// allowance returns the memory that the quota of a database's tenant allows it and its siblings.
+func (r *Residency) allowance(d *database) uint64 {
+	t, ok := r.env.registry().tenant(d.place.tenant)
+	if !ok {
+		return tenancy.MaxLimit
+	}
+	return tenancy.MemoryAllowance(t.account.Limits, d.published.Load().meta.Bytes+r.siblingSizes(d).stored)
 }
 
 // left returns what remains of the budget beside some bytes.
@@ -155,7 +167,7 @@ func (x *Indexer) AwaitRoom(ctx context.Context, at Place, base, built *graph.Gr
 	}
 	others := r.siblingSizes(d)
 	unmeasured := graph.UnmeasuredMemory(built) + others.unmeasured
-	if unmeasured == 0 || own+others.all+unmeasured <= r.MaxTenantBytes() {
+	if unmeasured == 0 || own+others.all+unmeasured <= min(r.MaxTenantBytes(), r.allowance(d)) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxBuildWait)

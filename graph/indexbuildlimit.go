@@ -10,7 +10,7 @@ import (
 
 // ErrIndexTooLarge says that a vector or full-text index has failed on this node. It is built again when its database is
 // loaded next.
-var ErrIndexTooLarge = errors.New("the index does not fit in this node's memory.budget: drop it, or have the budget raised")
+var ErrIndexTooLarge = errors.New("the index does not fit in this node's memory.budget, or in the memory that max_storage_bytes allows: drop it, or have that limit raised")
 
 // LimitMemory sets a function that Run asks regularly whether there is room for the version with what is built so far.
 func (b *Build) LimitMemory(fits func(bytes uint64) bool) { b.fits = fits }

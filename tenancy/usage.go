@@ -13,6 +13,8 @@ const (
 	QuotaDatabases     Quota = "databases"
 	// QuotaReplacedBytes bounds the databases that a tenant's copies have replaced, by its max_storage_bytes.
 	QuotaReplacedBytes Quota = "replaced_bytes"
+	// QuotaMemoryBytes bounds the memory of a tenant's data and indexes (MemoryAllowance). The leader enforces it, by its own sizes.
+	QuotaMemoryBytes Quota = "memory_bytes"
 	// QuotaResidentBytes is the cluster's max_database_bytes (R21), and in a node's answers its memory.budget.
 	QuotaResidentBytes Quota = "resident_bytes"
 )
@@ -65,6 +67,9 @@ func (e *QuotaError) Error() string {
 	if e.Quota == QuotaReplacedBytes {
 		text += ". A replaced database is kept for a day, or until its name is dropped or replaced again"
 	}
+	if e.Quota == QuotaMemoryBytes {
+		text += fmt.Sprintf(". Data and indexes may take %d times max_storage_bytes in memory: drop a full-text index, or delete data", memoryFactor)
+	}
 	if e.ExpiryPaused {
 		text += ". Expiry is paused in a database of the tenant: CALL db.expiry.status() shows what is overdue"
 	}
@@ -101,6 +106,24 @@ func CheckReplacement(limits Limits, others, before, after uint64) *QuotaError {
 		return nil
 	}
 	return checkGrowth(QuotaReplacedBytes, limits.MaxStorageBytes, others+before, others+after)
+}
+
+const (
+	// memoryFactor is above the ratio of memory to storage of real data, also if a full-text index has only words that occur once.
+	memoryFactor = 6
+	// leastMemoryBytes leaves a small quota room for the fixed costs of databases and indexes.
+	leastMemoryBytes = 32 << 20
+)
+
+// MemoryAllowance returns the memory that a tenant's data and indexes may take on a node. The storage quota alone does not bound it,
+// since a full-text index can take thirty times what it counts. A tenant that stores more than its quota, after a change of its plan
+// or during a restore, keeps the room for that.
+func MemoryAllowance(limits Limits, storedBytes uint64) uint64 {
+	quota, limited := limits.MaxStorageBytes.Number()
+	if !limited {
+		return MaxLimit
+	}
+	return max(leastMemoryBytes, memoryFactor*min(max(quota, storedBytes), MaxLimit/memoryFactor))
 }
 
 func checkGrowth(quota Quota, limit Limit, before, after uint64) *QuotaError {
