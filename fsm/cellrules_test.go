@@ -76,7 +76,7 @@ func TestFork_RepeatsWhatWasWithdrawnSinceTheBackup(t *testing.T) {
 		withdrawn.Note(c)
 	}
 	for id, want := range map[string]bool{operator: true, "rotated": true, "revoked": true, "live": false} {
-		if got := withdrawn.Ends(&tenancy.KeyRecord{ID: id}); got != want {
+		if got := withdrawn.Key(tenancy.KeyRecord{ID: id}, 1).RevokedAtMs != 0; got != want {
 			t.Errorf("key %s has ended: %t, want %t", id, got, want)
 		}
 	}

@@ -14,10 +14,12 @@ import (
 // Withdrawals has what an archive shows after the moment of a restore, and the restore must not undo: revocations, deletions,
 // suspensions, and names that have passed to other tenants. That includes what other cells have reported, since they may be lost too.
 type Withdrawals struct {
-	// revoked has the keys that have ended, and expiries the ends of later keys. renewed has the tenants whose import has ended all keys.
-	revoked  map[tenancy.Route]command.Revocation
-	expiries map[string]int64
-	renewed  []tenancy.ID
+	// revoked has the keys that have ended. renewed has the tenants whose import has ended all keys.
+	revoked map[tenancy.Route]command.Revocation
+	renewed []tenancy.ID
+	// laterKeys has the keys that were created or have arrived after the moment, and graces the grace periods that have begun since.
+	laterKeys map[string]tenancy.KeyRecord
+	graces    map[string]gracePeriod
 	// deleted has the tenants that this cluster has deleted, and deletions the last deletion of each tenant that a cell has published.
 	deleted   []tenancy.ID
 	deletions map[tenancy.ID]command.Publication
@@ -31,6 +33,9 @@ type Withdrawals struct {
 	noted                 int
 	hub                   hubVerdicts
 }
+
+// gracePeriod is the time for which a rotated key still works.
+type gracePeriod struct{ fromMs, lengthMs int64 }
 
 // laterRecord is what new keys, imports and other cells have added to a tenant's record. position is that of its last new hold.
 type laterRecord struct {
@@ -74,8 +79,9 @@ type nameChange struct {
 // Note takes the next command after the moment. The log has refused commands too.
 func (w *Withdrawals) Note(c command.Command) {
 	if w.noted++; w.revoked == nil {
-		w.revoked, w.expiries = map[tenancy.Route]command.Revocation{}, map[string]int64{}
+		w.revoked = map[tenancy.Route]command.Revocation{}
 		w.deletions, w.records = map[tenancy.ID]command.Publication{}, map[tenancy.ID]laterRecord{}
+		w.laterKeys, w.graces = map[string]tenancy.KeyRecord{}, map[string]gracePeriod{}
 		w.userEnded, w.userActive = map[string]int{}, map[string]int{}
 	}
 	w.revokeKeys(w.hub.note(c)...)
@@ -87,7 +93,7 @@ func (w *Withdrawals) Note(c command.Command) {
 	case *command.CreateKey:
 		w.noteKeys(c.Record)
 		if c.Rotation != nil {
-			w.revokeKeys(c.Rotation.KeyID)
+			w.noteRotation(c.Rotation.KeyID, gracePeriod{c.TimeMs, c.Rotation.GraceMs})
 		}
 	case *command.AddArrivingRecords:
 		w.noteKeys(c.Keys...)
@@ -132,7 +138,7 @@ func (w *Withdrawals) revoke(r command.Revocation) {
 
 func (w *Withdrawals) revokeKeys(ids ...string) {
 	for _, id := range ids {
-		w.revoke(command.Revocation{Key: tenancy.RouteOfKey(id), Final: true, ExpiresAtMs: w.expiries[id]})
+		w.endKey(id, gracePeriod{})
 	}
 }
 
@@ -154,11 +160,28 @@ func (w *Withdrawals) noteKeys(keys ...tenancy.KeyRecord) {
 		if isLasting(&key) {
 			later.Keys, later.Facts = append(later.Keys, tenancy.RouteOfKey(key.ID)), append(later.Facts, tenancy.KeyFact(&key))
 		}
-		w.records[key.Tenant], w.expiries[key.ID] = later, key.ExpiresAtMs
+		w.records[key.Tenant], w.laterKeys[key.ID] = later, key
 		if key.RevokedAtMs != 0 {
-			w.revokeKeys(key.ID)
+			w.endKey(key.ID, gracePeriod{key.RevokedAtMs, key.GraceUntilMs - key.RevokedAtMs})
 		}
 	}
+}
+
+// noteRotation ends a key with a grace period. A later key also gets that in its tenant's record, from which it is restored.
+func (w *Withdrawals) noteRotation(id string, grace gracePeriod) {
+	if key, later := w.laterKeys[id]; later {
+		w.noteKeys(key.Rotated(grace.fromMs, grace.lengthMs))
+	} else {
+		w.endKey(id, grace)
+	}
+}
+
+// endKey notes the end of a key. As in Apply, a second rotation does not prolong the grace period.
+func (w *Withdrawals) endKey(id string, grace gracePeriod) {
+	if _, rotated := w.graces[id]; !rotated && grace.lengthMs > 0 {
+		w.graces[id] = grace
+	}
+	w.revoke(command.Revocation{Key: tenancy.RouteOfKey(id), Final: grace.lengthMs <= 0, ExpiresAtMs: w.laterKeys[id].ExpiresAtMs})
 }
 
 func (w *Withdrawals) noteImport(a *command.Admission) {
@@ -257,16 +280,22 @@ func (w *Withdrawals) followNames(restored *Registry) (list []nameChange, outcom
 	return list, outcomes
 }
 
-// Ends reports whether a key of the restored state was revoked or rotated later. One that another cell has reported in its grace
-// period keeps the rest of it, if the state has it so.
-func (w *Withdrawals) Ends(key *tenancy.KeyRecord) bool {
+// Key returns a key of the restored state after its later rotation or revocation. One that another cell has reported as rotated keeps
+// its grace period only if the state has that.
+func (w *Withdrawals) Key(key tenancy.KeyRecord, nowMs int64) tenancy.KeyRecord {
+	if grace, rotated := w.graces[key.ID]; rotated && key.RevokedAtMs == 0 {
+		key = key.Rotated(grace.fromMs, grace.lengthMs)
+	}
 	revocation, revoked := w.revoked[tenancy.RouteOfKey(key.ID)]
-	return revoked && (revocation.Final || key.RevokedAtMs == 0) || slices.Contains(w.renewed, key.Tenant)
+	if ends := revoked && (revocation.Final || key.RevokedAtMs == 0) || slices.Contains(w.renewed, key.Tenant); ends && !revokedForGood(&key) {
+		return key.Revoked(nowMs)
+	}
+	return key
 }
 
 // LaterRevoked returns the keys that a tenant has got after the restored state, and that have ended.
 func (w *Withdrawals) LaterRevoked(id tenancy.ID) []tenancy.Route {
-	return slices.DeleteFunc(slices.Clone(w.records[id].Keys), func(key tenancy.Route) bool { return !w.revoked[key].Final })
+	return slices.DeleteFunc(slices.Clone(w.records[id].Keys), func(key tenancy.Route) bool { _, ended := w.revoked[key]; return !ended })
 }
 
 // LastHolds returns the suspensions of a tenant that have begun after a restored state, and last: the operator's latest one, and those
@@ -345,6 +374,12 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 }
 
 func (b *clusterBatch) repeatRevocations(w *Withdrawals) {
+	for id := range w.graces { // a record may have a key that is otherwise unknown, and would restore it without an end
+		_, restored := b.state.keys.Get(id)
+		if _, later := w.laterKeys[id]; !restored && !later {
+			w.revokeKeys(id)
+		}
+	}
 	revocations := slices.SortedFunc(maps.Values(w.revoked), func(a, b command.Revocation) int { return tenancy.CompareRoutes(a.Key, b.Key) })
 	for _, id := range w.renewed {
 		for _, route := range b.readRecord(id).Keys {
@@ -352,8 +387,12 @@ func (b *clusterBatch) repeatRevocations(w *Withdrawals) {
 		}
 	}
 	for _, key := range b.state.registry().Keys() {
-		if w.Ends(&key) && !revokedForGood(&key) {
+		switch later := w.Key(key, b.state.clock.logTimeMs); {
+		case later.AuthVersion == key.AuthVersion:
+		case revokedForGood(&later):
 			b.keys.revoke(&command.RevokeKey{KeyID: key.ID}) // a derived key may have gone with its parent
+		default:
+			b.must(b.keys.set(&later))
 		}
 	}
 	for _, r := range revocations {

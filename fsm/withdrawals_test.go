@@ -71,6 +71,32 @@ func TestFork_KeepsTheLastSuspensionOrResumption(t *testing.T) {
 	}
 }
 
+func TestFork_KeepsTheGracePeriodOfALaterRotation(t *testing.T) {
+	r := newRig(t)
+	r.must(&command.RaiseFeatureLevel{Header: r.header(), Level: command.LevelIdentities})
+	id := r.tenant("rotates")
+	rotated, revoked, later := tenantKey(numberedKey(1), id), tenantKey(numberedKey(2), id), tenantKey(numberedKey(3), id)
+	r.must(&command.CreateKey{Header: r.header(), Record: rotated})
+	r.must(&command.CreateKey{Header: r.header(), Record: revoked})
+	const grace = 3_600_000
+	at := r.header()
+	var withdrawn Withdrawals
+	withdrawn.Note(&command.CreateKey{Header: at, Record: later})
+	for i, old := range []tenancy.KeyRecord{rotated, revoked, later, rotated} { // the last one does not prolong the period
+		withdrawn.Note(&command.CreateKey{Header: at, Record: tenantKey(numberedKey(4+i), id), Rotation: &command.Rotation{KeyID: old.ID, GraceMs: grace * int64(1+i/3)}})
+	}
+	withdrawn.Note(&command.RevokeKey{KeyID: revoked.ID})
+	if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: testCluster, Withdrawn: withdrawn}); err != nil {
+		t.Fatal(err)
+	}
+	for _, key := range []tenancy.KeyRecord{rotated, revoked, later} {
+		got, known := r.m.Registry().Key(key.ID)
+		if !known || got.Live(at.TimeMs+grace-1) != (key.ID != revoked.ID) || got.Live(at.TimeMs+grace) {
+			t.Errorf("key %s is %+v", key.ID, got)
+		}
+	}
+}
+
 func TestFork_RemembersTheEndOfKeysThatItsStateLacks(t *testing.T) {
 	r := newRig(t)
 	restored := r.tenant("restored")
@@ -230,8 +256,8 @@ func TestFork_KeepsWhatOtherCellsHaveReported(t *testing.T) {
 	var withdrawn Withdrawals
 	withdrawn.Note(&command.PublishTenants{Publications: make([]command.Publication, 1), Facts: &command.Facts{Tenants: []command.TenantFacts{{Revoked: revoked}}}})
 	withdrawn.Note(&command.MergeRecords{Records: []tenancy.Record{{Tenant: id, Facts: []tenancy.Fact{tenancy.NewHold(tenancy.FactSuspension, "east", 1)}}}})
-	if holds, _ := withdrawn.LastHolds(r.m.Registry(), id); len(holds) != 1 || !withdrawn.Ends(&key) {
-		t.Errorf("an import from the archive has the holds %+v, and ends the key: %t", holds, withdrawn.Ends(&key))
+	if holds, _ := withdrawn.LastHolds(r.m.Registry(), id); len(holds) != 1 || withdrawn.Key(key, 1).RevokedAtMs == 0 {
+		t.Errorf("an import from the archive has the holds %+v, and the key %+v", holds, withdrawn.Key(key, 1))
 	}
 	if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: testCluster, Withdrawn: withdrawn}); err != nil {
 		t.Fatal(err)

@@ -93,9 +93,7 @@ func (t *tenantImport) describeKeys() error {
 		if key.Narrowing.Parent != "" || key.Temporary() || key.ExpiresAtMs != 0 && key.ExpiresAtMs <= nowMs {
 			continue
 		}
-		if t.image.Withdrawn.Ends(&key) {
-			key = key.Revoked(nowMs)
-		}
+		key = t.image.Withdrawn.Key(key, nowMs)
 		if renewed := key; key.RevokedAtMs == 0 && (!r.SameTenant || r.NewKeys) {
 			text, err := newSecretFor(&renewed)
 			if err != nil {
