@@ -99,6 +99,9 @@ func fillWithEvents(s step) {
 	s.capturing = true
 	setCapture(s.world, t, model.DefaultDatabase, mode)
 	addVisitsTo(s, t, model.DefaultDatabase, false)
+	if s.report.Stopped > 0 { // a tenant that has moved out of a paused cell has a pause of its own
+		switchExpiry(s.world, t, model.DefaultDatabase, "resume", endPause)
+	}
 	fill(s, t, false)
 	apply(s.world, t, model.DefaultDatabase, model.Delete(s.firstKey(), every), true)
 	for range 3 { // the disks are measured four times a second, and surveyed once
@@ -117,7 +120,8 @@ func fillWithEvents(s step) {
 	s.eventually("expiry", expiryTime, func() string {
 		for _, key := range readVisits(s.world, t, s.next(t.cell.hosts), model.DefaultDatabase) {
 			if rule.Visits[key].Before(due) {
-				return fmt.Sprintf("the visit %d of %s is due, and stays on a full disk", key, t)
+				status := s.send(t, query(model.DefaultDatabase, "CALL db.expiry.status()"))
+				return fmt.Sprintf("the visit %d of %s is due, and stays on a full disk: %s", key, t, status.Body)
 			}
 		}
 		return ""

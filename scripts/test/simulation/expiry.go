@@ -48,8 +48,7 @@ func resumeExpiry(s step) {
 	database := choose(s, "database", filter(t.Content.Databases(), func(name string) bool { return t.Content[name].HasRule() })...)
 	compare(s.world, "data", t, s.next(s.hosts()))
 	resumeClusters(s)
-	resume := func(d model.Database) { d.Expiry.PausedSince, d.Expiry.ByHand = time.Time{}, false }
-	switchExpiry(s.world, t, database, "resume", resume)
+	switchExpiry(s.world, t, database, "resume", endPause)
 
 	now := time.Now()
 	t.Content = t.Content.With(database, func(d model.Database) {
@@ -64,6 +63,8 @@ func resumeExpiry(s step) {
 		return ""
 	})
 }
+
+func endPause(d model.Database) { d.Expiry.PausedSince, d.Expiry.ByHand = time.Time{}, false }
 
 // resumeClusters ends the pauses that a restore or a jump of time has caused in whole cells.
 func resumeClusters(s step) {
