@@ -138,6 +138,7 @@ func TestTable_AsksWhereTwoReadingsDiffer(t *testing.T) {
 		one("a.csv", "code,n\nNA,1\nDE,NA\n", "column=code:string", "code:string=NA n:long=1", "code:string=DE\n"),
 		one("a.csv", "item,n\nA,5\nTotal:,5\nITEM,N\nB,1\nTotal sales,6\n", "", `line 3, column 1: the row has "Total:"`, "line 4: the row repeats the header", "line 6, column 1"),
 		one("a.csv", "item,n\nA,5\nTotal,5\n", "totals=skip", "left out: line 3"),
+		one("a.csv", "region,item,n\nNorth,a,5\nNorth,North Total,5\nSouth,c,1\n", "", `line 3, column 2: the row has "North Total"`),
 		one("a.csv", "item,n\nTotal Recall,5\nGrand total,5\nHeat,1\n", "totals=skip", `line 2, column 1: the row has "Total Recall"`, "left out: line 3"),
 		one("a.csv", "year,item,n\n2024,A,5\n2024,Total,5\n", "", "line 3, column 2"),
 		one("a.csv", "id,name,city\n1,Ada,Rome\n2,Bob, Oslo,\n3,Cy,Bern,\n", "", "line 3, column 4", "line 4, column 4"),

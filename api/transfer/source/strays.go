@@ -121,12 +121,13 @@ func (t *table) findSums() error {
 	return t.tally(t.scan)
 }
 
-// findTotals returns the cell that has one of totals alone, or else among the words of the row's id or first text; -1 for none.
+// findTotals returns the cell that has one of totals alone, or else among its words; -1 for none. Of longer texts than longestTotals, it reads
+// only the first word of the row's id and of its first text.
 func findTotals(cells []sheet.Cell, key *column) (found int, alone bool) {
 	found, isFirst := -1, true
 	for at, cell := range cells {
 		text, isKey := cell.Text, key != nil && at == key.at
-		if !isFirst && !isKey && (len(text) > longestTotals/2 || text >= "0" && text < ":") { // it is more than one word
+		if !isFirst && !isKey && len(text) > longestTotals {
 			continue
 		} else if len(text) > longestTotals {
 			text, _, _ = strings.Cut(text[:longestTotals], " ")
@@ -135,9 +136,8 @@ func findTotals(cells []sheet.Cell, key *column) (found int, alone bool) {
 			if slices.ContainsFunc(totals, func(total string) bool { return len(total) == len(word) && strings.EqualFold(total, word) }) {
 				if slices.Contains(totals, sheet.Fold(cell.Text)) {
 					return at, true
-				} else if isFirst || isKey {
-					found = at
 				}
+				found = at
 			}
 		}
 		isFirst = isFirst && (isKey || !strings.ContainsFunc(text, unicode.IsLetter))
