@@ -210,6 +210,7 @@ func (b *importBatch) record(a *command.Admission) {
 	for _, key := range ended {
 		b.directory.addRevocation(command.Revocation{Key: key, Final: true})
 	}
+	record = record.Merged(tenancy.Record{Keys: b.endedKeys(a, nil)}) // so that the tenant's later files carry them too
 	a.Ended = ended[:min(len(ended), command.MaxRoutes)]
 	record.Add(inherited...)
 	last := record.Admission()

@@ -92,6 +92,28 @@ func (d Directory) Record(id tenancy.ID) (tenancy.Record, error) {
 	return consult(d, func(r *roster) tenancy.Record { return r.record(id) })
 }
 
+// RevokedKeys returns the keys of a tenant whose end no key record shows, as after a restore from a file that is older than they are.
+// A file must carry them, since the service that imports it may know them as working keys.
+func (d Directory) RevokedKeys(id tenancy.ID) ([]tenancy.Route, error) {
+	return consult(d, func(r *roster) []tenancy.Route {
+		record, own, ended := r.record(id), map[tenancy.Route]*tenancy.KeyRecord{}, map[tenancy.Route]bool{}
+		for _, keyID := range valuesOf(r.tenantKeys, id.Number()) {
+			own[tenancy.RouteOfKey(keyID)], _ = r.keys.Get(keyID)
+		}
+		for _, fact := range record.Facts {
+			ended[fact.ID] = fact.Kind == tenancy.FactKey && fact.Ended
+		}
+		return slices.DeleteFunc(record.Keys, func(route tenancy.Route) bool {
+			revoked, final, err := readAnyRevocation(r.sys, route)
+			r.note(err)
+			if key := own[route]; key != nil && key.RevokedAtMs != 0 {
+				return revokedForGood(key) || !final
+			}
+			return !revoked && !ended[route]
+		})
+	})
+}
+
 // Verdict is Record with what the records of other tenants decide. At the home, all cells must have reported.
 func (d Directory) Verdict(id tenancy.ID) (tenancy.Record, error) {
 	return consult(d, func(r *roster) tenancy.Record { return r.verdict(id) })

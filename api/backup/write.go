@@ -36,6 +36,8 @@ type Header struct {
 	StatusMs    int64  `json:"status_ms,omitempty"`
 	// Holds are those in the record of an export's tenant. The three fields above are for release 0.23.0.
 	Holds []tenancy.Fact `json:"holds,omitempty"`
+	// RevokedKeys is fsm.Directory.RevokedKeys of an export's tenant.
+	RevokedKeys []tenancy.Route `json:"revoked_keys,omitempty"`
 	// Entities is about how many records follow.
 	Entities uint64 `json:"entities"`
 }
@@ -77,6 +79,9 @@ func Write(out io.Writer, machine *fsm.Machine, only tenancy.ID, now func() time
 			header.StatusEpoch, header.StatusMs = stamp.Epoch, stamp.RevisionMs
 		}
 		header.Holds = record.Holds()
+		if header.RevokedKeys, err = machine.Directory().RevokedKeys(only); err != nil {
+			return err
+		}
 	}
 	return write(out, header, dump.Records)
 }

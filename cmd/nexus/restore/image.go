@@ -142,6 +142,15 @@ func (i *Image) Holds(account *tenancy.Account) ([]tenancy.Fact, error) {
 	return holds, nil
 }
 
+// RevokedKeys returns the keys of a tenant that the source knows as ended, although it has no key record that says so.
+func (i *Image) RevokedKeys(id tenancy.ID) ([]tenancy.Route, error) {
+	if i.Tenant != "" {
+		return i.header.RevokedKeys, nil
+	}
+	revoked, err := i.Directory().RevokedKeys(id)
+	return append(revoked, i.Withdrawn.LaterRevoked(id)...), err
+}
+
 // Close deletes the image.
 func (i *Image) Close() (err error) {
 	if i.Offline != nil {

@@ -174,6 +174,32 @@ func TestImport_EndsKeysThatItsFileLacks(t *testing.T) {
 	}
 }
 
+func TestImport_EndsTheKeysThatOnlyTheRecordOfItsFileKnowsAsRevoked(t *testing.T) {
+	for _, save := range [][]string{{"tenant", "export", "shop"}, {"backup", "create"}} {
+		synctest.Test(t, func(t *testing.T) {
+			services := []*service{newService(t, 1), newService(t, 1), newService(t, 1)}
+			source := services[0]
+			cli := commandLine{s: source, via: source.cells[0]}
+			shop, _ := source.tenantIn(source.cells[0], "shop", "")
+			older := cli.save("tenant", "export", "shop")
+			var leaked types.Key
+			source.operate(source.cells[0], "POST", "/admin/keys", types.KeyRequest{Name: "leaked", TenantID: shop.ID}).into(t, &leaked)
+			rehearsal := cli.save("tenant", "export", "shop")
+			cli.run(0, "key", "revoke", leaked.KeyID)
+			source.deleteTenant(shop.ID)
+			cli.bringBack(older)
+			for i, s := range services[1:] { // each passes the revocation on to the next
+				file := cli.save(save...)
+				cli = commandLine{s: s, via: s.cells[0]}
+				cli.imports(0, rehearsal, "--same-tenant")
+				cli.run(0, "tenant", "delete", "shop", "--yes")
+				cli.imports(0, file, "--same-tenant", "--tenant", "shop")
+				expect(t, fmt.Sprint(save, " in service ", i+1), s.cells[0].query(0, leaked.Key, "RETURN 1"), refusal.InvalidToken)
+			}
+		})
+	}
+}
+
 func TestImport_NoEarlierResumptionEndsTheSuspensionOfAnotherService(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, abroad := newService(t, 1), newService(t, 1)

@@ -88,12 +88,19 @@ func (t *tenantImport) describeData(o tenantOptions) (*source, error) {
 // --new-keys, gets a new key with the same rights for each that works. Derived keys are left out: their parents derive new ones.
 func (t *tenantImport) describeKeys() error {
 	r, nowMs := &t.request, time.Now().UnixMilli()
+	revoked, err := t.image.RevokedKeys(t.account.ID)
+	if err != nil {
+		return err
+	}
 	var keys []tenancy.KeyRecord
 	for _, key := range t.image.Registry().KeysOf(t.account.ID) {
 		if key.Narrowing.Parent != "" || key.Temporary() || key.ExpiresAtMs != 0 && key.ExpiresAtMs <= nowMs {
 			continue
 		}
 		key = t.image.Withdrawn.Key(key, nowMs)
+		if slices.Contains(revoked, tenancy.RouteOfKey(key.ID)) && (key.RevokedAtMs == 0 || key.GraceUntilMs != 0) {
+			key = key.Revoked(nowMs)
+		}
 		if renewed := key; key.RevokedAtMs == 0 && (!r.SameTenant || r.NewKeys) {
 			text, err := newSecretFor(&renewed)
 			if err != nil {
@@ -120,7 +127,7 @@ func (t *tenantImport) describeKeys() error {
 		r.Keys = append(r.Keys, encoded)
 	}
 	if r.SameTenant {
-		r.Revoked = append(r.Revoked, t.image.Withdrawn.LaterRevoked(t.account.ID)...)
+		r.Revoked = append(r.Revoked, revoked...)
 	}
 	return nil
 }
