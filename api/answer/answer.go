@@ -87,14 +87,14 @@ func (w *writer) node(id value.NodeID) {
 }
 
 func (w *writer) relationship(id value.RelationshipID) {
-	r, _ := w.graph.Relationship(id)
+	start, end := w.graph.endsOf(id)
 	w.identity('r', uint64(id))
 	w.dst = append(w.dst, `,"type":`...)
 	w.text(w.graph.typeOf(id))
 	w.dst = append(w.dst, `,"startNodeId":`...)
-	w.dst = strconv.AppendUint(w.dst, uint64(r.Start), 10)
+	w.dst = strconv.AppendInt(w.dst, start, 10)
 	w.dst = append(w.dst, `,"endNodeId":`...)
-	w.dst = strconv.AppendUint(w.dst, uint64(r.End), 10)
+	w.dst = strconv.AppendInt(w.dst, end, 10)
 	w.dst = append(w.dst, `,"properties":`...)
 	w.properties(w.graph.RelationshipProperties(id))
 	w.dst = append(w.dst, '}')

@@ -64,6 +64,13 @@ func TestAppendRow_ShapesOfTheInterface(t *testing.T) {
 	}
 }
 
+func TestAppendRow_ADeletedRelationshipNamesNoNode(t *testing.T) {
+	got, err := AppendRow(nil, small(t), []value.Value{value.Relationship(7)})
+	if want := `[{"id":7,"elementId":"r:7","type":"","startNodeId":-1,"endNodeId":-1,"properties":{}}]`; err != nil || string(got) != want {
+		t.Errorf("got %s (%v), want %s", got, err, want)
+	}
+}
+
 func BenchmarkAppendRow(b *testing.B) {
 	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	id, err := d.CreateNode([]string{"Person"}, properties("name", value.String("Ann"), "age", value.Int(42)))

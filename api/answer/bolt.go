@@ -107,16 +107,20 @@ func (w *boltWriter) node(id value.NodeID) {
 }
 
 func (w *boltWriter) relationship(id value.RelationshipID) {
-	r, _ := w.graph.Relationship(id)
+	start, end := w.graph.endsOf(id)
 	w.entity(packstream.TagRelationship, 5, 3)
 	w.id(uint64(id))
-	w.id(uint64(r.Start))
-	w.id(uint64(r.End))
+	w.dst = packstream.AppendInt(packstream.AppendInt(w.dst, start), end)
 	w.dst = packstream.AppendString(w.dst, w.graph.typeOf(id))
 	w.properties(w.graph.RelationshipProperties(id))
 	w.elementID('r', uint64(id))
-	w.elementID('n', uint64(r.Start))
-	w.elementID('n', uint64(r.End))
+	for _, node := range [...]int64{start, end} {
+		if node != noEnd {
+			w.elementID('n', uint64(node))
+		} else if w.elementIDs {
+			w.dst = packstream.AppendString(w.dst, "")
+		}
+	}
 }
 
 // path appends the path's entities, each once, and its steps: the position of a relationship, counted from 1 and negative
@@ -128,7 +132,7 @@ func (w *boltWriter) path(p *value.Path) {
 	nodes.of(from)
 	for i, id := range p.Relationships {
 		step := relationships.of(id) + 1
-		if r, _ := w.graph.Relationship(id); r.Start != from {
+		if start, _ := w.graph.endsOf(id); start != int64(from) {
 			step = -step
 		}
 		from = p.Nodes[i+1]

@@ -109,6 +109,17 @@ func (g source) appendElementID(dst []byte, kind byte, id uint64) []byte {
 	return g.ids.Append(dst, value.KindRelationship, id)
 }
 
+// noEnd stands for the ends of a deleted relationship, as in Neo4j. It is the id of no node.
+const noEnd = -1
+
+// endsOf returns the ids of a relationship's nodes, or noEnd if it does not exist any more.
+func (g source) endsOf(id value.RelationshipID) (start, end int64) {
+	if r, exists := g.Relationship(id); exists {
+		return int64(r.Start), int64(r.End)
+	}
+	return noEnd, noEnd
+}
+
 // typeOf returns the type of a relationship, which is empty if that does not exist any more.
 func (g source) typeOf(id value.RelationshipID) string {
 	if r, exists := g.Relationship(id); exists {

@@ -32,10 +32,10 @@ func fieldsOf(g source, v value.Value) *value.Map {
 		})
 	case value.KindRelationship:
 		id := v.RelationshipID()
-		r, _ := g.Relationship(id)
+		start, end := g.endsOf(id)
 		return value.SortedMap(relationshipFields, []value.Value{
-			value.String(string(g.appendElementID(nil, 'r', uint64(id)))), value.Int(int64(r.End)), value.Int(int64(id)),
-			value.MapOf(g.RelationshipProperties(id)), value.Int(int64(r.Start)), value.String(g.typeOf(id)),
+			value.String(string(g.appendElementID(nil, 'r', uint64(id)))), value.Int(end), value.Int(int64(id)),
+			value.MapOf(g.RelationshipProperties(id)), value.Int(start), value.String(g.typeOf(id)),
 		})
 	}
 	return value.SortedMap(pathFields, []value.Value{ListOf(v.Path().Nodes, value.Node), ListOf(v.Path().Relationships, value.Relationship)})
