@@ -161,6 +161,28 @@ func TestRemember_TurnsAtOnceDoNotMingle(t *testing.T) {
 	}
 }
 
+func TestForget_RefusesATextOfSeveralEntitiesBesideTheIDOfOne(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.works(w.keyA, "remember", `{"entities":[{"name":"Ann","observations":["Allergic"]},{"name":"Bob","observations":["Allergic"]}]}`)
+	id := firstCell(w.cypher(w.keyA, "MATCH (f:MemoryFact {about: 'Ann'}) RETURN 'f' + id(f)"))
+	w.call(w.keyA, "forget", fmt.Sprintf(`{"facts":[%q,"Allergic"]}`, id))
+	if got := fmt.Sprint(firstCell(w.cypher(w.keyA, "MATCH (f:MemoryFact) RETURN count(f)"))); got != "2" {
+		t.Errorf("%s of 2 facts are left", got)
+	}
+}
+
+func TestForget_LetsNoFutureRelationOfAnApplicationHoldNow(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.works(w.keyA, "remember", `{"relations":[{"from":"Ann","relationType":"works_at","to":"New","valid_from":"2090"}]}`)
+	w.cypher(w.keyA, "MATCH ()-[r:works_at]->() SET r.seen = true")
+	w.works(w.keyA, "forget", `{"facts":["Ann works_at New"]}`)
+	if got := fmt.Sprint(firstCell(w.cypher(w.keyA, "MATCH ()-[r:works_at]->() RETURN r.valid_from.year"))); got != "2090" {
+		t.Errorf("the relationship begins in %s", got)
+	}
+}
+
 func TestForget_KeepsAFactWhoseSourceHasANameOfNoEntity(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

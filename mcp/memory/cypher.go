@@ -357,7 +357,9 @@ func (p *plan) writeErased(s update, f *fact) {
 	}
 	if f.added.properties != nil { // it stays as the application's, and must not seem to hold again
 		nulls := p.cleared(f)
-		delete(nulls, "valid_to")
+		if delete(nulls, "valid_to"); f.From.After(p.now) {
+			delete(nulls, "valid_from")
+		}
 		if !slices.ContainsFunc(f.ends(), p.isMarked) { // nothing else shows whose its properties are
 			nulls[propertyFields] = listOf(nil)
 		}

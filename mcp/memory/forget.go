@@ -156,7 +156,7 @@ func (f *forgetting) choose() error {
 		} else if len(found) > 1 && f.byHandle(text) != nil {
 			return refusal.New(refusal.BadRequest, "%q is an id and a text. Pass the one that you mean as it stands here: %q. Nothing was changed", text, each(first(found, maxSimilar), (*fact).line))
 		} else if len(f.Entities) == 0 && slices.ContainsFunc(found, func(o *fact) bool { return o.subject != found[0].subject }) {
-			return refusal.New(refusal.BadRequest, "Several entities have this fact: %q. Pass ids, or entities as well. Nothing was changed", each(first(found, maxSimilar), (*fact).cited))
+			return refusal.New(refusal.BadRequest, "Several entities have this fact: %q. Pass their ids instead of the text, or entities as well. Nothing was changed", each(first(found, maxSimilar), (*fact).cited))
 		}
 	}
 	for _, o := range f.revision.apply() {
@@ -223,15 +223,16 @@ func (f *forgetting) consider(c *fact) {
 	if f.picksStatements() && !slices.ContainsFunc(c.statements(), func(s *statement) bool { return f.picks(c, s, f.episode) }) {
 		return
 	}
-	key, named := f.naming(c)
-	if len(f.Facts) > 0 && !named {
+	keys := f.naming(c)
+	if len(f.Facts) > 0 && len(keys) == 0 {
 		return
 	}
 	own := len(f.Entities) == 0 || slices.Contains(f.targets, c.subject) || slices.Contains(f.targets, c.object)
 	if !own && !f.considerMention(c) {
 		return
 	}
-	if f.forget(c); named {
+	f.forget(c)
+	for _, key := range keys {
 		f.wanted[key] = append(f.wanted[key], c)
 	}
 }
@@ -267,16 +268,16 @@ func (f *forgetting) unsourceEntities() {
 	}
 }
 
-// naming returns the one of Facts that names a fact.
-func (f *forgetting) naming(c *fact) (key string, found bool) {
+// naming returns all of Facts that name a fact.
+func (f *forgetting) naming(c *fact) (keys []string) {
 	if len(f.wanted) == 0 {
-		return "", false
+		return nil
 	}
 	bare := fact{subject: c.subject, object: c.object, text: c.text}
 	for _, name := range []string{c.handle(), c.sentence(), bare.sentence(), c.wholeLine()} {
-		if _, found := f.wanted[name]; found {
-			return name, true
+		if _, found := f.wanted[name]; found && !slices.Contains(keys, name) {
+			keys = append(keys, name)
 		}
 	}
-	return "", false
+	return keys
 }
