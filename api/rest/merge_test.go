@@ -185,6 +185,35 @@ func TestIngest_MergeLeavesNoOldLink(t *testing.T) {
 	})
 }
 
+func TestIngest_MergeAsksOrFollowsTheFile(t *testing.T) {
+	cluster := apitest.StartWith(t, 1, apitest.Options{})
+	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
+	const (
+		node    = `{"type":"node","id":"1","labels":[%s],"properties":{"k":1}}`
+		graphML = `<graphml><key id="r" for="node" attr.name="role" attr.type="string"/><graph><node id="a"><data key="r">%s</data></node></graph></graphml>`
+	)
+	for _, c := range []struct{ before, after, options, question, answer, query, want string }{
+		{fmt.Sprintf(node, `"Admin"`), fmt.Sprintf(node, ""), "merge=k&label=P", "--old-labels", "&old_labels=delete", "MATCH (n) RETURN labels(n)", `[[["P"]]]`},
+		{fmt.Sprintf(graphML, "admin"), fmt.Sprintf(graphML, ""), "merge&label=P", "--empty", "&empty=delete", "MATCH (n) RETURN n.role", "[[null]]"},
+		{
+			"source,target,type,day\na,b,USES,31.01.2024\na,c,USES,open\n", "source,target,type,day\na,b,USES,31.01.2024\n", "merge&relationship_key=day",
+			"--column day:string", "&column=day:string", "MATCH ()-[r]->() RETURN count(r)", "[[2]]",
+		},
+	} {
+		w.cypher(w.keyA, "MATCH (n) DETACH DELETE n")
+		if got := w.ingestFiles(c.options, "file", c.before); got.Code != 200 {
+			t.Fatalf("%s: got %s", c.before, got.Body)
+		}
+		if got := w.ingestFiles(c.options, "file", c.after); got.Code != 400 || !strings.Contains(got.Body.String(), c.question) {
+			t.Errorf("%s: got %s, want a question with %s", c.after, got.Body, c.question)
+		}
+		if got := w.ingestFiles(c.options+c.answer, "file", c.after); got.Code != 200 {
+			t.Errorf("%s with %s: got %s", c.after, c.answer, got.Body)
+		}
+		w.wantRows(c.query, c.want)
+	}
+}
+
 // A column has the labels. A merge stops if the node has another one, unless an option keeps or deletes that.
 func TestIngest_MergesLabelsLikeAModel(t *testing.T) {
 	cluster := apitest.StartWith(t, 1, apitest.Options{})

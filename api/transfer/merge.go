@@ -125,6 +125,8 @@ func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
 		for _, name := range empty {
 			if at, found := slices.BinarySearch(keys, name); !found {
 				keys, values = slices.Insert(keys, at, name), slices.Insert(values, at, value.Null)
+			} else {
+				values[at] = value.Null // the empty text of GraphML
 			}
 		}
 	}

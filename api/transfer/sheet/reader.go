@@ -146,13 +146,22 @@ func (r *Reader) checkSpan() error {
 		mayBeRows := strings.ContainsAny(cell.Text, separators) || len(r.Header) == 1
 		if end := strings.IndexAny(cell.Text, "\r\n"); r.Separator == ',' && end >= 0 {
 			last := cell.Text[strings.LastIndexAny(cell.Text, "\r\n"):]
-			mayBeRows = at+strings.Count(cell.Text[:end], ",") == len(r.Header)-1 && strings.Count(last, ",") == at
+			width := at + r.commas(cell.Text[:end]) + 1
+			mayBeRows = width <= len(r.Header) && strings.Join(r.Header[width:], "") == "" && r.commas(last) == at
 		}
-		if r.layout.Quotes == 0 && strings.ContainsAny(cell.Text, "\r\n") && mayBeRows {
+		if (r.layout.Quotes == 0 || r.layout.CommasInText) && strings.ContainsAny(cell.Text, "\r\n") && mayBeRows {
 			return fmt.Errorf("line %d, column %d: a quote joins the lines up to %d, which may be rows of their own: %s", r.Line, at+1, r.read, QuotesAdvice)
 		}
 	}
 	return nil
+}
+
+// commas counts the commas that would end a cell outside of quotes.
+func (r *Reader) commas(text string) int {
+	if r.layout.CommasInText {
+		return strings.Count(text, ",") - strings.Count(text, ", ")
+	}
+	return strings.Count(text, ",")
 }
 
 // isFence reports whether the row is one of the lines around a table that was copied from Markdown.

@@ -125,7 +125,7 @@ func (s *shaper) Record(r *record.Record) error {
 	for i := 0; i < len(r.Empty) && s.file.given.one("empty") == "keep"; i++ {
 		takeProperty(r, r.Empty[i])
 	}
-	s.file.applyMergeOptions(r, r.Kind == record.Node && (len(r.Names) > len(s.labels) || s.labelProperty != ""))
+	s.file.applyMergeOptions(r, r.Kind == record.Node && !r.Implied) // these formats write nothing for a node without labels
 	r.OnlyLinks = true // the file itself has the relationships
 	return s.Sink.Record(r)
 }

@@ -105,6 +105,9 @@ func (t *table) guessRelationships() error {
 	keyed := t.plan.keyedBeside(t)
 	if t.from == nil && t.to == nil && !slices.Contains(t.given["link"], none) {
 		given := len(t.links)
+		if err := t.doubtMergeKey(keyed); err != nil {
+			return err
+		}
 		t.guessLinks(keyed)
 		from, to := t.edgeList()
 		switch {
@@ -133,6 +136,24 @@ func (t *table) guessRelationships() error {
 	return nil
 }
 
+// doubtMergeKey asks about a table whose rows are nodes only because it has the key of --merge, and would be relationships without it.
+func (t *table) doubtMergeKey(keyed []*table) error {
+	if t.key == nil || t.key == t.likelyKey() || t.namedByFile != "label" || t.links != nil {
+		return nil
+	}
+	keyless := *t
+	keyless.key = nil
+	if keyless.guessLinks(keyed); len(keyless.links) == 2 {
+		return t.askWhetherEnds(keyless.links[0], keyless.links[1])
+	}
+	return nil
+}
+
+func (t *table) askWhetherEnds(from, to *column) error {
+	return fmt.Errorf("each row may be a relationship between %s and %s, or a node: say --from %[3]s%[1]s:%[4]s --to %[3]s%[2]s:%[5]s or the reverse, or --label %[3]sLABEL",
+		from.name, to.name, t.optionScope(), from.target, to.target)
+}
+
 // takeLinksAsEnds makes relationships of the rows of a table that begins with its two links. They lead from the first column to the second.
 func (t *table) takeLinksAsEnds() error {
 	slices.SortFunc(t.links, func(a, b *column) int { return a.at - b.at })
@@ -143,8 +164,7 @@ func (t *table) takeLinksAsEnds() error {
 		from, to, isOpposed = to, from, false
 	}
 	if isOpposed || t.given.one("type") == "" && t.mayBeNodes(t.columns[from.at], t.columns[to.at]) {
-		return fmt.Errorf("each row may be a relationship between %s and %s, or a node: say --from %[3]s%[1]s:%[4]s --to %[3]s%[2]s:%[5]s or the reverse, or --label %[3]sLABEL",
-			from.name, to.name, t.optionScope(), from.target, to.target)
+		return t.askWhetherEnds(from, to)
 	}
 	t.from, t.to, t.links = t.columns[from.at], t.columns[to.at], nil
 	t.from.target, t.to.target = from.target, to.target

@@ -174,9 +174,6 @@ func (g Given) merges() bool {
 
 // useMergeOptions notes the options of a merge that apply to the file. Only the head of a stream is compared with the database, so there they must be given.
 func (in *input) useMergeOptions(hasLabels, hasFirstLabel, hasLinks bool) error {
-	if in.Table != nil && in.Table.Uncomputed != "" && in.given.one("empty") == "delete" {
-		return fmt.Errorf("--empty delete would take the formula in %s for an empty cell, as it has no stored result: save the workbook with a spreadsheet program", in.Table.Uncomputed)
-	}
 	if hasLabels && !hasFirstLabel && in.given.one("old-labels") != "keep" {
 		return fmt.Errorf("a merge finds a node by its first label, and would add a second node for one whose label has changed: "+
 			"say --label %sLABEL with a label that all its stored nodes have, or --old-labels keep if no first label has changed", in.optionScope())
@@ -184,6 +181,9 @@ func (in *input) useMergeOptions(hasLabels, hasFirstLabel, hasLinks bool) error 
 	in.useRelationshipKey(none)
 	for _, name := range []string{"empty", "old-links", "old-labels"} {
 		choice := in.given.one(name)
+		if in.Table != nil && in.Table.Uncomputed != "" && choice == "delete" {
+			return fmt.Errorf("--%s delete would take the formula in %s for an empty cell, as it has no stored result: save the workbook with a spreadsheet program", name, in.Table.Uncomputed)
+		}
 		if in.Head != nil && choice == "" && (hasLabels || name != "old-labels") {
 			return fmt.Errorf("the body is too large to be compared with the database before it is written: say --%s keep or --%[1]s delete", name)
 		}

@@ -274,9 +274,23 @@ func (m member) checkSpelling(stored map[string][]value.Kind) error {
 	return nil
 }
 
+// doubtKey asks for the type of a key whose labels or types come from a column, if the database has that property in another type, which
+// a merge would not find. Integers and their texts find each other.
+func (m member) doubtKey(kinds []value.Kind) error {
+	isPlain := func(kind value.Kind) bool { return kind == value.KindInt || kind == value.KindString }
+	for _, kind := range kinds {
+		if own := m.kind(); m.open() && m.t.mergesBy(m.column) && kind != own && kind != value.KindList && !(isPlain(kind) && isPlain(own)) {
+			return fmt.Errorf("%s: the database has this key as %s, and the file as %s: say --column %[1]s:%[2]s, or --column %[1]s:%[3]s", m.name, record.Type{Kind: kind}, m.storedType())
+		}
+	}
+	return nil
+}
+
 // adopt gives a column the first of some kinds that holds its values, unless it has one of them.
 func (m member) adopt(o Owner, kinds []value.Kind) (refused error) {
-	if o.Name == "" || !m.open() || slices.Contains(kinds, m.kind()) {
+	if o.Name == "" {
+		return m.doubtKey(kinds)
+	} else if !m.open() || slices.Contains(kinds, m.kind()) {
 		return nil
 	}
 	for _, kind := range kinds {

@@ -69,20 +69,25 @@ func respelledAmong(family []member) (doubt error, isKey bool) {
 		joined := *m.column
 		joined.spellings.lengths = lengths
 		if cell, question := joined.respelled(); cell.Line > 0 {
-			return m.t.named(record.Faultf(cell.Line, m.at+1, question, m.name, cell.Text)), m.t.hasKeys(m.column) || m.column == m.t.column(m.t.mergeKey())
+			return m.t.named(record.Faultf(cell.Line, m.at+1, question, m.name, cell.Text)), m.t.hasKeys(m.column)
 		}
 	}
 	return nil, false
 }
 
-// hasKeys reports whether a column names the row's node, or the nodes of relationships.
+// hasKeys reports whether a column names the row's node or relationship, or the nodes of relationships.
 func (t *table) hasKeys(c *column) bool {
-	return c == t.key || c == t.from || c == t.to || slices.ContainsFunc(t.links, func(l *column) bool { return l.at == c.at })
+	return c == t.key || c == t.from || c == t.to || slices.ContainsFunc(t.links, func(l *column) bool { return l.at == c.at }) || t.mergesBy(c)
+}
+
+// mergesBy reports whether a merge finds the rows' nodes or relationships by a column.
+func (t *table) mergesBy(c *column) bool {
+	names := func(name string) bool { return t.column(name) == c }
+	return names(t.mergeKey()) || t.plan.Merge && (c == t.key || t.from != nil && slices.ContainsFunc(t.relationshipKeys(), names))
 }
 
 // settleValues decides what depends on both the cells and the role of a column, for all formats.
 func (t *table) settleValues() error {
-	mergeKey := t.column(t.mergeKey())
 	var doubt *record.Fault
 	for _, c := range t.columns {
 		if c.declared || c.property == "" {
@@ -96,7 +101,7 @@ func (t *table) settleValues() error {
 		}
 		switch cell, question := c.respelled(); {
 		case c.asWritten, !isNumber(c.typ.Kind) && c.kinds.counts[value.KindFloat] == 0:
-		case (c.spellings.padded.Line > 0 || cell == c.spellings.whole && cell.Line > 0) && (t.hasKeys(c) || c == mergeKey):
+		case (c.spellings.padded.Line > 0 || cell == c.spellings.whole && cell.Line > 0) && t.hasKeys(c):
 			t.keepAsWritten(c, fmt.Sprintf("it is a key, and %.40s would change as a number", cmp.Or(c.spellings.padded, cell).Text))
 		case cell.Line > 0 && doubt == nil:
 			doubt = record.Faultf(cell.Line, c.at+1, question, c.name, cell.Text)
