@@ -59,8 +59,11 @@ func (k conversion) one(c *Context, args []value.Value) (value.Value, error) {
 
 // reads charges for a long text that is about to be parsed: strconv copies invalid numbers into its error.
 func (k conversion) reads(c *Context, v value.Value) error {
-	if k.result == Text || v.Kind() != value.KindString || len(v.Str()) < partBytes {
+	if k.result == Text || v.Kind() != value.KindString {
 		return nil
+	}
+	if len(v.Str()) < partBytes {
+		return c.Worked(v)
 	}
 	return c.Charge(2 * len(v.Str()))
 }
