@@ -96,6 +96,9 @@ func Open(text io.Reader, l Layout) (*Reader, error) {
 	}
 	if err == io.EOF || err == nil && filled(r.cells) == 0 {
 		return nil, fmt.Errorf("line %d has no header", l.HeaderLine)
+	} else if fault, malformed := errors.AsType[*record.Fault](err); malformed {
+		fault.Message += "; --delimiter names another separator, and --header-line another header"
+		return nil, fault
 	} else if err != nil {
 		return nil, err
 	}
