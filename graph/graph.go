@@ -164,6 +164,18 @@ func (g *Graph) NodeProperties(id NodeID) *value.Map {
 	return g.propertyMap(NodeEntity, uint64(id))
 }
 
+// ScalarProperty returns a node's property, or null if that is a list, which it does not decode.
+func ScalarProperty(g *Graph, id NodeID, name string) value.Value {
+	key, known := g.PropertyKey(name)
+	if !known {
+		return value.Null
+	}
+	if raw, _ := g.findProperty(NodeEntity, uint64(id), key); listBytes(raw) > 0 {
+		return value.Null
+	}
+	return g.NodeProperty(id, key)
+}
+
 // smallPropertiesBytes is the size of encoded properties up to which their decoding needs no reservation.
 const smallPropertiesBytes = 8 << 10
 

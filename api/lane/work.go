@@ -5,6 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/migration"
 )
 
 // smallWriteBytes is the size of changes up to which what follows their evaluation takes less time than scheduling it would.
@@ -31,7 +32,7 @@ func (l *lane) beginWork(t *ticket) {
 
 // paceRest begins the work that follows the evaluation of a job, if that may take long.
 func (l *lane) paceRest(t *ticket, draft *graph.Draft, base *graph.Graph) error {
-	if draft.Bytes() > smallWriteBytes || base.Meta().Capture.Mode != graph.CaptureOff {
+	if draft.Bytes() > smallWriteBytes || base.Meta().Capture.Mode != graph.CaptureOff || migration.CountMarkers(base) > 0 {
 		l.beginWork(t)
 	}
 	if t.work == (work{}) {

@@ -22,6 +22,8 @@ const (
 	maxPatternLabels = 8
 	// maxDescribedName bounds the names in a description, in bytes: longer ones do not belong in a model's prompt.
 	maxDescribedName = 512
+	// maxDescribedBytes bounds the names of all properties, and separately those in all indexes and constraints.
+	maxDescribedBytes = 512 << 10
 )
 
 // Description summarizes a database for somebody who is about to write a query.
@@ -30,8 +32,9 @@ type Description struct {
 	Patterns                  []Pattern
 	Indexes                   []graph.IndexDefinition
 	Constraints               []graph.ConstraintDefinition
-	// Partial reports that some labels, types, properties or patterns were left out.
+	// Partial reports that some labels, types, properties, patterns, indexes or constraints were left out.
 	Partial bool
+	bytes   int // see maxDescribedBytes
 }
 
 // Name is a label or relationship type: its exact count, and the properties found in a sample of Sampled entities.
@@ -56,18 +59,18 @@ type Pattern struct {
 
 // Graph samples a version of a graph. It calls pause now and then; the only errors are those of pause.
 func Graph(g *graph.Graph, pause func() error) (Description, error) {
-	d := Description{Indexes: g.Indexes(), Constraints: g.Constraints()}
+	var d Description
 	labels, types := d.frequent(Labels(g)), d.frequent(RelationshipTypes(g))
 	share := shareOf(len(labels) + len(types))
 	for _, counted := range labels {
 		properties := propertySample{g: g, kind: kindName}
 		for id := range someNodes(g, counted.Name, share) {
 			properties.node(id)
+			if err := pause(); err != nil {
+				return Description{}, err
+			}
 		}
 		d.Labels = append(d.Labels, d.described(counted, &properties))
-		if err := pause(); err != nil {
-			return Description{}, err
-		}
 	}
 	patterns := map[Pattern]uint64{}
 	for _, counted := range types {
@@ -75,12 +78,19 @@ func Graph(g *graph.Graph, pause func() error) (Description, error) {
 		for id := range someRelationships(g, counted.Name, share) {
 			properties.relationship(id)
 			d.notePatterns(g, patterns, id, counted.Name)
+			if err := pause(); err != nil {
+				return Description{}, err
+			}
 		}
 		d.RelationshipTypes = append(d.RelationshipTypes, d.described(counted, &properties))
-		if err := pause(); err != nil {
-			return Description{}, err
-		}
 	}
+	d.bytes = 0
+	d.Indexes = slices.DeleteFunc(g.Indexes(), func(x graph.IndexDefinition) bool {
+		return !d.takes(x.Name) || !d.takes(x.LabelsOrTypes...) || !d.takes(x.Properties...)
+	})
+	d.Constraints = slices.DeleteFunc(g.Constraints(), func(c graph.ConstraintDefinition) bool {
+		return !d.takes(c.Name, c.LabelOrType) || !d.takes(c.Properties...)
+	})
 	d.Patterns = d.orderedPatterns(patterns)
 	return d, nil
 }
@@ -104,6 +114,20 @@ func (d *Description) fits(name string) bool {
 	return true
 }
 
+// takes is fits for names that count towards maxDescribedBytes.
+func (d *Description) takes(names ...string) bool {
+	for _, name := range names {
+		if !d.fits(name) {
+			return false
+		}
+		if d.bytes += len(name); d.bytes > maxDescribedBytes {
+			d.Partial = true
+			return false
+		}
+	}
+	return true
+}
+
 func (d *Description) described(counted NameCount, s *propertySample) Name {
 	out := Name{NameCount: counted, Sampled: s.entities, Properties: make([]Property, 0, len(s.keys))}
 	for _, p := range s.keys {
@@ -118,6 +142,7 @@ func (d *Description) described(counted NameCount, s *propertySample) Name {
 	if len(out.Properties) > maxDescribedKeys {
 		d.Partial, out.Properties = true, out.Properties[:maxDescribedKeys]
 	}
+	out.Properties = slices.DeleteFunc(out.Properties, func(p Property) bool { return !d.takes(p.Name) })
 	return out
 }
 

@@ -19,8 +19,8 @@ const (
 	maxListed    = 12
 	// maxSample is how many nodes of a label, or relationships of a type, are looked at.
 	maxSample = 1000
-	// maxVisits bounds all such looks together.
-	maxVisits = 50_000
+	// maxVisits bounds all such looks together. A name or value that is read counts once more for each visitBytes.
+	maxVisits, visitBytes = 50_000, 256
 )
 
 // owner is the label or type of a variable; without a name, any.
@@ -34,12 +34,13 @@ type review struct {
 	g          *graph.Graph
 	parameters *value.Map
 	owners     map[string]owner
+	pace       func() error
 	visits     int
 	notes      []string
 }
 
-// Notes returns the reasons why a query may have found nothing.
-func Notes(g *graph.Graph, query string, parameters *value.Map) []string {
+// Notes returns the reasons why a query may have found nothing. It calls pace between its looks, and ends early after an error.
+func Notes(g *graph.Graph, query string, parameters *value.Map, pace func() error) []string {
 	if len(query) > maxQueryBytes {
 		return nil
 	}
@@ -47,7 +48,7 @@ func Notes(g *graph.Graph, query string, parameters *value.Map) []string {
 	if err != nil {
 		return nil
 	}
-	r := &review{g: g, parameters: parameters, owners: map[string]owner{}}
+	r := &review{g: g, parameters: parameters, pace: pace, owners: map[string]owner{}}
 	ast.Walk(tree, r.visit)
 	return r.notes
 }
@@ -66,7 +67,17 @@ func (r *review) visit(node ast.Node) bool {
 		r.comparison(n.Operator, n.Left, n.Right)
 		r.comparison(n.Operator, n.Right, n.Left)
 	}
-	return len(r.notes) < maxNotes
+	return len(r.notes) < maxNotes && r.visits < maxVisits
+}
+
+// spend counts a look at so many bytes, and reports whether there are looks left.
+func (r *review) spend(bytes int) bool {
+	if r.visits < maxVisits && r.pace() == nil {
+		r.visits += 1 + bytes/visitBytes
+	} else {
+		r.visits = maxVisits
+	}
+	return r.visits < maxVisits
 }
 
 // note adds a note, unless the looks are used up: what was not looked at would seem to be missing.
@@ -105,8 +116,8 @@ func (r *review) path(p *ast.PathPattern) {
 	for i, n := range p.Nodes {
 		names, _ := namesIn(n.Labels)
 		for _, name := range names {
-			if r.count(owner{name: name.Text}) == 0 {
-				r.note("no label %s; %s", ast.QuoteName(name.Text), choices("labels", name.Text, r.used(r.g.LabelNames(), false)))
+			if r.spend(0) && r.count(owner{name: name.Text}) == 0 {
+				r.note("no label %s; %s", ast.QuoteName(name.Text), r.choices("labels", name.Text, r.used(r.g.LabelNames(), false)))
 			}
 		}
 		o := r.declare(n.Variable, n.Labels, false)
@@ -131,6 +142,7 @@ func (r *review) relationship(link *ast.RelationshipPattern, from, to string) {
 	for _, name := range names {
 		o := owner{name.Text, true}
 		switch {
+		case !r.spend(0):
 		case o.name != "" && r.count(o) == 0:
 			r.note("no type %s; %s", ast.QuoteName(o.name), r.ways(from, o.name, to))
 		case link.Length != nil && (r.connects(from, o, "") || link.Direction == ast.DirectionBoth), r.connects(from, o, to):
@@ -156,6 +168,9 @@ func pattern(from, by, to string) string {
 func (r *review) ways(from, wanted, to string) string {
 	var direct, others []string
 	for _, w := range slices.Concat(r.around(from), r.around(to)) {
+		if !r.spend(len(w.From) + len(w.Type) + len(w.To)) {
+			break
+		}
 		text := fmt.Sprintf("%s connects to %s by %s", ast.QuoteName(w.From), ast.QuoteName(w.To), ast.QuoteName(w.Type))
 		list := &others
 		if w.From == from && w.To == to || w.From == to && w.To == from || near(w.Type, wanted) {
@@ -171,7 +186,7 @@ func (r *review) ways(from, wanted, to string) string {
 	case len(others) > 0:
 		return strings.Join(others, "; ")
 	}
-	return choices("types", wanted, r.used(r.g.TypeNames(), true))
+	return r.choices("types", wanted, r.used(r.g.TypeNames(), true))
 }
 
 // near reports whether one name may have been written for the other.
@@ -185,10 +200,12 @@ func near(a, b string) bool {
 }
 
 // choices lists names, those near the wanted one first.
-func choices(what, wanted string, names []string) string {
+func (r *review) choices(what, wanted string, names []string) string {
 	var best, rest []string
 	for _, name := range names {
-		if near(name, wanted) {
+		if !r.spend(len(name)) {
+			break
+		} else if near(name, wanted) {
 			best = append(best, ast.QuoteName(name))
 		} else {
 			rest = append(rest, ast.QuoteName(name))

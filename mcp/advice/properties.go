@@ -36,8 +36,8 @@ func (r *review) key(o owner, name string) {
 	for range r.values(o, name) {
 		return
 	}
-	if _, exists := r.g.PropertyKey(name); r.count(o) > 0 && (o.name != "" || !exists) {
-		r.note("no property %s on %s%s; %s", ast.QuoteName(name), o, r.sampled(o), choices("keys", name, r.keys(o)))
+	if _, exists := r.g.PropertyKey(name); r.spend(0) && r.count(o) > 0 && (o.name != "" || !exists) {
+		r.note("no property %s on %s%s; %s", ast.QuoteName(name), o, r.sampled(o), r.choices("keys", name, r.keys(o)))
 	}
 }
 

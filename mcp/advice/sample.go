@@ -57,8 +57,7 @@ func (r *review) sample(o owner) iter.Seq[uint64] {
 
 func firstIDs[ID ~uint64](r *review, next func() (ID, bool)) iter.Seq[uint64] {
 	return func(yield func(uint64) bool) {
-		for n := 0; n < maxSample && r.visits < maxVisits; n++ {
-			r.visits++
+		for n := 0; n < maxSample && r.spend(0); n++ {
 			if id, more := next(); !more || !yield(uint64(id)) {
 				return
 			}
@@ -80,7 +79,7 @@ func (r *review) values(o owner, name string) iter.Seq[value.Value] {
 			} else {
 				v = r.g.NodeProperty(graph.NodeID(id), key)
 			}
-			if !v.IsNull() && !yield(v) {
+			if r.visits += int(v.Spread()) / visitBytes; !v.IsNull() && !yield(v) {
 				return
 			}
 		}
@@ -90,8 +89,10 @@ func (r *review) values(o owner, name string) iter.Seq[value.Value] {
 // keys returns the property keys in an owner's sample.
 func (r *review) keys(o owner) []string {
 	found := map[string]bool{}
-	note := func(key graph.PropertyKey, _ value.Value) bool {
-		found[r.g.PropertyKeyName(key)] = true
+	note := func(key graph.PropertyKey, v value.Value) bool {
+		name := r.g.PropertyKeyName(key)
+		found[name] = true
+		r.visits += (len(name) + int(v.Spread())) / visitBytes
 		return true
 	}
 	looked := 0
@@ -133,9 +134,9 @@ func (r *review) around(label string) (found []describe.Pattern) {
 			break
 		}
 		x := r.g.Expand(graph.NodeID(id), graph.Both, nil)
-		for n := 0; n < maxExamples && x.Next(); n++ {
-			r.visits++
-			for _, other := range r.g.LabelStrings(x.Other()) {
+		for n := 0; n < maxExamples && x.Next() && r.spend(0); n++ {
+			others := r.g.LabelStrings(x.Other())
+			for _, other := range others[:min(len(others), maxListed)] {
 				p := describe.Pattern{From: label, Type: r.g.TypeName(x.Type()), To: other}
 				if !x.Outgoing() {
 					p.From, p.To = p.To, p.From

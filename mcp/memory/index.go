@@ -148,8 +148,11 @@ func (v *view) buildWords() (*fulltext.Index, error) {
 		for field, name := range fields {
 			for _, text := range textsOf(v.property(id, name)) {
 				texts = append(texts, fulltext.Text{Field: field, Text: text})
-				v.bytes += int64(len(text))
+				v.bytes += textBytes + int64(len(text))
 			}
+		}
+		if len(texts) > stepsPerPace && !v.checkpoint() {
+			return nil, v.err
 		}
 		if v.fail(builder.Add(uint64(id), texts)); !v.step() {
 			return nil, v.err

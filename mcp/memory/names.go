@@ -133,9 +133,12 @@ func (v *view) similar(name string) (found []*entity) {
 			query += fmt.Sprintf("~%d %s*", max(1, typos(word)), stem)
 		}
 	}
+	resembles := func(own string) bool {
+		return v.step() && (resemble(words, wordsOf(own)) || looseKey(own) == looseKey(name))
+	}
 	for _, id := range v.find("name:("+query+") aliases:("+query+")", maxCandidates) {
 		e := v.entity(id)
-		if e != nil && e.name != name && slices.ContainsFunc(e.names(), func(own string) bool { return resemble(words, wordsOf(own)) || looseKey(own) == looseKey(name) }) {
+		if e != nil && e.name != name && slices.ContainsFunc(e.names(), resembles) {
 			found = append(found, e)
 		}
 	}

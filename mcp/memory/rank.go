@@ -141,6 +141,9 @@ func (r *ranking) standing(e *entity) *standing {
 	degree := float64(r.g.Degree(e.id, graph.Both, nil))
 	s = &standing{share: contextShare / float32(1+math.Log10(1+degree/50))}
 	for _, name := range e.names() {
+		if !r.step() {
+			break
+		}
 		c, words := r.match(name)
 		if c != (cover{}) && r.accentsDiffer(name) {
 			s.own.raise(&c, guessedWeight)

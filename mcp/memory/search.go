@@ -74,7 +74,7 @@ func (r *ranking) comesClose(c *candidate) bool {
 
 // contains reports whether a folded text is a part of an entity's names, type or current observations.
 func (v *view) contains(e *entity, part string) bool {
-	has := func(text string) bool { return strings.Contains(fulltext.Fold(text), part) }
+	has := func(text string) bool { return v.step() && strings.Contains(fulltext.Fold(text), part) }
 	if has(e.kind) || slices.ContainsFunc(e.names(), has) || slices.ContainsFunc(textsOf(v.property(e.id, "observations")), has) {
 		return true
 	}

@@ -42,6 +42,10 @@ const (
 	stepsPerPace = 64
 	// itemBytes estimates the memory of an entity or fact that is kept.
 	itemBytes = 256
+	// textBytes estimates the memory of an alias or another text in a list, beside its characters.
+	textBytes = 96
+	// largeValueBytes is the size from which the work on one value may take as long as stepsPerPace steps.
+	largeValueBytes = 4 << 10
 	// tick is the resolution of a view's time.
 	tick = time.Millisecond
 )
@@ -80,11 +84,17 @@ func (v *view) is(id graph.NodeID, label string) bool {
 	return known && v.g.HasLabel(id, l) && (v.scope == "" || label != labelEntity || v.text(id, propertyScope) == v.scope)
 }
 
+// property returns a node's property. A large one counts as much work, for what the caller will do with it.
 func (v *view) property(id graph.NodeID, name string) value.Value {
-	if key, known := v.g.PropertyKey(name); known {
-		return v.g.NodeProperty(id, key)
+	key, known := v.g.PropertyKey(name)
+	if !known {
+		return value.Null
 	}
-	return value.Null
+	x := v.g.NodeProperty(id, key)
+	if x.Spread() > largeValueBytes {
+		v.checkpoint()
+	}
+	return x
 }
 
 func (v *view) text(id graph.NodeID, name string) string { return TextOf(v.property(id, name)) }
@@ -130,7 +140,7 @@ func (v *view) entity(id graph.NodeID) *entity {
 			mentioned: v.is(id, labelMentioned),
 		}
 		v.entities[id] = e
-		v.bytes += itemBytes
+		v.bytes += itemBytes + textBytes*int64(len(e.aliases))
 	}
 	return e
 }

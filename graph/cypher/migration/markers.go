@@ -29,9 +29,9 @@ func markersOf(g *graph.Graph) (list []marker) {
 	}
 	nodes := g.NodesWithLabel(label)
 	for id, ok := nodes.Next(); ok && len(list) <= MaxScripts; id, ok = nodes.Next() {
-		f := fields{of: g.NodeProperties(id)}
+		f := fields{of: func(key string) value.Value { return graph.ScalarProperty(g, id, key) }}
 		m := marker{f.text("name"), f.text("checksum"), int(f.integer("applied")), int(f.integer("statements")), 0}
-		if updated, _ := f.of.Lookup("updated"); updated.Kind() == value.KindDateTime {
+		if updated := f.of("updated"); updated.Kind() == value.KindDateTime {
 			m.updatedMs = updated.DateTime().EpochSeconds*1000 + int64(updated.DateTime().Nano/1e6)
 		}
 		if f.bad || m.applied > m.statements {
@@ -42,14 +42,14 @@ func markersOf(g *graph.Graph) (list []marker) {
 	return list
 }
 
-// fields reads a map. bad is set once a field is missing or of another type.
+// fields reads properties. bad is set once a field is missing or of another type.
 type fields struct {
-	of  *value.Map
+	of  func(key string) value.Value
 	bad bool
 }
 
 func (f *fields) get(key string, kind value.Kind, otherwise value.Value) value.Value {
-	if v, _ := f.of.Lookup(key); v.Kind() == kind {
+	if v := f.of(key); v.Kind() == kind {
 		return v
 	}
 	f.bad = true
@@ -66,7 +66,7 @@ func CheckMarkers(g *graph.Graph) error {
 	if !hasRecord(g) {
 		return nil
 	}
-	if countMarkers(g) > 0 {
+	if CountMarkers(g) > 0 {
 		return ErrMarker
 	}
 	return nil
@@ -75,7 +75,7 @@ func CheckMarkers(g *graph.Graph) error {
 // KeepMarkers adopts the markers of base if an ordinary write deletes, renames or sets back one of them, as a statement on all nodes does.
 // The others are deleted too, since a database has either markers or a record.
 func KeepMarkers(base *graph.Graph, d *graph.Draft) error {
-	if countMarkers(base) == 0 || hasRecord(d.Peek()) || !losesMarker(base, d.Peek()) {
+	if CountMarkers(base) == 0 || hasRecord(d.Peek()) || !losesMarker(base, d.Peek()) {
 		return nil
 	}
 	r, err := RecordOf(base)
@@ -118,7 +118,8 @@ func markerNodes(g *graph.Graph) (ids []graph.NodeID) {
 	return ids
 }
 
-func countMarkers(g *graph.Graph) uint64 {
+// CountMarkers returns the number of nodes with MarkerLabel.
+func CountMarkers(g *graph.Graph) uint64 {
 	label, known := g.Label(MarkerLabel)
 	if !known {
 		return 0

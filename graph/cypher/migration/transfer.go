@@ -97,7 +97,10 @@ func entriesOf(list []value.Value) (entries []Entry, ok bool) {
 		if item.Kind() != value.KindMap || i == MaxScripts {
 			return nil, false
 		}
-		f := fields{of: item.Map()}
+		f := fields{of: func(key string) value.Value {
+			v, _ := item.Map().Lookup(key)
+			return v
+		}}
 		e := Entry{
 			f.text("name"), i + 1, int(f.integer("applied")), int(f.integer("statements")), f.text("checksum"), f.integer("time"),
 			f.get("unordered", value.KindBool, value.Bool(false)).Bool(),

@@ -151,25 +151,28 @@ func (s *schema) large(bytes, number int) string {
 // placeArguments choose where a tool works. Only a short name of something that exists lets it begin.
 var placeArguments = []string{"database", "scope", "bookmark", "cursor", "embedder"}
 
-func TestTools_StayWithinBounds(t *testing.T) {
-	r := newRig(t)
-	var listed struct {
-		Result struct {
-			Tools []struct {
-				Name        string
-				InputSchema *schema
-			}
-		}
-	}
+type tool struct {
+	Name        string
+	InputSchema *schema
+}
+
+func (t tool) call(arguments string) string {
+	return `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"` + t.Name + `","arguments":` + arguments + `}}`
+}
+
+func (r *rig) tools() []tool {
+	var listed struct{ Result struct{ Tools []tool } }
 	r.must(http.MethodPost, "/mcp", `{"jsonrpc":"2.0","id":1,"method":"tools/list"}`, &listed)
 	if len(listed.Result.Tools) == 0 {
-		t.Fatal("no tool is listed")
+		r.t.Fatal("no tool is listed")
 	}
-	for _, tool := range listed.Result.Tools {
-		call := func(arguments string) string {
-			return `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"` + tool.Name + `","arguments":` + arguments + `}}`
-		}
-		s := tool.InputSchema
+	return listed.Result.Tools
+}
+
+func TestTools_StayWithinBounds(t *testing.T) {
+	r := newRig(t)
+	for _, tool := range r.tools() {
+		call, s := tool.call, tool.InputSchema
 		inputs := []input{fixed("plain", call(s.small(0)))}
 		for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
 			if member := s.Properties[name]; len(member.large(smallestInput, 0)) > smallestInput/8 && !slices.Contains(placeArguments, name) {

@@ -80,7 +80,7 @@ type rig struct {
 	key     string
 }
 
-func newRig(t *testing.T) *rig {
+func newEmptyRig(t *testing.T) *rig {
 	if size.RaceDetector {
 		t.Log("the race detector distorts memory and time, so only the calls' ends are checked")
 	}
@@ -90,6 +90,11 @@ func newRig(t *testing.T) *rig {
 	// Each input stands for the burst of a tenant that has rested.
 	rested := tenancy.Limits{RequestsPerSecond: tenancy.NoLimit(), Burst: tenancy.NoLimit(), WritesPerMonth: tenancy.NoLimit()}
 	_, r.key = r.cluster.TenantWith(t, tenants.Spec{Name: "small", Plan: "free", Limits: rested})
+	return r
+}
+
+func newRig(t *testing.T) *rig {
+	r := newEmptyRig(t)
 	r.run(fmt.Sprintf("UNWIND range(1, %d) AS i CREATE (:Item:$('L' + i %% 400) {k: i, name: 'item ' + i})", r.nodes))
 	r.run("MATCH (n:Item) WITH collect(n) AS all UNWIND range(0, 4 * size(all)) AS i WITH all[i % size(all)] AS a, all[i * 7 % size(all)] AS b CREATE (a)-[:R {w: 1}]->(b)")
 	r.run(fmt.Sprintf("CREATE (:Series {points: [i IN range(1, %d) | i %% 100]})", 100*r.nodes))

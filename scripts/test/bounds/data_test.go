@@ -1,0 +1,70 @@
+package bounds
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hivellm/nexus/scripts/test/size"
+)
+
+// largeData is a way to fill the storage quota so that a small request has much to read.
+type largeData struct {
+	name string
+	// statement returns one of the statements that store about a MiB each.
+	statement func(i int) string
+	// tools are those of the small size, and query is what the Cypher tools are asked.
+	tools []string
+	query string
+}
+
+func repeatedFor(count int, format, separator string) string {
+	items := make([]string, count)
+	for i := range items {
+		items[i] = fmt.Sprintf(format, i)
+	}
+	return strings.Join(items, separator)
+}
+
+func largeDataSets() []largeData {
+	always := func(format string) func(int) string {
+		return func(i int) string { return strings.ReplaceAll(format, "#", fmt.Sprint(i)) }
+	}
+	return []largeData{
+		{"aliases", always("CREATE (:Entity {name: 'e#', aliases: [i IN range(1, 60000) | 'a#x' + i]})"), []string{"open_nodes"}, ""},
+		{"observations", always("CREATE (:Entity {name: 'e#', observations: [apoc.text.repeat('Äb ', 200000)]})"), []string{"search_nodes"}, ""},
+		{"markers", always("CREATE (:__NexusMigration {name: [i IN range(1, 400000) | true], applied: [i IN range(1, 400000) | true]})"), []string{"write_cypher"}, "CREATE ()"},
+		{
+			"labels", always("CREATE (n) SET n:$([i IN range(1, 200) | 'L#x' + i + apoc.text.repeat('é', 200)])"), []string{"read_cypher"},
+			"MATCH (n:" + repeatedFor(500, "Missing%d", "|") + ") RETURN n",
+		},
+		{
+			"texts", always("CREATE (:Text {s: apoc.text.repeat('ab', 400000)})"), []string{"read_cypher"},
+			"MATCH (n:Text) WHERE false AND " + repeatedFor(250, "n.s CONTAINS 'ac%d'", " AND ") + " RETURN n",
+		},
+		{"indexes", always("CREATE INDEX FOR (n:X#) ON (" + repeatedFor(100, "n.p#x%d"+strings.Repeat("y", 4000), ", ") + ")"), []string{"get_schema"}, ""},
+	}
+}
+
+// The other tests send large requests. Here the requests are small, and the tenant's data is large.
+func TestTools_StayWithinBoundsOnLargeData(t *testing.T) {
+	for _, data := range largeDataSets() {
+		t.Run(data.name, func(t *testing.T) {
+			r := newEmptyRig(t)
+			for i := range size.Long(6, 40) {
+				r.run(data.statement(i))
+			}
+			for _, tool := range r.tools() {
+				arguments := tool.InputSchema.small(0)
+				if data.query != "" && strings.HasSuffix(tool.Name, "_cypher") {
+					arguments = tool.InputSchema.object(0, "query", fmt.Sprintf("%q", data.query))
+				}
+				if size.IsLong() || slices.Contains(data.tools, tool.Name) {
+					t.Run(tool.Name, func(t *testing.T) { r.attack(t, http.MethodPost, "/mcp", fixed("plain", tool.call(arguments))) })
+				}
+			}
+		})
+	}
+}
