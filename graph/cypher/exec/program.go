@@ -125,7 +125,7 @@ func RunWith(
 	if err := sink.Columns(r.program.columns); err != nil {
 		return Result{}, err
 	}
-	*out = produce{sink: sink, slots: r.program.out, row: make([]value.Value, len(r.program.out))}
+	*out = produce{sink: sink, slots: r.program.out, row: make([]value.Value, len(r.program.out)), hold: r.program.holds()}
 	if err := r.program.root.run(r, out); err != nil {
 		return Result{}, withPosition(q.Text, err)
 	}
@@ -147,18 +147,32 @@ func RunWith(
 	return result, nil
 }
 
+// holds reports whether rows wait for the last part of a UNION. A row of an earlier part stands for its duplicates in the later ones, so
+// it must show what those have written.
+func (p *program) holds() bool { return p.writes && p.root.distinct && len(p.root.parts) > 1 }
+
 // produce passes rows to the sink.
 type produce struct {
 	sink  Sink
 	slots []int
 	row   []value.Value
 	count uint64
+	hold  bool
+	kept  buffer
 }
 
 func (o *produce) push(r *run) error {
 	if len(o.slots) == 0 {
 		return nil
 	}
+	if o.hold {
+		o.kept.slots = o.slots
+		return o.kept.add(r)
+	}
+	return o.emit(r)
+}
+
+func (o *produce) emit(r *run) error {
 	o.count++
 	r.rows = o.count
 	if most := r.inputs.MaxRows; most > 0 && o.count > most {
@@ -173,4 +187,17 @@ func (o *produce) push(r *run) error {
 	return o.sink.Row(r.fn.Graph, o.row)
 }
 
-func (o *produce) finish(*run) error { return nil }
+func (o *produce) finish(r *run) error {
+	if !o.hold {
+		return nil
+	}
+	o.hold = false
+	defer r.release(o.kept.held)
+	for i := range o.kept.count {
+		o.kept.restore(r, i)
+		if err := o.emit(r); err != nil {
+			return err
+		}
+	}
+	return nil
+}
