@@ -161,6 +161,16 @@ func TestRemember_TurnsAtOnceDoNotMingle(t *testing.T) {
 	}
 }
 
+func TestForget_FindsADividedNameInATextWithoutSpaces(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.works(w.keyA, "remember", `{"entities":[{"name":"Xiaoming"},{"name":"IBM"},{"name":"Bob","observations":["听说Xiao Ming病了","昨日I.B.M.に行った","Tea"]}]}`)
+	w.works(w.keyA, "forget", `{"entities":["Xiaoming","IBM"],"mentions":"all"}`)
+	if got := fmt.Sprint(firstCell(w.cypher(w.keyA, "MATCH (f:MemoryFact) RETURN collect(f.text)"))); got != "[Tea]" {
+		t.Errorf("%s is left", got)
+	}
+}
+
 func TestForget_RefusesATextOfSeveralEntitiesBesideTheIDOfOne(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

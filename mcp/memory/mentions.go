@@ -69,7 +69,7 @@ func (m *mentions) dividedIn(plain string) bool {
 		if initial, _ := utf8.DecodeRuneInString(name); unicode.Is(unicode.Lo, initial) {
 			return true
 		}
-		words, at := strings.Fields(plain), 0
+		words, at := strings.Fields(spaceAroundUncased(plain)), 0
 		for i, word := range words {
 			if strings.HasPrefix(squeezed[at:], name) && (len(name) >= minJoined || endsWord(words[i:], len(name))) {
 				return true
@@ -79,6 +79,13 @@ func (m *mentions) dividedIn(plain string) bool {
 		return utf8.RuneCountInString(name) > 1 && strings.Contains(plain, name)
 	})
 }
+
+// spaceAroundUncased makes a word of each letter that has no case, since the scripts without spaces have such letters.
+func spaceAroundUncased(text string) string {
+	return uncased.ReplaceAllString(text, " $0 ")
+}
+
+var uncased = regexp.MustCompile(`[\p{Lo}\p{Lm}]\p{M}*`)
 
 // endsWord reports whether the first words have together exactly a length.
 func endsWord(words []string, length int) bool {
