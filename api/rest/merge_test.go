@@ -185,6 +185,33 @@ func TestIngest_MergeLeavesNoOldLink(t *testing.T) {
 	})
 }
 
+func TestIngest_TakesNoColumnWithoutANameForTheLabels(t *testing.T) {
+	cluster := apitest.StartWith(t, 1, apitest.Options{})
+	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
+	w.cypher(w.keyA, "CREATE (p:Person) SET p[''] = 'Admin'")
+	export := w.do("GET", "/export?format=csv", w.keyA, "").Body.String()
+	w.cypher(w.keyA, "MATCH (n) DELETE n")
+	w.want(w.ingestFiles("", "file", export), 200)
+	w.wantRows("MATCH (n) RETURN labels(n), n['']", `[[["Person"],"Admin"]]`)
+}
+
+func TestIngest_RunsAScriptWithAMapInItsFirstLine(t *testing.T) {
+	cluster := apitest.StartWith(t, 1, apitest.Options{})
+	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
+	w.want(w.ingestFiles("", "file", "UNWIND range(1,3) AS i CREATE (:X {v: i});"), 200)
+	w.wantRows("MATCH (n) RETURN sum(n.v)", "[[6]]")
+}
+
+func TestIngest_MergeDeletesTheLinkOfAnEmptyTextInQuotes(t *testing.T) {
+	cluster := apitest.StartWith(t, 1, apitest.Options{})
+	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
+	for _, user := range []string{"u1", ""} {
+		w.want(w.ingestFiles("merge&label=users=User&label=tickets=Ticket&empty=delete&old_links=delete",
+			"users", "userId,age\nu1,5\nu2,6\n", "tickets", `"id","userId"`+"\n"+`5,"`+user+`"`+"\n"+`6,"u2"`), 200)
+	}
+	w.wantRows("MATCH (t:Ticket)-->() RETURN t.id", "[[6]]")
+}
+
 func TestIngest_MergeAsksOrFollowsTheFile(t *testing.T) {
 	cluster := apitest.StartWith(t, 1, apitest.Options{})
 	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
@@ -195,6 +222,7 @@ func TestIngest_MergeAsksOrFollowsTheFile(t *testing.T) {
 	for _, c := range []struct{ before, after, options, question, answer, query, want string }{
 		{fmt.Sprintf(node, `"Admin"`), fmt.Sprintf(node, ""), "merge=k&label=P", "--old-labels", "&old_labels=delete", "MATCH (n) RETURN labels(n)", `[[["P"]]]`},
 		{fmt.Sprintf(graphML, "admin"), fmt.Sprintf(graphML, ""), "merge&label=P", "--empty", "&empty=delete", "MATCH (n) RETURN n.role", "[[null]]"},
+		{`{"id":"3.1"}`, `{"id":3.10}`, "merge&label=App", "--column id:string", "&column=id:string", "MATCH (n) RETURN count(n)", "[[1]]"},
 		{
 			"source,target,type,day\na,b,USES,31.01.2024\na,c,USES,open\n", "source,target,type,day\na,b,USES,31.01.2024\n", "merge&relationship_key=day",
 			"--column day:string", "&column=day:string", "MATCH ()-[r]->() RETURN count(r)", "[[2]]",

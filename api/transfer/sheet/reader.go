@@ -230,7 +230,7 @@ func (r *Reader) text(line []byte) string {
 func (r *Reader) row() error {
 	r.Line, r.cells, r.rowBytes = r.read+1, r.cells[:0], 0
 	rest, err := r.line()
-	if r.replaced != "" && strings.TrimSpace(rest) == strings.TrimSpace(r.replaced) && strings.TrimSpace(rest) != "" {
+	if r.replaced != "" && strings.TrimSpace(strings.TrimPrefix(rest, "\ufeff")) == strings.TrimSpace(r.replaced) && strings.TrimSpace(rest) != "" {
 		return record.Faultf(r.Line, 0, "the row repeats the header: delete it")
 	}
 	if (r.Separator == Spaces || r.layout.HasComments) && r.layout.IsComment(strings.TrimSpace(rest)) {

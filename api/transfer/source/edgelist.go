@@ -1,6 +1,7 @@
 package source
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,7 +17,11 @@ type edgeLines struct {
 	comment []string // the words of the last comment above the rows
 	rows    [][]string
 	tabs    bool
+	// attributed says that the first row has two ends and a dictionary of Python, as NetworkX writes it.
+	attributed bool
 }
+
+var attributedEdge = regexp.MustCompile(`^[^\s{]+\s+[^\s{]+ \{(?:['"].*)?\}$`)
 
 func (in *input) edgeLines(start []byte) (l edgeLines) {
 	fields := strings.Fields
@@ -33,6 +38,7 @@ func (in *input) edgeLines(start []byte) (l edgeLines) {
 			if attributes {
 				row = append(row, "{}")
 			}
+			l.attributed = l.attributed || l.rows == nil && attributedEdge.MatchString(line)
 			l.rows, l.tabs = append(l.rows, row), l.tabs || strings.Contains(line, "\t")
 		case l.rows == nil:
 			l.comment = append([]string{}, fields(strings.TrimLeft(line, "#% "))...)
@@ -70,7 +76,7 @@ func (in *input) isEdgeList(start []byte) bool {
 	switch first := l.rows[0]; {
 	case l.tabs && (l.hasHeader() || in.given.one("names") != "") && l.comment == nil: // an ordinary table
 		return false
-	case l.hasHeader(), first[len(first)-1] == "{}", len(l.comment) == len(first) && namesEnds(l.comment[0], l.comment[1]):
+	case l.hasHeader(), l.attributed, len(l.comment) == len(first) && namesEnds(l.comment[0], l.comment[1]):
 		return true
 	}
 	return l.hasIntegers() && in.given.one("type")+in.given.one("from") != ""

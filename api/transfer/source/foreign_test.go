@@ -131,6 +131,8 @@ func TestTable_AsksWhereTwoReadingsDiffer(t *testing.T) {
 		one("a.tsv", "id\ttitle\n1\t\"Oh, no\"\n2\t\"a\nb\"\n3\tLow\n", "quotes=double", "title:string=Oh, no\n"),
 		one("a.csv", "id,title,year,\n1,\"Al,1999\n2,x,2000\n3,Single 12\",2001\n", "", "refused", "--quotes none"),
 		one("a.csv", "id,title,year\n1,\"Al,1999\n2,Single 12\",2001\n3,x, y,2002\n", "quotes=partial", "refused", "--quotes none"),
+		one("p.csv", "name {full},born\nBob Smith {x},1900\n", "", "born:long=1900"),
+		one("a.csv", "a,b\nx,y\n\ufeffa,b\n", "header-line=1&names=c,d", "line 3: the row repeats the header"),
 		one("uses.csv", "source,target,ver,price\na,b,3.10,9.80\n", "merge=true&relationship-key=ver&decimal=point", "ver:string=3.10"),
 		reading{[]string{"people.csv", "personId,n\n1,5\n", "items.csv", "itemId,n\n7,5\n", "sales.csv", "personId,itemId,receipt,n\n1,7,r1,1\n"}, "merge=receipt", []string{"may be a relationship"}},
 		one("a.csv", "id,a\n1,\"x\n2,y\"z\n3,w\n", "", "a quote joins the lines 2 to 3", "[A]3"),

@@ -291,7 +291,7 @@ func (t *table) declareColumns() error {
 // column returns the first column with one of the names, whatever its letter case, spaces and underscores; nil if there is none.
 func (t *table) column(names ...string) *column {
 	for _, name := range names {
-		at := slices.IndexFunc(t.columns, func(c *column) bool { return c.name == name })
+		at := slices.IndexFunc(t.columns, func(c *column) bool { return c.name == name && name != "" })
 		if folded := sheet.Fold(name); at < 0 && folded != "" {
 			at = slices.IndexFunc(t.columns, func(c *column) bool { return sheet.Fold(c.name) == folded })
 		}

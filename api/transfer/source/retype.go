@@ -300,6 +300,8 @@ func (m member) adopt(o Owner, kinds []value.Kind) (refused error) {
 		}
 		if m.t.plan.Merge && m.property == m.t.mergeProperty && isNumber(kind) && isNumber(m.kind()) {
 			return fmt.Errorf("%s: the stored keys are of the type %s, so 3.0 and 3 may be one key or two: say --column %[1]s:%[2]s or --column %[1]s:string", m.name, record.Type{Kind: kind})
+		} else if kind == value.KindString && m.kind() == value.KindFloat && m.t.typed != nil && !m.t.worksheet {
+			return fmt.Errorf("%s: the database has texts, and a number of this file does not tell 3.1 from 3.10: write it as a text, or say --column %[1]s:string or --column %[1]s:double", m.name)
 		} else if kind == value.KindString && m.missingIsNull {
 			return m.doubtMissing()
 		} else if obstacle == "" {
