@@ -24,9 +24,9 @@ const (
 	fewChanges  = 64 // the reciprocal of the share of the best that are few
 	// blurredShare is how many candidates a search may have left for each that it judges by.
 	blurredShare = 3
-	// The last hits are clumped if nearly all of clumpPairs pairs of them are within clumpShare of their distance from the target.
-	clumpPairs = 4
-	clumpShare = 0.5
+	// The last hits are clumped if all but loosePairs of clumpPairs pairs of them are within clumpShare of their distance from the target.
+	clumpPairs, loosePairs = 6, 2
+	clumpShare             = 0.5
 	// shortRow is the size up to which signs tell too little and rows are compared at once.
 	shortRow = 64
 	// aheadBytes is how far before their turn signs and rows are asked of the memory.
@@ -101,7 +101,7 @@ func (s *search) clumped() bool {
 	for i, c := range s.found[first : first+clumpPairs+1] {
 		v = s.Fetch(c.id, v[:0])
 		if i > 0 && s.config.Similarity.Score(previous, v) < s.config.Similarity.scoreAt(clumpShare*c.least) {
-			if loose++; loose > 1 { // one pair may lie across two groups
+			if loose++; loose > loosePairs { // those may lie across two groups
 				return false
 			}
 		}
