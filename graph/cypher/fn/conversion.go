@@ -123,6 +123,9 @@ func toInteger(v value.Value) (value.Value, error) {
 	case value.KindFloat:
 		return truncated(v.Float())
 	case value.KindString:
+		if !strings.ContainsFunc(v.Str(), unicode.IsDigit) { // the parsers would allocate an error each
+			return value.Null, nil
+		}
 		if n, err := strconv.ParseInt(v.Str(), 10, 64); err == nil {
 			return value.Int(n), nil
 		}
