@@ -81,12 +81,12 @@ func (g *generator) anyCondition() string {
 
 // storedIDs compare a property with an element id. Together they have the weight of one other condition.
 var storedIDs = []string{
-	corrected(storedElementID, "@a.e = elementId(@b)", "@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)]"),
-	corrected(storedElementID, "@a.e IN [elementId(@b), 'none']", "@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b), 'none']"),
-	corrected(storedElementID, "@a.e = coalesce(elementId(@b), 'none')", "@a.e IN [coalesce('n:' + id(@b), 'none'), coalesce('4:nexus:' + id(@b), 'none')]"),
-	corrected(storedElementID, "(@a.e = elementId(@b) OR @a.x = 1)", "(@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)] OR @a.x = 1)"),
-	corrected(storedElementID, "CASE @a.e WHEN IN [elementId(@b), 1] THEN true ELSE false END", "coalesce(@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)], false)"),
-	corrected(storedElementID, "EXISTS { (@a {e: elementId(@b)}) }", "coalesce(@a.e IN ['n:' + id(@b), '4:nexus:' + id(@b)], false)"),
+	corrected(storedElementID, "@a.e = elementId(@b)", "@a.e IN ['n:' + id(@b)]"),
+	corrected(storedElementID, "@a.e IN [elementId(@b), 'none']", "@a.e IN ['n:' + id(@b), 'none']"),
+	corrected(storedElementID, "@a.e = coalesce(elementId(@b), 'none')", "@a.e IN [coalesce('n:' + id(@b), 'none')]"),
+	corrected(storedElementID, "(@a.e = elementId(@b) OR @a.x = 1)", "(@a.e IN ['n:' + id(@b)] OR @a.x = 1)"),
+	corrected(storedElementID, "CASE @a.e WHEN IN [elementId(@b), 1] THEN true ELSE false END", "coalesce(@a.e IN ['n:' + id(@b)], false)"),
+	corrected(storedElementID, "EXISTS { (@a {e: elementId(@b)}) }", "coalesce(@a.e IN ['n:' + id(@b)], false)"),
 }
 
 // indexable draws a condition for which there is an access other than a scan.

@@ -33,7 +33,7 @@ const (
 	redefinedName     = "a column redefines a name"
 	nullGuard         = "a guard's condition is null"
 	equalDurations    = ">= of equal durations"
-	storedElementID   = "a stored element id has the other form"
+	storedElementID   = "a stored element id is compared as text"
 )
 
 // spelled marks a part of a query whose plain spelling is another, and failing one that may raise an error.

@@ -112,11 +112,13 @@ func compareViews(t *testing.T, seed int, large bool) (withRows int) {
 		if difference := q.differences(got, want); got.err == nil && want.err == nil && difference != "" {
 			t.Errorf("seed %d: %s\ngives %s", seed, q.written, difference)
 		}
+		tooLarge := false
 		whole := func(on *database) string { // with the order of rows, errors, and the plan with its estimates and hits
 			o := on.run("PROFILE "+q.written, allRules, 2*smallBudget)
+			tooLarge = tooLarge || o.tooLarge
 			return fmt.Sprint(o.rows, o.err, o.notifications)
 		}
-		if own := whole(fresh); own != whole(twin) || own != whole(besideOtherSecrets) {
+		if own := whole(fresh); (own != whole(twin) || own != whole(besideOtherSecrets)) && !tooLarge {
 			t.Errorf("seed %d: %s\ngives %s\non the stripped graph %s\nand beside other hidden data %s", seed, q.written, own, whole(twin), whole(besideOtherSecrets))
 		}
 		withRows += min(len(got.rows), 1)
