@@ -257,19 +257,20 @@ func (i *Importer) chooseCell(q *importQuestion, from tenancy.CellID, a *command
 	if q.Fixed {
 		return from, nil
 	}
+	if at := slices.IndexFunc(cells.All(), func(c *tenancy.Cell) bool { return c.ClusterID == q.ClusterID }); !known && at >= 0 {
+		former, known = cells.All()[at], true
+	}
+	special := known && q.Label == "" && (former.Dedicated || len(former.Labels) > 0)
 	for _, s := range i.home.statuses() {
-		if s.Silent() || q.Label != "" && !s.Has(q.Label) {
+		if s.Silent() || q.Label != "" && !s.Has(q.Label) || special && former.State == tenancy.CellOpen && s.ID != former.ID {
 			continue
 		}
 		if slices.ContainsFunc(s.Report.Imports, func(open OpenImport) bool { return open.continues(&q.Source, a, original.Tenant) }) {
 			return s.ID, nil
 		}
 	}
-	if at := slices.IndexFunc(cells.All(), func(c *tenancy.Cell) bool { return c.ClusterID == q.ClusterID }); !known && at >= 0 {
-		former, known = cells.All()[at], true
-	}
 	w := wish{required: q.Label, preferred: preferredBy(a.Account.UserID, a.Account.Plan)}
-	switch special := known && q.Label == "" && (former.Dedicated || len(former.Labels) > 0); {
+	switch {
 	case special && former.State == tenancy.CellOpen:
 		w.required, w.only = former.Name, former.ID
 	case special:

@@ -58,12 +58,16 @@ func (c *Config) openImports() (list []OpenImport) {
 	return list
 }
 
-// labelOf tells the copies with one name from all other imports, whose ids belong to an identity.
+// labelOf tells the copies of one tenant with one name from all other imports, whose ids belong to an identity.
 func labelOf(source *Source, a *command.Admission) string {
 	if source.SameTenant {
 		return "import"
 	}
-	return fmt.Sprintf("import-%x", tenancy.RouteOfName(a.Account.Name))
+	var original tenancy.Identity
+	if file, err := tenancy.DecodeAccount(source.Account); err == nil { // the plan of the import refuses any other
+		original = tenancy.IdentityOf(file)
+	}
+	return fmt.Sprintf("import-%x", tenancy.RouteOfName(a.Account.Name+" "+string(original)))
 }
 
 func (o OpenImport) continues(source *Source, a *command.Admission, original tenancy.ID) bool {
