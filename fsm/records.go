@@ -53,7 +53,7 @@ func (r *roster) facts(id tenancy.ID) tenancy.Record {
 	return record.Merged(r.converted(id))
 }
 
-// newestKeys bounds the keys of a tenant that become facts at one time, and so outlive the loss of its cell.
+// newestKeys bounds the keys of a tenant that become facts at one time, and so outlive the loss of its cell. As many ended keys do.
 const newestKeys = 256
 
 // record is facts with all keys, and with their endings.
@@ -68,12 +68,18 @@ func (r *roster) record(id tenancy.ID) tenancy.Record {
 		return cmp.Compare(max(b.CreatedAtMs, b.RevokedAtMs), max(a.CreatedAtMs, a.RevokedAtMs))
 	})
 	var news tenancy.Record
-	for i, key := range keys {
-		if news.Keys = append(news.Keys, tenancy.RouteOfKey(key.ID)); i < newestKeys {
+	record, taken := r.facts(id), map[bool]int{}
+	for _, key := range keys {
+		route, ended := tenancy.RouteOfKey(key.ID), key.RevokedAtMs != 0
+		news.Keys = append(news.Keys, route)
+		if taken[ended]++; taken[ended] > newestKeys {
+			continue
+		}
+		if known, found := record.Find(tenancy.FactKey, route); !found || known.Epoch != key.AuthVersion || known.Ended != ended || known.Key == "" {
 			news.Facts = append(news.Facts, tenancy.KeyFact(key))
 		}
 	}
-	record := r.facts(id).Merged(news)
+	record = record.Merged(news)
 	for i, fact := range record.Facts {
 		if fact.Kind == tenancy.FactKey && !fact.Ended {
 			revoked, _, err := readAnyRevocation(r.sys, fact.ID)
@@ -244,8 +250,8 @@ func (b *batchContext) putRecord(news tenancy.Record) {
 		}
 	}
 	for _, fact := range record.Facts {
-		switch {
-		case slices.Contains(before.Facts, fact):
+		switch known, _ := before.Find(fact.Kind, fact.ID); {
+		case known == fact:
 		case fact.Kind == tenancy.FactName:
 			b.indexName(id, fact.Name)
 		case fact.Kind == tenancy.FactKey && fact.Name != "" && fact.Ended:

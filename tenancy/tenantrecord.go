@@ -148,6 +148,14 @@ func (r *Record) Add(news ...Fact) {
 	}
 }
 
+// Find returns the fact of a kind that has an id.
+func (r Record) Find(kind FactKind, id Route) (Fact, bool) {
+	if at, found := slices.BinarySearchFunc(r.Facts, Fact{Kind: kind, ID: id}, compareFacts); found {
+		return r.Facts[at], true
+	}
+	return Fact{}, false
+}
+
 // End ends all holds of a kind.
 func (r *Record) End(kind FactKind) {
 	r.Facts = slices.Clone(r.Facts)

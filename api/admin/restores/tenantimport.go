@@ -98,7 +98,7 @@ func (a *Admin) Locate(ctx context.Context, p tenancy.Principal, r *TenantImport
 }
 
 func (a *Admin) allowImport(p tenancy.Principal, r *TenantImport) error {
-	if err := a.config.Gate.Allow(p, tenancy.FunctionTenantWrite); err != nil || len(r.Keys)+len(r.Revoked) == 0 && !r.NewKeys {
+	if err := a.config.Gate.Allow(p, tenancy.FunctionTenantWrite); err != nil || len(r.Keys) == 0 && !r.SameTenant {
 		return err
 	}
 	return a.config.Gate.Allow(p, tenancy.FunctionKeyWrite)

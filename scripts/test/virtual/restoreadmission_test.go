@@ -219,6 +219,37 @@ func TestImport_NoEarlierResumptionEndsTheSuspensionOfAnotherService(t *testing.
 	})
 }
 
+func TestImport_BringsBackTheNewestKeysWhateverWasRevokedSince(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		home := s.cells[0]
+		cli := commandLine{s: s, via: home}
+		shop, _ := s.tenantIn(home, "shop", "")
+		older := cli.save("tenant", "export", "shop")
+		keys := make([]types.Key, 260)
+		for i := range keys {
+			s.operate(home, "POST", "/admin/keys", types.KeyRequest{Name: "key", TenantID: shop.ID}).into(t, &keys[i])
+		}
+		for _, key := range keys[1:] {
+			cli.run(0, "key", "revoke", key.KeyID)
+		}
+		s.deleteTenant(shop.ID)
+		cli.imports(0, older, "--same-tenant")
+		s.wantNodes(keys[0].Key, 0)
+		expect(t, "a revoked key", home.query(0, keys[1].Key, "RETURN 1"), refusal.InvalidToken)
+	})
+}
+
+func TestImport_FollowsNoAbandonedCopyOfAnotherTenantIntoItsCell(t *testing.T) {
+	withDeletedShop(t, func(s *service, cli commandLine, export string, _ types.Key) {
+		s.tenantIn(s.cells[0], "other", "home")
+		cli.interruptImport(cli.save("tenant", "export", "other"), "--name", "scratch", "--cell", "home")
+		time.Sleep(3 * time.Second) // the home hears of it
+		cli.imports(0, export, "--name", "scratch")
+		s.says(s.cells[0], "GET /admin/tenants?name=scratch", "", `"cell":"east"`)
+	})
+}
+
 func TestImport_AsksForACellIfNoneIsLikeTheFormerOne(t *testing.T) {
 	withDeletedShop(t, func(s *service, cli commandLine, export string, key types.Key) {
 		cli.run(0, "cell", "drain", "east")
