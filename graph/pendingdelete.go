@@ -76,6 +76,13 @@ func checkNonePending(g *Graph) error {
 	return &ConnectedError{Node: NodeID(id), Relationships: g.Degree(NodeID(id), Both, nil)}
 }
 
+// NodesWithPending is Graph.Nodes for a scan that looks for the ends of relationships.
+func NodesWithPending(g *Graph) NodeCursor {
+	cursor := g.Nodes()
+	cursor.ids.pending = nil
+	return cursor
+}
+
 // NodeCount returns the number of nodes that Nodes visits.
 func NodeCount(g *Graph) uint64 {
 	if g.pending != nil {

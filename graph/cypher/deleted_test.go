@@ -79,7 +79,19 @@ func TestDelete_HidesANodeThatStillHasRelationships(t *testing.T) {
 			t.Errorf("%s:\ngot  %s\nwant %s", between, got, want)
 		}
 	}
+	for _, pattern := range []string{
+		"()-[p]->()", "()<-[p]-()", "(a)-[p:HAS]->(b)", "(b)<-[p:HAS]-(a)", "()-[p]->(:Addr)", "()-[p*1..2]->()", "()<-[p*1..2]-()", "() (()-[p]->())+ ()", "ANY SHORTEST ()-[p]->+()",
+	} {
+		for _, count := range []string{"count(*)", "count(p)", "size(collect(p))"} {
+			const match = "MATCH (u:User)-[r]->() WITH u, collect(r) AS rs "
+			read, end := "WITH u, rs MATCH "+pattern+" WITH u, rs, "+count+" AS n ", "FOREACH (r IN rs | DELETE r) RETURN n"
+			if got, want := outcome(match+"DELETE u "+read+end), outcome(match+read+"DELETE u "+end); got != want {
+				t.Errorf("%s of %s, whose relationships are still there:\ngot  %s\nwant %s", count, pattern, got, want)
+			}
+		}
+	}
 	for _, text := range []string{
+		"MATCH (u:User) DELETE u WITH count(*) AS n MATCH ()-[r]->() DELETE r",
 		"MATCH (u:User) DELETE u WITH u MATCH (u)-[r]->() DELETE r", "MATCH (a:Addr) CALL (a) { MATCH (a)<-[r]-(u) DELETE r, u }",
 		"MATCH (u:User) DELETE u WITH u DETACH DELETE u",
 	} {

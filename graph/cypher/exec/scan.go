@@ -45,7 +45,11 @@ func scanStage(slot int, open func(r *run) (graph.NodeCursor, error)) stage {
 }
 
 func (c *compiler) allNodes(o *plan.AllNodes) stage {
-	return scanStage(o.Node.Symbol.Slot, func(r *run) (graph.NodeCursor, error) { return r.graph().Nodes(), nil })
+	nodes := (*graph.Graph).Nodes
+	if o.Joined {
+		nodes = graph.NodesWithPending
+	}
+	return scanStage(o.Node.Symbol.Slot, func(r *run) (graph.NodeCursor, error) { return nodes(r.graph()), nil })
 }
 
 func (c *compiler) labelScan(o *plan.LabelScan) stage {

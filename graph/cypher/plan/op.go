@@ -40,7 +40,11 @@ type Pipeline []Op
 type Op interface{ line() string }
 
 // AllNodes finds every node.
-type AllNodes struct{ Node *bind.Node }
+type AllNodes struct {
+	Node *bind.Node
+	// Joined says that the pattern gives the node a relationship. The scan then also finds a deleted node that still has some.
+	Joined bool
+}
 
 // LabelScan finds the nodes with a label.
 type LabelScan struct {

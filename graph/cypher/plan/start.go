@@ -180,7 +180,8 @@ func (o *ordering) cheapestAccess(node *bind.Node) (Op, float64) {
 		return &NodeByID{Node: node, Value: id, Element: element}, byIDCost
 	}
 	cost := o.stats.nodes()
-	var op Op = &AllNodes{node}
+	joins := func(r *bind.Relationship) bool { return r.Left == node || r.Right == node }
+	var op Op = &AllNodes{Node: node, Joined: slices.ContainsFunc(o.pattern.Relationships, joins)}
 	names := labels(node)
 	for _, name := range names {
 		count := o.stats.label(name)
