@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/klauspost/compress/s2"
@@ -22,6 +23,8 @@ const (
 
 const (
 	maxRecordedRows = 16 << 10 // size limit, in bytes, of the result rows stored in a log command (R10)
+	// maxRecordedText bounds the texts in a command's summary or error. No quota counts them, and an idempotency record keeps them.
+	maxRecordedText = 2 << 10
 	roundTimeout    = 5 * time.Second
 )
 
@@ -174,8 +177,32 @@ func isViolation(err error) bool {
 func encodeViolation(err error) []byte {
 	var e *cypher.Error
 	errors.As(err, &e)
-	encoded, _ := msgpack.Marshal(e) // a struct of strings and integers: encoding cannot fail
+	short := *e
+	short.Message, short.Hint = shorten(e.Message), shorten(e.Hint)
+	encoded, _ := msgpack.Marshal(&short) // a struct of strings and integers: encoding cannot fail
 	return encoded
+}
+
+func shorten(text string) string {
+	if len(text) <= maxRecordedText {
+		return text
+	}
+	return strings.ToValidUTF8(text[:maxRecordedText], "") + "…"
+}
+
+// withinRecord returns a summary without the notifications and the plan that exceed maxRecordedText. The leader's own answer has all.
+func withinRecord(s cypher.Summary) cypher.Summary {
+	room := maxRecordedText
+	for i, n := range s.Notifications {
+		if room -= len(encodeCompactly(&n)); room < 0 {
+			s.Notifications = s.Notifications[:i]
+			break
+		}
+	}
+	if len(s.Profile) > room {
+		s.Profile = ""
+	}
+	return s
 }
 
 func decodeViolation(encoded []byte) error {
@@ -196,9 +223,9 @@ type recordedSummary struct {
 // encodeSummary encodes the summary of a write for its log command.
 func (l *lane) encodeSummary(m *member) []byte {
 	if m.ticket.job.Idempotency == nil {
-		return l.summary.encode(m.result.Summary)
+		return l.summary.encode(withinRecord(m.result.Summary))
 	}
-	return encodeCompactly(&recordedSummary{m.result.Summary, new(l.set.config.Machine.Registry().Origin(l.place))})
+	return encodeCompactly(&recordedSummary{withinRecord(m.result.Summary), new(l.set.config.Machine.Registry().Origin(l.place))})
 }
 
 // lastSummary caches the most recently encoded query summary, because consecutive small writes usually have identical
