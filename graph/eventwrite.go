@@ -23,7 +23,7 @@ type eventGroup struct {
 const (
 	// maxKeptEventBytes is how much of a write's records is kept while their size is added up. A larger write encodes them again.
 	maxKeptEventBytes = 1 << 20
-	// eventBytesPerPause is how many bytes of events are encoded between two calls of the draft's pause.
+	// eventBytesPerPause is how many bytes of events are encoded, or of wide nodes searched, between two calls of the draft's pause.
 	eventBytesPerPause = 32 << 10
 	// spareKeyBytes is by how much the keys of an entity may exceed twice its properties. Each of its labels may repeat them.
 	spareKeyBytes = 8 << 20
@@ -146,8 +146,8 @@ func (w *eventWriter) eachRecord(visit func(record []byte) (bool, error)) error 
 				head.Back++
 			}
 			head.Sequence++
-			if unpaused += len(w.event); unpaused >= eventBytesPerPause && w.pause != nil {
-				unpaused = 0
+			if unpaused += len(w.event); unpaused+w.before.read+w.after.read >= eventBytesPerPause && w.pause != nil {
+				unpaused, w.before.read, w.after.read = 0, 0, 0
 				if err := w.pause(); err != nil {
 					return err
 				}
@@ -188,6 +188,10 @@ type eventSide struct {
 	*Graph
 	// keys has the properties of the keys of each name that was looked up.
 	keys map[eventName][][]string
+	// wide has the fields of some wide nodes, since each event of a relationship searches its ends.
+	wide map[uint64]fields
+	// read adds up the sizes of the wide nodes that were searched anew since the last pause.
+	read int
 	// tooManyKeys says that the keys of an entity were cut off: see spareKeyBytes.
 	tooManyKeys bool
 }
@@ -252,8 +256,26 @@ func (s *eventSide) property(properties fields, name string) []byte {
 	return nil
 }
 
+// maxWideEnds bounds eventSide.wide.
+const maxWideEnds = 8
+
+// fieldsOf returns an entity's fields, with the hash table that earlier events have built for them.
+func (s *eventSide) fieldsOf(entity EntityKind, id uint64) fields {
+	if known, found := s.wide[id]; found && entity == NodeEntity {
+		return known
+	}
+	f := fieldsOf(s.Graph, entity, id)
+	if f.table != nil && entity == NodeEntity {
+		if s.read += len(f.properties); s.wide == nil || len(s.wide) == maxWideEnds {
+			s.wide = map[uint64]fields{}
+		}
+		s.wide[id] = f
+	}
+	return f
+}
+
 func (s *eventSide) appendEntity(dst []byte, entity EntityKind, id uint64) []byte {
-	names, properties := s.namesOf(entity, id), fieldsOf(s.Graph, entity, id)
+	names, properties := s.namesOf(entity, id), s.fieldsOf(entity, id)
 	dst = appendTexts(appendUint(dst, id), names)
 	count := 0
 	for _, name := range names {

@@ -48,6 +48,16 @@ func largeDataSets() []largeData {
 	}
 }
 
+// Each event of a relationship has the keys of its ends, which must be found among all their properties.
+func TestEvents_OfAWideNodeStayWithinBounds(t *testing.T) {
+	r := newEmptyRig(t)
+	r.run("CREATE (h:H) SET h = apoc.map.fromPairs([i IN range(0, 50000) | ['p' + i, 1]])")
+	r.run("CREATE CONSTRAINT FOR (h:H) REQUIRE (" + repeatedFor(10, "h.p4999%d", ", ") + ", " + repeatedFor(10, "h.p4998%d", ", ") + ") IS NODE KEY")
+	r.run("MATCH (h:H) UNWIND range(1, 10000) AS i CREATE (h)-[:R]->(h)")
+	r.run("ALTER DATABASE neo4j SET OPTION txLogEnrichment 'DIFF'")
+	r.attack(t, http.MethodPost, "/cypher", fixed("delete", `{"query":"MATCH (n) DETACH DELETE n"}`))
+}
+
 // The other tests send large requests. Here the requests are small, and the tenant's data is large.
 func TestTools_StayWithinBoundsOnLargeData(t *testing.T) {
 	for _, data := range largeDataSets() {
