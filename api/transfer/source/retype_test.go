@@ -34,7 +34,7 @@ func imported(options string, stored []value.Kind, texts ...string) (lines []str
 	for i := 0; err == nil && i < len(plan.Parts); i++ {
 		err = plan.Parts[i].Read(&l)
 	}
-	if err == nil && strings.Contains(l.String(), ", column ") {
+	if err == nil && strings.Contains("\n"+l.String(), "\nline ") {
 		err = fmt.Errorf("bad lines: %s", &l)
 	}
 	return slices.Sorted(strings.Lines(l.String())), err
