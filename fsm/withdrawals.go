@@ -184,6 +184,22 @@ func (w *Withdrawals) endKey(id string, grace gracePeriod) {
 	w.revoke(command.Revocation{Key: tenancy.RouteOfKey(id), Final: grace.lengthMs <= 0, ExpiresAtMs: w.laterKeys[id].ExpiresAtMs})
 }
 
+// WithoutOthersKeys removes from a command after the moment the keys that Apply has left to another tenant of the restored state. Only
+// imports of earlier releases have given a file's keys to another identity.
+func (d Directory) WithoutOthersKeys(c command.Command) error {
+	admit, is := c.(*command.AdmitTenant)
+	if !is {
+		return nil
+	}
+	_, err := consult(d, func(r *roster) bool {
+		isOthers := func(holder tenancy.ID) bool { return !holder.IsZero() && holder != admit.Account.ID }
+		admit.Keys = slices.DeleteFunc(admit.Keys, func(key tenancy.KeyRecord) bool { return revokedForGood(&key) && isOthers(r.keyHolder(key.ID)) })
+		admit.Ended = slices.DeleteFunc(admit.Ended, func(key tenancy.Route) bool { return isOthers(r.routeHolder(key)) })
+		return true
+	})
+	return err
+}
+
 func (w *Withdrawals) noteImport(a *command.Admission) {
 	id := a.Account.ID
 	w.names = append(w.names, nameChange{Name: a.Account.Name})

@@ -97,6 +97,26 @@ func TestFork_KeepsTheGracePeriodOfALaterRotation(t *testing.T) {
 	}
 }
 
+func TestFork_EndsNoKeyThatALaterImportHasLeftToAnotherTenant(t *testing.T) {
+	r := newRig(t)
+	key := tenantKey(numberedKey(1), r.tenant("holder"))
+	r.must(&command.CreateKey{Header: r.header(), Record: key})
+	admit := &command.AdmitTenant{Admission: command.Admission{
+		Account: tenancy.Account{ID: tenancy.IDFromNumber(100), Name: "source"}, Keys: []tenancy.KeyRecord{key.Revoked(1)}, EndsKeys: true,
+	}}
+	if err := r.m.Directory().WithoutOthersKeys(admit); err != nil {
+		t.Fatal(err)
+	}
+	var withdrawn Withdrawals
+	withdrawn.Note(admit)
+	if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: testCluster, Withdrawn: withdrawn}); err != nil {
+		t.Fatal(err)
+	}
+	if got, _ := r.m.Registry().Key(key.ID); got.RevokedAtMs != 0 {
+		t.Errorf("the key is %+v", got)
+	}
+}
+
 func TestFork_RemembersTheEndOfKeysThatItsStateLacks(t *testing.T) {
 	r := newRig(t)
 	restored := r.tenant("restored")

@@ -40,6 +40,9 @@ func (i *Image) replayArchive(ctx context.Context, source Source, archive archiv
 			return i.replay(ctx, entry, at)
 		}
 		for _, c := range commands {
+			if err := i.Directory().WithoutOthersKeys(c); err != nil {
+				return err
+			}
 			i.Withdrawn.Note(c)
 		}
 		return context.Cause(ctx)
