@@ -76,6 +76,9 @@ func checkNonePending(g *Graph) error {
 	return &ConnectedError{Node: NodeID(id), Relationships: g.Degree(NodeID(id), Both, nil)}
 }
 
+// IsPending reports whether a node is deleted, but still has relationships.
+func IsPending(g *Graph, id NodeID) bool { return g.pending.has(uint64(id)) }
+
 // NodesWithPending is Graph.Nodes for a scan that looks for the ends of relationships.
 func NodesWithPending(g *Graph) NodeCursor {
 	cursor := g.Nodes()

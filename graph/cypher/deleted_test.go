@@ -81,6 +81,9 @@ func TestDelete_HidesANodeThatStillHasRelationships(t *testing.T) {
 	}
 	for _, pattern := range []string{
 		"()-[p]->()", "()<-[p]-()", "(a)-[p:HAS]->(b)", "(b)<-[p:HAS]-(a)", "()-[p]->(:Addr)", "()-[p*1..2]->()", "()<-[p*1..2]-()", "() (()-[p]->())+ ()", "ANY SHORTEST ()-[p]->+()",
+		"(a)-[p]->() WHERE id(a) = id(u)", "()<-[p]-(a) WHERE elementId(a) = elementId(u)", "(a)-[p]->() WHERE id(a) IN [id(u), 99]", "(a)-[p]->() WHERE a = u", "(u)-[p]->()",
+		"(:$([]))-[p]->()", "(b:Addr), (a)-[p]->() WHERE id(a) + 0 = id(u) + b.k - b.k", "(a)-[p]->(b) WHERE id(a) = id(u) OR id(a) = 99", "(a), (b:Addr), (a)-[p]->(b)",
+		"p = shortestPath((a)-[*]->(b:Addr)) WHERE a <> b", "(a)-[p]->() WHERE id(p) = id(rs[0])", "(b:Addr) MATCH (b)<-[p]-()", "(a)-[p]->() WHERE COUNT { (a)-->() } = 2",
 	} {
 		for _, count := range []string{"count(*)", "count(p)", "size(collect(p))"} {
 			const match = "MATCH (u:User)-[r]->() WITH u, collect(r) AS rs "

@@ -11,9 +11,9 @@ import (
 )
 
 func (c *compiler) nodeByID(o *plan.NodeByID) stage {
-	return c.byID(o.Node.Symbol.Slot, o.Value, o.List, o.Element, c.allNodes(&plan.AllNodes{Node: o.Node}), func(g *graph.Graph, v value.Value) (value.Value, bool) {
+	return c.byID(o.Node.Symbol.Slot, o.Value, o.List, o.Element, c.allNodes(&plan.AllNodes{Node: o.Node, Start: o.Start}), func(g *graph.Graph, v value.Value) (value.Value, bool) {
 		id, ok := entityID(v, o.Element, value.KindNode)
-		return value.Node(graph.NodeID(id)), ok && g.HasNode(graph.NodeID(id))
+		return value.Node(graph.NodeID(id)), ok && isStart(g, o.Start, graph.NodeID(id))
 	})
 }
 

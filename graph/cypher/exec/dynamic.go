@@ -121,10 +121,11 @@ type dynamicScan struct {
 	node, names int
 	keys        []int
 	values      []eval
+	start       plan.Start
 }
 
 func (c *compiler) dynamicScan(o *plan.DynamicScan) stage {
-	made := dynamicScan{node: o.Node.Symbol.Slot, names: c.query.Dynamic[o.Label], values: c.exprs(o.Values)}
+	made := dynamicScan{node: o.Node.Symbol.Slot, names: c.query.Dynamic[o.Label], values: c.exprs(o.Values), start: o.Start}
 	for _, key := range o.Keys {
 		made.keys = append(made.keys, c.key(key))
 	}
@@ -148,7 +149,7 @@ func (o *dynamicScan) candidates(r *run) (graph.NodeCursor, error) {
 	r.hit()
 	names := r.row[o.names].List()
 	if len(names) == 0 {
-		return r.graph().Nodes(), nil
+		return everyStart(r.graph(), o.start), nil
 	}
 	var rarest graph.Label
 	var best dynamicSeek

@@ -13,6 +13,7 @@ const scansBeforeHashing = 2
 
 // joining is the compiled form of a hash join.
 type joining struct {
+	start       plan.Start
 	slot, place int
 	label       int // -1 for all nodes
 	property    int // -1 if the key is an expression
@@ -31,6 +32,8 @@ func (c *compiler) hashJoin(o *plan.HashJoin) stage {
 	j := &joining{slot: o.Node.Symbol.Slot, place: c.cachePlace(), label: -1, property: -1, key: c.optionalExpr(o.Key), probe: c.expr(o.Probe), eager: o.Eager}
 	if scan, ok := o.Scan.(*plan.LabelScan); ok {
 		j.label = c.label(scan.Label)
+	} else {
+		j.start = o.Scan.(*plan.AllNodes).Start
 	}
 	if o.Key == nil {
 		j.property = c.key(o.Property)
@@ -119,7 +122,7 @@ func (o *joining) build(r *run, c *cache) error {
 
 func (o *joining) candidates(r *run, g *graph.Graph) (graph.NodeCursor, uint64) {
 	if o.label < 0 {
-		return g.Nodes(), g.Untracked().Meta().Nodes
+		return everyStart(g, o.start), g.Untracked().Meta().Nodes
 	}
 	label, known := r.label(o.label)
 	if !known {

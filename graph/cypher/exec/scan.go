@@ -45,11 +45,19 @@ func scanStage(slot int, open func(r *run) (graph.NodeCursor, error)) stage {
 }
 
 func (c *compiler) allNodes(o *plan.AllNodes) stage {
-	nodes := (*graph.Graph).Nodes
-	if o.Joined {
-		nodes = graph.NodesWithPending
+	return scanStage(o.Node.Symbol.Slot, func(r *run) (graph.NodeCursor, error) { return everyStart(r.graph(), o.Start), nil })
+}
+
+// everyStart returns all nodes at which a pattern may start, and isStart reports whether it may start at one.
+func everyStart(g *graph.Graph, s plan.Start) graph.NodeCursor {
+	if s.Joined {
+		return graph.NodesWithPending(g)
 	}
-	return scanStage(o.Node.Symbol.Slot, func(r *run) (graph.NodeCursor, error) { return nodes(r.graph()), nil })
+	return g.Nodes()
+}
+
+func isStart(g *graph.Graph, s plan.Start, id graph.NodeID) bool {
+	return g.HasNode(id) || s.Joined && graph.IsPending(g, id)
 }
 
 func (c *compiler) labelScan(o *plan.LabelScan) stage {

@@ -42,7 +42,12 @@ type Op interface{ line() string }
 // AllNodes finds every node.
 type AllNodes struct {
 	Node *bind.Node
-	// Joined says that the pattern gives the node a relationship. The scan then also finds a deleted node that still has some.
+	Start
+}
+
+// Start is a part of each operator that can find a node without a label, as one that the statement has deleted is.
+type Start struct {
+	// Joined says that the pattern gives the node a relationship. The operator then also finds a deleted node that still has some.
 	Joined bool
 }
 
@@ -69,6 +74,7 @@ type DynamicScan struct {
 	Label  *ast.LabelDynamic
 	Keys   []string
 	Values []ast.Expr
+	Start
 }
 
 // NodeByID finds the node with an id or, with Element, an element id. With List it finds those of a list, in the order of their ids.
@@ -77,6 +83,7 @@ type NodeByID struct {
 	Value   ast.Expr
 	Element bool
 	List    bool
+	Start
 }
 
 // RelationshipByID is NodeByID for a relationship. A TakeRelationship follows.

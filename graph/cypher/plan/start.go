@@ -177,11 +177,10 @@ func (o *ordering) access(node *bind.Node) (Op, float64) {
 
 func (o *ordering) cheapestAccess(node *bind.Node) (Op, float64) {
 	if id, element := o.knownID(node.Symbol); id != nil {
-		return &NodeByID{Node: node, Value: id, Element: element}, byIDCost
+		return &NodeByID{Node: node, Value: id, Element: element, Start: startAt(o.pattern, node)}, byIDCost
 	}
 	cost := o.stats.nodes()
-	joins := func(r *bind.Relationship) bool { return r.Left == node || r.Right == node }
-	var op Op = &AllNodes{Node: node, Joined: slices.ContainsFunc(o.pattern.Relationships, joins)}
+	var op Op = &AllNodes{Node: node, Start: startAt(o.pattern, node)}
 	names := labels(node)
 	for _, name := range names {
 		count := o.stats.label(name)
@@ -194,7 +193,7 @@ func (o *ordering) cheapestAccess(node *bind.Node) (Op, float64) {
 	}
 	op = o.safestSeek(op, ofNode(node), names...)
 	if list, element := o.listedIDs(node.Symbol); list != nil && (isScan(op) || lengthOf(list) < cost) {
-		return &NodeByID{Node: node, Value: list, Element: element, List: true}, min(lengthOf(list), cost)
+		return &NodeByID{Node: node, Value: list, Element: element, List: true, Start: startAt(o.pattern, node)}, min(lengthOf(list), cost)
 	}
 	if union, c := o.unionSeek(node, cost); union != nil {
 		return union, c
@@ -240,7 +239,7 @@ func (o *ordering) dynamicScan(node *bind.Node) Op {
 			if !ok || label.Any {
 				continue
 			}
-			scan := &DynamicScan{Node: node, Label: label}
+			scan := &DynamicScan{Node: node, Label: label, Start: startAt(o.pattern, node)}
 			for _, c := range o.filters {
 				for _, of := range o.requires(c) {
 					if value := o.equal(node.Symbol, of.key); of.symbol == node.Symbol && value != nil && o.rules.has(RuleIndexSeek) {
@@ -306,6 +305,10 @@ func scanned(op Op) string {
 		return o.Over
 	}
 	return ""
+}
+
+func startAt(pattern *bind.Pattern, node *bind.Node) Start {
+	return Start{Joined: slices.ContainsFunc(pattern.Relationships, func(r *bind.Relationship) bool { return r.Left == node || r.Right == node })}
 }
 
 func isAll(op Op) bool { _, ok := op.(*AllNodes); return ok }
