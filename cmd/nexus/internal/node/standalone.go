@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -72,9 +73,10 @@ func prepareStandalone(ctx context.Context, c *config.Config, service *api.Servi
 	}
 	account, err := standaloneAccount(ctx, service, operator)
 	if settings := c.TenantSettings(); err == nil && settings.Apply(account) != account {
+		former := cmp.Or(string(account.Cypher), "nexus")
 		account, err = service.Components().Tenants.Update(ctx, operator, tenants.Change{ID: account.ID.String(), Settings: settings})
 		if err != nil {
-			err = fmt.Errorf("apply the settings of [compatibility]: %w", err)
+			err = fmt.Errorf("apply the settings of [compatibility], or start with the stored compatibility.cypher = %q: %w", former, err)
 		}
 	}
 	if err != nil {
