@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -151,6 +152,9 @@ func (s *session) awaitIndexes(ctx context.Context, database string) error {
 	return nil
 }
 
+// creationInID matches the id of a database, which ends with the time of its tenant's creation.
+var creationInID = regexp.MustCompile(`("id":"\d+)-[0-9a-f]+`)
+
 // get sends a GET request to another route, and leaves out fields that depend on the request, the tenant or the time.
 func (s *session) get(ctx context.Context, node *cluster.Node, path string) ([]byte, error) {
 	var content json.RawMessage
@@ -160,8 +164,9 @@ func (s *session) get(ctx context.Context, node *cluster.Node, path string) ([]b
 		}
 		return nil, err
 	}
-	// Usage is counted once a second, so it also depends on timing.
-	return without(content, "instance", "tenant_id", "tenant_name", "created_at", "usage", "requests_used", "writes_used")
+	content = creationInID.ReplaceAll(content, []byte("$1"))
+	// Usage is counted once a second, and events just after their write is published, so both also depend on timing.
+	return without(content, "instance", "tenant_id", "tenant_name", "created_at", "usage", "requests_used", "writes_used", "event_bytes")
 }
 
 // post sends a request for a copy or for changes. Its response is compared also if it is an error.
