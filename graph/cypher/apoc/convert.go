@@ -23,7 +23,7 @@ func convertFunctions() []*fn.Function {
 			fn.Any, fromJSON(fn.Any), need("json", fn.Text), or("path", fn.Text, value.String("$")), options),
 		reads(define("apoc.convert.getJsonProperty", "the value of a property that is a JSON text", fn.Any, jsonProperty(fn.Any), node, key, path, options)),
 		reads(define("apoc.convert.getJsonPropertyMap", "the map in a property that is a JSON text", fn.Map, jsonProperty(fn.Map), node, key, path, options)),
-		reads(define("apoc.text.toCypher", "a value as a literal or a pattern; temporal values and points are left out. `config` can have the lists `keepKeys`, `skipKeys`, "+
+		reads(define("apoc.text.toCypher", "a value as an expression or a pattern. `config` can have the lists `keepKeys`, `skipKeys`, "+
 			"`keepValues` and `skipValues`, and the variables `node`, `start`, `relationship` and `end`", fn.Text, toCypher, v, or("config", fn.Map, noEntries))),
 		reads(define("apoc.convert.toMap", "a map, or the properties of a node or relationship", fn.Map, toMap, v)),
 		define("apoc.convert.toList", "a list, or a list of the value", fn.List, toList, v),

@@ -20,7 +20,7 @@ func numberFunctions() []*fn.Function {
 	all := []*fn.Function{
 		define("apoc.number.format", "the number as a text, by a pattern such as `'#,##0.00'` or `'0.0;(0.0)'`", fn.Text, formatNumber, need("number", fn.Any), pattern, lang),
 		define("apoc.number.parseInt", "the integer at the start of a text such as `'1,234'`, or `null`", fn.Integer, parseNumber(true), text, pattern, lang),
-		define("apoc.number.parseFloat", "the number at the start of a text such as `'1,234.5'`, or `null`", fn.Float, parseNumber(false), text, pattern, lang),
+		define("apoc.number.parseFloat", "the number in a text such as `'1,234.5'`, or `null`", fn.Float, parseNumber(false), text, pattern, lang),
 		define("apoc.number.arabicToRoman", "the number in Roman numerals", fn.Text, toRoman, need("number", fn.Integer)),
 		define("apoc.number.romanToArabic", "the number that the Roman numerals at the start of a text stand for, or 0", fn.Integer, fromRoman,
 			fill("romanNumber", fn.Text, value.String(""))),
@@ -75,7 +75,7 @@ func formatNumber(_ *fn.Context, args []value.Value) (value.Value, error) {
 	return value.String(text), err
 }
 
-// numberIn returns the number that a text begins with, in English and without separators of thousands. It returns "" if the text
+// numberIn returns the number in a text, in English and without separators of thousands. It returns "" if the text
 // lacks what the pattern has around its digits.
 func numberIn(text, pattern, lang string) (string, error) {
 	text = strings.TrimSpace(text)
@@ -108,6 +108,9 @@ func numberIn(text, pattern, lang string) (string, error) {
 	number = strings.TrimRight(number, ",")
 	if strings.ContainsAny(number, "0123456789") && (!p.hasItsGroups(number) || furtherGroup.MatchString(rest)) {
 		return "", invalid("%q has a separator where its number format has none: pass the pattern and the language in which it is written", given)
+	}
+	if strings.ContainsAny(number, "0123456789") && rest != suffix {
+		return "", invalid("%q goes on after its number: pass a pattern that has the rest, such as '#,##0.## kg'", given)
 	}
 	return strings.ReplaceAll(number, ",", ""), nil
 }

@@ -9,11 +9,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-const (
-	primitive = fn.Number | fn.Boolean | fn.Text
-	// literal holds the types that apoc.text.toCypher writes.
-	literal = primitive | fn.List | fn.Map | fn.Entity | fn.Path
-)
+const primitive = fn.Number | fn.Boolean | fn.Text
 
 // cypherWriter writes values as literals and patterns.
 type cypherWriter struct {
@@ -57,9 +53,6 @@ func toCypher(c *fn.Context, args []value.Value) (_ value.Value, err error) {
 }
 
 func (w *cypherWriter) wants(v value.Value) (bool, error) {
-	if !v.IsNull() && !literal.Has(v.Kind()) {
-		return false, w.context.Charge(0)
-	}
 	if len(w.values.include.entries)+len(w.values.exclude.entries) == 0 {
 		return true, nil
 	}
@@ -82,12 +75,16 @@ func (w *cypherWriter) write(v value.Value) error {
 		return w.writeMap(v.Map())
 	case value.KindNode, value.KindRelationship:
 		return w.writeEntity(v)
-	default:
+	case value.KindBytes:
+		return unsupported("writing bytes as Cypher", "leave them out with skipKeys")
+	case value.KindNull, value.KindBool, value.KindInt, value.KindFloat:
 		text, err := textOf(w.context, v)
 		if err != nil {
 			return err
 		}
 		w.out.Add(text)
+	default:
+		writeLiteral(w.out, v)
 	}
 	return w.out.Err()
 }
