@@ -99,8 +99,9 @@ func overHTTP(n *apitest.Node, key, text string) string {
 	return said(n, "POST", "/cypher", key, fmt.Sprintf(`{"query": %q}`, text))
 }
 
-// varying matches what differs between two tenants with the same data: times, bookmarks, and the ids of databases and transactions.
-var varying = regexp.MustCompile(`\\?"(bookmarks?|lastBookmarks|database_id|instance|\w*time_ms|uptime\w*|expires\w*|commit)\\?":(\[[^\]]*\]|\\?"[^"]*"|[\d.e-]+)|\d{4}-\d\d-\d\dT[\d:.]+Z`)
+// varying matches what differs between two tenants with the same data: times, bookmarks, the ids of databases and transactions, and
+// the nodes that answer during an election.
+var varying = regexp.MustCompile(`\\?"(bookmarks?|lastBookmarks|database_id|instance|\w*time_ms|uptime\w*|expires\w*|commit)\\?":(\[[^\]]*\]|\\?"[^"]*"|[\d.e-]+)|\d{4}-\d\d-\d\dT[\d:.]+Z|"node":"n\d","leader":("n\d"|null)`)
 
 // failure matches the answer to a request that has failed. MCP answers GET and DELETE with 405.
 var failure = regexp.MustCompile(`^([^24]|4[^0]|40[^5])|"errors":\[\{|"isError":true|"error":\{"code":-`)
