@@ -126,7 +126,7 @@ func (s *shaper) Record(r *record.Record) error {
 		takeProperty(r, r.Empty[i])
 	}
 	s.file.applyMergeOptions(r, r.Kind == record.Node && !r.Implied) // these formats write nothing for a node without labels
-	r.OnlyLinks = true // the file itself has the relationships
+	r.OnlyLinks = true                                               // the file itself has the relationships
 	return s.Sink.Record(r)
 }
 
