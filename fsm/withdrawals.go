@@ -390,7 +390,7 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 }
 
 func (b *clusterBatch) repeatRevocations(w *Withdrawals) {
-	for id := range w.graces { // a record may have a key that is otherwise unknown, and would restore it without an end
+	for _, id := range slices.Sorted(maps.Keys(w.graces)) { // a record may have a key that is otherwise unknown, and would restore it without an end
 		_, restored := b.state.keys.Get(id)
 		if _, later := w.laterKeys[id]; !restored && !later {
 			w.revokeKeys(id)
