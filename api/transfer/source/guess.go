@@ -105,7 +105,7 @@ func (t *table) guessRelationships() error {
 	keyed := t.plan.keyedBeside(t)
 	if t.from == nil && t.to == nil && !slices.Contains(t.given["link"], none) {
 		given := len(t.links)
-		if err := t.doubtMergeKey(keyed); err != nil {
+		if err := doubtMergeKey(t, keyed); err != nil {
 			return err
 		}
 		t.guessLinks(keyed)
@@ -137,19 +137,19 @@ func (t *table) guessRelationships() error {
 }
 
 // doubtMergeKey asks about a table whose rows are nodes only because it has the key of --merge, and would be relationships without it.
-func (t *table) doubtMergeKey(keyed []*table) error {
+func doubtMergeKey(t *table, keyed []*table) error {
 	if t.key == nil || t.key == t.likelyKey() || t.namedByFile != "label" || t.links != nil {
 		return nil
 	}
 	keyless := *t
 	keyless.key = nil
 	if keyless.guessLinks(keyed); len(keyless.links) == 2 {
-		return t.askWhetherEnds(keyless.links[0], keyless.links[1])
+		return askWhetherEnds(t, keyless.links[0], keyless.links[1])
 	}
 	return nil
 }
 
-func (t *table) askWhetherEnds(from, to *column) error {
+func askWhetherEnds(t *table, from, to *column) error {
 	return fmt.Errorf("each row may be a relationship between %s and %s, or a node: say --from %[3]s%[1]s:%[4]s --to %[3]s%[2]s:%[5]s or the reverse, or --label %[3]sLABEL",
 		from.name, to.name, t.optionScope(), from.target, to.target)
 }
@@ -164,7 +164,7 @@ func (t *table) takeLinksAsEnds() error {
 		from, to, isOpposed = to, from, false
 	}
 	if isOpposed || t.given.one("type") == "" && t.mayBeNodes(t.columns[from.at], t.columns[to.at]) {
-		return t.askWhetherEnds(from, to)
+		return askWhetherEnds(t, from, to)
 	}
 	t.from, t.to, t.links = t.columns[from.at], t.columns[to.at], nil
 	t.from.target, t.to.target = from.target, to.target

@@ -279,7 +279,7 @@ func (m member) checkSpelling(stored map[string][]value.Kind) error {
 func (m member) doubtKey(kinds []value.Kind) error {
 	isPlain := func(kind value.Kind) bool { return kind == value.KindInt || kind == value.KindString }
 	for _, kind := range kinds {
-		if own := m.kind(); m.open() && m.t.mergesBy(m.column) && kind != own && kind != value.KindList && !(isPlain(kind) && isPlain(own)) {
+		if own := m.kind(); m.open() && m.isMergeKey() && kind != own && kind != value.KindList && !(isPlain(kind) && isPlain(own)) {
 			return fmt.Errorf("%s: the database has this key as %s, and the file as %s: say --column %[1]s:%[2]s, or --column %[1]s:%[3]s", m.name, record.Type{Kind: kind}, m.storedType())
 		}
 	}

@@ -77,11 +77,12 @@ func respelledAmong(family []member) (doubt error, isKey bool) {
 
 // hasKeys reports whether a column names the row's node or relationship, or the nodes of relationships.
 func (t *table) hasKeys(c *column) bool {
-	return c == t.key || c == t.from || c == t.to || slices.ContainsFunc(t.links, func(l *column) bool { return l.at == c.at }) || t.mergesBy(c)
+	return c == t.key || c == t.from || c == t.to || slices.ContainsFunc(t.links, func(l *column) bool { return l.at == c.at }) || member{t, c}.isMergeKey()
 }
 
-// mergesBy reports whether a merge finds the rows' nodes or relationships by a column.
-func (t *table) mergesBy(c *column) bool {
+// isMergeKey reports whether a merge finds the rows' nodes or relationships by the column.
+func (m member) isMergeKey() bool {
+	t, c := m.t, m.column
 	names := func(name string) bool { return t.column(name) == c }
 	return names(t.mergeKey()) || t.plan.Merge && (c == t.key || t.from != nil && slices.ContainsFunc(t.relationshipKeys(), names))
 }
