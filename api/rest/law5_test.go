@@ -291,7 +291,9 @@ func (w *world) endless() (id string) {
 	apitest.WaitFor(w.t, "the endless query to run", func() bool {
 		list := w.want(w.do("GET", "/admin/queries", w.operator, ""), 200)
 		for _, query := range list.fields["queries"].([]any) {
-			if query := query.(map[string]any); query["state"] == "running" || query["state"] == "paused" {
+			query := query.(map[string]any)
+			fingerprint, _ := query["fingerprint"].(string) // the preparation of a query is listed too, under another id and without one
+			if fingerprint != "" && (query["state"] == "running" || query["state"] == "paused") {
 				id, _ = query["id"].(string)
 			}
 		}
