@@ -13,8 +13,12 @@ import (
 	"github.com/hivellm/nexus/hivehub"
 )
 
-// manualPath is the page that documents the settings.
-const manualPath = "../../../docs/CONFIGURATION.md"
+const (
+	// manualPath is the page that documents the settings.
+	manualPath = "../../../docs/reference/settings.md"
+	// examplePath is the page with an example file.
+	examplePath = "../../../docs/CONFIGURATION.md"
+)
 
 // manualRow matches a setting on the page: `key`<br>`VARIABLE` | type | default.
 var manualRow = regexp.MustCompile("(?m)^\\| `([a-z0-9_.]+)`<br>`([A-Z0-9_]+)` \\| ([a-z]+) \\| (.*?) \\| .+ \\|$")
@@ -25,9 +29,9 @@ var manualKinds = map[string]kind{
 	"boolean": kindBool, "list": kindList, "size": kindSize, "number": kindNumber,
 }
 
-func readManual(t *testing.T) string {
+func readManual(t *testing.T, path string) string {
 	t.Helper()
-	page, err := os.ReadFile(manualPath)
+	page, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,7 +41,7 @@ func readManual(t *testing.T) string {
 // TestManual_HasEverySetting checks that the page and the table have the same settings.
 func TestManual_HasEverySetting(t *testing.T) {
 	described := map[string]bool{}
-	for _, row := range manualRow.FindAllStringSubmatch(readManual(t), -1) {
+	for _, row := range manualRow.FindAllStringSubmatch(readManual(t, manualPath), -1) {
 		key, variable, typ, byDefault := row[1], row[2], row[3], row[4]
 		s, ok := lookup(key)
 		switch {
@@ -89,10 +93,10 @@ func allDefaults() *Config {
 
 // TestManual_FileLoads checks that the page's example file is valid.
 func TestManual_FileLoads(t *testing.T) {
-	_, after, _ := strings.Cut(readManual(t), "```toml\n")
+	_, after, _ := strings.Cut(readManual(t, examplePath), "```toml\n")
 	text, _, found := strings.Cut(after, "```\n")
 	if !found {
-		t.Fatalf("%s has no example file", manualPath)
+		t.Fatalf("%s has no example file", examplePath)
 	}
 	file := write(t, text)
 	c, err := Load(file, noEnvironment, nil)
