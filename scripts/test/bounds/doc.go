@@ -5,7 +5,7 @@
 // must stay within its memory, stop working within a second, and bill most of its processor time.
 //
 //	rig_test.go         the node, the tenant's data, and the measurements
-//	clocks_test.go      processor time, and the correction of a bill for a busy machine
+//	clocks_test.go      processor time, without that of the garbage collector
 //	routes_test.go      the inputs of the routes; a tenant's route without one fails
 //	generated_test.go   the inputs of procedures and tools, from their signatures and schemas
 //	bolt_test.go        the messages of Bolt that carry values

@@ -187,7 +187,7 @@ func (r *rig) judge(t *testing.T, in input, bytes, connections int, o outcome) {
 }
 
 // measure sends requests at once, and cancels those that have not ended after the scale's patience. Times are processor time, so that
-// a busy machine does not change them.
+// a busy machine does not change them. Only the bill is elapsed time: its check is exact on an idle machine, and lenient on a busy one.
 func (r *rig) measure(requests []request) outcome {
 	o := outcome{statuses: map[int]int{}}
 	var message []byte // shared, since the clients' copies would count as the node's memory and time
@@ -197,7 +197,7 @@ func (r *rig) measure(requests []request) outcome {
 	inputBytes := int64(len(requests[0].body) + len(message))
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(r.softBytes + inputBytes))
 	debug.FreeOSMemory()
-	billed, began, threads := r.billed(), readClocks(), readThreads()
+	billed, began := r.billed(), readClocks()
 	ctx, cancel := context.WithCancel(r.t.Context())
 	defer cancel()
 	answers := make([]answer, len(requests))
@@ -230,13 +230,13 @@ func (r *rig) measure(requests []request) outcome {
 		}
 		o.peakBytes = max(o.peakBytes, memoryInUse()-inputBytes)
 	}
-	endedAt, onProcessor := userTime(), readThreads().runningShareSince(threads)
+	endedAt := userTime()
 	runtime.GC() // which updates the runtime's figures
 	share := readClocks().ownShareSince(began)
 	if cancelledAt > 0 {
 		o.afterCancel = time.Duration(share*float64(endedAt-cancelledAt)) / time.Duration(min(len(requests), runtime.GOMAXPROCS(0)))
 	}
-	o.used, o.billed = time.Duration(share*float64(endedAt-began.user)), time.Duration(onProcessor*float64(r.billed()-billed))
+	o.used, o.billed = time.Duration(share*float64(endedAt-began.user)), r.billed()-billed
 	for i := range answers {
 		if o.statuses[answers[i].status]++; answers[i].status != http.StatusServiceUnavailable || o.sample == "" {
 			o.sample = answers[i].head.String()
