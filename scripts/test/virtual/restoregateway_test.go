@@ -93,3 +93,20 @@ func TestImport_RevokesNoKeyOfTheHubForA404(t *testing.T) {
 		target.want(target.Nodes[0], who, "RETURN 1", "")
 	})
 }
+
+// A replacement would be a key of Nexus, which neither the hub's permissions nor hivehub.allow narrow.
+func TestImport_ReplacesNoKeyOfTheHub(t *testing.T) {
+	startCompressors(t)
+	synctest.Test(t, func(t *testing.T) {
+		hub, abroad, s := newDevelopmentHub(t), &service{t: t}, &service{t: t}
+		source, target := startPublished(t, hub, 1, nil), startPublished(t, hub, 1, nil)
+		who := source.callerOf(hub.newUsers(t, 1)[0], byHubKey)
+		export := commandLine{s: abroad, via: abroad.add("home", source.Cluster)}.save("tenant", "export", "of "+who.id)
+		cli := commandLine{s: s, via: s.add("home", target.Cluster)}
+		for _, flags := range [][]string{{"--name", "copy"}, {"--same-tenant", "--new-keys"}} {
+			notes := cli.imports(0, append(flags, export)...)
+			wantNote(t, notes, "keys that HiveHub has generated are not replaced")
+			wantNote(t, notes, "it has no key that works")
+		}
+	})
+}

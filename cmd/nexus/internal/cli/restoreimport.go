@@ -106,6 +106,8 @@ type tenantImport struct {
 	secrets map[string]string
 	// tookIDForm says that the command has changed the setting cypher of its target.
 	tookIDForm bool
+	// leftHubKeys says that a key which works gets no replacement, since HiveHub has generated it.
+	leftHubKeys bool
 }
 
 func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenantOptions) error {
@@ -269,6 +271,9 @@ func (t *tenantImport) report(done types.ImportedTenant, databases []migratedDat
 	}
 	if t.request.SameTenant && !t.request.NewKeys && len(done.Keys) > 0 {
 		t.printer().Note("the listed keys work. Revoke any that was revoked elsewhere after the file was made")
+	}
+	if t.leftHubKeys {
+		t.printer().Note(`keys that HiveHub has generated are not replaced: "nexus key create" makes new ones, with --hub for a HiveHub user`)
 	}
 	if !t.request.DataOnly() && len(done.Keys) == 0 {
 		t.printer().Note(`it has no key that works: "nexus key create --tenant id:%s" makes one`, to.ID)

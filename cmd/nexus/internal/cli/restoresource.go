@@ -86,6 +86,7 @@ func (t *tenantImport) describeData(o tenantOptions) (*source, error) {
 
 // describeKeys adds the keys to the request. The tenant itself gets the file's, with their revocations. A copy, and a tenant with
 // --new-keys, gets a new key with the same rights for each that works. Derived keys are left out: their parents derive new ones.
+// A key that HiveHub has generated gets no replacement, which would escape both the hub and hivehub.allow.
 func (t *tenantImport) describeKeys() error {
 	r, nowMs := &t.request, time.Now().UnixMilli()
 	revoked, err := t.image.RevokedKeys(t.account.ID)
@@ -101,7 +102,9 @@ func (t *tenantImport) describeKeys() error {
 		if slices.Contains(revoked, tenancy.RouteOfKey(key.ID)) && (key.RevokedAtMs == 0 || key.GraceUntilMs != 0) {
 			key = key.Revoked(nowMs)
 		}
-		if renewed := key; key.RevokedAtMs == 0 && (!r.SameTenant || r.NewKeys) {
+		if renewed, replaces := key, key.RevokedAtMs == 0 && (!r.SameTenant || r.NewKeys); replaces && key.Narrowing.HubID != "" {
+			t.leftHubKeys = true
+		} else if replaces {
 			text, err := newSecretFor(&renewed)
 			if err != nil {
 				return err
