@@ -122,7 +122,9 @@ func (a *Admin) guardIDForm(ctx context.Context, account *tenancy.Account, form 
 		return change(ctx)
 	}
 	refused := refusal.New(refusal.Conflict,
-		"Tenant %s has nodes, so its setting cypher stays %s: element ids that were stored as text would no longer match", account.ID, account.Cypher)
+		"Tenant %s has nodes, in its databases or in replaced data that can be brought back, so its setting cypher stays %s: "+
+			"element ids that were stored as text would no longer match", account.ID, account.Cypher)
+	refused.Hint = `if its databases are empty, "nexus tenant restores ls" lists the replaced data, and "nexus tenant restores discard" deletes it`
 	if a.hasNodes(account.ID) { // without disturbing its writes
 		return refused
 	}
