@@ -123,6 +123,10 @@ step("what cannot be guessed is asked for, and bad lines hold the import back", 
   await page.getByLabel("Leave out bad lines").check();
   await page.getByLabel("Update nodes").check();
   await click("Check");
+  await says("which may have been made from a column such as boss");
+  await click("Mapping");
+  await select("Links that a row no longer has", "keep");
+  await says("3 nodes");
   await click("Import");
   await see("Left out: 1 bad line");
   assert.deepEqual(await rows("MATCH (a:Author) RETURN a.id, a.boss ORDER BY a.id"), [
