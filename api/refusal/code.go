@@ -9,7 +9,7 @@ import (
 // code.
 type Code string
 
-// The codes. docs/HTTP.md tells clients how to react to each.
+// The codes. docs/reference/errors.md tells clients how to react to each.
 const (
 	AuthenticationRequired Code = "AUTHENTICATION_REQUIRED"
 	InvalidToken           Code = "INVALID_TOKEN"

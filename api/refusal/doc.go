@@ -5,7 +5,7 @@
 //	Code.Traits           HTTP status, whether to retry, exit code, title
 //
 // To add a code: a constant and a row in code.go, a row in explain.go if an error of a lower package maps to it, and a row in
-// docs/HTTP.md.
+// docs/reference/errors.md.
 //
 // Invariants: a code means the same over HTTP, MCP and on the command line. An Error never contains user data, except what the
 // caller sent.

@@ -10,7 +10,7 @@ import (
 )
 
 func TestManual_ExplainsEveryCode(t *testing.T) {
-	page, err := os.ReadFile("../../docs/HTTP.md")
+	page, err := os.ReadFile("../../docs/reference/errors.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -19,10 +19,10 @@ func TestManual_ExplainsEveryCode(t *testing.T) {
 	for _, row := range found {
 		code := Code(row[1])
 		if _, known := codes[code]; !known {
-			t.Errorf("docs/HTTP.md explains a code that api/refusal/code.go does not have. Delete the row, or correct its code:\n%s", row[0])
+			t.Errorf("docs/reference/errors.md explains a code that api/refusal/code.go does not have. Delete the row, or correct its code:\n%s", row[0])
 		}
 		if explained[code] != "" {
-			t.Errorf("docs/HTTP.md explains %s twice. Delete one row", code)
+			t.Errorf("docs/reference/errors.md explains %s twice. Delete one row", code)
 		}
 		explained[code] = row[0]
 	}
@@ -35,9 +35,9 @@ func TestManual_ExplainsEveryCode(t *testing.T) {
 		switch explained[code] {
 		case row:
 		case "":
-			t.Errorf("docs/HTTP.md lacks a code. Add it to the table under \"Errors\", with its meaning and what to do:\n%s … |", row)
+			t.Errorf("docs/reference/errors.md lacks a code. Add it to the table, with its meaning and what to do:\n%s … |", row)
 		default:
-			t.Errorf("docs/HTTP.md has another status, retry or exit code for %s than api/refusal/code.go. Correct the row:\n%s", code, row)
+			t.Errorf("docs/reference/errors.md has another status, retry or exit code for %s than api/refusal/code.go. Correct the row:\n%s", code, row)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package rest_test
 
 import (
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -28,39 +27,14 @@ func manual(t *testing.T, page string) string {
 // pathParameter matches a path parameter in the table of routes; the docs write {id}.
 var pathParameter = regexp.MustCompile(`:(\w+)`)
 
-// manualRow returns the beginning of a route's row in docs/HTTP.md.
-func manualRow(r rest.Route) string {
-	function := "`" + r.Function().Name() + "`"
-	switch {
-	case r.Function() == tenancy.FunctionByPlan:
-		function = "by plan"
-	case r.Function() == tenancy.FunctionAnyKey:
-		function = "any key"
-	case r.Function().Authenticator() == tenancy.ByHubSignature:
-		function = "HiveHub's signature"
-	}
-	return fmt.Sprintf("| `%s` | `%s` | %s |", r.Method(), pathParameter.ReplaceAllString(r.Path(), "{$1}"), function)
-}
-
 func TestManual_DescribesEveryRoute(t *testing.T) {
-	var rows, named []string
+	var named []string
+	page := manual(t, "reference/routes.md")
 	for _, r := range rest.Routes {
-		rows = append(rows, manualRow(r))
-		named = append(named, r.Method()+" "+pathParameter.ReplaceAllString(r.Path(), "{$1}"))
-	}
-	page := manual(t, "HTTP.md")
-	found := regexp.MustCompile("(?m)^\\| `[A-Z]+` \\| `/[^`]*` \\|[^|]*\\|").FindAllString(page, -1)
-	for _, row := range rows {
-		if !slices.Contains(found, row) {
-			t.Errorf("docs/HTTP.md lacks a route. Add it to a table under \"Routes\":\n%s", row)
-		}
-	}
-	for i, row := range found {
-		switch {
-		case !slices.Contains(rows, row):
-			t.Errorf("docs/HTTP.md describes a route that api/rest/route.go does not have. Delete the row, or correct its method, path or function:\n%s", row)
-		case slices.Contains(found[:i], row):
-			t.Errorf("docs/HTTP.md describes a route twice. Delete one row:\n%s", row)
+		name := r.Method() + " " + pathParameter.ReplaceAllString(r.Path(), "{$1}")
+		named = append(named, name)
+		if !strings.Contains(page, "\n## "+name+"\n") {
+			t.Errorf("docs/reference/routes.md lacks %s. Run make reference", name)
 		}
 	}
 	for _, other := range []string{"HTTP.md", "AUTHENTICATION.md", "TRANSACTIONS.md", "MCP.md"} {
@@ -77,7 +51,7 @@ var namesInSource = regexp.MustCompile(`(?:json:|\bo\.[A-Z]\w+\(|c\.query\(|head
 
 // The page leaves the lists of fields to /openapi.json, where TestReference_DescribesEveryField demands a description of each.
 func TestManual_NamesEveryFieldAndHeader(t *testing.T) {
-	page, count := strings.ToLower(manual(t, "HTTP.md")), 0
+	page, count := strings.ToLower(manual(t, "HTTP.md")+manual(t, "reference/headers.md")), 0
 	named := func(name string) bool {
 		if strings.Contains(theReference(t).text, `"`+name+`"`) {
 			return true
@@ -95,7 +69,7 @@ func TestManual_NamesEveryFieldAndHeader(t *testing.T) {
 		for _, found := range namesInSource.FindAllStringSubmatch(string(source), -1) {
 			count++
 			if name := found[1] + found[2]; !named(name) {
-				t.Errorf("neither docs/HTTP.md nor /openapi.json names %q of api/rest/%s. Add it to its route, or to the table of headers", name, file)
+				t.Errorf("neither docs/HTTP.md nor /openapi.json names %q of api/rest/%s. Add it to its route, or to docs/reference/headers.md", name, file)
 			}
 		}
 		return err
@@ -116,14 +90,14 @@ func TestManual_NamesEveryFieldAndHeader(t *testing.T) {
 }
 
 func TestManual_ExplainsEveryFunction(t *testing.T) {
-	keys, tools := manual(t, "AUTHENTICATION.md"), manual(t, "MCP.md")
+	keys, tools := manual(t, "reference/permissions.md"), manual(t, "reference/tools.md")
 	for _, f := range tenancy.Functions() {
 		switch {
 		case !f.Grantable():
 		case f.Tool() != "" && !strings.Contains(tools, "`"+f.Tool()+"`"):
-			t.Errorf("docs/MCP.md does not explain the tool `%s`. Add it to the table under \"Tools\"", f.Tool())
+			t.Errorf("docs/reference/tools.md does not explain the tool `%s`. Add it to the table", f.Tool())
 		case f.Tool() == "" && !strings.Contains(keys, "`"+f.Name()+"`"):
-			t.Errorf("docs/AUTHENTICATION.md does not explain the function `%s`. Add it to a table under \"Permissions\"", f.Name())
+			t.Errorf("docs/reference/permissions.md does not explain the function `%s`. Add it to a table", f.Name())
 		}
 	}
 }
