@@ -6,7 +6,7 @@
 //	cells.go          sends the requests of another cell's tenant there
 //	verbs             the only table {name, function, arguments, handler}; nothing else is served (LAW 5)
 //
-// To add a verb: a row in verbs.go, a sample in TestDoor and a line in docs/CLIENTS.md.
+// To add a verb: a row in verbs.go, a sample in TestDoor and a line in docs/reference/rpc.md.
 //
 // Invariants: without a valid key a connection gets the fixed answers to HELLO and QUIT, and takes a bounded amount of memory
 // and time. A request whose id can be read gets exactly one response. It runs with the key and the database that the

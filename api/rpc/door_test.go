@@ -53,13 +53,13 @@ var samples = []sample{
 }
 
 func TestVerbs_EachHasASampleAndIsInTheManual(t *testing.T) {
-	manual := string(must(os.ReadFile("../../docs/CLIENTS.md")))
+	manual := string(must(os.ReadFile("../../docs/reference/rpc.md")))
 	for name, v := range rpc.Verbs {
 		if open := name == "HELLO" || name == "AUTH" || name == "QUIT"; open == v.NeedsKey() || !open && !slices.ContainsFunc(samples, func(s sample) bool { return s.verb == name }) {
 			t.Errorf("%s needs a function and a sample", name)
 		}
 		if !strings.Contains(manual, "`"+v.Usage(name)+"`") {
-			t.Errorf("docs/CLIENTS.md lacks `%s`", v.Usage(name))
+			t.Errorf("docs/reference/rpc.md lacks `%s`", v.Usage(name))
 		}
 	}
 }
