@@ -5,7 +5,7 @@
 //	cursor.go   the position after a page
 //	metrics.go  GET /metrics/tenants: this node's busiest tenants
 //
-// To add an order: a row in rank.go and a line in docs/PLANS.md.
+// To add an order: a row in rank.go and a line in docs/reference/top.md.
 //
 // Invariants: a ranking loads no tenant and reads no disk. A cursor holds all state of a listing, so any node serves any page.
 //

@@ -77,13 +77,13 @@ func TestShare_ALimitOfZeroIsUsedUp(t *testing.T) {
 }
 
 func TestOrders_AreInTheManual(t *testing.T) {
-	manual, err := os.ReadFile("../../../docs/PLANS.md")
+	manual, err := os.ReadFile("../../../docs/reference/top.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, o := range orders {
 		if !strings.Contains(string(manual), "`"+o.name+"`") {
-			t.Errorf("docs/PLANS.md lacks the order %s", o.name)
+			t.Errorf("docs/reference/top.md lacks the order %s", o.name)
 		}
 	}
 }
