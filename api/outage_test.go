@@ -116,7 +116,7 @@ func checkManual(t *testing.T, served string) {
 	}
 	alerts, runbooks := read("alerts.yml"), read("RUNBOOKS.md")
 	each(`(nexus_\w+)`, alerts+read("dashboard.json"), served, `\n%s[ {]`)
-	each(`# TYPE (nexus_\w+)`, served, read("../HEALTH.md"), `%s\b`)
+	each(`# TYPE (nexus_\w+)`, served, read("../reference/metrics.md"), `%s\b`)
 	each(`alert: (\w+)`, alerts, runbooks, `## %s\n`)
 	each(`## (\w+)`, runbooks, alerts, `(?i)RUNBOOKS.md#%s\n`)
 }

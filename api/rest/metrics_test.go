@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// testMetrics compares the metrics with docs/HEALTH.md, and looks for tenants' data in them.
+// testMetrics compares the metrics with docs/reference/metrics.md, and looks for tenants' data in them.
 func testMetrics(t *testing.T, w *world) {
 	w.cypher(w.keyA, "CREATE (:Canary {name: 'canary-in-a-value'}) RETURN 1 AS x")
 	w.do("GET", "/canary-in-a-path", w.keyA, "")
@@ -29,13 +29,13 @@ func testMetrics(t *testing.T, w *world) {
 			t.Errorf("the metrics contain %q", secret)
 		}
 	}
-	document, err := os.ReadFile("../../docs/HEALTH.md")
+	document, err := os.ReadFile("../../docs/reference/metrics.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, found := range regexp.MustCompile(`(?m)^# TYPE (nexus_\S+)`).FindAllStringSubmatch(text, -1) {
 		if !strings.Contains(string(document), found[1]) {
-			t.Errorf("%s is not in docs/HEALTH.md", found[1])
+			t.Errorf("%s is not in docs/reference/metrics.md", found[1])
 		}
 	}
 }

@@ -40,7 +40,7 @@ func seriesInCode(t *testing.T) map[string]string {
 }
 
 func TestMetrics_PageNamesExactlyTheSeriesOfTheCode(t *testing.T) {
-	page, inCode, listed := load(t, "docs/HEALTH.md"), seriesInCode(t), map[string]bool{}
+	page, inCode, listed := load(t, "docs/reference/metrics.md"), seriesInCode(t), map[string]bool{}
 	for _, row := range descendants[*gfm.TableRow](page.tree) {
 		for _, name := range seriesName.FindAllString(page.cells(row)[0], -1) {
 			if listed[name] {
