@@ -149,6 +149,7 @@ func TestTable_AsksWhereTwoReadingsDiffer(t *testing.T) {
 		one("a.csv", "year,item,n\n2024,A,5\n2024,Total,5\n", "", "line 3, column 2"),
 		one("a.csv", "id,name,city\n1,Ada,Rome\n2,Bob, Oslo,\n3,Cy,Bern,\n", "", "line 3, column 4", "line 4, column 4"),
 		one("a.tsv", "kind\tn\n1\tfern\t20\n2\tmoss\t\n", "header-line=1", "line 2, column 3", "line 3, column 3"),
+		one("a.csv", "Report, by month\nalpha\n1,Ada\n2,Oslo\n", "", "refused", "--header-line"),
 		one("a.csv", "id,ubuntu\n1,22.04\n2,22.10\n", "", "--column ubuntu:string"),
 		one("a.csv", "id,name,,\nA1,Ada,retired,x\nA2,Bob,45,y\n", "", "refused", "--header-line"),
 		one("a.csv", "day,n,note\n2024-01-01,5,a\n,5,Total\n,5,Total of all the days that this report covers\n", "totals=skip", "left out: line 3", "line 4, column 3"),

@@ -46,6 +46,8 @@ type table struct {
 	rows      int         // as far as the survey has read
 	// firstLine and lastLine are those of the first and the latest row, and lineOfSums that of a last row which has the sum of a column, or 0.
 	firstLine, lastLine, lineOfSums int
+	// beginsShort says that a line above the first row lacks its last field, as R's header does below a title.
+	beginsShort bool
 	// isApart says that an empty row precedes the current one.
 	isApart bool
 	// partition has the cells that the file's directories add to each row, after those of names.

@@ -57,7 +57,7 @@ func (t headerProof) check() error {
 		case name == "":
 		case alone.Figure.Line > 0, name == t.echo.Text, at == 0 && strings.HasPrefix(name, "# "), t.hasFigures(c) && slices.Contains(t.nulls, name):
 			return ask(at+1, "%.40q looks like data or a comment, not like a column's name", name)
-		case t.hasFigures(c) && !noValue.MatchString(name):
+		case t.hasFigures(c) && !noValue.MatchString(name) && !t.beginsShort:
 			proven = true
 		}
 	}

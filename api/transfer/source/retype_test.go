@@ -51,14 +51,14 @@ func TestFiles_SplitReorderedOrMergedGiveTheSameRecords(t *testing.T) {
 			whole += row
 			parts[rapid.IntRange(0, len(parts)-1).Draw(t, "file")] += row
 		}
-		want, refused := imported("", nil, whole)
-		if got, err := imported("", nil, parts...); refused == nil && err == nil && !slices.Equal(got, want) {
+		want, refused := imported("totals=keep", nil, whole)
+		if got, err := imported("totals=keep", nil, parts...); refused == nil && err == nil && !slices.Equal(got, want) {
 			t.Fatalf("%q gives %q, but as one file %q", parts, got, want)
 		}
 		// A merge of some of the rows must find the values as they are.
 		if found := regexp.MustCompile(`id:long=\d+ \w+:(\w+)=`).FindStringSubmatch(strings.Join(want, "")); refused == nil && found != nil {
 			stored, _ := record.ParseType(found[1])
-			got, err := imported("merge=true&label=Item", []value.Kind{stored.Kind}, parts[0])
+			got, err := imported("totals=keep&merge=true&label=Item", []value.Kind{stored.Kind}, parts[0])
 			if err == nil && slices.ContainsFunc(got, func(line string) bool { return !slices.Contains(want, line) }) {
 				t.Fatalf("merging %q gives %q, but the database has %q", parts[0], got, want)
 			}

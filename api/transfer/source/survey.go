@@ -81,7 +81,11 @@ func (t *table) surveyText(text io.Reader) (err error) {
 	if r.Separator == sheet.Spaces || t.edgeListed {
 		t.use("comments")
 	}
-	err = t.tally(func(row rowFunc) error { return t.eachOf(r, row, ignoreFault) })
+	noteFault := func(f *record.Fault) error {
+		t.beginsShort = t.beginsShort || t.rows == 0 && f.Column == len(t.names)
+		return nil
+	}
+	err = t.tally(func(row rowFunc) error { return t.eachOf(r, row, noteFault) })
 	if r.Comments > 0 {
 		t.note("left out: %d comments, from line %d on", r.Comments, r.FirstComment)
 	}
