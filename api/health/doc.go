@@ -7,7 +7,7 @@
 //	Probe              the address for balancers, which needs no key
 //
 // A new check is a row in checks.go and one in docs/HEALTH.md. A new metric is a line in metrics.go and one in
-// docs/HEALTH.md.
+// docs/reference/metrics.md.
 //
 // Invariants: all of it works without a leader; nothing here goes through the log. It must never know what a tenant stores.
 package health

@@ -10,7 +10,7 @@
 //
 // The monthly quota is not charged here: only the code that runs a request knows its cost (admission.Gate.Charge).
 //
-// To add a frontend: a constant in pipeline.go, its metrics in metrics.go and docs/HEALTH.md, and a client in
+// To add a frontend: a constant in pipeline.go, its metrics in metrics.go and docs/reference/metrics.md, and a client in
 // frontends_test.go, which runs the permission matrix over all of them.
 //
 // Invariants: a request is finished at most once, and has one audit record at most, unless its changes need more. No label of a metric identifies a tenant.
