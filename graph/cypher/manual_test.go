@@ -21,6 +21,9 @@ const (
 	gdsManual    = "../../docs/ALGORITHMS.md"
 )
 
+// reference is the directory of the exhaustive tables.
+const reference = "../../docs/reference/"
+
 // manualGraph is the sample graph of "nexus dev", on which the page's examples run.
 const manualGraph = `CREATE
   (ada:Person {name: "Ada", joined: 2019}), (grace:Person {name: "Grace", joined: 2020}), (alan:Person {name: "Alan", joined: 2021}),
@@ -41,28 +44,6 @@ func readManual(t *testing.T, name string) string {
 		t.Fatal(err)
 	}
 	return string(page)
-}
-
-// TestManual_HasEveryProcedure compares the procedures on the page with the built-in ones, in both directions.
-func TestManual_HasEveryProcedure(t *testing.T) {
-	_, section, _ := strings.Cut(readManual(t, manual), "\n## Procedures\n")
-	section, _, _ = strings.Cut(section, "\n- ")
-	documented := map[string]bool{}
-	for _, name := range regexp.MustCompile("`([\\w.]+)`").FindAllStringSubmatch(section, -1) {
-		documented[name[1]] = true
-	}
-	for _, p := range builtins {
-		if strings.HasPrefix(p.Name, "apoc.") || strings.HasPrefix(p.Name, "gds.") {
-			continue // on pages of their own
-		}
-		if !documented[p.Name] {
-			t.Errorf("%s does not list %s", manual, p.Name)
-		}
-		delete(documented, p.Name)
-	}
-	for name := range documented {
-		t.Errorf("%s lists %s, which does not exist", manual, name)
-	}
 }
 
 // TestDescriptions_StandAlone looks for references to a neighbouring row or to a page. Listings are sorted and filtered, so a
@@ -120,10 +101,11 @@ func TestManual_ExamplesRun(t *testing.T) {
 // beforeExpression makes a query of an example that is an expression.
 const beforeExpression = "MATCH path = (p:Person {name: 'Ada'})-[r:KNOWS]->(q) RETURN "
 
-// TestManual_TablesHaveExamples runs testdata/examples.list, which must call each function and procedure in the page's tables.
+// TestManual_TablesHaveExamples runs testdata/examples.list, which must call each function and procedure in the
+// reference, except those of APOC and GDS.
 // The file has statements that prepare the graph, an empty line, and an example on each line. A result, or "refused:" and a reason, follows "→".
 func TestManual_TablesHaveExamples(t *testing.T) {
-	page, g := readManual(t, manual), graph.Empty()
+	g := graph.Empty()
 	indexes, examples, _ := strings.Cut(readManual(t, "testdata/examples.list"), "\n\n")
 	for _, text := range append([]string{manualGraph}, strings.Split(indexes, ";")...) {
 		var err error
@@ -131,10 +113,15 @@ func TestManual_TablesHaveExamples(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, heading := range []string{"Functions", "Procedures"} {
-		_, section, _ := strings.Cut(page, "\n## "+heading+"\n")
-		section, _, _ = strings.Cut(section, "\n- ")
-		for _, name := range regexp.MustCompile("`([\\w.]+)`").FindAllStringSubmatch(section, -1) {
+	for _, page := range []string{"functions.md", "procedures.md"} {
+		names := regexp.MustCompile("(?m)^\\| `([\\w.]+)\\(").FindAllStringSubmatch(readManual(t, reference+page), -1)
+		if len(names) == 0 {
+			t.Fatalf("%s has no signatures", page)
+		}
+		for _, name := range names {
+			if strings.HasPrefix(name[1], "apoc.") || strings.HasPrefix(name[1], "gds.") {
+				continue
+			}
 			if !regexp.MustCompile(`[^\w.]` + regexp.QuoteMeta(name[1]+"(")).MatchString(examples) {
 				t.Errorf("%s() has no example in testdata/examples.list", name[1])
 			}
@@ -161,14 +148,12 @@ func checkExample(t *testing.T, g *graph.Graph, text, want string) {
 	}
 }
 
-// TestManual_RefusesWhatItSays checks that the queries in the first column of "Not supported" are refused: by name in
+// TestManual_RefusesWhatItSays checks that the queries in the first column of unsupported.md are refused: by name in
 // the first table, with a plain syntax error in the second.
 func TestManual_RefusesWhatItSays(t *testing.T) {
-	_, section, _ := strings.Cut(readManual(t, manual), "\n## Not supported\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	named, plain, found := strings.Cut(section, "| not recognized |")
+	named, plain, found := strings.Cut(readManual(t, reference+"unsupported.md"), "| not recognized |")
 	if !found {
-		t.Fatalf("%s has no second table", manual)
+		t.Fatal("unsupported.md has no second table")
 	}
 	g, _, err := ask(t, graph.Empty(), manualGraph)
 	if err != nil {

@@ -47,12 +47,16 @@ func TestManual_HasEveryClause(t *testing.T) {
 	}
 }
 
-// TestManual_HasEveryRefusal checks that the page lists every word that is refused by name.
+// TestManual_HasEveryRefusal checks that the reference lists every word that is refused by name.
 func TestManual_HasEveryRefusal(t *testing.T) {
-	section := manualSection(t, "Not supported")
+	const unsupported = "../../../docs/reference/unsupported.md"
+	page, err := os.ReadFile(unsupported)
+	if err != nil {
+		t.Fatal(err)
+	}
 	for word := range refusals {
-		if !regexp.MustCompile(`\b` + word + `\b`).MatchString(section) {
-			t.Errorf("%s does not say what to write instead of %s", manual, word)
+		if !regexp.MustCompile(`\b` + word + `\b`).Match(page) {
+			t.Errorf("%s does not say what to write instead of %s", unsupported, word)
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // manual is the page that documents the commands.
-const manual = "../../../docs/CYPHER.md"
+const manual = "../../../docs/reference/show.md"
 
 // TestManual_HasTheColumnsOfEveryListing compares the columns on the page with those of the listings.
 func TestManual_HasTheColumnsOfEveryListing(t *testing.T) {
@@ -17,9 +17,7 @@ func TestManual_HasTheColumnsOfEveryListing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(string(page), "\n## SHOW\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	section = strings.Replace(section, "ROLE member PRIVILEGES AS COMMANDS", "ROLE PRIVILEGES", 1)
+	section := strings.Replace(string(page), "ROLE member PRIVILEGES AS COMMANDS", "ROLE PRIVILEGES", 1)
 	documented := map[string]bool{}
 	for _, row := range regexp.MustCompile("(?m)^\\| `SHOW ([A-Z ]+)` \\| (.+?) \\| (.*?) ?\\|$").FindAllStringSubmatch(section, -1) {
 		l, ok := Lookup(row[1], false)
