@@ -220,7 +220,7 @@ func TestAlgorithms_GiveTheSameOnAnyNumberOfProcessors(t *testing.T) {
 
 // Every algorithm runs in every mode on a graph without relationships, and the manual has it with each of its options.
 func TestManual_HasEveryProcedureAndOption(t *testing.T) {
-	page, err := os.ReadFile("../../../../../docs/ALGORITHMS.md")
+	page, err := os.ReadFile("../../../../../docs/reference/algorithms.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -265,7 +265,7 @@ func TestManual_HasEveryProcedureAndOption(t *testing.T) {
 	}
 	for _, name := range names {
 		if !strings.Contains(string(page), "`"+name) {
-			t.Errorf("ALGORITHMS.md lacks %s", name)
+			t.Errorf("docs/reference/algorithms.md lacks %s", name)
 		}
 	}
 }
