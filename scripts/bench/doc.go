@@ -1,7 +1,7 @@
 // Command bench measures Nexus on this machine and prints Markdown. docs/BENCHMARKS.md has the methods and results.
 //
 //	go run ./scripts/bench SUITE[,SUITE…] [flags]    -h after a suite lists the flags
-//	go run ./scripts/bench figures [-only SUITE,…]   also rewrites the tables of README.md and docs/BENCHMARKS.md
+//	go run ./scripts/bench figures [-only SUITE,…]   also rewrites the tables of README.md, docs/BENCHMARKS.md and docs/reference/benchmarks.md
 //
 // A suite is a row in main.go, and a table of workloads:
 //

@@ -16,7 +16,7 @@ import (
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
-const readmePath, benchmarksPath = "README.md", "docs/BENCHMARKS.md"
+const readmePath, benchmarksPath, referencePath = "README.md", "docs/BENCHMARKS.md", "docs/reference/benchmarks.md"
 
 // commitBlock is the generated block of the README that names the commit.
 const commitBlock = "commit"
@@ -121,29 +121,34 @@ func output(ctx context.Context, directory string, environment []string, program
 	return strings.TrimSpace(string(out)), nil
 }
 
-// manual is the two pages that have generated figures.
+// manual is the pages that have generated figures.
 type manual struct {
-	root               string
-	readme, benchmarks report.Page
+	root                          string
+	readme, benchmarks, reference report.Page
 }
 
 func readManual() (manual, error) {
 	root, err := cluster.Root()
 	readme, readmeErr := os.ReadFile(filepath.Join(root, readmePath))
 	benchmarks, benchmarksErr := os.ReadFile(filepath.Join(root, benchmarksPath))
-	return manual{root, report.Page(readme), report.Page(benchmarks)}, cmp.Or(err, readmeErr, benchmarksErr)
+	reference, referenceErr := os.ReadFile(filepath.Join(root, referencePath))
+	return manual{root, report.Page(readme), report.Page(benchmarks), report.Page(reference)}, cmp.Or(err, readmeErr, benchmarksErr, referenceErr)
 }
 
 func (m *manual) write() error {
 	return errors.Join(os.WriteFile(filepath.Join(m.root, benchmarksPath), []byte(m.benchmarks), 0o644),
+		os.WriteFile(filepath.Join(m.root, referencePath), []byte(m.reference), 0o644),
 		os.WriteFile(filepath.Join(m.root, readmePath), []byte(m.readme), 0o644))
 }
 
 // check returns an error unless the pages have a place for the figures of each suite.
 func (m *manual) check(chosen []suite) error {
 	for _, s := range chosen {
-		if _, err := m.benchmarks.Block(s.name); err != nil {
+		if _, err := m.benchmarks.Block(s.name); err != nil && s.anchor != "" {
 			return fmt.Errorf("%s has no generated table of %s: %w", benchmarksPath, s, err)
+		}
+		if _, err := m.reference.Block(s.name); err != nil && (s.anchor == "" || s.isLong) {
+			return fmt.Errorf("%s has no generated table of %s: %w", referencePath, s, err)
 		}
 	}
 	if _, err := m.readme.Block(commitBlock); err != nil {
@@ -152,10 +157,21 @@ func (m *manual) check(chosen []suite) error {
 	return nil
 }
 
-// update puts a suite's report into both pages. The README names the commit only if all its rows have that one.
+// setResults puts a suite's results, each followed by footer, into the pages that show them.
+func (m *manual) setResults(s suite, results *report.Section, footer string) error {
+	switch {
+	case s.anchor == "":
+		return m.reference.SetBlock(s.name, results.String()+footer)
+	case s.isLong:
+		return errors.Join(m.reference.SetBlock(s.name, results.Tables()+footer), m.benchmarks.SetBlock(s.name, results.Summary()+footer))
+	}
+	return m.benchmarks.SetBlock(s.name, results.String()+footer)
+}
+
+// update puts a suite's report into the pages. The README names the commit only if all its rows have that one.
 func (m *manual) update(s suite, r *report.Report, commit, how string) error {
 	stamp := "Measured at commit `" + commit + "`"
-	if err := m.benchmarks.SetBlock(s.name, r.Results.String()+stamp+" "+how+"."); err != nil || s.anchor == "" {
+	if err := m.setResults(s, &r.Results, stamp+" "+how+"."); err != nil || s.anchor == "" {
 		return err
 	}
 	sentence := stamp + "."

@@ -28,7 +28,10 @@ type suite struct {
 	// runs is the default of -runs.
 	runs int
 	// anchor is the section of docs/BENCHMARKS.md that the suite's rows in the README link to; "" if it has none.
+	// A suite without one has its results in docs/reference/benchmarks.md.
 	anchor string
+	// isLong is set if that section has only the summary, and the reference has the tables.
+	isLong bool
 	// isTest is set if `go test` does the work, and so takes the machine's lock itself.
 	isTest bool
 }
@@ -38,8 +41,8 @@ const contestFlags = "for runs only binary profile "
 var suites = []suite{
 	{name: "peers", measure: measurePeers, runs: 3, flags: contestFlags + "people alone falkordb postgres etcd",
 		anchor: "compared-with-other-databases"},
-	{name: "neo4j", measure: measureNeo4j, runs: 3, flags: "runs only binary", anchor: "compared-with-neo4j"},
-	{name: "shapes", measure: measureShapes, flags: "only binary scale limit falkordb kuzu", anchor: "query-shapes"},
+	{name: "neo4j", measure: measureNeo4j, runs: 3, flags: "runs only binary", anchor: "compared-with-neo4j", isLong: true},
+	{name: "shapes", measure: measureShapes, flags: "only binary scale limit falkordb kuzu", anchor: "query-shapes", isLong: true},
 	{name: "searches", measure: measureSearches, runs: 5, flags: contestFlags + "documents dimensions candidates alone falkordb",
 		anchor: "searches-compared-with-falkordb"},
 	{name: "tenants", measure: adminTenants.measure, runs: 7, flags: "for runs binary tenants", anchor: "many-small-tenants"},

@@ -16,7 +16,7 @@ import (
 
 // Report is the outcome of one suite. It is not safe for concurrent use.
 type Report struct {
-	// Results are what docs/BENCHMARKS.md shows; Details are only printed.
+	// Results are what the manual shows; Details are only printed.
 	Results, Details Section
 	// Headlines are the suite's rows in the README. All numbers of one must stand in one row or paragraph of Results.
 	Headlines []Headline
@@ -84,7 +84,10 @@ func (s *Section) Peer(version string) {
 }
 
 // String returns Markdown in which an empty line follows each table and paragraph.
-func (s *Section) String() string {
+func (s *Section) String() string { return s.Tables() + s.Summary() }
+
+// Tables returns the first part of String: the tables.
+func (s *Section) Tables() string {
 	var out strings.Builder
 	for _, table := range s.tables {
 		headings, rule := strings.Split(string(table), " | "), "|"
@@ -94,6 +97,12 @@ func (s *Section) String() string {
 		}
 		out.WriteString(row(headings...) + rule + "\n" + s.rows[table] + "\n")
 	}
+	return out.String()
+}
+
+// Summary returns the rest of String: the notes and the peers.
+func (s *Section) Summary() string {
+	var out strings.Builder
 	if len(s.notes) > 0 {
 		out.WriteString(strings.Join(s.notes, "") + "\n")
 	}
