@@ -5,7 +5,7 @@
 // Functions and Procedures join the tables. A procedure is a query in Cypher wherever that can express it: the binder
 // puts the query in the place of the call, so that it is planned, authorized and limited like any other.
 //
-// To add one: a row in the table of its subject, a line in testdata, and go test -rewrite for docs/APOC.md.
+// To add one: a row in the table of its subject, a line in testdata, and `make reference`.
 //
 // Invariants: nothing here reaches a file, a network or another database; refused.go lists what is left out for that. An
 // option that changes results is honoured or refused by name.

@@ -12,7 +12,7 @@
 // its slice of arguments; the memory of every result of variable size is charged to the budget before it is allocated
 // (TextBuilder and ListOf do so). A generated test in package cypher checks that for every function in the tables.
 //
-// To add a function: a row in the table of its subject, its text in show/functiontexts.go and a line in docs/CYPHER.md;
+// To add a function: a row in the table of its subject and its text in show/functiontexts.go, then `make reference`;
 // `go test -rewrite` writes its signature to testdata. The tests name what is missing.
 //
 // It must not depend on syntax, plans, rows, transactions, tenants, the system clock or the system's time zones.

@@ -5,7 +5,7 @@
 // value: schema.go for indexes and constraints, library.go for functions and procedures, server.go for what fn.Server
 // knows. The columns and their order are those of Neo4j 5. A column without a value is always null: Nexus has no such fact.
 //
-// To add a listing: its columns, a line in the table, its last word in parse/show.go, and docs/CYPHER.md, which a test
+// To add a listing: its columns, a line in the table, its last word in parse/show.go, and docs/reference/show.md, which a test
 // compares.
 //
 // It must not depend on syntax, plans, tenants or wire formats.

@@ -9,5 +9,5 @@
 // Invariants: an option is honoured or refused by name before any work is done; memory is charged before it is allocated; every
 // loop reports to a runner.
 //
-// To add an algorithm: a row in the table of its family, and a line in docs/ALGORITHMS.md.
+// To add an algorithm: a row in the table of its family, and a line in docs/reference/algorithms.md.
 package gds
