@@ -176,6 +176,9 @@ func (l *Learner) remember(keyID string, now time.Time) {
 }
 
 func (r *Reconciler) learn(ctx context.Context, keyID string) error {
+	if _, known := r.machine.Key(keyID); known { // another lookup has ended since the caller checked
+		return nil
+	}
 	key, err := r.client.Key(ctx, keyID)
 	if err != nil {
 		if errors.Is(err, ErrNotFound) {
