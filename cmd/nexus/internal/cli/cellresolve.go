@@ -9,8 +9,8 @@ import (
 	"github.com/hivellm/nexus/api/types"
 )
 
-const discardedUsers = "the HiveHub user of a discarded tenant gets a new one, with the status that the hub has: " +
-	"if you had suspended that tenant, suspend its user at the hub"
+const discardedUsers = "if this has deleted a lost tenant of a HiveHub user, and not only a diverged copy, the user gets a new tenant with the status " +
+	"that the hub has: if you had suspended the old one, suspend its user at the hub"
 
 func (p *program) cellDiscardCommand() *cobra.Command {
 	var confirmed bool
