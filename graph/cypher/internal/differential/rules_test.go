@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/hivellm/nexus/graph/cypher/plan"
@@ -30,6 +31,7 @@ func (d *database) check(q query, got, want outcome) string {
 		return fmt.Sprintf("the error %q in its total spelling %s", want.err, q.total)
 	case got.err == nil:
 		return q.differences(got, want)
+	case strings.Contains(got.err.Error(), "is not of the form"): // only a plan that looks an element id up refuses the other form (docs/CYPHER.md)
 	case q.total == q.plain || d.run(q.plain, plan.Basis{}, largeBudget).err == nil:
 		return fmt.Sprintf("the error %q, which the written order does not", got.err)
 	}
