@@ -7,7 +7,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -26,6 +25,11 @@ type DryRun struct {
 // Meta returns the metadata of the database version that the write produces.
 func (r *DryRun) Meta() graph.Meta { return r.out.Meta }
 
+// RewrittenBytes is graph.Output.RewrittenBytes.
+func (r *DryRun) RewrittenBytes(before graph.Meta) (uint64, error) {
+	return r.out.RewrittenBytes(before)
+}
+
 // DryRun does a dry run of a write against its base version, which need not be applied yet (R12). built is the
 // version that the query's draft produced, or nil. A panic is returned as an error. If the cluster's feature level
 // allows, it sets c.Size to the database's resulting size.
@@ -39,9 +43,6 @@ func (m *Machine) DryRun(c *command.GraphWrite, base, built *graph.Graph) (r *Dr
 	if err != nil {
 		return nil, fmt.Errorf("dry run of a write: %w", err)
 	}
-	if err := m.checkOverwrites(base.Meta(), out); err != nil {
-		return nil, err
-	}
 	if m.FeatureLevel() >= command.LevelSizedWrites {
 		c.Size = &command.Size{Nodes: out.Meta.Nodes, Relationships: out.Meta.Relationships, Bytes: out.Meta.Bytes}
 	}
@@ -52,34 +53,6 @@ func (m *Machine) DryRun(c *command.GraphWrite, base, built *graph.Graph) (r *Dr
 		out:   out,
 	}, nil
 }
-
-func (m *Machine) checkOverwrites(before graph.Meta, out *graph.Output) error {
-	if m.config.CheckOverwrites == nil {
-		return nil
-	}
-	refused := m.config.CheckOverwrites()
-	if refused == nil {
-		return nil
-	}
-	var stored storedBytes
-	if err := out.WriteTo(&stored); err != nil || out.Meta.Bytes+uint64(stored) <= before.Bytes {
-		return err
-	}
-	return refused
-}
-
-// storedBytes is a graph.Writer that adds up the records of nodes and relationships.
-type storedBytes uint64
-
-// Set implements graph.Writer.
-func (n *storedBytes) Set(kind store.Kind, _, value []byte) {
-	if kind == store.Node || kind == store.Relationship {
-		*n += storedBytes(len(value))
-	}
-}
-
-// Delete implements graph.Writer.
-func (*storedBytes) Delete(store.Kind, []byte) {}
 
 // offerKey identifies the version that a write will produce. It includes the database, because stamps are unique only
 // within one.

@@ -35,8 +35,6 @@ type Config struct {
 	Cache     CacheOptions
 	// MemoryBudgetBytes limits the total size of the databases in memory. 0 means no limit.
 	MemoryBudgetBytes uint64
-	// CheckOverwrites returns an error while a dry run must reject writes that store more bytes than they free. It may be nil.
-	CheckOverwrites func() error
 	// SkipEntries lists the indexes of log entries to skip without applying them. It is an operator's last resort for
 	// an entry that crashes every node (R34), and must be the same on all nodes.
 	SkipEntries []uint64

@@ -53,8 +53,10 @@ func (n *Node) DiskRoomBytes() uint64 {
 // CheckDisks returns a *DiskError while data must not grow (R28). A voter that does not answer does not block writes.
 func (n *Node) CheckDisks() error { return n.monitor.CheckDisks() }
 
-// CheckOverwrites returns a *DiskError while data must not be replaced either: see reserve.Reserve.Tight.
-func (n *Node) CheckOverwrites() error { return n.monitor.CheckOverwrites() }
+// ClaimRewrite is ClaimRoom for records that replace others. It needs room only on a quorum, where laterBytes must fit too.
+func (n *Node) ClaimRewrite(tenant tenancy.ID, sizeBytes, laterBytes uint64) error {
+	return n.monitor.ClaimRewrite(tenant, sizeBytes, laterBytes)
+}
 
 // UnclaimedRoomBytes returns the largest size that ClaimRoom would accept now.
 func (n *Node) UnclaimedRoomBytes(tenant tenancy.ID) uint64 { return n.monitor.RoomBytes(tenant) }

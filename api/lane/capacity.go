@@ -68,6 +68,28 @@ func (l *lane) claimForEvents(base, from, to graph.Meta) error {
 	return err
 }
 
+// freeingRewriteBytes is how much a write may rewrite without a claim if it frees as much. So a full disk lets through the removal
+// of large properties, and a delete that updates a counter.
+const freeingRewriteBytes = 1 << 20
+
+// claimForRewrites claims room for the records that a write or its part stores again. The write has begun on base, and this part
+// on on. layered is nil, or sums up the parts: their records wait in a layer, and are all stored once more when that is merged.
+func (l *lane) claimForRewrites(base, on graph.Meta, dryRun *fsm.DryRun, layered *uint64) error {
+	rewritten, err := dryRun.RewrittenBytes(on)
+	if err != nil || rewritten == 0 {
+		return err
+	}
+	var later uint64
+	if layered != nil {
+		*layered += rewritten
+		later = *layered
+	}
+	if freed := base.Bytes - min(base.Bytes, dryRun.Meta().Bytes); max(rewritten, later) <= min(freed, freeingRewriteBytes) {
+		return nil
+	}
+	return l.set.config.Node.ClaimRewrite(l.place.Tenant, rewritten, later)
+}
+
 // maxEventBytes returns the size of events beyond which a job's write to base goes without them.
 func (l *lane) maxEventBytes(job *Job, base *graph.Graph, draft *graph.Draft) uint64 {
 	account, ok := l.set.config.Machine.Registry().Account(l.place.Tenant)

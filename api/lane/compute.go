@@ -288,7 +288,7 @@ func (l *lane) stage(m *member, base *graph.Graph, draft *graph.Draft) (*member,
 	}
 	write := l.command(m, changes)
 	addRows(m, write)
-	return l.dryRun(m, write, base, built)
+	return l.dryRun(m, write, base, built, nil)
 }
 
 // addRows stores the result rows in the command if another node may need them: to replay an idempotent request, or to
@@ -309,11 +309,17 @@ func (l *lane) stageViolation(m *member, base *graph.Graph, stamp graph.Stamp, r
 	draft := graph.NewDraft(base, stamp, graph.DraftLimits{})
 	write := l.command(m, draft.Changes())
 	write.Refusal = encodeViolation(refused)
-	return l.dryRun(m, write, base, draft.Graph())
+	return l.dryRun(m, write, base, draft.Graph(), nil)
 }
 
-func (l *lane) dryRun(m *member, write *command.GraphWrite, base, built *graph.Graph) (*member, *graph.Graph) {
+// dryRun verifies a write, or the last part of large, which is otherwise nil.
+func (l *lane) dryRun(m *member, write *command.GraphWrite, base, built *graph.Graph, large *largeWrite) (*member, *graph.Graph) {
 	dryRun, err := l.set.config.Machine.DryRun(write, base, built)
+	if err == nil && large != nil {
+		err = l.claimForRewrites(large.base.Meta(), base.Meta(), dryRun, &large.rewritten)
+	} else if err == nil {
+		err = l.claimForRewrites(base.Meta(), base.Meta(), dryRun, nil)
+	}
 	if err == nil {
 		m.encoded, err = l.set.config.Machine.Encode(write)
 	}

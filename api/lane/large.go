@@ -57,6 +57,8 @@ type largeWrite struct {
 	number  uint32    // sequence number of the next part
 	since   time.Time // when work on the current part started
 	pending []*proposer.Proposal
+	// rewritten is the size of the existing records that the parts have stored again.
+	rewritten uint64
 
 	// These are set when the query has finished executing.
 	member *member
@@ -115,7 +117,7 @@ func (w *largeWrite) end() {
 	write := l.command(m, last.Changes)
 	write.Part = &command.Part{Number: w.number, Last: true}
 	addRows(m, write)
-	if m, _ = l.dryRun(m, write, last.On, last.Built); m.write == nil {
+	if m, _ = l.dryRun(m, write, last.On, last.Built, w); m.write == nil {
 		w.abort()
 	}
 	b := &batch{members: []*member{m}}
@@ -154,6 +156,9 @@ func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 	}
 	dryRun, err := machine.DryRun(write, p.On, p.Built)
 	if err != nil {
+		return next, err
+	}
+	if err := l.claimForRewrites(w.base.Meta(), p.On.Meta(), dryRun, &w.rewritten); err != nil {
 		return next, err
 	}
 	encoded, err := machine.Encode(write)

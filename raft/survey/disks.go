@@ -6,10 +6,17 @@ import (
 )
 
 // DiskError rejects a write that adds data, because a voter is short of disk space (R28).
-type DiskError struct{ Node string }
+type DiskError struct {
+	Node string
+	// Rewrites is set if the write changes more existing data than the disk has room for.
+	Rewrites bool
+}
 
 // Error implements error.
 func (e *DiskError) Error() string {
+	if e.Rewrites {
+		return fmt.Sprintf("node %s lacks the disk space to store the changed nodes and relationships again: change fewer at a time, or free space; reads and deletes still work", e.Node)
+	}
 	return fmt.Sprintf("node %s is short of disk space: writes that add data are rejected until space is freed; reads and deletes still work", e.Node)
 }
 
@@ -17,40 +24,15 @@ func (e *DiskError) Error() string {
 // answer does not block writes.
 func (m *Monitor) CheckDisks() error {
 	if m.config.Disk.State().Short() {
-		return &DiskError{m.config.Name}
+		return &DiskError{Node: m.config.Name}
 	}
 	members := m.Last().Members
 	for i := range members {
 		if member := &members[i]; member.Voter && member.Disk.Short() && member.ID != m.config.NodeID {
-			return &DiskError{member.Title()}
+			return &DiskError{Node: member.Title()}
 		}
 	}
 	return nil
-}
-
-// CheckOverwrites is CheckDisks for writes that replace data, whose old copy takes room until it is compacted. They are rejected
-// only while the quorum depends on a voter whose disk is tight.
-func (m *Monitor) CheckOverwrites() error {
-	members, voters, roomy, named := m.Last().Members, 0, 0, ""
-	for i := range members {
-		member := &members[i]
-		if !member.Voter {
-			continue
-		}
-		tight := member.diskTight
-		if voters++; member.ID == m.config.NodeID {
-			tight = m.tight()
-		}
-		if tight {
-			named = member.Title()
-		} else if member.Healthy() {
-			roomy++
-		}
-	}
-	if named == "" || roomy > voters/2 {
-		return nil
-	}
-	return &DiskError{named}
 }
 
 func (m *Monitor) tight() bool {

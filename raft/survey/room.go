@@ -24,6 +24,15 @@ func (c *claims) age() {
 	c.recent, c.earlier = period{}, c.recent
 }
 
+// add counts a claim. The caller holds mu.
+func (c *claims) add(tenant tenancy.ID, sizeBytes uint64) {
+	if c.recent.byTenant == nil {
+		c.recent.byTenant = map[tenancy.ID]uint64{}
+	}
+	c.recent.total += sizeBytes
+	c.recent.byTenant[tenant] += sizeBytes
+}
+
 const sparedBytes = 32 << 20
 
 // left returns what a tenant may still claim of the room: what the others leave, without sparedBytes or half of that. So a busy tenant
@@ -51,20 +60,51 @@ func (m *Monitor) ClaimRoom(tenant tenancy.ID, sizeBytes uint64) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if sizeBytes > c.left(tenant, room) {
-		return &DiskError{node}
+		return &DiskError{Node: node}
 	}
-	if c.recent.byTenant == nil {
-		c.recent.byTenant = map[tenancy.ID]uint64{}
-	}
-	c.recent.total += sizeBytes
-	c.recent.byTenant[tenant] += sizeBytes
+	c.add(tenant, sizeBytes)
 	return nil
+}
+
+// ClaimRewrite is ClaimRoom for records that replace others, whose old copies take room until they are compacted. laterBytes must fit
+// as well, and are not claimed yet. The claim fails only if the quorum depends on a voter without that room, so that one full disk
+// stops no update.
+func (m *Monitor) ClaimRewrite(tenant tenancy.ID, sizeBytes, laterBytes uint64) error {
+	members, own, c := m.Last().Members, m.ownDisk(), &m.claims
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	voters, roomy, lacking := 0, 0, ""
+	for i := range members {
+		member, disk := &members[i], &members[i]
+		if !member.Voter {
+			continue
+		}
+		if voters++; member.ID == m.config.NodeID {
+			disk = &own
+		}
+		if measured := disk.DiskNeeded > 0 || disk.diskTight; measured && sizeBytes+laterBytes > c.left(tenant, m.roomOf(disk)) {
+			lacking = member.Title()
+		} else if member.Healthy() {
+			roomy++
+		}
+	}
+	if lacking != "" && roomy <= voters/2 {
+		return &DiskError{Node: lacking, Rewrites: true}
+	}
+	c.add(tenant, sizeBytes)
+	return nil
+}
+
+// ownDisk returns a member that has only the last measurement of this node's disk.
+func (m *Monitor) ownDisk() Member {
+	own := Member{Disk: m.config.Disk.State(), DiskNeeded: m.neededBytes(), diskTight: m.tight()}
+	own.DiskFree, _ = m.config.Space()
+	return own
 }
 
 // measuredRoom returns the least that a voter's disk can take before it is tight (reserve.Reserve.Tight), and the name of that voter.
 func (m *Monitor) measuredRoom() (least uint64, node string) {
-	own := Member{Disk: m.config.Disk.State(), DiskNeeded: m.neededBytes(), diskTight: m.tight()}
-	own.DiskFree, _ = m.config.Space()
+	own := m.ownDisk()
 	least, node = m.roomOf(&own), m.config.Name
 	members := m.Last().Members
 	for i := range members {

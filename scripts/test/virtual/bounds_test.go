@@ -77,6 +77,52 @@ func TestBounds_ADeleteGoesWithoutEventsThatDoNotFit(t *testing.T) {
 	})
 }
 
+// An update of a few bytes stores a whole record again, and a write in parts does so twice.
+func TestBounds_AnUpdateNeedsRoomForTheRecordsThatItRewrites(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		const count, documentBytes = 1000, 4000
+		free := make([]atomic.Uint64, len(s.Nodes))
+		for i, n := range s.Nodes {
+			free[i].Store(1 << 30)
+			n.Stop(s.T)
+			n.FreeBytes = free[i].Load
+			s.restart(s.T, i)
+			time.Sleep(10 * time.Second)
+		}
+		s.run(documents(count, documentBytes), "MATCH (d:Document) SET d.seen = 0", "CREATE (:Large {body: apoc.text.repeat('x', 900000), seen: 0})")
+		for room := uint64(math.MaxUint64); room > count*documentBytes*3/4; room = s.Nodes[0].Raft.UnclaimedRoomBytes(tenancy.ID{}) {
+			for i := range free {
+				free[i].Store(free[i].Load() - min(room/8, 32<<20))
+			}
+			time.Sleep(5 * time.Second)
+		}
+		const updateAll, some = "MATCH (d:Document) SET d.seen = 1", "MATCH (d:Document) WITH d LIMIT 500 "
+		for _, step := range []struct {
+			text string
+			want refusal.Code
+		}{
+			{updateAll, refusal.Overloaded},
+			{"MATCH (d:Document) REMOVE d.seen", refusal.Overloaded},
+			{some + "UNWIND range(1, 130) AS i SET d.seen = i % 100", refusal.Overloaded}, // in parts
+			{some + "SET d.seen = 2", ""},
+			{"MATCH (n:Large) SET n.seen = 1", ""},
+		} {
+			expect(s.T, step.text, s.query(0, s.key, step.text), step.want)
+			time.Sleep(5 * time.Second)
+		}
+		free[0].Store(1 << 30)
+		free[1].Store(1 << 30)
+		time.Sleep(5 * time.Second)
+		s.run(updateAll) // a quorum has room
+		for i := range free {
+			free[i].Store(16 << 10)
+		}
+		time.Sleep(5 * time.Second)
+		expect(s.T, "an update on tight disks", s.query(0, s.key, "MATCH (n:Large) SET n.seen = 2"), refusal.Overloaded)
+		s.run(some+"REMOVE d.body", "MATCH (d:Document) DELETE d")
+	})
+}
+
 func TestBounds_AWriteThatLeavesNothingNeedsRoomInTheLog(t *testing.T) {
 	withShopper(t, 1, func(s shopper) {
 		s.run(documents(20, 100_000), "UNWIND range(1, 5000) AS i CREATE ()-[:R]->()")

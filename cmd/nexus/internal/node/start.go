@@ -112,7 +112,6 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 	n.machine, err = fsm.Open(overridden(fsm.Config{
 		Dir: filepath.Join(c.DataDir, provision.FolderMachine), ClusterID: files.identity.ClusterID, Logger: n.logger, Fatal: fatal,
 		MemoryBudgetBytes: budget, SkipEntries: c.SkipEntries, Cache: cache, Store: storeOptions,
-		CheckOverwrites: func() error { return n.raft.CheckOverwrites() }, // Raft is open before the first write
 	}, n.env.Overrides.Machine))
 	if err != nil {
 		return fmt.Errorf("open the state machine: %w", err)
