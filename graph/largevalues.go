@@ -144,10 +144,7 @@ func (w *recordWriter) putValues(entity EntityKind, id uint64) {
 		// If the old record is unreadable, writing all values gives the same result.
 		old, _, err := w.stored.Read(recordKind, recordkey.AppendID(w.suffix[:0], id))
 		apart = err == nil && isSplit(old)
-		if base := (entities{g: w.out.base}); base.g != nil {
-			same = slices.EqualFunc(w.had, w.has, func(a, b largeValue) bool { return a.key == b.key }) &&
-				sameLargeValues(base.large(entity, id, maxUnsplitBytes), w.out.made.large(entity, id, maxUnsplitBytes))
-		}
+		same = w.out.keepsLargeValues(entity, id, w.had, w.has)
 	}
 	if apart && same {
 		return
@@ -166,6 +163,13 @@ func (w *recordWriter) putValues(entity EntityKind, id uint64) {
 			w.Set(valueKind, appendValueSuffix(w.suffix[:0], id, v.key), v.value)
 		}
 	}
+}
+
+// keepsLargeValues reports whether the hashes in memory show that an entity's large values have not changed. It has some, and had some.
+func (o *Output) keepsLargeValues(entity EntityKind, id uint64, had, has []largeValue) bool {
+	base := entities{g: o.base}
+	return base.g != nil && slices.EqualFunc(had, has, func(a, b largeValue) bool { return a.key == b.key }) &&
+		sameLargeValues(base.large(entity, id, maxUnsplitBytes), o.made.large(entity, id, maxUnsplitBytes))
 }
 
 // formerValues appends the large values that an entity had before the changes.

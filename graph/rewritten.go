@@ -1,9 +1,12 @@
 package graph
 
-import "slices"
+import (
+	"bytes"
+	"slices"
+)
 
 // RewrittenBytes returns how much the store writes again of nodes and relationships that the version before had. A change of a few
-// bytes rewrites a whole record but for its large values, and the old record stays on disk until a compaction.
+// bytes rewrites a whole record but for its unchanged large values, and the old record stays on disk until a compaction.
 func (o *Output) RewrittenBytes(before Meta) (uint64, error) {
 	var ids [8]uint64 // most writes need no allocation
 	var total uint64
@@ -13,7 +16,7 @@ func (o *Output) RewrittenBytes(before Meta) (uint64, error) {
 			return 0, err
 		}
 		if record != nil {
-			total += uint64(len(record) - o.largeValueBytes(NodeEntity, id, nodeProperties(record)))
+			total += uint64(len(record) - o.unchangedValueBytes(NodeEntity, id, nodeProperties(record)))
 		}
 	}
 	for _, id := range existing(ids[:0], o.log.relationships, before.NextRelationship) {
@@ -22,7 +25,7 @@ func (o *Output) RewrittenBytes(before Meta) (uint64, error) {
 			return 0, err
 		}
 		if found {
-			total += uint64(relationshipHeadBytes + len(properties) - o.largeValueBytes(RelationshipEntity, id, properties))
+			total += uint64(relationshipHeadBytes + len(properties) - o.unchangedValueBytes(RelationshipEntity, id, properties))
 		}
 	}
 	return total, nil
@@ -42,9 +45,17 @@ func existing(dst, ids []uint64, next uint64) []uint64 {
 	return slices.Compact(dst)
 }
 
-func (o *Output) largeValueBytes(entity EntityKind, id uint64, properties []byte) (total int) {
-	for _, v := range o.made.largeValues(nil, entity, id, properties) {
-		total += len(v.value)
+// unchangedValueBytes returns the size of an entity's large values that the store need not write again.
+func (o *Output) unchangedValueBytes(entity EntityKind, id uint64, properties []byte) (total int) {
+	if len(properties) <= maxUnsplitBytes {
+		return 0
+	}
+	had, has := o.formerValues(nil, entity, id), o.made.largeValues(nil, entity, id, properties)
+	all := len(had) > 0 && o.keepsLargeValues(entity, id, had, has)
+	for _, v := range has {
+		if all || slices.ContainsFunc(had, func(old largeValue) bool { return old.key == v.key && bytes.Equal(old.value, v.value) }) {
+			total += len(v.value)
+		}
 	}
 	return total
 }

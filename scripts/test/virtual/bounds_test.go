@@ -89,7 +89,7 @@ func TestBounds_AnUpdateNeedsRoomForTheRecordsThatItRewrites(t *testing.T) {
 			s.restart(s.T, i)
 			time.Sleep(10 * time.Second)
 		}
-		s.run(documents(count, documentBytes), "MATCH (d:Document) SET d.seen = 0", "CREATE (:Large {body: apoc.text.repeat('x', 900000), seen: 0})")
+		s.run(documents(count, documentBytes), "MATCH (d:Document) SET d.seen = 0", "UNWIND range(1, 5) AS i CREATE (:Large {body: apoc.text.repeat('x', 900000), seen: 0})")
 		for room := uint64(math.MaxUint64); room > count*documentBytes*3/4; room = s.Nodes[0].Raft.UnclaimedRoomBytes(tenancy.ID{}) {
 			for i := range free {
 				free[i].Store(free[i].Load() - min(room/8, 32<<20))
@@ -105,6 +105,7 @@ func TestBounds_AnUpdateNeedsRoomForTheRecordsThatItRewrites(t *testing.T) {
 			{"MATCH (d:Document) REMOVE d.seen", refusal.Overloaded},
 			{some + "UNWIND range(1, 130) AS i SET d.seen = i % 100", refusal.Overloaded}, // in parts
 			{some + "SET d.seen = 2", ""},
+			{"MATCH (n:Large) SET n.body = replace(n.body, 'x', 'y')", refusal.Overloaded},
 			{"MATCH (n:Large) SET n.seen = 1", ""},
 		} {
 			expect(s.T, step.text, s.query(0, s.key, step.text), step.want)
