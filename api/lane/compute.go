@@ -252,7 +252,7 @@ func (l *lane) evaluate(m *member, current *graph.Graph, draft *graph.Draft) err
 		return err
 	}
 	l.skipReserved(draft, current.Meta())
-	rows := NewRowBuffer(job.Encode, job.Options.Limits.MaxMemoryBytes)
+	rows := NewRowBuffer(job.Encode, job.Options.Limits.MaxMemoryBytes, job.ReserveRows)
 	summary, err := runQuery(m.ticket, draft, rows)
 	m.result = rows.Result()
 	m.result.Summary = summary

@@ -91,6 +91,9 @@ type Job struct {
 	Wrote func(operations int)
 	// Encode appends one result row to dst in the client's wire format. It is called on the lane's goroutine.
 	Encode func(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error)
+	// ReserveRows, if not nil, charges the memory of the encoded rows until the client has read them. Its error fails the write before
+	// it has an effect. It is called on the lane's goroutine.
+	ReserveRows func(bytes int64) error
 	// Waiter, if not nil, makes the job wait for transactions that have locked data that it writes.
 	Waiter lock.Waiter
 	// Locks, if not nil, holds the locks of the transaction that the job commits. The lane takes what the commit needs in addition, and

@@ -11,15 +11,25 @@ import (
 type RowBuffer struct {
 	encode func(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error)
 	limit  uint64
+	// reserve raises the memory that is charged for the buffer, which now is reserved.
+	reserve  func(bytes int64) error
+	reserved int
 
 	columns []string
 	buffer  []byte
 	ends    []int
 }
 
-// NewRowBuffer returns a buffer for at most limit bytes of rows. A limit of 0 means no limit.
-func NewRowBuffer(encode func(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error), limit uint64) *RowBuffer {
-	return &RowBuffer{encode: encode, limit: limit}
+const (
+	// unchargedRowBytes is how much memory the rows of a write take before they are charged.
+	unchargedRowBytes = 64 << 10
+	// bytesPerRow is the memory of a row besides its encoding: its end, and its slice in the result.
+	bytesPerRow = 32
+)
+
+// NewRowBuffer returns a buffer for at most limit bytes of rows. A limit of 0 means no limit. reserve is Job.ReserveRows.
+func NewRowBuffer(encode func(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error), limit uint64, reserve func(bytes int64) error) *RowBuffer {
+	return &RowBuffer{encode: encode, limit: limit, reserve: reserve, reserved: unchargedRowBytes}
 }
 
 // Columns implements cypher.Sink.
@@ -38,6 +48,10 @@ func (b *RowBuffer) Row(g *graph.Graph, row []value.Value) error {
 	b.ends = append(b.ends, len(buffer))
 	if b.limit > 0 && uint64(len(buffer)) > b.limit {
 		return &cypher.LimitError{Limit: "memory", Value: b.limit}
+	}
+	if size := cap(buffer) + bytesPerRow*cap(b.ends); size > b.reserved && b.reserve != nil {
+		b.reserved = size
+		return b.reserve(int64(size))
 	}
 	return nil
 }

@@ -50,7 +50,8 @@ func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id command.Req
 		}
 		job := &lane.Job{
 			Query: r.Query, Options: r.Options, Request: id, Idempotency: e.idempotencyKey(r), Forwarded: r.Input.Forwarded,
-			Encode: r.Encoder().AppendRow, Wrote: r.Running.Wrote, Waiter: e.transactions.WaiterOf(r), Migration: r.Input.Migration, Origin: r.Origin,
+			Encode: r.Encoder().AppendRow, ReserveRows: r.Running.ReserveOutput, Wrote: r.Running.Wrote,
+			Waiter: e.transactions.WaiterOf(r), Migration: r.Input.Migration, Origin: r.Origin,
 		}
 		result, err := e.runInLane(ctx, r, term, job)
 		if err == nil {

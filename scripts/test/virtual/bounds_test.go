@@ -45,6 +45,21 @@ func documents(count, bytes int) string {
 	return fmt.Sprintf("UNWIND range(1, %d) AS i CREATE (:Document {body: apoc.text.repeat('x', %d)})", count, bytes)
 }
 
+// The rows of a write wait in memory for a slow client, so they count before the write has an effect.
+func TestBounds_TheRowsOfAWriteAreReserved(t *testing.T) {
+	withShopper(t, 1, func(s shopper) {
+		for range 8 {
+			s.run(documents(10, 100_000))
+		}
+		for _, text := range []string{"CREATE (:Mark) WITH 1 AS one MATCH (d:Document) RETURN d", "CALL () { MERGE (:Batch) } IN TRANSACTIONS MATCH (d:Document) RETURN d"} {
+			if answer := s.call(http.MethodPost, "/db/neo4j/query/v2", map[string]any{"statement": text}); !strings.Contains(fmt.Sprint(answer), "memory") {
+				s.Errorf("%s: got %.200s, want a refusal for memory", text, fmt.Sprint(answer))
+			}
+		}
+		s.wantCount("MATCH (m:Mark) RETURN count(m)", 0)
+	}, func(o *apitest.Options) { o.QueryMemoryBytes = 6 << 20 })
+}
+
 func TestBounds_ADeleteGoesWithoutEventsThatDoNotFit(t *testing.T) {
 	withShopper(t, 3, func(s shopper) {
 		const roomy = 1 << 30
