@@ -156,7 +156,9 @@ func (in *inbox) ahead() bool {
 		in.seen = in.busy
 		return false
 	}
-	in.startReading()
+	if in.startReading(); in.busy && in.full() && in.client.ClientGone() {
+		in.interrupt(true)
+	}
 	return true
 }
 

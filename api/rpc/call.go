@@ -44,6 +44,7 @@ type call struct {
 	load       *running.Load
 	charge     admission.Charge
 	out        tagged.Writer
+	reserved   int // bytes of out that load accounts for
 
 	lifecycle lifecycle.Request
 }
@@ -76,6 +77,9 @@ func (c *call) run() {
 	if !c.answered {
 		c.respond()
 	}
+	if len(c.out.Bytes) > uncountedBytes {
+		c.load.Evictable(func() { go c.session.close() })
+	}
 	c.session.write(c.out.Bytes)
 	c.finish()
 }
@@ -95,7 +99,7 @@ func (c *call) respond() {
 	}
 	if c.err != nil {
 		c.lifecycle.Err = c.refusalOf(c.err)
-		c.out.Bytes = c.out.Bytes[:prefixBytes]
+		c.out.Bytes = make([]byte, prefixBytes, 1<<10) // what was refused must not stay while the error waits for the client
 		c.out.Err(c.id, messageOf(c.lifecycle.Err))
 	}
 }

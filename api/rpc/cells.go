@@ -120,6 +120,8 @@ func (c *call) route() cells.Pass {
 		c.err = err
 	case !pass.Elsewhere:
 		c.err = c.identify()
+	case len(answer.Frame) > uncountedBytes && c.reserve(len(answer.Frame)) != nil:
+		c.err = refusal.New(refusal.UnknownOutcome, "The tenant's cell has answered, but this node lacks the memory to pass that on. A write may have been applied")
 	default:
 		if c.out.Bytes, c.answered = answer.Frame, true; c.verb.changesSession {
 			s.use(answer.Database, answer.Home)

@@ -50,7 +50,8 @@ func (c *call) cypher() error {
 	c.out.Key("stats")
 	c.writeStats(&summary.Stats)
 	c.out.Key("execution_time_ms")
-	return c.answer(value.Int(summary.Elapsed.Milliseconds()))
+	c.out.Value(value.Int(summary.Elapsed.Milliseconds())) // nothing may fail once a write is applied
+	return nil
 }
 
 // writeStats writes the counters that are not zero.
@@ -66,11 +67,10 @@ func (c *call) writeStats(stats *cypher.Stats) {
 
 // result appends rows to the response of a call.
 type result struct {
-	call     *call
-	columns  []string
-	count    int
-	reserved int   // bytes of the response that the load accounts for
-	lost     error // why rows are missing
+	call    *call
+	columns []string
+	count   int
+	lost    error // why rows are missing
 }
 
 // Columns implements query.Sink.
@@ -105,10 +105,12 @@ func (r *result) keep(buffer []byte) error {
 	if len(buffer) > maxResultBytes {
 		return refusal.New(refusal.QueryLimitExceeded, "The result is larger than %d bytes: ask for less, or stream it over HTTP", maxResultBytes)
 	}
-	more := cap(buffer) - r.reserved
-	r.call.out.Bytes, r.reserved = buffer, cap(buffer)
+	if err := r.call.reserve(cap(buffer)); err != nil {
+		return err
+	}
+	r.call.out.Bytes = buffer
 	r.count++
-	return r.call.load.Grow(int64(more))
+	return nil
 }
 
 func (c *call) createNode() error {

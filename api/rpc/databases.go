@@ -64,6 +64,10 @@ func (c *call) databaseName() string { return cmp.Or(c.database, c.home()) }
 // stats has the fields of GET /stats.
 func (c *call) stats() error {
 	s, err := c.service.Stats(c.context, c.lifecycle.Principal, c.database)
+	if err == nil {
+		err = c.load.Hold() // until the answer is written
+	}
+	defer c.load.Yield()
 	if err != nil {
 		return err
 	}
@@ -86,6 +90,10 @@ func counts(list []describe.NameCount) value.Value {
 func fromSchema(part func(api.Schema) value.Value) func(*call) error {
 	return func(c *call) error {
 		schema, err := c.service.Schema(c.context, c.lifecycle.Principal, c.database)
+		if err == nil {
+			err = c.load.Hold() // until the answer is written
+		}
+		defer c.load.Yield()
 		if err != nil {
 			return err
 		}

@@ -120,9 +120,14 @@ func (s *session) write(frame []byte) {
 	for step := range slices.Chunk(frame, stepBytes) {
 		_ = s.conn.SetWriteDeadline(time.Now().Add(deliveryTimeout)) // fails only if Write does
 		if _, err := s.conn.Write(step); err != nil {
-			s.cancel()
-			_ = s.conn.Close()
+			s.close()
 			return
 		}
 	}
+}
+
+// close ends the session with all its calls. Any goroutine may call it.
+func (s *session) close() {
+	s.cancel()
+	_ = s.conn.Close()
 }

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
@@ -26,6 +27,8 @@ const (
 	maxEarlyBytes = 128 << 10
 	callBytes     = 512
 	earlyPatience = time.Second
+	// lookEvery is how often a connection that is not read is checked for its client's end.
+	lookEvery = 250 * time.Millisecond
 )
 
 // session is one client's connection.
@@ -147,15 +150,32 @@ func (s *session) start(c *call) {
 	select {
 	case s.server.workers <- struct{}{}:
 		s.busy()
-		s.calls.Go(func() error {
+		work := func() error {
 			defer s.done()
 			defer func() { <-s.server.workers }()
 			c.run()
 			return nil
-		})
+		}
+		if !s.calls.TryGo(work) {
+			s.withoutReading(func() { s.calls.Go(work) })
+		}
 	default:
-		c.run()
+		s.withoutReading(c.run)
 	}
+}
+
+// withoutReading runs what keeps the session's goroutine from reading, and ends the session if its client leaves meanwhile.
+func (s *session) withoutReading(wait func()) {
+	ctx, stop := context.WithCancel(s.context)
+	defer stop()
+	go func() {
+		for sleep.For(ctx, lookEvery) {
+			if s.conn.ClientGone() {
+				s.cancel()
+			}
+		}
+	}()
+	wait()
 }
 
 // authenticate checks the session's key. The principal is zero if its tenant is in another cell.

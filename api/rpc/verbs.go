@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"cmp"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -109,8 +110,27 @@ func (f fields) value() value.Value {
 	return value.MapOf(m.Map())
 }
 
-// answer writes the value of a successful response.
-func (c *call) answer(v value.Value) error {
+// answer writes the value of a successful response. A large one takes time slices and reserves its memory, and may be refused.
+func (c *call) answer(v value.Value) (err error) {
+	defer c.load.Yield()
+	c.out.Has = func(length int) bool {
+		if err == nil && length > max(c.reserved, uncountedBytes) {
+			err = cmp.Or(c.reserve(2*length), c.load.Pace())
+		}
+		return err == nil
+	}
 	c.out.Value(v)
-	return nil
+	return err
+}
+
+// reserve raises the memory that the load has for the response.
+func (c *call) reserve(bytes int) error {
+	if bytes <= c.reserved {
+		return nil
+	}
+	err := c.load.Grow(int64(bytes - c.reserved))
+	if err == nil {
+		c.reserved = bytes
+	}
+	return err
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/raft/tcp"
 )
 
 // Conn is an accepted connection.
@@ -18,6 +19,9 @@ type Conn struct {
 	idle   idleTimer
 	owner  owner
 }
+
+// ClientGone reports whether the client has closed the connection. It is for a session that does not read meanwhile. Any goroutine may call it.
+func (c *Conn) ClientGone() bool { return c != nil && tcp.PeerClosed(c.Conn) }
 
 // Context ends when the server no longer waits for its connections.
 func (c *Conn) Context() context.Context { return c.server.context }

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 // maxCallBytes bounds what one system call copies, since the garbage collector has to wait for it.
@@ -115,4 +117,15 @@ func (t *transfer) call(move func(fd uintptr, data []byte) (int, syscall.Errno),
 		t.done += n
 	}
 	return errno
+}
+
+// PeerClosed reports whether the other end has closed a connection of this package, although not all that it sent has been read.
+func PeerClosed(plain net.Conn) (closed bool) {
+	if c, adopted := plain.(*conn); adopted {
+		_ = c.socket.Control(func(fd uintptr) { // it fails only if this end is closed
+			ready, _ := unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLRDHUP}}, 0)
+			closed = ready > 0
+		})
+	}
+	return closed
 }
