@@ -37,6 +37,15 @@ func (v ViewMemory) Reserve(more uint64) bool {
 	return true
 }
 
+// ReserveFree is Reserve, but evicts nothing.
+func (v ViewMemory) ReserveFree(more uint64) bool {
+	fits := v.residency.fits(more)
+	if fits {
+		v.residency.views.bytes.Add(more)
+	}
+	return fits
+}
+
 // Recount replaces accounted bytes of views by others. It never blocks, and evicts nothing.
 func (v ViewMemory) Recount(before, after uint64) {
 	v.residency.views.bytes.Add(after - before)

@@ -25,6 +25,8 @@ type Owner struct {
 	// KeyID and AuthVersion identify the API key whose end, or whose tenant's suspension, stops the work; "" for none.
 	KeyID       string
 	AuthVersion uint64
+	// EndsWithTenant makes a suspension stop work that belongs to no single key.
+	EndsWithTenant bool
 	// Job and Database are shown in lists of queries. Work without a Job is not listed: it is part of a query that is.
 	Job, Database string
 	// Free means that the processor time is not billed.

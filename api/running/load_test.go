@@ -116,8 +116,13 @@ func TestLoad_IsListedStoppedAndBilledLikeAQuery(t *testing.T) {
 		if table.recheckLoads(func(Spec) error { return errSuspended }); suspended.Stopped() != errSuspended || len(table.List()) > 0 {
 			t.Errorf("got %v and the list %+v, want a load that has stopped and rests", suspended.Stopped(), table.List())
 		}
-		if billed != 2*time.Second {
-			t.Errorf("%v were billed, want 2s", billed)
+		shared := work(Owner{Tenant: tenantOf(t, 2), EndsWithTenant: true, Job: "view"})
+		shared.Yield()
+		if table.recheckLoads(func(Spec) error { return errSuspended }); shared.Stopped() != errSuspended {
+			t.Errorf("got %v, want work without a key that ends with its tenant", shared.Stopped())
+		}
+		if billed != 3*time.Second {
+			t.Errorf("%v were billed, want 3s", billed)
 		}
 	})
 }

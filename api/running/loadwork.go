@@ -203,12 +203,12 @@ func (t *Table) killLoad(number uint64, cause error) bool {
 	return false
 }
 
-// recheckLoads stops each load whose API key check refuses.
+// recheckLoads stops each load whose API key, or whose tenant if it has no key, check refuses.
 func (t *Table) recheckLoads(check func(Spec) error) {
 	owners := map[*loadEntry]Owner{}
 	t.mu.Lock()
 	for l := range t.loads {
-		if l.owner.KeyID != "" {
+		if l.owner.KeyID != "" || l.owner.EndsWithTenant {
 			owners[l.entry] = l.owner
 		}
 	}

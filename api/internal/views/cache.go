@@ -27,6 +27,8 @@ type Cache struct {
 	databases map[fsm.Place]*database
 	recent    list.List // of all entries, the least recently used first
 	sweeping  bool
+	// beyondShare has the databases whose views take more than their share.
+	beyondShare map[*database]struct{}
 }
 
 // database holds the views of one database.
@@ -34,6 +36,8 @@ type database struct {
 	place   fsm.Place
 	entries map[tenancy.Restriction]*entry
 	updates int
+	// bytes is the memory that its views take or have reserved, and shareBytes how much of that may displace others (share.go).
+	bytes, shareBytes uint64
 	// updateEnded is closed and replaced whenever an update ends.
 	updateEnded chan struct{}
 	// oldBytes is the memory of the old versions that its views keep, and measured what the last sweep has found between them.
@@ -65,7 +69,7 @@ type entry struct {
 
 // New returns an empty cache, whose views count towards the machine's memory budget. The caller must close it.
 func New(machine *fsm.Machine, queries *running.Table) *Cache {
-	c := &Cache{machine: machine, running: queries, databases: map[fsm.Place]*database{}}
+	c := &Cache{machine: machine, running: queries, databases: map[fsm.Place]*database{}, beyondShare: map[*database]struct{}{}}
 	c.alive, c.stop = context.WithCancel(context.Background())
 	machine.Residency().Views().EvictBy(c.evictOne)
 	return c
@@ -188,17 +192,19 @@ func (c *Cache) drop(e *entry) {
 	}
 	if e.update != nil {
 		e.update.cancel(errDropped)
+		c.recount(e.database, e.update.reserved, 0) // it stops at its next checkpoint
+		e.update.reserved = 0
 	}
 	c.recent.Remove(e.place)
 	e.place = nil
-	c.machine.Residency().Views().Recount(e.bytes(), 0)
+	c.recount(e.database, e.bytes(), 0)
 	delete(e.database.entries, e.restriction)
 	c.forgetIfUnused(e.database)
 }
 
 func (c *Cache) forgetIfUnused(d *database) {
 	if len(d.entries) == 0 && d.updates == 0 {
-		c.machine.Residency().Views().Recount(d.oldBytes, 0)
+		c.recount(d, d.oldBytes, 0)
 		d.oldBytes = 0
 		delete(c.databases, d.place)
 	}

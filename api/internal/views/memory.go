@@ -81,19 +81,6 @@ func (e *entry) busy() bool {
 	return e.update != nil
 }
 
-// evictOne drops the least recently used entry that no update needs, and reports whether there was one.
-func (c *Cache) evictOne() bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for at := c.recent.Front(); at != nil; at = at.Next() {
-		if e := at.Value.(*entry); !e.busy() {
-			c.drop(e)
-			return true
-		}
-	}
-	return false
-}
-
 // startSweeping starts the goroutine that sweeps until the cache is empty, unless it runs. The caller holds mu.
 func (c *Cache) startSweeping() {
 	if c.sweeping {
@@ -134,7 +121,7 @@ func (c *Cache) sweep() (kept []keptVersions) {
 				c.drop(e)
 			} else if view := e.current.view; view != nil {
 				columnBytes := view.Graph().ColumnBytes()
-				residency.Views().Recount(e.columnBytes, columnBytes)
+				c.recount(d, e.columnBytes, columnBytes)
 				e.columnBytes = columnBytes
 				k.sources[view.Source()] = true
 				k.copies += uint64(min(len(e.dependants), 1))
@@ -169,7 +156,7 @@ func (c *Cache) chargeOldVersions(k keptVersions) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.databases[d.place] == d {
-		c.machine.Residency().Views().Recount(d.oldBytes, total*k.copies)
+		c.recount(d, d.oldBytes, total*k.copies)
 		d.oldBytes = total * k.copies
 	}
 }

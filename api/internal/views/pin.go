@@ -19,6 +19,8 @@ var (
 	errDropped = errors.New("the view was dropped")
 	errBusy    = refusal.New(refusal.Overloaded, "memory: the view of the data role was evicted or changed repeatedly before it could be read")
 	errNoRoom  = refusal.New(refusal.Overloaded, "memory: the view of the data role does not fit into this node's memory.budget beside the databases in use")
+
+	errBeyondQuota = refusal.New(refusal.Overloaded, "memory: the views of the database's data roles that are being built would take more than the tenant's max_storage_bytes allows")
 )
 
 // Pin is fsm.Machine.Pin for a caller. It also returns a *refusal.Error if the caller's role is missing or paused, or if there is no

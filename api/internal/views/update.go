@@ -8,7 +8,6 @@ import (
 	"runtime/debug"
 
 	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -27,6 +26,8 @@ type update struct {
 	done chan struct{}
 	made shown
 	err  error
+	// reserved is the memory that is accounted for the work so far. The cache's lock guards it.
+	reserved uint64
 }
 
 // updater is the state of an update that its goroutine owns.
@@ -37,9 +38,10 @@ type updater struct {
 	view *graph.View
 	size size
 
-	residency *fsm.Residency
-	load      *running.Load
-	reserved  uint64
+	load *running.Load
+	// reserve accounts for more memory, and reserved is the sum of that.
+	reserve  func(more uint64) error
+	reserved uint64
 }
 
 // beginUpdate starts the goroutine of an update. The caller holds mu.
@@ -47,13 +49,16 @@ func (c *Cache) beginUpdate(e *entry, r request) {
 	ctx, cancel := context.WithCancelCause(c.alive)
 	e.update, e.latest = &update{cancel: cancel, done: make(chan struct{})}, r.source
 	e.database.updates++
-	w := &updater{request: r, role: e.role, view: e.current.view, size: e.size, residency: c.machine.Residency()}
+	w := &updater{request: r, role: e.role, view: e.current.view, size: e.size}
+	w.reserve = func(more uint64) error { return c.reserve(e, more) }
+	e.database.shareBytes = c.shareOf(r.source)
+	c.recount(e.database, 0, 0)
 	c.owned.Go(func() {
 		defer cancel(nil)
 		pinned, err := c.machine.Pin(ctx, r.place.Tenant, r.place.Database) // making room for the view must not evict its source
 		defer pinned.Release()
 		if err == nil {
-			w.load = c.running.Load(ctx, running.Owner{Tenant: r.place.Tenant, Job: Job, Database: r.database})
+			w.load = c.running.Load(ctx, running.Owner{Tenant: r.place.Tenant, Job: Job, Database: r.database, EndsWithTenant: true})
 			err = w.run()
 			w.load.Release()
 		}
@@ -71,7 +76,7 @@ func (c *Cache) endUpdate(e *entry, w *updater, err error) {
 	d.updates--
 	close(d.updateEnded)
 	d.updateEnded = make(chan struct{})
-	w.residency.Views().Recount(w.reserved, 0)
+	c.recount(d, u.reserved, 0)
 	if err == nil {
 		u.made = shown{w.view, w.index}
 	}
@@ -83,7 +88,7 @@ func (c *Cache) endUpdate(e *entry, w *updater, err error) {
 	default:
 		before := e.bytes()
 		e.current, e.size = u.made, w.size
-		w.residency.Views().Recount(before, e.bytes())
+		c.recount(d, before, e.bytes())
 		if c.touch(e); e.bytes() > before {
 			c.boundSmallViews(e)
 		}
@@ -167,8 +172,8 @@ func valueOf(attribute any) value.Value {
 func (w *updater) paceFrom(accounted uint64) graph.ViewPace {
 	return func(memoryBytes uint64) error {
 		if grown := memoryBytes - min(memoryBytes, accounted); grown > w.reserved {
-			if !w.residency.Views().Reserve(grown - w.reserved) {
-				return errNoRoom
+			if err := w.reserve(grown - w.reserved); err != nil {
+				return err
 			}
 			w.reserved = grown
 		}
