@@ -33,7 +33,7 @@ func (o *tenantOptions) addFlags(command *cobra.Command) {
 	flags.StringVar(&o.tenant, "tenant", "", "the `TENANT` to take from a backup of a cluster, by name or id")
 	flags.StringVar(&o.name, "name", "", "name of the copy (default: NAME-restored), or with --same-tenant of the tenant")
 	flags.BoolVar(&o.sameTenant, "same-tenant", false, "bring in the tenant itself with its keys, if it is lost, deleted or from another service")
-	flags.BoolVar(&o.newKeys, "new-keys", false, "with --same-tenant: revoke its keys, and print new ones")
+	flags.BoolVar(&o.newKeys, "new-keys", false, "with --same-tenant: revoke all its keys, and print a new one for each key of the file")
 	flags.BoolVar(&o.reuseName, "reuse-name", false, reuseNameHelp)
 	flags.StringVar(&o.into, "into", "", "give only the data to this `TENANT`, by name or id, which must be empty unless --replace is given")
 	flags.BoolVar(&o.replace, "replace", false, "replace the data of the same tenant, or of --into; its keys, limits and usage stay")
@@ -271,6 +271,9 @@ func (t *tenantImport) report(done types.ImportedTenant, databases []migratedDat
 	}
 	if t.request.SameTenant && !t.request.NewKeys && len(done.Keys) > 0 {
 		t.printer().Note("the listed keys work. Revoke any that was revoked elsewhere after the file was made")
+	}
+	if t.request.NewKeys {
+		t.printer().Note("all former keys are revoked. The listed ones replace those that worked at %s: revoke any that is no longer wanted, and create later ones again", moment)
 	}
 	if t.leftHubKeys {
 		t.printer().Note(`keys that HiveHub has generated are not replaced: "nexus key create" makes new ones, with --hub for a HiveHub user`)
