@@ -15,7 +15,7 @@ type DiskError struct {
 // Error implements error.
 func (e *DiskError) Error() string {
 	if e.Rewrites {
-		return fmt.Sprintf("node %s lacks the disk space to store the changed nodes and relationships again: change fewer at a time, or free space; reads and deletes still work", e.Node)
+		return fmt.Sprintf("node %s is short of disk space to store the changed nodes and relationships again: change fewer at a time, or free space; reads and deletes still work", e.Node)
 	}
 	return fmt.Sprintf("node %s is short of disk space: writes that add data are rejected until space is freed; reads and deletes still work", e.Node)
 }
