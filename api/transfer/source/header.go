@@ -72,6 +72,9 @@ type table struct {
 
 // column is a column of a table.
 type column struct {
+	// folded has a name of the column, and sheet.Fold of that.
+	folded [2]string
+
 	at   int    // from 0
 	name string // as in the header, without its type
 	// property is "" for a column that is not stored.
@@ -295,13 +298,21 @@ func (t *table) column(names ...string) *column {
 	for _, name := range names {
 		at := slices.IndexFunc(t.columns, func(c *column) bool { return c.name == name && name != "" })
 		if folded := sheet.Fold(name); at < 0 && folded != "" {
-			at = slices.IndexFunc(t.columns, func(c *column) bool { return sheet.Fold(c.name) == folded })
+			at = slices.IndexFunc(t.columns, func(c *column) bool { return c.foldedName() == folded })
 		}
 		if at >= 0 {
 			return t.columns[at]
 		}
 	}
 	return nil
+}
+
+// foldedName returns sheet.Fold of the column's name. A wide table is searched for many names, so it is computed once for each.
+func (c *column) foldedName() string {
+	if c.folded[0] != c.name {
+		c.folded = [2]string{c.name, sheet.Fold(c.name)}
+	}
+	return c.folded[1]
 }
 
 // spell returns the column that an option names. Its property is spelled as in the option.

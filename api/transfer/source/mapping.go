@@ -28,7 +28,9 @@ func (p *Plan) addTables() (first error) {
 		for _, stage := range stages {
 			for _, t := range p.tables {
 				if t.preview.problem == nil {
-					t.preview.problem = t.named(stage(t))
+					if t.preview.problem = p.memory.checkpoint(0); t.preview.problem == nil {
+						t.preview.problem = t.named(stage(t))
+					}
 					first = cmp.Or(first, t.preview.problem)
 				}
 			}

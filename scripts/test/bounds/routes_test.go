@@ -107,6 +107,20 @@ func importStep(bytes int) string {
 	return string(builder.Data(nil))
 }
 
+// tablesBesideAWideOne returns a form in which each small table's key is looked for among the columns of the wide one.
+func tablesBesideAWideOne(bytes int) string {
+	var form strings.Builder
+	add := func(name, content string) {
+		form.WriteString("--B\r\nContent-Disposition: form-data; name=\"f\"; filename=\"" + name + ".csv\"\r\n\r\n" + content + "\r\n")
+	}
+	for i := range 250 {
+		add(string([]byte{'t', 'a' + byte(i%26), 'a' + byte(i/26), 'x'}), "id,x\n1,2\n")
+	}
+	header := repeated(min(bytes, 1600<<10), "", strings.Repeat("k", 100)+"#", ",", "\n")
+	add("wide", header+strings.Repeat("1,", strings.Count(header, ","))+"1\n")
+	return form.String() + "--B--\r\n"
+}
+
 const (
 	neo4jTx, neo4jQuery         = "/db/neo4j/tx", "/db/neo4j/query/v2"
 	neo4jStatement, queryOpener = `{"statements":[{"statement":`, `{"statement":`
@@ -156,6 +170,7 @@ var routeInputs = map[string][]input{
 		many("short rows", repeated(64<<10, "id:ID,", "c#", ",", "\n"), "#", "\n", "\n").at(url("/ingest?dry_run=true")).with("Content-Type", "text/csv"),
 		many("defaults", repeated(256<<10, "<graphml>", `<key id="k#"><default>x</default></key>`, "", "<graph>"), `<node id="#"/>`, "", "</graph></graphml>").
 			atMost(1 << 20).at(url("/ingest?dry_run=true&format=graphml")),
+		input{name: "tables", body: tablesBesideAWideOne}.at(url("/ingest?dry_run=true")).with("Content-Type", "multipart/form-data; boundary=B"),
 		many("bad tokens", "", "?", "", "").at(url("/ingest?dry_run=true&format=cypher")),
 	},
 	"checkImport":    bodiless("/ingest/check?nodes=1"),
