@@ -31,6 +31,11 @@ func (s *Service) LoadOf(ctx context.Context, tenant tenancy.ID) *running.Load {
 	return s.running.Load(ctx, running.Owner{Tenant: tenant, Job: running.RequestJob, Free: s.machine.Registry().CheckOwned(tenant) != nil})
 }
 
+// Retain accounts for memory that a connection holds for a tenant outside of any request here, as running.Table.Retain.
+func (s *Service) Retain(tenant tenancy.ID, evict func()) *running.Retained {
+	return s.running.Retain(tenant, evict)
+}
+
 func (s *Service) cellFigures() []Figure {
 	if !s.cells.Router.Active() {
 		return nil

@@ -56,6 +56,13 @@ func TestSession_FollowsItsTenantBetweenCells(t *testing.T) {
 	inTx.send(tagCommit)
 	inTx.expect("SUCCESS")
 
+	idle.run("UNWIND [300000, 1, 20000, 300000] AS n RETURN apoc.text.repeat('x', n)") // large rows are relayed one at a time
+	idle.send(tagPull, options("n", -1))
+	idle.expect("SUCCESS", "RECORD", "RECORD", "RECORD", "RECORD", "SUCCESS")
+	if held := home.Figure("nexus_queries_memory_bytes"); held != 0 {
+		t.Errorf("the relay still counts %v bytes", held)
+	}
+
 	wrong, _ := w.dial(0, 0, 0, 5)
 	revoked, err := cells["east"].Service.Components().Keys.Create(t.Context(), w.cluster.Operator(t, cells["east"]), keys.Spec{Tenant: tenant.String(), Name: "k", Functions: tenancy.EveryFunction()})
 	if err != nil {

@@ -45,6 +45,11 @@ func (o *outbox) addFor(request *running.Load, message []byte) error {
 	}
 	for ; len(message) > maxChunk; message = message[maxChunk:] {
 		o.buffer = append(binary.BigEndian.AppendUint16(o.buffer, maxChunk), message[:maxChunk]...)
+		resume := request.AwaitClient()
+		err := o.send() // so that a large message is not copied whole
+		if resume(); err != nil {
+			return err
+		}
 	}
 	o.buffer = append(binary.BigEndian.AppendUint16(o.buffer, uint16(len(message))), message...)
 	o.buffer = append(o.buffer, 0, 0)

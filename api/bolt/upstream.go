@@ -16,12 +16,17 @@ import (
 	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/packstream"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// upstreamAhead is how many answers of the owner wait for the session.
-const upstreamAhead = 8
+const (
+	// upstreamAhead is how many answers of the owner wait for the session.
+	upstreamAhead = 8
+	// An answer above largeAnswerBytes counts as its tenant's memory, and after such a row no further one is read ahead.
+	largeAnswerBytes = 16 << 10
+)
 
 // upstream is a session's connection to the cell that owns its tenant. The state of the protocol is there.
 type upstream struct {
@@ -32,6 +37,9 @@ type upstream struct {
 	answers chan []byte
 	closed  chan struct{}
 	err     error
+	// memory accounts for a large answer. passed tells the reader that the client has got a large row.
+	memory *running.Retained
+	passed chan struct{}
 
 	// reusable is that of the greeting's answer.
 	reusable   bool
@@ -72,6 +80,8 @@ func (s *session) connect(to tenancy.Location, credential string) (moved tenancy
 	s.results.drop()
 	s.countTraffic() // the owner counts from now on
 	u := &upstream{link: l, at: to, reusable: answer.Reusable, out: &outbox{conn: l.conn}, answers: make(chan []byte, upstreamAhead), closed: make(chan struct{})}
+	client := s.conn
+	u.memory, u.passed = service.Retain(to.Tenant, func() { go client.Close() }), make(chan struct{}, 1)
 	if answer.Heartbeats {
 		u.heartbeats.tick = func() { u.out.live(0) }
 	}
@@ -119,12 +129,22 @@ func (u *upstream) release(ctx context.Context) bool {
 // read passes on the owner's messages until the connection ends or is released.
 func (u *upstream) read() {
 	defer close(u.answers)
-	for body := []byte(nil); ; {
+	defer u.memory.Set(0)
+	for body, counted := []byte(nil), false; ; {
 		var head [2]byte
 		if _, u.err = io.ReadFull(u.reader, head[:]); u.err != nil {
 			return
 		}
 		at, size := len(body), int(binary.BigEndian.Uint16(head[:]))
+		if large := at+size > largeAnswerBytes; size > 0 && (large || counted) {
+			reserved := 0
+			if counted = large; large {
+				reserved = 2 * (at + size) // while it grows, its old copy is there too
+			}
+			if u.err = u.memory.Reserve(int64(reserved)); u.err != nil {
+				return
+			}
+		}
 		if size > 0 {
 			body = slices.Grow(body, size)[:at+size]
 			if _, u.err = io.ReadFull(u.reader, body[at:]); u.err != nil {
@@ -137,9 +157,16 @@ func (u *upstream) read() {
 			if len(body) >= 2 && body[1] == tagReleased {
 				return
 			}
-			body = nil
 		case <-u.closed:
 			return
+		}
+		waits := len(body) > largeAnswerBytes && body[1] == tagRecord
+		if body = nil; waits {
+			select {
+			case <-u.passed:
+			case <-u.closed:
+				return
+			}
 		}
 	}
 }
@@ -293,6 +320,9 @@ func (u *upstream) receive(ctx context.Context, record func([]byte) error) ([]by
 			} else if len(body) >= 2 {
 				if err := record(body); err != nil {
 					return nil, err
+				}
+				if len(body) > largeAnswerBytes {
+					u.passed <- struct{}{}
 				}
 			}
 			silence.Reset(receiveTimeout)
