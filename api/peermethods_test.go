@@ -159,9 +159,9 @@ func (p peerVoice) say(what any) refusal.Code {
 	var err error
 	switch letter := p.encode(what); what.(type) {
 	case *query.Hop:
-		_, err = forward.Do(ctx, p.from.Raft, p.to, query.MethodCypher, letter, &answer{})
+		_, err = forward.Do(ctx, p.from.Raft, p.to, query.MethodCypher, letter, &answer{}, nil)
 	case *transaction.TxHop:
-		_, err = forward.Do(ctx, p.from.Raft, p.to, transaction.MethodTx, letter, &answer{})
+		_, err = forward.Do(ctx, p.from.Raft, p.to, transaction.MethodTx, letter, &answer{}, nil)
 	default:
 		var said []byte
 		if said, err = p.from.Raft.Call(ctx, p.to, operation.Method, letter); err == nil {

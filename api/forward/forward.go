@@ -8,7 +8,7 @@
 //	*Failure          ◀──e──       or the refusal, opaque here
 //
 // Each of these is an item: kind, length, content. Items are packed into frames of about 32 KiB, and the last frame travels
-// with the end of the exchange, so a small answer is a single frame. An item that is too large for a frame is sent in parts
+// with the end of the exchange, so a small answer is a single frame. A large item is sent in parts
 // (p), the last of which has the item's own kind.
 //
 // Invariants: an error that is peer.ErrNotTaken means that the other node did not begin; a *Failure is the other node's own
@@ -41,10 +41,10 @@ const (
 const (
 	// MaxItemBytes bounds a row or any other item, because the other node holds it whole.
 	MaxItemBytes = 64 << 20
-	// partBytes is the length of a part.
+	// partBytes is the length of a part. It keeps small what the caller receives before it can reserve memory.
 	partBytes = 256 << 10
-	// wholeBytes is the largest item that fits a frame, together with its kind and length.
-	wholeBytes = peer.MaxFrameBytes - 1 - 4
+	// The caller reserves itemCopies times the largest item above uncountedBytes: for its parts as they grow, and for the sink's copy.
+	itemCopies, uncountedBytes = 3, 16 << 10
 )
 
 // packBytes is the size at which a frame is sent. A single item may be larger.
@@ -70,14 +70,15 @@ type Failure struct {
 func (f *Failure) Error() string { return "refused by the other node" }
 
 // Do sends a request to a node and passes the answer to the sink. end is the encoded summary. If an item of the answer
-// exceeds MaxItemBytes, the error is peer.ErrTooLarge.
-func Do(ctx context.Context, node *raft.Node, to, method string, request []byte, sink Sink) (end []byte, err error) {
+// exceeds MaxItemBytes, the error is peer.ErrTooLarge. A slow client keeps a row on this node after the other one has let go of it, so
+// grow is asked for the memory of large items, as running.Load.Grow. It may be nil if the sink never waits.
+func Do(ctx context.Context, node *raft.Node, to, method string, request []byte, sink Sink, grow func(bytes int64) error) (end []byte, err error) {
 	stream, err := node.Stream(ctx, to, method, request)
 	if err != nil {
 		return nil, refusedForSize(err)
 	}
 	defer stream.Close()
-	end, err = receive(stream, sink)
+	end, err = receive(stream, &unpacker{sink: sink, grow: grow})
 	return end, refusedForSize(err)
 }
 
@@ -90,8 +91,7 @@ func refusedForSize(err error) error {
 }
 
 // receive passes a whole answer to the sink.
-func receive(stream *peer.Stream, sink Sink) (end []byte, err error) {
-	in := &unpacker{sink: sink}
+func receive(stream *peer.Stream, in *unpacker) (end []byte, err error) {
 	for {
 		frame, err := stream.Receive()
 		if errors.Is(err, io.EOF) {
@@ -111,6 +111,9 @@ func receive(stream *peer.Stream, sink Sink) (end []byte, err error) {
 type unpacker struct {
 	sink  Sink
 	parts []byte // of an incomplete item
+	// grow has reserved the memory for items of up to reserved bytes.
+	grow     func(bytes int64) error
+	reserved int
 }
 
 // takeFrame handles the items of a frame. done reports that the answer is complete.
@@ -132,8 +135,15 @@ func (u *unpacker) takeFrame(frame []byte) (end []byte, done bool, err error) {
 }
 
 func (u *unpacker) takeItem(kind byte, body []byte) (end []byte, done bool, err error) {
-	if len(u.parts)+len(body) > MaxItemBytes {
+	size := len(u.parts) + len(body)
+	if size > MaxItemBytes {
 		return nil, false, errors.New("the answer contains an item that is too large")
+	}
+	if isRow := kind == itemRow || kind == itemPart; isRow && size > max(u.reserved, uncountedBytes) && u.grow != nil {
+		if err := u.grow(itemCopies * int64(size-u.reserved)); err != nil {
+			return nil, false, err
+		}
+		u.reserved = size
 	}
 	if kind == itemPart {
 		u.parts = append(u.parts, body...)
@@ -209,18 +219,16 @@ func (p *packer) Columns(names []string) error {
 // Row implements Sink.
 func (p *packer) Row(encoded []byte) error { return p.add(itemRow, encoded) }
 
-// add packs one item, in parts if it does not fit a frame.
+// add packs one item, in parts if it is large.
 func (p *packer) add(kind byte, body []byte) error {
 	if len(body) > MaxItemBytes {
 		p.tooLarge = peer.Fail(peer.CodeTooLarge, "the answer contains a row of %d bytes, and nodes forward at most %d: return less per row, or send the query to the leader",
 			len(body), MaxItemBytes)
 		return p.tooLarge
 	}
-	if len(body) > wholeBytes {
-		for ; len(body) > partBytes; body = body[partBytes:] {
-			if err := p.pack(itemPart, body[:partBytes]); err != nil {
-				return err
-			}
+	for ; len(body) > partBytes; body = body[partBytes:] {
+		if err := p.pack(itemPart, body[:partBytes]); err != nil {
+			return err
 		}
 	}
 	return p.pack(kind, body)

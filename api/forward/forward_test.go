@@ -91,10 +91,10 @@ func rows(number, bytes int) func([]byte, Sink) ([]byte, []byte, error) {
 }
 
 func TestServe_AnswersOfEverySizeArriveWhole(t *testing.T) {
-	for _, c := range []struct{ number, bytes int }{{0, 0}, {1, 10}, {1000, 100}, {10, 100_000}, {3, 2 << 20}, {1, wholeBytes}, {2, wholeBytes + 1}} {
+	for _, c := range []struct{ number, bytes int }{{0, 0}, {1, 10}, {1000, 100}, {10, 100_000}, {3, 2 << 20}, {1, partBytes}, {2, partBytes + 1}, {1, peer.MaxFrameBytes + 1}} {
 		t.Run(fmt.Sprintf("%d×%d", c.number, c.bytes), func(t *testing.T) {
 			var h heard
-			end, err := receive(channel(t, rows(c.number, c.bytes))(), &h)
+			end, err := receive(channel(t, rows(c.number, c.bytes))(), &unpacker{sink: &h})
 			if err != nil || string(end) != "summary" || strings.Join(h.columns, ",") != "a,b" || len(h.rows) != c.number {
 				t.Fatalf("got end %q, error %v, columns %v and %d rows; want columns a and b and %d rows", end, err, h.columns, len(h.rows), c.number)
 			}
@@ -104,6 +104,22 @@ func TestServe_AnswersOfEverySizeArriveWhole(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestReceive_ReservesALargeRowBeforeItHasArrived(t *testing.T) {
+	const rowBytes, allowed = 4 << 20, 3 << 20
+	var h heard
+	var reserved int64
+	full := errors.New("no memory")
+	in := &unpacker{sink: &h, grow: func(bytes int64) error {
+		if reserved += bytes; reserved > allowed {
+			return full
+		}
+		return nil
+	}}
+	if _, err := receive(channel(t, rows(1, rowBytes))(), in); err != full || len(h.rows) > 0 || len(in.parts) > allowed/itemCopies {
+		t.Errorf("got %v, %d rows and %d bytes of one, want a refusal within the memory", err, len(h.rows), len(in.parts))
 	}
 }
 
@@ -124,7 +140,7 @@ func TestServe_AFailureReplacesUnsentRows(t *testing.T) {
 			return nil, nil, err
 		}
 		return nil, []byte("no"), nil
-	})(), &h)
+	})(), &unpacker{sink: &h})
 	var failure *Failure
 	if !errors.As(err, &failure) || string(failure.Encoded) != "no" || h.columns != nil || h.rows != nil {
 		t.Fatalf("got error %v and %+v, want only the failure", err, h)
@@ -139,7 +155,7 @@ func TestServe_AFailureAfterARowInParts(t *testing.T) {
 			return nil, nil, err
 		}
 		return nil, []byte("no"), nil
-	})(), &h)
+	})(), &unpacker{sink: &h})
 	var failure *Failure
 	if !errors.As(err, &failure) || string(failure.Encoded) != "no" || len(h.rows) != 0 {
 		t.Fatalf("got error %v and %d rows, want only the failure", err, len(h.rows))
@@ -148,7 +164,7 @@ func TestServe_AFailureAfterARowInParts(t *testing.T) {
 
 // TestServe_RefusesARowThatIsTooLarge: the request did run, and the caller learns that the answer cannot be sent.
 func TestServe_RefusesARowThatIsTooLarge(t *testing.T) {
-	_, err := receive(channel(t, rows(1, MaxItemBytes+1))(), &heard{})
+	_, err := receive(channel(t, rows(1, MaxItemBytes+1))(), &unpacker{sink: &heard{}})
 	var failure *Failure
 	if !errors.Is(err, peer.ErrTooLarge) || errors.Is(err, peer.ErrNotTaken) || errors.As(refusedForSize(err), &failure) {
 		t.Fatalf("got %v, want ErrTooLarge for a request that ran", err)
@@ -162,7 +178,7 @@ func TestServe_RefusesARowThatIsTooLarge(t *testing.T) {
 func TestServe_AnErrorOfRunEndsTheExchangeAsItIs(t *testing.T) {
 	_, err := receive(channel(t, func(_ []byte, sink Sink) (end, failure []byte, err error) {
 		return nil, nil, peer.Refuse("elsewhere", "not here")
-	})(), &heard{})
+	})(), &unpacker{sink: &heard{}})
 	if peer.CodeOf(err) != "elsewhere" || !errors.Is(err, peer.ErrNotTaken) {
 		t.Fatalf("got %v, want the error of run, with the code elsewhere", err)
 	}

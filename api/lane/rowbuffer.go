@@ -18,6 +18,7 @@ type RowBuffer struct {
 	columns []string
 	buffer  []byte
 	ends    []int
+	largest int // the size of a row, which the client's connection copies
 }
 
 const (
@@ -44,12 +45,12 @@ func (b *RowBuffer) Row(g *graph.Graph, row []value.Value) error {
 	if err != nil {
 		return err
 	}
-	b.buffer = buffer
+	b.buffer, b.largest = buffer, max(b.largest, len(buffer)-len(b.buffer))
 	b.ends = append(b.ends, len(buffer))
 	if b.limit > 0 && uint64(len(buffer)) > b.limit {
 		return &cypher.LimitError{Limit: "memory", Value: b.limit}
 	}
-	if size := cap(buffer) + bytesPerRow*cap(b.ends); size > b.reserved && b.reserve != nil {
+	if size := cap(buffer) + b.largest + bytesPerRow*cap(b.ends); size > b.reserved && b.reserve != nil {
 		b.reserved = size
 		return b.reserve(int64(size))
 	}

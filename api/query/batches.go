@@ -131,7 +131,7 @@ func (e *Engine) forwardBatches(ctx context.Context, r *statement.Run, id comman
 	defer giveUp()
 	ctx, release := relay.WhileTermLasts(ctx, e.machine, term, guarded.Abandon)
 	defer release()
-	end, err := forward.Do(ctx, e.node, node, MethodCypher, request, guarded)
+	end, err := forward.Do(ctx, e.node, node, MethodCypher, request, guarded, r.Input.Load.Grow)
 	var failure *forward.Failure
 	switch {
 	case err == nil:

@@ -110,7 +110,7 @@ func (e *Engine) forwardRead(ctx context.Context, r *statement.Run, sink stateme
 	}
 	defer r.Running.Set(running.Waiting)
 	r.Running.Set(running.Elsewhere)
-	end, err := forward.Do(lateDeadline{ctx}, e.node, to.ID, MethodCypher, request, sink)
+	end, err := forward.Do(lateDeadline{ctx}, e.node, to.ID, MethodCypher, request, sink, r.Input.Load.Grow)
 	var failure *forward.Failure
 	switch {
 	case err == nil:
@@ -121,6 +121,8 @@ func (e *Engine) forwardRead(ctx context.Context, r *statement.Run, sink stateme
 		return statement.Summary{}, refusal.New(refusal.QueryLimitExceeded, "%s", refusal.Sentence(peer.TextOf(err)))
 	case ctx.Err() != nil:
 		return statement.Summary{}, context.Cause(ctx)
+	case errors.Is(err, running.ErrMemory):
+		return statement.Summary{}, err
 	}
 	return statement.Summary{}, fmt.Errorf("%w: %w", leader.ErrNotTaken, err)
 }
@@ -151,7 +153,7 @@ func (e *Engine) forwardWrite(ctx context.Context, r *statement.Run, id command.
 	defer watch.Cancel()
 	guarded := &relay.GuardedSink{Sink: sink}
 	defer awaitLeader(r.Running)()
-	end, err := e.sendWrite(ctx, node, id, request, watch, guarded)
+	end, err := e.sendWrite(ctx, node, id, request, watch, guarded, r.Input.Load)
 	var failure *forward.Failure
 	switch {
 	case err == nil:
@@ -162,6 +164,8 @@ func (e *Engine) forwardWrite(ctx context.Context, r *statement.Run, id command.
 		} // the leader is stopping or was replaced: this node's machine may still learn the outcome
 	case errors.Is(err, peer.ErrNotTaken):
 		return statement.Summary{}, leader.ErrNotTaken
+	case guarded.Started() && errors.Is(err, running.ErrMemory):
+		return statement.Summary{}, noMemoryForRows(r, nil)
 	case guarded.Started(): // rows were sent, so it was applied; the remaining rows are lost, and the response must be aborted
 		return statement.Summary{}, resultLost(r, nil)
 	}
@@ -188,7 +192,7 @@ func awaitLeader(q *running.Query) (answered func()) {
 
 // sendWrite sends a write to the leader and receives the response. It gives up if the leader stays silent although the watch has
 // learned the outcome, so that a hung leader cannot delay the result.
-func (e *Engine) sendWrite(ctx context.Context, node string, id command.RequestID, request []byte, watch *fsm.Watch, guarded *relay.GuardedSink) ([]byte, error) {
+func (e *Engine) sendWrite(ctx context.Context, node string, id command.RequestID, request []byte, watch *fsm.Watch, guarded *relay.GuardedSink, load *running.Load) ([]byte, error) {
 	ctx, giveUp := e.withResponseGrace(ctx, node, id, guarded)
 	defer giveUp()
 	timer := time.AfterFunc(relay.ResponseGrace/4, func() { // most responses arrive sooner, and need no goroutine
@@ -199,7 +203,7 @@ func (e *Engine) sendWrite(ctx context.Context, node string, id command.RequestI
 		})
 	})
 	defer timer.Stop()
-	return forward.Do(ctx, e.node, node, MethodCypher, request, guarded)
+	return forward.Do(ctx, e.node, node, MethodCypher, request, guarded, load.Grow)
 }
 
 // withResponseGrace returns a context that ends relay.ResponseGrace after the deadline of ctx, or at once if ctx is cancelled.

@@ -111,9 +111,7 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Si
 		err = sink.Row(result.Rows[i])
 	}
 	if errors.Is(err, running.ErrMemory) { // that error is retryable, but the write must not be repeated
-		lost := resultLost(r, &refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
-		lost.Detail = "The write was applied exactly once, but this node does not have enough memory to return its rows"
-		return statement.Summary{}, lost
+		return statement.Summary{}, noMemoryForRows(r, &refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
 	}
 	if err != nil {
 		return statement.Summary{}, err
@@ -154,6 +152,13 @@ func resultLost(r *statement.Run, applied *refusal.Applied) *refusal.Error {
 	if r.Input.IdempotencyKey != "" {
 		lost.Hint = "Retry with the same Idempotency-Key: the write will not be applied twice"
 	}
+	return lost
+}
+
+// noMemoryForRows is resultLost for rows that this node cannot hold.
+func noMemoryForRows(r *statement.Run, applied *refusal.Applied) *refusal.Error {
+	lost := resultLost(r, applied)
+	lost.Detail = "The write was applied exactly once, but this node does not have enough memory to return its rows"
 	return lost
 }
 

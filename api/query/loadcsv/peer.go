@@ -27,7 +27,7 @@ func (f *Files) pull(ctx context.Context, url string, w io.Writer) error {
 		return fmt.Errorf("encode a request for a file: %w", err)
 	}
 	sink := &chunkSink{out: w}
-	_, err = forward.Do(ctx, f.store.node, f.origin.Node, methodFile, request, sink)
+	_, err = forward.Do(ctx, f.store.node, f.origin.Node, methodFile, request, sink, nil)
 	switch {
 	case err == nil || sink.err != nil:
 		return sink.err

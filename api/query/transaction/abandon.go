@@ -71,5 +71,5 @@ func (c *Coordinator) endAbandoned(ctx context.Context, left abandoned) {
 		_ = c.host.rollback(ctx, left.principal, left.id)
 		return
 	}
-	_, _ = c.client.sendInTerm(ctx, left.id.Node, left.id.Term, TxHop{Step: StepRollback, ID: left.id.Text}, left.principal, noRows{})
+	_, _ = c.client.sendInTerm(ctx, left.id.Node, left.id.Term, TxHop{Step: StepRollback, ID: left.id.Text}, left.principal, noRows{}, nil)
 }

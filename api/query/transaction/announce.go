@@ -76,5 +76,5 @@ const announcedRollbackTimeout = time.Second
 func (c *client) rollBackAnnounced(ctx context.Context, node string, p tenancy.Principal, id string) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), announcedRollbackTimeout)
 	defer cancel()
-	_, _ = c.send(ctx, node, TxHop{Step: StepRollback, ID: id}, p, noRows{})
+	_, _ = c.send(ctx, node, TxHop{Step: StepRollback, ID: id}, p, noRows{}, nil)
 }

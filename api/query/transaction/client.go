@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
@@ -30,8 +31,8 @@ type client struct {
 }
 
 // send forwards a step to a node. leader.ErrNotTaken means that the step certainly did not start there, and a *refusal.Error is
-// that node's response. After any other error the outcome is unknown.
-func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Principal, sink statement.Sink) (stepResponse, error) {
+// that node's response. After any other error the outcome is unknown. load accounts for the rows, and may be nil.
+func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Principal, sink statement.Sink, load *running.Load) (stepResponse, error) {
 	ctx, onLeader := phase.Enter(ctx, phase.Leader)
 	defer onLeader.End()
 	step.KeyID, step.AuthVersion, step.More.Span = p.KeyID(), p.AuthVersion(), traceparent.Of(ctx)
@@ -39,7 +40,7 @@ func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Pr
 	if err != nil {
 		return stepResponse{}, fmt.Errorf("encode a transaction step: %w", err)
 	}
-	end, err := forward.Do(ctx, c.node, node, MethodTx, request, sink)
+	end, err := forward.Do(ctx, c.node, node, MethodTx, request, sink, load.Grow)
 	var failure *forward.Failure
 	switch {
 	case errors.As(err, &failure):
@@ -57,10 +58,10 @@ func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Pr
 }
 
 // sendInTerm is send for a step of a transaction that ends with a term. Its response is of no use after that.
-func (c *client) sendInTerm(ctx context.Context, node string, term uint64, step TxHop, p tenancy.Principal, sink statement.Sink) (stepResponse, error) {
+func (c *client) sendInTerm(ctx context.Context, node string, term uint64, step TxHop, p tenancy.Principal, sink statement.Sink, load *running.Load) (stepResponse, error) {
 	sending, release := relay.WhileTermLasts(ctx, c.machine, term, func() bool { return true })
 	defer release()
-	response, err := c.send(sending, node, step, p, sink)
+	response, err := c.send(sending, node, step, p, sink, load)
 	if err != nil && sending.Err() != nil && ctx.Err() == nil {
 		err = leader.ErrNotTaken // whatever it has done has ended with the term
 	}
@@ -69,7 +70,7 @@ func (c *client) sendInTerm(ctx context.Context, node string, term uint64, step 
 
 // begin starts a transaction on the leader. If the response is lost, a transaction that did start is left to expire.
 func (c *client) begin(ctx context.Context, node string, term uint64, p tenancy.Principal, spec TxSpec) (TxInfo, error) {
-	response, err := c.sendInTerm(ctx, node, term, TxHop{Step: StepBegin, Term: term, Spec: spec, More: TxHopMore{Locks: spec.Locks, Current: spec.Current}}, p, noRows{})
+	response, err := c.sendInTerm(ctx, node, term, TxHop{Step: StepBegin, Term: term, Spec: spec, More: TxHopMore{Locks: spec.Locks, Current: spec.Current}}, p, noRows{}, nil)
 	response.Info.Locks = response.More.Locks
 	var refused *refusal.Error
 	if err == nil || errors.As(err, &refused) || errors.Is(err, leader.ErrNotTaken) || ctx.Err() != nil {
@@ -89,7 +90,7 @@ func (c *client) execute(ctx context.Context, id tx.ID, request statement.Input,
 		return statement.Summary{}, err
 	}
 	step.ID = id.Text
-	response, err := c.sendInTerm(ctx, id.Node, id.Term, step, request.Principal, sink)
+	response, err := c.sendInTerm(ctx, id.Node, id.Term, step, request.Principal, sink, request.Load)
 	if response.More.Database != "" {
 		statement.NoteDatabase(&request.Request, response.More.Database)
 	}
@@ -97,6 +98,8 @@ func (c *client) execute(ctx context.Context, id tx.ID, request statement.Input,
 	switch {
 	case err == nil, errors.As(err, &refused), errors.As(err, new(*statement.EnoughError)):
 		return response.Summary, err
+	case !writes && errors.Is(err, running.ErrMemory):
+		return statement.Summary{}, err
 	case c.machine.AppliedTerm() > id.Term, errors.Is(err, leader.ErrNotTaken):
 		return statement.Summary{}, c.outcomes.endedTermError(ctx, request.Principal, id)
 	case writes && id.Held:
@@ -109,7 +112,7 @@ func (c *client) execute(ctx context.Context, id tx.ID, request statement.Input,
 
 // rollback rolls a transaction back on the node where it lives. It is idempotent.
 func (c *client) rollback(ctx context.Context, p tenancy.Principal, id tx.ID) error {
-	_, err := c.sendInTerm(ctx, id.Node, id.Term, TxHop{Step: StepRollback, ID: id.Text}, p, noRows{})
+	_, err := c.sendInTerm(ctx, id.Node, id.Term, TxHop{Step: StepRollback, ID: id.Text}, p, noRows{}, nil)
 	var refused *refusal.Error
 	if err == nil || errors.As(err, &refused) {
 		return err
@@ -143,7 +146,7 @@ func (c *client) sendCommit(ctx context.Context, p tenancy.Principal, id tx.ID, 
 	defer timer.Wait()
 	defer giveUp()
 	timer.Go(func() { relay.AfterOutcome(ctx, watch, giveUp) })
-	return c.send(ctx, id.Node, TxHop{Step: StepCommit, ID: id.Text, ArrivedMs: arrivedMs}, p, noRows{})
+	return c.send(ctx, id.Node, TxHop{Step: StepCommit, ID: id.Text, ArrivedMs: arrivedMs}, p, noRows{}, nil)
 }
 
 // runFirst sends the first step of a held transaction to the leader. If the response is lost before the client has seen any of
@@ -162,7 +165,7 @@ func (c *client) runFirst(ctx context.Context, node string, term uint64, first f
 	step.More.ReadFrom = first.readFrom
 	draining := &drainingSink{Sink: sink, stoppable: first.stoppable}
 	guarded := &relay.GuardedSink{Sink: draining}
-	response, err := c.sendInTerm(ctx, node, term, step, first.request.Principal, guarded)
+	response, err := c.sendInTerm(ctx, node, term, step, first.request.Principal, guarded, first.request.Load)
 	var refused *refusal.Error
 	if err != nil && draining.id != "" && !errors.As(err, &refused) {
 		if draining.enough != nil {
@@ -174,7 +177,7 @@ func (c *client) runFirst(ctx context.Context, node string, term uint64, first f
 	case err == nil && draining.enough != nil:
 		response.Summary.Rows = draining.enough.Rows
 		return response, nil
-	case err == nil, errors.As(err, &refused), ctx.Err() != nil:
+	case err == nil, errors.As(err, &refused), ctx.Err() != nil, errors.Is(err, running.ErrMemory):
 		return response, err
 	case guarded.Started():
 		return stepResponse{}, refusal.New(refusal.NoLeader, "The leader's response was interrupted, and nothing was applied: begin again").Because(err)
