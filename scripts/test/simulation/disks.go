@@ -93,15 +93,11 @@ func fillWithEvents(s step) {
 	t := chooseFiller(s, func(t *tenant) bool { return t.open == nil })
 	mode, every := choose(s, "mode", "FULL", "DIFF"), choose(s, "every", 1, 1, 2)
 	s.repair()
-	if s.report.Stopped > 0 { // an outage of days pauses a whole cell, also for rules that are created later
-		resumeClusters(s)
-	}
+	resumeClusters(s) // the model knows only where expiry is certainly paused, and not where it certainly runs
 	s.capturing = true
 	setCapture(s.world, t, model.DefaultDatabase, mode)
 	addVisitsTo(s, t, model.DefaultDatabase, false)
-	if s.report.Stopped > 0 { // a tenant that has moved out of a paused cell has a pause of its own
-		switchExpiry(s.world, t, model.DefaultDatabase, "resume", endPause)
-	}
+	switchExpiry(s.world, t, model.DefaultDatabase, "resume", endPause)
 	fill(s, t, false)
 	apply(s.world, t, model.DefaultDatabase, model.Delete(s.firstKey(), every), true)
 	for range 3 { // the disks are measured four times a second, and surveyed once
@@ -113,7 +109,7 @@ func fillWithEvents(s step) {
 		}
 	}
 	rule := t.Content[model.DefaultDatabase].Expiry
-	if !rule.PausedSince.IsZero() || s.wrongClock || s.clocksLed || s.oldRestore || s.restoredAges > 0 {
+	if s.wrongClock || s.clocksLed || s.oldRestore || s.restoredAges > 0 {
 		return
 	}
 	due := time.Now()
