@@ -137,6 +137,9 @@ func deactivate(s step) {
 }
 
 func setStatus(w *world, t *tenant, status string) {
+	if status == model.Suspended { // a restore to an earlier moment repeats HiveHub's suspensions too
+		t.suspendedAt = time.Now()
+	}
 	if t.user != "" {
 		if t.Status == model.Deleted && time.Since(t.deletedAt)+time.Hour > w.hub.retention {
 			w.forget(droppedUser, t) // it gets a new tenant, but only with the next month
@@ -149,9 +152,6 @@ func setStatus(w *world, t *tenant, status string) {
 	}
 	arguments := map[string][]string{model.Active: {"resume"}, model.Suspended: {"suspend"}, model.Deleted: {"delete", "--yes"}}[status]
 	w.at().doneIf(refusal.ExitNotFound).must(slices.Concat([]string{"tenant"}, arguments, []string{t.argument()})...)
-	if status == model.Suspended {
-		t.suspendedAt = time.Now()
-	}
 	if t.Status, t.announced = status, true; !w.disturbed() {
 		awaitAccount(w, t)
 	}
