@@ -137,7 +137,7 @@ func deactivate(s step) {
 }
 
 func setStatus(w *world, t *tenant, status string) {
-	if status == model.Suspended { // a restore to an earlier moment repeats HiveHub's suspensions too
+	if status == model.Suspended || status == model.Deleted && t.user != "" { // a restore to an earlier moment keeps what HiveHub has withdrawn
 		t.suspendedAt = time.Now()
 	}
 	if t.user != "" {
