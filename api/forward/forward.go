@@ -219,14 +219,14 @@ func (p *packer) Columns(names []string) error {
 // Row implements Sink.
 func (p *packer) Row(encoded []byte) error { return p.add(itemRow, encoded) }
 
-// add packs one item, in parts if it is large.
+// add packs one item, in parts if it is large. A failure is sent whole, since it replaces the parts before it.
 func (p *packer) add(kind byte, body []byte) error {
 	if len(body) > MaxItemBytes {
 		p.tooLarge = peer.Fail(peer.CodeTooLarge, "the answer contains a row of %d bytes, and nodes forward at most %d: return less per row, or send the query to the leader",
 			len(body), MaxItemBytes)
 		return p.tooLarge
 	}
-	for ; len(body) > partBytes; body = body[partBytes:] {
+	for ; len(body) > partBytes && kind != itemFailure; body = body[partBytes:] {
 		if err := p.pack(itemPart, body[:partBytes]); err != nil {
 			return err
 		}

@@ -2,6 +2,7 @@ package refusal
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -114,5 +115,27 @@ func (e *Error) RetryAfter() time.Duration {
 
 // New returns an Error with a code and a formatted detail.
 func New(code Code, format string, args ...any) *Error {
-	return &Error{Code: code, Detail: fmt.Sprintf(format, args...)}
+	return &Error{Code: code, Detail: clip(fmt.Sprintf(format, args...))}
+}
+
+// maxTextBytes bounds each text of an error. A query can put any value into its error, which is then copied, escaped and sent.
+const maxTextBytes = 16 << 10
+
+// clip replaces the middle of a text that is too long, since its end often says what has happened.
+func clip(text string) string {
+	if len(text) <= maxTextBytes {
+		return text
+	}
+	return strings.ToValidUTF8(text[:maxTextBytes*3/4], "") + " … " + strings.ToValidUTF8(text[len(text)-maxTextBytes/8:], "")
+}
+
+// clipTexts bounds the texts of a new error.
+func (e *Error) clipTexts() {
+	e.Detail, e.Hint = clip(e.Detail), clip(e.Hint)
+	if c := e.More.Condition; c != nil && slices.ContainsFunc(c.Arguments, func(text string) bool { return len(text) > maxTextBytes }) {
+		e.More.Condition = ast.NewCondition(c.Name)
+		for _, text := range c.Arguments {
+			e.More.Condition.Arguments = append(e.More.Condition.Arguments, clip(text))
+		}
+	}
 }

@@ -142,6 +142,7 @@ func (x *Explainer) Explain(err error) *Error {
 			x.limited.Add(1)
 		}
 		e.cause = err
+		e.clipTexts()
 		return e
 	}
 	x.logger.Error("internal error", "error", err)

@@ -62,6 +62,7 @@ func statements(open, end string, path func(*rig) string) []input {
 		many("labels", open+`"MATCH (n:A`, ":A#", "", `) RETURN n"`+end).atMost(parse.MaxTextBytes),
 		many("subqueries", open+`"MATCH (n:None) RETURN size([`, "COUNT { (n)-->(m#) }", ",", `])"`+end).atMost(parse.MaxTextBytes),
 		many("comparisons", open+`"WITH [x IN range(1, 50000) | x] AS l, [x IN range(1, 50000) | x] AS m RETURN size([`, "l=m", ",", `])"`+end).atMost(parse.MaxTextBytes),
+		fixed("a long error", open+`"CALL apoc.util.validate(true, apoc.text.repeat('\\u0001', 15000000), [])"`+end),
 		fixed("rows", open+`"MATCH (n:Item), (s:Series) RETURN n, s"`+end),
 		fixed("endless", open+`"MATCH (a), (b), (c) RETURN sum(a.k + b.k + c.k)"`+end),
 	}

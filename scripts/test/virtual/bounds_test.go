@@ -60,6 +60,17 @@ func TestBounds_TheRowsOfAWriteAreReserved(t *testing.T) {
 	}, func(o *apitest.Options) { o.QueryMemoryBytes = 6 << 20 })
 }
 
+func TestBounds_AnErrorHasABoundedText(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		for node := range s.Nodes {
+			answer := s.query(node, s.key, "CREATE (n) WITH n CALL apoc.util.validate(true, apoc.text.repeat('a', 2000000), []) RETURN n")
+			if expect(s.T, "a write with a long error", answer, refusal.QuerySemantic); len(answer.body) > 32<<10 {
+				s.Errorf("the error has %d bytes", len(answer.body))
+			}
+		}
+	})
+}
+
 func TestBounds_ADeleteGoesWithoutEventsThatDoNotFit(t *testing.T) {
 	withShopper(t, 3, func(s shopper) {
 		const roomy = 1 << 30
