@@ -69,6 +69,14 @@ func TestGetSchema_TruncatesALargeOne(t *testing.T) {
 	}
 }
 
+func TestReadCypher_BoundsTheNamesOfColumns(t *testing.T) {
+	w := newWorld(t)
+	got := w.works(w.keyA, "read_cypher", `{"query":"RETURN '`+strings.Repeat(`\u007f`, 100_000)+`'"}`)
+	if more, _ := got.structured["more"].(string); !strings.Contains(more, "with AS") || len(got.data) > mcp.MaxAnswerBytes {
+		t.Errorf("got %d bytes, and more = %q", len(got.data), more)
+	}
+}
+
 func TestTools_SayThatANodeWithoutAMajorityCannotAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cluster := apitest.StartWith(t, 2, apitest.Options{Network: &apitest.Network{}, MaxStaleness: time.Hour})

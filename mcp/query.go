@@ -129,6 +129,9 @@ func explainCypher(w *work, a arguments) (*result, error) {
 	if err != nil {
 		return nil, advised(removeFirstLine(err), text)
 	}
+	if out.truncated {
+		return nil, refusal.New(refusal.QueryLimitExceeded, "the plan is too large to return: pass long lists and texts as parameters, or explain a part of the query")
+	}
 	lines, err := out.first()
 	if err != nil {
 		return nil, err

@@ -14,6 +14,8 @@ const (
 	maxRows     = 1000
 	// maxAnswerBytes limits the JSON of the rows. A language model reads far less at once.
 	maxAnswerBytes = 256 << 10
+	// maxColumnBytes limits the names of the columns, which escapes can make six times as long.
+	maxColumnBytes = 32 << 10
 )
 
 // rowSink keeps the first rows of a query, within its limits. When there are more, a query that only reads is stopped;
@@ -25,25 +27,38 @@ type rowSink struct {
 	rows       []json.RawMessage
 	bytes      int
 	truncated  bool
+	unnamed    bool // the columns' names are too long, and the result has neither columns nor rows
 	// embeddings says that nodes and relationships keep theirs. omitted says that one has lost some.
 	embeddings, omitted bool
 }
 
 // Columns implements query.Sink.
 func (r *rowSink) Columns(names []string) error {
+	size := 0
+	for _, name := range names {
+		size += len(name) + len(`"",`)
+	}
+	if size > maxColumnBytes {
+		r.truncated, r.unnamed = true, true
+		return nil
+	}
 	r.columns = names
 	return nil
 }
 
 // Row implements query.Sink.
 func (r *rowSink) Row(encoded []byte) error {
+	r.truncated = r.truncated || len(r.rows) >= r.limit
 	if !r.embeddings && !r.truncated {
 		if shorter, omitted := withoutEmbeddings(encoded); omitted {
 			encoded, r.omitted = shorter, true
 		}
 	}
-	escaped := escapeJSON(encoded)
-	if r.truncated || len(r.rows) >= r.limit || r.bytes+len(escaped) > maxAnswerBytes {
+	escaped := encoded
+	if !r.truncated && r.bytes+len(encoded) <= maxAnswerBytes { // escapes only add, and take long
+		escaped = escapeJSON(encoded)
+	}
+	if r.truncated || r.bytes+len(escaped) > maxAnswerBytes {
 		r.truncated = true
 		if r.stopsEarly {
 			return &statement.EnoughError{Rows: uint64(len(r.rows))}
@@ -73,6 +88,7 @@ const (
 	moreByPage   = "the result has more rows: raise limit (at most 1000), page with ORDER BY, SKIP and LIMIT, or narrow the query"
 	moreOfWrite  = "the write was applied completely, but only some of its rows are returned"
 	moreTooLarge = "the first row is too large to return: return fewer properties, or only part of the value"
+	moreUnnamed  = "the names of the columns are too long to return: give them short ones with AS. A write was applied nevertheless"
 )
 
 // summaryFields describes truncation and changes.
@@ -80,6 +96,8 @@ func (a *queryResult) summaryFields() queryEnd {
 	e := queryEnd{Truncated: a.truncated}
 	switch {
 	case !a.truncated:
+	case a.unnamed:
+		e.More = moreUnnamed
 	case len(a.rows) == 0 && a.limit > 0:
 		e.More = moreTooLarge
 	case a.stopsEarly:
