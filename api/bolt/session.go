@@ -235,6 +235,11 @@ func (s *session) message(tag byte, fields int) []byte {
 // send sends an answer that began with message.
 func (s *session) send(message []byte) error {
 	s.scratch = message
+	if tenant, client := s.principal.Tenant(), s.conn; len(message) >= running.SlowWriteBytes && !tenant.IsZero() {
+		var err error
+		s.server.config.Service.Retain(tenant, func() { go client.Close() }).CountWhileSlow(len(message), func() { err = s.out.add(message) })
+		return err
+	}
 	return s.out.add(message)
 }
 

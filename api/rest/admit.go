@@ -60,6 +60,7 @@ type call struct {
 	recorder       *responseRecorder // nil unless the request has claimed its Idempotency-Key
 	request        *http.Request
 	response       *echo.Response
+	writer         tenantWriter // below response, unless the caller is an operator
 	echo           echo.Context
 }
 
@@ -203,6 +204,8 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		request.load = s.service.Load(request.context, principal)
 		defer request.release()
 		if !principal.Tenant().IsZero() {
+			request.writer = tenantWriter{request.response.Writer, s.service, principal.Tenant()}
+			request.response.Writer = &request.writer
 			request.response.Before(request.beginResponse)
 			defer s.countTraffic(principal, request)
 			// The load keeps the client's context: it also paces the response to a write that has been applied.

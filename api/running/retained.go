@@ -3,6 +3,7 @@ package running
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -47,6 +48,30 @@ func (r *Retained) Set(bytes int64) {
 		defer r.table.mu.Unlock()
 		r.set(bytes)
 	}
+}
+
+// SlowWriteBytes is the size of a write to a client from which CountWhileSlow is needed.
+const SlowWriteBytes = 256 << 10
+
+// slowWriteAfter is how long such a write may take without being counted.
+const slowWriteAfter = 100 * time.Millisecond
+
+// CountWhileSlow runs a write to a client, and counts its bytes twice if it takes long: as they are, and for what they were made of.
+// Whatever built them should have reserved their memory. This is the bound for anything that has not: once the node is short of memory,
+// the largest of such writes are evicted.
+func (r *Retained) CountWhileSlow(bytes int, write func()) {
+	counted := make(chan struct{})
+	timer := time.AfterFunc(slowWriteAfter, func() {
+		r.Set(2 * int64(bytes))
+		close(counted)
+	})
+	defer func() {
+		if !timer.Stop() {
+			<-counted
+			r.Set(0)
+		}
+	}()
+	write()
 }
 
 func (r *Retained) set(bytes int64) {

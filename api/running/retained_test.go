@@ -37,6 +37,26 @@ func TestRetained_StaysWithinTheLimit(t *testing.T) {
 	})
 }
 
+func TestRetained_CountsASlowWriteAndEvictsIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		table, aborted := watched(t), make(chan struct{}, 1)
+		r := table.Retain(tenancy.IDFromNumber(1), func() { aborted <- struct{}{} })
+		var quick, slow int64
+		r.CountWhileSlow(500, func() {
+			quick = table.Figures().MemoryBytes
+			<-time.After(time.Second)
+			slow = table.Figures().MemoryBytes
+		})
+		if quick != 0 || slow != 1000 || len(aborted) > 0 {
+			t.Errorf("%d and then %d bytes were counted, with %d evictions; want 0, 1000 and none", quick, slow, len(aborted))
+		}
+		r.CountWhileSlow(700, func() { <-aborted })
+		if held := table.Figures().MemoryBytes; held != 0 {
+			t.Errorf("%d bytes are left", held)
+		}
+	})
+}
+
 type freeVersion struct{}
 
 func (freeVersion) Bytes() uint64 { return 0 }
