@@ -25,8 +25,8 @@ const (
 	lookEvery = 10 * time.Second
 	// coldEvery is how often a cold database may be loaded. With lookEvery, deletion begins within an hour.
 	coldEvery = time.Hour - time.Minute
-	// coldTurn is how long the next cold database waits for the run of one.
-	coldTurn = time.Minute
+	// coldTurn is how long the next cold database waits for the run of one, and coldPatience how long for each of its batches.
+	coldTurn, coldPatience = time.Minute, 3 * time.Second
 	// maxWorking bounds the batches that have a turn at once.
 	maxWorking = 2
 )
@@ -78,7 +78,7 @@ func (e *Expirer) Lead(ctx context.Context, term uint64) {
 	for sleep.For(ctx, lookEvery) {
 		for _, d := range l.due() {
 			if l.resident(d.Place) {
-				l.start(ctx, d.Place)
+				l.start(ctx, d.Place, nil)
 			}
 		}
 	}
@@ -117,16 +117,33 @@ func (l *leading) serveCold(ctx context.Context, loaded map[fsm.Place]coldLoad) 
 	maps.DeleteFunc(loaded, func(at fsm.Place, last coldLoad) bool {
 		return time.Since(last.at) >= coldEvery || l.requests(at.Tenant) != last.requests
 	})
+	slow := map[tenancy.ID]bool{} // their other databases wait for the next pass
 	for _, d := range byTurns(l.due()) {
-		if _, lately := loaded[d.Place]; lately || l.resident(d.Place) || isMoving(l.config.Machine, d.Tenant) || ctx.Err() != nil {
+		if _, lately := loaded[d.Place]; lately || slow[d.Tenant] || l.resident(d.Place) || isMoving(l.config.Machine, d.Tenant) || ctx.Err() != nil {
 			continue
 		}
 		loaded[d.Place] = coldLoad{time.Now(), l.requests(d.Tenant)}
-		select { // runs that took turns would evict each other's databases
-		case <-l.start(ctx, d.Place):
-		case <-time.After(coldTurn):
+		slow[d.Tenant] = !l.runCold(ctx, d.Place)
+	}
+}
+
+// runCold starts the run of a cold database, and reports whether it has ended in its turn. Runs that took turns would evict each other's
+// databases, so it waits while the run loads or deletes, but not while the run waits for the tenant's own writes or locks.
+func (l *leading) runCold(ctx context.Context, at fsm.Place) bool {
+	var batches atomic.Uint64
+	ended := l.start(ctx, at, &batches)
+	for range coldTurn / coldPatience {
+		before, wasLoaded := batches.Load(), l.resident(at)
+		select {
+		case <-ended:
+			return true
+		case <-time.After(coldPatience):
+		}
+		if wasLoaded && batches.Load() == before {
+			break
 		}
 	}
+	return false
 }
 
 // byTurns orders databases so that each tenant's first one precedes any tenant's second one, and so on.
@@ -140,8 +157,9 @@ func byTurns(due []fsm.DueDatabase) []fsm.DueDatabase {
 	return due
 }
 
-// start begins a run, unless the database has one. It closes ended when no run that it has begun is left.
-func (l *leading) start(ctx context.Context, at fsm.Place) (ended chan struct{}) {
+// start begins a run, unless the database has one. It closes ended when no run that it has begun is left, and counts that run's
+// batches unless batches is nil.
+func (l *leading) start(ctx context.Context, at fsm.Place, batches *atomic.Uint64) (ended chan struct{}) {
 	ended = make(chan struct{})
 	if l.setActive(at, true) {
 		close(ended)
@@ -149,7 +167,7 @@ func (l *leading) start(ctx context.Context, at fsm.Place) (ended chan struct{})
 	}
 	l.owned.Go(func() {
 		defer close(ended)
-		l.run(ctx, at)
+		l.run(ctx, at, batches)
 		l.setActive(at, false)
 	})
 	return ended

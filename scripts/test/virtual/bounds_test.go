@@ -219,6 +219,36 @@ func TestBounds_SlowWritesDelayNoOtherExpiry(t *testing.T) {
 	})
 }
 
+// A database that is not in memory waits for the run of another such database, but not while that run waits for its tenant's writes.
+func TestBounds_SlowWritesDelayNoColdExpiry(t *testing.T) {
+	withShopper(t, 3, func(busy shopper) {
+		quiet := busy.neighbour("quiet")
+		busy.setLimit("max_query_ms", 600_000)
+		busy.run(typeSessions, sessionRule("PT5M"), "UNWIND range(1, 5000) AS k CREATE (:Session {seen: datetime()})")
+		time.Sleep(time.Second)
+		quiet.run(typeSessions, sessionRule("PT5M"), "CREATE (:Session {seen: datetime()})")
+		for i, n := range busy.Nodes {
+			busy.close(i)
+			n.Stop(busy.T)
+			busy.restart(busy.T, i)
+			time.Sleep(10 * time.Second)
+		}
+		leader := busy.Leader(busy.T)
+		for leader.Figure("nexus_expiry_deleted_total") == 0 {
+			time.Sleep(10 * time.Millisecond)
+		}
+		var writes sync.WaitGroup
+		for range 100 {
+			writes.Go(func() { busy.query(0, busy.key, "CREATE (:Report) WITH 1 AS one CALL apoc.util.sleep(1000) RETURN one") })
+		}
+		time.Sleep(30 * time.Second)
+		deleted := int(leader.Figure("nexus_expiry_deleted_total"))
+		if writes.Wait(); deleted%500 != 1 || deleted > 5000 { // the busy tenant's batches have 500
+			busy.Errorf("%d sessions are deleted, want the quiet tenant's before all of the busy one's", deleted)
+		}
+	}, func(o *apitest.Options) { o.Network = &apitest.Network{Delay: func() time.Duration { return 5 * time.Millisecond }} })
+}
+
 func TestBounds_OneTenantsEventsLeaveRoomForOthers(t *testing.T) {
 	withShopper(t, 1, func(s shopper) {
 		s.Nodes[0].Stop(s.T)
