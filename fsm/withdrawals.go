@@ -25,6 +25,11 @@ type Withdrawals struct {
 	deletions map[tenancy.ID]command.Publication
 	records   map[tenancy.ID]laterRecord
 
+	// granted has the last name that each tenant has taken in another cell since beganMs, the time of the first noted command. The home
+	// has given it a turn, which the log does not show.
+	granted map[tenancy.ID]tenancy.Fact
+	beganMs int64
+
 	names []nameChange // in the order of the log. A new tenant has no id, and a deleted one no name
 	// statuses has the operator's suspensions and resumptions, and userEnded HiveHub's last suspension or deletion of each user.
 	// userActive has the first time after that at which HiveHub reported the user as active. All count positions in noted commands.
@@ -79,10 +84,10 @@ type nameChange struct {
 // Note takes the next command after the moment. The log has refused commands too.
 func (w *Withdrawals) Note(c command.Command) {
 	if w.noted++; w.revoked == nil {
-		w.revoked = map[tenancy.Route]command.Revocation{}
+		w.revoked, w.beganMs = map[tenancy.Route]command.Revocation{}, c.Head().TimeMs
 		w.deletions, w.records = map[tenancy.ID]command.Publication{}, map[tenancy.ID]laterRecord{}
 		w.laterKeys, w.graces = map[string]tenancy.KeyRecord{}, map[string]gracePeriod{}
-		w.userEnded, w.userActive = map[string]int{}, map[string]int{}
+		w.userEnded, w.userActive, w.granted = map[string]int{}, map[string]int{}, map[tenancy.ID]tenancy.Fact{}
 	}
 	w.revokeKeys(w.hub.note(c)...)
 	switch c := c.(type) {
@@ -125,6 +130,9 @@ func (w *Withdrawals) Note(c command.Command) {
 		w.notePublications(c)
 	case *command.MergeRecords:
 		for _, news := range c.Records {
+			if name, named := news.Name(); named && c.Current && name.AtMs >= w.beganMs {
+				w.granted[news.Tenant] = name
+			}
 			w.merge(news)
 		}
 	}
@@ -372,6 +380,9 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 	for _, r := range renames {
 		b.tenants.change(&command.ChangeTenant{Tenant: r.Tenant, Name: &r.Name})
 	}
+	if b.state.cells.Self <= tenancy.HomeCell {
+		b.repeatGrants(w)
+	}
 	affected := slices.SortedFunc(maps.Keys(w.records), byNumber)
 	for _, id := range affected {
 		b.putRecord(b.readRecord(id).Merged(w.records[id].after(changes[id])))
@@ -387,6 +398,24 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 		b.keys.regainKeys(id)
 	}
 	w.hub.repeatKeys(b.tenants.hub)
+}
+
+// repeatGrants gives turns to the names that tenants have taken in other cells since the moment, in their order. Without one, such a name
+// would lose to every former holder, and for good, although the tenant's cell knows better.
+func (b *clusterBatch) repeatGrants(w *Withdrawals) {
+	ids := slices.SortedFunc(maps.Keys(w.granted), func(x, y tenancy.ID) int {
+		return cmp.Or(cmp.Compare(w.granted[x].AtMs, w.granted[y].AtMs), byNumber(x, y))
+	})
+	for _, id := range ids {
+		before := b.readRecord(id)
+		known, _ := before.Named(w.granted[id].Name)
+		record := before.Merged(w.records[id].Record)
+		if last, _ := record.Name(); last == w.granted[id] && last.Turn < tenancy.FirstTurn && known.AtMs < last.AtMs {
+			b.grantName(&record)
+			name, _ := record.Name()
+			b.putRecord(tenancy.Record{Tenant: id, Identity: record.Identity, Facts: []tenancy.Fact{name}})
+		}
+	}
 }
 
 func (b *clusterBatch) repeatRevocations(w *Withdrawals) {
