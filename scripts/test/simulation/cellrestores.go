@@ -112,7 +112,7 @@ func restore(s step, r restoration) {
 		restored := createCluster(s, b.cell.name, nodes, b.restoreCommand()...)
 		restored.member, restored.dedicated = b.member, b.cell.dedicated
 		restored.restored = true
-		s.restoredAges += time.Since(b.time)
+		s.outages += time.Since(b.time)
 		*b.cell = *restored
 		startCluster(s.world, b.cell)
 		if b.timeAhead { // as the doctor asks

@@ -109,7 +109,7 @@ func fillWithEvents(s step) {
 		}
 	}
 	rule := t.Content[model.DefaultDatabase].Expiry
-	if s.wrongClock || s.clocksLed || s.oldRestore || s.restoredAges > 0 {
+	if s.wrongClock || s.clocksLed || s.oldRestore || s.outages > 0 {
 		return
 	}
 	due := time.Now()

@@ -68,7 +68,7 @@ func endPause(d model.Database) { d.Expiry.PausedSince, d.Expiry.ByHand = time.T
 
 // resumeClusters ends the pauses that a restore or a jump of time has caused in whole cells.
 func resumeClusters(s step) {
-	if s.wrongClock || s.allow(timeOfBackup, s.oldRestore) || s.allow(ageOfBackup, s.restoredAges > expiryTime/2) {
+	if s.wrongClock || s.allow(timeOfBackup, s.oldRestore) || s.allow(ageOfBackup, s.outages > expiryTime/2) {
 		repairTime(s)
 	}
 	for _, c := range s.cells {

@@ -62,6 +62,7 @@ func crashSoon(s step, c *cell) {
 		if err := s.site.Crash(false, c.hosts...); err != nil {
 			s.logf("the crash of %s has failed: %v", c, err)
 		}
+		s.crashedAt = time.Now()
 	})
 }
 
@@ -69,6 +70,9 @@ func crashSoon(s step, c *cell) {
 func restartCrashed(w *world, c *cell) {
 	if w.crashes.Wait(); !w.faults["crash"] {
 		return
+	}
+	if !w.crashedAt.IsZero() {
+		w.outages, w.crashedAt = w.outages+time.Since(w.crashedAt), time.Time{}
 	}
 	for _, h := range c.hosts {
 		w.check(h.Start())

@@ -66,8 +66,10 @@ type world struct {
 	lockedUntil time.Time
 	oldRestore  bool // a cell was restored after days had passed, so its time may be that of its backup
 	wrongClock  bool // a clock was stepped at some time
-	// restoredAges is the sum of the ages at which backups of cells were restored. Settled time may lag by that much.
-	restoredAges time.Duration
+	// outages is the sum of the ages at which backups of cells were restored, and of the times for which a cell was down during an
+	// import, since crashedAt. Settled time may lag by that much.
+	outages   time.Duration
+	crashedAt time.Time
 	// unmeasuredStep says that a clock was stepped while no monotonic clock in the log could show by how much. wrongUntil is when
 	// the last wrong clock was corrected.
 	unmeasuredStep bool
