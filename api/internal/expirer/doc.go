@@ -11,7 +11,7 @@
 //   - At most maxWorking batches have a turn, and one of each tenant. A batch loses its turn when it waits for its lane or a lock, so
 //     that no tenant delays another's expiry. It gives up a lock after maxLockWait.
 //   - A batch takes time slices and is listed like a query, but is not billed.
-//   - A cold database is loaded at most once in coldEvery, and one at a time, unless its run waits for its tenant. No run counts as a use of its tenant.
+//   - The cold database of an idle tenant is loaded at most once in idleEvery (cold.go). No run counts as a use of its tenant.
 //
 // An example: a session is due at 17:00, and a transaction renews it at 17:00:03. The batch of 17:00:05 finds the session locked,
 // and passes over it. With nothing else left, the run waits for that lock. After the commit it looks at the new version, in which the

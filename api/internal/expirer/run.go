@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync/atomic"
 	"time"
 
 	"github.com/hivellm/nexus/api/audit"
@@ -64,7 +63,7 @@ func (s *selection) advance(deleted graph.Expired, err error) bool {
 }
 
 // run deletes batches until nothing is due in a database, or one fails.
-func (l *leading) run(ctx context.Context, at fsm.Place, batches *atomic.Uint64) {
+func (l *leading) run(ctx context.Context, at fsm.Place) {
 	var total graph.Expired
 	began := time.Now()
 	defer func() { l.record(at, total, time.Since(began)) }()
@@ -76,9 +75,6 @@ func (l *leading) run(ctx context.Context, at fsm.Place, batches *atomic.Uint64)
 			return
 		}
 		deleted, took, err := l.deleteBatch(ctx, at, next, turn)
-		if batches != nil && err == nil {
-			batches.Add(1)
-		}
 		locked := errors.Is(err, errLocked)
 		total.Nodes, total.Relationships = total.Nodes+deleted.Nodes, total.Relationships+deleted.Relationships
 		meta, _ := l.config.Machine.Meta(at.Tenant, at.Database) // a database that is gone has nothing due

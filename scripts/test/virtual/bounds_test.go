@@ -219,7 +219,7 @@ func TestBounds_SlowWritesDelayNoOtherExpiry(t *testing.T) {
 	})
 }
 
-// A database that is not in memory waits for the run of another such database, but not while that run waits for its tenant's writes.
+// A database that is not in memory waits for the run of another such database, but not once that run's tenant makes requests.
 func TestBounds_SlowWritesDelayNoColdExpiry(t *testing.T) {
 	withShopper(t, 3, func(busy shopper) {
 		quiet := busy.neighbour("quiet")
@@ -238,15 +238,21 @@ func TestBounds_SlowWritesDelayNoColdExpiry(t *testing.T) {
 			time.Sleep(10 * time.Millisecond)
 		}
 		var writes sync.WaitGroup
-		for range 100 {
-			writes.Go(func() { busy.query(0, busy.key, "CREATE (:Report) WITH 1 AS one CALL apoc.util.sleep(1000) RETURN one") })
+		for range 2 { // one always waits, so a batch gets through every few seconds
+			writes.Go(func() {
+				for range 20 {
+					busy.run("CREATE (:Report) WITH 1 AS one CALL apoc.util.sleep(1000) RETURN one")
+				}
+			})
 		}
-		time.Sleep(30 * time.Second)
+		time.Sleep(10 * time.Second)
 		deleted := int(leader.Figure("nexus_expiry_deleted_total"))
 		if writes.Wait(); deleted%500 != 1 || deleted > 5000 { // the busy tenant's batches have 500
 			busy.Errorf("%d sessions are deleted, want the quiet tenant's before all of the busy one's", deleted)
 		}
-	}, func(o *apitest.Options) { o.Network = &apitest.Network{Delay: func() time.Duration { return 5 * time.Millisecond }} })
+	}, func(o *apitest.Options) {
+		o.Network = &apitest.Network{Delay: func() time.Duration { return 5 * time.Millisecond }}
+	})
 }
 
 func TestBounds_OneTenantsEventsLeaveRoomForOthers(t *testing.T) {
