@@ -17,6 +17,9 @@ import (
 // An aged database may cost twice as much as a fresh copy, and this much more.
 const memorySlack, diskSlack, quotaSlack = 1 << 20, 1 << 20, 4 << 10
 
+// unloadDelay is how long a replaced database stays in memory: five seconds, and then until the next log entry, which an idle leader writes every ten.
+const unloadDelay = 15 * time.Second
+
 var residentBytes = regexp.MustCompile(`(?m)^nexus_resident_bytes (\S+)`)
 
 // costs returns the memory and the disk space that a node's databases take.
@@ -70,6 +73,10 @@ func checkAgeing(s step, c *cell) {
 	}
 	freshMemory, freshDisk := costs(s.world, fresh)
 	fresh.destroy()
+	if s.exceedsAged(memory, freshMemory+unread, memorySlack) { // the last step may have replaced a database
+		time.Sleep(unloadDelay)
+		memory, _ = costs(s.world, c)
+	}
 	if s.exceedsAged(memory, freshMemory+unread, memorySlack) {
 		s.fail("ageing", "the memory of %s is %d bytes, and that of a fresh copy %d", c, memory, freshMemory)
 	}
