@@ -101,6 +101,7 @@ type IndexList struct {
 // ImportTarget is the response to POST /ingest/check. Identity changes if the database is dropped and created again.
 type ImportTarget struct {
 	Identity         string `json:"identity" doc:"Identifies the database. It changes if that is dropped and created again."`
+	DatabaseID       string `json:"database_id,omitempty" doc:"The database_id that makes a query fail once the database is replaced or restored."`
 	Lineage          string `json:"lineage,omitempty" doc:"Unlike the identity, it stays when the database is moved, restored or recovered."`
 	Origin           uint32 `json:"origin,omitempty" doc:"It changes with a restore in place, and not with a move."`
 	Epoch            uint64 `json:"epoch,omitempty" doc:"It grows with each move of the tenant."`

@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/transfer/step"
@@ -36,7 +37,8 @@ func (x *Transfers) ImportTarget(ctx context.Context, t Transfer, growth tenancy
 	}
 	id := t.Principal.Tenant()
 	account, _ := registry.Account(id) // checkQuota has found it
-	meta, state, err := x.machine.DatabaseState(fsm.Place{Tenant: id, Database: database.Number})
+	at := fsm.Place{Tenant: id, Database: database.Number}
+	meta, state, err := x.machine.DatabaseState(at)
 	var migrations *migration.Record
 	if err == nil {
 		migrations, err = migration.RecordIn(state)
@@ -45,13 +47,17 @@ func (x *Transfers) ImportTarget(ctx context.Context, t Transfer, growth tenancy
 		return types.ImportTarget{}, x.explainer.Explain(err)
 	}
 	lineage := sha256.Sum256(fmt.Appendf(nil, "%s %d %q %d", id, account.CreatedAtMs, database.Name, database.CreatedAtMs))
-	return types.ImportTarget{
+	target := types.ImportTarget{
 		Identity: x.activity.Fingerprint(id, fmt.Sprintf("database %d, epoch %d", database.Number, x.machine.Epoch())),
 		Lineage:  hex.EncodeToString(lineage[:16]),
-		Origin:   registry.Origin(fsm.Place{Tenant: id, Database: database.Number}),
+		Origin:   registry.Origin(at),
 		Epoch:    registry.Location(id).Epoch,
 		NextNode: meta.NextNode, NextRelationship: meta.NextRelationship, Migrations: migrations.Exists(), Cypher: account.Cypher.String(),
-	}, nil
+	}
+	if x.machine.Features().CheckDatabaseIDs() == nil {
+		target.DatabaseID = databases.ID(x.machine, at)
+	}
+	return target, nil
 }
 
 func (x *Transfers) checkQuota(registry *fsm.Registry, tenant tenancy.ID, database fsm.Database, growth tenancy.Usage) error {

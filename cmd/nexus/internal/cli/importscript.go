@@ -103,7 +103,11 @@ func (r *importRun) writeScripts(ctx context.Context, paths []string, skip bool)
 		}
 	}
 	job.Session.Run = func(ctx context.Context, path string, q shell.Query) error {
-		return watch.Around(ctx, q, func() error { return r.runStatement(ctx, path, q, job.Place, report) })
+		return watch.Around(ctx, q, job.Session.InTransaction(), func(databaseID string) error {
+			request := requestOf(q)
+			request.DatabaseID = databaseID
+			return r.runStatement(ctx, path, request, job.Place, report)
+		})
 	}
 	if skip {
 		job.Skipped = func(err error) {
@@ -186,8 +190,8 @@ func (r *importRun) checkNoScriptJournal(paths []string) error {
 }
 
 // runStatement runs a statement, notes what it has changed, and drops its rows.
-func (r *importRun) runStatement(ctx context.Context, path string, q shell.Query, place string, report *transfer.Report) error {
-	answer, err := postQuery(ctx, r.remote.Client.Paced(), path, requestOf(q))
+func (r *importRun) runStatement(ctx context.Context, path string, request queryRequest, place string, report *transfer.Report) error {
+	answer, err := postQuery(ctx, r.remote.Client.Paced(), path, request)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -8,6 +9,8 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -47,12 +50,12 @@ func TestWatch_TellsAScriptsOwnReplacementsFromOthers(t *testing.T) {
 		journal.Database = own.ImportTarget
 		watch := scriptimport.NewWatch(own, journal, io.Discard)
 		q := shell.Query{Text: c.statement, Database: "main", Parameters: map[string]json.RawMessage{"name": []byte(`"second"`)}}
-		err = watch.Around(t.Context(), q, func() error {
+		err = watch.Around(t.Context(), q, false, func(string) error {
 			origins[c.own]++
 			origins[c.other]++
 			return nil
 		})
-		next := watch.Around(t.Context(), shell.Query{Text: "DROP DATABASE second"}, func() error { return nil })
+		next := watch.Around(t.Context(), shell.Query{Text: "DROP DATABASE second"}, false, func(string) error { return nil })
 		got := ""
 		if replaced, ok := errors.AsType[*scriptimport.ReplacedError](cmp.Or(err, next)); ok {
 			got = replaced.Database
@@ -60,5 +63,34 @@ func TestWatch_TellsAScriptsOwnReplacementsFromOthers(t *testing.T) {
 		if got != c.want || journal.Database.Origin == 1 != (c.own == "main") {
 			t.Errorf("%s: got %q (%v) and the journal has %+v, want %q", c.statement, got, err, journal.Database, c.want)
 		}
+	}
+}
+
+// The replacement takes effect when the statement is on its way, so no check before sending could notice it.
+func TestWatch_WritesNothingIntoAReplacement(t *testing.T) {
+	for name, c := range map[string]struct{ script, before string }{
+		"by itself":        {"CREATE (:First);\nMATCH (n) DELETE n;\n", "DELETE n"},
+		"in a transaction": {"CREATE (:First);\n:begin\nMATCH (n) DELETE n;\n:commit\n", "timeout_ms"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			key := w.tenant("shop", "serializable")
+			w.expect(key, "CREATE DATABASE saved", "[]")
+			w.expect(key, "USE saved CREATE (:Saved)", "[]")
+			w.intercept.Store(new(func(response http.ResponseWriter, r *http.Request, node http.Handler) {
+				body, _ := io.ReadAll(r.Body)
+				if r.Body = io.NopCloser(bytes.NewReader(body)); bytes.Contains(body, []byte(c.before)) {
+					w.expect(key, "CREATE OR REPLACE DATABASE neo4j AS COPY OF saved", "[]")
+				}
+				node.ServeHTTP(response, r)
+			}))
+			path := filepath.Join(t.TempDir(), "clean.cypher")
+			must(t, os.WriteFile(path, []byte(":param one => 1\n"+c.script), 0o600))
+			o := w.as(key, "import", path, "--on-error", "skip", "--state-dir", t.TempDir())
+			if o.exit == 0 || !strings.Contains(o.notes, "was replaced or restored during the import") {
+				t.Errorf("exit code %d: %s", o.exit, o.notes)
+			}
+			w.expect(key, "MATCH (n) RETURN labels(n)", `[[["Saved"]]]`)
+		})
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"io"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
@@ -22,8 +21,8 @@ import (
 
 // Watch notices that somebody else has replaced a database which a script has written to. The statements are ordinary queries, and
 // would go on in the new one. So the journal has a description of each such database, from before the first write or after the script's
-// own replacement of it. They are compared when a run begins, once a second, before each command on databases, which may copy or drop one,
-// and at the end.
+// own replacement of it. Each write names the id in that description, and the cluster refuses it in any other database. All descriptions are
+// compared when a run begins and ends, and before each command on databases, which may copy or drop one.
 //
 // An example: a script fills "staging", which another client replaces meanwhile. The import stops before the statement that would
 // replace "neo4j" with a copy of it.
@@ -31,11 +30,10 @@ type Watch struct {
 	cluster *client.Client
 	journal *Journal
 	notes   io.Writer
-	checked time.Time
 }
 
-// checkEvery bounds how long statements go on in a database that was replaced. Each check is a request.
-const checkEvery = time.Second
+// Send sends a statement. Unless databaseID is empty, the statement must run in the database with that id.
+type Send func(databaseID string) error
 
 // ReplacedError names a database that has only what the later statements of an import wrote.
 type ReplacedError struct{ Database string }
@@ -51,34 +49,26 @@ func NewWatch(own *importer.Target, journal *Journal, notes io.Writer) *Watch {
 		journal.Watched = map[string]types.ImportTarget{}
 	}
 	journal.Watched[own.Database] = own.ImportTarget // Journal.Follow has compared it
-	return &Watch{own.Client, journal, notes, time.Now()}
+	return &Watch{own.Client, journal, notes}
 }
 
-// Around calls run, which sends a statement.
-func (w *Watch) Around(ctx context.Context, q shell.Query, run func() error) error {
+// Around sends a statement, unless a database was replaced.
+func (w *Watch) Around(ctx context.Context, q shell.Query, inTransaction bool, send Send) error {
 	query, err := cypher.Prepare(q.Text)
 	if err != nil { // the cluster explains it
-		return run()
+		return send("")
 	}
 	if query.Kind() != cypher.KindDatabase {
-		if time.Since(w.checked) >= checkEvery {
-			if err := w.Check(ctx); err != nil {
-				return err
-			}
-		}
 		name, err := query.Database(q.Database, texts(q.Parameters))
-		if _, watched := w.journal.Watched[name]; err == nil && !watched && query.Writes() {
-			w.note(ctx, name)
-			if err := w.journal.save(); err != nil {
-				return err
-			}
+		if err != nil || !query.Writes() {
+			return send("")
 		}
-		return run()
+		return w.write(ctx, name, inTransaction, send)
 	}
 	if err := w.Check(ctx); err != nil {
 		return err
 	}
-	if err := run(); err != nil {
+	if err := send(""); err != nil {
 		return err
 	}
 	switch command, err := query.DatabaseCommand(texts(q.Parameters)); {
@@ -92,6 +82,35 @@ func (w *Watch) Around(ctx context.Context, q shell.Query, run func() error) err
 		return w.Check(ctx)
 	}
 	return nil
+}
+
+// write sends a statement that writes to a database.
+func (w *Watch) write(ctx context.Context, name string, inTransaction bool, send Send) error {
+	if _, watched := w.journal.Watched[name]; !watched {
+		w.note(ctx, name)
+		if err := w.journal.save(); err != nil {
+			return err
+		}
+	}
+	id := w.journal.Watched[name].DatabaseID
+	if inTransaction || id == "" {
+		// A transaction takes no id, but cannot commit after a replacement. A cluster has no ids until its upgrade is finalized.
+		if err := w.Check(ctx); err != nil {
+			return err
+		}
+		return send("")
+	}
+	refused := send(id)
+	if problem, ok := errors.AsType[*client.Problem](refused); !ok || problem.Code != refusal.Conflict {
+		return refused
+	}
+	if err := w.Check(ctx); err != nil {
+		return err
+	}
+	if moved := w.journal.Watched[name].DatabaseID; moved != id && !MayHaveWritten(refused) {
+		return send(moved)
+	}
+	return refused
 }
 
 // note describes a database anew, under all its names.
@@ -113,12 +132,15 @@ func (w *Watch) note(ctx context.Context, name string) {
 
 // Check returns a *ReplacedError if somebody else has replaced or restored a database, or has dropped it and created it again.
 func (w *Watch) Check(ctx context.Context) error {
-	defer func() { w.checked = time.Now() }()
 	for _, name := range slices.Sorted(maps.Keys(w.journal.Watched)) {
-		was := w.journal.Watched[name]
-		if now, found := w.describe(ctx, name); found && !hasAllOf(now, was) {
+		now, found := w.describe(ctx, name)
+		if !found {
+			continue
+		}
+		if !hasAllOf(now, w.journal.Watched[name]) {
 			return &ReplacedError{name}
 		}
+		w.journal.Watched[name] = now // a move changes the id
 	}
 	return nil
 }
