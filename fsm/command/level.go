@@ -47,11 +47,11 @@ const (
 	LevelRaiseIDs = 17
 	// LevelClusterTime adds entries with a clock reading, from which the cluster's time follows.
 	LevelClusterTime = 18
-	// LevelOneService changes how cells treat lost, diverged and retained tenants, and their usage (docs/specs/commands.md).
+	// LevelOneService changes how cells treat lost, diverged and retained tenants, and their usage (docs/specs/storage-format.md).
 	LevelOneService = 19
-	// LevelLargeBatches raises the limits on indexes and on the size of a message (docs/specs/commands.md).
+	// LevelLargeBatches raises the limits on indexes and on the size of a message (docs/specs/storage-format.md).
 	LevelLargeBatches = 20
-	// LevelPlans adds plans that operators define, and a plan's limit on derived keys (docs/specs/commands.md).
+	// LevelPlans adds plans that operators define, and a plan's limit on derived keys (docs/specs/storage-format.md).
 	// It also adds full-text indexes with partitions or terms, and limits for the scopes of the agents' memory.
 	LevelPlans = 21
 	// LevelRestores lets the directory remember names and revoked keys, and a copy's records be a little larger than their source's.
