@@ -36,7 +36,7 @@ type CacheOptions struct {
 }
 
 // Cache keeps images of large databases on this node's disk, each with a journal of the writes since. From those a database loads
-// much faster than from its records (docs/specs/compact-graph.md). Nothing depends on their existence.
+// much faster than from its records (see doc.go). Nothing depends on their existence.
 type Cache struct {
 	env     environment
 	options CacheOptions

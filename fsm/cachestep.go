@@ -10,7 +10,7 @@ import (
 
 // A load replays a database's journal on its image. A long journal makes loads slow, but an image for each write would cost the size of
 // the database every time. So Step estimates what the replay costs, and writes an image when that reaches half the cost of loading
-// the present one (docs/specs/compact-graph.md#the-cache).
+// the present one (see doc.go).
 //
 // Invariants:
 //

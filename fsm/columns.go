@@ -1,6 +1,6 @@
 package fsm
 
-// Queries build column caches (docs/specs/columns.md) while they read, so that memory is accounted when a reader
+// Queries build column caches (graph/doc.go) while they read, so that memory is accounted when a reader
 // releases its pin.
 
 // countColumns updates the accounted memory of a pinned database's column caches. Caches never cause an eviction: they

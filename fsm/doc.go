@@ -41,6 +41,81 @@
 //	Offers       caches dry-run results for Apply
 //	Features     reports what the cluster's feature level allows (R17; internal/feature)
 //
+// # Databases in memory (R21)
+//
+// Queries run on databases in memory. A database is loaded on first use, from its image in the cache or else from its
+// records. A node loads nothing at its start, but a follower loads what its leader has in memory, as far as that fits
+// (R22).
+//
+// When memory is needed, whole tenants are evicted, the least recently used first, until the rest is within memory.budget.
+// If part of a tenant could be evicted, its own requests would evict each other's databases. Applying a write does not
+// count as use. A tenant is pinned until the last row of a read, the last answer of a batch, and the end of a transaction
+// or an index build. Old versions that slow clients hold count as the memory of their queries (api/running). Columns count
+// towards the budget from the end of the request that made them, and are dropped if they do not fit, and before their
+// tenant is evicted.
+//
+//   - If everything in memory is pinned, a load waits until the request's deadline, and the request then gets OVERLOADED.
+//   - If a tenant's databases together exceed the budget, the request gets DATABASE_UNAVAILABLE with both sizes. Another
+//     node may have a larger budget.
+//   - Once a tenant takes 7/8 of the budget, the leader refuses writes that add data with OVERLOADED. The last eighth keeps
+//     the tenant loadable, so that it can be read and reduced.
+//   - The prepared databases of a restore in place must fit beside the live ones, but the live ones need no room for them.
+//     Replaced databases leave memory after 5 s, or before any tenant is evicted.
+//
+// Apply never depends on memory. A write to a database that is not in memory goes to the store only, and produces the same
+// bytes. It may trust the leader's checks of constraints, because it is applied to exactly the version on which they were
+// made (R8).
+//
+// A load reads a snapshot of the store while the log goes on. Writes that are applied meanwhile wait in a queue of 32 MiB,
+// and are applied at the end. If the queue overflows, the load starts again, and after four attempts it holds up the log. A
+// load reserves the estimated size, and gives up if the database turns out to exceed the budget. A request that ends during
+// a load is answered at once, and the load goes on for later requests.
+//
+// The size of a cold database is estimated from its counts, and can be several times too high or too low. So a tenant's
+// cold databases are loaded before a write or an index is refused because of them. They are also loaded in the background
+// once eight times their estimates would not fit beside a write.
+//
+// An index counts from its definition on, even while it is being built, so CREATE INDEX is refused if the result would not
+// fit. If a write fits only without the estimate of a search index that is being rebuilt after a load, it waits up to five
+// seconds for that build, and then gets OVERLOADED. A load never takes a tenant above the budget. If a search index of
+// another of the tenant's databases is in the way, the tenant is evicted, and that database loads without the index. While
+// a query or a transaction pins the tenant, such a load gets DATABASE_UNAVAILABLE.
+//
+// Before Raft starts, the machine reads only the cluster, its clock and its members. Until Load has read the rest, Apply
+// waits and the node answers nobody. So a node with ten thousand tenants starts about as fast as one with ten.
+//
+// # The cache
+//
+// The cache has an image and a journal (internal/imagefiles) for each database of at least 512 KiB, in cache/ of the data
+// directory. A smaller database loads quickly enough from its records. The cache is not replicated, and commands that open
+// a stopped node do not use it.
+//
+//   - An applied write is appended to the journal within about a second, whether the database is in memory or not. At most
+//     32 MiB wait for that on a node.
+//   - A load replays the journal up to the store's stamp, and uses the result only if its counts, digest, names, schema and
+//     state equal the store's. It does not read the records, so the scrub checks them although the database is in memory.
+//   - A new image is needed if there is none, if it lacks an index, or if replaying the journal would take half as long as
+//     reading the image.
+//   - A needed image is written when its database has been unchanged for 2 s, or else after 10 s, in both cases at an
+//     average of at most 1 MiB a second for one database. Images are also written at an eviction, and for up to 5 s when
+//     the node stops. Evicted versions that wait for that take at most 128 MiB beyond the budget. A cold database of up to
+//     128 MiB gets a new image from its two files.
+//   - A search index that does not fit beside the estimates of the tenant's other databases is left out of a load, and
+//     built in the background. The build loads those databases to measure them before it fails. If the whole image does not
+//     fit, the load reads the records.
+//
+// Both files of a database are removed in these cases, after which a load reads the records:
+//
+//   - The journal has a gap, as after a write in parts, a restore in place or a snapshot from the leader.
+//   - The journal is so long that the records would load faster, or its replay has cost about four loads of the records
+//     because it copies or analyses large entities again and again.
+//   - A checksum is wrong, or a file is short or missing.
+//   - Erasure runs, and the journal has done more than create entities. After such writes a database therefore gets a new
+//     image once it has been unchanged for five minutes.
+//   - The database or its tenant is deleted. After a start, the removal takes up to a minute, because the log may still
+//     bring the store up to an image.
+//   - Less than three times the reserve is free on the disk. No image is written then.
+//
 // # Corruption (R18)
 //
 //	digestmark.go       nodes compare database digests at a DigestMark command; a minority stops serving the database

@@ -13,7 +13,7 @@ import (
 // maxDelta is how many lists of a page may differ from its base. More make a write cheaper, and leave more unused bytes in the base.
 const maxDelta = 12
 
-// edgePage holds the edges of up to pageSize nodes, as an immutable base and a small delta (docs/specs/compact-graph.md). A node's list is
+// edgePage holds the edges of up to pageSize nodes, as an immutable base and a small delta (see doc.go). A node's list is
 // whole in one of them, so readers never combine the two, and cannot tell whether a page was merged.
 type edgePage struct {
 	layout

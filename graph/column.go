@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 )
 
-// Columns are a second layout of what the records say, made by the scans that ask for it (docs/specs/columns.md). All versions
+// Columns are a second layout of what the records say, made by the scans that ask for it (see doc.go). All versions
 // and drafts of a database share them. A write only gives its segment a new edition; a scan takes the cells whose edition is
 // that of its own version, and makes the others again.
 

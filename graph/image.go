@@ -12,7 +12,7 @@ import (
 )
 
 // An image is a version's pages and indexes as they are in memory, so that it loads at the speed of copying
-// (docs/specs/compact-graph.md). It is no record of the database: it repeats what the store has, and is only read beside it.
+// (see doc.go). It is no record of the database: it repeats what the store has, and is only read beside it.
 
 // imageFormat changes with any layout that an image contains, including the keys of indexes.
 const imageFormat = 4

@@ -16,4 +16,10 @@
 // so each clause reads the graph as it was when the clause began; every loop calls step, which checks the deadline.
 //
 // It must not depend on the parser, tenants or wire formats.
+//
+// Cycles are intersected without sorted adjacency lists (intersect.go). The neighbours of the node that stays the same from
+// row to row are marked in a Bloom filter, and the expansion that finds the cycle's last node tests each candidate against
+// the filter before it makes a row. Like a merge of sorted lists, that takes one step for each entry of both. The filter is
+// off in queries that write, in transactions that track their reads, and under PROFILE, which counts the rows of each
+// operator.
 package exec

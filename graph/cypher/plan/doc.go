@@ -25,4 +25,28 @@
 // result is the same; a moved condition may drop a row, but never raises an error.
 //
 // It must not depend on property values, rows or how an operator runs.
+//
+// # Shortcuts
+//
+// Four rules let an aggregation do without rows. Each puts a shortcut before the operators that it stands for, and EXPLAIN
+// shows both. Those operators run where the shortcut does not apply or would not pay. The rows and their order are the same
+// either way, down to the last bit of a sum of floats. If several expressions would fail, either error may be reported.
+// Package graph describes the columns and the counts that the shortcuts use.
+//
+//   - The rule "columns" gives [ReadColumns] to a query or subquery that begins by scanning a label of at least 64 nodes,
+//     filters and aggregates: MATCH (p:Person) WHERE p.age > 30 RETURN p.city, avg(p.age). It also gives [SkipWorse] to a
+//     scan of at least 4,096 nodes before a TopK. That scan leaves out the nodes whose number in the first sort key is
+//     worse than the last row that is kept.
+//   - The rule "path-count" gives [CountPaths] to one that begins by counting a chain of one to three hops with only
+//     labels, types and directions: MATCH (:Person)-[:KNOWS]->()-[:KNOWS]->(c) RETURN count(c). The run uses rows instead
+//     if it would visit more than 16 nodes for each candidate of the pattern's rarest part.
+//   - The rule "degree-count" gives [CountDegree] to a pattern whose last hop is only counted: MATCH (p:Person {id:
+//     $id})-->(f)-->() RETURN f, count(*).
+//   - The rule "end-count" gives [CountEnds] to a pattern if only the distinct ends of its last one to three hops are
+//     counted: MATCH (p:Person {id: $id})-->()-->(q) RETURN count(DISTINCT q).
+//
+// No shortcut is taken under PROFILE, which counts each operator's rows, or in a query with a volatile function such as
+// rand(). Nor is one taken in an explicit transaction that may write, so that its read set stays as narrow as its rows. A
+// shortcut's tables count towards the query's memory limit, and it does without a table that would take more than a quarter
+// of what is left.
 package plan

@@ -48,7 +48,7 @@ var accountedFor = map[string]string{
 }
 
 // TestLaws_ATenantsDataIsReachedOnlyByAccountedWork: a handler gets a tenant's data from a query, from Service.View or from Service.inspect,
-// and parses with Preparer.Parse. They take time slices, so that the work can be listed, stopped and billed (docs/specs/scheduling.md).
+// and parses with Preparer.Parse. They take time slices, so that the work can be listed, stopped and billed (api/running/doc.go).
 func TestLaws_ATenantsDataIsReachedOnlyByAccountedWork(t *testing.T) {
 	found := map[string]bool{}
 	for _, p := range listPackages(t) {
