@@ -1,5 +1,5 @@
 // Package answer encodes result rows as the JSON arrays of docs/HTTP.md. The node that computes a row encodes it once; every
-// frontend and every node in between passes on the same bytes (docs/decisions/0004).
+// frontend and every node in between passes on the same bytes (docs/decisions/replication.md).
 //
 // It knows nothing of HTTP, and reads no other version of a graph than the one it is given.
 package answer

@@ -23,7 +23,7 @@ const (
 )
 
 // Damping delays the responses to invalid credentials, by client address and by key id. Only the refusal is delayed: a
-// valid key is never slowed down, even while somebody guesses its secret (decision 0022). Safe for concurrent use.
+// valid key is never slowed down, even while somebody guesses its secret (docs/decisions/authentication.md). Safe for concurrent use.
 type Damping struct {
 	seed    maphash.Seed
 	slots   [dampingSlots]atomic.Int64 // when all failures of the slot are forgotten, in nanoseconds since begin

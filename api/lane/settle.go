@@ -122,7 +122,7 @@ func (l *lane) applied(m *member, r fsm.Result) (again bool) {
 }
 
 // notAppended handles a command that is known never to have entered the log. The job is executed again here if the term
-// has not ended, and is otherwise retried on the next leader (docs/decisions/0012).
+// has not ended, and is otherwise retried on the next leader (docs/decisions/replication.md).
 func (l *lane) notAppended(m *member) (again bool) {
 	l.set.config.Machine.Offers().Withdraw(l.place.Tenant, l.place.Database, m.write.Changes.Stamp)
 	if term, leading := l.set.config.Node.Leadership(); leading && term == l.term {

@@ -19,7 +19,7 @@ func (l *Leader) Confirm(ctx context.Context, term uint64) (uint64, error) {
 	return index, err
 }
 
-// ReadIndex returns the index that a strong read must see (R4). While there is no leader it retries (docs/decisions/0004),
+// ReadIndex returns the index that a strong read must see (R4). While there is no leader it retries (docs/decisions/replication.md),
 // and finally returns ErrNone.
 func (l *Leader) ReadIndex(ctx context.Context) (uint64, error) {
 	defer phase.Begin(ctx, phase.Leader).End()

@@ -13,7 +13,7 @@
 //
 // Invariants: a transaction belongs to one term, one tenant and one database. A statement that fails leaves the draft
 // unchanged. A commit proposes only what was computed on the version that it names. The number of transactions, their size,
-// age and waiting steps, and the memory of ended ones are bounded. Ids are returned once (decision 0013). Their memory, and that of
+// age and waiting steps, and the memory of ended ones are bounded. Ids are returned once (docs/specs/transactions.md#ids). Their memory, and that of
 // the old versions that they read, counts as memory of queries (memory.go, versions.go).
 //
 // It knows nothing of wire formats, principals or the log; the outcome of a commit is found out elsewhere.

@@ -5,7 +5,7 @@
 //	Grant      what a verified token allows, and the key id that stands for it among the nodes
 //
 // Nothing about a token is stored or replicated. The node that receives it verifies it; the leader trusts that node's Grant, as
-// it trusts the id of a key (decision 0078).
+// it trusts the id of a key (docs/decisions/authentication.md).
 //
 // A request waits for the issuer only if its token names a signing key that the node lacks. The token cannot influence which
 // address is asked.

@@ -328,7 +328,7 @@ func askBuilt(t *testing.T, ctx context.Context, k *cluster.Tenant, n *cluster.N
 // same compares JSON regardless of spaces and escapes; numbers are compared as text.
 func same(a, b json.RawMessage) bool { return canonical(a) == canonical(b) }
 
-// shortTime is a time without seconds, as releases up to 6e0b9c8 write it if they are 0 (decision 0033).
+// shortTime is a time without seconds, as releases up to 6e0b9c8 write it if they are 0 (docs/decisions/queries.md).
 var shortTime = regexp.MustCompile(`"((?:\d{4}-\d\d-\d\dT)?\d\d:\d\d)((?:Z|[+-]\d\d:\d\d)?(?:\[[^"]*\])?)"`)
 
 func canonical(text json.RawMessage) string {

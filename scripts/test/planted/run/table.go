@@ -17,7 +17,7 @@ const smallRule = "thresholds"
 
 // table is ordered by rule. Each comment describes the bug, and the situation in which it does harm.
 //
-// Two likely mistakes have no row. A lane cannot refuse by an outdated quota, because lanes never refuse by quota (decision 3).
+// Two likely mistakes have no row. A lane cannot refuse by an outdated quota, because lanes never refuse by quota (docs/decisions/replication.md).
 // A constraint cannot be validated before its place in the lane, because it is a member of a batch like any other write.
 var table = []row{
 	// Lanes and reads open with the election, not with the machine's own TermStart. Trigger: a new leader's first read with its apply
