@@ -7,7 +7,7 @@ import (
 
 // allowance is a difference that the manual lists.
 type allowance struct {
-	// row is the first cell of its row in docs/CYPHER.md or docs/APOC.md.
+	// row is the first cell of its row in docs/CYPHER.md or docs/reference/differences.md.
 	row string
 	// kinds matches the whole Kind of a case.
 	kinds *regexp.Regexp

@@ -9,7 +9,7 @@ import (
 
 func TestAllowances_NameRowsOfTheManual(t *testing.T) {
 	var manual []string
-	for _, name := range []string{"CYPHER.md", "APOC.md"} {
+	for _, name := range []string{"CYPHER.md", "reference/differences.md"} {
 		page, err := os.ReadFile("../../../docs/" + name)
 		if err != nil {
 			t.Fatal(err)
