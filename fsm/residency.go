@@ -234,12 +234,30 @@ func (r *Residency) reserve(d *database) error {
 		return err
 	}
 	need := min(d.published.Load().memoryBytes, r.left(r.siblingSizes(d).resident))
-	if !r.makeRoom(need) {
+	if !r.mayMakeRoom(need) || !r.makeRoom(need) {
 		return errNoRoom
 	}
 	r.yieldToAccounts(need)
 	r.account(d, need)
 	return nil
+}
+
+// mayMakeRoom reports whether this many more bytes would fit without all that makeRoom can evict. A load that has to wait tries again
+// whenever a pin ends, and must not evict other tenants in vain each time. The caller holds apply.
+func (r *Residency) mayMakeRoom(more uint64) bool {
+	room, needed := r.budgetBytes, r.bytes.Load()+more
+	for _, u := range r.unloading {
+		room += u.database.accounted
+	}
+	if needed > room {
+		r.tenants.oldestFirst(func(_ uint64, memory *tenantMemory) bool {
+			if memory.pins.Load() == 0 {
+				room += memory.bytes
+			}
+			return needed > room
+		})
+	}
+	return needed <= room
 }
 
 const (

@@ -159,6 +159,29 @@ func TestResidency_WaitsForRoom(t *testing.T) {
 	}
 }
 
+func TestResidency_ALoadThatCannotFitEvictsNobody(t *testing.T) {
+	fs := vfs.NewMem()
+	r, ids, each := filled(t, fs, 2, 3000)
+	small := r.tenant("small")
+	r.must(r.write(small, 0, create(10, 0)))
+	m := reopened(t, r, fs, each+each/2)
+	held, used := pin(t, m, ids[0], 0), pin(t, m, small, 0)
+	defer held.Release()
+	used.Release()
+	for patience := time.Millisecond; ; patience *= 2 { // until the load has found that there is no room
+		ctx, cancel := context.WithTimeout(context.Background(), patience)
+		_, err := m.Pin(ctx, ids[1], 0)
+		if cancel(); errors.Is(err, ErrMemoryFull) {
+			break
+		} else if !errors.Is(err, context.DeadlineExceeded) || patience > 10*time.Second {
+			t.Fatalf("got %v, want ErrMemoryFull", err)
+		}
+	}
+	if !m.Residency().Resident(small, 0) {
+		t.Fatal("a tenant was evicted in vain")
+	}
+}
+
 // TestResidency_TooBigIsRefusedAndLosesNothing: a tenant above the budget is rejected with both sizes, is rejected at
 // once the next time, and loads intact with a larger budget.
 func TestResidency_TooBigIsRefusedAndLosesNothing(t *testing.T) {
