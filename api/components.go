@@ -62,7 +62,7 @@ func (s *Service) addOperations() {
 			Catalog: s.catalog, Cells: s.cells.Admin, Importer: s.cells.Importer, Control: s.control,
 		}, t),
 		Cells: cells.NewOperations(s.cells.Admin, s.gate, t),
-		Changes: changes.NewReader(changes.Config{Machine: s.machine, Gate: s.gate, Leaving: func() bool {
+		Changes: changes.NewReader(changes.Config{Machine: s.machine, Gate: s.gate, Recent: s.recent, Leaving: func() bool {
 			return s.pipeline.Stopping().Begun().Err() != nil || s.Group.Draining()
 		}}),
 	}

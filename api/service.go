@@ -244,7 +244,9 @@ func (s *Service) openParts(c Config) (err error) {
 	})
 	s.records = idempotency.New(c.Machine, s.leader, s.Explainer)
 	s.databases = databases.New(databases.Config{Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Lanes: s.lanes, Running: s.running})
-	s.expirer = expirer.New(expirer.Config{Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Lanes: s.lanes, Record: s.recordEvent, Logger: c.Logger})
+	s.expirer = expirer.New(expirer.Config{
+		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Lanes: s.lanes, InUse: s.top.InUse, Record: s.recordEvent, Logger: c.Logger,
+	})
 	s.Engine, err = query.New(query.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Group: s.Group, Lanes: s.lanes, Txs: s.txs, Reads: s.reads, Running: s.running,
 		Sealer: sealer, Secret: c.Secret, ClusterID: c.ClusterID, MaxStaleness: c.MaxStaleness, Explainer: s.Explainer, Databases: s, Files: c.Files,

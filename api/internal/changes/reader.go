@@ -9,6 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/internal/databases"
+	"github.com/hivellm/nexus/api/internal/recent"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/types"
@@ -35,6 +36,8 @@ const (
 type Config struct {
 	Machine *fsm.Machine
 	Gate    *admission.Gate
+	// Recent learns of the waiting requests, so that their tenants' data expires as promptly as that of others in use.
+	Recent *recent.Recorder
 	// Leaving reports whether this node is stopping or being drained.
 	Leaving func() bool
 }

@@ -18,6 +18,9 @@ type Wait struct {
 	Begin func() error
 }
 
+// noteEvery is how often a waiting request says so to Config.Recent, which remembers it for at least 50 seconds.
+const noteEvery = 30 * time.Second
+
 // follow calls look with the registry of a strong read, and again after each change, until look is done or the wait is over. The wait
 // also ends when the principal's tenant or this node is about to leave, and fails when load is stopped or evicted. load may be nil.
 func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenancy.Function, wait Wait, load *running.Load, look func(*fsm.Registry) (done bool, err error)) error {
@@ -42,10 +45,13 @@ func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenan
 	defer r.waiters.leave()
 	ctx, evict := context.WithCancel(ctx)
 	defer evict()
-	for {
+	for stillWaiting := time.Tick(noteEvery); ; {
+		r.config.Recent.Waiting(p.Tenant(), time.Now())
 		load.Evictable(evict)
 		woken := false
 		select {
+		case <-stillWaiting:
+			woken = true
 		case <-changed:
 			woken = true
 		case <-timer.C:

@@ -15,7 +15,6 @@ import (
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
-	"github.com/hivellm/nexus/tenancy"
 )
 
 const (
@@ -32,6 +31,8 @@ type Config struct {
 	Leader  *leader.Leader
 	Gate    *admission.Gate
 	Lanes   *lane.Lanes
+	// InUse returns the numbers of the tenants that any member has served in the last minute.
+	InUse func(context.Context) map[uint64]bool
 	// Record appends to the audit log.
 	Record func(audit.Record)
 	Logger *slog.Logger
@@ -54,6 +55,9 @@ type leading struct {
 	term  uint64
 	turns *turns
 	owned sync.WaitGroup
+	// used is the latest answer of InUse. The members are asked only while a cold database is due, or awaitsIdle is set by runIdle.
+	used       atomic.Pointer[map[uint64]bool]
+	awaitsIdle atomic.Bool
 
 	mu     sync.Mutex
 	active map[fsm.Place]bool // have a run, and so are in memory or being loaded; guarded by mu
@@ -64,8 +68,8 @@ func (e *Expirer) Lead(ctx context.Context, term uint64) {
 	l := &leading{Expirer: e, term: term, turns: newTurns(), active: map[fsm.Place]bool{}}
 	defer l.owned.Wait()
 	l.owned.Go(func() {
-		for seen := map[tenancy.ID]uint64(nil); sleep.For(ctx, lookEvery); {
-			seen = l.serveUsed(ctx, seen)
+		for sleep.For(ctx, lookEvery) {
+			l.serveUsed(ctx)
 		}
 	})
 	l.owned.Go(func() {

@@ -123,6 +123,17 @@ func (r *Recorder) Processor(tenant tenancy.ID, now time.Time, used time.Duratio
 	s.bucket(tenant, now).processorUs += uint32((used + time.Microsecond/2) / time.Microsecond)
 }
 
+// Waiting notes that a request of a tenant is waiting now. It counts nothing, but Window lists the tenant.
+func (r *Recorder) Waiting(tenant tenancy.ID, now time.Time) {
+	if r == nil || tenant.IsZero() {
+		return
+	}
+	s := &r.shards[tenant.Number()%shardCount]
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.bucket(tenant, now)
+}
+
 // Entry is a tenant's counts. It travels between nodes, and so must not get another field.
 type Entry struct {
 	Tenant uint64 // tenancy.ID.Number
@@ -137,7 +148,7 @@ func (r *Recorder) Window(end time.Time) (entries []Entry) {
 		s := &r.shards[i]
 		s.mu.Lock()
 		for tenant, h := range s.tenants {
-			if counts := h.window(last); counts != (Counts{}) {
+			if counts := h.window(last); counts != (Counts{}) || last-windowBuckets < h.newest && h.newest <= last {
 				part = append(part, Entry{tenant.Number(), counts})
 			}
 		}

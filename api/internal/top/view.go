@@ -96,6 +96,16 @@ func (v *View) Page(ctx context.Context, p tenancy.Principal, request types.TopR
 	return top, nil
 }
 
+// InUse returns the numbers of the tenants that any member has served in the last minute. It leaves out members that do not answer.
+func (v *View) InUse(ctx context.Context) map[uint64]bool {
+	sums, _, _ := v.collect(ctx, time.Now()) // only the encoding of a number could fail
+	used := make(map[uint64]bool, len(sums))
+	for tenant := range sums {
+		used[tenant] = true
+	}
+	return used
+}
+
 // collect sums the counters of all members by tenant number. missing names the members that did not answer.
 func (v *View) collect(ctx context.Context, end time.Time) (sums map[uint64]recent.Counts, missing []string, err error) {
 	request, err := wire.Marshal(end.UnixMilli())

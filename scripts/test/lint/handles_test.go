@@ -25,7 +25,6 @@ var accountedFor = map[string]string{
 	"api/internal/cells/copy.go":           "an operator's move",
 	"api/internal/changes/stream.go":       "the reader's load or query",
 	"api/internal/databases/copy.go":       "a load for each piece",
-	"api/internal/expirer/cold.go":         "the memory budget: the leader only loads a due database, one at a time, and reads nothing",
 	"api/internal/views/pin.go":            "the query of its caller",
 	"api/internal/views/update.go":         "the load of each update",
 	"api/lane/compute.go":                  "the query or the load of each job",

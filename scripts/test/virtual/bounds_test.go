@@ -224,7 +224,7 @@ func TestBounds_SlowWritesDelayNoColdExpiry(t *testing.T) {
 	withShopper(t, 3, func(busy shopper) {
 		quiet := busy.neighbour("quiet")
 		busy.setLimit("max_query_ms", 600_000)
-		busy.run(typeSessions, sessionRule("PT5M"), "UNWIND range(1, 5000) AS k CREATE (:Session {seen: datetime()})")
+		busy.run(typeSessions, sessionRule("PT5M"), "UNWIND range(1, 8000) AS k CREATE (:Session {seen: datetime()})")
 		time.Sleep(time.Second)
 		quiet.run(typeSessions, sessionRule("PT5M"), "CREATE (:Session {seen: datetime()})")
 		for i, n := range busy.Nodes {
@@ -245,9 +245,9 @@ func TestBounds_SlowWritesDelayNoColdExpiry(t *testing.T) {
 				}
 			})
 		}
-		time.Sleep(10 * time.Second)
+		time.Sleep(15 * time.Second)
 		deleted := int(leader.Figure("nexus_expiry_deleted_total"))
-		if writes.Wait(); deleted%500 != 1 || deleted > 5000 { // the busy tenant's batches have 500
+		if writes.Wait(); deleted%500 != 1 || deleted > 8000 { // the busy tenant's batches have 500
 			busy.Errorf("%d sessions are deleted, want the quiet tenant's before all of the busy one's", deleted)
 		}
 	}, func(o *apitest.Options) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -180,6 +181,56 @@ func TestExpiry_LoadsADatabaseOnlyWhenItIsDue(t *testing.T) {
 		}
 		idle.wantCount(countSessions, 1)
 	})
+}
+
+// The leader has loaded the tenant's database for its first session, and has evicted it again. Only an idle tenant waits an hour for the second.
+func TestExpiry_IsPromptForATenantThatAnyNodeServes(t *testing.T) {
+	for name, c := range map[string]struct {
+		request func(s shopper, follower int)
+		deleted float64
+	}{
+		"idle": {func(shopper, int) {}, 1},
+		"unbilled requests": {func(s shopper, follower int) {
+			s.send(follower, s.key, http.MethodGet, "/stats", nil)
+		}, 2},
+		"a waiting reader": {func(s shopper, follower int) {
+			s.send(follower, s.key, http.MethodPost, "/changes", map[string]any{"after": "now", "wait_ms": 300_000})
+		}, 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withShopper(t, 3, func(s shopper) {
+				const fill = "UNWIND range(1, 5000) AS k CREATE (:Filler {k: k})"
+				other := s.neighbour("other")
+				other.run(fill)
+				s.run(fill, typeSessions, sessionRule("PT5M"), "CREATE (:Session {seen: datetime()}), (:Session {seen: datetime() + duration('PT4M')})", "CALL db.cdc.setMode('DIFF')")
+				began := time.Now()
+				roomForOne := s.Leader(s.T).Machine.Residency().ResidentBytes() * 3 / 4
+				for i, n := range s.Nodes {
+					s.close(i)
+					n.Stop(s.T)
+					n.MemoryBudgetBytes = roomForOne
+					s.restart(s.T, i)
+					time.Sleep(10 * time.Second)
+				}
+				time.Sleep(time.Until(began.Add(6 * time.Minute)))
+				leader := s.Leader(s.T)
+				at := slices.Index(s.Nodes, leader)
+				s.query(at, other.key, "MATCH (f:Filler) RETURN sum(f.k)")
+				var requests sync.WaitGroup
+				end := began.Add(9*time.Minute + expiryLag)
+				requests.Go(func() {
+					for ; time.Now().Before(end); time.Sleep(20 * time.Second) {
+						c.request(s, (at+1)%len(s.Nodes))
+					}
+				})
+				time.Sleep(time.Until(end))
+				deleted := leader.Figure("nexus_expiry_deleted_total")
+				if requests.Wait(); deleted != c.deleted {
+					s.Errorf("%v sessions are deleted, want %v", deleted, c.deleted)
+				}
+			})
+		})
+	}
 }
 
 func TestExpiry_AnImportKeepsOverdueData(t *testing.T) {
