@@ -1,13 +1,11 @@
 package provision
 
 import (
-	"bytes"
 	"fmt"
 	"net"
 	"regexp"
 	"strconv"
 	"strings"
-	"text/template"
 )
 
 // Offsets of a node's other ports from its peer port (docs/CLUSTER.md).
@@ -61,48 +59,42 @@ func (n NodeSpec) loopback() bool {
 	return n.Host == "localhost" || ip != nil && ip.IsLoopback()
 }
 
-// configText is the template of a node's nexus.toml.
-var configText = template.Must(template.New("nexus.toml").Parse(`mode = "cluster"
+// configText is the format of a node's nexus.toml. With text/template, the linker would have to keep every exported method of the binary.
+const configText = `mode = "cluster"
 data_dir = "."
 [node]
-name = {{printf "%q" .Name}}
+name = %q
 [http]
-listen = {{printf "%q" .HTTP}}
-{{- if .Loopback}}
-# Plain HTTP, on loopback only. For another address set tls_cert_file and tls_key_file.
-{{- else}}
-tls_cert_file = "node.crt"     # signed by ca.crt; replace both by your own if clients know another authority
-tls_key_file = "node.key"
-{{- end}}
+listen = %q
+%s
 [peer]
-listen = {{printf "%q" .Peer}}
+listen = %q
 cert_file = "node.crt"
 key_file = "node.key"
 ca_file = "ca.crt"
 [gossip]
-listen = {{printf "%q" .Gossip}}
+listen = %q
 key_file = "gossip.key"
 [cluster]
-{{- if .Bootstrap}}
-bootstrap = true
-peers = [{{range $i, $p := .Peers}}{{if $i}}, {{end}}{{printf "%q" $p}}{{end}}]
-{{- else}}
-bootstrap = false
-join = [{{range $i, $p := .Peers}}{{if $i}}, {{end}}{{printf "%q" $p}}{{end}}]
-{{- end}}
+bootstrap = %t
+%s = [%s]
 secret_file = "cluster.secret"
-`))
+`
 
 // configOf returns a node's nexus.toml. peers are all nodes of a new cluster, or those to join.
-func configOf(n NodeSpec, bootstrap bool, peers []string) ([]byte, error) {
-	var out bytes.Buffer
-	err := configText.Execute(&out, struct {
-		Name, HTTP, Peer, Gossip string
-		Loopback, Bootstrap      bool
-		Peers                    []string
-	}{n.Name, n.HTTP(), n.Peer(), n.Gossip(), n.loopback(), bootstrap, peers})
-	if err != nil {
-		return nil, fmt.Errorf("write the configuration of %s: %w", n.Name, err)
+func configOf(n NodeSpec, bootstrap bool, peers []string) []byte {
+	tls := `tls_cert_file = "node.crt"     # signed by ca.crt; replace both by your own if clients know another authority
+tls_key_file = "node.key"`
+	if n.loopback() {
+		tls = "# Plain HTTP, on loopback only. For another address set tls_cert_file and tls_key_file."
 	}
-	return out.Bytes(), nil
+	peersSetting := "join"
+	if bootstrap {
+		peersSetting = "peers"
+	}
+	var quoted []string
+	for _, address := range peers {
+		quoted = append(quoted, strconv.Quote(address))
+	}
+	return fmt.Appendf(nil, configText, n.Name, n.HTTP(), tls, n.Peer(), n.Gossip(), bootstrap, peersSetting, strings.Join(quoted, ", "))
 }
