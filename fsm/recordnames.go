@@ -129,7 +129,7 @@ func (b *directoryBatch) routeName(name string) {
 		return
 	}
 	p := b.placement(keepers[0].record.Tenant)
-	if p.Cell == 0 { // one of the home's first tenants, which need no routes
+	if p.Cell == 0 || p.Epoch == 0 { // one of the home's first tenants: it publishes nothing, so no route of it would ever be deleted
 		return
 	}
 	if !slices.Contains(p.Routes, route) {
