@@ -17,6 +17,8 @@ type evaluation struct {
 	tenant    *tenant
 	// neverWaits marks work that never blocks, so its time slice is not revoked when it goes long without a checkpoint.
 	neverWaits bool
+	// free marks work that is not the tenant's use of the node, such as expiry. It is left out of the recent counters.
+	free bool
 	// used sums the processor time of a query or a load, as a time.Duration.
 	used *atomic.Int64
 
@@ -73,7 +75,10 @@ func (e *evaluation) endHeadStart(now time.Time) {
 
 // count records processor time that was used until now.
 func (e *evaluation) count(now time.Time, ran time.Duration) {
-	if e.scheduler.recent.Processor(e.tenant.id, now, ran); e.used != nil {
+	if !e.free {
+		e.scheduler.recent.Processor(e.tenant.id, now, ran)
+	}
+	if e.used != nil {
 		e.used.Add(int64(ran))
 	}
 }

@@ -69,7 +69,7 @@ func (l *Load) begin() {
 		l.entry.context, l.entry.cancel = context.WithCancelCause(l.context)
 		t.loads[l] = struct{}{}
 	}
-	l.work = &evaluation{scheduler: &t.scheduler, tenant: t.tenantEntry(l.owner.Tenant), used: &l.entry.used}
+	l.work = &evaluation{scheduler: &t.scheduler, tenant: t.tenantEntry(l.owner.Tenant), free: l.owner.Free, used: &l.entry.used}
 	l.work.tenant.loads++
 }
 
