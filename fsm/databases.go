@@ -58,6 +58,8 @@ type database struct {
 
 	// The remaining fields are guarded by the apply lock.
 
+	// evictions counts how often the database has been evicted, for an index build that does not keep it in memory.
+	evictions uint64
 	// pending is the version produced by the current batch, or nil if the batch has not written to the database.
 	pending *version
 	// loading is the load from disk that is in progress, or nil.

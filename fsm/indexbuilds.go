@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/tenancy"
 )
 
 // Tenants take turns at building indexes, so that one tenant's long or many builds do not delay another's. Each build is a coroutine that
@@ -16,8 +17,9 @@ import (
 //
 // An example: a tenant's vector index takes ten minutes. A neighbour's index that takes a second alone is complete after two.
 
-// maxBuilds bounds the tenants whose indexes are built at a time, and which cannot be evicted meanwhile. Each has one build.
-const maxBuilds = 16
+// maxPinnedBuilds bounds the tenants that cannot be evicted because their indexes are being built. Further builds do not wait for these:
+// each pins its tenant only during its turns, and ends if the tenant was evicted in between. The next load then begins it again.
+const maxPinnedBuilds = 16
 
 // errBuildAbandoned ends a build whose result nobody will take.
 var errBuildAbandoned = errors.New("the build of indexes was abandoned")
@@ -51,8 +53,11 @@ type indexBuild struct {
 	database *database
 	resume   func() (hurried, unfinished bool) // runs it up to its next pause
 	stop     func()
-	dropped  bool          // its database is gone
-	used     time.Duration // by its turns, and their pauses
+	dropped  bool // its database is gone, or was evicted
+	pinned   bool // its tenant stays in memory between its turns
+	// evictions is that of its database when it began.
+	evictions uint64
+	used      time.Duration // by its turns, and their pauses
 	// excessBytes is the memory that it takes beyond the estimate that is accounted for.
 	excessBytes uint64
 }
@@ -61,6 +66,8 @@ type indexBuild struct {
 type indexBuilds struct {
 	*Indexer
 	running []*indexBuild
+	pinned  int // how many of them
+	buffers graph.BuildBuffers
 }
 
 // BuildIndexes builds the missing indexes of in-memory databases. It runs on the caller's goroutine, concurrently with Apply (R19). If
@@ -70,7 +77,7 @@ func (x *Indexer) BuildIndexes(pause Pause) error {
 	defer builds.interrupt()
 	for builds.update(); len(builds.running) > 0; {
 		b, began := builds.next(), time.Now()
-		hurried, unfinished := b.resume()
+		hurried, unfinished := builds.turn(b)
 		if !unfinished {
 			builds.end(b)
 		} else if err := pause(hurried); err != nil {
@@ -84,43 +91,64 @@ func (x *Indexer) BuildIndexes(pause Pause) error {
 	return nil
 }
 
+// turn runs a build up to its next pause. Its database cannot be evicted and loaded again meanwhile, which the build would not notice.
+func (s *indexBuilds) turn(b *indexBuild) (hurried, unfinished bool) {
+	if d := b.database; !b.pinned {
+		s.env.apply.Lock()
+		d.memory.pins.Add(1) // not a use of the tenant
+		b.dropped = b.dropped || d.evictions != b.evictions
+		s.env.apply.Unlock()
+		if b.pinned = s.pinned < maxPinnedBuilds; b.pinned {
+			s.pinned++
+		} else {
+			defer s.residency.unpin(d.memory)
+		}
+	}
+	if b.dropped {
+		return false, false
+	}
+	return b.resume()
+}
+
 // next returns the build that has had the least time.
 func (s *indexBuilds) next() *indexBuild {
 	return slices.MinFunc(s.running, func(a, b *indexBuild) int { return cmp.Compare(a.used, b.used) })
 }
 
-// update tells the builds of dropped databases to end, and begins a build for each queued tenant that has none, as far as there is room.
+// update tells the builds of dropped databases to end, and begins a build for each queued tenant that has none.
 func (s *indexBuilds) update() {
 	s.env.apply.Lock()
 	defer s.env.apply.Unlock()
 	s.unbuilt.changed.Store(false)
+	building := make(map[tenancy.ID]bool, len(s.running))
 	for _, b := range s.running {
-		b.dropped = b.database.dropped
+		b.dropped = b.dropped || b.database.dropped
+		building[b.database.place.tenant] = true
+	}
+	var least time.Duration
+	if len(s.running) > 0 {
+		least = s.next().used
 	}
 	s.unbuilt.databases = slices.DeleteFunc(s.unbuilt.databases, func(d *database) bool {
 		if d.dropped {
 			return true
 		}
-		ofTenant := func(b *indexBuild) bool { return b.database.place.tenant == d.place.tenant }
-		if len(s.running) == maxBuilds || slices.ContainsFunc(s.running, ofTenant) {
+		if building[d.place.tenant] {
 			return false
 		}
-		s.begin(d)
+		building[d.place.tenant] = true
+		s.begin(d, least)
 		return true
 	})
 }
 
 // begin adds a build, which has not run yet. The caller holds apply.
-func (s *indexBuilds) begin(d *database) {
-	b := &indexBuild{database: d}
-	if len(s.running) > 0 {
-		b.used = s.next().used
-	}
-	s.residency.pin(d.memory) // eviction would discard the partial build
+func (s *indexBuilds) begin(d *database, used time.Duration) {
+	b := &indexBuild{database: d, evictions: d.evictions, used: used}
 	b.resume, b.stop = iter.Pull(func(yield func(hurried bool) bool) {
 		fits := func(bytes uint64) bool { return s.roomFor(b, bytes) }
-		s.buildIndexes(d, fits, func(hurried bool) error {
-			if !yield(hurried) || b.dropped {
+		s.buildIndexes(d, fits, &s.buffers, func(hurried bool) error {
+			if !yield(hurried) {
 				return errBuildAbandoned
 			}
 			return nil
@@ -131,7 +159,10 @@ func (s *indexBuilds) begin(d *database) {
 
 func (s *indexBuilds) end(b *indexBuild) {
 	b.stop()
-	s.residency.unpin(b.database.memory)
+	if b.pinned {
+		s.pinned--
+		s.residency.unpin(b.database.memory)
+	}
 	s.running = slices.DeleteFunc(s.running, func(other *indexBuild) bool { return other == b })
 }
 

@@ -41,7 +41,7 @@ func (e *IndexError) Unwrap() error { return e.Err }
 
 // buildIndexes builds and installs the missing indexes of one database. fits is for graph.Build.LimitMemory. pause may return
 // errBuildAbandoned.
-func (x *Indexer) buildIndexes(d *database, fits func(bytes uint64) bool, pause Pause) {
+func (x *Indexer) buildIndexes(d *database, fits func(bytes uint64) bool, buffers *graph.BuildBuffers, pause Pause) {
 	g := d.published.Load().graph
 	if g == nil {
 		return // evicted; the next load builds its indexes
@@ -51,6 +51,7 @@ func (x *Indexer) buildIndexes(d *database, fits func(bytes uint64) bool, pause 
 		return
 	}
 	build.LimitMemory(fits)
+	build.ShareBuffers(buffers)
 	round, awaited := 0, build.Searches()
 	watched := func() error {
 		if newest := d.published.Load().graph; newest == nil || !newest.Unbuilt(graph.NeedAll) { // they were dropped

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -256,6 +257,46 @@ func TestIndexes_OfOneTenantDoNotDelayAnother(t *testing.T) {
 		})
 		if _, found := r.version(large).Index("i"); err != nil || !found || !overtaken {
 			t.Errorf("got error %v; the large index was built: %t, and the small one before it: %t", err, found, overtaken)
+		}
+	})
+}
+
+// The large builds take all pins. The builds of two more tenants begin all the same, and one of those tenants is evicted and loaded again meanwhile.
+func TestIndexes_WaitForNoPlace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t)
+		indexed := func(name string, nodes int) tenancy.ID {
+			id := r.tenant(name)
+			r.version(id)
+			r.must(r.write(id, 0, people(0, nodes)))
+			r.must(r.write(id, 0, index("i", "x")))
+			return id
+		}
+		has := func(id tenancy.ID) bool {
+			return !r.version(id).Unbuilt(graph.NeedAll)
+		}
+		var large []tenancy.ID
+		for i := range maxPinnedBuilds {
+			large = append(large, indexed(fmt.Sprint("large", i), 5000))
+		}
+		evicted, small := indexed("evicted", 5000), indexed("small", 300)
+		pauses, overtaken := 0, false
+		err := r.m.Indexer().BuildIndexes(func(bool) error {
+			if pauses++; pauses == 2*maxPinnedBuilds {
+				evictAll(r.m)
+				if !r.m.Residency().Resident(large[0], 0) || r.m.Residency().Resident(evicted, 0) {
+					t.Error("only the first builds should keep their tenants in memory")
+				}
+				r.must(r.write(evicted, 0, people(5000, 10)))
+			}
+			overtaken = overtaken || has(small) && !slices.ContainsFunc(large, has)
+			return nil
+		})
+		if err != nil || !overtaken {
+			t.Errorf("got error %v; the small index was built before all large ones: %t", err, overtaken)
+		}
+		if x, found := r.version(evicted).Index("i"); !found || x.Len() != 5010 {
+			t.Error("the index of the evicted tenant is not complete")
 		}
 	})
 }

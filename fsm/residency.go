@@ -174,6 +174,7 @@ func (r *Residency) evict(number uint64, memory *tenantMemory) {
 	}
 	freed := memory.bytes
 	for i, d := range t.databases {
+		d.evictions++
 		r.cache.evict(d, were[i])
 		r.account(d, 0)
 		if d.layers != nil && d.layers.staged != nil {

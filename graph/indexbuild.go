@@ -22,6 +22,7 @@ type Build struct {
 	token   uint64   // for writing their entries: above every token of the first version
 	scratch mutation
 	fits    func(bytes uint64) bool // nil for no limit
+	shared  *BuildBuffers
 }
 
 // IndexNeed says which indexes something needs to be complete.
@@ -56,7 +57,7 @@ func (g *Graph) UnbuiltMark() uint64 {
 
 // NewBuild returns a build of the incomplete indexes of a version, or nil if there are none.
 func NewBuild(g *Graph) *Build {
-	b := &Build{at: g, token: g.token + 1}
+	b := &Build{at: g, token: g.token + 1, shared: new(BuildBuffers)}
 	for x := range g.schema.unbuilt {
 		if x.awaited() {
 			b.indexes = append(b.indexes, &Index{
@@ -80,7 +81,7 @@ func (b *Build) Run(pause func() error) error {
 		p.done.Store(0)
 		m := mutation{entities: entities{g: b.at}, progress: p, pause: func() error { return cmp.Or(pause(), b.checkMemory(x)) }}
 		x.progress = nil
-		err := m.fill(x, b.token)
+		err := b.fill(&m, x)
 		if err == nil {
 			err = b.checkMemory(x)
 		}

@@ -2,6 +2,7 @@ package graph_test
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"testing"
 
@@ -263,5 +264,51 @@ func TestOps_RetiredCodes(t *testing.T) {
 		if err := graph.CheckChanges(graph.Changes{Strings: []string{"a"}, Ops: ops, Count: 1}); !errors.Is(err, graph.ErrMalformed) {
 			t.Errorf("code %d: error %v, want ErrMalformed", code, err)
 		}
+	}
+}
+
+// The second build runs within a pause of the first, which has the buffers.
+func TestBuild_FillsTheSameFulltextIndexWithoutBuffers(t *testing.T) {
+	d := foldingDraft(t, 0)
+	for i := range 3000 {
+		mustNode(t, d, []string{"D"}, "t", fmt.Sprint("red shoes ", i%97, " size ", i%13))
+	}
+	stored := openDisk(t).database()
+	everyWay(t, stored, graph.Empty(), d)
+	var buffers graph.BuildBuffers
+	var found []string
+
+	search := func(pause func() error) {
+		loaded, err := graph.Load(stored.space())
+		if err != nil {
+			t.Fatal(err)
+		}
+		build := graph.NewBuild(loaded)
+		build.ShareBuffers(&buffers)
+		if err := build.Run(pause); err != nil {
+			t.Fatal(err)
+		}
+		built, err := build.Install()
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := built.Search("f", graph.FulltextIndex)
+		if err != nil {
+			t.Fatal(err)
+		}
+		hits, err := s.Words(graph.Words{Query: `"shoes 7" 12`})
+		if err != nil || len(hits) < 200 {
+			t.Fatalf("got %d hits and the error %v", len(hits), err)
+		}
+		found = append(found, fmt.Sprint(hits))
+	}
+	search(func() error {
+		if len(found) == 0 {
+			search(func() error { return nil })
+		}
+		return nil
+	})
+	if len(found) != 2 || found[0] != found[1] {
+		t.Errorf("%d builds ran, or their hits differ", len(found))
 	}
 }

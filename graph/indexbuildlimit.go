@@ -15,6 +15,28 @@ var ErrIndexTooLarge = errors.New("the index does not fit in this node's memory.
 // LimitMemory sets a function that Run asks regularly whether there is room for the version with what is built so far.
 func (b *Build) LimitMemory(fits func(bytes uint64) bool) { b.fits = fits }
 
+// maxBufferedFills bounds the full-text indexes that are filled at a time through a fulltext.Builder, whose buffers take up to 50 MiB.
+const maxBufferedFills = 1
+
+// BuildBuffers bounds the working memory of the builds that share it. They must not run in parallel. The zero value is ready.
+type BuildBuffers struct{ fills int }
+
+// ShareBuffers makes a build one of several that take turns.
+func (b *Build) ShareBuffers(shared *BuildBuffers) { b.shared = shared }
+
+// fill fills a new index. It does not wait for buffers: without them, the same index is only filled more slowly.
+func (b *Build) fill(m *mutation, x *Index) error {
+	if _, isText := x.searched.(*texts); !isText {
+		return m.fill(x, b.token)
+	}
+	if b.shared.fills == maxBufferedFills {
+		return m.fillByMoves(x, b.token)
+	}
+	b.shared.fills++
+	defer func() { b.shared.fills-- }()
+	return m.fill(x, b.token)
+}
+
 // checkMemory returns ErrIndexTooLarge if there is no room for an index that is being filled.
 func (b *Build) checkMemory(filling *Index) error {
 	if b.fits == nil || filling.searched == nil {

@@ -110,11 +110,7 @@ func (m *mutation) fill(x *Index, token uint64) error {
 		return m.fillTexts(x, t.index.Build(token, m.pause))
 	}
 	if x.searched != nil {
-		return m.eachIn(x, func(id uint64, properties fields) error {
-			x.bytes += x.entryBytes(properties)
-			x.searched.move(searchedIn{m.g, x}, id, fields{}, properties, token)
-			return nil
-		})
+		return m.fillByMoves(x, token)
 	}
 	return m.eachIn(x, func(id uint64, properties fields) error {
 		values, size, ok := x.appendEntry(m.values[:0], properties)
@@ -129,6 +125,15 @@ func (m *mutation) fill(x *Index, token uint64) error {
 		}
 		x.bytes += size
 		x.add(m.values, id, token)
+		return nil
+	})
+}
+
+// fillByMoves fills a vector or full-text index one entity at a time, as writes do.
+func (m *mutation) fillByMoves(x *Index, token uint64) error {
+	return m.eachIn(x, func(id uint64, properties fields) error {
+		x.bytes += x.entryBytes(properties)
+		x.searched.move(searchedIn{m.g, x}, id, fields{}, properties, token)
 		return nil
 	})
 }
