@@ -19,9 +19,9 @@ func schemaProcedures() []*fn.Procedure {
 			Columns: []string{"nodeType", "nodeLabels", "propertyName", "propertyTypes", "mandatory"},
 			Yields:  []fn.Types{fn.Text, fn.List, fn.Text, fn.List, fn.Boolean},
 			Call: func(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
-				groups, err := describe.Nodes(c.Graph, typeNames(c), pauseOf(c))
-				return eachProperty(c, graph.NodeEntity, groups, err, func(g describe.Group, property []value.Value) error {
-					return yield(append([]value.Value{typeText(g.Names), value.List(textValues(g.Names))}, property...))
+				groups, err := describe.Nodes(c.Graph, typeNames(c), c.Charge)
+				return eachProperty(c, graph.NodeEntity, groups, err, func(text, names value.Value, property []value.Value) error {
+					return yield(append([]value.Value{text, names}, property...))
 				})
 			},
 		},
@@ -30,9 +30,9 @@ func schemaProcedures() []*fn.Procedure {
 			Columns: []string{"relType", "propertyName", "propertyTypes", "mandatory"},
 			Yields:  []fn.Types{fn.Text, fn.Text, fn.List, fn.Boolean},
 			Call: func(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
-				groups, err := describe.Relationships(c.Graph, typeNames(c), pauseOf(c))
-				return eachProperty(c, graph.RelationshipEntity, groups, err, func(g describe.Group, property []value.Value) error {
-					return yield(append([]value.Value{typeText(g.Names)}, property...))
+				groups, err := describe.Relationships(c.Graph, typeNames(c), c.Charge)
+				return eachProperty(c, graph.RelationshipEntity, groups, err, func(text, _ value.Value, property []value.Value) error {
+					return yield(append([]value.Value{text}, property...))
 				})
 			},
 		},
@@ -46,8 +46,9 @@ func schemaProcedures() []*fn.Procedure {
 // pauseOf returns a function that checks the budget.
 func pauseOf(c *fn.Context) func() error { return func() error { return c.Charge(0) } }
 
-// eachProperty yields the name, the types and whether it is mandatory of each property, and nulls for a group without any.
-func eachProperty(c *fn.Context, entity graph.EntityKind, groups []describe.Group, err error, yield func(describe.Group, []value.Value) error) error {
+// eachProperty yields the name, the types and whether it is mandatory of each property, and nulls for a group without any. Each
+// row also has its group's names, as one text and as a list.
+func eachProperty(c *fn.Context, entity graph.EntityKind, groups []describe.Group, err error, yield func(text, names value.Value, property []value.Value) error) error {
 	if err != nil {
 		return err
 	}
@@ -56,8 +57,12 @@ func eachProperty(c *fn.Context, entity graph.EntityKind, groups []describe.Grou
 		constraints = c.Constraints()
 	}
 	for _, g := range groups {
+		if err := c.Charge(0); err != nil {
+			return err
+		}
+		text, names := typeText(g.Names), value.List(textValues(g.Names))
 		if len(g.Properties) == 0 {
-			if err := yield(g, []value.Value{value.Null, value.Null, value.Bool(false)}); err != nil {
+			if err := yield(text, names, []value.Value{value.Null, value.Null, value.Bool(false)}); err != nil {
 				return err
 			}
 		}
@@ -65,7 +70,7 @@ func eachProperty(c *fn.Context, entity graph.EntityKind, groups []describe.Grou
 			mandatory := g.Whole && p.Count == g.Sampled || slices.ContainsFunc(constraints, func(d graph.ConstraintDefinition) bool {
 				return d.Entity == entity && d.Kind.Mandatory() && slices.Contains(g.Names, d.LabelOrType) && slices.Contains(d.Properties, p.Name)
 			})
-			if err := yield(g, []value.Value{value.String(p.Name), value.List(textValues(p.Kinds)), value.Bool(mandatory)}); err != nil {
+			if err := yield(text, names, []value.Value{value.String(p.Name), value.List(textValues(p.Kinds)), value.Bool(mandatory)}); err != nil {
 				return err
 			}
 		}

@@ -45,6 +45,21 @@ func TestLimits_CountEverythingInARow(t *testing.T) {
 	}
 }
 
+// The database stores a label once, but each combination of labels has its text.
+func TestLimits_CountTheTypesOfNodes(t *testing.T) {
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	for i := range 500 {
+		if _, err := d.CreateNode([]string{strings.Repeat("a", 16_000), strings.Repeat("b", i+1)}, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const query = "CALL db.schema.nodeTypeProperties() YIELD nodeType RETURN count(*) AS n"
+	_, err := readWith(t.Context(), t, d.Graph(), query, cypher.Options{Limits: cypher.Limits{MaxMemoryBytes: 4 << 20}})
+	if limit, ok := errors.AsType[*cypher.LimitError](err); !ok || limit.Limit != "memory" {
+		t.Errorf("got the error %v, want the memory limit", err)
+	}
+}
+
 // TestLimits_ReleaseMemory checks that memory for one row, item or step is released before the next one.
 func TestLimits_ReleaseMemory(t *testing.T) {
 	const list = `range(1, 10000)` // 240 KB

@@ -2,8 +2,8 @@ package describe
 
 import (
 	"cmp"
+	"encoding/binary"
 	"slices"
-	"strings"
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
@@ -20,11 +20,12 @@ type Group struct {
 	Properties []Property
 }
 
-// groups collects groups by their names.
+// groups collects groups by the numbers of their labels, or by their type.
 type groups struct {
-	g     *graph.Graph
-	kind  func(value.Value) string
-	known map[string]*group
+	g      *graph.Graph
+	kind   func(value.Value) string
+	charge func(bytes int) error
+	known  map[string]*group
 }
 
 type group struct {
@@ -33,16 +34,31 @@ type group struct {
 	sample propertySample
 }
 
-// of returns the group with these names. whole tells that all its members are sampled.
-func (s *groups) of(names []string, whole bool) *propertySample {
-	key := strings.Join(names, "\x00")
-	found := s.known[key]
+// nameBytes is the memory of a name in a group, without its text.
+const nameBytes = 32
+
+// of returns the group with a key, and calls names if it is new. whole tells that all its members are sampled. A new group is charged
+// with the text of its names, which its rows will have: many groups can share long labels that the database stores once.
+func (s *groups) of(key string, names func() []string, whole bool) (*propertySample, error) {
+	found, bytes := s.known[key], 0
 	if found == nil {
-		found = &group{names: names, sample: propertySample{g: s.g, kind: s.kind}}
+		found = &group{names: names(), sample: propertySample{g: s.g, kind: s.kind}}
 		s.known[key] = found
+		for _, name := range found.names {
+			bytes += nameBytes + len(name)
+		}
 	}
 	found.whole = found.whole || whole
-	return &found.sample
+	return &found.sample, s.charge(bytes)
+}
+
+// ofNode is of for the nodes with these labels, which a node has.
+func (s *groups) ofNode(id graph.NodeID, labels []graph.Label, whole bool) (*propertySample, error) {
+	var key []byte
+	for _, l := range labels {
+		key = binary.AppendUvarint(key, uint64(l))
+	}
+	return s.of(string(key), func() []string { return s.g.LabelStrings(id) }, whole)
 }
 
 func (s *groups) list() []Group {
@@ -61,51 +77,56 @@ func (s *groups) list() []Group {
 }
 
 // Nodes samples the nodes of every label, and some of all nodes for those without one. kind names the type of a property's
-// value. It calls pause now and then; the only errors are those of pause.
-func Nodes(g *graph.Graph, kind func(value.Value) string, pause func() error) ([]Group, error) {
+// value. It calls charge for each node, with the memory that it adds; the only errors are those of charge.
+func Nodes(g *graph.Graph, kind func(value.Value) string, charge func(bytes int) error) ([]Group, error) {
 	labels := Labels(g)
-	found, share := groups{g, kind, map[string]*group{}}, shareOf(len(labels))
+	found, share := groups{g, kind, charge, map[string]*group{}}, shareOf(len(labels))
+	var has []graph.Label
 	cursor := g.Nodes()
 	for range share {
 		id, more := cursor.Next()
 		if !more {
 			break
 		}
-		if names := g.LabelStrings(id); len(names) == 0 {
-			found.of(names, g.Meta().Nodes <= share).node(id)
+		if has = g.NodeLabels(id, has[:0]); len(has) == 0 {
+			sample, err := found.ofNode(id, nil, g.Meta().Nodes <= share)
+			if err != nil {
+				return nil, err
+			}
+			sample.node(id)
 		}
 	}
 	seen := map[graph.NodeID]bool{} // the nodes with several labels: each counts once
 	for _, label := range labels {
 		for id := range someNodes(g, label.Name, share) {
-			names := g.LabelStrings(id)
-			sample := found.of(names, label.Count <= share)
+			has = g.NodeLabels(id, has[:0])
+			sample, err := found.ofNode(id, has, label.Count <= share)
+			if err != nil {
+				return nil, err
+			}
 			if seen[id] {
 				continue
 			}
-			if len(names) > 1 {
+			if len(has) > 1 {
 				seen[id] = true
 			}
 			sample.node(id)
-		}
-		if err := pause(); err != nil {
-			return nil, err
 		}
 	}
 	return found.list(), nil
 }
 
-// Relationships samples the relationships of every type like Nodes.
-func Relationships(g *graph.Graph, kind func(value.Value) string, pause func() error) ([]Group, error) {
+// Relationships samples the relationships of every type like Nodes. It calls charge for each type.
+func Relationships(g *graph.Graph, kind func(value.Value) string, charge func(bytes int) error) ([]Group, error) {
 	types := RelationshipTypes(g)
-	found, share := groups{g, kind, map[string]*group{}}, shareOf(len(types))
+	found, share := groups{g, kind, charge, map[string]*group{}}, shareOf(len(types))
 	for _, t := range types {
-		sample := found.of([]string{t.Name}, t.Count <= share)
+		sample, err := found.of(t.Name, func() []string { return []string{t.Name} }, t.Count <= share)
+		if err != nil {
+			return nil, err
+		}
 		for id := range someRelationships(g, t.Name, share) {
 			sample.relationship(id)
-		}
-		if err := pause(); err != nil {
-			return nil, err
 		}
 	}
 	return found.list(), nil

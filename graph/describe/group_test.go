@@ -23,7 +23,7 @@ func TestNodes_GroupsByAllLabels(t *testing.T) {
 	create(3, []string{"Rare", "Often"}, one)
 	create(1, []string{"Rare", "Often"}, nil)
 	create(1, nil, one)
-	got, err := Nodes(d.Graph(), kindName, t.Context().Err)
+	got, err := Nodes(d.Graph(), kindName, func(int) error { return nil })
 	if err != nil {
 		t.Fatal(err)
 	}

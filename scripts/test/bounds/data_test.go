@@ -41,6 +41,10 @@ func largeDataSets() []largeData {
 			"MATCH (n:" + repeatedFor(500, "Missing%d", "|") + ") RETURN n",
 		},
 		{
+			"shared labels", always("WITH [i IN range(1, 50) | apoc.text.repeat('x', 16000) + i] AS long UNWIND range(1, 200) AS i CREATE (n:$(long)) SET n:$('K#x' + i)"),
+			[]string{"read_cypher"}, "CALL db.schema.nodeTypeProperties() YIELD nodeType RETURN count(*)",
+		},
+		{
 			"texts", always("CREATE (:Text {s: apoc.text.repeat('ab', 400000)})"), []string{"read_cypher"},
 			"MATCH (n:Text) WHERE false AND " + repeatedFor(250, "n.s CONTAINS 'ac%d'", " AND ") + " RETURN n",
 		},
