@@ -90,7 +90,10 @@ func (e Export) Write(ctx context.Context, out io.Writer, g *graph.Graph, pace f
 	if err := pace(0); err != nil {
 		return 0, err
 	}
-	names := namesBytes(g)
+	names, err := namesBytes(g, pace)
+	if err != nil {
+		return 0, err
+	}
 	w := &walk{ctx: ctx, graph: g, kinds: e.kinds, pace: func(itemBytes int64) error { return pace(names + itemBytes) }}
 	if err := w.pace(0); err != nil {
 		return 0, err

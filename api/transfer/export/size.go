@@ -40,10 +40,15 @@ func textBytes(v value.Value) (bytes int64) {
 
 // namesBytes returns the most memory that names take in the text of a header or an item. A label can be there twice, as both ends of a
 // relationship can have it.
-func namesBytes(g *graph.Graph) (bytes int64) {
-	labels := g.LabelNames()
+func namesBytes(g *graph.Graph, pace func(memoryBytes int64) error) (bytes int64, err error) {
+	labels, paced := g.LabelNames(), int64(0)
 	for _, name := range slices.Concat(labels, labels, g.TypeNames(), g.PropertyKeyNames()) {
-		bytes += escapedBytes(name)
+		if bytes += textCopies * escapedBytes(name); bytes-paced >= chunkBytes {
+			paced = bytes
+			if err := pace(bytes); err != nil {
+				return 0, err
+			}
+		}
 	}
-	return textCopies * bytes
+	return bytes, nil
 }

@@ -1,6 +1,9 @@
 package export
 
 import (
+	"context"
+	"errors"
+	"io"
 	"strings"
 	"testing"
 
@@ -50,5 +53,25 @@ func TestWrite_ReservesTheTextOfAnItem(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestWrite_StopsAmongTheNames(t *testing.T) {
+	d := graph.NewDraft(graph.Empty(), graph.Stamp{}, graph.DraftLimits{})
+	for i := range 200 {
+		if _, err := d.CreateNode([]string{strings.Repeat("a", 10_000+i)}, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	e, _ := New("jsonl", "")
+	var first int64
+	_, err := e.Write(t.Context(), io.Discard, d.Graph(), func(bytes int64) error {
+		if first = bytes; bytes > 0 {
+			return context.Canceled
+		}
+		return nil
+	})
+	if !errors.Is(err, context.Canceled) || first > 2*chunkBytes {
+		t.Errorf("got the error %v, after names of %d bytes", err, first)
 	}
 }
