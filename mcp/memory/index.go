@@ -128,6 +128,9 @@ func (v *view) search(name string, kind graph.IndexKind, properties []string) (g
 	return v.g.Search(name, kind)
 }
 
+// The analysis of a text takes about analysisFactor times its size in memory. That is reserved for a node with longTextBytes or more.
+const longTextBytes, analysisFactor = 4 << 10, 32
+
 func (v *view) buildWords() (*fulltext.Index, error) {
 	index, err := fulltext.New(fulltext.Config{Analyzer: fulltext.FoldingAnalyzer, Fields: wordFields})
 	if err != nil {
@@ -145,14 +148,17 @@ func (v *view) buildWords() (*fulltext.Index, error) {
 	builder := index.Build(1, func() error { return v.pace(v.bytes) })
 	for _, id := range slices.Compact(ids) {
 		var texts []fulltext.Text
+		before := v.bytes
 		for field, name := range fields {
 			for _, text := range textsOf(v.property(id, name)) {
 				texts = append(texts, fulltext.Text{Field: field, Text: text})
 				v.bytes += textBytes + int64(len(text))
 			}
 		}
-		if len(texts) > stepsPerPace && !v.checkpoint() {
-			return nil, v.err
+		if size := v.bytes - before; size >= longTextBytes {
+			if err := v.pace(v.bytes + analysisFactor*size); err != nil {
+				return nil, err
+			}
 		}
 		if v.fail(builder.Add(uint64(id), texts)); !v.step() {
 			return nil, v.err
