@@ -80,6 +80,10 @@ func (s *storedCells) fill(binary string) (export string) {
 	if move, err := s.home.AwaitMove(ctx, moved.ID); err != nil || move.Cell != "east" {
 		t.Fatalf("the move: %+v, %v", move, err)
 	}
+	must(t, cluster.Until(ctx, "the home's deletion of its copy", func() (bool, error) {
+		digest, err := s.home.Agree(ctx)
+		return err == nil && !strings.Contains(fmt.Sprint(digestLines(rowsOf(digest))), "["+moved.ID+" "), err
+	}))
 	s.user("user in the east")
 	s.tenant("suspended")
 	s.tenant("deleted")
