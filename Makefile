@@ -8,9 +8,8 @@ NEW_SEED = NEXUS_SEED=$${NEXUS_SEED:-$$((RANDOM << 15 | RANDOM))}
 
 .PHONY: build test check lint bench cells chaos planted kit fuzz audit cover mcp-conformance mcp-clients cost upgrade
 
-# The tag leaves out gRPC's debugging pages, whose templates keep the linker from dropping unused methods.
 build: ## the one binary
-	CGO_ENABLED=0 $(GO) build -trimpath -tags grpcnotrace -ldflags='-s -w' -o bin/nexus ./cmd/nexus
+	CGO_ENABLED=0 $(GO) build -trimpath -ldflags='-s -w' -o bin/nexus ./cmd/nexus
 
 .PHONY: dist dist-check
 dist: ## archives, Debian packages, bills of materials and checksums in bin/dist; TARGETS=linux/amd64,… VERSION=1.2.3

@@ -8,7 +8,7 @@ ARG TARGETARCH
 ARG VERSION
 ARG CLI=github.com/hivellm/nexus/cmd/nexus/internal/cli
 ARG REVISION
-RUN CGO_ENABLED=0 GOARCH="$TARGETARCH" go build -trimpath -buildvcs=false -tags grpcnotrace \
+RUN CGO_ENABLED=0 GOARCH="$TARGETARCH" go build -trimpath -buildvcs=false \
       -ldflags="-s -w -X $CLI.linkedVersion=$VERSION -X $CLI.linkedRevision=$REVISION" -o /image/usr/bin/nexus ./cmd/nexus \
  && install -D -m 644 /etc/ssl/certs/ca-certificates.crt /image/etc/ssl/certs/ca-certificates.crt \
  && install -d -m 1777 /image/tmp \

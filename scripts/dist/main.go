@@ -115,7 +115,7 @@ func (r *release) askNative() error {
 
 func (r *release) build(system, arch string) (binary string, err error) {
 	binary = filepath.Join(r.work, "nexus-"+system+"-"+arch)
-	_, err = run([]string{"CGO_ENABLED=0", "GOOS=" + system, "GOARCH=" + arch}, "go", "build", "-trimpath", "-buildvcs=false", "-tags", "grpcnotrace",
+	_, err = run([]string{"CGO_ENABLED=0", "GOOS=" + system, "GOARCH=" + arch}, "go", "build", "-trimpath", "-buildvcs=false",
 		"-ldflags=-s -w -X "+cliPackage+".linkedVersion="+r.version+" -X "+cliPackage+".linkedRevision="+r.revision, "-o", binary, "./cmd/nexus")
 	return binary, err
 }

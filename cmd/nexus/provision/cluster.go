@@ -175,7 +175,9 @@ func filesOf(dir string, authority *peer.Authority, node MadeNode, bootstrap boo
 	if contents[FileCertificate], contents[FileKey], err = authority.Issue(node.ID, []string{node.Host}); err != nil {
 		return nil, err
 	}
-	contents[FileConfig] = configOf(node.NodeSpec, bootstrap, peers)
+	if contents[FileConfig], err = configOf(node.NodeSpec, bootstrap, peers); err != nil {
+		return nil, err
+	}
 	for _, name := range nodeCopies {
 		if contents[name], err = os.ReadFile(filepath.Join(dir, name)); err != nil {
 			return nil, fmt.Errorf("read %s: %w", name, err)

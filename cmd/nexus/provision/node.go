@@ -1,11 +1,13 @@
 package provision
 
 import (
+	"bytes"
 	"fmt"
 	"net"
 	"regexp"
 	"strconv"
 	"strings"
+	"text/template"
 )
 
 // Offsets of a node's other ports from its peer port (docs/CLUSTER.md).
@@ -59,42 +61,48 @@ func (n NodeSpec) loopback() bool {
 	return n.Host == "localhost" || ip != nil && ip.IsLoopback()
 }
 
-// configText is the format of a node's nexus.toml. With text/template, the linker would have to keep every exported method of the binary.
-const configText = `mode = "cluster"
+// configText is the template of a node's nexus.toml.
+var configText = template.Must(template.New("nexus.toml").Parse(`mode = "cluster"
 data_dir = "."
 [node]
-name = %q
+name = {{printf "%q" .Name}}
 [http]
-listen = %q
-%s
+listen = {{printf "%q" .HTTP}}
+{{- if .Loopback}}
+# Plain HTTP, on loopback only. For another address set tls_cert_file and tls_key_file.
+{{- else}}
+tls_cert_file = "node.crt"     # signed by ca.crt; replace both by your own if clients know another authority
+tls_key_file = "node.key"
+{{- end}}
 [peer]
-listen = %q
+listen = {{printf "%q" .Peer}}
 cert_file = "node.crt"
 key_file = "node.key"
 ca_file = "ca.crt"
 [gossip]
-listen = %q
+listen = {{printf "%q" .Gossip}}
 key_file = "gossip.key"
 [cluster]
-bootstrap = %t
-%s = [%s]
+{{- if .Bootstrap}}
+bootstrap = true
+peers = [{{range $i, $p := .Peers}}{{if $i}}, {{end}}{{printf "%q" $p}}{{end}}]
+{{- else}}
+bootstrap = false
+join = [{{range $i, $p := .Peers}}{{if $i}}, {{end}}{{printf "%q" $p}}{{end}}]
+{{- end}}
 secret_file = "cluster.secret"
-`
+`))
 
 // configOf returns a node's nexus.toml. peers are all nodes of a new cluster, or those to join.
-func configOf(n NodeSpec, bootstrap bool, peers []string) []byte {
-	tls := `tls_cert_file = "node.crt"     # signed by ca.crt; replace both by your own if clients know another authority
-tls_key_file = "node.key"`
-	if n.loopback() {
-		tls = "# Plain HTTP, on loopback only. For another address set tls_cert_file and tls_key_file."
+func configOf(n NodeSpec, bootstrap bool, peers []string) ([]byte, error) {
+	var out bytes.Buffer
+	err := configText.Execute(&out, struct {
+		Name, HTTP, Peer, Gossip string
+		Loopback, Bootstrap      bool
+		Peers                    []string
+	}{n.Name, n.HTTP(), n.Peer(), n.Gossip(), n.loopback(), bootstrap, peers})
+	if err != nil {
+		return nil, fmt.Errorf("write the configuration of %s: %w", n.Name, err)
 	}
-	peersSetting := "join"
-	if bootstrap {
-		peersSetting = "peers"
-	}
-	var quoted []string
-	for _, address := range peers {
-		quoted = append(quoted, strconv.Quote(address))
-	}
-	return fmt.Appendf(nil, configText, n.Name, n.HTTP(), tls, n.Peer(), n.Gossip(), bootstrap, peersSetting, strings.Join(quoted, ", "))
+	return out.Bytes(), nil
 }
