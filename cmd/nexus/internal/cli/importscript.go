@@ -103,7 +103,11 @@ func (r *importRun) writeScripts(ctx context.Context, paths []string, skip bool)
 		}
 	}
 	job.Session.Run = func(ctx context.Context, path string, q shell.Query) error {
-		return watch.Around(ctx, q, job.Session.InTransaction(), func(databaseID string) error {
+		transaction := ""
+		if job.Session.InTransaction() {
+			transaction = path
+		}
+		return watch.Around(ctx, q, transaction, func(databaseID string) error {
 			request := requestOf(q)
 			request.DatabaseID = databaseID
 			return r.runStatement(ctx, path, request, job.Place, report)

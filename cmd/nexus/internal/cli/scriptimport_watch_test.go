@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/hivellm/nexus/cmd/nexus/client"
@@ -50,12 +51,12 @@ func TestWatch_TellsAScriptsOwnReplacementsFromOthers(t *testing.T) {
 		journal.Database = own.ImportTarget
 		watch := scriptimport.NewWatch(own, journal, io.Discard)
 		q := shell.Query{Text: c.statement, Database: "main", Parameters: map[string]json.RawMessage{"name": []byte(`"second"`)}}
-		err = watch.Around(t.Context(), q, false, func(string) error {
+		err = watch.Around(t.Context(), q, "", func(string) error {
 			origins[c.own]++
 			origins[c.other]++
 			return nil
 		})
-		next := watch.Around(t.Context(), shell.Query{Text: "DROP DATABASE second"}, false, func(string) error { return nil })
+		next := watch.Around(t.Context(), shell.Query{Text: "DROP DATABASE second"}, "", func(string) error { return nil })
 		got := ""
 		if replaced, ok := errors.AsType[*scriptimport.ReplacedError](cmp.Or(err, next)); ok {
 			got = replaced.Database
@@ -93,4 +94,21 @@ func TestWatch_WritesNothingIntoAReplacement(t *testing.T) {
 			w.expect(key, "MATCH (n) RETURN labels(n)", `[[["Saved"]]]`)
 		})
 	}
+}
+
+func TestWatch_ChecksOnceInATransaction(t *testing.T) {
+	w := newWorld(t)
+	key := w.tenant("shop", "serializable")
+	var requests atomic.Int64
+	w.intercept.Store(new(func(response http.ResponseWriter, r *http.Request, node http.Handler) {
+		requests.Add(1)
+		node.ServeHTTP(response, r)
+	}))
+	const statements = 50
+	path := filepath.Join(t.TempDir(), "fill.cypher")
+	must(t, os.WriteFile(path, []byte(":param one => 1\n:begin\n"+strings.Repeat("CREATE (:N {one: $one});\n", statements)+":commit\n"), 0o600))
+	if o := w.as(key, "import", path, "--state-dir", t.TempDir()); o.exit != 0 || requests.Load() >= 2*statements {
+		t.Errorf("exit code %d after %d requests: %s", o.exit, requests.Load(), o.notes)
+	}
+	w.expect(key, "MATCH (n:N) RETURN count(n)", "[[50]]")
 }

@@ -30,6 +30,8 @@ type Watch struct {
 	cluster *client.Client
 	journal *Journal
 	notes   io.Writer
+	// checked is the last transaction before whose first write the descriptions were compared.
+	checked string
 }
 
 // Send sends a statement. Unless databaseID is empty, the statement must run in the database with that id.
@@ -49,11 +51,11 @@ func NewWatch(own *importer.Target, journal *Journal, notes io.Writer) *Watch {
 		journal.Watched = map[string]types.ImportTarget{}
 	}
 	journal.Watched[own.Database] = own.ImportTarget // Journal.Follow has compared it
-	return &Watch{own.Client, journal, notes}
+	return &Watch{cluster: own.Client, journal: journal, notes: notes}
 }
 
-// Around sends a statement, unless a database was replaced.
-func (w *Watch) Around(ctx context.Context, q shell.Query, inTransaction bool, send Send) error {
+// Around sends a statement, unless a database was replaced. transaction identifies its explicit transaction, if it has one.
+func (w *Watch) Around(ctx context.Context, q shell.Query, transaction string, send Send) error {
 	query, err := cypher.Prepare(q.Text)
 	if err != nil { // the cluster explains it
 		return send("")
@@ -63,7 +65,7 @@ func (w *Watch) Around(ctx context.Context, q shell.Query, inTransaction bool, s
 		if err != nil || !query.Writes() {
 			return send("")
 		}
-		return w.write(ctx, name, inTransaction, send)
+		return w.write(ctx, name, transaction, send)
 	}
 	if err := w.Check(ctx); err != nil {
 		return err
@@ -85,7 +87,7 @@ func (w *Watch) Around(ctx context.Context, q shell.Query, inTransaction bool, s
 }
 
 // write sends a statement that writes to a database.
-func (w *Watch) write(ctx context.Context, name string, inTransaction bool, send Send) error {
+func (w *Watch) write(ctx context.Context, name, transaction string, send Send) error {
 	if _, watched := w.journal.Watched[name]; !watched {
 		w.note(ctx, name)
 		if err := w.journal.save(); err != nil {
@@ -93,11 +95,14 @@ func (w *Watch) write(ctx context.Context, name string, inTransaction bool, send
 		}
 	}
 	id := w.journal.Watched[name].DatabaseID
-	if inTransaction || id == "" {
-		// A transaction takes no id, but cannot commit after a replacement. A cluster has no ids until its upgrade is finalized.
+	if transaction != "" && transaction == w.checked { // it takes no id, but cannot commit after a replacement
+		return send("")
+	}
+	if transaction != "" || id == "" { // a cluster has no ids until its upgrade is finalized
 		if err := w.Check(ctx); err != nil {
 			return err
 		}
+		w.checked = transaction
 		return send("")
 	}
 	refused := send(id)
