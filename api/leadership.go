@@ -15,6 +15,7 @@ const markTimeout = 10 * time.Second
 
 // buildIndexes builds the indexes that this node lacks, whenever there are any, until the context ends (R19).
 func (s *Service) buildIndexes(ctx context.Context) {
+	s.machine.Indexer().BillTo(s.running.Bill)
 	for {
 		select {
 		case <-ctx.Done():

@@ -47,6 +47,7 @@ type writeChain struct {
 	stamp      graph.Stamp // after the last write
 	writes     []*aheadWrite
 	operations int
+	patience   patience
 }
 
 // computeAhead returns the writes of some entries that it has decoded, and perhaps computed. The batch must not have applied anything.
@@ -87,7 +88,7 @@ func (b *batch) chainsOf(entries []*hraft.Log) (writes map[commandPosition]*ahea
 			}
 			chain := byDatabase[d]
 			if chain == nil {
-				chain = &writeChain{base: d.current().graph, stamp: d.current().meta.Stamp}
+				chain = &writeChain{base: d.current().graph, stamp: d.current().meta.Stamp, patience: b.patience}
 				byDatabase[d] = chain
 				chains = append(chains, chain)
 			}
@@ -156,7 +157,7 @@ func (c *writeChain) compute() {
 	defer dropPanic()
 	g := c.base
 	for _, write := range c.writes {
-		out, err := graph.Apply(graph.Input{Meta: g.Meta(), Graph: g, Changes: write.command.Changes})
+		out, err := graph.Apply(graph.Input{Meta: g.Meta(), Graph: g, Changes: write.command.Changes, Pause: c.patience.pause()})
 		if err != nil {
 			return
 		}

@@ -20,6 +20,7 @@ type environment struct {
 	store func() *store.Store
 	// registry returns the newest published tenants and databases.
 	registry func() *Registry
+	patience patience
 }
 
 // newMachine creates a machine without a store, and connects its components.
@@ -30,7 +31,7 @@ func newMachine(config Config) *Machine {
 	m.events, m.expiries.machine = m.watches, m
 	m.feed.machine, m.feed.waiting = m, map[tenancy.ID]*feedWaiters{}
 	m.reclaimer = &Reclaimer{machine: m}
-	env := environment{
+	env := environment{patience: patience(config.SearchIndexTime),
 		logger: config.Logger, handles: &m.handles, apply: &m.apply, registry: m.Registry,
 		store: func() *store.Store { return m.store },
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
+	"time"
 
 	"github.com/hivellm/nexus/fsm/internal/notify"
 	"github.com/hivellm/nexus/graph"
@@ -52,11 +54,15 @@ func (x *Indexer) buildIndexes(d *database, fits func(bytes uint64) bool, buffer
 	}
 	build.LimitMemory(fits)
 	build.ShareBuffers(buffers)
-	round, awaited := 0, build.Searches()
+	round, awaited, resumed := 0, build.Searches(), time.Now()
 	watched := func() error {
 		if newest := d.published.Load().graph; newest == nil || !newest.Unbuilt(graph.NeedAll) { // they were dropped
 			return errBuildAbandoned
 		}
+		if build.FillsRequested() && x.bill != nil {
+			x.bill(d.place.tenant, time.Since(resumed))
+		}
+		defer func() { resumed = time.Now() }()
 		return pause(awaited || round >= unthrottledRounds)
 	}
 	err := build.Run(watched)
@@ -72,7 +78,7 @@ func (x *Indexer) buildIndexes(d *database, fits func(bytes uint64) bool, buffer
 			break
 		}
 		var done bool
-		if done, err = x.installIndexes(d, build); done {
+		if done, err = x.installIndexes(d, build, watched); done {
 			return
 		}
 		if err == nil {
@@ -87,11 +93,12 @@ func (x *Indexer) buildIndexes(d *database, fits func(bytes uint64) bool, buffer
 }
 
 // installIndexes publishes the newest version together with the built indexes. It returns false if too much was written
-// since the build last caught up.
-func (x *Indexer) installIndexes(d *database, build *graph.Build) (done bool, err error) {
+// since the build last caught up. If catching up takes long, it lets the log go on, and calls pause from then on.
+func (x *Indexer) installIndexes(d *database, build *graph.Build, pause func() error) (done bool, err error) {
 	most := max(1, maxInstallEntries/entriesPerPage/max(1, build.Len()))
 	x.env.apply.Lock()
-	defer x.env.apply.Unlock()
+	unlock := sync.OnceFunc(x.env.apply.Unlock)
+	defer unlock()
 	shown := d.published.Load()
 	switch {
 	case d.dropped || shown.graph == nil:
@@ -99,7 +106,15 @@ func (x *Indexer) installIndexes(d *database, build *graph.Build) (done bool, er
 	case build.Apart(shown.graph, most+1) > most:
 		return false, nil
 	}
-	if err := build.CatchUp(shown.graph, nil); err != nil {
+	patient, late := x.env.patience.pause(), false
+	err = build.CatchUp(shown.graph, func() error {
+		if late = late || patient() != nil; !late {
+			return nil
+		}
+		unlock()
+		return pause()
+	})
+	if err != nil || late {
 		return false, err
 	}
 	next := *shown
@@ -158,4 +173,9 @@ type Indexer struct {
 	residency *Residency
 	// progress wakes the callers that wait for an index, when a version is published or a build fails.
 	progress *notify.Cond
+	bill     func(tenancy.ID, time.Duration) // nil for no bills
 }
+
+// BillTo sets who is told the time that a tenant's new index takes to build, on the node that ran its statement. It must be called before
+// BuildIndexes.
+func (x *Indexer) BillTo(bill func(tenancy.ID, time.Duration)) { x.bill = bill }

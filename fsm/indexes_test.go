@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -326,5 +327,40 @@ func TestIndexes_AreNotBuiltFurtherOnceDropped(t *testing.T) {
 		if err != nil || pauses != 1 {
 			t.Errorf("without the %s: got error %v after %d pauses, want one pause", dropped, err, pauses)
 		}
+	}
+}
+
+func TestApply_LeavesLongWorkOnASearchIndexToTheIndexer(t *testing.T) {
+	r := newRig(t)
+	r.m.config.SearchIndexTime = -1
+	id := r.tenant("acme")
+	r.version(id)
+	r.must(r.write(id, 0, func(d *graph.Draft) {
+		if _, err := d.CreateIndex(graph.IndexDefinition{Name: "i", Kind: graph.FulltextIndex, LabelsOrTypes: []string{"P"}, Properties: []string{"x"}}); err != nil {
+			t.Fatal(err)
+		}
+	}))
+	for _, words := range []int{1, 50_000} {
+		if err := r.m.Indexer().BuildIndexes(noPause); err != nil {
+			t.Fatal(err)
+		}
+		r.must(r.write(id, 0, func(d *graph.Draft) {
+			if _, err := d.CreateNode([]string{"P"}, value.NewMap([]string{"x"}, []value.Value{value.String(strings.Repeat("word ", words))})); err != nil {
+				t.Fatal(err)
+			}
+		}))
+		if behind := r.version(id).Unbuilt(graph.NeedAll); behind != (words > 1) {
+			t.Fatalf("after %d words, the index is behind: %v", words, behind)
+		}
+	}
+	if err := r.m.Indexer().BuildIndexes(noPause); err != nil {
+		t.Fatal(err)
+	}
+	search, err := r.version(id).Search("i", graph.FulltextIndex)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if hits, err := search.Words(graph.Words{Query: "word"}); len(hits) != 2 {
+		t.Errorf("the search found %v: %v", hits, err)
 	}
 }

@@ -20,6 +20,9 @@ type Input struct {
 	// Unfinished says that later changes continue the statement. Constraints that are checked at the end of a statement
 	// were then checked by its draft.
 	Unfinished bool
+	// Pause is called regularly during long work on vector and full-text indexes, unless it is nil. Its error is not Apply's: it only
+	// leaves those indexes behind, for a Build.
+	Pause func() error
 }
 
 // Output is the result of Apply. Nothing is written before WriteTo, so an Output can simply be dropped.
@@ -58,6 +61,8 @@ func Apply(in Input) (*Output, error) {
 	}()
 	out, before := &Output{base: in.Graph, made: of}, of.g.names
 	m.log = &out.log
+	m.search.base = in.Graph
+	m.search.pacer.Pause = in.Pause
 	m.g.meta.Stamp, m.g.namesUsed = in.Changes.Stamp, false
 	if err := m.applyAll(in.Changes); err != nil {
 		return nil, err

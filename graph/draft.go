@@ -106,8 +106,13 @@ func (d *Draft) View() *Graph {
 }
 
 // OnLongWork sets a function that the draft calls regularly while it visits many entities, for example to create an
-// index. It can yield the processor to others, and its error ends the work.
-func (d *Draft) OnLongWork(pause func() error) { d.m.pause = pause }
+// index, or updates a search index. It can yield the processor to others, and its error ends the work. It returns the function that was set before.
+func (d *Draft) OnLongWork(pause func() error) (before func() error) {
+	before = d.m.pause
+	d.m.pause = pause
+	d.m.search.pacer.Pause = pause
+	return before
+}
 
 // Graph returns the current version. Later writes copy what they change, so the version stays as it is. The cost
 // depends on what was written since the last call.
@@ -236,8 +241,8 @@ func (d *Draft) replay(o *op, strings []string) error {
 	return err
 }
 
-// run records and applies one operation. One that fails or changes nothing leaves no trace. strings is the number of
-// strings before the operation used any.
+// run records and applies one operation. One that fails or changes nothing leaves no trace, unless the error is that of a
+// pause in a search index: the operation is then complete, and the index behind. strings is the number of strings before the operation used any.
 func (d *Draft) run(o *op, strings int) (changed int, err error) {
 	ops := len(d.ops)
 	d.m.interned = d.m.interned[:0]
@@ -258,6 +263,8 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 		err = &LimitError{Limit: limitCommandBytes, Max: uint64(d.limits.MaxOperationBytes), Found: uint64(len(d.ops) - ops)}
 	default:
 		d.frozen, d.begun, d.m.g.namesUsed = nil, nil, false
+		d.m.search.base = d.origin
+		d.m.search.interrupted = nil
 		changed, err = d.m.apply(&d.table, o)
 	}
 	if err != nil || changed == 0 {
@@ -274,7 +281,7 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 		d.written = d.written.with(o)
 	}
 	d.count++
-	return changed, nil
+	return changed, d.m.search.interrupted
 }
 
 // withRoomFor is doubled for the bytes of operations, up to the size of a command.

@@ -17,6 +17,9 @@ type Frozen struct {
 	due    map[string]int
 }
 
+// IndexWorkBytes estimates the index entries that the changes have added or removed. A small change to a long text has many.
+func (f *Frozen) IndexWorkBytes() uint64 { return f.cost.changed }
+
 // Freeze returns the draft's result, for another draft's Continue. The draft must not hand out parts.
 func (d *Draft) Freeze() *Frozen {
 	m := d.m

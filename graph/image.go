@@ -15,7 +15,7 @@ import (
 // (see doc.go). It is no record of the database: it repeats what the store has, and is only read beside it.
 
 // imageFormat changes with any layout that an image contains, including the keys of indexes.
-const imageFormat = 4
+const imageFormat = 5
 
 // imageBufferBytes is the buffer for writing and reading an image.
 const imageBufferBytes = 64 << 10
@@ -155,7 +155,7 @@ func (w *imageWriter) index(g *Graph, x *Index) {
 		return
 	}
 	if x.searched != nil {
-		x.searched.writeImage(w, searchedIn{g, x})
+		x.searched.writeImage(w, searchedIn{g: g, x: x})
 		return
 	}
 	w.Number(x.distinct)

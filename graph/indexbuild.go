@@ -17,12 +17,13 @@ import (
 //
 // Only one goroutine may use a Build. It must be dropped after an error, and ends with Install.
 type Build struct {
-	at      *Graph
-	indexes []*Index // private, sorted by id
-	token   uint64   // for writing their entries: above every token of the first version
-	scratch mutation
-	fits    func(bytes uint64) bool // nil for no limit
-	shared  *BuildBuffers
+	at        *Graph
+	indexes   []*Index // private, sorted by id
+	token     uint64   // for writing their entries: above every token of the first version
+	scratch   mutation
+	fits      func(bytes uint64) bool // nil for no limit
+	shared    *BuildBuffers
+	requested bool // see FillsRequested
 }
 
 // IndexNeed says which indexes something needs to be complete.
@@ -75,13 +76,21 @@ func NewBuild(g *Graph) *Build {
 // Run adds all entities of the version to the indexes. It calls pause regularly; an error of pause ends the build. An index
 // that exceeds LimitMemory fails, and the others go on.
 func (b *Build) Run(pause func() error) error {
+	defer func() { b.requested = false }()
 	for _, x := range slices.Clone(b.indexes) {
 		p := x.progress
 		p.total.Store(b.at.coveredCount(x))
 		p.done.Store(0)
+		b.requested = p.requested
 		m := mutation{entities: entities{g: b.at}, progress: p, pause: func() error { return cmp.Or(pause(), b.checkMemory(x)) }}
+		m.search.pacer.Pause = m.pause
 		x.progress = nil
-		err := b.fill(&m, x)
+		var err error
+		if last := p.resume.Load(); last != nil {
+			err = b.resume(x, last, m.pause)
+		} else {
+			err = b.fill(&m, x)
+		}
 		if err == nil {
 			err = b.checkMemory(x)
 		}
@@ -93,6 +102,10 @@ func (b *Build) Run(pause func() error) error {
 	}
 	return nil
 }
+
+// FillsRequested reports whether Run is filling an index that a statement on this node has created. Of all the nodes that build an index,
+// and of all the loads that build it again, that is true for one.
+func (b *Build) FillsRequested() bool { return b.requested }
 
 // Searches reports whether a vector or full-text index is being built. Searches wait for it, while other queries find
 // another way without their index.
@@ -124,10 +137,11 @@ func (b *Build) CatchUp(to *Graph, pause func() error) error {
 		}
 	}
 	b.scratch.g = to
+	b.scratch.search.pacer.Pause = pause
 	var err error
 	visited := 0
 	proceed := func() bool {
-		if pause != nil && visited%pageSize == 0 {
+		if err == nil && pause != nil && visited%pageSize == 0 {
 			err = pause()
 		}
 		visited++
@@ -135,13 +149,13 @@ func (b *Build) CatchUp(to *Graph, pause func() error) error {
 	}
 	if len(nodes) > 0 {
 		eachUnsharedNode(b.at, to, func(id NodeID) bool {
-			b.moveNode(to, id, nodes)
+			err = b.moveNode(to, id, nodes)
 			return proceed()
 		})
 	}
 	if len(relationships) > 0 && err == nil {
 		eachUnsharedRelationship(b.at, to, func(id RelationshipID) bool {
-			b.moveRelationship(to, id, relationships)
+			err = b.moveRelationship(to, id, relationships)
 			return proceed()
 		})
 	}
@@ -149,33 +163,40 @@ func (b *Build) CatchUp(to *Graph, pause func() error) error {
 	return err
 }
 
-func (b *Build) moveNode(to *Graph, id NodeID, indexes []*Index) {
+func (b *Build) moveNode(to *Graph, id NodeID, indexes []*Index) error {
 	old, record := b.at.nodeRecord(id), to.nodeRecord(id)
 	if bytes.Equal(old, record) {
-		return
+		return nil
 	}
 	had, has := nodeFields(old), nodeFields(record)
 	for _, x := range indexes {
-		b.move(x, uint64(id), had, x.coversNode(had), has, x.coversNode(has))
+		if err := b.move(x, uint64(id), had, x.coversNode(had), has, x.coversNode(has)); err != nil {
+			return err
+		}
 	}
+	return nil
 }
 
-func (b *Build) moveRelationship(to *Graph, id RelationshipID, indexes []*Index) {
+func (b *Build) moveRelationship(to *Graph, id RelationshipID, indexes []*Index) error {
 	was, existed := b.at.relationshipAt(id)
 	is, exists := to.relationshipAt(id)
 	had, has := propertyFields(b.at.relationshipProperties(id)), propertyFields(to.relationshipProperties(id))
 	if existed == exists && bytes.Equal(had.properties, has.properties) {
-		return
+		return nil
 	}
 	for _, x := range indexes {
-		b.move(x, uint64(id), had, existed && x.coversType(was.Type), has, exists && x.coversType(is.Type))
+		if err := b.move(x, uint64(id), had, existed && x.coversType(was.Type), has, exists && x.coversType(is.Type)); err != nil {
+			return err
+		}
 	}
+	return nil
 }
 
-func (b *Build) move(x *Index, id uint64, had fields, wasCovered bool, has fields, covered bool) {
-	if wasCovered || covered {
-		b.scratch.move(x, func() *Index { return x }, b.token, id, had, wasCovered, has, covered)
+func (b *Build) move(x *Index, id uint64, had fields, wasCovered bool, has fields, covered bool) error {
+	if !wasCovered && !covered {
+		return nil
 	}
+	return b.scratch.move(x, func() *Index { return x }, b.token, id, had, wasCovered, has, covered)
 }
 
 // Install returns the build's current version with its indexes complete. A *MismatchError says that the size of their
@@ -193,37 +214,10 @@ func (b *Build) Install() (*Graph, error) {
 				What: "size of index " + x.definition.Name, Stored: fmt.Sprint(there.bytes), Computed: fmt.Sprint(x.bytes),
 			}
 		}
+		g.schema.at(i).progress.resume.Store(nil)
 		g.schema.complete(i, x, g.token)
 	}
 	return &g, nil
-}
-
-// CarryIndexes returns the version to with the indexes that are complete only in the earlier version from. Without it,
-// an index that a node has built would be lost with the next version made by a lane. The cost depends on what the two
-// versions do not share.
-func CarryIndexes(from, to *Graph) *Graph {
-	b := &Build{at: from, token: from.token + 1}
-	for x := range to.schema.unbuilt {
-		if there := from.indexOf(x.definition.ID); there != nil && there.whole() {
-			owned := *there
-			owned.token = b.token
-			if there.searched != nil {
-				owned.searched = there.searched.clone()
-			}
-			b.indexes = append(b.indexes, &owned)
-		}
-	}
-	if len(b.indexes) == 0 {
-		return to
-	}
-	if err := b.CatchUp(to, nil); err != nil {
-		panic("graph: " + err.Error()) // cannot happen: only pause fails
-	}
-	carried, err := b.Install()
-	if err != nil {
-		panic("graph: " + err.Error()) // cannot happen: both versions count the same operations
-	}
-	return carried
 }
 
 // BuildAll completes all indexes of a version at once, for tests and tools.

@@ -156,7 +156,7 @@ func TestIndex_IsCarriedOver(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	carried := graph.CarryIndexes(installed, lane.Graph())
+	carried := graph.CarryIndexes(installed, lane.Graph(), nil)
 	x, found := carried.Index("i")
 	if !found || x.Len() != 101 || len(nodeIDs(x.Seek([]value.Value{value.Int(7)}))) != 2 {
 		t.Fatalf("found %v, %d entries; want 101, two of them with value 7", found, x.Len())
@@ -164,7 +164,7 @@ func TestIndex_IsCarriedOver(t *testing.T) {
 	if _, found := lane.Graph().Index("i"); found {
 		t.Error("the lane's original version was changed")
 	}
-	if graph.CarryIndexes(base, base) != base {
+	if graph.CarryIndexes(base, base, nil) != base {
 		t.Error("a version without missing indexes was copied")
 	}
 

@@ -58,6 +58,7 @@ func (b *Build) checkMemory(filling *Index) error {
 // giveUp takes an index out of the build, and marks it as failed in all versions.
 func (b *Build) giveUp(x *Index, p *progress) {
 	p.failed.Store(true)
+	p.resume.Store(nil)
 	b.indexes = slices.DeleteFunc(b.indexes, func(other *Index) bool { return other == x })
 	x.searched = nil
 }

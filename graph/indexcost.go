@@ -114,8 +114,12 @@ func (c *indexCost) built(bytes uint64) {
 	c.largestBuilt = max(bytes, c.largestBuilt)
 }
 
-// SetReserver sets who is asked for the memory of index entries; nil for nobody.
-func (d *Draft) SetReserver(r Reserver) { d.m.cost.reserver = r }
+// SetReserver sets who is asked for the memory of index entries; nil for nobody. It returns who was asked before.
+func (d *Draft) SetReserver(r Reserver) (before Reserver) {
+	before = d.m.cost.reserver
+	d.m.cost.reserver = r
+	return before
+}
 
 // IndexBytes estimates the memory that the draft's writes have added in index entries.
 func (d *Draft) IndexBytes() uint64 {

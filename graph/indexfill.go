@@ -11,6 +11,10 @@ type progress struct {
 	failed      atomic.Bool
 	// reserves says that a search index was just created, and counts with an estimate of its memory. It is set before it is shared.
 	reserves bool
+	// requested says that a statement on this node has created the index. It is set before it is shared.
+	requested bool
+	// resume is set while a search index is behind, until a build has ended.
+	resume atomic.Pointer[lastComplete]
 }
 
 func newProgress(total uint64) *progress {
@@ -133,7 +137,6 @@ func (m *mutation) fill(x *Index, token uint64) error {
 func (m *mutation) fillByMoves(x *Index, token uint64) error {
 	return m.eachIn(x, func(id uint64, properties fields) error {
 		x.bytes += x.entryBytes(properties)
-		x.searched.move(searchedIn{m.g, x}, id, fields{}, properties, token)
-		return nil
+		return x.searched.move(searchedIn{m.g, x, &m.search.pacer}, id, fields{}, properties, token)
 	})
 }

@@ -22,14 +22,17 @@ func (m *mutation) moveEntry(i int, id uint64, had fields, wasCovered bool, has 
 		}
 		return
 	}
-	m.move(x, func() *Index { return m.g.schema.ownIndex(i, m.g.token) }, m.g.token, id, had, wasCovered, has, covered)
+	own := func() *Index { return m.g.schema.ownIndex(i, m.g.token) }
+	if err := m.move(x, own, m.g.token, id, had, wasCovered, has, covered); err != nil {
+		m.fallBehind(i, err)
+	}
 }
 
-// move is moveEntry for an index with entries. It calls own to get a writable index if something changes.
-func (m *mutation) move(x *Index, own func() *Index, token, id uint64, had fields, wasCovered bool, has fields, covered bool) {
+// move is moveEntry for an index with entries. It calls own to get a writable index if something changes. Only a search index
+// fails, with the error of a pause.
+func (m *mutation) move(x *Index, own func() *Index, token, id uint64, had fields, wasCovered bool, has fields, covered bool) error {
 	if x.searched != nil {
-		m.moveSearched(x, own, token, id, had, wasCovered, has, covered)
-		return
+		return m.moveSearched(x, own, token, id, had, wasCovered, has, covered)
 	}
 	var before, after uint64
 	var was, is bool
@@ -45,12 +48,12 @@ func (m *mutation) move(x *Index, own func() *Index, token, id uint64, had field
 	}
 	same := was == is && (!is || bytes.Equal(m.others, m.values))
 	if same && before == after {
-		return
+		return nil
 	}
 	owned := own()
 	owned.bytes += after - before
 	if same {
-		return
+		return nil
 	}
 	if was {
 		owned.remove(m.others, id, token)
@@ -58,6 +61,7 @@ func (m *mutation) move(x *Index, own func() *Index, token, id uint64, had field
 	if is {
 		owned.add(m.values, id, token)
 	}
+	return nil
 }
 
 // coveredBytes returns the storage size of an entity's entry, or 0 if it has none.

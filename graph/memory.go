@@ -52,6 +52,9 @@ func UnmeasuredMemory(g *Graph) (total uint64) {
 // unbuiltBytes estimates the memory of an incomplete index. It counts as if it were built, because it soon will be. The estimate of a
 // search index can be several times too high, so it decides only whether one is created: after a load or a failure, it is 0.
 func (g *Graph) unbuiltBytes(x *Index) uint64 {
+	if last := x.progress.resume.Load(); last != nil {
+		return last.index.searched.memory()
+	}
 	if x.searched != nil && (x.failed() || !x.progress.reserves) {
 		return 0
 	}

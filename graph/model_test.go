@@ -103,7 +103,7 @@ func (r *replicas) apply(t reporter, d *graph.Draft) {
 	r.resident.commit(resident)
 	r.cold.commit(cold)
 	r.built.commit(installed)
-	carried := graph.CarryIndexes(r.version, built)
+	carried := graph.CarryIndexes(r.version, built, nil)
 	if carried != built && carried.Unbuilt(graph.NeedAll) != resident.Graph.Unbuilt(graph.NeedAll) {
 		t.Fatal("the version that was built lacks an index that the applied one has")
 	}

@@ -25,13 +25,14 @@ type mutation struct {
 	incomplete incomplete   // entities that may lack a required property
 	cost       indexCost    // of a draft
 	replay     replayWork   // of a journal
-	locking    locking      // of a draft
-	suspects   suspects     // of a draft
-	interned   []nameID     // by the current operation
-	written    []property   // by the current operation, if it only sets properties
-	unlinked   []nodeEnd    // wait for link
-	linker     *linker      // lends unlinked its memory, once it has more than one relationship
-	peeked     bool         // the version has been handed out as it is, so nothing may wait
+	search     searchPace
+	locking    locking    // of a draft
+	suspects   suspects   // of a draft
+	interned   []nameID   // by the current operation
+	written    []property // by the current operation, if it only sets properties
+	unlinked   []nodeEnd  // wait for link
+	linker     *linker    // lends unlinked its memory, once it has more than one relationship
+	peeked     bool       // the version has been handed out as it is, so nothing may wait
 
 	labels             []Label    // scratch
 	resolved           []Label    // scratch of apply

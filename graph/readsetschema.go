@@ -98,7 +98,7 @@ func (c *comparison) spans(r *searchReads) bool {
 	if len(r.spans.list) == 0 {
 		return true
 	}
-	current := CarryIndexes(c.base, c.current)
+	current := CarryIndexes(c.base, c.current, nil)
 	var gone distinct[*IndexDefinition]
 	for _, s := range r.spans.list {
 		a, b := c.base.wholeIndex(s.index), current.wholeIndex(s.index)

@@ -31,12 +31,16 @@ func (e *OverwriteError) Error() string {
 // has read may differ in that version. What was read since Seal is dropped. It returns Replay's errors, *OverwriteError and *ExpiryError; the
 // old draft stays valid then, and must not be used otherwise.
 //
+// A replay pauses as the draft does (OnLongWork).
+//
 // It either replays its own operations on the later version, or copies what others have changed into its own. It copies until that
 // has cost as much as a replay, so all calls together take time in proportion to the others' changes, and each at most to its own.
 func (d *Draft) Rebase(later *Graph) (*Draft, error) {
 	moved, r := d, d.m.g.reads
 	if !d.absorb(later) {
 		moved = NewDraft(later, later.meta.Stamp, d.limits)
+		moved.OnLongWork(d.m.pause)
+		defer moved.OnLongWork(nil)
 		if moved.AllowRebase(); !d.Empty() {
 			if err := replayFrom(moved, d.origin, d.Changes(), r == nil); err != nil {
 				return nil, err

@@ -29,6 +29,7 @@ func (m *mutation) createIndex(d IndexDefinition, bytes uint64) error {
 	if count := m.g.coveredCount(x); m.cold == nil && count > 0 {
 		x.progress = newProgress(count)
 		x.progress.reserves = true
+		x.progress.requested = m.decides && !m.copies
 	}
 	if x.whole() && m.cold == nil && bytes != 0 {
 		return malformed("index `%s` has no entries but a size of %d bytes", d.Name, bytes)

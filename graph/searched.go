@@ -3,13 +3,15 @@ package graph
 import (
 	"bytes"
 
+	"github.com/hivellm/nexus/graph/fulltext"
 	"github.com/hivellm/nexus/graph/value"
 )
 
 // searched is what a vector or full-text index holds of one version.
 type searched interface {
-	// move replaces an entity's old properties with its new ones; empty where the index does not cover the entity.
-	move(in searchedIn, id uint64, had, has fields, token uint64)
+	// move replaces an entity's old properties with its new ones; empty where the index does not cover the entity. After an error
+	// of the pacer, the content must be dropped.
+	move(in searchedIn, id uint64, had, has fields, token uint64) error
 	// clone returns a copy for the writes of another token.
 	clone() searched
 	// same may be false for equal contents, but is true only for the same.
@@ -23,8 +25,9 @@ type searched interface {
 
 // searchedIn is an index with the version whose entities it is being updated for.
 type searchedIn struct {
-	g *Graph
-	x *Index
+	g     *Graph
+	x     *Index
+	pacer *fulltext.Pacer // may be nil
 }
 
 // property returns the first indexed property of an entity, nil if it has none or does not exist.
@@ -52,7 +55,7 @@ func newSearched(d *IndexDefinition) searched {
 }
 
 // moveSearched is move for a vector or full-text index.
-func (m *mutation) moveSearched(x *Index, own func() *Index, token, id uint64, had fields, wasCovered bool, has fields, covered bool) {
+func (m *mutation) moveSearched(x *Index, own func() *Index, token, id uint64, had fields, wasCovered bool, has fields, covered bool) error {
 	if !wasCovered {
 		had = fields{}
 	}
@@ -60,14 +63,14 @@ func (m *mutation) moveSearched(x *Index, own func() *Index, token, id uint64, h
 		has = fields{}
 	}
 	if sameProperties(x.keys, had, has) {
-		return
+		return nil
 	}
 	owned := own()
 	added, removed := owned.searchedBytes(has), owned.searchedBytes(had)
 	if owned.bytes += added - removed; x.definition.Kind == FulltextIndex {
 		m.replay.done += analysisFactor * (added + removed)
 	}
-	owned.searched.move(searchedIn{m.g, x}, id, had, has, token)
+	return owned.searched.move(searchedIn{m.g, x, &m.search.pacer}, id, had, has, token)
 }
 
 func sameProperties(keys []PropertyKey, had, has fields) bool {

@@ -19,11 +19,11 @@ type partitions struct {
 func (p *partitions) clone() searched { return new(*p) }
 
 // move implements searched.
-func (p *partitions) move(in searchedIn, id uint64, had, has fields, token uint64) {
+func (p *partitions) move(in searchedIn, id uint64, had, has fields, token uint64) error {
 	key := in.x.keys[len(in.x.keys)-1]
-	within := func(partition value.Value, had, has fields) {
+	within := func(partition value.Value, had, has fields) error {
 		if partition.Kind() != value.KindString {
-			return
+			return nil
 		}
 		name := strings.Clone(partition.Str())
 		part, found := btree.Get(&p.parts, name)
@@ -33,20 +33,25 @@ func (p *partitions) move(in searchedIn, id uint64, had, has fields, token uint6
 			part = p.empty
 		}
 		part = part.clone()
-		if part.move(in, id, had, has, token); part.entries() == 0 {
+		if err := part.move(in, id, had, has, token); err != nil {
+			return err
+		}
+		if part.entries() == 0 {
 			btree.Remove(&p.parts, name, token)
-			return
+			return nil
 		}
 		p.count, p.bytes = p.count+part.entries(), p.bytes+part.memory()+uint64(len(name))
 		btree.Set(&p.parts, name, part, token)
+		return nil
 	}
 	from, to := decodeProperty(had.find(key)), decodeProperty(has.find(key))
 	if value.Equivalent(from, to) {
-		within(to, had, has)
-	} else {
-		within(from, had, fields{})
-		within(to, fields{}, has)
+		return within(to, had, has)
 	}
+	if err := within(from, had, fields{}); err != nil {
+		return err
+	}
+	return within(to, fields{}, has)
 }
 
 // same implements searched.

@@ -93,12 +93,15 @@ func (t *terms) keysOf(in searchedIn, id uint64, properties fields) (keys []stri
 func (t *terms) clone() searched { return new(*t) }
 
 // move implements searched.
-func (t *terms) move(in searchedIn, id uint64, had, has fields, token uint64) {
+func (t *terms) move(in searchedIn, id uint64, had, has fields, token uint64) error {
 	before, after := t.keysOf(in, id, had), t.keysOf(in, id, has)
 	for _, key := range before {
 		if _, stays := slices.BinarySearch(after, key); !stays {
 			btree.Remove(&t.keys, key, token)
 			t.keyBytes -= sizeOfKey(key)
+		}
+		if err := in.pacer.Step(1); err != nil {
+			return err
 		}
 	}
 	for _, key := range after {
@@ -106,7 +109,11 @@ func (t *terms) move(in searchedIn, id uint64, had, has fields, token uint64) {
 			btree.Set(&t.keys, key, struct{}{}, token)
 			t.keyBytes += sizeOfKey(key)
 		}
+		if err := in.pacer.Step(1); err != nil {
+			return err
+		}
 	}
+	return nil
 }
 
 // same implements searched.

@@ -28,15 +28,16 @@ func newFulltext(d *IndexDefinition, fields []string) searched {
 func (t *texts) clone() searched { return &texts{index: t.index, fields: t.fields, unknown: t.unknown} }
 
 // move implements searched.
-func (t *texts) move(in searchedIn, id uint64, had, has fields, token uint64) {
+func (t *texts) move(in searchedIn, id uint64, had, has fields, token uint64) error {
 	if t.unknown != nil {
-		return
+		return nil
 	}
 	keys := in.x.keys[:t.fields]
 	t.had, t.has = appendTextsOf(t.had[:0], keys, had), appendTextsOf(t.has[:0], keys, has)
-	t.index.Move(id, t.had, t.has, token)
+	err := t.index.Move(id, t.had, t.has, token, in.pacer)
 	clear(t.had) // their strings belong to records
 	clear(t.has)
+	return err
 }
 
 // fillTexts is fill for a full-text index.

@@ -33,7 +33,7 @@ func (v *vectors) clone() searched { return &vectors{config: v.config, parts: sl
 var floatBuffers = sync.Pool{New: func() any { return new([]float32) }}
 
 // move implements searched.
-func (v *vectors) move(in searchedIn, id uint64, had, has fields, token uint64) {
+func (v *vectors) move(in searchedIn, id uint64, had, has fields, token uint64) error {
 	floats := floatBuffers.Get().(*[]float32)
 	defer floatBuffers.Put(floats)
 	if i, found := v.find(encodedDimensions(had.find(in.x.keys[0]))); found { // a part ignores an entity that it lacks
@@ -42,7 +42,7 @@ func (v *vectors) move(in searchedIn, id uint64, had, has fields, token uint64) 
 		}
 	}
 	if !v.read(floats, has.find(in.x.keys[0])) {
-		return
+		return in.pacer.Step(1)
 	}
 	v.part(len(*floats)).set(id, *floats, func(other uint64, dst []float32) []float32 {
 		if !v.read(&dst, in.property(other)) || len(dst) != len(*floats) {
@@ -50,6 +50,7 @@ func (v *vectors) move(in searchedIn, id uint64, had, has fields, token uint64) 
 		}
 		return dst
 	}, token)
+	return in.pacer.Step(vectorSteps)
 }
 
 // encodedDimensions returns the length of an encoded list or vector, and 0 for other values.

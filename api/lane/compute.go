@@ -247,6 +247,7 @@ func (l *lane) evaluate(m *member, current *graph.Graph, draft *graph.Draft) err
 				return err
 			}
 		}
+		draft.OnLongWork(l.longWork(m.ticket))
 		summary, err := runDraft(job, current, draft)
 		m.result = Result{Summary: summary}
 		return err

@@ -5,6 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/graph/cypher/migration"
 )
 
@@ -40,6 +41,18 @@ func (l *lane) paceRest(t *ticket, draft *graph.Draft, base *graph.Graph) error 
 	}
 	draft.OnLongWork(t.work.pace)
 	return t.work.pace()
+}
+
+// longWork returns the pause for a job that fills its draft itself. It begins the job's work when that turns out to be long.
+func (l *lane) longWork(t *ticket) func() error {
+	var throttle exec.Throttle
+	return func() error {
+		if l.beginWork(t); t.work != (work{}) {
+			return t.work.pace()
+		}
+		throttle.Offer()
+		return t.ctx.Err()
+	}
 }
 
 // pace waits for a time slice if one is needed, or returns the reason to stop.

@@ -68,9 +68,13 @@
 // and stops when it is killed, its client leaves, its key ends or its tenant is suspended. The events, the dry run and the
 // encoding of a write run in the slices of its query.
 //
-// Every slice is billed as compute_ms, whatever the outcome, except the slices of expiry. Storing and applying a write,
-// building indexes in the background, loading a cold database and moving bytes over the network take no slices, and are not
-// billed as time.
+// Every slice is billed as compute_ms, whatever the outcome, except the slices of expiry. The first build of a new index is billed
+// too, by the node that ran its statement. It takes turns with other tenants' builds on one goroutine, and DROP INDEX ends it.
+// Storing and applying a write, loading a cold database with its indexes, and moving bytes over the network take no slices, and
+// are not billed as time.
+//
+// A write pauses within the update of a search index, even within one text. A node that applies it leaves what takes more than half a
+// second to the background (graph/indexbehind.go).
 //
 // scripts/test/bounds checks this for every route, procedure and tool, so a new route needs an input there. A rule in
 // scripts/test/lint lists the files that may open a database, read its events or parse Cypher, each with the query or load

@@ -129,7 +129,7 @@ func (l *Load) Yield() {
 	if !l.owner.Free {
 		unbilled := (l.Ran() - l.entry.billed).Truncate(time.Microsecond) // the unit of the bill
 		l.entry.billed += unbilled
-		l.table.billFor(l.owner.Tenant, unbilled)
+		l.table.Bill(l.owner.Tenant, unbilled)
 	}
 	l.table.mu.Lock()
 	defer l.table.mu.Unlock()

@@ -115,7 +115,8 @@ func (t *Table) BillTo(bill func(tenancy.ID, time.Duration)) { t.bill = bill }
 // each to do that. Call it before the first query.
 func (t *Table) ExplainBy(explain func(error) error) { t.explain = explain }
 
-func (t *Table) billFor(tenant tenancy.ID, ran time.Duration) {
+// Bill bills a tenant for processor time.
+func (t *Table) Bill(tenant tenancy.ID, ran time.Duration) {
 	if ran > 0 && t.bill != nil {
 		t.bill(tenant, ran)
 	}
@@ -215,7 +216,7 @@ func (t *Table) end(q *Query) {
 	if t.scheduler.busy.Load() { // q.Over would race with a lane that still evaluates a write whose client already has an answer
 		t.scheduler.release(&q.work, time.Now())
 	}
-	t.billFor(q.spec.Tenant, q.TakeTime())
+	t.Bill(q.spec.Tenant, q.TakeTime())
 	t.leave(q)
 }
 

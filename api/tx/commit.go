@@ -7,7 +7,6 @@ import (
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/graph/cypher/exec"
 )
 
 // Up to these operations and bytes, a commit without events takes less time than scheduling it would.
@@ -31,7 +30,8 @@ func (t *Table) Commit(transaction *Transaction, arrivedMs int64) (*lane.Job, er
 		Draft: c.draft, Request: transaction.id.Request(), Idempotency: transaction.id.IdempotencyKey(transaction.arrivedMs), Unused: transaction.draft.TakeUnused(),
 		IDForms: transaction.idForms,
 	}
-	if c.written.Changes.Count > smallCommit || len(c.written.Changes.Ops) > smallCommitBytes || c.base.Meta().Capture.Mode != graph.CaptureOff {
+	large := c.written.Changes.Count > smallCommit || len(c.written.Changes.Ops) > smallCommitBytes || c.written.IndexWorkBytes() > smallCommitBytes
+	if large || c.base.Meta().Capture.Mode != graph.CaptureOff {
 		job.Owner = running.Owner{Tenant: transaction.Place().Tenant, Job: "commit", Database: transaction.Database()}
 	}
 	origin := transaction.origin
@@ -89,8 +89,6 @@ func (c *commit) draft(on *graph.Graph, draft *graph.Draft) (cypher.Summary, err
 	if err := c.mode.validate(c.base, on); err != nil {
 		return cypher.Summary{}, err
 	}
-	var throttle exec.Throttle // a new constraint looks at all data of its label
-	draft.OnLongWork(func() error { throttle.Offer(); return nil })
 	if err := draft.Continue(c.written); err != nil {
 		return cypher.Summary{}, conflicting(err)
 	}

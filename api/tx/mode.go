@@ -81,9 +81,10 @@ func (v appliedVersions) awaitCommitted(ctx context.Context) error {
 func (t *Transaction) countWait(began time.Time) { t.waited += time.Since(began) }
 
 // moveTo makes a later version the transaction's base.
-func (t *Transaction) moveTo(later *graph.Graph, index uint64) (err error) {
+func (t *Transaction) moveTo(ctx context.Context, later *graph.Graph, index uint64) (err error) {
 	moved := t.draft
 	if moved != nil {
+		defer moved.OnLongWork(moved.OnLongWork(ctx.Err))
 		if moved, err = moved.Rebase(later); err != nil {
 			return conflicting(err)
 		}

@@ -40,7 +40,7 @@ func (m readCommitted) catchUp(ctx context.Context) error {
 	if err != nil || newest.Stamp() == m.transaction.base.Stamp() {
 		return err
 	}
-	return m.transaction.moveTo(newest, index)
+	return m.transaction.moveTo(ctx, newest, index)
 }
 
 func (m readCommitted) write(ctx context.Context, q *cypher.Query, opts cypher.Options, sink cypher.Sink) (cypher.Summary, error) {

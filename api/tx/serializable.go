@@ -182,5 +182,5 @@ func (s *serializableStatement) beforeRepeat(ctx context.Context, _ *attempt) er
 		return s.conflict(about)
 	}
 	s.moved = true
-	return t.moveTo(newest, index)
+	return t.moveTo(ctx, newest, index)
 }

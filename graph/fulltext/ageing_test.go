@@ -29,7 +29,7 @@ func age(history turnover.Pattern, n, words, batch uint64) *agedPair {
 	pick, live, writes := rand.NewZipf(source, 1.07, 8, words-1), map[uint64]string{}, batch
 	move := func(id uint64, text string) {
 		writes++
-		p.aged.Move(id, texts(live[id]), texts(text), writes/batch)
+		p.aged.Move(id, texts(live[id]), texts(text), writes/batch, nil)
 		if live[id] = text; text == "" {
 			delete(live, id)
 		}

@@ -93,19 +93,6 @@ func findAnalyzer(name string, table []analyzerEntry) (*analyzer, error) {
 // analyze returns the words of a text. They may point into the text, which is overwritten.
 func (a *analyzer) analyze(text []byte) analysis.TokenStream { return a.words.Analyze(text) }
 
-// appendWords is analyze for a text that follows a position.
-func (a *analyzer) appendWords(dst []occurrence, text []byte, after int) []occurrence {
-	if a.plain && isASCII(text) {
-		return appendLowerWords(dst, text, after)
-	}
-	tokens := a.analyze(text)
-	dst = slices.Grow(dst, len(tokens))
-	for _, token := range tokens {
-		dst = append(dst, occurrence{token.Term, after + token.Position})
-	}
-	return dst
-}
-
 // form returns the form in which the index has a part of a word: in lower case, say.
 func (a *analyzer) form(part string) string {
 	if part == "" {

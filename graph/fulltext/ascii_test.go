@@ -37,7 +37,8 @@ func TestAppendWords_AreThoseOfTheAnalyzer(t *testing.T) {
 	const text = "The QUICK fox's A_Z@az.org [3.5] `running` {x:Y}"
 	for _, entry := range analyzers {
 		a := entry.load()
-		got, want := a.appendWords(nil, []byte(text), 7), a.analyze([]byte(text))
+		got, _ := a.appendWords(nil, []byte(text), 7, nil)
+		want := a.analyze([]byte(text))
 		same := len(got) == len(want)
 		for i := 0; same && i < len(got); i++ {
 			same = string(got[i].text) == string(want[i].Term) && got[i].position == 7+want[i].Position

@@ -84,7 +84,7 @@ func BenchmarkSmallWrite(b *testing.B) {
 	token := uint64(1)
 	for b.Loop() {
 		token++
-		x.Move(10_000_000+token, nil, []Text{{0, c.texts[token%benchDocuments]}}, token)
+		x.Move(10_000_000+token, nil, []Text{{0, c.texts[token%benchDocuments]}}, token, nil)
 	}
 }
 
@@ -126,7 +126,7 @@ func BenchmarkReplace(b *testing.B) {
 			x, c := loadIndex(), loadCorpus()
 			for i := 0; b.Loop(); i++ {
 				at, round := i*7919%benchDocuments, i/benchDocuments
-				x.Move(uint64(at)*3, texts(c.texts[(at+round)%benchDocuments]), texts(c.texts[(at+round+1)%benchDocuments]), uint64(2+i/batch))
+				x.Move(uint64(at)*3, texts(c.texts[(at+round)%benchDocuments]), texts(c.texts[(at+round+1)%benchDocuments]), uint64(2+i/batch), nil)
 			}
 		})
 	}
@@ -138,7 +138,7 @@ func BenchmarkLargeWrite(b *testing.B) {
 	for b.Loop() {
 		x := newIndex("", "text")
 		for id, text := range c.texts[:5000] {
-			x.Move(uint64(id), nil, texts(text), 1)
+			x.Move(uint64(id), nil, texts(text), 1, nil)
 		}
 	}
 }

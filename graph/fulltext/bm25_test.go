@@ -85,7 +85,7 @@ func TestSearch_RanksByBM25(t *testing.T) {
 		for range rapid.IntRange(1, 300).Draw(rt, "moves") {
 			id := rapid.Uint64Range(0, 400).Draw(rt, "id")
 			has := drawTexts(rt, fields, vocabulary)
-			x.Move(id, documents[id], has, token)
+			x.Move(id, documents[id], has, token, nil)
 			if documents[id] = has; len(has) == 0 {
 				delete(documents, id)
 			}

@@ -5,7 +5,6 @@ package fulltext
 const (
 	maxGathered      = 1 << 17
 	maxGatheredBytes = 32
-	stepsPerPause    = 2048
 )
 
 // Builder fills an empty index faster than Move does. It gathers the postings of the first words that it meets, which include
@@ -13,8 +12,7 @@ const (
 type Builder struct {
 	index    *Index
 	token    uint64
-	pause    func() error
-	steps    int
+	pacer    Pacer
 	numbers  []wordNumbers // by field
 	gathered []gatheredWord
 	room     int // for more words
@@ -39,7 +37,7 @@ type gatheredWord struct {
 func (x *Index) Build(token uint64, pause func() error) *Builder {
 	x.own(token)
 	x.changes++
-	b := &Builder{index: x, token: token, pause: pause, room: maxGathered}
+	b := &Builder{index: x, token: token, pacer: Pacer{Pause: pause}, room: maxGathered}
 	for range x.fields {
 		b.numbers = append(b.numbers, wordNumbers{map[uint64]int32{}, map[string]int32{}})
 	}
@@ -53,15 +51,22 @@ func (b *Builder) Add(id uint64, texts []Text) error {
 	}
 	b.index.entities.add(posting{id: id}, b.token)
 	for i := range b.index.fields {
-		f, found := &b.index.fields[i], b.splitter.split(b.index.analyzer, i, texts)
+		found, err := b.splitter.split(b.index.analyzer, i, texts, &b.pacer)
+		if err != nil {
+			return err
+		}
+		f := &b.index.fields[i]
 		f.resize(id, 0, found.length, b.token)
 		for j := range found.words {
 			w := &found.words[j]
 			one := posting{id, found.length, w.positions}
 			if number, ok := b.gather(i, w.text); ok {
 				b.backlog.add(number, one)
-			} else {
-				f.words.add(w, one, b.token)
+				continue
+			}
+			f.words.add(w, one, b.token)
+			if err := b.pacer.Step(1); err != nil {
+				return err
 			}
 		}
 	}
@@ -77,7 +82,7 @@ func (b *Builder) Finish() error {
 		return err
 	}
 	for _, w := range b.gathered {
-		if err := b.step(); err != nil {
+		if err := b.pacer.Step(1); err != nil {
 			return err
 		}
 		b.index.fields[w.field].words.file([]byte(w.text), w.list, b.token)
@@ -121,13 +126,6 @@ func shortKey(text []byte) (key uint64, ok bool) {
 func (b *Builder) drain() error {
 	return b.backlog.drain(len(b.gathered), func(word int32, p posting) error {
 		b.gathered[word].list.add(p, b.token)
-		return b.step()
+		return b.pacer.Step(1)
 	})
-}
-
-func (b *Builder) step() error {
-	if b.steps++; b.steps%stepsPerPause != 0 || b.pause == nil {
-		return nil
-	}
-	return b.pause()
 }

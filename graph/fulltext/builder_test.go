@@ -18,7 +18,7 @@ func TestBuilder_MakesWhatMoveMakes(t *testing.T) {
 		b.room = room
 		for i := range uint64(count) {
 			id := i * 7 % count
-			moved.Move(id, nil, text(id), 1)
+			moved.Move(id, nil, text(id), 1, nil)
 			err := b.Add(id, text(id))
 			if err == nil && i == count/2 {
 				err = b.drain()
@@ -32,7 +32,7 @@ func TestBuilder_MakesWhatMoveMakes(t *testing.T) {
 		}
 		emptied := built
 		for id := range uint64(count) {
-			emptied.Move(id, text(id), nil, 2) // it panics for a word that is not there
+			emptied.Move(id, text(id), nil, 2, nil) // it panics for a word that is not there
 		}
 		for _, query := range []string{"running shoes", `"running shoes"~2 b:3`, "öl -7", "xx*", "b:red"} {
 			q, err := moved.ParseQuery(query, "")

@@ -80,10 +80,10 @@ func (x *Index) Same(other *Index) bool {
 }
 
 // Move replaces the texts of an entity: had are those with which it was added (none: it is not there), and has are the new
-// ones (none: it is removed). The id must be below the highest uint64.
-func (x *Index) Move(id uint64, had, has []Text, token uint64) {
+// ones (none: it is removed). The id must be below the highest uint64. After an error of the pacer, the index must be dropped.
+func (x *Index) Move(id uint64, had, has []Text, token uint64, pacer *Pacer) error {
 	if slices.Equal(had, has) {
-		return
+		return nil
 	}
 	if id == end {
 		panic("fulltext: the highest id is reserved")
@@ -99,8 +99,19 @@ func (x *Index) Move(id uint64, had, has []Text, token uint64) {
 	s := splitters.Get().(*[2]splitter)
 	defer splitters.Put(s)
 	for i := range x.fields {
-		x.fields[i].move(id, s[0].split(x.analyzer, i, had), s[1].split(x.analyzer, i, has), token)
+		before, err := s[0].split(x.analyzer, i, had, pacer)
+		if err != nil {
+			return err
+		}
+		after, err := s[1].split(x.analyzer, i, has, pacer)
+		if err != nil {
+			return err
+		}
+		if err := x.fields[i].move(id, before, after, token, pacer); err != nil {
+			return err
+		}
 	}
+	return nil
 }
 
 func (x *Index) own(token uint64) {
@@ -110,20 +121,27 @@ func (x *Index) own(token uint64) {
 	}
 }
 
-// move replaces the words of an entity. Postings that stay the same are not touched.
-func (f *field) move(id uint64, before, after fieldWords, token uint64) {
+// maxComparedWords bounds the words that are sorted to find the postings that stay the same, since a sort cannot pause.
+const maxComparedWords = 1 << 17
+
+// move replaces the words of an entity. Unless there are very many, postings that stay the same are not touched.
+func (f *field) move(id uint64, before, after fieldWords, token uint64, pacer *Pacer) error {
 	f.resize(id, before.length, after.length, token)
 	old, added := before.words, after.words
-	if len(old) > 0 && len(added) > 0 {
+	compared := len(old) > 0 && len(added) > 0 && len(old)+len(added) <= maxComparedWords
+	if compared {
 		sortWords(old)
 		sortWords(added)
 	}
 	for len(old) > 0 || len(added) > 0 {
+		if err := pacer.Step(1); err != nil {
+			return err
+		}
 		order := 0
 		switch {
 		case len(old) == 0:
 			order = 1
-		case len(added) == 0:
+		case len(added) == 0 || !compared:
 			order = -1
 		default:
 			order = bytes.Compare(old[0].text, added[0].text)
@@ -141,6 +159,7 @@ func (f *field) move(id uint64, before, after fieldWords, token uint64) {
 			added = added[1:]
 		}
 	}
+	return nil
 }
 
 // resize notes how many words an entity has in the field.

@@ -16,8 +16,8 @@ func TestIndex_VersionsDoNotChange(t *testing.T) {
 	if !second.Same(&first) {
 		t.Error("a copy is not the same version")
 	}
-	second.Move(0, texts("Moby Dick", "Call me Ishmael. The whale is white."), texts("Moby Dick", "A wolf."), 2)
-	second.Move(3, texts("", "wolf and whale, whale and wolf"), nil, 2)
+	second.Move(0, texts("Moby Dick", "Call me Ishmael. The whale is white."), texts("Moby Dick", "A wolf."), 2, nil)
+	second.Move(3, texts("", "wolf and whale, whale and wolf"), nil, 2, nil)
 	if second.Same(&first) {
 		t.Error("a changed copy is the same version")
 	}
@@ -28,7 +28,7 @@ func TestIndex_VersionsDoNotChange(t *testing.T) {
 		t.Errorf("the second version has %v, want 0 and 2", got)
 	}
 	unchanged := second
-	unchanged.Move(4, texts("Wölfe"), texts("Wölfe"), 3)
+	unchanged.Move(4, texts("Wölfe"), texts("Wölfe"), 3, nil)
 	if !unchanged.Same(&second) {
 		t.Error("a write that changes nothing makes another version")
 	}
@@ -41,16 +41,16 @@ func TestIndex_HoldsWhatFollowsFromTheTexts(t *testing.T) {
 		return []Text{{i % 2, strings.Repeat("running ", i%5) + fmt.Sprintf("shoes number %d", i%37)}, {0, "red"}}
 	}
 	for i := range 1000 {
-		straight.Move(uint64(i), nil, text(i), 1)
+		straight.Move(uint64(i), nil, text(i), 1, nil)
 	}
 	for i := 999; i >= 0; i-- {
 		token := uint64(i / 10)
-		detour.Move(uint64(i), nil, text(i+1), token)
-		detour.Move(uint64(i)+5000, nil, text(i), token)
+		detour.Move(uint64(i), nil, text(i+1), token, nil)
+		detour.Move(uint64(i)+5000, nil, text(i), token, nil)
 	}
 	for i := range 1000 {
-		detour.Move(uint64(i), text(i+1), text(i), 2000)
-		detour.Move(uint64(i)+5000, text(i), nil, 2000)
+		detour.Move(uint64(i), text(i+1), text(i), 2000, nil)
+		detour.Move(uint64(i)+5000, text(i), nil, 2000, nil)
 	}
 	for _, query := range []string{"run shoe", `"shoe number"~2 b:3`, "red -7", "number~ a:sh*"} {
 		var hits [2][]Hit
@@ -76,7 +76,7 @@ func TestIndex_MemoryBytesIsNearTheHeap(t *testing.T) {
 	size := 0
 	for i := range documents {
 		text := fmt.Sprintf("entry %d of the log says that item %x was moved to shelf %d by worker %d", i, i%5000, i%100, i%17)
-		x.Move(uint64(i), nil, []Text{{0, text}}, 1)
+		x.Move(uint64(i), nil, []Text{{0, text}}, 1, nil)
 		size += len(text)
 	}
 	taken, estimate := float64(heap()-before), float64(x.MemoryBytes())
@@ -92,7 +92,7 @@ func TestIndex_MemoryBytesIsNearTheHeap(t *testing.T) {
 func TestSearch_EndsWithTheErrorOfCharge(t *testing.T) {
 	x := newIndex("", "text")
 	for i := range 20_000 {
-		x.Move(uint64(i), nil, []Text{{0, fmt.Sprintf("all w%d", i)}}, 1)
+		x.Move(uint64(i), nil, []Text{{0, fmt.Sprintf("all w%d", i)}}, 1, nil)
 	}
 	enough := errors.New("enough")
 	for _, query := range []string{"all", "all AND all", "w*", "w1000~", "*:*", `"all w7"`, "[a TO z]"} {
@@ -122,7 +122,7 @@ func TestIndex_CanBeSharedByGoroutines(t *testing.T) {
 	for _, c := range analyzerCases {
 		base := newIndex(c.name, "text")
 		for i := range 300 {
-			base.Move(uint64(i), nil, []Text{{0, fmt.Sprintf("%s %d", c.text, i%50)}}, 1)
+			base.Move(uint64(i), nil, []Text{{0, fmt.Sprintf("%s %d", c.text, i%50)}}, 1, nil)
 		}
 		q, err := base.ParseQuery(`"`+c.text+`"~2 7 *`, "")
 		if err != nil {
@@ -137,7 +137,7 @@ func TestIndex_CanBeSharedByGoroutines(t *testing.T) {
 			group.Go(func() {
 				own, token := base, uint64(worker+2)
 				for i := range 100 {
-					own.Move(uint64(i), []Text{{0, fmt.Sprintf("%s %d", c.text, i%50)}}, []Text{{0, c.text + " other"}}, token)
+					own.Move(uint64(i), []Text{{0, fmt.Sprintf("%s %d", c.text, i%50)}}, []Text{{0, c.text + " other"}}, token, nil)
 				}
 				if got, err := base.Search(q, 0, nil); err != nil || !slices.Equal(got, want) {
 					t.Errorf("%s: the shared version has other hits (%v)", c.name, err)

@@ -139,7 +139,7 @@ func TestSearch_MatchesAsTheSyntaxSays(t *testing.T) {
 				documents[id] = append(documents[id], words)
 				has = append(has, Text{field, strings.Join(words, " ")})
 			}
-			x.Move(uint64(id), nil, has, 1)
+			x.Move(uint64(id), nil, has, 1, nil)
 		}
 		query := drawGroup(rt, 2, []int{0, 1})
 		want := []uint64{}

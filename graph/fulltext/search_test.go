@@ -15,7 +15,7 @@ func library() Index {
 		texts("", "wolf and whale, whale and wolf"),
 		texts("Wölfe", ""),
 	} {
-		x.Move(uint64(id), nil, has, 1)
+		x.Move(uint64(id), nil, has, 1, nil)
 	}
 	return x
 }
@@ -85,7 +85,7 @@ func TestSearch_Syntax(t *testing.T) {
 func TestSearch_Scores(t *testing.T) {
 	x := newIndex("", "text")
 	for id, text := range []string{"red fox", "red red hen and cow", "blue fox red", "fix it"} {
-		x.Move(uint64(id), nil, []Text{{0, text}}, 1)
+		x.Move(uint64(id), nil, []Text{{0, text}}, 1, nil)
 	}
 	const average = 12.0 / 4
 	score := func(frequency, length float64) float64 {

@@ -42,7 +42,7 @@ type occurrence struct {
 }
 
 // split returns the words of the texts of one field.
-func (s *splitter) split(a *analyzer, field int, texts []Text) fieldWords {
+func (s *splitter) split(a *analyzer, field int, texts []Text, pacer *Pacer) (found fieldWords, err error) {
 	s.text, s.tokens = s.text[:0], s.tokens[:0]
 	for _, t := range texts {
 		if t.Field != field {
@@ -53,9 +53,12 @@ func (s *splitter) split(a *analyzer, field int, texts []Text) fieldWords {
 			after = s.tokens[len(s.tokens)-1].position + textGap
 		}
 		s.text = append(s.text, t.Text...)
-		s.tokens = a.appendWords(s.tokens, slices.Clip(s.text[len(s.text)-len(t.Text):]), after)
+		s.tokens, err = a.appendWords(s.tokens, slices.Clip(s.text[len(s.text)-len(t.Text):]), after, pacer)
+		if err != nil {
+			return fieldWords{}, err
+		}
 	}
-	return fieldWords{s.group(s.tokens), uint32(len(s.tokens))}
+	return fieldWords{s.group(s.tokens), uint32(len(s.tokens))}, pacer.Step(1 + len(s.tokens)/4)
 }
 
 // group joins the occurrences of each word.

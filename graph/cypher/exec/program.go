@@ -113,11 +113,8 @@ func RunWith(
 		return Result{}, withPosition(q.Text, err)
 	}
 	if d != nil {
-		d.SetReserver(r)
-		defer d.SetReserver(nil)
-		if q.Defines {
-			defer d.OnLongWork(nil)
-		}
+		defer d.SetReserver(d.SetReserver(r))
+		defer d.OnLongWork(d.OnLongWork(r.checkpoint))
 	}
 	if err := r.checkpoint(); err != nil {
 		return Result{}, err

@@ -204,7 +204,7 @@ func (r *run) begin(ctx context.Context, p *program, g *graph.Graph, d *graph.Dr
 	}
 	switch q := p.plan.Query; { // the permissions for the schema are not those of other queries
 	case q.Defines && d != nil:
-		r.fn.Schema = newSchemaWriter(r)
+		r.fn.Schema = schemaWriter{r}
 	case !q.ReadsSchema:
 		r.fn.Queries = r
 	}

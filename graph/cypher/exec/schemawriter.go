@@ -5,11 +5,6 @@ import "github.com/hivellm/nexus/graph"
 // schemaWriter implements fn.SchemaWriter on the draft of a run.
 type schemaWriter struct{ run *run }
 
-func newSchemaWriter(r *run) schemaWriter {
-	r.draft.OnLongWork(r.checkpoint)
-	return schemaWriter{r}
-}
-
 func (w schemaWriter) CreateIndex(definition graph.IndexDefinition) error {
 	_, err := w.run.draft.CreateIndex(definition)
 	return w.count(err, &w.run.stats.IndexesAdded)

@@ -249,8 +249,8 @@ func (r *run) fill(d *graph.Draft, at ast.Node, write func(inner *run) error) (*
 		return nil, err
 	}
 	defer inner.rest()
-	d.SetReserver(inner)
-	defer d.SetReserver(nil)
+	defer d.SetReserver(d.SetReserver(inner))
+	defer d.OnLongWork(d.OnLongWork(inner.checkpoint))
 	inner.seed, inner.rows, inner.counts, inner.current = r.seed, r.rows, r.counts, r.current
 	inner.memory, inner.depth = r.memory+r.inRow+r.built, r.depth
 	inner.fn.Absorbed = r.fn.Absorbed
