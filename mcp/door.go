@@ -194,7 +194,8 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 		return d.service.Explain(err)
 	}
 	streamed := acceptsEvents && d.wantsStream(body)
-	answer := &errorWriter{ResponseWriter: w, decoded: decoded}
+	answer := &errorWriter{ResponseWriter: w, decoded: decoded, load: c.Load}
+	defer answer.yield()
 	inside := r.WithContext(context.WithValue(ctx, callerKey{}, caller{c, ctx, chosen, scope, r.URL.Query().Get("database"), r.Header.Get("Idempotency-Key"), answer, body, arguments, decoded}))
 	inside.Body = io.NopCloser(bytes.NewReader(body))
 	if acceptsJSON {
@@ -209,8 +210,8 @@ func (d *Door) Serve(w http.ResponseWriter, r *http.Request, body []byte, c Call
 	if refused := answer.withheld.Load(); refused != nil {
 		return refused
 	}
-	decoded()
-	answer.finish(body, c.Load)
+	answer.yield()
+	answer.finish(body)
 	return nil
 }
 
@@ -253,11 +254,20 @@ func (d *Door) toolHandler(t *tool) mcp.ToolHandler {
 		if err != nil {
 			return nil, err
 		}
-		defer d.reportProgress(ctx, request)()
-		defer c.Load.Yield()
-		a, err := d.readArguments(c, t, c.argumentsOf(request.Params.Arguments))
-		return d.run(ctx, c, t, a, err), nil
+		result := d.call(ctx, c, t, request)
+		if data, _ := result.StructuredContent.(json.RawMessage); len(data) >= largeBody {
+			c.answer.paceEncoding()
+		}
+		return result, nil
 	}
+}
+
+// call reads the arguments of a tool, and runs it.
+func (d *Door) call(ctx context.Context, c caller, t *tool, request *mcp.CallToolRequest) *mcp.CallToolResult {
+	defer d.reportProgress(ctx, request)()
+	defer c.Load.Yield()
+	a, err := d.readArguments(c, t, c.argumentsOf(request.Params.Arguments))
+	return d.run(ctx, c, t, a, err)
 }
 
 // readArguments reads the arguments of a call. For large ones it leaves the caller with a time slice, in which the tool prepares its

@@ -20,15 +20,32 @@ type errorWriter struct {
 	http.ResponseWriter
 	status int // of a replaced response; 0 for others
 	text   strings.Builder
-	// decoded is called before anything is sent, which may block.
+	// decoded ends the time slice in which the SDK decodes the request.
 	decoded func()
+	// load is the request's. While encoding is set, it has a time slice in which the SDK encodes a large result.
+	load     *running.Load
+	encoding atomic.Bool
 	// withheld is set before the SDK responds, if Serve returns this error in place of that response.
 	withheld atomic.Pointer[refusal.Error]
 }
 
+// paceEncoding waits for a time slice that lasts until the result is sent.
+func (s *errorWriter) paceEncoding() {
+	_ = s.load.Pace() // the tool has run, so its result is sent even if the request was stopped
+	s.encoding.Store(true)
+}
+
+// yield ends the SDK's time slice. It is called before anything is sent, which may block.
+func (s *errorWriter) yield() {
+	s.decoded()
+	if s.encoding.Swap(false) {
+		s.load.Yield()
+	}
+}
+
 // forbidStoring must be called before the header is sent. A proxy must not transform, and so buffer, an event stream.
 func (s *errorWriter) forbidStoring() {
-	s.decoded()
+	s.yield()
 	control := "no-store"
 	if s.Header().Get("Content-Type") == "text/event-stream" {
 		control = "no-store, no-transform"
@@ -63,7 +80,7 @@ func (s *errorWriter) FlushError() error {
 	if s.withheld.Load() != nil {
 		return nil
 	}
-	s.decoded()
+	s.yield()
 	return http.NewResponseController(s.ResponseWriter).Flush()
 }
 
@@ -75,15 +92,15 @@ const unknownMethod = "JSON RPC not handled"
 
 // finish sends the JSON-RPC error, if there is one. An unknown method gets status 200, an unknown notification 202
 // without a body.
-func (s *errorWriter) finish(body []byte, load *running.Load) {
+func (s *errorWriter) finish(body []byte) {
 	if s.status == 0 {
 		return
 	}
 	s.Header().Del("Content-Type")
 	s.Header().Del("X-Content-Type-Options")
 	status, code, text := s.status, int64(jsonrpc.CodeInvalidRequest), strings.TrimSpace(s.text.String())
-	message, err := value.FromJSONWith(body, load.Pace)
-	load.Yield()
+	message, err := value.FromJSONWith(body, s.load.Pace)
+	s.load.Yield()
 	id := member(message, "id")
 	switch {
 	case err != nil:

@@ -93,6 +93,9 @@ func (w *work) query(a arguments, text string, parameters *value.Map, limit int)
 	}
 	w.bookmark = out.summary.Bookmark
 	w.explainEmpty(a, out, text, parameters)
+	if out.bytes >= largeBody {
+		_ = w.Load.Pace() // for making the result; the query has had its effect, so the call does not stop here
+	}
 	return out, nil
 }
 
