@@ -7,7 +7,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -47,7 +46,7 @@ func (a *admitted) fields(f *fields.Codec) {
 func (r *roster) lastAdmission(id tenancy.ID) (last admitted) {
 	raw, found, err := r.sys.Read(store.Directory, tenantKeyed(admittedPrefix, id))
 	if r.note(err); found {
-		r.note(sysrecord.Decode(bytes.Clone(raw), 2, last.fields))
+		r.note(decodeSystemRecord(bytes.Clone(raw), 2, last.fields))
 	}
 	return last
 }
@@ -224,10 +223,10 @@ func (b *importBatch) record(a *command.Admission) {
 	b.takeName(&record, a.Account.Name)
 	b.putRecord(record)
 	for _, key := range keys { // imports of earlier releases may have put a key into several records
-		b.records.System().Set(store.Directory, keyHolderSuffix(key), sysrecord.TenantSuffix(id))
+		b.records.System().Set(store.Directory, keyHolderSuffix(key), tenantSuffix(id))
 	}
 	a.Facts = b.keepVerdict(id).Facts // with the keys of HiveHub that have just ended
-	b.records.System().Set(store.Directory, tenantKeyed(admittedPrefix, id), sysrecord.Encode(2, (&admitted{a.Nonce, a.Epoch}).fields))
+	b.records.System().Set(store.Directory, tenantKeyed(admittedPrefix, id), encodeSystemRecord(2, (&admitted{a.Nonce, a.Epoch}).fields))
 	if a.Cell == 0 {
 		return
 	}

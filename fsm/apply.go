@@ -8,7 +8,6 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/watch"
 )
 
 // maxBatchBytes is the size at which a store batch is committed. The check is made between entries, so an entry is
@@ -98,10 +97,10 @@ func (b *batch) failOnPanic() {
 
 func (b *batch) addEvents(c command.Command, result Result) {
 	if request := c.Head().Request; !request.IsZero() {
-		b.events = append(b.events, watch.Event{Request: request, Result: result})
+		b.events = append(b.events, watchEvent{Request: request, Result: result})
 	}
 	if c, ok := c.(*command.TermStart); ok && result.Err == nil {
-		b.events = append(b.events, watch.Event{Term: c.Term})
+		b.events = append(b.events, watchEvent{Term: c.Term})
 	}
 }
 

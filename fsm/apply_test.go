@@ -9,7 +9,6 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/graph/value"
@@ -62,7 +61,7 @@ func TestApply_OrderOfChecks(t *testing.T) {
 		{"an unknown database before a kept id", func(c *command.GraphWrite) { c.Database, c.Idempotency.Hash = 7, [32]byte{9} }, ErrDatabaseUnknown},
 		{"a kept id of another request before the term", func(c *command.GraphWrite) { c.Idempotency.Hash, c.Term = [32]byte{9}, 9 }, ErrIdempotencyMismatch},
 		{"an old request before the base", func(c *command.GraphWrite) {
-			c.Idempotency.Key, c.Idempotency.ArrivedMs, c.Changes.Base = "two", r.timeMs-idempotency.WindowMs-1, graph.Stamp{}
+			c.Idempotency.Key, c.Idempotency.ArrivedMs, c.Changes.Base = "two", r.timeMs-WindowMs-1, graph.Stamp{}
 		}, ErrIdempotencyExpired},
 		{"the term before the quota", func(c *command.GraphWrite) { c.Idempotency, c.Term = nil, 9 }, ErrConflict},
 		{"the base before the quota", func(c *command.GraphWrite) { c.Idempotency, c.Changes.Base = nil, graph.Stamp{} }, ErrConflict},

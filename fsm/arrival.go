@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
@@ -114,8 +113,8 @@ func (b *moveBatch) addArrivingRecords(c *command.AddArrivingRecords) Result {
 	keys, records := make([]*command.IdempotencyKey, len(c.Outcomes)), make([]*IdempotencyRecord, len(c.Outcomes))
 	for i, o := range c.Outcomes {
 		var err error
-		if keys[i], err = idempotency.KeyNamed(o.Name); err == nil {
-			records[i], err = idempotency.Decode(o.Record)
+		if keys[i], err = idempotencyKeyNamed(o.Name); err == nil {
+			records[i], err = decodeIdempotency(o.Record)
 		}
 		if err != nil {
 			return Result{Err: &command.InvalidError{Err: err}}
@@ -130,7 +129,7 @@ func (b *moveBatch) addArrivingRecords(c *command.AddArrivingRecords) Result {
 		}
 	}
 	for i, key := range keys {
-		known, err := idempotency.Get(b.records.System().System, c.Tenant, key)
+		known, err := getIdempotency(b.records.System().System, c.Tenant, key)
 		if b.must(err); known == nil { // the record gets a full lifetime: the source's order of expiry is not by tenant
 			records[i].Index, records[i].Stamp = b.entry, graph.Stamp{}
 			b.idempotency.put(t, &command.GraphWrite{Header: c.Header, Tenant: c.Tenant, Idempotency: key}, *records[i])

@@ -8,7 +8,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -114,7 +113,7 @@ func TestArrival_BringsOnlyItsOwnKeys(t *testing.T) {
 	r.refuse(add(own, tenantKey("new", resident)), ErrKeyExists)
 	for _, outcome := range []command.StoredOutcome{
 		{Name: []byte("key"), Record: []byte("damaged")},
-		{Name: []byte("key\x00\x01"), Record: idempotency.Encode(&IdempotencyRecord{})},
+		{Name: []byte("key\x00\x01"), Record: encodeIdempotency(&IdempotencyRecord{})},
 	} {
 		damaged := add(own)
 		damaged.Outcomes = append(damaged.Outcomes, outcome)
@@ -167,12 +166,12 @@ func TestArrival_TheKeysOfATenantThatReturnsExpireOnce(t *testing.T) {
 		r.pass(60_000, 0)
 		begin.Header = r.header()
 		r.must(&begin)
-		outcome := command.StoredOutcome{Name: []byte("key"), Record: idempotency.Encode(&IdempotencyRecord{Rows: []byte(rows)})}
+		outcome := command.StoredOutcome{Name: []byte("key"), Record: encodeIdempotency(&IdempotencyRecord{Rows: []byte(rows)})}
 		r.must(&command.AddArrivingRecords{Header: r.header(), Tenant: id, Epoch: begin.Epoch, Outcomes: []command.StoredOutcome{outcome}})
 		r.must(r.sealOf(begin))
 		r.moveSteps(id, begin.Epoch, tenancy.StepActivate)
 	}
-	want := func(when string, totals idempotency.Totals) {
+	want := func(when string, totals idempotencyTotals) {
 		t.Helper()
 		tenant, _ := r.m.Registry().tenant(id)
 		if _, found := r.m.IdempotencyRecord(id, "key"); found != (totals.Count == 1) || *tenant.idempotency != totals {
@@ -183,9 +182,9 @@ func TestArrival_TheKeysOfATenantThatReturnsExpireOnce(t *testing.T) {
 	r.moveSteps(id, 3, tenancy.StepLeave, tenancy.StepAttempt, tenancy.StepFence, tenancy.StepDepart, tenancy.StepPurge)
 	begin.From.Epoch, begin.Epoch = 3, 4
 	stay("") // the other cell had no room for the rows
-	want("after the return", idempotency.Totals{Count: 1})
-	r.pass(2*idempotency.LifeMs, 0)
-	want("after both lifetimes", idempotency.Totals{})
+	want("after the return", idempotencyTotals{Count: 1})
+	r.pass(2*LifeMs, 0)
+	want("after both lifetimes", idempotencyTotals{})
 }
 
 func TestArrival_DeletesAMonthThatLacksTheUsageInOtherCells(t *testing.T) {

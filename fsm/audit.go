@@ -9,7 +9,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 )
 
@@ -107,8 +106,8 @@ func (a *auditState) fields(f *fields.Codec) {
 	})
 }
 
-func encodeAudit(a auditState) []byte { return sysrecord.Encode(3, a.fields) }
+func encodeAudit(a auditState) []byte { return encodeSystemRecord(3, a.fields) }
 
 func (st *state) loadAudit(sys store.System) error {
-	return sysrecord.Load(sys, auditSuffix, 3, st.audit.fields)
+	return loadSystemRecords(sys, auditSuffix, 3, st.audit.fields)
 }

@@ -3,7 +3,6 @@ package fsm
 import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 )
 
@@ -12,12 +11,12 @@ var backupsSuffix = []byte("backups")
 func (c *clusterRecord) backupFields(f *fields.Codec) { f.Bool(&c.expectsBackups) }
 
 func (st *state) loadBackups(sys store.System) error {
-	return sysrecord.Load(sys, backupsSuffix, 1, st.cluster.backupFields)
+	return loadSystemRecords(sys, backupsSuffix, 1, st.cluster.backupFields)
 }
 
 func (b *clusterBatch) expectBackups(c *command.ExpectBackups) Result {
 	b.state.cluster.expectsBackups, b.changed = c.Expected, true
-	b.records.System().Set(store.Cluster, backupsSuffix, sysrecord.Encode(1, b.state.cluster.backupFields))
+	b.records.System().Set(store.Cluster, backupsSuffix, encodeSystemRecord(1, b.state.cluster.backupFields))
 	return Result{}
 }
 

@@ -3,7 +3,6 @@ package fsm
 import (
 	"errors"
 
-	"github.com/hivellm/nexus/fsm/internal/watch"
 	"github.com/hivellm/nexus/graph/store"
 )
 
@@ -13,7 +12,7 @@ import (
 type batch struct {
 	batchContext
 	machine *Machine
-	events  []watch.Event
+	events  []watchEvent
 
 	tenants     tenantBatch
 	keys        keyBatch

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/fsm/internal/cachedir"
 	"github.com/hivellm/nexus/fsm/internal/imagefiles"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft/files"
@@ -81,7 +80,7 @@ type cacheEntry struct {
 
 func newCache(env environment, o CacheOptions) *Cache {
 	c := &Cache{env: env, options: o, work: make(chan struct{}, 1), changed: map[*cacheEntry]bool{}}
-	c.dir.Dir = cachedir.Dir{Path: o.Dir, Files: o.Files}
+	c.dir.CacheDir = imagefiles.CacheDir{Path: o.Dir, Files: o.Files}
 	c.adoptFiles()
 	return c
 }

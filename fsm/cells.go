@@ -9,7 +9,6 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -145,7 +144,7 @@ func (b *cellBatch) set(c *command.SetCells) Result {
 		}
 		cells.records.Set(cell.ID, &cell)
 		suffix := binary.BigEndian.AppendUint32([]byte(cellPrefix), uint32(cell.ID))
-		sys.Set(store.Cells, suffix, sysrecord.Encode(command.CellFields, func(f *fields.Codec) { command.Cell(f, &cell) }))
+		sys.Set(store.Cells, suffix, encodeSystemRecord(command.CellFields, func(f *fields.Codec) { command.Cell(f, &cell) }))
 	}
 	if removes {
 		b.imports.directory.markAllStranded()
@@ -172,7 +171,7 @@ func (c *Cells) fields(f *fields.Codec) {
 }
 
 func (b *cellBatch) storeMembership() {
-	b.records.System().Set(store.Cells, []byte(membershipSuffix), sysrecord.Encode(membershipFields, b.state.cells.fields))
+	b.records.System().Set(store.Cells, []byte(membershipSuffix), encodeSystemRecord(membershipFields, b.state.cells.fields))
 	b.registryChanged = true
 }
 
@@ -244,7 +243,7 @@ func (b *cellBatch) noteDirectory(c *command.NoteDirectory) Result {
 		return Result{Err: ErrNotPlaced}
 	}
 	for _, r := range c.Reservations {
-		sys.Set(store.Cells, append([]byte(reservationPrefix), r.Route[:]...), sysrecord.Encode(locationFields, locationCodec(&r.Location)))
+		sys.Set(store.Cells, append([]byte(reservationPrefix), r.Route[:]...), encodeSystemRecord(locationFields, locationCodec(&r.Location)))
 	}
 	for _, mark := range c.Published {
 		if index, ok := b.state.cells.unpublished.Get(mark.Tenant.Number()); ok && index == mark.Index {
@@ -268,7 +267,7 @@ func (b *cellBatch) reservation(route tenancy.Route) (at tenancy.Location, found
 	if b.must(err); !found {
 		return at, false
 	}
-	b.must(sysrecord.Decode(raw, locationFields, locationCodec(&at)))
+	b.must(decodeSystemRecord(raw, locationFields, locationCodec(&at)))
 	t, known := b.state.tenants.Get(at.Tenant.Number())
 	return at, !at.Tenant.IsZero() && b.state.cells.LostAt(at.Tenant) == 0 && (!known || t.phase() == tenancy.PhaseGone && t.residence.Epoch < at.Epoch && !t.sealed())
 }
@@ -306,10 +305,10 @@ func (st *state) loadCells(sys store.System) error {
 	return sys.Scan(store.Cells, nil, func(suffix, value []byte) error {
 		switch kind := string(suffix[:min(1, len(suffix))]); {
 		case kind == membershipSuffix:
-			return sysrecord.Decode(value, membershipFields, st.cells.fields)
+			return decodeSystemRecord(value, membershipFields, st.cells.fields)
 		case kind == cellPrefix:
 			cell := &tenancy.Cell{}
-			err := sysrecord.Decode(bytes.Clone(value), command.CellFields, func(f *fields.Codec) { command.Cell(f, cell) })
+			err := decodeSystemRecord(bytes.Clone(value), command.CellFields, func(f *fields.Codec) { command.Cell(f, cell) })
 			st.cells.records.Set(cell.ID, cell)
 			return err
 		case kind == residencePrefix && len(suffix) == 9:

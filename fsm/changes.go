@@ -7,26 +7,12 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/fsm/internal/result"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // The result of a command lists the administrative records that it wrote, for the audit log. They are observed where the state
 // stores them, so no command has to report its own. Nothing here is stored, or affects what Apply decides.
-
-type (
-	// Changes lists the administrative records that one command has written.
-	Changes = result.Changes
-	// Change is a replicated record before and after a command.
-	Change[T any] = result.Change[T]
-	// ChangedTenant is one side of a tenant's change.
-	ChangedTenant = result.Tenant
-	// ChangedMember is one side of a member's change.
-	ChangedMember = result.Member
-	// ChangedCluster is one side of a change of the cluster's settings.
-	ChangedCluster = result.Cluster
-)
 
 // observedMap remembers the former value of each key that is written.
 type observedMap[K cmp.Ordered, V any] struct {

@@ -4,7 +4,6 @@ import (
 	"log/slog"
 	"sync"
 
-	"github.com/hivellm/nexus/fsm/internal/watch"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -26,7 +25,7 @@ type environment struct {
 // newMachine creates a machine without a store, and connects its components.
 func newMachine(config Config) *Machine {
 	m := &Machine{
-		config: config, watches: watch.NewTable(), offers: newOffers(), unbuilt: &indexQueue{work: make(chan struct{}, 1)},
+		config: config, watches: newWatches(), offers: newOffers(), unbuilt: &indexQueue{work: make(chan struct{}, 1)},
 	}
 	m.events, m.expiries.machine = m.watches, m
 	m.feed.machine, m.feed.waiting = m, map[tenancy.ID]*feedWaiters{}

@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -154,7 +153,7 @@ func (b *databaseBatch) add(t *tenant, name string, createdAtMs int64) *tenant {
 	b.state.tenants.Set(t.account.ID.Number(), t)
 	sys := b.records.System()
 	sys.Set(store.Databases, databaseSuffix(d.place), encodeDatabase(info))
-	sys.Set(store.Databases, sysrecord.TenantSuffix(t.account.ID), binary.BigEndian.AppendUint32(nil, t.nextDatabase))
+	sys.Set(store.Databases, tenantSuffix(t.account.ID), binary.BigEndian.AppendUint32(nil, t.nextDatabase))
 	b.registryChanged = true
 	return t
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -201,7 +200,7 @@ func (r *Registry) Restored(id tenancy.ID, name string) bool {
 
 // restoresSuffix is the suffix of a tenant's restores record among the records of its databases. It sorts before them,
 // so a reader of a dump knows which databases are live when it meets them.
-func restoresSuffix(id tenancy.ID) []byte { return append(sysrecord.TenantSuffix(id), 0) }
+func restoresSuffix(id tenancy.ID) []byte { return append(tenantSuffix(id), 0) }
 
 // maxStoredItems bounds the lists of a restores record. A tenant cannot have more databases.
 const maxStoredItems = 1<<31 - 1
@@ -244,17 +243,17 @@ func (r *restores) markedFields(f *fields.Codec) {
 
 func (r *restores) encode() []byte {
 	if slices.ContainsFunc(r.sets, func(s DatabaseSet) bool { return s.Copy }) {
-		return sysrecord.Encode(restoresFields+1, r.markedFields)
+		return encodeSystemRecord(restoresFields+1, r.markedFields)
 	}
-	return sysrecord.Encode(restoresFields, r.fields)
+	return encodeSystemRecord(restoresFields, r.fields)
 }
 
 func decodeRestores(raw []byte) (*restores, error) {
 	r := &restores{}
-	if sysrecord.HasFields(raw, restoresFields+1) {
-		return r, sysrecord.Decode(raw, restoresFields+1, r.markedFields)
+	if hasFields(raw, restoresFields+1) {
+		return r, decodeSystemRecord(raw, restoresFields+1, r.markedFields)
 	}
-	return r, sysrecord.Decode(raw, restoresFields, r.fields)
+	return r, decodeSystemRecord(raw, restoresFields, r.fields)
 }
 
 // SetsOfDeletedUser is DatabaseSets for the retained data of a deleted user. It returns false for any other tenant.

@@ -6,7 +6,6 @@ import (
 	"math"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/feature"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -72,7 +71,7 @@ func (b *keyBatch) checkDerived(record *tenancy.KeyRecord) (ended []string, err 
 	if narrowed, err := parent.Narrowing.Binding.Narrow(record.Narrowing.Binding); err != nil || narrowed != record.Narrowing.Binding {
 		return nil, &command.InvalidError{Err: errors.New("the derived key reaches past its parent's binding")}
 	}
-	limit := feature.Level(b.state.cluster.featureLevel).Limits(t.account.Plan, t.account.Limits).MaxDerivedKeys
+	limit := Features(b.state.cluster.featureLevel).Limits(t.account.Plan, t.account.Limits).MaxDerivedKeys
 	fits := func() bool { return limit.Allows(uint64(b.state.derived.counts[record.Tenant] - len(ended) + 1)) }
 	b.state.visitEndedKeys(record.Tenant, func(id string) bool {
 		ended = append(ended, id)

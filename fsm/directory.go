@@ -7,7 +7,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -63,7 +62,7 @@ func routeSuffix(route tenancy.Route) []byte { return append([]byte(routePrefix)
 func readPlacement(sys store.System, id tenancy.ID) (p Placement, err error) {
 	raw, found, err := sys.Read(store.Directory, tenantKeyed(placementPrefix, id))
 	if err == nil && found {
-		err = sysrecord.Decode(raw, placementFields, p.fields)
+		err = decodeSystemRecord(raw, placementFields, p.fields)
 	}
 	return p, err
 }
@@ -118,13 +117,13 @@ func (d Directory) Scan(after uint64, visit func(*Placement) bool) error {
 	err := d.read(func(sys store.System) error {
 		return sys.Scan(store.Directory, tenantKeyed(placementPrefix, tenancy.IDFromNumber(after+1)), func(_, raw []byte) error {
 			var p Placement // no other prefix sorts after that of placements
-			if err := sysrecord.Decode(raw, placementFields, p.fields); err != nil || visit(&p) {
+			if err := decodeSystemRecord(raw, placementFields, p.fields); err != nil || visit(&p) {
 				return err
 			}
-			return sysrecord.ErrStop
+			return errStopLoading
 		})
 	})
-	if errors.Is(err, sysrecord.ErrStop) {
+	if errors.Is(err, errStopLoading) {
 		return nil
 	}
 	return err
@@ -157,13 +156,13 @@ func (b *directoryBatch) cellExists(id tenancy.CellID) bool {
 }
 
 func (b *directoryBatch) setPlacement(p *Placement) {
-	b.records.System().Set(store.Directory, tenantKeyed(placementPrefix, p.Tenant), sysrecord.Encode(placementFields, p.fields))
+	b.records.System().Set(store.Directory, tenantKeyed(placementPrefix, p.Tenant), encodeSystemRecord(placementFields, p.fields))
 	b.state.clock.nextTenant = max(b.state.clock.nextTenant, p.Tenant.Number()+1)
 	b.markStranded(p)
 }
 
 func (b *directoryBatch) setRoute(route tenancy.Route, id tenancy.ID) {
-	b.records.System().Set(store.Directory, routeSuffix(route), sysrecord.TenantSuffix(id))
+	b.records.System().Set(store.Directory, routeSuffix(route), tenantSuffix(id))
 }
 
 // deleteRoute deletes a route unless it names another tenant by now.

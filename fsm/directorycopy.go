@@ -7,7 +7,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -21,7 +20,7 @@ func (b *cellBatch) copyDirectory(c *command.CopyDirectory) Result {
 	for i := range c.Records {
 		record := &c.Records[i]
 		if len(record.Routes) == 0 || b.state.cells.LostAt(record.Tenant) == record.Epoch { // it may have been imported meanwhile
-			b.records.System().Set(store.Cells, tenantKeyed(copiedRecordPrefix, record.Tenant), sysrecord.Encode(command.CopiedRecordFields, record.Fields))
+			b.records.System().Set(store.Cells, tenantKeyed(copiedRecordPrefix, record.Tenant), encodeSystemRecord(command.CopiedRecordFields, record.Fields))
 		}
 	}
 	for _, revocation := range c.Revocations {
@@ -37,7 +36,7 @@ func (d Directory) Copied(id tenancy.ID) (record command.CopiedRecord, err error
 		if err != nil || !found {
 			return err
 		}
-		return sysrecord.Decode(bytes.Clone(raw), command.CopiedRecordFields, record.Fields)
+		return decodeSystemRecord(bytes.Clone(raw), command.CopiedRecordFields, record.Fields)
 	})
 	return record, err
 }
@@ -59,7 +58,7 @@ func (d Directory) Revocations(from tenancy.Route, limit int) (list []command.Re
 	positions := map[string]int{}
 	err = d.scanPrefix(store.Directory, revokedPrefix, from[:], func(key, raw []byte) error {
 		if len(list) == limit {
-			return sysrecord.ErrStop
+			return errStopLoading
 		}
 		var r command.Revocation
 		copy(r.Key[:], key)
@@ -80,19 +79,19 @@ func (d Directory) Revocations(from tenancy.Route, limit int) (list []command.Re
 	return list, err
 }
 
-// scanPrefix visits the records with a prefix, from the one that continues with from, until visit returns sysrecord.ErrStop. It passes
+// scanPrefix visits the records with a prefix, from the one that continues with from, until visit returns sysrecord.errStopLoading. It passes
 // their suffixes without the prefix.
 func (d Directory) scanPrefix(kind store.SystemKind, prefix string, from []byte, visit func(rest, value []byte) error) error {
 	err := d.read(func(sys store.System) error {
 		return sys.Scan(kind, append([]byte(prefix), from...), func(suffix, value []byte) error {
 			rest, within := bytes.CutPrefix(suffix, []byte(prefix))
 			if !within {
-				return sysrecord.ErrStop
+				return errStopLoading
 			}
 			return visit(rest, value)
 		})
 	})
-	if errors.Is(err, sysrecord.ErrStop) {
+	if errors.Is(err, errStopLoading) {
 		return nil
 	}
 	return err

@@ -10,7 +10,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -49,7 +48,7 @@ func (p *PlacementFacts) fields(f *fields.Codec) {
 func readFacts(sys store.System, id tenancy.ID) (facts PlacementFacts, err error) {
 	raw, found, err := sys.Read(store.Directory, tenantKeyed(factsPrefix, id))
 	if err == nil && found {
-		err = sysrecord.Decode(bytes.Clone(raw), factsFields, facts.fields)
+		err = decodeSystemRecord(bytes.Clone(raw), factsFields, facts.fields)
 	}
 	return facts, err
 }
@@ -65,7 +64,7 @@ func readRevocation(sys store.System, key tenancy.Route) (revoked, final bool, e
 }
 
 func decodeFinal(raw []byte, final *bool) error {
-	return sysrecord.Decode(raw, 1, func(f *fields.Codec) { f.Bool(final) })
+	return decodeSystemRecord(raw, 1, func(f *fields.Codec) { f.Bool(final) })
 }
 
 // Facts returns the facts of a tenant; zero if there are none.
@@ -104,7 +103,7 @@ func (b *directoryBatch) setFacts(id tenancy.ID, news *command.TenantFacts) {
 		facts.Term = before.Term
 	}
 	if facts != before {
-		b.records.System().Set(store.Directory, tenantKeyed(factsPrefix, id), sysrecord.Encode(factsFields, facts.fields))
+		b.records.System().Set(store.Directory, tenantKeyed(factsPrefix, id), encodeSystemRecord(factsFields, facts.fields))
 	}
 }
 
@@ -115,10 +114,10 @@ func (b *directoryBatch) addRevocation(r command.Revocation) {
 	if b.must(err); revoked && (final || !r.Final) {
 		return
 	}
-	sys.Set(store.Directory, revokedSuffix(r.Key), sysrecord.Encode(1, func(f *fields.Codec) { f.Bool(&r.Final) }))
+	sys.Set(store.Directory, revokedSuffix(r.Key), encodeSystemRecord(1, func(f *fields.Codec) { f.Bool(&r.Final) }))
 	if r.ExpiresAtMs > 0 {
 		suffix := binary.BigEndian.AppendUint64([]byte(revokedExpiryPrefix), uint64(r.ExpiresAtMs))
-		sys.Set(store.Directory, append(suffix, r.Key[:]...), []byte{sysrecord.Format})
+		sys.Set(store.Directory, append(suffix, r.Key[:]...), []byte{systemRecordFormat})
 	}
 }
 
@@ -129,14 +128,14 @@ func (b *directoryBatch) forgetExpired() {
 	var expired [][]byte
 	err := sys.Scan(store.Directory, []byte(revokedExpiryPrefix), func(suffix, _ []byte) error {
 		if len(expired) == maxForgotten || bytes.Compare(suffix, end) >= 0 {
-			return sysrecord.ErrStop
+			return errStopLoading
 		} else if len(suffix) != keyAt+len(tenancy.Route{}) {
 			return fields.Malformed("the expiry of a revocation in %d bytes", len(suffix))
 		}
 		expired = append(expired, bytes.Clone(suffix))
 		return nil
 	})
-	if !errors.Is(err, sysrecord.ErrStop) {
+	if !errors.Is(err, errStopLoading) {
 		b.must(err)
 	}
 	for _, suffix := range expired {

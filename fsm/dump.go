@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/fsm/snapshot"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -111,7 +110,7 @@ func belongsTo(id tenancy.ID, key, value []byte) (bool, error) {
 	case store.Cluster:
 		return bytes.Equal(k.Suffix, clusterSuffix) || bytes.Equal(k.Suffix, clockSuffix), nil
 	case store.Tenants, store.Databases, store.Layers:
-		return bytes.HasPrefix(k.Suffix, sysrecord.TenantSuffix(id)), nil
+		return bytes.HasPrefix(k.Suffix, tenantSuffix(id)), nil
 	case store.Keys:
 		record, err := tenancy.DecodeKeyRecord(value)
 		return err == nil && record.Tenant == id, err

@@ -4,16 +4,12 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/hivellm/nexus/fsm/internal/result"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // The errors with which Apply refuses a command, besides *tenancy.QuotaError and *graph.LimitError. They depend on the
 // log and the store alone, so every node returns the same.
 var (
-	// ErrConflict says that the command was created in another Raft term, or against a database version that is no
-	// longer current. It had no effect and may be retried.
-	ErrConflict = result.ErrConflict
 	// ErrTenantUnknown says that the tenant does not exist, or no longer exists.
 	ErrTenantUnknown = errors.New("there is no such tenant")
 	// ErrTenantSuspended says that the tenant is suspended and may not write.

@@ -7,9 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/clustertime"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -41,7 +39,7 @@ var expiryPauseSuffix = []byte("expiry")
 func (c *clusterRecord) expiryFields(f *fields.Codec) { command.Small(f, &c.expiryPause) }
 
 func (st *state) loadExpiryPause(sys store.System) error {
-	return sysrecord.Load(sys, expiryPauseSuffix, 1, st.cluster.expiryFields)
+	return loadSystemRecords(sys, expiryPauseSuffix, 1, st.cluster.expiryFields)
 }
 
 func (b *batchContext) setExpiryPause(cause ClusterPause) {
@@ -51,7 +49,7 @@ func (b *batchContext) setExpiryPause(cause ClusterPause) {
 	if b.state.cluster.expiryPause = cause; cause == ClusterRuns {
 		b.records.System().Delete(store.Cluster, expiryPauseSuffix)
 	} else {
-		b.records.System().Set(store.Cluster, expiryPauseSuffix, sysrecord.Encode(1, b.state.cluster.expiryFields))
+		b.records.System().Set(store.Cluster, expiryPauseSuffix, encodeSystemRecord(1, b.state.cluster.expiryFields))
 	}
 }
 
@@ -75,7 +73,7 @@ func (b *batchContext) pauseAfterFork() {
 }
 
 // leadMs returns how far settled time is ahead of elapsed time. Only a jump changes that by much.
-func leadMs(t *clustertime.State) int64 { return t.SettledMs - t.ElapsedMs }
+func leadMs(t *clusterTime) int64 { return t.SettledMs - t.ElapsedMs }
 
 // pauseAfterJump pauses expiry if settled time has just believed a large jump: the log cannot tell an outage from wrong clocks.
 func (b *clockBatch) pauseAfterJump(leadBeforeMs int64) {

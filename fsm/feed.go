@@ -7,9 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/hivellm/nexus/fsm/internal/notify"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -18,7 +16,7 @@ import (
 // safe for concurrent use.
 type Feed struct {
 	machine *Machine
-	any     notify.Cond
+	any     condition
 	readers atomic.Int64
 
 	mu      sync.Mutex // acquired after apply; guards the next fields
@@ -42,7 +40,7 @@ func markedEarlier(a, b FeedMark) bool {
 
 type feedWaiters struct {
 	count   int
-	changed notify.Cond
+	changed condition
 }
 
 // Feed returns the change streams of the databases.
@@ -205,15 +203,15 @@ func (f *Feed) Events(at Place, from, end uint64, maxBytes int) (list []graph.St
 	}
 	err = graph.ScanEvents(m.store.Space(at.Tenant, at.Database), from, func(e graph.StoredEvent) error {
 		if e.At.Number >= end {
-			return sysrecord.ErrStop
+			return errStopLoading
 		}
 		list = append(list, graph.StoredEvent{At: e.At, Record: bytes.Clone(e.Record)})
 		if maxBytes -= len(e.Record); maxBytes <= 0 {
-			return sysrecord.ErrStop
+			return errStopLoading
 		}
 		return nil
 	})
-	if errors.Is(err, sysrecord.ErrStop) {
+	if errors.Is(err, errStopLoading) {
 		err = nil
 	}
 	return list, err

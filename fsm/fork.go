@@ -6,8 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/idempotency"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -57,12 +55,12 @@ func (b *clusterBatch) beginHistory(nowMs int64) {
 		clock.nextTenant = next/1000*1000 + 1001
 	}
 	h.Root, h.Term, h.FirstTenant, h.FirstEpoch = cmp.Or(h.Root, b.state.cluster.id), b.term, clock.nextTenant, uint64(max(nowMs, clock.logTimeMs))
-	b.records.System().Set(store.Cluster, forkSuffix, sysrecord.Encode(forkFields, h.fields))
+	b.records.System().Set(store.Cluster, forkSuffix, encodeSystemRecord(forkFields, h.fields))
 }
 
 func (st *state) loadHistory(sys store.System) error {
 	h := &st.cluster.history
-	return cmp.Or(sysrecord.Load(sys, forkSuffix, forkFields, h.fields), sysrecord.Load(sys, forkRevisionSuffix, 1, h.revisionField))
+	return cmp.Or(loadSystemRecords(sys, forkSuffix, forkFields, h.fields), loadSystemRecords(sys, forkRevisionSuffix, 1, h.revisionField))
 }
 
 // WrittenAfter reports whether any database of a tenant was written, or has arrived, after a term.
@@ -82,7 +80,7 @@ func (b *clusterBatch) fork(f Fork) {
 	b.ledger.dropLeases()
 	if cells, h := &b.state.cells, &b.state.cluster.history; cells.Member() && !cells.Unconfirmed { // otherwise its tenants still come from the restore before
 		h.RevisionMs = max(b.state.clock.time.RevisionMs, b.state.clock.logTimeMs)
-		b.records.System().Set(store.Cluster, forkRevisionSuffix, sysrecord.Encode(1, h.revisionField))
+		b.records.System().Set(store.Cluster, forkRevisionSuffix, encodeSystemRecord(1, h.revisionField))
 	}
 	if f.Standalone && b.state.cells.Member() {
 		b.cells.leaveService()
@@ -128,5 +126,5 @@ func (b *clusterBatch) changeID(id string) {
 	b.state.cluster.id = id
 	sys.DropPrefix(store.IdempotencyRecords, nil)
 	sys.DropPrefix(store.IdempotencyExpiry, nil)
-	b.state.operatorRecords = idempotency.Totals{}
+	b.state.operatorRecords = idempotencyTotals{}
 }

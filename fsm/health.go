@@ -3,15 +3,11 @@ package fsm
 import (
 	"errors"
 
-	"github.com/hivellm/nexus/fsm/internal/result"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 )
 
 var (
-	// ErrDamaged says that this node cannot serve a database, because its records are corrupt or its digest differs
-	// from that of a majority of the voters. Other nodes serve the database while this copy is repaired (R18).
-	ErrDamaged = result.ErrDamaged
 	// ErrReadOnly says that a database rejects writes because no majority of the voters has the same digest for it
 	// (R18).
 	ErrReadOnly = errors.New("the database is read-only: no majority of the nodes agrees on its contents")

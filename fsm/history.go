@@ -8,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -46,8 +45,8 @@ func (b *moveBatch) addArrivingHistory(c *command.AddArrivingHistory) Result {
 	h := &history{first: uint32(t.databases[0].Number), origins: c.Origins, cells: c.Cells, deletedMs: c.DeletedMs}
 	t = t.with(func(t *tenant) { t.history, t.nextDatabase = h, max(t.nextDatabase, c.NextDatabase) })
 	sys := b.records.System()
-	sys.Set(store.Databases, append(sysrecord.TenantSuffix(c.Tenant), historySuffix...), sysrecord.Encode(historyFields, h.fields))
-	sys.Set(store.Databases, sysrecord.TenantSuffix(c.Tenant), binary.BigEndian.AppendUint32(nil, t.nextDatabase))
+	sys.Set(store.Databases, append(tenantSuffix(c.Tenant), historySuffix...), encodeSystemRecord(historyFields, h.fields))
+	sys.Set(store.Databases, tenantSuffix(c.Tenant), binary.BigEndian.AppendUint32(nil, t.nextDatabase))
 	b.state.putTenant(t)
 	b.registryChanged = true
 	b.carryMonths(t.account, c.Usage.Months)

@@ -9,7 +9,6 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -225,9 +224,9 @@ func (h *hubState) pulledFields(f *fields.Codec) {
 	f.Int(&h.pulledMs)
 }
 
-func encodeHubPulled(h hubState) []byte { return sysrecord.Encode(3, h.pulledFields) }
+func encodeHubPulled(h hubState) []byte { return encodeSystemRecord(3, h.pulledFields) }
 
-func (h *hubState) decodePulled(raw []byte) error { return sysrecord.Decode(raw, 3, h.pulledFields) }
+func (h *hubState) decodePulled(raw []byte) error { return decodeSystemRecord(raw, 3, h.pulledFields) }
 
 func (u *hubUser) fields(f *fields.Codec) {
 	command.UserRow(f, &u.row)
@@ -239,11 +238,11 @@ func (u *hubUser) fields(f *fields.Codec) {
 // hubUserFields is the number of encoded fields of a hubUser: seven from HiveHub's row and three of our own.
 const hubUserFields = 10
 
-func encodeHubUser(u *hubUser) []byte { return sysrecord.Encode(hubUserFields, u.fields) }
+func encodeHubUser(u *hubUser) []byte { return encodeSystemRecord(hubUserFields, u.fields) }
 
 func decodeHubUser(id string, raw []byte) (*hubUser, error) {
 	u := &hubUser{}
-	err := sysrecord.Decode(raw, hubUserFields, u.fields)
+	err := decodeSystemRecord(raw, hubUserFields, u.fields)
 	if err == nil && u.row.UserID != id {
 		err = fields.Malformed("the record of a hub user has the key of another")
 	}

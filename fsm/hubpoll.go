@@ -4,7 +4,6 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -201,7 +200,7 @@ func (b *hubBatch) endAtGateway(hubID string) {
 }
 
 func (b *hubBatch) storeValidatedKey(key hivehub.ValidatedKey) {
-	b.records.System().Set(store.Hub, []byte(hubKeyPrefix+key.ID), sysrecord.Encode(validatedKeyFields, func(f *fields.Codec) { command.ValidatedKey(f, &key) }))
+	b.records.System().Set(store.Hub, []byte(hubKeyPrefix+key.ID), encodeSystemRecord(validatedKeyFields, func(f *fields.Codec) { command.ValidatedKey(f, &key) }))
 	b.state.hub.polls.putKey(&key)
 	b.changed = true
 }
@@ -238,15 +237,15 @@ func (b *hubBatch) forgetOldKeys(beforeMs int64) {
 
 const validatedKeyFields = 7
 
-func encodeTime(ms int64) []byte { return sysrecord.Encode(1, func(f *fields.Codec) { f.Int(&ms) }) }
+func encodeTime(ms int64) []byte { return encodeSystemRecord(1, func(f *fields.Codec) { f.Int(&ms) }) }
 
 func decodeTime(raw []byte, ms *int64) error {
-	return sysrecord.Decode(raw, 1, func(f *fields.Codec) { f.Int(ms) })
+	return decodeSystemRecord(raw, 1, func(f *fields.Codec) { f.Int(ms) })
 }
 
 func (h *hubState) loadValidatedKey(raw []byte) error {
 	key := &hivehub.ValidatedKey{}
-	if err := sysrecord.Decode(raw, validatedKeyFields, func(f *fields.Codec) { command.ValidatedKey(f, key) }); err != nil {
+	if err := decodeSystemRecord(raw, validatedKeyFields, func(f *fields.Codec) { command.ValidatedKey(f, key) }); err != nil {
 		return err
 	}
 	h.polls.putKey(key)

@@ -9,7 +9,6 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -58,7 +57,7 @@ func (b *billingBatch) beginSeries(id string) {
 				list = list[1:]
 			}
 			for _, s := range list {
-				sys.Set(store.Hub, s.suffix(), sysrecord.Encode(closedSeriesFields, s.fields))
+				sys.Set(store.Hub, s.suffix(), encodeSystemRecord(closedSeriesFields, s.fields))
 			}
 			closed.Set(month.key(), list)
 		}
@@ -118,7 +117,7 @@ func (s *closedSeries) fields(f *fields.Codec) {
 // loadSeries decodes one closed series. It must be called in key order.
 func (h *hubState) loadSeries(raw []byte) error {
 	var s closedSeries
-	if err := sysrecord.Decode(raw, closedSeriesFields, s.fields); err != nil {
+	if err := decodeSystemRecord(raw, closedSeriesFields, s.fields); err != nil {
 		return err
 	}
 	list, _ := h.closed.Get(s.key())
@@ -145,7 +144,7 @@ func (b *billingBatch) carryUsage(account *tenancy.Account, carry ledger.Carry) 
 	}
 	for i := range list {
 		list[i].totals = list[i].totals.Plus(elsewhere)
-		b.records.System().Set(store.Hub, list[i].suffix(), sysrecord.Encode(closedSeriesFields, list[i].fields))
+		b.records.System().Set(store.Hub, list[i].suffix(), encodeSystemRecord(closedSeriesFields, list[i].fields))
 	}
 	b.state.hub.closed.Set(month.key(), list)
 	b.changed = true
@@ -183,7 +182,7 @@ func (b *billingBatch) moveSeries(from, to tenantMonth) {
 	for i := range list {
 		b.records.System().Delete(store.Hub, list[i].suffix())
 		list[i].tenantMonth = to
-		b.records.System().Set(store.Hub, list[i].suffix(), sysrecord.Encode(closedSeriesFields, list[i].fields))
+		b.records.System().Set(store.Hub, list[i].suffix(), encodeSystemRecord(closedSeriesFields, list[i].fields))
 	}
 	b.state.hub.closed.Set(to.key(), list)
 	b.changed = true

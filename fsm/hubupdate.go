@@ -3,7 +3,6 @@ package fsm
 import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
 )
@@ -70,7 +69,7 @@ func (b *hubBatch) changeFigures(userID string, change func(*hivehub.Figures)) {
 	}
 	next := *user
 	next.figures = &figures
-	b.records.System().Set(store.Hub, []byte(hubFiguresPrefix+userID), sysrecord.Encode(figuresFields, figuresCodec(&figures)))
+	b.records.System().Set(store.Hub, []byte(hubFiguresPrefix+userID), encodeSystemRecord(figuresFields, figuresCodec(&figures)))
 	b.state.hub.putUser(&next)
 	b.changed = true
 }
@@ -100,7 +99,7 @@ func (h *hubState) loadFigures(userID string, raw []byte) error {
 	}
 	next := *user
 	next.figures = &hivehub.Figures{}
-	if err := sysrecord.Decode(raw, figuresFields, figuresCodec(next.figures)); err != nil {
+	if err := decodeSystemRecord(raw, figuresFields, figuresCodec(next.figures)); err != nil {
 		return err
 	}
 	h.putUser(&next)

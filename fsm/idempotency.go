@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -14,10 +13,10 @@ type idempotencyBatch struct{ *batchContext }
 // check checks a write's idempotency key. It returns nil if the write should be applied, and otherwise the replayed
 // result or an error.
 func (b *idempotencyBatch) check(t *tenant, c *command.GraphWrite) *Result {
-	if err := idempotency.CheckKey(c.Idempotency.Key); err != nil {
+	if err := CheckKey(c.Idempotency.Key); err != nil {
 		return &Result{Err: err}
 	}
-	record, err := idempotency.Get(b.records.System().System, c.Tenant, c.Idempotency)
+	record, err := getIdempotency(b.records.System().System, c.Tenant, c.Idempotency)
 	b.must(err)
 	if record != nil {
 		if record.Hash != c.Idempotency.Hash {
@@ -26,9 +25,9 @@ func (b *idempotencyBatch) check(t *tenant, c *command.GraphWrite) *Result {
 		return &Result{Replay: record, Stats: record.Stats}
 	}
 	switch {
-	case b.state.clock.elapsedMs()-c.Idempotency.ArrivedMs > idempotency.WindowMs:
+	case b.state.clock.elapsedMs()-c.Idempotency.ArrivedMs > WindowMs:
 		return &Result{Err: ErrIdempotencyExpired}
-	case t.idempotency.Count >= idempotency.MaxKeys:
+	case t.idempotency.Count >= MaxKeys:
 		return &Result{Err: ErrIdempotencyFull}
 	}
 	return nil
@@ -44,7 +43,7 @@ func (b *idempotencyBatch) expiry(c *command.GraphWrite) int64 {
 	if b.resumable(c) {
 		return from + ImportLifeMs
 	}
-	return from + idempotency.LifeMs
+	return from + LifeMs
 }
 
 // resumable reports whether a write with an idempotency key is an intermediate step of an import, which a client may
@@ -60,7 +59,7 @@ func (m *Machine) IdempotencyRecord(t tenancy.ID, key string) (*IdempotencyRecor
 
 // PartRecord is like IdempotencyRecord, but looks up one step of a multi-step request.
 func (m *Machine) PartRecord(t tenancy.ID, key *command.IdempotencyKey) (*IdempotencyRecord, bool) {
-	if idempotency.CheckKey(key.Key) != nil {
+	if CheckKey(key.Key) != nil {
 		return nil, false
 	}
 	m.handles.RLock()
@@ -68,7 +67,7 @@ func (m *Machine) PartRecord(t tenancy.ID, key *command.IdempotencyKey) (*Idempo
 	if m.store == nil {
 		return nil, false
 	}
-	record, err := idempotency.Get(m.store.System(), t, key)
+	record, err := getIdempotency(m.store.System(), t, key)
 	if err == nil && record == nil {
 		return nil, false
 	}
@@ -77,9 +76,6 @@ func (m *Machine) PartRecord(t tenancy.ID, key *command.IdempotencyKey) (*Idempo
 	}
 	return record, true
 }
-
-// ImportLifeMs is how long the idempotency records of an import's steps are kept.
-const ImportLifeMs = idempotency.ImportLifeMs
 
 // put stores the outcome of a write under its idempotency key.
 func (b *idempotencyBatch) put(t *tenant, c *command.GraphWrite, record IdempotencyRecord) {
@@ -101,7 +97,7 @@ func (b *idempotencyBatch) expire() {
 }
 
 // totalsOf returns the idempotency totals of a tenant, or nil if it does not exist or was dropped, and whether it has moved.
-func (st *state) totalsOf(number uint64) (totals *idempotency.Totals, moved bool) {
+func (st *state) totalsOf(number uint64) (totals *idempotencyTotals, moved bool) {
 	if number == 0 {
 		return &st.operatorRecords, false
 	}

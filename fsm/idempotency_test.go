@@ -9,7 +9,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -83,13 +82,13 @@ func TestIdempotency_BoundsOfRows(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
 	large := r.keptWrite(id, "large", 1)
-	large.Rows = make([]byte, idempotency.MaxRowsBytes+1)
+	large.Rows = make([]byte, MaxRowsBytes+1)
 	r.must(large)
 	if record, _ := r.m.IdempotencyRecord(id, "large"); record.Rows != nil {
 		t.Fatal("rows beyond the bound of one id are kept")
 	}
 	tenant, _ := r.m.state.tenants.Get(id.Number())
-	tenant.idempotency.RowsBytes = idempotency.MaxTenantRowsBytes - 10
+	tenant.idempotency.RowsBytes = MaxTenantRowsBytes - 10
 	fits, over := r.keptWrite(id, "fits", 1), (*command.GraphWrite)(nil)
 	fits.Rows = make([]byte, 10)
 	r.must(fits)
@@ -107,7 +106,7 @@ func TestIdempotency_FullAndMalformed(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
 	tenant, _ := r.m.state.tenants.Get(id.Number())
-	tenant.idempotency.Count = idempotency.MaxKeys - 1
+	tenant.idempotency.Count = MaxKeys - 1
 	r.must(r.keptWrite(id, "last", 1))
 	r.refuse(r.keptWrite(id, "one-more", 1), ErrIdempotencyFull)
 	var invalid *command.InvalidError
@@ -155,11 +154,11 @@ func TestIdempotency_ExpireAfterTwentyMinutes(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.m = openMachine(t, fs)
-	r.clock(idempotency.LifeMs - 1)
+	r.clock(LifeMs - 1)
 	if _, found := r.m.IdempotencyRecord(id, "key0"); !found {
 		t.Fatal("forgotten early")
 	}
-	r.clock(idempotency.ExpireSlackMs + 1)
+	r.clock(ExpireSlackMs + 1)
 	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
 	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
 	left := 0
@@ -215,7 +214,7 @@ func TestIdempotency_StepsOfAnImportLastAWeek(t *testing.T) {
 	if _, found := r.m.PartRecord(id, part.Idempotency); !found {
 		t.Fatal("forgotten early")
 	}
-	r.clock(idempotency.ExpireSlackMs + 1)
+	r.clock(ExpireSlackMs + 1)
 	r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
 	if _, found := r.m.PartRecord(id, part.Idempotency); found {
 		t.Fatal("never forgotten")

@@ -11,7 +11,6 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -136,7 +135,7 @@ func (r *roster) storedIDs(identity tenancy.Identity) (ids []tenancy.ID) {
 	err := r.sys.Scan(store.Directory, prefix, func(suffix, _ []byte) error {
 		number, within := bytes.CutPrefix(suffix, prefix)
 		if !within {
-			return sysrecord.ErrStop
+			return errStopLoading
 		}
 		if len(number) != 8 {
 			return fields.Malformed("the id of an identity in %d bytes", len(number))
@@ -144,7 +143,7 @@ func (r *roster) storedIDs(identity tenancy.Identity) (ids []tenancy.ID) {
 		ids = append(ids, tenancy.IDFromNumber(binary.BigEndian.Uint64(number)))
 		return nil
 	})
-	if !errors.Is(err, sysrecord.ErrStop) {
+	if !errors.Is(err, errStopLoading) {
 		r.note(err)
 	}
 	return ids

@@ -8,7 +8,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/hivellm/nexus/fsm/internal/cachedir"
 	"github.com/hivellm/nexus/fsm/internal/imagefiles"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
@@ -24,7 +23,7 @@ type journaled struct {
 
 func newJournaled(t *testing.T) *journaled {
 	r, ids, _ := filled(t, vfs.NewMem(), 1, 100)
-	j := &journaled{rig: r, id: ids[0], dir: &imagefiles.Directory{Dir: cachedir.Dir{Path: t.TempDir()}}}
+	j := &journaled{rig: r, id: ids[0], dir: &imagefiles.Directory{CacheDir: imagefiles.CacheDir{Path: t.TempDir()}}}
 	j.files = j.dir.Pair("db", false)
 	j.files.Expect()
 	if err := j.writeImage(func() {}); err != nil {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -150,7 +149,7 @@ func (b *importBatch) vacate(id tenancy.ID, label string) *tenant {
 	case !t.dropped():
 		t = b.moves.purge(t)
 	default:
-		_, kept, err := b.records.System().Read(store.Databases, sysrecord.TenantSuffix(id))
+		_, kept, err := b.records.System().Read(store.Databases, tenantSuffix(id))
 		if b.must(err); !kept {
 			return t.with(func(t *tenant) { t.nextDatabase = firstImportedDatabase })
 		}
@@ -337,7 +336,7 @@ func (b *importBatch) deleteLost(c *command.DeleteLostTenant) Result {
 		b.restores.deleteSet(t, t.preparedSet())
 	}
 	t := b.vacate(c.Tenant, DeletedName(c.Tenant, "lost"))
-	b.records.System().Set(store.Databases, sysrecord.TenantSuffix(c.Tenant), binary.BigEndian.AppendUint32(nil, t.nextDatabase))
+	b.records.System().Set(store.Databases, tenantSuffix(c.Tenant), binary.BigEndian.AppendUint32(nil, t.nextDatabase))
 	b.moves.setResidence(t, &tenancy.Residence{Epoch: epoch, Move: epoch})
 	b.tenants.ledger.closeBook(t.account)
 	b.endLoss(c.Tenant)

@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/fsm/internal/notify"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -172,7 +171,7 @@ type Indexer struct {
 	unbuilt   *indexQueue
 	residency *Residency
 	// progress wakes the callers that wait for an index, when a version is published or a build fails.
-	progress *notify.Cond
+	progress *condition
 	bill     func(tenancy.ID, time.Duration) // nil for no bills
 }
 

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -70,22 +69,22 @@ func (r *roster) successors(id tenancy.ID) (line []tenancy.ID) {
 func (r *roster) deletedWhileSuspended(from tenancy.ID, below uint64) (ids []tenancy.ID) {
 	err := r.sys.Scan(store.Directory, tenantKeyed(statusPrefix, from), func(suffix, raw []byte) error {
 		if !bytes.HasPrefix(suffix, []byte(statusPrefix)) || len(ids) == maxIncarnations {
-			return sysrecord.ErrStop
+			return errStopLoading
 		}
 		var stamp command.TenantStatus
-		if err := sysrecord.Decode(bytes.Clone(raw), command.TenantStatusFields, stamp.Fields); err != nil {
+		if err := decodeSystemRecord(bytes.Clone(raw), command.TenantStatusFields, stamp.Fields); err != nil {
 			return err
 		}
 		id := stamp.Tenant
 		if id.Number() >= below {
-			return sysrecord.ErrStop
+			return errStopLoading
 		}
 		if stamp.Status == tenancy.StatusSuspended && !stamp.ByHub() && r.standing(id).State == StateDeleted && len(r.storedRecord(id).Keys) == 0 {
 			ids = append(ids, id)
 		}
 		return nil
 	})
-	if !errors.Is(err, sysrecord.ErrStop) {
+	if !errors.Is(err, errStopLoading) {
 		r.note(err)
 	}
 	return ids

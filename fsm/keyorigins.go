@@ -3,7 +3,6 @@ package fsm
 import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -34,7 +33,7 @@ func (o *KeyOrigin) fields(f *fields.Codec) {
 func readKeyOrigin(sys store.System, key tenancy.Route) (origin KeyOrigin, known bool, err error) {
 	raw, known, err := sys.Read(store.Directory, keyOriginSuffix(key))
 	if err == nil && known {
-		err = sysrecord.Decode(raw, keyOriginFields, origin.fields)
+		err = decodeSystemRecord(raw, keyOriginFields, origin.fields)
 	}
 	return origin, known, err
 }
@@ -60,7 +59,7 @@ func (b *batchContext) noteKeyOrigin(key tenancy.Route, origin KeyOrigin) {
 	if known {
 		origin = KeyOrigin{IssuedHere: before.IssuedHere, RetiredBelow: max(origin.RetiredBelow, before.RetiredBelow)}
 	}
-	sys.Set(store.Directory, keyOriginSuffix(key), sysrecord.Encode(keyOriginFields, origin.fields))
+	sys.Set(store.Directory, keyOriginSuffix(key), encodeSystemRecord(keyOriginFields, origin.fields))
 }
 
 // retireKey notes that a deleted tenant had a key. An import can fill an old tenant, so the deletion counts against all tenants so

@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -68,7 +67,7 @@ func slotSuffix(queue byte, position uint64) []byte {
 func readQueueEnds(sys store.System, queue byte) (ends queueEnds, err error) {
 	raw, found, err := sys.Read(store.Directory, queueEndsSuffix(queue))
 	if err == nil && found {
-		err = sysrecord.Decode(raw, queueEndsFields, ends.fields)
+		err = decodeSystemRecord(raw, queueEndsFields, ends.fields)
 	}
 	return ends, err
 }
@@ -76,7 +75,7 @@ func readQueueEnds(sys store.System, queue byte) (ends queueEnds, err error) {
 func readTombstone(sys store.System, suffix []byte) (t tombstone, found bool, err error) {
 	raw, found, err := sys.Read(store.Directory, suffix)
 	if err == nil && found {
-		err = sysrecord.Decode(raw, tombstoneFields, t.fields)
+		err = decodeSystemRecord(raw, tombstoneFields, t.fields)
 	}
 	return t, found, err
 }
@@ -129,10 +128,10 @@ func (b *keyBatch) queueTombstone(queue byte, r command.Revocation) {
 	b.must(err)
 	b.trimTombstones(queue, &ends)
 	t.position, ends.next = ends.next, ends.next+1
-	encoded := sysrecord.Encode(tombstoneFields, t.fields)
+	encoded := encodeSystemRecord(tombstoneFields, t.fields)
 	sys.Set(store.Directory, tombstoneSuffix(t.Key), encoded)
 	sys.Set(store.Directory, slotSuffix(queue, t.position), encoded)
-	sys.Set(store.Directory, queueEndsSuffix(queue), sysrecord.Encode(queueEndsFields, ends.fields))
+	sys.Set(store.Directory, queueEndsSuffix(queue), encodeSystemRecord(queueEndsFields, ends.fields))
 }
 
 func (b *keyBatch) expired(expiresAtMs int64) bool {

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -77,7 +76,7 @@ func (d *database) storeLayers(sys store.BatchSystem) {
 		sys.Delete(store.Layers, databaseSuffix(d.place))
 		return
 	}
-	sys.Set(store.Layers, databaseSuffix(d.place), sysrecord.Encode(layerFields, d.layers.fields))
+	sys.Set(store.Layers, databaseSuffix(d.place), encodeSystemRecord(layerFields, d.layers.fields))
 }
 
 // loadLayers reads the layer records of all databases. The tenants must already be loaded.
@@ -95,7 +94,7 @@ func (st *state) loadLayers(s *store.Store) error {
 			return fields.Malformed("layers of a database that does not exist")
 		}
 		d.layers = &layers{}
-		if err := sysrecord.Decode(value, layerFields, d.layers.fields); err != nil {
+		if err := decodeSystemRecord(value, layerFields, d.layers.fields); err != nil {
 			return err
 		}
 		st.layered = append(st.layered, d)

@@ -6,7 +6,6 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -197,14 +196,14 @@ func (b *ledgerBatch) setBook(book *ledger.Book) {
 func (b *ledgerBatch) putBook(book *ledger.Book) {
 	encoded, err := ledger.EncodeBook(book)
 	b.must(err)
-	b.records.System().Set(store.Ledger, sysrecord.TenantSuffix(book.Tenant), encoded)
+	b.records.System().Set(store.Ledger, tenantSuffix(book.Tenant), encoded)
 	b.state.ledger.books.Set(book.Tenant.Number(), book)
 	b.changed = true
 	b.tenants.markChanged(book.Tenant)
 }
 
 func (b *ledgerBatch) dropBook(id tenancy.ID) {
-	b.records.System().Delete(store.Ledger, sysrecord.TenantSuffix(id))
+	b.records.System().Delete(store.Ledger, tenantSuffix(id))
 	b.state.ledger.books.Delete(id.Number())
 	b.changed = true
 	b.tenants.markChanged(id)
@@ -250,7 +249,7 @@ func (st *state) loadLedger(sys store.System) error {
 		if err != nil {
 			return fmt.Errorf("decode a tenant's book: %w", err)
 		}
-		if string(sysrecord.TenantSuffix(book.Tenant)) != string(suffix) {
+		if string(tenantSuffix(book.Tenant)) != string(suffix) {
 			return fields.Malformed("the book of tenant %s has the key of another tenant", book.Tenant)
 		}
 		st.ledger.books.Set(book.Tenant.Number(), book)

@@ -7,7 +7,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -179,7 +178,7 @@ func TestLedger_BookOfADeletedTenant(t *testing.T) {
 	if ack(2); r.m.Ledger().Book(billed) != nil {
 		t.Fatal("the book stays although the hub has it")
 	}
-	if _, found, err := r.m.store.System().Read(store.Ledger, sysrecord.TenantSuffix(billed)); found || err != nil {
+	if _, found, err := r.m.store.System().Read(store.Ledger, tenantSuffix(billed)); found || err != nil {
 		t.Fatalf("its record stays (%v)", err)
 	}
 }
@@ -188,7 +187,7 @@ func TestLedger_RefusesAStoreItCannotRead(t *testing.T) {
 	for name, spoil := range map[string]func(store.BatchSystem){
 		"cluster": func(s store.BatchSystem) { s.Set(store.Ledger, ledgerClusterSuffix, []byte{9}) },
 		"book": func(s store.BatchSystem) {
-			s.Set(store.Ledger, sysrecord.TenantSuffix(tenancy.IDFromNumber(1)), []byte{9})
+			s.Set(store.Ledger, tenantSuffix(tenancy.IDFromNumber(1)), []byte{9})
 		},
 		"another key": func(s store.BatchSystem) { copyBook(t, s) },
 	} {
@@ -210,7 +209,7 @@ func copyBook(t *testing.T, s store.BatchSystem) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Set(store.Ledger, sysrecord.TenantSuffix(tenancy.IDFromNumber(77)), raw)
+	s.Set(store.Ledger, tenantSuffix(tenancy.IDFromNumber(77)), raw)
 }
 
 // TestResident_FollowersLoadWhatTheLeaderHas checks that followers preload the tenants that the leader has in memory

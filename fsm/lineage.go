@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -34,10 +33,10 @@ func (b *batchContext) noteCluster(suffix []byte, id string) {
 	}
 	var ids formerClusters
 	sys := b.records.System()
-	b.must(sysrecord.Load(sys.System, suffix, 1, ids.fields))
+	b.must(loadSystemRecords(sys.System, suffix, 1, ids.fields))
 	if id != "" && !slices.Contains(ids, id) {
 		ids = append(ids[max(0, len(ids)+1-maxFormerClusters):], id)
-		sys.Set(store.Cluster, suffix, sysrecord.Encode(1, ids.fields))
+		sys.Set(store.Cluster, suffix, encodeSystemRecord(1, ids.fields))
 	}
 }
 

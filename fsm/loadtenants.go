@@ -9,8 +9,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/idempotency"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -50,7 +48,7 @@ func (st *state) indexUser(account *tenancy.Account) {
 }
 
 func newTenant(account *tenancy.Account) *tenant {
-	return &tenant{account: account, usage: &usageCell{}, idempotency: &idempotency.Totals{}, memory: &tenantMemory{}}
+	return &tenant{account: account, usage: &usageCell{}, idempotency: &idempotencyTotals{}, memory: &tenantMemory{}}
 }
 
 // tenantRange loads the tenants whose numbers are in the half-open range [from, below).
@@ -94,11 +92,11 @@ func (r *tenantRange) scan(sys store.System, kind store.SystemKind, fn func(suff
 			return fields.Malformed("a tenant's key of %d bytes", len(suffix))
 		}
 		if binary.BigEndian.Uint64(suffix) >= r.below {
-			return sysrecord.ErrStop
+			return errStopLoading
 		}
 		return fn(suffix, value)
 	})
-	if errors.Is(err, sysrecord.ErrStop) {
+	if errors.Is(err, errStopLoading) {
 		return nil
 	}
 	return err
@@ -108,7 +106,7 @@ func (r *tenantRange) scan(sys store.System, kind store.SystemKind, fn func(suff
 // tenants without any cost nothing.
 func (r *tenantRange) loadIdempotency(sys store.System) error {
 	for rest := r.tenants; len(rest) > 0; {
-		suffix, value, err := sysrecord.First(sys, store.IdempotencyRecords, sysrecord.TenantSuffix(rest[0].account.ID))
+		suffix, value, err := firstSystemRecord(sys, store.IdempotencyRecords, tenantSuffix(rest[0].account.ID))
 		if err != nil || suffix == nil {
 			return err
 		}
@@ -117,7 +115,7 @@ func (r *tenantRange) loadIdempotency(sys store.System) error {
 		}
 		number := binary.BigEndian.Uint64(suffix)
 		if rest = tenantsFrom(rest, number); len(rest) > 0 && rest[0].account.ID.Number() == number {
-			if *rest[0].idempotency, err = idempotency.DecodeTotals(value); err != nil {
+			if *rest[0].idempotency, err = decodeIdempotencyTotals(value); err != nil {
 				return err
 			}
 			rest = rest[1:]
@@ -145,7 +143,7 @@ func (t *tenant) loadDatabase(suffix, value []byte, applied uint64) error {
 		return err
 	case len(historySuffix):
 		t.history = &history{}
-		return sysrecord.Decode(value, historyFields, t.history.fields)
+		return decodeSystemRecord(value, historyFields, t.history.fields)
 	case 4:
 		number := tenancy.DatabaseID(binary.BigEndian.Uint32(suffix))
 		info, err := decodeDatabase(number, value)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -29,7 +28,7 @@ func (b *writeBatch) markLost(d *database, err error) bool {
 	}
 	b.integrity.markDamaged(d, &damage{reason: fmt.Sprintf("entry %d: %s", b.entry, found.reason), off: unreadableOffset})
 	d.lost, b.state.lost = true, true
-	b.records.System().Set(store.Cluster, lostSuffix(d.place), []byte{sysrecord.Format})
+	b.records.System().Set(store.Cluster, lostSuffix(d.place), []byte{systemRecordFormat})
 	return true
 }
 
@@ -67,7 +66,7 @@ func lostSuffix(p place) []byte { return append([]byte(lostPrefix), databaseSuff
 func (st *state) loadLost(sys store.System) error {
 	err := sys.Scan(store.Cluster, []byte(lostPrefix), func(suffix, _ []byte) error {
 		if len(suffix) != len(lostPrefix)+12 || string(suffix[:len(lostPrefix)]) != lostPrefix {
-			return sysrecord.ErrStop
+			return errStopLoading
 		}
 		of := suffix[len(lostPrefix):]
 		t, ok := st.tenants.Get(binary.BigEndian.Uint64(of))
@@ -80,7 +79,7 @@ func (st *state) loadLost(sys store.System) error {
 		}
 		return nil
 	})
-	if errors.Is(err, sysrecord.ErrStop) {
+	if errors.Is(err, errStopLoading) {
 		return nil
 	}
 	return err

@@ -12,7 +12,6 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/fsm/internal/notify"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/fsm/snapshot"
 	"github.com/hivellm/nexus/graph"
@@ -66,7 +65,7 @@ type Machine struct {
 	expiries   Expiries
 	feed       Feed
 
-	progress      notify.Cond // signalled whenever a state is published
+	progress      condition // signalled whenever a state is published
 	unreadableErr atomic.Pointer[error]
 	stale         atomic.Bool // set when the newest Raft snapshot is found corrupt
 	isShadow      bool        // set for the temporary machine that Adopt replays the log into

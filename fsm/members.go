@@ -7,7 +7,6 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 )
 
@@ -68,14 +67,14 @@ func (b *memberBatch) set(id string, mark memberMark) {
 // existing stores.
 func encodeMember(mark memberMark) []byte {
 	if mark == memberRemoved {
-		return []byte{sysrecord.Format}
+		return []byte{systemRecordFormat}
 	}
-	return []byte{sysrecord.Format, byte(mark)}
+	return []byte{systemRecordFormat, byte(mark)}
 }
 
 func decodeMember(raw []byte) (memberMark, error) {
 	switch {
-	case len(raw) == 0 || raw[0] != sysrecord.Format:
+	case len(raw) == 0 || raw[0] != systemRecordFormat:
 		return 0, fields.Malformed("unknown format of a member's record: %v", raw)
 	case len(raw) == 1:
 		return memberRemoved, nil

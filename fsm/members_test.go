@@ -7,7 +7,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 )
 
 func TestApply_MarksMembers(t *testing.T) {
@@ -61,7 +60,7 @@ func TestApply_MarksMembers(t *testing.T) {
 }
 
 func TestMember_RefusesWhatItCannotRead(t *testing.T) {
-	for _, raw := range [][]byte{nil, {2}, {sysrecord.Format, 0}, {sysrecord.Format, 9}, {sysrecord.Format, 1, 1}} {
+	for _, raw := range [][]byte{nil, {2}, {systemRecordFormat, 0}, {systemRecordFormat, 9}, {systemRecordFormat, 1, 1}} {
 		if _, err := decodeMember(raw); !errors.Is(err, fields.ErrMalformed) {
 			t.Errorf("%v: %v", raw, err)
 		}

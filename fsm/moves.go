@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -142,7 +141,7 @@ func (b *moveBatch) setResidence(t *tenant, r *tenancy.Residence) *tenant {
 	if suffix := tenantKeyed(residencePrefix, t.account.ID); r == nil {
 		b.records.System().Delete(store.Cells, suffix)
 	} else {
-		b.records.System().Set(store.Cells, suffix, sysrecord.Encode(residenceFields, residenceCodec(r)))
+		b.records.System().Set(store.Cells, suffix, encodeSystemRecord(residenceFields, residenceCodec(r)))
 	}
 	b.databases.streams.reveal(t)
 	b.state.putTenant(t)

@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -20,7 +19,7 @@ const planTableFields = 2
 func (st *state) planFields(f *fields.Codec) { command.PlanTable(f, &st.plans) }
 
 func (st *state) loadPlans(sys store.System) error {
-	return sysrecord.Load(sys, plansSuffix, planTableFields, st.planFields)
+	return loadSystemRecords(sys, plansSuffix, planTableFields, st.planFields)
 }
 
 func (st *state) sharedPlans() *tenancy.PlanTable {
@@ -38,7 +37,7 @@ func (b *tenantBatch) setPlans(c *command.SetPlans) Result {
 		return Result{Err: &command.InvalidError{Err: err}}
 	}
 	b.state.plans, b.registryChanged = c.Table, true
-	b.records.System().Set(store.Cluster, plansSuffix, sysrecord.Encode(planTableFields, b.state.planFields))
+	b.records.System().Set(store.Cluster, plansSuffix, encodeSystemRecord(planTableFields, b.state.planFields))
 	return Result{}
 }
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/feature"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -56,12 +55,6 @@ func (m *Machine) PackEntry(commands [][]byte, clocks command.Reading) []byte {
 	}
 	return command.PackTimed(clocks, commands)
 }
-
-// LevelError says that a command or value needs a feature level that the cluster has not reached.
-type LevelError = feature.LevelError
-
-// Features reports which commands and values all nodes of a cluster support.
-type Features = feature.Level
 
 // Features returns the features of the cluster's current feature level. The result does not follow the level when it rises, so
 // callers must keep neither the result nor a method value of it; scripts/test/lint checks that.

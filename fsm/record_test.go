@@ -5,14 +5,12 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/idempotency"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // FuzzDecodeRecords: stored records of every kind.
 func FuzzDecodeRecords(f *testing.F) {
-	f.Add(idempotency.Encode(&IdempotencyRecord{Stats: []byte("s")}))
+	f.Add(encodeIdempotency(&IdempotencyRecord{Stats: []byte("s")}))
 	f.Add(encodeClock(clockRecord{logTimeMs: 1, term: 2, termIndex: 3, nextTenant: 4}))
 	f.Add(encodeCluster(clusterRecord{id: testCluster}))
 	f.Add(encodeDatabase(Database{Name: "default"}))
@@ -20,13 +18,13 @@ func FuzzDecodeRecords(f *testing.F) {
 	f.Add(encodeUnreadable(unreadableState{count: 2, last: []Unreadable{{Index: 7, Kind: 7}, {Index: 9, Whole: true}}}))
 	f.Add(encodeHubPulled(hubState{pulledMs: 1}))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		_, kept := idempotency.Decode(raw)
+		_, kept := decodeIdempotency(raw)
 		_, clock := decodeClock(raw)
-		cluster := sysrecord.Decode(raw, 4, new(clusterRecord).fields)
+		cluster := decodeSystemRecord(raw, 4, new(clusterRecord).fields)
 		_, database := decodeDatabase(0, raw)
 		_, user := decodeHubUser("u", raw)
 		pulled := (&hubState{}).decodePulled(raw)
-		unreadable := sysrecord.Decode(raw, 2, new(unreadableState).fields)
+		unreadable := decodeSystemRecord(raw, 2, new(unreadableState).fields)
 		for _, err := range []error{kept, clock, cluster, database, user, pulled, unreadable} {
 			if err != nil && !errors.Is(err, fields.ErrMalformed) {
 				t.Fatal(err)

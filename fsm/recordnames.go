@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -49,7 +48,7 @@ func (r *roster) claimsOn(name string, also ...tenancy.ID) (claims []claim) {
 	var ids []tenancy.ID
 	raw, found, err := r.sys.Read(store.Directory, nameHoldersSuffix(name))
 	if r.note(err); found {
-		r.note(sysrecord.Decode(raw, 1, nameHoldersCodec(&ids)))
+		r.note(decodeSystemRecord(raw, 1, nameHoldersCodec(&ids)))
 	}
 	number, _ := r.names.Get(name)
 	ids = slices.Concat(ids, also, []tenancy.ID{tenancy.IDFromNumber(number), r.route(tenancy.RouteOfName(name))})
@@ -110,7 +109,7 @@ func (b *batchContext) indexName(id tenancy.ID, name string) {
 	for _, c := range claims[:min(len(claims), maxNameHolders)] {
 		ids = append(ids, c.record.Tenant)
 	}
-	b.records.System().Set(store.Directory, nameHoldersSuffix(name), sysrecord.Encode(1, nameHoldersCodec(&ids)))
+	b.records.System().Set(store.Directory, nameHoldersSuffix(name), encodeSystemRecord(1, nameHoldersCodec(&ids)))
 	(&directoryBatch{b}).routeName(name)
 }
 

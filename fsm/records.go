@@ -8,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -39,7 +38,7 @@ func (r *roster) storedRecord(id tenancy.ID) tenancy.Record {
 	record := tenancy.Record{Tenant: id}
 	raw, found, err := r.sys.Read(store.Directory, tenantKeyed(recordPrefix, id))
 	if r.note(err); found {
-		r.note(sysrecord.Decode(bytes.Clone(raw), command.RecordFields, recordCodec(&record)))
+		r.note(decodeSystemRecord(bytes.Clone(raw), command.RecordFields, recordCodec(&record)))
 	}
 	return record
 }
@@ -239,14 +238,14 @@ func (b *batchContext) putRecord(news tenancy.Record) {
 	if b.must(r.err); record.Equal(before) {
 		return
 	}
-	sys.Set(store.Directory, tenantKeyed(recordPrefix, id), sysrecord.Encode(command.RecordFields, recordCodec(&record)))
+	sys.Set(store.Directory, tenantKeyed(recordPrefix, id), encodeSystemRecord(command.RecordFields, recordCodec(&record)))
 	b.state.clock.nextTenant = max(b.state.clock.nextTenant, id.Number()+1)
 	if record.Identity != before.Identity {
-		sys.Set(store.Directory, tenantKeyed(identityIDPrefix+string(record.Identity), id), []byte{sysrecord.Format})
+		sys.Set(store.Directory, tenantKeyed(identityIDPrefix+string(record.Identity), id), []byte{systemRecordFormat})
 	}
 	for _, key := range record.Keys {
 		if _, known := slices.BinarySearchFunc(before.Keys, key, tenancy.CompareRoutes); !known {
-			sys.Set(store.Directory, keyHolderSuffix(key), sysrecord.TenantSuffix(id))
+			sys.Set(store.Directory, keyHolderSuffix(key), tenantSuffix(id))
 		}
 	}
 	for _, fact := range record.Facts {

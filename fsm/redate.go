@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/clustertime"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -14,7 +13,7 @@ import (
 
 // redate corrects the records that a wrong time has dated, after cluster time went back. In doubt, access ends earlier and data
 // stays longer.
-func (b *clockBatch) redate(back clustertime.Rewind) {
+func (b *clockBatch) redate(back Rewind) {
 	b.state.keys.Copy().Scan(func(_ string, key *tenancy.KeyRecord) bool {
 		if next, changed := redatedKey(*key, back); changed {
 			b.must(b.keys.set(new(next)))
@@ -39,7 +38,7 @@ func (b *clockBatch) redate(back clustertime.Rewind) {
 }
 
 // redatedKey returns a key with what was left of its grace period or, if it is derived, of its lifetime.
-func redatedKey(key tenancy.KeyRecord, back clustertime.Rewind) (_ tenancy.KeyRecord, changed bool) {
+func redatedKey(key tenancy.KeyRecord, back Rewind) (_ tenancy.KeyRecord, changed bool) {
 	if key.Live(back.ToMs) && !key.Live(back.SettledMs) {
 		return key.Revoked(back.ToMs), true
 	}
@@ -60,7 +59,7 @@ func redatedKey(key tenancy.KeyRecord, back clustertime.Rewind) (_ tenancy.KeyRe
 }
 
 // redate restarts the retention of users who were deleted in the future, and lets HiveHub's answers keep their age.
-func (b *hubBatch) redate(back clustertime.Rewind) {
+func (b *hubBatch) redate(back Rewind) {
 	hub := &b.state.hub
 	moved := func(ms int64) int64 { return max(1, back.ToMs-max(0, back.FromMs-ms)) }
 	for _, id := range datedAfter(hub.deleted, back.ToMs) {

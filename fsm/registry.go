@@ -3,7 +3,6 @@ package fsm
 import (
 	"slices"
 
-	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -44,7 +43,7 @@ type tenant struct {
 	usage        *usageCell
 	memory       *tenantMemory
 	// idempotency counts the tenant's idempotency records. It is guarded by the apply lock.
-	idempotency *idempotency.Totals
+	idempotency *idempotencyTotals
 }
 
 // Key implements tenancy.Directory.

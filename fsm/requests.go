@@ -6,8 +6,6 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/idempotency"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -26,10 +24,10 @@ func (b *idempotencyBatch) recordRequest(c *command.RecordRequest, tenants *tena
 			return Result{Err: ErrTenantUnknown}
 		}
 	}
-	if err := idempotency.CheckKey(c.Idempotency.Key); err != nil {
+	if err := CheckKey(c.Idempotency.Key); err != nil {
 		return Result{Err: err}
 	}
-	known, err := idempotency.Get(b.records.System().System, c.Tenant, &c.Idempotency)
+	known, err := getIdempotency(b.records.System().System, c.Tenant, &c.Idempotency)
 	b.must(err)
 	claimed := known != nil && len(known.Stats) == len(c.Attempt)+8 && bytes.HasPrefix(known.Stats, c.Attempt[:])
 	write := &command.GraphWrite{Header: c.Header, Tenant: c.Tenant, Idempotency: &c.Idempotency}
@@ -48,10 +46,10 @@ func (b *idempotencyBatch) recordRequest(c *command.RecordRequest, tenants *tena
 		free := known == nil // the claim has expired while the request ran
 		if claimed {
 			expiresMs := int64(binary.BigEndian.Uint64(known.Stats[len(c.Attempt):]))
-			free, err = idempotency.DeleteClaim(b.records.System(), c.Tenant, t.idempotency, &c.Idempotency, expiresMs)
+			free, err = deleteIdempotencyClaim(b.records.System(), c.Tenant, t.idempotency, &c.Idempotency, expiresMs)
 			b.must(err)
 		}
-		if free && c.Step == command.StepFinish && t.idempotency.Count < idempotency.MaxKeys {
+		if free && c.Step == command.StepFinish && t.idempotency.Count < MaxKeys {
 			record.Rows, record.Refusal = c.Response, c.Refusal
 			b.put(t, write, record)
 		}
@@ -60,9 +58,9 @@ func (b *idempotencyBatch) recordRequest(c *command.RecordRequest, tenants *tena
 }
 
 func (st *state) loadOperatorRecords(sys store.System) error {
-	raw, found, err := sys.Read(store.IdempotencyRecords, sysrecord.TenantSuffix(tenancy.ID{}))
+	raw, found, err := sys.Read(store.IdempotencyRecords, tenantSuffix(tenancy.ID{}))
 	if err == nil && found {
-		st.operatorRecords, err = idempotency.DecodeTotals(raw)
+		st.operatorRecords, err = decodeIdempotencyTotals(raw)
 	}
 	return err
 }

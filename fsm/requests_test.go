@@ -6,7 +6,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -42,12 +41,12 @@ func TestRecordRequest_LetsOneAttemptRun(t *testing.T) {
 			t.Fatalf("a repetition finds %+v, want the response", found)
 		}
 		totals, _ := r.m.state.totalsOf(owner.Number())
-		if *totals != (idempotency.Totals{Count: 1, RowsBytes: 4}) {
+		if *totals != (idempotencyTotals{Count: 1, RowsBytes: 4}) {
 			t.Errorf("got the totals %+v for one record", *totals)
 		}
-		r.clock(idempotency.LifeMs + idempotency.ExpireSlackMs)
+		r.clock(LifeMs + ExpireSlackMs)
 		r.must(&command.TermStart{Header: r.header(), NodeID: "n1"})
-		if _, found := r.m.IdempotencyRecord(owner, "key"); found || *totals != (idempotency.Totals{}) {
+		if _, found := r.m.IdempotencyRecord(owner, "key"); found || *totals != (idempotencyTotals{}) {
 			t.Errorf("after its time, the record exists: %t, with the totals %+v", found, *totals)
 		}
 	}

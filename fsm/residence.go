@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -155,7 +154,7 @@ func residenceCodec(r *tenancy.Residence) func(*fields.Codec) {
 
 func (st *state) loadResidence(number uint64, raw []byte) error {
 	r := &tenancy.Residence{}
-	if err := sysrecord.Decode(raw, residenceFields, residenceCodec(r)); err != nil {
+	if err := decodeSystemRecord(raw, residenceFields, residenceCodec(r)); err != nil {
 		return err
 	}
 	t, ok := st.tenants.Get(number)

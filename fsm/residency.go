@@ -4,7 +4,6 @@ import (
 	"math"
 	"sync/atomic"
 
-	"github.com/hivellm/nexus/fsm/internal/notify"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -53,7 +52,7 @@ type Residency struct {
 	unloading []unloading
 
 	// freed is signalled when a pin or memory was released; waiting counts the goroutines that wait for it.
-	freed   notify.Cond
+	freed   condition
 	waiting atomic.Int64
 }
 

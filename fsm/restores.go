@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -325,7 +324,7 @@ func (t *tenant) setsWithout(id uint32) []DatabaseSet {
 
 // takeSetID uses up one of a tenant's database numbers. The caller puts the returned tenant into the state.
 func (b *restoreBatch) takeSetID(t *tenant) (*tenant, uint32) {
-	b.records.System().Set(store.Databases, sysrecord.TenantSuffix(t.account.ID), binary.BigEndian.AppendUint32(nil, t.nextDatabase+1))
+	b.records.System().Set(store.Databases, tenantSuffix(t.account.ID), binary.BigEndian.AppendUint32(nil, t.nextDatabase+1))
 	return t.with(func(t *tenant) { t.nextDatabase++ }), t.nextDatabase
 }
 

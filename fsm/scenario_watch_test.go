@@ -9,7 +9,6 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/watch"
 )
 
 // TestScenario_WatchIsToldBeforeTheTermIsPublished: a forwarding node applies a write and the following TermStart in
@@ -125,7 +124,7 @@ type heldSink struct {
 	release <-chan struct{}
 }
 
-func (s heldSink) Notify(events []watch.Event) {
+func (s heldSink) Notify(events []watchEvent) {
 	<-s.release
 	s.next.Notify(events)
 }

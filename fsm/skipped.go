@@ -7,7 +7,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 )
 
@@ -91,8 +90,8 @@ func (u *unreadableState) fields(f *fields.Codec) {
 	})
 }
 
-func encodeUnreadable(u unreadableState) []byte { return sysrecord.Encode(2, u.fields) }
+func encodeUnreadable(u unreadableState) []byte { return encodeSystemRecord(2, u.fields) }
 
 func (st *state) loadUnreadable(sys store.System) error {
-	return sysrecord.Load(sys, unreadableSuffix, 2, st.unreadable.fields)
+	return loadSystemRecords(sys, unreadableSuffix, 2, st.unreadable.fields)
 }

@@ -10,10 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/clustertime"
-	"github.com/hivellm/nexus/fsm/internal/idempotency"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -42,7 +39,7 @@ func (c clusterRecord) billedAs() string { return cmp.Or(c.origin, c.id) }
 type clockRecord struct {
 	// logTimeMs is log time, Unix milliseconds. Once time has begun, which has a record of its own, it is time.NowMs.
 	logTimeMs int64
-	time      clustertime.State
+	time      clusterTime
 	// term and termIndex are the term and log index of the last successfully applied TermStart command.
 	term, termIndex uint64
 	// nextTenant is the number of the next tenant. It is greater than all existing tenant numbers.
@@ -84,9 +81,9 @@ type state struct {
 	// lost is set if corruption has prevented a write to any database on this node.
 	lost bool
 	// expiry tracks when the next idempotency record expires.
-	expiry idempotency.Expiry
+	expiry idempotencyExpiry
 	// operatorRecords counts the idempotency records of operators' requests, which are stored under the tenant number 0.
-	operatorRecords idempotency.Totals
+	operatorRecords idempotencyTotals
 	// setExpiry orders the tenants that have database sets by the log times at which those expire.
 	setExpiry ordered.Set[indexEntry[int64, uint64]]
 	// streamTrims has the streams with events.
@@ -125,7 +122,7 @@ func beginState(s *store.Store) (*state, error) {
 		derived:     newDerivedIndex(),
 		members:     ordered.NewMap[string, memberMark](),
 		ledger:      ledgerState{books: ordered.NewMap[uint64, *ledger.Book]()},
-		expiry:      idempotency.NewExpiry(),
+		expiry:      newIdempotencyExpiry(),
 		setExpiry:   newMultimap[int64, uint64](),
 		streamTrims: newStreamTrims(),
 		clock:       clockRecord{nextTenant: 1},
@@ -174,7 +171,7 @@ func loadSystem(sys store.System, loads ...func(store.System) error) error {
 }
 
 func (st *state) loadCluster(sys store.System) error {
-	if err := sysrecord.Load(sys, clusterSuffix, 4, st.cluster.fields); err != nil {
+	if err := loadSystemRecords(sys, clusterSuffix, 4, st.cluster.fields); err != nil {
 		return err
 	}
 	raw, _, err := sys.Read(store.Cluster, originSuffix)
@@ -192,7 +189,7 @@ func (st *state) loadCluster(sys store.System) error {
 	if raw, found, err = sys.Read(store.Cluster, timeSuffix); err != nil || !found {
 		return err
 	}
-	st.clock.time, err = clustertime.Decode(raw)
+	st.clock.time, err = decodeClusterTime(raw)
 	return err
 }
 
@@ -214,7 +211,7 @@ func (c *clusterRecord) fields(f *fields.Codec) {
 	f.Uint(&c.maxDatabaseBytes)
 }
 
-func encodeCluster(c clusterRecord) []byte { return sysrecord.Encode(4, c.fields) }
+func encodeCluster(c clusterRecord) []byte { return encodeSystemRecord(4, c.fields) }
 
 func (c *clockRecord) fields(f *fields.Codec) {
 	f.Int(&c.logTimeMs)
@@ -223,10 +220,10 @@ func (c *clockRecord) fields(f *fields.Codec) {
 	f.Uint(&c.nextTenant)
 }
 
-func encodeClock(c clockRecord) []byte { return sysrecord.Encode(4, c.fields) }
+func encodeClock(c clockRecord) []byte { return encodeSystemRecord(4, c.fields) }
 
 func decodeClock(raw []byte) (c clockRecord, err error) {
-	err = sysrecord.Decode(raw, 4, c.fields)
+	err = decodeSystemRecord(raw, 4, c.fields)
 	return c, err
 }
 
@@ -235,11 +232,11 @@ func (d *Database) fields(f *fields.Codec) {
 	f.Int(&d.CreatedAtMs)
 }
 
-func encodeDatabase(d Database) []byte { return sysrecord.Encode(2, d.fields) }
+func encodeDatabase(d Database) []byte { return encodeSystemRecord(2, d.fields) }
 
 func decodeDatabase(number tenancy.DatabaseID, raw []byte) (Database, error) {
 	d := Database{Number: number}
-	return d, sysrecord.Decode(raw, 2, d.fields)
+	return d, decodeSystemRecord(raw, 2, d.fields)
 }
 
 // databaseSuffix is the suffix of a database's key in the system space.

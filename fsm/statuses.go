@@ -4,7 +4,6 @@ import (
 	"bytes"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -18,7 +17,7 @@ const statusPrefix = "s"
 func readStatus(sys store.System, id tenancy.ID) (status command.TenantStatus, err error) {
 	raw, found, err := sys.Read(store.Directory, tenantKeyed(statusPrefix, id))
 	if err == nil && found {
-		err = sysrecord.Decode(bytes.Clone(raw), command.TenantStatusFields, status.Fields)
+		err = decodeSystemRecord(bytes.Clone(raw), command.TenantStatusFields, status.Fields)
 	}
 	return status, err
 }
@@ -39,7 +38,7 @@ func (b *cellBatch) status(id tenancy.ID) command.TenantStatus {
 }
 
 func (b *cellBatch) setStatus(s *command.TenantStatus) {
-	b.records.System().Set(store.Directory, tenantKeyed(statusPrefix, s.Tenant), sysrecord.Encode(command.TenantStatusFields, s.Fields))
+	b.records.System().Set(store.Directory, tenantKeyed(statusPrefix, s.Tenant), encodeSystemRecord(command.TenantStatusFields, s.Fields))
 }
 
 // stampStatus records the present status of a tenant. The status of a lost tenant comes from a backup, and is not a change. A single

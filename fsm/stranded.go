@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -22,7 +21,7 @@ func (b *directoryBatch) markStranded(p *Placement) {
 	}
 	sys, suffix := b.records.System(), tenantKeyed(strandedPrefix, p.Tenant)
 	if b.isStranded(p) {
-		sys.Set(store.Directory, suffix, []byte{sysrecord.Format})
+		sys.Set(store.Directory, suffix, []byte{systemRecordFormat})
 	} else if _, marked, err := sys.Read(store.Directory, suffix); marked {
 		sys.Delete(store.Directory, suffix)
 	} else {
@@ -66,7 +65,7 @@ func (b *directoryBatch) markAllStranded() {
 	var stranded []Placement
 	b.must(b.records.System().Scan(store.Directory, []byte(placementPrefix), func(_, raw []byte) error {
 		var p Placement // no other prefix sorts after that of placements
-		err := sysrecord.Decode(raw, placementFields, p.fields)
+		err := decodeSystemRecord(raw, placementFields, p.fields)
 		if !b.cellExists(p.Cell) {
 			stranded = append(stranded, p)
 		}

@@ -9,7 +9,6 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
@@ -90,7 +89,7 @@ func (st *state) loadStreams(sys store.System) error {
 			return fields.Malformed("the stream %x of a database that does not exist", suffix)
 		}
 		d.stream = &stream{}
-		err := sysrecord.Decode(value, streamFields, d.stream.fields)
+		err := decodeSystemRecord(value, streamFields, d.stream.fields)
 		if d.stream.trimMs != 0 {
 			st.streamTrims.Set(streamTrim{d.stream.trimMs, d})
 		}
@@ -311,7 +310,7 @@ func (b *streamBatch) save() {
 		if d.stream.unsaved = false; d.dropped {
 			b.records.System().Delete(store.Streams, databaseSuffix(d.place))
 		} else {
-			b.records.System().Set(store.Streams, databaseSuffix(d.place), sysrecord.Encode(streamFields, d.stream.fields))
+			b.records.System().Set(store.Streams, databaseSuffix(d.place), encodeSystemRecord(streamFields, d.stream.fields))
 		}
 	}
 }

@@ -8,8 +8,6 @@ import (
 	"sync"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/idempotency"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/hivehub"
@@ -121,7 +119,7 @@ func (b *writeBatch) tap(c *command.GraphWrite, after graph.Meta) {
 
 func (b *idempotencyBatch) tap(c *command.GraphWrite, record *IdempotencyRecord) {
 	if t := b.state.taps[c.Tenant]; t != nil {
-		o := command.StoredOutcome{Name: idempotency.Name(c.Idempotency), Record: idempotency.Encode(record)}
+		o := command.StoredOutcome{Name: idempotencyName(c.Idempotency), Record: encodeIdempotency(record)}
 		t.add(len(o.Name)+len(o.Record), func(to *Tapped) { to.Outcomes = append(to.Outcomes, o) })
 	}
 }
@@ -135,16 +133,16 @@ func (t *Tap) Outcomes(after []byte, limit, maxBytes int) (list []command.Stored
 	if m.store == nil {
 		return nil, errClosed
 	}
-	from := append(append(sysrecord.TenantSuffix(t.tenant), after...), 0)
+	from := append(append(tenantSuffix(t.tenant), after...), 0)
 	err = m.store.System().Scan(store.IdempotencyRecords, from, func(suffix, value []byte) error {
 		if len(suffix) < 8 || binary.BigEndian.Uint64(suffix) != t.tenant.Number() || len(list) == limit || maxBytes <= 0 {
-			return sysrecord.ErrStop
+			return errStopLoading
 		}
 		list = append(list, command.StoredOutcome{Name: bytes.Clone(suffix[8:]), Record: bytes.Clone(value)})
 		maxBytes -= len(suffix) + len(value)
 		return nil
 	})
-	if errors.Is(err, sysrecord.ErrStop) {
+	if errors.Is(err, errStopLoading) {
 		err = nil
 	}
 	return list, err

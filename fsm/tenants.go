@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -41,7 +40,7 @@ func (b *tenantBatch) set(t *tenant) error {
 		return &command.InvalidError{Err: err}
 	}
 	b.ledger.changeLimits(t.account)
-	b.records.System().Set(store.Tenants, sysrecord.TenantSuffix(t.account.ID), encoded)
+	b.records.System().Set(store.Tenants, tenantSuffix(t.account.ID), encoded)
 	b.databases.streams.reveal(t)
 	b.state.putTenant(t)
 	b.markChanged(t.account.ID)
@@ -259,11 +258,11 @@ func (b *tenantBatch) dropData(t *tenant) *tenant {
 	b.state.names.Delete(account.Name)
 	b.records.DropTenant(account.ID)
 	sys := b.records.System()
-	sys.DropPrefix(store.Databases, sysrecord.TenantSuffix(account.ID))
+	sys.DropPrefix(store.Databases, tenantSuffix(account.ID))
 	if t.residence != nil || b.atLevel(command.LevelIdentities) { // the tenant may return, and must not use a database's number again
-		sys.Set(store.Databases, sysrecord.TenantSuffix(account.ID), binary.BigEndian.AppendUint32(nil, t.nextDatabase))
+		sys.Set(store.Databases, tenantSuffix(account.ID), binary.BigEndian.AppendUint32(nil, t.nextDatabase))
 	}
-	sys.DropPrefix(store.IdempotencyRecords, sysrecord.TenantSuffix(account.ID))
+	sys.DropPrefix(store.IdempotencyRecords, tenantSuffix(account.ID))
 	for _, d := range t.databases {
 		b.databases.markDropped(d)
 	}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/clustertime"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
@@ -35,7 +34,7 @@ func (m *Machine) Time() Time {
 	if !t.Begun() {
 		return Time{SettledMs: logTime, ElapsedMs: logTime, RevisionMs: logTime}
 	}
-	age, left := time.Since(p.at).Milliseconds(), int64(clustertime.ProvisionalMs)
+	age, left := time.Since(p.at).Milliseconds(), int64(ProvisionalMs)
 	if due := t.DueMs(); due != 0 {
 		left = max(0, due-t.ElapsedMs-age)
 	}
@@ -47,7 +46,7 @@ func (m *Machine) Time() Time {
 
 // NeedsOperator reports whether clocks are too far from settled time to be believed without SetClock.
 func (t Time) NeedsOperator(clockMs int64) bool {
-	return clockMs-t.SettledMs > clustertime.MaxForwardMs || t.SettledMs-clockMs > clustertime.MaxBackMs
+	return clockMs-t.SettledMs > MaxForwardMs || t.SettledMs-clockMs > MaxBackMs
 }
 
 // Arrival converts the arrival of a request at this host for IdempotencyKey.ArrivedMs. Both arguments are of its wall clock.
@@ -99,18 +98,18 @@ func (b *clockBatch) read(entry []byte) {
 		b.timeMoved(clock.time.Advance(b.term, r))
 		b.pauseAfterJump(lead)
 	case b.agreed && b.atLevel(command.LevelClusterTime):
-		clock.time = clustertime.Begin(clock.logTimeMs, b.term, r)
-		b.timeMoved(clustertime.Rewind{})
+		clock.time = beginClusterTime(clock.logTimeMs, b.term, r)
+		b.timeMoved(Rewind{})
 	}
 }
 
-func (b *clockBatch) timeMoved(back clustertime.Rewind) {
+func (b *clockBatch) timeMoved(back Rewind) {
 	before := b.state.clock.logTimeMs
 	b.state.clock.logTimeMs = b.state.clock.time.NowMs
 	if b.nowMs = b.state.clock.logTimeMs; back.ToMs != 0 {
 		b.redate(back)
 	}
-	if b.nowMs-before > clustertime.ProvisionalMs && ledger.PeriodOf(b.nowMs) > ledger.PeriodOf(before) {
+	if b.nowMs-before > ProvisionalMs && ledger.PeriodOf(b.nowMs) > ledger.PeriodOf(before) {
 		b.billing.retryPeriods()
 	}
 }
@@ -139,7 +138,7 @@ func (b *clockBatch) timeOf(h *command.Header) int64 {
 
 // notAhead returns a time that the leader took from its own clock, or the command's if that clock is ahead.
 func (b *clockBatch) notAhead(ms int64) int64 {
-	if b.state.clock.time.Begun() && ms > b.nowMs+clustertime.ToleranceMs {
+	if b.state.clock.time.Begun() && ms > b.nowMs+ToleranceMs {
 		return b.nowMs
 	}
 	return ms

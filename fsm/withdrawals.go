@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -371,7 +370,7 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 	renames, outcomes := w.followNames(restored)
 	for i, change := range w.names {
 		if own, _ := restored.Account(change.Tenant); change.Name != "" && outcomes[i] != nameRefused && (own == nil || own.Name != change.Name) {
-			b.records.System().Set(store.Directory, laterNameSuffix(change.Name), []byte{sysrecord.Format})
+			b.records.System().Set(store.Directory, laterNameSuffix(change.Name), []byte{systemRecordFormat})
 		}
 	}
 	for _, r := range renames { // first all give up their names, since they may have swapped them

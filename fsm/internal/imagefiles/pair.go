@@ -8,7 +8,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/hivellm/nexus/fsm/internal/cachedir"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft/files"
 )
@@ -24,7 +23,7 @@ const maxQueuedBytes = 32 << 20
 
 // Directory is what the pairs of a node share.
 type Directory struct {
-	cachedir.Dir
+	CacheDir
 	// DiskBytes is the size of their files, and QueuedBytes the size of the writes that wait for Flush.
 	DiskBytes, QueuedBytes atomic.Int64
 }

@@ -9,6 +9,3 @@ type Knobs struct {
 	// files, no lock of the log is held then, so virtual time goes on.
 	DelayWrite func()
 }
-
-// Files remains for the signature of the deprecated disk.OpenOn. Nothing implements it.
-type Files interface{ unimplemented() }

@@ -23,6 +23,10 @@ var exceptions = []struct{ pkg, what, function, reason string }{
 	{"fsm", "time.Since", "(*Machine).Time", "it serves requests, and Apply does not call it"},
 	{"fsm", "time.Now", "(*Indexer).BuildIndexes", turnsOnly},
 	{"fsm", "time.Since", "(*Indexer).BuildIndexes", turnsOnly},
+	{"fsm", "time.Now", "(*Indexer).buildIndexes", "it measures the time to bill; Apply never calls it"},
+	{"fsm", "time.Since", "(*Indexer).buildIndexes", "it measures the time to bill; Apply never calls it"},
+	{"fsm", "time.Now", "(patience).pause", searchIndexesOnly},
+	{"fsm", "time.Since", "(patience).pause", searchIndexesOnly},
 	{"graph/store", "time.Sleep", "(*health).met", "it slows down repeated reads of damaged data; no output depends on it"},
 	{"graph/store", "time.Now", "govern", compactionOnly},
 	{"graph/store", "time.Now", "(*governor).admit", compactionOnly},
@@ -39,8 +43,9 @@ var exceptions = []struct{ pkg, what, function, reason string }{
 	{"fsm", "range over a map", "(*Feed).reset", "it wakes readers, in any order"},
 	{"graph", "math/rand/v2", "(Capture).restarted", "the leader draws a stream's first hash for its draft; Apply gets it in an operation"},
 	{"fsm/internal/imagefiles", "os", "", "an image and its journal are used only in place of records with the same stamp and digest"},
-	{"fsm/internal/cachedir", "os", "", "a file is used only in place of records with the same stamp and digest"},
 }
+
+const searchIndexesOnly = "it decides whether Apply or the indexer updates a search index, which changes no record"
 
 const compactionOnly = "it decides when and where tables are compacted, which changes no record; Apply never calls it"
 

@@ -1,4 +1,4 @@
-package result
+package fsm
 
 import "github.com/hivellm/nexus/tenancy"
 
@@ -8,16 +8,16 @@ type Change[T any] struct{ Before, After *T }
 
 // Changes lists the administrative records that one command has written. A record may have been written without a difference.
 type Changes struct {
-	Tenants []Change[Tenant]
+	Tenants []Change[ChangedTenant]
 	Keys    []Change[tenancy.KeyRecord]
 	Plans   []Change[tenancy.Plan]
 	Cells   []Change[tenancy.Cell]
-	Members []Change[Member]
-	Cluster []Change[Cluster] // at most one
+	Members []Change[ChangedMember]
+	Cluster []Change[ChangedCluster] // at most one
 }
 
-// Tenant is one side of a tenant's change.
-type Tenant struct {
+// ChangedTenant is one side of a tenant's change.
+type ChangedTenant struct {
 	Account   *tenancy.Account
 	Residence tenancy.Residence
 	// Databases has the numbers of the live databases by name.
@@ -26,14 +26,14 @@ type Tenant struct {
 	Restores map[uint32]bool
 }
 
-// Member is a node's replicated status.
-type Member struct {
+// ChangedMember is a node's replicated status.
+type ChangedMember struct {
 	ID                string
 	Draining, Removed bool
 }
 
-// Cluster holds the settings of the whole cluster.
-type Cluster struct {
+// ChangedCluster holds the settings of the whole cluster.
+type ChangedCluster struct {
 	FeatureLevel     uint32
 	MaxDatabaseBytes uint64
 	ExpiryPaused     bool

@@ -1,7 +1,4 @@
-// Package cachedir is a directory of checksummed files that may be lost at any time.
-//
-// Nothing is synced: a file that a crash has torn fails its checksums, and so does one that was renamed.
-package cachedir
+package imagefiles
 
 import (
 	"errors"
@@ -10,44 +7,47 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/hivellm/nexus/fsm/internal/checked"
 	"github.com/hivellm/nexus/raft/files"
 )
+
+// This file is a directory of checksummed files that may be lost at any time.
+//
+// Nothing is synced: a file that a crash has torn fails its checksums, and so does one that was renamed.
 
 // unfinished is the name of the file that is being written.
 const unfinished = "unfinished"
 
-// Dir is a directory, which need not exist.
-type Dir struct {
+// CacheDir is a directory, which need not exist.
+type CacheDir struct {
 	Path  string
 	Files files.System
 }
 
-// File is an entry of a Dir.
-type File struct {
+// CacheFile is an entry of a CacheDir.
+type CacheFile struct {
 	Name  string
 	Bytes int64
 }
 
-func (dir Dir) path(name string) string { return filepath.Join(dir.Path, name) }
+func (dir CacheDir) path(name string) string { return filepath.Join(dir.Path, name) }
 
 // List returns the files. A directory that cannot be read has none, and Write then reports why.
-func (dir Dir) List() (list []File) {
+func (dir CacheDir) List() (list []CacheFile) {
 	entries, _ := dir.Files.List(dir.Path)
 	for _, entry := range entries {
-		list = append(list, File{entry.Name(), entry.Size()})
+		list = append(list, CacheFile{entry.Name(), entry.Size()})
 	}
 	return list
 }
 
 // Has reports whether a file exists.
-func (dir Dir) Has(name string) bool {
+func (dir CacheDir) Has(name string) bool {
 	_, err := dir.Files.Stat(dir.path(name))
 	return err == nil
 }
 
 // Remove removes a file if it exists.
-func (dir Dir) Remove(name string) error {
+func (dir CacheDir) Remove(name string) error {
 	if err := dir.Files.Remove(dir.path(name)); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -55,7 +55,7 @@ func (dir Dir) Remove(name string) error {
 }
 
 // Open opens a file. Reading fails before it would return a byte that differs from what Write stored.
-func (dir Dir) Open(name string) (io.ReadCloser, error) {
+func (dir CacheDir) Open(name string) (io.ReadCloser, error) {
 	file, err := dir.Files.Open(dir.path(name), os.O_RDONLY)
 	if err != nil {
 		return nil, err
@@ -63,12 +63,12 @@ func (dir Dir) Open(name string) (io.ReadCloser, error) {
 	return struct {
 		io.Reader
 		io.Closer
-	}{checked.NewReader(file, name), file}, nil
+	}{newCheckedReader(file, name), file}, nil
 }
 
 // Write stores what content writes, whole or not at all, and returns the size of the file. It calls pause between blocks, and ends
 // if that fails. Calls must not overlap.
-func (dir Dir) Write(name string, content func(io.Writer) error, pause func() error) (int64, error) {
+func (dir CacheDir) Write(name string, content func(io.Writer) error, pause func() error) (int64, error) {
 	if err := dir.Files.MkdirAll(dir.Path); err != nil { // an operator may remove it at any time
 		return 0, err
 	}
@@ -77,7 +77,7 @@ func (dir Dir) Write(name string, content func(io.Writer) error, pause func() er
 		return 0, err
 	}
 	paced := &pacedWriter{to: file, pause: pause}
-	stream := checked.NewWriter(paced, name)
+	stream := newCheckedWriter(paced, name)
 	if err = content(stream); err == nil {
 		err = stream.Close()
 	}

@@ -1,4 +1,4 @@
-package idempotency
+package fsm
 
 import (
 	"bytes"
@@ -9,11 +9,15 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/result"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
+
+// This file stores the outcomes of writes under their clients' idempotency keys, and expires them (R10).
+//
+// Invariants: every record has exactly one entry in the expiry index. A tenant's totals equal the number and the row
+// bytes of its records, and are written in the same store batch. Time is elapsed time, passed in by the caller, so all
+// nodes delete the same records at the same command (LAW 4).
 
 // Limits of idempotency records (R10).
 const (
@@ -36,20 +40,20 @@ const (
 	maxQuotaName = 64
 )
 
-// Totals counts a tenant's idempotency records and their cached result bytes, to enforce the per-tenant
+// idempotencyTotals counts a tenant's idempotency records and their cached result bytes, to enforce the per-tenant
 // limits.
-type Totals struct{ Count, RowsBytes uint64 }
+type idempotencyTotals struct{ Count, RowsBytes uint64 }
 
-func encodeIdempotencyTotals(f Totals) []byte {
+func encodeIdempotencyTotals(f idempotencyTotals) []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, f.Count), f.RowsBytes)
 }
 
-// DecodeTotals decodes the record of a tenant's totals.
-func DecodeTotals(raw []byte) (Totals, error) {
+// decodeIdempotencyTotals decodes the record of a tenant's totals.
+func decodeIdempotencyTotals(raw []byte) (idempotencyTotals, error) {
 	if len(raw) != 16 {
-		return Totals{}, fields.Malformed("idempotency totals of %d bytes", len(raw))
+		return idempotencyTotals{}, fields.Malformed("idempotency totals of %d bytes", len(raw))
 	}
-	return Totals{binary.BigEndian.Uint64(raw), binary.BigEndian.Uint64(raw[8:])}, nil
+	return idempotencyTotals{binary.BigEndian.Uint64(raw), binary.BigEndian.Uint64(raw[8:])}, nil
 }
 
 // CheckKey returns an error for an invalid key.
@@ -65,17 +69,17 @@ func CheckKey(key string) error {
 	return nil
 }
 
-// Name returns the name under which an idempotency key's record is stored. In a multi-step request, each
+// idempotencyName returns the name under which an idempotency key's record is stored. In a multi-step request, each
 // step before the last has its own record.
-func Name(k *command.IdempotencyKey) []byte {
+func idempotencyName(k *command.IdempotencyKey) []byte {
 	if k.Last {
 		return []byte(k.Key)
 	}
 	return binary.BigEndian.AppendUint32(append([]byte(k.Key), 0), k.Part)
 }
 
-// KeyNamed returns the key with a Name.
-func KeyNamed(name []byte) (*command.IdempotencyKey, error) {
+// idempotencyKeyNamed returns the key with a idempotencyName.
+func idempotencyKeyNamed(name []byte) (*command.IdempotencyKey, error) {
 	key, part, stepwise := bytes.Cut(name, []byte{0})
 	k := &command.IdempotencyKey{Key: string(key), Last: !stepwise}
 	if stepwise && len(part) != 4 {
@@ -88,7 +92,7 @@ func KeyNamed(name []byte) (*command.IdempotencyKey, error) {
 
 // idempotencySuffix is the store suffix of an idempotency record.
 func idempotencySuffix(t tenancy.ID, name []byte) []byte {
-	return append(sysrecord.TenantSuffix(t), name...)
+	return append(tenantSuffix(t), name...)
 }
 
 // orderSuffix is the store suffix of an expiry record, which sorts by time.
@@ -106,7 +110,7 @@ type expired struct {
 
 // describeIdempotency defines the encoding of an idempotency record. quota holds the quota error, with an empty name if there is
 // none.
-func describeIdempotency(k *result.IdempotencyRecord, f *fields.Codec, quota *tenancy.QuotaError) {
+func describeIdempotency(k *IdempotencyRecord, f *fields.Codec, quota *tenancy.QuotaError) {
 	f.Fixed(k.Hash[:])
 	f.Uint(&k.Index)
 	command.Stamp(f, &k.Stamp)
@@ -123,36 +127,36 @@ func describeIdempotency(k *result.IdempotencyRecord, f *fields.Codec, quota *te
 // idempotencyFields is the number of fields of a record.
 const idempotencyFields = 12
 
-// Encode encodes a record for the store.
-func Encode(k *result.IdempotencyRecord) []byte {
+// encodeIdempotency encodes a record for the store.
+func encodeIdempotency(k *IdempotencyRecord) []byte {
 	var quota tenancy.QuotaError
 	if refused := (*tenancy.QuotaError)(nil); errors.As(k.Err, &refused) {
 		quota = *refused
 	}
-	return sysrecord.Encode(idempotencyFields, func(f *fields.Codec) { describeIdempotency(k, f, &quota) })
+	return encodeSystemRecord(idempotencyFields, func(f *fields.Codec) { describeIdempotency(k, f, &quota) })
 }
 
-// Decode decodes a stored record. Errors wrap fields.ErrMalformed.
-func Decode(raw []byte) (*result.IdempotencyRecord, error) {
-	k, quota := &result.IdempotencyRecord{}, &tenancy.QuotaError{}
-	err := sysrecord.Decode(raw, idempotencyFields, func(f *fields.Codec) { describeIdempotency(k, f, quota) })
+// decodeIdempotency decodes a stored record. Errors wrap fields.ErrMalformed.
+func decodeIdempotency(raw []byte) (*IdempotencyRecord, error) {
+	k, quota := &IdempotencyRecord{}, &tenancy.QuotaError{}
+	err := decodeSystemRecord(raw, idempotencyFields, func(f *fields.Codec) { describeIdempotency(k, f, quota) })
 	if quota.Quota != "" {
 		k.Err = quota
 	}
 	return k, err
 }
 
-// Expiry stores records and deletes them when they expire. It is not safe for concurrent use.
-type Expiry struct {
+// idempotencyExpiry stores records and deletes them when they expire. It is not safe for concurrent use.
+type idempotencyExpiry struct {
 	nextMs int64 // the earliest expiry time of any record, or math.MaxInt64 if there is none
 }
 
-// NewExpiry returns the state for a store without records.
-func NewExpiry() Expiry { return Expiry{nextMs: math.MaxInt64} }
+// newIdempotencyExpiry returns the state for a store without records.
+func newIdempotencyExpiry() idempotencyExpiry { return idempotencyExpiry{nextMs: math.MaxInt64} }
 
 // Load reads the time at which the next record expires.
-func (x *Expiry) Load(sys store.System) error {
-	suffix, _, err := sysrecord.First(sys, store.IdempotencyExpiry, nil)
+func (x *idempotencyExpiry) Load(sys store.System) error {
+	suffix, _, err := firstSystemRecord(sys, store.IdempotencyExpiry, nil)
 	if err != nil || suffix == nil {
 		return err
 	}
@@ -164,39 +168,41 @@ func (x *Expiry) Load(sys store.System) error {
 }
 
 // Put stores a record until expiresMs and adds it to the tenant's totals. Rows that exceed a limit are not stored.
-func (x *Expiry) Put(sys store.BatchSystem, t tenancy.ID, totals *Totals, key *command.IdempotencyKey, record result.IdempotencyRecord, expiresMs int64) {
+func (x *idempotencyExpiry) Put(sys store.BatchSystem, t tenancy.ID, totals *idempotencyTotals, key *command.IdempotencyKey, record IdempotencyRecord, expiresMs int64) {
 	if len(record.Rows) > MaxRowsBytes || totals.RowsBytes+uint64(len(record.Rows)) > MaxTenantRowsBytes {
 		record.Rows = nil
 	}
-	name := Name(key)
-	sys.Set(store.IdempotencyRecords, idempotencySuffix(t, name), Encode(&record))
+	name := idempotencyName(key)
+	sys.Set(store.IdempotencyRecords, idempotencySuffix(t, name), encodeIdempotency(&record))
 	sys.Set(store.IdempotencyExpiry, orderSuffix(expiresMs, t, name), binary.BigEndian.AppendUint32(nil, uint32(len(record.Rows))))
 	totals.Count++
 	totals.RowsBytes += uint64(len(record.Rows))
-	sys.Set(store.IdempotencyRecords, sysrecord.TenantSuffix(t), encodeIdempotencyTotals(*totals))
+	sys.Set(store.IdempotencyRecords, tenantSuffix(t), encodeIdempotencyTotals(*totals))
 	x.nextMs = min(x.nextMs, expiresMs)
 }
 
-// DeleteClaim deletes a record without rows that expires at expiresMs, and reports whether it did. It keeps a record that has another
+// deleteIdempotencyClaim deletes a record without rows that expires at expiresMs, and reports whether it did. It keeps a record that has another
 // expiry time, which it got when its tenant moved.
-func DeleteClaim(sys store.BatchSystem, t tenancy.ID, totals *Totals, key *command.IdempotencyKey, expiresMs int64) (bool, error) {
-	name := Name(key)
+func deleteIdempotencyClaim(sys store.BatchSystem, t tenancy.ID, totals *idempotencyTotals, key *command.IdempotencyKey, expiresMs int64) (bool, error) {
+	name := idempotencyName(key)
 	if _, found, err := sys.Read(store.IdempotencyExpiry, orderSuffix(expiresMs, t, name)); err != nil || !found {
 		return false, err
 	}
 	sys.Delete(store.IdempotencyExpiry, orderSuffix(expiresMs, t, name))
 	sys.Delete(store.IdempotencyRecords, idempotencySuffix(t, name))
 	totals.Count--
-	sys.Set(store.IdempotencyRecords, sysrecord.TenantSuffix(t), encodeIdempotencyTotals(*totals))
+	sys.Set(store.IdempotencyRecords, tenantSuffix(t), encodeIdempotencyTotals(*totals))
 	return true, nil
 }
 
 // Due reports whether Expire has records to delete at a time.
-func (x *Expiry) Due(nowMs int64) bool { return nowMs >= x.nextMs && nowMs-x.nextMs >= ExpireSlackMs }
+func (x *idempotencyExpiry) Due(nowMs int64) bool {
+	return nowMs >= x.nextMs && nowMs-x.nextMs >= ExpireSlackMs
+}
 
 // Expire deletes a bounded number of expired records. totalsOf returns a tenant's totals, or nil if it was dropped, and
 // whether the tenant may have left this cell and come back. Its earlier stay has then left entries for the same records.
-func (x *Expiry) Expire(sys store.BatchSystem, nowMs int64, totalsOf func(tenant uint64) (totals *Totals, returned bool)) error {
+func (x *idempotencyExpiry) Expire(sys store.BatchSystem, nowMs int64, totalsOf func(tenant uint64) (totals *idempotencyTotals, returned bool)) error {
 	var due []expired
 	earliest := int64(math.MaxInt64)
 	err := sys.Scan(store.IdempotencyExpiry, nil, func(suffix, value []byte) error {
@@ -206,12 +212,12 @@ func (x *Expiry) Expire(sys store.BatchSystem, nowMs int64, totalsOf func(tenant
 		at := int64(binary.BigEndian.Uint64(suffix))
 		if at > nowMs || len(due) == MaxExpire {
 			earliest = at
-			return sysrecord.ErrStop
+			return errStopLoading
 		}
 		due = append(due, expired{bytes.Clone(suffix), binary.BigEndian.Uint32(value)})
 		return nil
 	})
-	if err != nil && !errors.Is(err, sysrecord.ErrStop) {
+	if err != nil && !errors.Is(err, errStopLoading) {
 		return err
 	}
 	for _, e := range due {
@@ -227,7 +233,7 @@ func (x *Expiry) Expire(sys store.BatchSystem, nowMs int64, totalsOf func(tenant
 			} else if !found {
 				continue
 			}
-			record, err := Decode(raw)
+			record, err := decodeIdempotency(raw)
 			if err != nil {
 				return err
 			}
@@ -242,11 +248,11 @@ func (x *Expiry) Expire(sys store.BatchSystem, nowMs int64, totalsOf func(tenant
 	return nil
 }
 
-// Get returns the record of a tenant's key, or nil if there is none. With a decoding error it returns a partial record.
-func Get(sys store.System, t tenancy.ID, key *command.IdempotencyKey) (*result.IdempotencyRecord, error) {
-	raw, found, err := sys.Read(store.IdempotencyRecords, idempotencySuffix(t, Name(key)))
+// getIdempotency returns the record of a tenant's key, or nil if there is none. With a decoding error it returns a partial record.
+func getIdempotency(sys store.System, t tenancy.ID, key *command.IdempotencyKey) (*IdempotencyRecord, error) {
+	raw, found, err := sys.Read(store.IdempotencyRecords, idempotencySuffix(t, idempotencyName(key)))
 	if err != nil || !found {
 		return nil, err
 	}
-	return Decode(raw)
+	return decodeIdempotency(raw)
 }

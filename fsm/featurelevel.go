@@ -1,5 +1,4 @@
-// Package feature maps a cluster's feature level to the commands and values that all of its nodes support (R17).
-package feature
+package fsm
 
 import (
 	"fmt"
@@ -8,8 +7,10 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Level is the feature level of a cluster. It is 0 until the cluster is initialised.
-type Level uint32
+// The code in featurelevel*.go maps a cluster's feature level to the commands and values that all of its nodes support (R17).
+
+// Features is the feature level of a cluster. It is 0 until the cluster is initialised.
+type Features uint32
 
 // LevelError says that a command or value belongs to a feature level that the cluster has not reached.
 type LevelError struct {
@@ -27,12 +28,12 @@ func (e *LevelError) Error() string {
 }
 
 // Can reports whether the cluster's feature level allows a command.
-func (l Level) Can(c command.Command) bool {
+func (l Features) Can(c command.Command) bool {
 	return command.Level(c) <= max(uint32(l), command.LevelFirst) // the level is 0 until the cluster is initialised
 }
 
 // Limits completes the limits of a plan, or of one of its tenants, with that on derived keys.
-func (l Level) Limits(plan string, limits tenancy.Limits) tenancy.Limits {
+func (l Features) Limits(plan string, limits tenancy.Limits) tenancy.Limits {
 	if uint32(l) < command.LevelPlans {
 		plan = ""
 	}
@@ -41,10 +42,10 @@ func (l Level) Limits(plan string, limits tenancy.Limits) tenancy.Limits {
 }
 
 // OneCypher reports whether all nodes answer a query alike, and have the same analysers.
-func (l Level) OneCypher() bool { return uint32(l) >= command.LevelOneCypher }
+func (l Features) OneCypher() bool { return uint32(l) >= command.LevelOneCypher }
 
 // CheckIDFormChange returns a *LevelError unless every leader checks that a tenant is empty before its form of element ids changes.
-func (l Level) CheckIDFormChange() error {
+func (l Features) CheckIDFormChange() error {
 	if has := uint32(l); has < command.LevelOneCypher {
 		return &LevelError{What: "changes of a tenant's setting cypher", Needs: command.LevelOneCypher, Has: has}
 	}
@@ -52,7 +53,7 @@ func (l Level) CheckIDFormChange() error {
 }
 
 // CheckDatabaseIDs returns a *LevelError unless all nodes check the id that a query expects of its database.
-func (l Level) CheckDatabaseIDs() error {
+func (l Features) CheckDatabaseIDs() error {
 	if has := uint32(l); has < command.LevelDatabaseIDs {
 		return &LevelError{What: "queries with a database_id", Needs: command.LevelDatabaseIDs, Has: has}
 	}
@@ -60,7 +61,7 @@ func (l Level) CheckDatabaseIDs() error {
 }
 
 // CheckBatchedMigrations returns a *LevelError unless all nodes know the cursor of a migration.
-func (l Level) CheckBatchedMigrations() error {
+func (l Features) CheckBatchedMigrations() error {
 	if has := uint32(l); has < command.LevelBatchedMigrations {
 		return &LevelError{What: "migrations in batches", Needs: command.LevelBatchedMigrations, Has: has}
 	}
@@ -68,7 +69,7 @@ func (l Level) CheckBatchedMigrations() error {
 }
 
 // CheckRequestRecords returns a *LevelError unless all nodes can apply command.RecordRequest.
-func (l Level) CheckRequestRecords() error {
+func (l Features) CheckRequestRecords() error {
 	if has := uint32(l); has < command.LevelRequestRecords {
 		return &LevelError{What: "such requests with an Idempotency-Key", Needs: command.LevelRequestRecords, Has: has}
 	}

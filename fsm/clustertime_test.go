@@ -1,4 +1,4 @@
-package clustertime
+package fsm
 
 import (
 	"encoding/hex"
@@ -17,13 +17,13 @@ const (
 
 // cluster has clocks that are wrongMs ahead of the true time.
 type cluster struct {
-	State
+	clusterTime
 	leader          uint64
 	trueMs, wrongMs int64
 }
 
 func newCluster() *cluster {
-	return &cluster{State: Begin(startMs, 1, command.Reading{MonotonicMs: startMs, ClockMs: startMs}), leader: 1, trueMs: startMs}
+	return &cluster{clusterTime: beginClusterTime(startMs, 1, command.Reading{MonotonicMs: startMs, ClockMs: startMs}), leader: 1, trueMs: startMs}
 }
 
 func (c *cluster) entry(afterMs int64) Rewind {
@@ -76,7 +76,7 @@ func TestAdvance_Model(t *testing.T) {
 		c, wrongFor := newCluster(), int64(0)
 		pick := func(from ...int64) int64 { return rapid.SampledFrom(from).Draw(t, "") }
 		for range 200 {
-			before, pause := c.State, pick(0, 1, second, 10*second, 5*minute)
+			before, pause := c.clusterTime, pick(0, 1, second, 10*second, 5*minute)
 			if wrongFor += pause; wrongFor > 40*minute {
 				c.wrongMs = 0
 			} else if action := pick(0, 0, 0, 1, 2); action == 1 {
@@ -88,10 +88,10 @@ func TestAdvance_Model(t *testing.T) {
 			if c.wrongMs == 0 {
 				wrongFor = 0
 			}
-			decoded, err := Decode(c.Encode())
+			decoded, err := decodeClusterTime(c.Encode())
 			switch {
-			case err != nil || decoded != c.State:
-				t.Fatalf("%+v is read as %+v: %v", c.State, decoded, err)
+			case err != nil || decoded != c.clusterTime:
+				t.Fatalf("%+v is read as %+v: %v", c.clusterTime, decoded, err)
 			case c.SettledMs > c.trueMs || c.SettledMs < before.SettledMs || c.SettledMs > c.NowMs:
 				t.Fatalf("settled time: %+v after %+v", c, before)
 			case c.ElapsedMs < before.ElapsedMs || c.ElapsedMs > c.trueMs || c.RevisionMs < max(before.RevisionMs, c.NowMs):
@@ -108,7 +108,7 @@ func TestAdvance_Model(t *testing.T) {
 }
 
 func TestEncode_Golden(t *testing.T) {
-	s := State{1, 2, 3, 4, 5, 8, 7, 6, [maxJumps]jump{{9, 10, 11}}, 1}
+	s := clusterTime{1, 2, 3, 4, 5, 8, 7, 6, [maxJumps]jump{{9, 10, 11}}, 1}
 	if got, want := hex.EncodeToString(s.Encode()), "0199010203040506070891090a0b"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

@@ -1,12 +1,18 @@
-package watch
+package fsm
 
 import (
 	"errors"
 	"sync"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/result"
 )
+
+// This file tells a waiting request what happened to its command in the log, even if the leader or the connection
+// to it is lost (R10).
+//
+// Invariants: a watch ends at most once. The number of watches is bounded. The state machine calls Notify with the
+// events of a batch, in log order, before it publishes the batch's index or term. The table's lock is a leaf: no other
+// lock is acquired while it is held.
 
 // maxWatches bounds the number of watches on a node.
 const maxWatches = 1 << 16
@@ -29,31 +35,31 @@ const (
 	OutcomeDamaged
 )
 
-// Outcome is the result of a watch.
-type Outcome struct {
+// WatchOutcome is the result of a watch.
+type WatchOutcome struct {
 	Kind   OutcomeKind
-	Result result.Result
+	Result Result
 }
 
 // Watch waits for the outcome of one request on this node's machine (R10). It must be cancelled when it is no longer
 // needed.
 type Watch struct {
-	table   *Table
+	table   *Watches
 	request command.RequestID
 	term    uint64
 	// forwarded is set if ErrConflict does not end the watch, because the leader may retry the command within its term.
 	forwarded bool
 
 	done    chan struct{}
-	outcome Outcome // written once before done is closed
-	settled bool    // guarded by table.mu
+	outcome WatchOutcome // written once before done is closed
+	settled bool         // guarded by table.mu
 }
 
 // Done is closed when the outcome is known.
 func (w *Watch) Done() <-chan struct{} { return w.done }
 
-// Outcome returns the outcome of the request. It may be called only after Done is closed.
-func (w *Watch) Outcome() Outcome { return w.outcome }
+// WatchOutcome returns the outcome of the request. It may be called only after Done is closed.
+func (w *Watch) Outcome() WatchOutcome { return w.outcome }
 
 // Cancel ends the watch. If it has no outcome yet, it never gets one.
 func (w *Watch) Cancel() {
@@ -65,8 +71,8 @@ func (w *Watch) Cancel() {
 	}
 }
 
-// Table holds the active watches of a node. It is safe for concurrent use.
-type Table struct {
+// Watches holds the active watches of a node. It is safe for concurrent use.
+type Watches struct {
 	mu     sync.Mutex                     // guards the fields below and Watch.settled
 	byID   map[command.RequestID][]*Watch // the registered watches
 	queue  []*Watch                       // the watches in registration order; ended ones stay until compact runs
@@ -75,19 +81,19 @@ type Table struct {
 	closed bool
 }
 
-// NewTable returns an empty table.
-func NewTable() *Table { return &Table{byID: map[command.RequestID][]*Watch{}} }
+// newWatches returns an empty table.
+func newWatches() *Watches { return &Watches{byID: map[command.RequestID][]*Watch{}} }
 
 // add registers a watch for a request that will be proposed in a term.
-func (t *Table) add(request command.RequestID, term uint64, forwarded bool) *Watch {
+func (t *Watches) add(request command.RequestID, term uint64, forwarded bool) *Watch {
 	w := &Watch{table: t, request: request, term: term, forwarded: forwarded, done: make(chan struct{})}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch {
 	case t.closed || t.count >= maxWatches:
-		w.end(Outcome{Kind: OutcomeClosed})
+		w.end(WatchOutcome{Kind: OutcomeClosed})
 	case t.term > term:
-		w.end(Outcome{Kind: OutcomeLaterTerm})
+		w.end(WatchOutcome{Kind: OutcomeLaterTerm})
 	default:
 		t.byID[request] = append(t.byID[request], w)
 		t.queue = append(t.queue, w)
@@ -98,14 +104,14 @@ func (t *Table) add(request command.RequestID, term uint64, forwarded bool) *Wat
 
 // end sets the watch's outcome and wakes its waiter. The caller holds the table's lock, and must also remove the watch
 // if it is registered.
-func (w *Watch) end(outcome Outcome) {
+func (w *Watch) end(outcome WatchOutcome) {
 	w.settled = true
 	w.outcome = outcome
 	close(w.done)
 }
 
 // remove removes a registered watch. The caller holds mu.
-func (t *Table) remove(w *Watch) {
+func (t *Watches) remove(w *Watch) {
 	list := t.byID[w.request]
 	kept := list[:0]
 	for _, other := range list {
@@ -124,7 +130,7 @@ func (t *Table) remove(w *Watch) {
 	}
 }
 
-func (t *Table) compact() {
+func (t *Watches) compact() {
 	kept := t.queue[:0]
 	for _, w := range t.queue {
 		if !w.settled {
@@ -135,16 +141,16 @@ func (t *Table) compact() {
 	t.queue = kept
 }
 
-// Event is an event that can end watches: the result of a command, or the start of a term.
-type Event struct {
+// watchEvent is an event that can end watches: the result of a command, or the start of a term.
+type watchEvent struct {
 	Request command.RequestID
-	Result  result.Result
+	Result  Result
 	// Term is the new term if the event is a TermStart, and 0 otherwise.
 	Term uint64
 }
 
 // Notify delivers a batch's events to the watches.
-func (t *Table) Notify(list []Event) {
+func (t *Watches) Notify(list []watchEvent) {
 	if len(list) == 0 {
 		return
 	}
@@ -159,15 +165,15 @@ func (t *Table) Notify(list []Event) {
 	}
 }
 
-func (t *Table) applied(n *Event) {
+func (t *Watches) applied(n *watchEvent) {
 	list := t.byID[n.Request]
 	if len(list) == 0 {
 		return
 	}
-	conflict := errors.Is(n.Result.Err, result.ErrConflict)
-	outcome := Outcome{Kind: OutcomeApplied, Result: n.Result}
-	if errors.Is(n.Result.Err, result.ErrDamaged) {
-		outcome = Outcome{Kind: OutcomeDamaged}
+	conflict := errors.Is(n.Result.Err, ErrConflict)
+	outcome := WatchOutcome{Kind: OutcomeApplied, Result: n.Result}
+	if errors.Is(n.Result.Err, ErrDamaged) {
+		outcome = WatchOutcome{Kind: OutcomeDamaged}
 	}
 	for _, w := range append([]*Watch(nil), list...) {
 		if conflict && w.forwarded {
@@ -179,13 +185,13 @@ func (t *Table) applied(n *Event) {
 }
 
 // begin starts a term: commands of earlier terms can no longer appear. The caller holds mu.
-func (t *Table) begin(term uint64) {
+func (t *Watches) begin(term uint64) {
 	t.term = term
 	t.endWhere(func(w *Watch) bool { return w.term < term }, OutcomeLaterTerm)
 }
 
 // EndAll ends every watch, because of a snapshot or at close.
-func (t *Table) EndAll(kind OutcomeKind, term uint64) {
+func (t *Watches) EndAll(kind OutcomeKind, term uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.closed = t.closed || kind == OutcomeClosed
@@ -194,10 +200,10 @@ func (t *Table) EndAll(kind OutcomeKind, term uint64) {
 }
 
 // endWhere ends the watches that match a predicate. The caller holds mu.
-func (t *Table) endWhere(which func(*Watch) bool, kind OutcomeKind) {
+func (t *Watches) endWhere(which func(*Watch) bool, kind OutcomeKind) {
 	for _, w := range append([]*Watch(nil), t.queue...) {
 		if !w.settled && which(w) {
-			w.end(Outcome{Kind: kind})
+			w.end(WatchOutcome{Kind: kind})
 			t.remove(w)
 		}
 	}
@@ -206,22 +212,22 @@ func (t *Table) endWhere(which func(*Watch) bool, kind OutcomeKind) {
 // Add watches a request that will be proposed in a term, by this node or through another one. It must be called
 // before the request is sent. It ends with the first command with that id that the machine applies or refuses, even
 // with ErrConflict.
-func (t *Table) Add(request command.RequestID, term uint64) *Watch {
+func (t *Watches) Add(request command.RequestID, term uint64) *Watch {
 	return t.add(request, term, false)
 }
 
 // AddForwarded is like Add, for a node that forwards the request to the leader. ErrConflict does not end the watch,
 // because the leader retries the request within its term.
-func (t *Table) AddForwarded(request command.RequestID, term uint64) *Watch {
+func (t *Watches) AddForwarded(request command.RequestID, term uint64) *Watch {
 	return t.add(request, term, true)
 }
 
 // Close ends all watches when the node shuts down. Otherwise a request would wait indefinitely for a write that
 // cannot reach a quorum.
-func (t *Table) Close() { t.EndAll(OutcomeClosed, 0) }
+func (t *Watches) Close() { t.EndAll(OutcomeClosed, 0) }
 
 // Abandon ends the current watches as Close does, and accepts new ones.
-func (t *Table) Abandon() {
+func (t *Watches) Abandon() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.endWhere(func(*Watch) bool { return true }, OutcomeClosed)

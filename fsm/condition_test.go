@@ -1,4 +1,4 @@
-package notify
+package fsm
 
 import (
 	"context"
@@ -8,7 +8,7 @@ import (
 )
 
 func TestCond_WaitEndsWithTheConditionOrTheContext(t *testing.T) {
-	var c Cond
+	var c condition
 	var set atomic.Bool
 	done := make(chan error)
 	go func() { done <- c.Wait(t.Context(), set.Load) }()

@@ -1,9 +1,4 @@
-// Package checked frames a stream with checksums, so that a reader never gets a byte that differs from what was written.
-//
-// The stream is cut into blocks of blockBytes, each followed by 8 bytes of XXH64 over a label and all data up to there. The last
-// block is shorter, and may be empty. So a block that is damaged, missing, moved or from another stream is detected, and so is a
-// stream that ends early.
-package checked
+package imagefiles
 
 import (
 	"encoding/binary"
@@ -13,9 +8,15 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
+// This file frames a stream with checksums, so that a reader never gets a byte that differs from what was written.
+//
+// The stream is cut into blocks of blockBytes, each followed by 8 bytes of XXH64 over a label and all data up to there. The last
+// block is shorter, and may be empty. So a block that is damaged, missing, moved or from another stream is detected, and so is a
+// stream that ends early.
+
 const blockBytes, sumBytes = 128 << 10, 8
 
-// ErrDamaged means that the bytes are not those that a Writer with the same label wrote.
+// ErrDamaged means that the bytes are not those that a checkedWriter with the same label wrote.
 var ErrDamaged = errors.New("a checksum is wrong")
 
 func begin(label string) *xxhash.Digest {
@@ -24,20 +25,20 @@ func begin(label string) *xxhash.Digest {
 	return sum
 }
 
-// Writer writes a stream. Close must follow.
-type Writer struct {
+// checkedWriter writes a stream. Close must follow.
+type checkedWriter struct {
 	to    io.Writer
 	sum   *xxhash.Digest
 	block []byte
 }
 
-// NewWriter begins a stream that only a reader with the same label accepts.
-func NewWriter(to io.Writer, label string) *Writer {
-	return &Writer{to: to, sum: begin(label), block: make([]byte, 0, blockBytes+sumBytes)}
+// newCheckedWriter begins a stream that only a reader with the same label accepts.
+func newCheckedWriter(to io.Writer, label string) *checkedWriter {
+	return &checkedWriter{to: to, sum: begin(label), block: make([]byte, 0, blockBytes+sumBytes)}
 }
 
 // Write implements io.Writer.
-func (w *Writer) Write(p []byte) (int, error) {
+func (w *checkedWriter) Write(p []byte) (int, error) {
 	for rest := p; len(rest) > 0; {
 		n := min(len(rest), blockBytes-len(w.block))
 		if w.block, rest = append(w.block, rest[:n]...), rest[n:]; len(w.block) == blockBytes {
@@ -50,30 +51,30 @@ func (w *Writer) Write(p []byte) (int, error) {
 }
 
 // Close writes the last block. It does not close the destination.
-func (w *Writer) Close() error { return w.flush() }
+func (w *checkedWriter) Close() error { return w.flush() }
 
-func (w *Writer) flush() error {
+func (w *checkedWriter) flush() error {
 	_, _ = w.sum.Write(w.block)
 	_, err := w.to.Write(binary.LittleEndian.AppendUint64(w.block, w.sum.Sum64()))
 	w.block = w.block[:0]
 	return err
 }
 
-// Reader reads a stream.
-type Reader struct {
+// checkedReader reads a stream.
+type checkedReader struct {
 	from         io.Reader
 	sum          *xxhash.Digest
 	block, valid []byte
 	err          error // what follows valid
 }
 
-// NewReader reads what a Writer with the same label wrote.
-func NewReader(from io.Reader, label string) *Reader {
-	return &Reader{from: from, sum: begin(label), block: make([]byte, blockBytes+sumBytes)}
+// newCheckedReader reads what a checkedWriter with the same label wrote.
+func newCheckedReader(from io.Reader, label string) *checkedReader {
+	return &checkedReader{from: from, sum: begin(label), block: make([]byte, blockBytes+sumBytes)}
 }
 
 // Read implements io.Reader. The error is ErrDamaged, io.EOF after an intact stream, or that of the source.
-func (r *Reader) Read(p []byte) (int, error) {
+func (r *checkedReader) Read(p []byte) (int, error) {
 	for len(r.valid) == 0 {
 		if r.err != nil {
 			return 0, r.err
@@ -85,7 +86,7 @@ func (r *Reader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-func (r *Reader) next() ([]byte, error) {
+func (r *checkedReader) next() ([]byte, error) {
 	n, err := io.ReadFull(r.from, r.block)
 	switch {
 	case err == io.ErrUnexpectedEOF || err == io.EOF:

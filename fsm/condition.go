@@ -1,19 +1,20 @@
-// Package notify lets goroutines wait, under a context, for a condition on state that is published without a lock.
-package notify
+package fsm
 
 import (
 	"context"
 	"sync"
 )
 
-// Cond is a condition variable whose waits can be cancelled by a context. The zero value is ready to use.
-type Cond struct {
+// This file lets goroutines wait, under a context, for a condition on state that is published without a lock.
+
+// condition is a condition variable whose waits can be cancelled by a context. The zero value is ready to use.
+type condition struct {
 	mu      sync.Mutex
 	changed chan struct{} // guarded by mu; nil while nobody waits; closed by the next Broadcast
 }
 
 // Broadcast wakes all waiters.
-func (c *Cond) Broadcast() {
+func (c *condition) Broadcast() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.changed != nil {
@@ -23,7 +24,7 @@ func (c *Cond) Broadcast() {
 }
 
 // Next returns a channel that the next Broadcast closes.
-func (c *Cond) Next() <-chan struct{} {
+func (c *condition) Next() <-chan struct{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.changed == nil {
@@ -33,7 +34,7 @@ func (c *Cond) Next() <-chan struct{} {
 }
 
 // Wait blocks until reached returns true. If the context ends first, it returns the context's cause.
-func (c *Cond) Wait(ctx context.Context, reached func() bool) error {
+func (c *condition) Wait(ctx context.Context, reached func() bool) error {
 	for !reached() {
 		changed := c.Next()
 		if reached() {

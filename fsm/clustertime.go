@@ -1,10 +1,36 @@
-package clustertime
+package fsm
 
 import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
-	"github.com/hivellm/nexus/fsm/internal/sysrecord"
 )
+
+// This file derives the cluster's time from the clock readings in log entries (docs/specs/time.md). It reads no clock
+// itself, and depends only on the encoding of commands.
+//
+// A reading that is a month ahead has two possible causes: the cluster was switched off, or its clocks are wrong. The log cannot tell
+// which. Following the clocks at once would let a wrong clock delete retained data and end the billing month, which cannot be undone.
+// Refusing to follow would date records wrongly after every outage. So clusterTime keeps several times, and each use takes the one whose
+// errors it can bear: dates follow the clocks at once (NowMs), what is irreversible follows only after an hour (SettledMs), and ages
+// ignore the wall clock (ElapsedMs).
+//
+// # Invariants
+//
+//   - ElapsedMs and RevisionMs never go back.
+//   - SettledMs goes back only by Set, and is never after NowMs.
+//   - When a jump is withdrawn, Advance returns a Rewind, so that the caller can correct what was dated meanwhile.
+//
+// # An example
+//
+// On 1 March at 12:00 a majority's clocks jump by 30 days. A deleted user's data is to be kept until 8 March.
+//
+//	true time   clocks           NowMs            SettledMs
+//	12:00       31 March 12:00   31 March 12:00   1 March 12:00   the jump is provisional until 13:00
+//	12:20       31 March 12:20   31 March 12:20   1 March 12:20   a key is derived for an hour, and ends on 31 March at 13:20
+//	12:30       1 March 12:30    1 March 12:30    1 March 12:30   the clocks are corrected, and the jump is withdrawn
+//
+// The data was never due, and the Rewind leaves the key its remaining 50 minutes. Had the clocks stayed, as after a real outage,
+// SettledMs would have followed at 13:00, and the data been deleted then.
 
 // Apply decides by these, so they change only with a feature level.
 const (
@@ -22,8 +48,8 @@ const (
 	maxJumps    = 4
 )
 
-// State is the cluster's time. Its zero value has not begun. Times are in Unix milliseconds.
-type State struct {
+// clusterTime is the cluster's time. Its zero value has not begun. Times are in Unix milliseconds.
+type clusterTime struct {
 	// NowMs follows the majority's clocks. New records are dated by it.
 	NowMs int64
 	// SettledMs is NowMs without the provisional jumps. Deletions and months go by it.
@@ -58,10 +84,10 @@ type Rewind struct {
 	SettledMs int64
 }
 
-// Begin returns the state that continues log time. The reading must have a clock.
-func Begin(logTimeMs int64, term uint64, r command.Reading) State {
+// beginClusterTime returns the state that continues log time. The reading must have a clock.
+func beginClusterTime(logTimeMs int64, term uint64, r command.Reading) clusterTime {
 	from := min(logTimeMs, r.ClockMs)
-	s := State{NowMs: from, SettledMs: from, ElapsedMs: logTimeMs, RevisionMs: logTimeMs}
+	s := clusterTime{NowMs: from, SettledMs: from, ElapsedMs: logTimeMs, RevisionMs: logTimeMs}
 	if logTimeMs > r.ClockMs+ToleranceMs {
 		s.InheritedMs = logTimeMs
 	}
@@ -69,11 +95,11 @@ func Begin(logTimeMs int64, term uint64, r command.Reading) State {
 	return s
 }
 
-// Begun reports whether the state comes from Begin.
-func (s *State) Begun() bool { return s.term != 0 }
+// Begun reports whether the state comes from beginClusterTime.
+func (s *clusterTime) Begun() bool { return s.term != 0 }
 
 // Advance applies the reading of a log entry of a term.
-func (s *State) Advance(term uint64, r command.Reading) (back Rewind) {
+func (s *clusterTime) Advance(term uint64, r command.Reading) (back Rewind) {
 	elapsed := r.MonotonicMs - s.monotonicMs
 	if term != s.term { // the monotonic clocks of two leaders have nothing in common
 		if elapsed = r.ClockMs - s.NowMs; elapsed < 0 || elapsed > ElectionMs {
@@ -94,7 +120,7 @@ func (s *State) Advance(term uint64, r command.Reading) (back Rewind) {
 }
 
 // slew lets settled time run a little faster or slower towards clocks that are near it.
-func (s *State) slew(clockMs, elapsed int64) {
+func (s *clusterTime) slew(clockMs, elapsed int64) {
 	lead := clockMs - s.SettledMs
 	believed := lead >= -ElectionMs || lead >= -MaxBackMs && s.behindForMs >= ProvisionalMs
 	if s.behindForMs += elapsed; lead >= -ElectionMs {
@@ -107,7 +133,7 @@ func (s *State) slew(clockMs, elapsed int64) {
 }
 
 // follow moves NowMs, and adds or withdraws jumps.
-func (s *State) follow(toMs, elapsed int64) (back Rewind) {
+func (s *clusterTime) follow(toMs, elapsed int64) (back Rewind) {
 	if s.jumpCount > 0 && s.NowMs-toMs > ToleranceMs {
 		back = Rewind{FromMs: s.NowMs, ToMs: toMs, SinceMs: toMs + 1, SettledMs: s.SettledMs}
 		s.NowMs = toMs
@@ -128,17 +154,17 @@ func (s *State) follow(toMs, elapsed int64) (back Rewind) {
 }
 
 // add appends a jump that leads further than the last one. If there is no room, that one waits for it.
-func (s *State) add(j jump) {
+func (s *clusterTime) add(j jump) {
 	if j.leadMs > s.last().leadMs+ToleranceMs {
 		s.jumpCount = min(s.jumpCount+1, maxJumps)
 		s.jumps[s.jumpCount-1] = j
 	}
 }
 
-func (s *State) last() jump { return s.jumps[max(s.jumpCount-1, 0)] }
+func (s *clusterTime) last() jump { return s.jumps[max(s.jumpCount-1, 0)] }
 
 // settle believes the jumps that are due.
-func (s *State) settle() {
+func (s *clusterTime) settle() {
 	for s.jumpCount > 0 && s.jumps[0].dueMs <= s.ElapsedMs && s.jumps[0].leadMs <= MaxForwardMs {
 		by := s.jumps[0].leadMs
 		s.SettledMs, s.jumpCount = s.SettledMs+by, s.jumpCount-1
@@ -151,19 +177,19 @@ func (s *State) settle() {
 }
 
 // Set settles the time at what an operator has confirmed.
-func (s *State) Set(nowMs int64) Rewind {
+func (s *clusterTime) Set(nowMs int64) Rewind {
 	if late := s.NowMs - nowMs; late > 0 && late <= ToleranceMs { // the command is older than its entry
 		nowMs = s.NowMs
 	}
 	back := Rewind{FromMs: max(s.NowMs, s.InheritedMs, nowMs), ToMs: nowMs, SinceMs: nowMs + 1, SettledMs: s.SettledMs}
-	*s = State{
+	*s = clusterTime{
 		NowMs: nowMs, SettledMs: nowMs, ElapsedMs: s.ElapsedMs, RevisionMs: max(s.RevisionMs, nowMs), term: s.term, monotonicMs: s.monotonicMs,
 	}
 	return back
 }
 
 // SettledSince returns the time by which a period that began at startMs ends: jumps before its start do not shorten it.
-func (s *State) SettledSince(startMs int64) int64 {
+func (s *clusterTime) SettledSince(startMs int64) int64 {
 	var lead int64
 	for _, j := range s.jumps[:s.jumpCount] {
 		if j.toMs <= startMs {
@@ -174,11 +200,11 @@ func (s *State) SettledSince(startMs int64) int64 {
 }
 
 // DueMs returns the elapsed time at which the last provisional jump is due, or 0 if there is none.
-func (s *State) DueMs() int64 { return s.last().dueMs }
+func (s *clusterTime) DueMs() int64 { return s.last().dueMs }
 
 const stateFields = 9
 
-func (s *State) fields(f *fields.Codec) {
+func (s *clusterTime) fields(f *fields.Codec) {
 	for _, v := range [...]*int64{&s.NowMs, &s.SettledMs, &s.ElapsedMs, &s.RevisionMs, &s.InheritedMs, &s.behindForMs, &s.monotonicMs} {
 		f.Int(v)
 	}
@@ -194,10 +220,10 @@ func (s *State) fields(f *fields.Codec) {
 }
 
 // Encode returns the state's record for the store.
-func (s *State) Encode() []byte { return sysrecord.Encode(stateFields, s.fields) }
+func (s *clusterTime) Encode() []byte { return encodeSystemRecord(stateFields, s.fields) }
 
-// Decode reads a record of Encode. Errors wrap fields.ErrMalformed.
-func Decode(raw []byte) (s State, err error) {
-	err = sysrecord.Decode(raw, stateFields, s.fields)
+// decodeClusterTime reads a record of Encode. Errors wrap fields.ErrMalformed.
+func decodeClusterTime(raw []byte) (s clusterTime, err error) {
+	err = decodeSystemRecord(raw, stateFields, s.fields)
 	return s, err
 }

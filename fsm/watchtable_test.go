@@ -1,13 +1,12 @@
-package watch
+package fsm
 
 import (
 	"testing"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/internal/result"
 )
 
-func ended(w *Watch) bool {
+func watchEnded(w *Watch) bool {
 	select {
 	case <-w.Done():
 		return true
@@ -17,12 +16,12 @@ func ended(w *Watch) bool {
 }
 
 func TestWatch_IsBounded(t *testing.T) {
-	table := NewTable()
+	table := newWatches()
 	for i := range maxWatches {
 		table.add(command.RequestID{byte(i), byte(i >> 8)}, 1, false)
 	}
 	w := table.add(command.RequestID{1}, 1, false)
-	if !ended(w) || w.Outcome().Kind != OutcomeClosed {
+	if !watchEnded(w) || w.Outcome().Kind != OutcomeClosed {
 		t.Fatal("one more than may be")
 	}
 	table.EndAll(OutcomeSnapshot, 1)
@@ -32,14 +31,14 @@ func TestWatch_IsBounded(t *testing.T) {
 }
 
 func TestNotify_ConflictEndsOnlyTheLocalWatch(t *testing.T) {
-	table, id := NewTable(), command.RequestID{1}
+	table, id := newWatches(), command.RequestID{1}
 	local, forwarded := table.Add(id, 1), table.AddForwarded(id, 1)
-	table.Notify([]Event{{Request: id, Result: result.Result{Err: result.ErrConflict}}})
-	if !ended(local) || ended(forwarded) {
-		t.Fatalf("local ended: %v, forwarded ended: %v", ended(local), ended(forwarded))
+	table.Notify([]watchEvent{{Request: id, Result: Result{Err: ErrConflict}}})
+	if !watchEnded(local) || watchEnded(forwarded) {
+		t.Fatalf("local ended: %v, forwarded ended: %v", watchEnded(local), watchEnded(forwarded))
 	}
-	table.Notify([]Event{{Term: 2}})
-	if !ended(forwarded) || forwarded.Outcome().Kind != OutcomeLaterTerm {
+	table.Notify([]watchEvent{{Term: 2}})
+	if !watchEnded(forwarded) || forwarded.Outcome().Kind != OutcomeLaterTerm {
 		t.Errorf("after a new term: %+v", forwarded.Outcome())
 	}
 }

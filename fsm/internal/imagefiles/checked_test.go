@@ -1,4 +1,4 @@
-package checked
+package imagefiles
 
 import (
 	"bytes"
@@ -15,7 +15,7 @@ func TestReader_ReturnsOnlyWhatWasWritten(t *testing.T) {
 		data := make([]byte, size)
 		_, _ = rand.NewChaCha8([32]byte{}).Read(data)
 		var file bytes.Buffer
-		w := NewWriter(&file, "a")
+		w := newCheckedWriter(&file, "a")
 		for piece := range slices.Chunk(data, 50_001) {
 			if _, err := w.Write(piece); err != nil {
 				t.Fatal(err)
@@ -25,12 +25,12 @@ func TestReader_ReturnsOnlyWhatWasWritten(t *testing.T) {
 			t.Fatal(err)
 		}
 		stream := file.Bytes()
-		if got, err := io.ReadAll(NewReader(bytes.NewReader(stream), "a")); err != nil || !bytes.Equal(got, data) {
+		if got, err := io.ReadAll(newCheckedReader(bytes.NewReader(stream), "a")); err != nil || !bytes.Equal(got, data) {
 			t.Fatalf("%d bytes: read %d, %v", size, len(got), err)
 		}
 		refuse := func(what string, stream []byte, label string) {
 			t.Helper()
-			if got, err := io.ReadAll(NewReader(bytes.NewReader(stream), label)); !errors.Is(err, ErrDamaged) || !bytes.HasPrefix(data, got) {
+			if got, err := io.ReadAll(newCheckedReader(bytes.NewReader(stream), label)); !errors.Is(err, ErrDamaged) || !bytes.HasPrefix(data, got) {
 				t.Fatalf("%d bytes, %s: read %d, %v", size, what, len(got), err)
 			}
 		}

@@ -1,4 +1,4 @@
-package feature
+package fsm
 
 import (
 	"testing"
@@ -7,7 +7,7 @@ import (
 )
 
 func TestLevel_ANewClusterCanBeInitialised(t *testing.T) {
-	if !Level(0).Can(&command.ClusterInit{}) {
+	if !Features(0).Can(&command.ClusterInit{}) {
 		t.Error("level 0 does not allow ClusterInit")
 	}
 }
