@@ -13,9 +13,8 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/gossip/gossiptest"
+	"github.com/hivellm/nexus/raft/rafttest"
 	"github.com/hivellm/nexus/raft/survey"
-	"github.com/hivellm/nexus/raft/tcp/tcptest"
 )
 
 // TestAddresses_AreStoredSoThatAllNodesCanRestart moves each node to another port, one at a time. No setting names the new
@@ -30,7 +29,7 @@ func TestAddresses_AreStoredSoThatAllNodesCanRestart(t *testing.T) {
 	}
 	for _, moved := range c.nodes {
 		stop(moved)
-		moved.config.PeerListen = tcptest.Reserve(t)
+		moved.config.PeerListen = rafttest.ReservePorts(t)
 		c.start(moved)
 		want := hraft.Server{Suffrage: hraft.Voter, ID: hraft.ServerID(moved.config.NodeID), Address: hraft.ServerAddress(moved.config.PeerListen)}
 		for _, node := range c.nodes {
@@ -57,7 +56,7 @@ func TestMember_IsFoundAtOtherPorts(t *testing.T) {
 	}
 	moved.Node = nil
 	old := moved.config.PeerListen
-	moved.config.PeerListen = tcptest.Reserve(t)
+	moved.config.PeerListen = rafttest.ReservePorts(t)
 	c.links.mu.Lock()
 	delete(c.links.owner, old)
 	c.links.owner[moved.config.PeerListen] = id
@@ -82,10 +81,10 @@ func TestMember_IsFoundAtOtherPorts(t *testing.T) {
 // hears them meanwhile, and must ask again all the same.
 func TestMember_IsFoundAtOtherPortsAfterACrash(t *testing.T) {
 	t.Parallel()
-	var packets gossiptest.Network
+	var packets rafttest.GossipNetwork
 	var crashed sync.Map // by gossip address
 	moveGossip := func(node *testNode) {
-		address := tcptest.Reserve(t)
+		address := rafttest.ReservePorts(t)
 		listener, err := net.Listen("tcp", address)
 		if err != nil {
 			t.Fatal(err)
@@ -110,7 +109,7 @@ func TestMember_IsFoundAtOtherPortsAfterACrash(t *testing.T) {
 	if err := moved.Close(); err != nil {
 		t.Fatal(err)
 	}
-	moved.config.PeerListen = tcptest.Reserve(t)
+	moved.config.PeerListen = rafttest.ReservePorts(t)
 	moveGossip(moved)
 	c.start(moved)
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/raft/internal/discovery"
+	"github.com/hivellm/nexus/raft/membership"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/protocol"
 )
@@ -98,7 +98,7 @@ func TestPeer_RefusesRemovedAndUnknownNodes(t *testing.T) {
 	if _, err := stranger.Call(ctx, leader.config.NodeID, peer.Control, protocol.MethodTerm, nil); peer.CodeOf(err) != peer.CodeNotMember {
 		t.Fatalf("a call by a node that is not a member: error %v, want code %q", err, peer.CodeNotMember)
 	}
-	if _, err := stranger.Call(ctx, leader.config.NodeID, peer.Control, protocol.MethodProbe, make([]byte, discovery.NonceBytes)); err != nil {
+	if _, err := stranger.Call(ctx, leader.config.NodeID, peer.Control, protocol.MethodProbe, make([]byte, membership.NonceBytes)); err != nil {
 		t.Fatalf("a probe by a node that is not a member: error %v, want none", err)
 	}
 	leader.machine.mu.Lock()
@@ -107,7 +107,7 @@ func TestPeer_RefusesRemovedAndUnknownNodes(t *testing.T) {
 	removed := c.client("stranger", leader.config.PeerListen)
 	wait(t, "a probe by a removed node to be rejected as removed", func() bool {
 		// The leader periodically closes the connections of removed nodes, which can interrupt an attempt.
-		_, err := removed.Call(testContext(t), leader.config.NodeID, peer.Control, protocol.MethodProbe, make([]byte, discovery.NonceBytes))
+		_, err := removed.Call(testContext(t), leader.config.NodeID, peer.Control, protocol.MethodProbe, make([]byte, membership.NonceBytes))
 		if err == nil {
 			t.Fatal("a probe by a removed node succeeded")
 		}

@@ -13,8 +13,8 @@ import (
 
 	"github.com/hivellm/nexus/raft/files"
 	"github.com/hivellm/nexus/raft/gossip"
-	"github.com/hivellm/nexus/raft/internal/knobs"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/protocol"
 )
 
 // Machine is the replicated state machine, as this package needs it. Apply and ApplyBatch return a []any for every command
@@ -125,7 +125,7 @@ type Config struct {
 	// GossipTransport is used instead of the ports at GossipListen, unless it is nil.
 	GossipTransport gossip.Transport
 	// Knobs are for this module's tests.
-	Knobs knobs.Knobs
+	Knobs protocol.Knobs
 }
 
 // normalize checks a configuration and fills in defaults.

@@ -20,7 +20,7 @@ import (
 
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/proposer"
-	"github.com/hivellm/nexus/raft/tcp/tcptest"
+	"github.com/hivellm/nexus/raft/rafttest"
 	"github.com/hivellm/nexus/scripts/test/leaks"
 )
 
@@ -353,7 +353,7 @@ func newCluster(t testing.TB, count int) *harness {
 // add prepares one more node.
 func (c *harness) add(id string) *testNode {
 	c.t.Helper()
-	address := tcptest.Reserve(c.t)
+	address := rafttest.ReservePorts(c.t)
 	c.links.mu.Lock()
 	c.links.owner[address] = id
 	c.links.mu.Unlock()

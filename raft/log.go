@@ -6,7 +6,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/hivellm/nexus/raft/internal/compaction"
+	"github.com/hivellm/nexus/raft/internal/maintenance"
 	"github.com/hivellm/nexus/raft/proposer"
 )
 
@@ -39,4 +39,4 @@ func (n *Node) Entries(first, last uint64, visit func(*hraft.Log) error) error {
 func (n *Node) Latencies() []prometheus.Metric { return n.engine.Latencies() }
 
 // Compactor returns the component that takes snapshots and truncates the log.
-func (n *Node) Compactor() *compaction.Compactor { return n.compactor }
+func (n *Node) Compactor() *maintenance.Compactor { return n.compactor }

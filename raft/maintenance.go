@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hivellm/nexus/raft/internal/compaction"
+	"github.com/hivellm/nexus/raft/internal/maintenance"
 	"github.com/hivellm/nexus/raft/membership"
 )
 
@@ -17,7 +17,7 @@ func (n *Node) maintain() {
 	every := time.NewTicker(maintenanceEvery)
 	defer every.Stop()
 	learners := membership.NewPromoter(n.roster, n.machine, n.monitor, membership.PromotionDelay)
-	compactions := compaction.NewSchedule(n.compactor)
+	compactions := maintenance.NewSchedule(n.compactor)
 	for {
 		select {
 		case reason := <-n.engine.RebuildRequests():

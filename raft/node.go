@@ -11,20 +11,13 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/disk"
-	"github.com/hivellm/nexus/raft/internal/compaction"
-	"github.com/hivellm/nexus/raft/internal/discovery"
 	"github.com/hivellm/nexus/raft/internal/engine"
-	"github.com/hivellm/nexus/raft/internal/greeting"
-	"github.com/hivellm/nexus/raft/internal/lifetime"
-	"github.com/hivellm/nexus/raft/internal/readindex"
-	"github.com/hivellm/nexus/raft/internal/repair"
-	"github.com/hivellm/nexus/raft/internal/transport"
+	"github.com/hivellm/nexus/raft/internal/maintenance"
 	"github.com/hivellm/nexus/raft/leadership"
 	"github.com/hivellm/nexus/raft/membership"
 	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/proposer"
 	"github.com/hivellm/nexus/raft/protocol"
-	"github.com/hivellm/nexus/raft/replication"
 	"github.com/hivellm/nexus/raft/retention"
 	"github.com/hivellm/nexus/raft/round"
 	"github.com/hivellm/nexus/raft/survey"
@@ -36,23 +29,23 @@ type Node struct {
 	config   Config
 	machine  Machine
 	store    *disk.Log
-	life     *lifetime.Group
-	promises *round.Promises      // given by reads, honoured by engine
-	progress *replication.Tracker // fed by the transport and by monitor
-	holds    *retention.Holds     // likewise; honoured by engine and compactor
+	life     *protocol.Lifetime
+	promises *round.Promises               // given by reads, honoured by engine
+	progress *retention.ReplicationTracker // fed by the transport and by monitor
+	holds    *retention.Holds              // likewise; honoured by engine and compactor
 
 	engine     *engine.Engine
 	peers      *network.Network
 	monitor    *survey.Monitor
 	leadership *leadership.Tracker
 	transferer *leadership.Transferer
-	reads      *readindex.Reader
+	reads      *leadership.Reader
 	holders    *membership.DataHolders
 	roster     *membership.Roster
-	discovery  *discovery.Agent
-	greeter    *greeting.Greeter
-	repairer   *repair.Repairer
-	compactor  *compaction.Compactor
+	discovery  *membership.Discovery
+	greeter    *membership.Greeter
+	repairer   *maintenance.Repairer
+	compactor  *maintenance.Compactor
 	proposer   *proposer.Proposer // nil until the engine has started
 
 	closing sync.Once
@@ -101,10 +94,10 @@ func (n *Node) start() error {
 		return err
 	}
 	standalone := n.peers.Listener() == nil
-	var connect func(hclog.Logger) *transport.Transport
+	var connect func(hclog.Logger) *network.Transport
 	if !standalone {
-		connect = func(logger hclog.Logger) *transport.Transport {
-			return n.peers.NewTransport(transport.Config{
+		connect = func(logger hclog.Logger) *network.Transport {
+			return n.peers.NewTransport(network.TransportConfig{
 				Engine: n.engine, Holds: n.holds, Claim: n.config.claimDisk, Progress: n.progress, Received: n.reads.NoteReceived, Logger: logger,
 			})
 		}

@@ -9,8 +9,8 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/disk"
-	"github.com/hivellm/nexus/raft/internal/discovery"
 	"github.com/hivellm/nexus/raft/internal/engine"
+	"github.com/hivellm/nexus/raft/membership"
 	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -80,7 +80,7 @@ func (l *StoppedLog) Close() error { return l.store.Close() }
 
 // Answers reports whether a member accepts a TLS connection from the given identity, which shows that it is running.
 func Answers(ctx context.Context, identity peer.Identity, member network.Contact) bool {
-	ctx, cancel := context.WithTimeout(ctx, discovery.ProbeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, membership.ProbeTimeout)
 	defer cancel()
 	client := peer.NewClient(peer.ClientConfig{Identity: identity})
 	defer client.Close()
@@ -96,7 +96,7 @@ func Answers(ctx context.Context, identity peer.Identity, member network.Contact
 func ClusterExists(ctx context.Context, identity peer.Identity, secret []byte, addresses []string) (bool, error) {
 	client := peer.NewClient(peer.ClientConfig{Identity: identity})
 	defer client.Close()
-	return discovery.ClusterExists(ctx, discovery.Config{ClusterID: identity.ClusterID, ClusterSecret: secret}, client, addresses)
+	return membership.ClusterExists(ctx, membership.DiscoveryConfig{ClusterID: identity.ClusterID, ClusterSecret: secret}, client, addresses)
 }
 
 // Seed initializes a data directory without a log as that of a voter whose history starts with the machine's current state (R27).

@@ -4,19 +4,12 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/raft/disk"
-	"github.com/hivellm/nexus/raft/internal/compaction"
-	"github.com/hivellm/nexus/raft/internal/discovery"
 	"github.com/hivellm/nexus/raft/internal/engine"
-	"github.com/hivellm/nexus/raft/internal/greeting"
-	"github.com/hivellm/nexus/raft/internal/lifetime"
-	"github.com/hivellm/nexus/raft/internal/readindex"
-	"github.com/hivellm/nexus/raft/internal/repair"
-	"github.com/hivellm/nexus/raft/internal/transport"
+	"github.com/hivellm/nexus/raft/internal/maintenance"
 	"github.com/hivellm/nexus/raft/leadership"
 	"github.com/hivellm/nexus/raft/membership"
 	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/protocol"
-	"github.com/hivellm/nexus/raft/replication"
 	"github.com/hivellm/nexus/raft/retention"
 	"github.com/hivellm/nexus/raft/round"
 	"github.com/hivellm/nexus/raft/survey"
@@ -26,7 +19,7 @@ import (
 // newNode creates the components of a node, each from those before it. It opens no port and starts no goroutine.
 func newNode(c Config, machine Machine, store *disk.Log) *Node {
 	n := &Node{
-		config: c, machine: machine, store: store, life: lifetime.New(), promises: round.NewPromises(), progress: new(replication.Tracker),
+		config: c, machine: machine, store: store, life: protocol.NewLifetime(), promises: round.NewPromises(), progress: new(retention.ReplicationTracker),
 		created: time.Now(),
 	}
 	store.AwaitRoomWith(c.Disk.Await)
@@ -55,25 +48,25 @@ func newNode(c Config, machine Machine, store *disk.Log) *Node {
 	n.transferer = leadership.NewTransferer(leadership.TransferConfig{
 		NodeID: c.NodeID, Factor: factor, Disk: c.Disk, Unfit: c.Unfit, Logger: c.Logger,
 	}, n.life, machine, n.engine, n.peers, n.monitor)
-	n.reads = readindex.New(readindex.Config{
+	n.reads = leadership.NewReader(leadership.ReaderConfig{
 		NodeID: c.NodeID, NoReadLease: c.NoReadLease, Watched: c.Watched,
 	}, n.life, machine, n.engine, n.peers, n.leadership, n.promises)
 
 	members := membership.Config{NodeID: c.NodeID, Logger: c.Logger}
 	n.holders = membership.NewDataHolders(members, n.life, store, n.engine, n.monitor)
 	n.roster = membership.NewRoster(members, n.life, n.engine, n.peers, n.leadership, n.holders)
-	n.discovery = discovery.New(discovery.Config{
+	n.discovery = membership.NewDiscovery(membership.DiscoveryConfig{
 		NodeID: c.NodeID, Name: c.Name, ClusterID: c.ClusterID, DataDir: c.DataDir, ClusterSecret: c.ClusterSecret,
 		Bootstrap: c.Bootstrap, SoleBootstrapper: c.SoleBootstrapper, Peers: c.Peers, Join: c.Join, Logger: c.Logger,
 	}, n.life, machine, n.engine, n.peers, n.holders)
 
-	n.greeter = greeting.New(greeting.Config{
+	n.greeter = membership.NewGreeter(membership.GreeterConfig{
 		NodeID: c.NodeID, DataDir: c.DataDir, Peers: c.Peers, Join: c.Join, Factor: factor, Fatal: c.Fatal, Logger: c.Logger,
 	}, n.life, machine, store, n.engine, n.peers)
-	n.repairer = repair.New(repair.Config{
+	n.repairer = maintenance.NewRepairer(maintenance.RepairerConfig{
 		NodeID: c.NodeID, DataDir: c.DataDir, Peers: c.Peers, Join: c.Join, Factor: factor, Snapshots: c.Snapshots, Logger: c.Logger,
 	}, n.life, machine, store, n.engine, n.peers)
-	n.compactor = compaction.New(compaction.Config{
+	n.compactor = maintenance.NewCompactor(maintenance.CompactorConfig{
 		Space: c.measuredDisk, Disk: c.Disk, SnapshotEntries: c.Knobs.SnapshotEntries, Logger: c.Logger,
 		SlowestApplied: n.monitor.SlowestApplied, Holds: n.holds,
 	}, n.life, store, n.engine)
@@ -89,6 +82,6 @@ func (n *Node) registerMethods() {
 	n.peers.HandleCall(protocol.MethodProbe, tenancy.FunctionPeerBootstrap, n.discovery.ServeProbe)
 	n.peers.HandleCall(protocol.MethodJoin, tenancy.FunctionPeerBootstrap, n.roster.ServeJoin)
 	// A node that joins knows no members before it has its snapshot.
-	n.peers.HandleCall(protocol.MethodRoom, tenancy.FunctionPeerBootstrap, transport.ClaimRoom(roomMaker{n}.makeRoom).Serve)
+	n.peers.HandleCall(protocol.MethodRoom, tenancy.FunctionPeerBootstrap, network.ClaimRoom(roomMaker{n}.makeRoom).Serve)
 	n.peers.HandleCall(protocol.MethodEntry, tenancy.FunctionPeerRaft, n.repairer.ServeEntry)
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/mcp"
 	"github.com/hivellm/nexus/raft"
-	"github.com/hivellm/nexus/raft/gossip/gossiptest"
+	"github.com/hivellm/nexus/raft/rafttest"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -111,7 +111,7 @@ func StartWith(t testing.TB, n int, options Options) *Cluster {
 	if c.Links == nil {
 		c.Links = newLinks(options.Network)
 		if options.Network != nil {
-			t.Cleanup(func() { time.Sleep(gossiptest.Linger) })
+			t.Cleanup(func() { time.Sleep(rafttest.GossipLinger) })
 		}
 	}
 	c.provision(t, n)

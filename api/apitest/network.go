@@ -11,10 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/raft/gossip/gossiptest"
 	"github.com/hivellm/nexus/raft/peer"
+	"github.com/hivellm/nexus/raft/rafttest"
 	"github.com/hivellm/nexus/raft/tcp"
-	"github.com/hivellm/nexus/raft/tcp/tcptest"
 )
 
 // Network is a network in memory, for clusters in a testing/synctest bubble, whose clock stands still while a goroutine
@@ -23,7 +22,7 @@ type Network struct {
 	// Delay returns the latency of what is sent now; nil for none. Set it before the first Listen.
 	Delay func() time.Duration
 
-	gossip gossiptest.Network
+	gossip rafttest.GossipNetwork
 	mu     sync.Mutex
 	ports  map[string]*port // guarded by mu, by address
 }
@@ -32,7 +31,7 @@ type Network struct {
 func (n *Network) address(t testing.TB, port int) string {
 	t.Helper()
 	if n == nil {
-		return tcptest.Reserve(t)
+		return rafttest.ReservePorts(t)
 	}
 	return fmt.Sprintf("127.0.0.1:%d", port)
 }

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/raft/replication"
 	"github.com/hivellm/nexus/raft/retention"
 )
 
@@ -19,10 +18,10 @@ func TestChecks_DescribeWhoCatchesUp(t *testing.T) {
 			w.e.Backups, w.e.TargetBacklog = backupFacts{Target: "b/", Known: true}, gaining
 		},
 		"warning lag n1: is 9 entries behind and needs 1.0 KiB of log, not gaining on the writes; writes are slowed for it": func(w *world) {
-			w.m.Behind, w.m.Progress = 9, &replication.Progress{Backlog: retention.Status{LogBytes: 1024, Replaying: true, Slowing: true}}
+			w.m.Behind, w.m.Progress = 9, &retention.Progress{Backlog: retention.Status{LogBytes: 1024, Replaying: true, Slowing: true}}
 		},
 		"(1 B of 2 B sent), and then needs more log than is kept for it": func(w *world) {
-			w.m.Progress = &replication.Progress{BytesPerSecond: 1, Backlog: retention.Status{SnapshotBytes: 2, SentBytes: 1, Dropped: true}}
+			w.m.Progress = &retention.Progress{BytesPerSecond: 1, Backlog: retention.Status{SnapshotBytes: 2, SentBytes: 1, Dropped: true}}
 		},
 	} {
 		if got := complaints(t, change); !strings.Contains(got, want) {

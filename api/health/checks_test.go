@@ -12,8 +12,8 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft"
-	"github.com/hivellm/nexus/raft/replication"
 	"github.com/hivellm/nexus/raft/reserve"
+	"github.com/hivellm/nexus/raft/retention"
 	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -92,10 +92,10 @@ func TestChecks_NameEachFault(t *testing.T) {
 		{"warning backups n1: old backups are not deleted", func(w *world) { w.e.Backups = backups(func(b *Backups) { b.PruneError = "403" }) }},
 		{"warning quorum: 2 of 2 voters, tolerates 0 failures", func(w *world) { w.m.Voter = false }},
 		{"warning lag n1: is 5000 entries behind and is catching up at 900 entries/s, about 7s left", func(w *world) {
-			w.m.Behind, w.m.Progress = 5000, &replication.Progress{EntriesPerSecond: 900, Left: 7 * time.Second}
+			w.m.Behind, w.m.Progress = 5000, &retention.Progress{EntriesPerSecond: 900, Left: 7 * time.Second}
 		}},
 		{"warning lag n1: receives a snapshot at 2.0 MiB/s, about 1m0s left", func(w *world) {
-			w.m.State, w.m.Progress = survey.StateSuspect, &replication.Progress{BytesPerSecond: 2 << 20, Left: time.Minute}
+			w.m.State, w.m.Progress = survey.StateSuspect, &retention.Progress{BytesPerSecond: 2 << 20, Left: time.Minute}
 		}},
 		{"warning erasure n1: it is starting", func(w *world) { w.e.Erasure = nil }},
 		{"warning erasure n1: overdue since 2027-01-31T12:00:00Z: it waits for n2", func(w *world) {

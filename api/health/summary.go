@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/raft/replication"
 	"github.com/hivellm/nexus/raft/reserve"
+	"github.com/hivellm/nexus/raft/retention"
 	"github.com/hivellm/nexus/raft/survey"
 )
 
@@ -121,7 +121,7 @@ func Note(m survey.Member) string {
 	return fmt.Sprintf("is %d entries behind and is catching up %s", m.Behind, pace(*m.Progress))
 }
 
-func pace(p replication.Progress) string {
+func pace(p retention.Progress) string {
 	speed := fmt.Sprintf("at %.0f entries/s", p.EntriesPerSecond)
 	if p.BytesPerSecond > 0 {
 		speed = "at " + Size(uint64(p.BytesPerSecond)) + "/s"

@@ -14,7 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/raft/replication"
+	"github.com/hivellm/nexus/raft/retention"
 	"github.com/hivellm/nexus/raft/survey"
 )
 
@@ -29,7 +29,7 @@ func (clusterHandlers) From(s *Server) clusterHandlers {
 	return clusterHandlers{s.service, s.cells, s.nodeID}
 }
 
-func progressRowOf(p *replication.Progress) *types.Progress {
+func progressRowOf(p *retention.Progress) *types.Progress {
 	if p == nil {
 		return nil
 	}

@@ -15,7 +15,7 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 
 	"github.com/hivellm/nexus/raft/files"
-	"github.com/hivellm/nexus/raft/internal/knobs"
+	"github.com/hivellm/nexus/raft/protocol"
 )
 
 // HangLimit is how long a log write may take before it counts as stalled. Large writes get extra time for a slow disk.
@@ -44,7 +44,7 @@ type Log struct {
 	room   func() bool            // nil: nobody waits for room
 
 	watchdog  *files.Watchdog
-	delay     func()      // knobs.Knobs.DelayWrite
+	delay     func()      // protocol.Knobs.DelayWrite
 	truncated atomic.Bool // entries at the end were deleted, and none has been appended since
 
 	scanning atomic.Bool // count the entries that are read
@@ -57,11 +57,11 @@ type Log struct {
 
 // Open opens the log in a directory. It calls fatal, at most once per write, for a write that fails or hangs for minutes.
 func Open(directory string, fatal func(reason string)) (*Log, error) {
-	return OpenThrough(files.System{}, directory, &files.Watchdog{Fatal: fatal}, knobs.Knobs{})
+	return OpenThrough(files.System{}, directory, &files.Watchdog{Fatal: fatal}, protocol.Knobs{})
 }
 
 // OpenThrough is Open with the files and the watchdog of a node.
-func OpenThrough(on files.System, directory string, watchdog *files.Watchdog, tests knobs.Knobs) (*Log, error) {
+func OpenThrough(on files.System, directory string, watchdog *files.Watchdog, tests protocol.Knobs) (*Log, error) {
 	log, err := openWith(directory, segmentOptions{boltFiles: boltFiles{system: on}, files: segmentFiles{on}, sizeBytes: segmentBytes}, watchdog.Fatal)
 	if err == nil {
 		log.watchdog, log.delay = watchdog, tests.DelayWrite

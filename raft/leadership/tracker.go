@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/raft/internal/engine"
-	"github.com/hivellm/nexus/raft/internal/lifetime"
 	"github.com/hivellm/nexus/raft/protocol"
 	"github.com/hivellm/nexus/raft/survey"
 )
@@ -42,7 +41,7 @@ type TermMachine interface {
 // Tracker opens terms and reports leadership. It is safe for concurrent use.
 type Tracker struct {
 	config  TrackerConfig
-	life    *lifetime.Group
+	life    *protocol.Lifetime
 	machine TermMachine
 	engine  *engine.Engine
 	monitor *survey.Monitor
@@ -51,7 +50,7 @@ type Tracker struct {
 }
 
 // NewTracker returns a tracker. The caller must run Run.
-func NewTracker(config TrackerConfig, life *lifetime.Group, machine TermMachine, engine *engine.Engine, monitor *survey.Monitor) *Tracker {
+func NewTracker(config TrackerConfig, life *protocol.Lifetime, machine TermMachine, engine *engine.Engine, monitor *survey.Monitor) *Tracker {
 	return &Tracker{
 		config: config, life: life, machine: machine, engine: engine, monitor: monitor,
 		published: published{changed: make(chan struct{})},

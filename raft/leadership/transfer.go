@@ -9,7 +9,6 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/internal/engine"
-	"github.com/hivellm/nexus/raft/internal/lifetime"
 	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/protocol"
@@ -34,7 +33,7 @@ type DrainMachine interface {
 // Transferer moves leadership to another voter. It is safe for concurrent use, except for CheckFitness.
 type Transferer struct {
 	config  TransferConfig
-	life    *lifetime.Group
+	life    *protocol.Lifetime
 	machine DrainMachine
 	engine  *engine.Engine
 	peers   *network.Network
@@ -44,7 +43,7 @@ type Transferer struct {
 }
 
 // NewTransferer returns a transferer. The caller must register ServeTransfer.
-func NewTransferer(config TransferConfig, life *lifetime.Group, machine DrainMachine, engine *engine.Engine, peers *network.Network,
+func NewTransferer(config TransferConfig, life *protocol.Lifetime, machine DrainMachine, engine *engine.Engine, peers *network.Network,
 	monitor *survey.Monitor) *Transferer {
 	return &Transferer{config: config, life: life, machine: machine, engine: engine, peers: peers, monitor: monitor}
 }
@@ -162,7 +161,7 @@ func (t *Transferer) awaitCatchUp(ctx context.Context, nodeID string) error {
 		if status != nil && max(status.Last, status.Commit) >= last {
 			return nil
 		}
-		if !lifetime.Sleep(ctx, catchUpPoll) {
+		if !protocol.Sleep(ctx, catchUpPoll) {
 			return fmt.Errorf("transfer leadership: node %s did not catch up with the log in time", nodeID)
 		}
 	}

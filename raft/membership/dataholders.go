@@ -7,7 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/engine"
-	"github.com/hivellm/nexus/raft/internal/lifetime"
+	"github.com/hivellm/nexus/raft/protocol"
 	"github.com/hivellm/nexus/raft/survey"
 )
 
@@ -18,7 +18,7 @@ const dataHolderKey = "nexus/seen/"
 // acknowledged or for whom it voted, and could contradict both if it returned under its old id. It is safe for concurrent use.
 type DataHolders struct {
 	config  Config
-	life    *lifetime.Group
+	life    *protocol.Lifetime
 	store   *disk.Log
 	engine  *engine.Engine
 	monitor *survey.Monitor
@@ -28,7 +28,7 @@ type DataHolders struct {
 }
 
 // NewDataHolders returns the records in store. The caller must call Refresh periodically.
-func NewDataHolders(config Config, life *lifetime.Group, store *disk.Log, engine *engine.Engine, monitor *survey.Monitor) *DataHolders {
+func NewDataHolders(config Config, life *protocol.Lifetime, store *disk.Log, engine *engine.Engine, monitor *survey.Monitor) *DataHolders {
 	return &DataHolders{config: config, life: life, store: store, engine: engine, monitor: monitor, known: map[string]bool{}}
 }
 

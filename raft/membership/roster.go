@@ -10,7 +10,6 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/hivellm/nexus/raft/internal/engine"
-	"github.com/hivellm/nexus/raft/internal/lifetime"
 	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/protocol"
@@ -30,7 +29,7 @@ type Leadership interface {
 // Roster reads and changes the Raft configuration. It is safe for concurrent use.
 type Roster struct {
 	config     Config
-	life       *lifetime.Group
+	life       *protocol.Lifetime
 	engine     *engine.Engine
 	peers      *network.Network
 	leadership Leadership
@@ -41,7 +40,7 @@ type Roster struct {
 }
 
 // NewRoster returns a roster. The caller must register ServeJoin.
-func NewRoster(config Config, life *lifetime.Group, engine *engine.Engine, peers *network.Network, leadership Leadership,
+func NewRoster(config Config, life *protocol.Lifetime, engine *engine.Engine, peers *network.Network, leadership Leadership,
 	holders *DataHolders) *Roster {
 	return &Roster{config: config, life: life, engine: engine, peers: peers, leadership: leadership, holders: holders, removing: semaphore.NewWeighted(1)}
 }

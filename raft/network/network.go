@@ -12,7 +12,6 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/gossip"
-	"github.com/hivellm/nexus/raft/internal/transport"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/tcp"
 )
@@ -43,7 +42,7 @@ type Engine interface {
 	Server(nodeID string) (hraft.Server, bool)
 	IsMember(nodeID string) bool
 	LeaderID() string
-	Transport() *transport.Transport
+	Transport() *Transport
 }
 
 // Network connects a node to the other nodes. It is safe for concurrent use.
@@ -115,9 +114,9 @@ func (n *Network) StartGossip() error {
 }
 
 // NewTransport returns a transport for one Raft instance, and fills in the fields of c that concern the peer port, which must be open.
-func (n *Network) NewTransport(c transport.Config) *transport.Transport {
+func (n *Network) NewTransport(c TransportConfig) *Transport {
 	c.Listener, c.Client, c.Advertise, c.Resolve = n.listener, n.client, n.advertise, n.Address
-	return transport.New(c)
+	return NewTransport(c)
 }
 
 // Listener returns the listener of the peer port, or nil without one.

@@ -9,11 +9,9 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/internal/engine"
-	"github.com/hivellm/nexus/raft/internal/lifetime"
 	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/protocol"
-	"github.com/hivellm/nexus/raft/replication"
 	"github.com/hivellm/nexus/raft/reserve"
 	"github.com/hivellm/nexus/raft/retention"
 )
@@ -51,11 +49,11 @@ type Machine interface {
 // Monitor surveys the members of the cluster. It is safe for concurrent use.
 type Monitor struct {
 	config   Config
-	life     *lifetime.Group
+	life     *protocol.Lifetime
 	machine  Machine
 	engine   *engine.Engine
 	peers    *network.Network
-	progress *replication.Tracker
+	progress *retention.ReplicationTracker
 
 	claims claims
 
@@ -64,7 +62,7 @@ type Monitor struct {
 }
 
 // New returns a monitor. The caller must run Run and register ServeStatus.
-func New(config Config, life *lifetime.Group, machine Machine, engine *engine.Engine, peers *network.Network, progress *replication.Tracker) *Monitor {
+func New(config Config, life *protocol.Lifetime, machine Machine, engine *engine.Engine, peers *network.Network, progress *retention.ReplicationTracker) *Monitor {
 	return &Monitor{config: config, life: life, machine: machine, engine: engine, peers: peers, progress: progress}
 }
 
@@ -171,7 +169,7 @@ func (m *Monitor) addProgress(members []Member, answers []*Report) {
 		member.Stalled = member.Disk == reserve.Full || member.DiskStall > 0
 		if progress, known := leader.Followers[member.ID]; known {
 			member.Progress = &progress
-			member.Stalled = member.Stalled || progress.Silence > max(replication.StallAfter, m.config.Factor.Scale(replication.StallAfter))
+			member.Stalled = member.Stalled || progress.Silence > max(retention.StallAfter, m.config.Factor.Scale(retention.StallAfter))
 		}
 	}
 }

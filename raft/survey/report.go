@@ -9,8 +9,8 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/raft/protocol"
-	"github.com/hivellm/nexus/raft/replication"
 	"github.com/hivellm/nexus/raft/reserve"
+	"github.com/hivellm/nexus/raft/retention"
 )
 
 // firstLevel is the feature level of a node that does not report one.
@@ -31,17 +31,17 @@ type Report struct {
 	Level    uint32 `msgpack:"level"`    // absent means firstLevel
 	Bolt     string `msgpack:"bolt"`
 
-	Revision          string                          `msgpack:"revision"`
-	Disk              reserve.State                   `msgpack:"disk"`
-	DiskTotal         uint64                          `msgpack:"disk_total"`
-	DiskNeeded        uint64                          `msgpack:"disk_needed,omitempty"`
-	DiskTight         bool                            `msgpack:"disk_tight,omitempty"`
-	DiskStall         time.Duration                   `msgpack:"disk_stall,omitempty"`
-	Damaged           bool                            `msgpack:"damaged,omitempty"`
-	CertificateExpiry time.Time                       `msgpack:"certificate_expiry,omitempty"`
-	AuthorityExpiry   time.Time                       `msgpack:"authority_expiry,omitempty"`
-	Term              uint64                          `msgpack:"term"`
-	Followers         map[string]replication.Progress `msgpack:"followers"` // nil unless it leads
+	Revision          string                        `msgpack:"revision"`
+	Disk              reserve.State                 `msgpack:"disk"`
+	DiskTotal         uint64                        `msgpack:"disk_total"`
+	DiskNeeded        uint64                        `msgpack:"disk_needed,omitempty"`
+	DiskTight         bool                          `msgpack:"disk_tight,omitempty"`
+	DiskStall         time.Duration                 `msgpack:"disk_stall,omitempty"`
+	Damaged           bool                          `msgpack:"damaged,omitempty"`
+	CertificateExpiry time.Time                     `msgpack:"certificate_expiry,omitempty"`
+	AuthorityExpiry   time.Time                     `msgpack:"authority_expiry,omitempty"`
+	Term              uint64                        `msgpack:"term"`
+	Followers         map[string]retention.Progress `msgpack:"followers"` // nil unless it leads
 
 	clockOffset time.Duration // estimated by the node that asked
 }
@@ -106,12 +106,12 @@ func (m *Monitor) ownReport() Report {
 }
 
 // followers returns the replication progress of the other members, or nil unless this node leads.
-func (m *Monitor) followers() map[string]replication.Progress {
+func (m *Monitor) followers() map[string]retention.Progress {
 	term, elected := m.engine.Elected()
 	if !elected {
 		return nil
 	}
-	all := map[string]replication.Progress{}
+	all := map[string]retention.Progress{}
 	for _, server := range m.engine.Servers() {
 		if id := string(server.ID); id != m.config.NodeID {
 			if progress, ok := m.progress.Progress(term, id); ok {

@@ -3,8 +3,8 @@ package survey
 import (
 	"time"
 
-	"github.com/hivellm/nexus/raft/replication"
 	"github.com/hivellm/nexus/raft/reserve"
+	"github.com/hivellm/nexus/raft/retention"
 )
 
 // Roles and states of members in the status.
@@ -43,8 +43,8 @@ type Member struct {
 	ClockOffset                        time.Duration // how far its clock is ahead of this node's
 	CertificateExpiry, AuthorityExpiry time.Time
 
-	Progress *replication.Progress // nil for the leader, and if the leader did not report it
-	Stalled  bool                  // it does not replicate the log, even if it answers
+	Progress *retention.Progress // nil for the leader, and if the leader did not report it
+	Stalled  bool                // it does not replicate the log, even if it answers
 	// DiskStall is how long a stalled call to its disk has taken so far; 0 if there is none.
 	DiskStall time.Duration
 	// Damaged means that some of its data cannot be read, or differs from that of the others.

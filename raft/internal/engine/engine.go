@@ -12,7 +12,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/hivellm/nexus/raft/disk"
-	"github.com/hivellm/nexus/raft/internal/transport"
+	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/protocol"
 	"github.com/hivellm/nexus/raft/retention"
 	"github.com/hivellm/nexus/raft/round"
@@ -42,7 +42,7 @@ type Engine struct {
 	machine  Machine
 	store    *disk.Log
 	promises *round.Promises
-	connect  func(hclog.Logger) *transport.Transport // set by Start; nil without a peer port
+	connect  func(hclog.Logger) *network.Transport // set by Start; nil without a peer port
 
 	current    atomic.Pointer[instance] // nil until Start
 	notify     chan bool
@@ -65,7 +65,7 @@ type Engine struct {
 type instance struct {
 	raft      *hraft.Raft
 	log       retainedLog
-	transport *transport.Transport // nil without a peer port
+	transport *network.Transport // nil without a peer port
 }
 
 // signalBuffer keeps the library from blocking while a leadership signal is handled.
@@ -80,7 +80,7 @@ func New(config Config, machine Machine, store *disk.Log, promises *round.Promis
 }
 
 // Start starts the first instance. connect creates the transport for each instance; it is nil for a node without a peer port.
-func (e *Engine) Start(connect func(hclog.Logger) *transport.Transport) error {
+func (e *Engine) Start(connect func(hclog.Logger) *network.Transport) error {
 	e.connect = connect
 	first, err := e.newInstance()
 	if err != nil {
@@ -97,7 +97,7 @@ func (e *Engine) Started() bool { return e.current.Load() != nil }
 func (e *Engine) Raft() *hraft.Raft { return e.current.Load().raft }
 
 // Transport returns the transport of the current instance, or nil before Start and without a peer port.
-func (e *Engine) Transport() *transport.Transport {
+func (e *Engine) Transport() *network.Transport {
 	if running := e.current.Load(); running != nil {
 		return running.transport
 	}

@@ -7,7 +7,7 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/internal/transport"
+	"github.com/hivellm/nexus/raft/network"
 )
 
 // Snapshots returns the snapshot store as the library sees it, which watches installs.
@@ -63,7 +63,7 @@ func (s watchedSnapshots) Create(version hraft.SnapshotVersion, index, term uint
 	if err != nil {
 		return nil, err
 	}
-	watched := newInstallSink(sink, s.engine.config.Factor.Scale(transport.IdleLimit), s.engine.abortInstall)
+	watched := newInstallSink(sink, s.engine.config.Factor.Scale(network.IdleLimit), s.engine.abortInstall)
 	watched.install = func() {
 		if s.engine.installs.begin(s.engine.store.Stored()) {
 			s.engine.RequestRebuild("it installs snapshots without making progress")
@@ -109,7 +109,7 @@ func (s ownSnapshot) Persist(sink hraft.SnapshotSink) error {
 // would otherwise block for hours.
 func (e *Engine) abortInstall() {
 	if current := e.Transport(); current != nil {
-		e.config.Logger.Warn("aborting a snapshot install that makes no progress", "limit", transport.IdleLimit)
+		e.config.Logger.Warn("aborting a snapshot install that makes no progress", "limit", network.IdleLimit)
 		current.CloseInbound()
 	}
 }

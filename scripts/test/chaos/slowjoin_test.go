@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/raft/tcp/tcptest"
+	"github.com/hivellm/nexus/raft/rafttest"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
@@ -103,7 +103,7 @@ func startCreditLink(t *testing.T) *creditLink {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := &creditLink{from: listener.Addr().String(), to: tcptest.Reserve(t)}
+	l := &creditLink{from: listener.Addr().String(), to: rafttest.ReservePorts(t)}
 	var running sync.WaitGroup
 	t.Cleanup(func() {
 		_ = listener.Close()

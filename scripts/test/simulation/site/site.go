@@ -16,13 +16,13 @@ import (
 
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/hivehub"
-	"github.com/hivellm/nexus/raft/gossip/gossiptest"
+	"github.com/hivellm/nexus/raft/rafttest"
 )
 
 // Site is a set of hosts on one network. It is safe for concurrent use.
 type Site struct {
 	network apitest.Network
-	gossip  gossiptest.Network
+	gossip  rafttest.GossipNetwork
 	latency atomic.Int64
 	log     slog.Handler
 	servers []*http.Server
@@ -71,7 +71,7 @@ func (s *Site) Close() {
 }
 
 // AwaitGoroutines waits for those that libraries leave behind after Close, as a bubble demands.
-func (*Site) AwaitGoroutines() { time.Sleep(gossiptest.Linger + time.Minute) }
+func (*Site) AwaitGoroutines() { time.Sleep(rafttest.GossipLinger + time.Minute) }
 
 // Seen lists what has happened: "command KIND" for each kind that a node has applied, and "METHOD PATH" for each request other
 // than a GET that has succeeded.
