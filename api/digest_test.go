@@ -8,7 +8,6 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/fsm/fsmtest"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -44,7 +43,7 @@ func (c *infirmary) harm(t *testing.T, n *apitest.Node) {
 	t.Helper()
 	apitest.WaitFor(t, "the text there", func() bool { got, err := local(n, c.key); return err == nil && got.text() == `["`+soundText+`"]` })
 	n.Stop(t)
-	if err := fsmtest.ChangeProperty(n.MachineDir(), c.account.ID, 0, soundText, sickText); err != nil {
+	if err := apitest.ChangeProperty(n.MachineDir(), c.account.ID, 0, soundText, sickText); err != nil {
 		t.Fatal(err)
 	}
 	n.Restart(t)

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/graph/internal/btree"
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // maxDelta is how many lists of a page may differ from its base. More make a write cheaper, and leave more unused bytes in the base.
@@ -102,7 +102,7 @@ func (p *edgePage) trim() {
 	for _, h := range p.hubs {
 		held -= h.memory()
 	}
-	if 3*held > 4*heapsize.Of(uint64(p.baseBytes(p.list))) {
+	if 3*held > 4*inmemory.HeapSize(uint64(p.baseBytes(p.list))) {
 		p.merge()
 	}
 }

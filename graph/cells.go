@@ -3,7 +3,7 @@ package graph
 import (
 	"slices"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -31,8 +31,8 @@ func (c *Cells) memory() uint64 {
 	if c == nil {
 		return 0
 	}
-	return cellsEntryBytes + heapsize.For[Cells]() + heapsize.Of(uint64(len(c.Missing))) +
-		heapsize.Of(uint64(2*len(c.Codes)+8*len(c.Integers)+8*len(c.Floats)))
+	return cellsEntryBytes + inmemory.HeapSizeFor[Cells]() + inmemory.HeapSize(uint64(len(c.Missing))) +
+		inmemory.HeapSize(uint64(2*len(c.Codes)+8*len(c.Integers)+8*len(c.Floats)))
 }
 
 // numberCells returns the cells AsNumbers of encoded values.
@@ -100,7 +100,7 @@ func (d *dictionary) cells(values [][]byte, nodes uint64) *Cells {
 			}
 			code = uint16(len(d.codes))
 			d.codes[string(raw)] = code
-			d.bytes += codeEntryBytes + heapsize.Of(uint64(len(raw)))
+			d.bytes += codeEntryBytes + inmemory.HeapSize(uint64(len(raw)))
 		}
 		codes[row] = code
 	}

@@ -4,7 +4,7 @@ import (
 	"math/bits"
 	"unsafe"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // Before a version is frozen, the pages that were written are compacted (docs/specs/reclaiming.md). The work depends only on what
@@ -171,5 +171,5 @@ func collapse(r *radix, at position, i uint64) {
 		}
 	}
 	at.entries[i], at.inner, at.edition = only, at.inner&^(1<<i), max(at.edition, b.edition)
-	r.bytes -= heapsize.For[branch]()
+	r.bytes -= inmemory.HeapSizeFor[branch]()
 }

@@ -1,6 +1,6 @@
 package graph
 
-import "github.com/hivellm/nexus/graph/internal/heapsize"
+import "github.com/hivellm/nexus/graph/internal/inmemory"
 
 // RecountMemory computes the memory that Graph tracks incrementally: pages, their content, and sets.
 func (g *Graph) RecountMemory() (kept, counted uint64) {
@@ -18,13 +18,13 @@ func (g *Graph) RecountMemory() (kept, counted uint64) {
 		return total
 	})
 	counted += recountSpine(&g.relationships, pageBytes[relationshipPage])
-	counted += recountSpine(&g.keyUses.pages, func(*tablePage[uint64]) uint64 { return heapsize.For[tablePage[uint64]]() })
+	counted += recountSpine(&g.keyUses.pages, func(*tablePage[uint64]) uint64 { return inmemory.HeapSizeFor[tablePage[uint64]]() })
 	for _, sets := range []*table[idSet]{&g.labelSets, &g.typeSets} {
 		counted += recountSpine(&sets.pages, func(p *tablePage[idSet]) (total uint64) {
 			for i := range p.items {
 				total += recountSpine(&p.items[i].pages, pageBytes[bitPage])
 			}
-			return total + heapsize.For[tablePage[idSet]]()
+			return total + inmemory.HeapSizeFor[tablePage[idSet]]()
 		})
 	}
 	return kept, counted
@@ -45,7 +45,7 @@ func recountBranch(b *branch) uint64 {
 	if b.dirty != 0 {
 		panic("a frozen version has a dirty branch")
 	}
-	total := heapsize.For[branch]()
+	total := inmemory.HeapSizeFor[branch]()
 	for i := range uint64(fan) {
 		total += recountBranch(b.child(i))
 	}

@@ -4,7 +4,7 @@ import (
 	"unsafe"
 
 	"github.com/hivellm/nexus/graph/internal/btree"
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 	"github.com/hivellm/nexus/graph/internal/recordkey"
 )
 
@@ -66,7 +66,7 @@ func (g *Graph) unbuiltBytes(x *Index) uint64 {
 		return 0
 	}
 	key := x.bytes/entries - indexEntryBytes + entryIDBytes
-	return btree.BytesOf[string, struct{}](entries) + entries*heapsize.Of(key)
+	return btree.BytesOf[string, struct{}](entries) + entries*inmemory.HeapSize(key)
 }
 
 // The memory of an entity, in addition to the bytes of its record, as EstimateMemory assumes it: its share of pages and
@@ -86,20 +86,20 @@ func EstimateMemory(m Meta) uint64 {
 
 // memory returns the memory of a page's records.
 func (p *packed) memory() uint64 {
-	total := heapsize.Of(uint64(cap(p.arena))) + uint64(p.slabBytes)
+	total := inmemory.HeapSize(uint64(cap(p.arena))) + uint64(p.slabBytes)
 	if len(p.large) > 0 {
-		total += heapsize.Of(uint64(cap(p.large)) * uint64(unsafe.Sizeof(largeRecord{})))
+		total += inmemory.HeapSize(uint64(cap(p.large)) * uint64(unsafe.Sizeof(largeRecord{})))
 		for i := range p.large {
-			total += heapsize.Of(uint64(p.large[i].ownBytes()))
+			total += inmemory.HeapSize(uint64(p.large[i].ownBytes()))
 		}
 	}
 	return total
 }
 
-func (l edgeList) memory() uint64 { return heapsize.Of(uint64(cap(l))) }
+func (l edgeList) memory() uint64 { return inmemory.HeapSize(uint64(cap(l))) }
 
 func (h *hub) memory() uint64 {
-	return heapsize.For[hub]() + h.leafBytes + btree.Bytes(&h.leaves[Outgoing], nil) + btree.Bytes(&h.leaves[Incoming], nil) + btree.Bytes(&h.counts, nil)
+	return inmemory.HeapSizeFor[hub]() + h.leafBytes + btree.Bytes(&h.leaves[Outgoing], nil) + btree.Bytes(&h.leaves[Incoming], nil) + btree.Bytes(&h.counts, nil)
 }
 
 // memory returns what the page holds besides itself.
@@ -107,7 +107,7 @@ func (p *edgePage) memory() uint64 {
 	return p.held + uint64(cap(p.delta))*uint64(unsafe.Sizeof(edgeList{})) + uint64(len(p.hubs))*uint64(unsafe.Sizeof(&hub{}))
 }
 
-func sizeOfKey(k string) uint64 { return heapsize.Of(uint64(len(k))) }
+func sizeOfKey(k string) uint64 { return inmemory.HeapSize(uint64(len(k))) }
 
 // memoryCheckInterval and memoryCheckBytes bound the records between two checks of the memory limit. Indexes can multiply
 // their size.

@@ -5,7 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // entityPage is what pages of nodes and of relationships have in common.
@@ -126,9 +126,9 @@ func (p *relationshipPage) trim() {
 }
 
 func (p *relationshipPage) memory() uint64 {
-	bytes := heapsize.Of(uint64(len(p.links)))
+	bytes := inmemory.HeapSize(uint64(len(p.links)))
 	if p.properties != nil {
-		bytes += heapsize.For[packed]() + p.properties.memory()
+		bytes += inmemory.HeapSizeFor[packed]() + p.properties.memory()
 	}
 	return bytes
 }

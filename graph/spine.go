@@ -3,7 +3,7 @@ package graph
 import (
 	"unsafe"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // Ids are grouped into blocks of equal size. A spine is a persistent radix tree that finds a page by the number of a block. An
@@ -131,14 +131,14 @@ func ownBranch(b *branch, token uint64) *branch {
 func ownPath(r *radix, block, token uint64) position {
 	if r.root == nil {
 		r.root = &branch{token: token}
-		r.bytes += heapsize.For[branch]()
+		r.bytes += inmemory.HeapSizeFor[branch]()
 		for block>>r.shift >= fan {
 			r.shift += fanBits
 		}
 	}
 	for r.root = ownBranch(r.root, token); block>>r.shift >= fan; r.shift += fanBits {
 		r.root = &branch{token: token, inner: 1, dirty: 1, entries: [fan]unsafe.Pointer{unsafe.Pointer(r.root)}}
-		r.bytes += heapsize.For[branch]()
+		r.bytes += inmemory.HeapSizeFor[branch]()
 	}
 	for at := rootOf(r); ; {
 		i := at.entry(block)
@@ -161,7 +161,7 @@ func extendPath(r *radix, first, last, token uint64) position {
 	for at.shift > 0 && at.entry(first) == at.entry(last) {
 		i := at.entry(last)
 		at.entries[i], at.inner = unsafe.Pointer(&branch{token: token, edition: at.edition}), at.inner|1<<i
-		r.bytes += heapsize.For[branch]()
+		r.bytes += inmemory.HeapSizeFor[branch]()
 		at = at.below(i)
 		at.dirty = 1 << at.entry(last)
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"unsafe"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // idPage is a page of things by id, which its spine can split, merge and remove. All ids of a block are on one page.
@@ -32,7 +32,7 @@ type idPage[P any] interface {
 // pageBytes returns all memory of a page.
 func pageBytes[P any, Page idPage[P]](p Page) uint64 {
 	l, _ := p.header()
-	return heapsize.For[P]() + heapsize.Of(uint64(len(l.offsets))) + p.memory()
+	return inmemory.HeapSizeFor[P]() + inmemory.HeapSize(uint64(len(l.offsets))) + p.memory()
 }
 
 // ownPage returns a page for writing that has a slot for an id, that slot, and the page's branch. A slot that is left unused may be

@@ -4,7 +4,7 @@ import (
 	"math/bits"
 	"unsafe"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 const (
@@ -38,7 +38,7 @@ func ownItem[T any](t *table[T], i, token uint64) *T {
 	switch {
 	case p == nil:
 		p = new(tablePage[T])
-		t.pages.bytes += heapsize.For[tablePage[T]]()
+		t.pages.bytes += inmemory.HeapSizeFor[tablePage[T]]()
 	case p.token != token:
 		p = new(*p)
 	default:
@@ -64,12 +64,12 @@ func compactItems[T comparable](t *table[T], b *branch, visit func(*T)) (emptied
 			if !compactItems(t, child, visit) {
 				continue
 			}
-			t.pages.bytes -= heapsize.For[branch]()
+			t.pages.bytes -= inmemory.HeapSizeFor[branch]()
 		} else {
 			if visitItems((*tablePage[T])(b.entries[i]), visit) {
 				continue
 			}
-			t.pages.bytes -= heapsize.For[tablePage[T]]()
+			t.pages.bytes -= inmemory.HeapSizeFor[tablePage[T]]()
 		}
 		b.entries[i], b.inner = nil, b.inner&^(1<<i)
 		emptied = b.entries == [fan]unsafe.Pointer{}

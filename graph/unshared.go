@@ -3,7 +3,7 @@ package graph
 import (
 	"unsafe"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // Versions share the pages that no write between them has touched, so comparing two takes time in proportion to what differs.
@@ -42,7 +42,7 @@ func (p *packed) sharedBytes(other func(slot uint64) []byte) (bytes uint64) {
 		case l.inSlab:
 			slab = p.slabBytes
 		default:
-			bytes += heapsize.Of(uint64(l.ownBytes()))
+			bytes += inmemory.HeapSize(uint64(l.ownBytes()))
 		}
 	}
 	return bytes + uint64(slab)

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"unsafe"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 	"github.com/hivellm/nexus/graph/vector"
 )
 
@@ -65,5 +65,5 @@ func (p *vectorPart) same(other *vectorPart) bool {
 }
 
 func (p *vectorPart) memory() uint64 {
-	return uint64(unsafe.Sizeof(*p)) + heapsize.Of(8*uint64(cap(p.few))) + p.index.MemoryBytes()
+	return uint64(unsafe.Sizeof(*p)) + inmemory.HeapSize(8*uint64(cap(p.few))) + p.index.MemoryBytes()
 }

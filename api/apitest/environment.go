@@ -14,7 +14,6 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/fsm/fsmtest"
 	"github.com/hivellm/nexus/raft"
 )
 
@@ -66,7 +65,7 @@ func (n *Node) environment(faults *Logged) nodetest.Environment {
 		Exit: func(code int) { panic(fmt.Sprintf("%s exits with %d:\n%s", n.Name, code, faults)) },
 		Overrides: nodetest.Overrides{
 			Raft: n.overrideRaft, Service: n.overrideService, Bolt: o.Bolt, RPC: o.RPC, MCP: o.MCP,
-			Applier: func(m *fsm.Machine) raft.Machine { return &fsmtest.Machine{Machine: m, Gate: n.Gate} },
+			Applier: func(m *fsm.Machine) raft.Machine { return &GatedMachine{Machine: m, Gate: n.Gate} },
 		},
 	}
 	if o.Control != nil {

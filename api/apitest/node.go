@@ -15,7 +15,6 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/nodetest"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/fsm/fsmtest"
 	"github.com/hivellm/nexus/raft/reserve"
 )
 
@@ -29,7 +28,7 @@ type Node struct {
 	// The addresses of the frontends stay the same across restarts.
 	HTTPAddress, BoltAddress, RPCAddress string
 	// Gate delays the machine's applies.
-	Gate *fsmtest.Gate
+	Gate *ApplyGate
 	// Ahead is how many nanoseconds the node's wall clock is ahead of the process's.
 	Ahead atomic.Int64
 	// MemoryBudgetBytes is memory.budget, without its lower bound; 0 = the default. Change it between Stop and Restart.
@@ -53,7 +52,7 @@ func newNode(t testing.TB, c *Cluster) *Node {
 	spec := c.Links.addNode()
 	address := func(offset int) string { return c.options.Network.address(t, spec.PeerPort+offset) }
 	n := &Node{
-		Name: spec.Name, Dir: filepath.Join(c.dir, spec.Name), Gate: &fsmtest.Gate{}, Store: c.options.Store,
+		Name: spec.Name, Dir: filepath.Join(c.dir, spec.Name), Gate: &ApplyGate{}, Store: c.options.Store,
 		HTTPAddress: address(-2), RPCAddress: address(-1), peerAddress: address(0), BoltAddress: address(2),
 		t: t, cluster: c, spec: spec, hangups: make(chan os.Signal),
 	}

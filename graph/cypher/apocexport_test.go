@@ -14,7 +14,7 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/graph/cypher/script"
+	"github.com/hivellm/nexus/graph/cypher/parse"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -80,7 +80,7 @@ func TestExport_CypherRecreatesTheGraph(t *testing.T) {
 	} {
 		text := exported(t, g, "CALL apoc.export.cypher.all(null, {stream: true, format: 'plain', saveIndexNames: true, "+options+"}) YIELD cypherStatements RETURN *", cypher.Limits{}).String()
 		var statements []string
-		for reader := script.NewReader(strings.NewReader(text)); ; {
+		for reader := parse.NewScriptReader(strings.NewReader(text)); ; {
 			s, err := reader.Next()
 			if errors.Is(err, io.EOF) {
 				break

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/schemagraph"
 	"github.com/hivellm/nexus/graph/describe"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -148,5 +147,5 @@ func visualization(c *fn.Context, _ []value.Value, yield func([]value.Value) err
 	if err != nil {
 		return err
 	}
-	return schemagraph.Yield(c, &found, nil, yield)
+	return fn.YieldSchemaGraph(c, &found, nil, yield)
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/exec"
-	"github.com/hivellm/nexus/graph/cypher/internal/literals"
 	"github.com/hivellm/nexus/graph/cypher/parse"
 )
 
@@ -16,7 +15,7 @@ import (
 type instance struct {
 	text     string
 	template *Query
-	values   *literals.Taken
+	values   *parse.TakenLiterals
 	// parameters are those of the text.
 	parameters []string
 }
@@ -27,7 +26,7 @@ func (c *Cache) prepareNew(text string, pace Checkpoint) (*Query, error) {
 	if err != nil {
 		return nil, convertError(err)
 	}
-	templateText, values := literals.Take(tree)
+	templateText, values := parse.TakeLiterals(tree)
 	if values == nil || c.maxBytes <= 0 {
 		return bindQuery(tree, builtins, pace)
 	}
@@ -44,7 +43,7 @@ func (c *Cache) prepareNew(text string, pace Checkpoint) (*Query, error) {
 		return bindQuery(tree, builtins, pace)
 	}
 	return &Query{bound: template.bound, steps: template.steps, instance: &instance{
-		text: text, template: template, values: values, parameters: slices.DeleteFunc(slices.Clone(template.Parameters()), literals.IsName),
+		text: text, template: template, values: values, parameters: slices.DeleteFunc(slices.Clone(template.Parameters()), parse.IsLiteralName),
 	}}, nil
 }
 

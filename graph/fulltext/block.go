@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // blockSize is the maximum number of postings in a block.
@@ -51,7 +51,7 @@ func newBlock(p posting, token uint64) *block {
 
 // size returns the memory of the block.
 func (b *block) size() uint64 {
-	return heapsize.For[block]() + uint64(cap(b.heads)+cap(b.places))
+	return inmemory.HeapSizeFor[block]() + uint64(cap(b.heads)+cap(b.places))
 }
 
 // put adds a posting. Its id must be new.
@@ -77,7 +77,7 @@ func grow(data []byte, n int) []byte {
 	if cap(data)-len(data) >= n {
 		return data
 	}
-	size := int(heapsize.Of(uint64(len(data) + n + len(data)/4)))
+	size := int(inmemory.HeapSize(uint64(len(data) + n + len(data)/4)))
 	return append(make([]byte, 0, size), data...)
 }
 
@@ -85,7 +85,7 @@ func grow(data []byte, n int) []byte {
 func (b *block) clip() { b.heads, b.places = fit(b.heads), fit(b.places) }
 
 func fit(data []byte) []byte {
-	if heapsize.Of(uint64(len(data))) == uint64(cap(data)) {
+	if inmemory.HeapSize(uint64(len(data))) == uint64(cap(data)) {
 		return data
 	}
 	return append(make([]byte, 0, len(data)), data...)

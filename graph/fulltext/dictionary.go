@@ -2,7 +2,7 @@ package fulltext
 
 import (
 	"github.com/hivellm/nexus/graph/internal/btree"
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // dictionary has the postings of the words of a field. A page has the words above its key, up to that of the next page.
@@ -227,5 +227,5 @@ func (d *dictionary) get(text string) (postings, bool) {
 
 // size returns the memory of the dictionary.
 func (d *dictionary) size() uint64 {
-	return d.bytes + d.writer.size() + btree.Bytes(&d.pages, func(key string) uint64 { return heapsize.Of(uint64(len(key))) })
+	return d.bytes + d.writer.size() + btree.Bytes(&d.pages, func(key string) uint64 { return inmemory.HeapSize(uint64(len(key))) })
 }

@@ -2,7 +2,7 @@ package fulltext
 
 import (
 	"github.com/hivellm/nexus/graph/internal/btree"
-	"github.com/hivellm/nexus/graph/internal/imageio"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // An image has pages and blocks as they are in memory, but no trace of a removed word. Such traces are in spare capacity, in the
@@ -10,7 +10,7 @@ import (
 // written, and a reader takes the word that is last now.
 
 // WriteImage writes the content of the index.
-func (x *Index) WriteImage(w imageio.Writer) {
+func (x *Index) WriteImage(w inmemory.ImageWriter) {
 	x.entities.write(w)
 	for i := range x.fields {
 		f := &x.fields[i]
@@ -27,7 +27,7 @@ func (x *Index) WriteImage(w imageio.Writer) {
 }
 
 // ReadImage fills an empty index with what WriteImage wrote for one with the same Config.
-func (x *Index) ReadImage(r imageio.Reader, token uint64) {
+func (x *Index) ReadImage(r inmemory.ImageReader, token uint64) {
 	x.own(token)
 	x.changes++
 	x.entities = *readList(r, token)
@@ -39,7 +39,7 @@ func (x *Index) ReadImage(r imageio.Reader, token uint64) {
 	}
 }
 
-func (d *dictionary) read(r imageio.Reader, token uint64) {
+func (d *dictionary) read(r inmemory.ImageReader, token uint64) {
 	var previous *page
 	for words := r.Size(); words > 0; words = r.Size() {
 		var key []byte
@@ -57,7 +57,7 @@ func (d *dictionary) read(r imageio.Reader, token uint64) {
 	}
 }
 
-func (p *page) write(w imageio.Writer) {
+func (p *page) write(w inmemory.ImageWriter) {
 	w.Number(uint64(len(p.starts)))
 	for _, start := range p.starts {
 		w.Number(uint64(start))
@@ -70,7 +70,7 @@ func (p *page) write(w imageio.Writer) {
 	}
 }
 
-func readPage(r imageio.Reader, words int, token uint64) *page {
+func readPage(r inmemory.ImageReader, words int, token uint64) *page {
 	p := &page{token: token, starts: make([]uint16, words)}
 	for i := range p.starts {
 		p.starts[i] = uint16(r.Number())
@@ -84,7 +84,7 @@ func readPage(r imageio.Reader, words int, token uint64) *page {
 }
 
 // write writes each block after its lower bound plus one, and then a zero.
-func (l *list) write(w imageio.Writer) {
+func (l *list) write(w inmemory.ImageWriter) {
 	blocks := btree.From(&l.blocks, 0)
 	for from, b, ok := btree.Next(&blocks); ok; from, b, ok = btree.Next(&blocks) {
 		b.write(w, from)
@@ -95,7 +95,7 @@ func (l *list) write(w imageio.Writer) {
 	w.Number(0)
 }
 
-func readList(r imageio.Reader, token uint64) *list {
+func readList(r inmemory.ImageReader, token uint64) *list {
 	l := &list{token: token}
 	for from := r.Number(); from > 0; from = r.Number() {
 		if l.tail != nil {
@@ -110,7 +110,7 @@ func readList(r imageio.Reader, token uint64) *list {
 	return l
 }
 
-func (b *block) write(w imageio.Writer, from uint64) {
+func (b *block) write(w inmemory.ImageWriter, from uint64) {
 	w.Number(from + 1)
 	w.Number(b.last)
 	w.Number(uint64(b.count))
@@ -122,7 +122,7 @@ func (b *block) write(w imageio.Writer, from uint64) {
 	w.Sized(b.places)
 }
 
-func readBlock(r imageio.Reader, token uint64) *block {
+func readBlock(r inmemory.ImageReader, token uint64) *block {
 	b := &block{token: token, last: r.Number(), count: r.Size(), bound: bound{frequency: uint32(r.Number())}}
 	for i := range b.bound.lengths {
 		b.bound.lengths[i] = uint16(r.Number())

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // Config describes an index.
@@ -178,10 +178,10 @@ func (f *field) resize(id uint64, before, after uint32, token uint64) {
 
 // MemoryBytes estimates the memory of the index.
 func (x *Index) MemoryBytes() uint64 {
-	total := heapsize.For[Index]() + x.entities.size()
+	total := inmemory.HeapSizeFor[Index]() + x.entities.size()
 	for i := range x.fields {
 		f := &x.fields[i]
-		total += heapsize.For[field]() + f.words.size() + f.entities.size()
+		total += inmemory.HeapSizeFor[field]() + f.words.size() + f.entities.size()
 	}
 	return total
 }

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/hivellm/nexus/graph/internal/btree"
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // A block with fewer postings is merged with a neighbour if both together have at most mostMerged.
@@ -39,7 +39,7 @@ func (l *list) postings() postings { return postings{count: l.count, list: l} }
 
 // size returns the memory of the list.
 func (l *list) size() uint64 {
-	size := heapsize.For[list]() + l.bytes
+	size := inmemory.HeapSizeFor[list]() + l.bytes
 	if btree.Len(&l.blocks) > 0 {
 		size += btree.BytesOf[uint64, *block](btree.Len(&l.blocks))
 	}

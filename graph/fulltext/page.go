@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 const (
@@ -49,7 +49,7 @@ func (p *page) own(token uint64) *page {
 
 // size returns the memory of the page without its lists.
 func (p *page) size() uint64 {
-	return heapsize.For[page]() + uint64(2*cap(p.starts)+cap(p.data)) + 16*uint64(cap(p.lists))
+	return inmemory.HeapSizeFor[page]() + uint64(2*cap(p.starts)+cap(p.data)) + 16*uint64(cap(p.lists))
 }
 
 // trim frees the room that removals have left.

@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"github.com/hivellm/nexus/graph/internal/btree"
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // end is the id after the last entity.
@@ -31,7 +31,7 @@ type reader struct {
 	place, placeIndex int
 }
 
-var readerBytes = int(heapsize.For[reader]())
+var readerBytes = int(inmemory.HeapSizeFor[reader]())
 
 // open sets a reader before the first posting. It can be used again.
 func (r *reader) open(p postings, m *meter) {

@@ -3,7 +3,7 @@ package fulltext
 import (
 	"math/bits"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 const (
@@ -47,7 +47,7 @@ func (w *sparseWindow) next(id uint64) *sparseEntry {
 // fillSparse is fill for the entities from the current one to last, which are at most sparseEntities.
 func (s *wordsScorer) fillSparse(words []*wordScorer, last uint64) {
 	if s.sparse == nil {
-		words[0].meter.take(int(heapsize.For[sparseWindow]()))
+		words[0].meter.take(int(inmemory.HeapSizeFor[sparseWindow]()))
 		s.sparse = new(sparseWindow)
 		s.sparse.entries[0].id = end
 	}

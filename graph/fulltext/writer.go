@@ -1,6 +1,6 @@
 package fulltext
 
-import "github.com/hivellm/nexus/graph/internal/heapsize"
+import "github.com/hivellm/nexus/graph/internal/inmemory"
 
 // A writer remembers the lists of some words after it has changed knownAfter of them: small writes do without. Their number
 // grows with the changes, up to knownWords. The last writer stays with its version, so it
@@ -32,7 +32,7 @@ func (w *writer) size() uint64 {
 		return 0
 	}
 	const wordBytes = 16
-	return heapsize.For[writer]() + uint64(len(w.known))*(heapsize.For[string]()+8+wordBytes)
+	return inmemory.HeapSizeFor[writer]() + uint64(len(w.known))*(inmemory.HeapSizeFor[string]()+8+wordBytes)
 }
 
 // list returns the list of a word if the writer knows it, or nil.

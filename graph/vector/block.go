@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 const (
@@ -158,7 +158,7 @@ func (r residue) radius(e short) float32 {
 
 // blockBytes returns the memory of a block without its rows, groupBytes that of a group of rows.
 func blockBytes(size int) uint64 {
-	return heapsize.For[block]() + heapsize.Of(uint64(size/8*slots))
+	return inmemory.HeapSizeFor[block]() + inmemory.HeapSize(uint64(size/8*slots))
 }
 
-func groupBytes(size int) uint64 { return heapsize.Of(uint64(group * size)) }
+func groupBytes(size int) uint64 { return inmemory.HeapSize(uint64(group * size)) }

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // pageSize is the number of partitions in a page of the directory.
@@ -160,5 +160,5 @@ func widen(to []int16, row []int8) {
 
 // pageBytes returns the memory of a page without its partitions.
 func pageBytes(size int) uint64 {
-	return heapsize.For[page]() + heapsize.For[centres]() + heapsize.Of(uint64(pageSize*size))
+	return inmemory.HeapSizeFor[page]() + inmemory.HeapSizeFor[centres]() + inmemory.HeapSize(uint64(pageSize*size))
 }

@@ -6,7 +6,7 @@ import (
 	"sort"
 	"unsafe"
 
-	"github.com/hivellm/nexus/graph/internal/imageio"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // An index in memory keeps traces of removed vectors: unused slots have their rows, and centres and the origin are means that
@@ -19,7 +19,7 @@ import (
 const originSamples = 63
 
 // WriteImage writes the content of the index. fetch must return the vector of each of its entities.
-func (x *Index) WriteImage(w imageio.Writer, fetch Fetch) {
+func (x *Index) WriteImage(w inmemory.ImageWriter, fetch Fetch) {
 	size := x.config.size()
 	c := recoder{config: x.config, fetch: fetch, s: borrow(size)}
 	defer scratches.Put(c.s)
@@ -45,7 +45,7 @@ func (x *Index) WriteImage(w imageio.Writer, fetch Fetch) {
 }
 
 // ReadImage fills an empty index with what WriteImage wrote for one with the same Config.
-func (x *Index) ReadImage(from imageio.Reader, token uint64) {
+func (x *Index) ReadImage(from inmemory.ImageReader, token uint64) {
 	r, size := &root{token: token}, x.config.size()
 	for range from.Size() {
 		r.origin = append(r.origin, readFloat(from))
@@ -154,7 +154,7 @@ func trimmedMean(members []member, size int) []float32 {
 	return mean
 }
 
-func (p *partition) write(w imageio.Writer, centre member) {
+func (p *partition) write(w inmemory.ImageWriter, centre member) {
 	w.Number(uint64(p.n))
 	writeFloat(w, p.radius)
 	centre.code.write(w)
@@ -171,7 +171,7 @@ func (p *partition) write(w imageio.Writer, centre member) {
 	}
 }
 
-func readBlock(r imageio.Reader, members, size int, token uint64) *block {
+func readBlock(r inmemory.ImageReader, members, size int, token uint64) *block {
 	b := newBlock(size, token)
 	r.Fill(b.signs)
 	for slot := range members {
@@ -187,18 +187,18 @@ func readBlock(r imageio.Reader, members, size int, token uint64) *block {
 	return b
 }
 
-func (c code) write(w imageio.Writer) {
+func (c code) write(w inmemory.ImageWriter) {
 	w.Number(uint64(c.norm)<<32 | uint64(c.error)<<16 | uint64(c.scale))
 }
 
-func readCode(r imageio.Reader) code {
+func readCode(r inmemory.ImageReader) code {
 	n := r.Number()
 	return code{scale: short(n), error: short(n >> 16), norm: uint32(n >> 32)}
 }
 
-func writeFloat(w imageio.Writer, f float32) { w.Number(uint64(math.Float32bits(f))) }
+func writeFloat(w inmemory.ImageWriter, f float32) { w.Number(uint64(math.Float32bits(f))) }
 
-func readFloat(r imageio.Reader) float32 { return math.Float32frombits(uint32(r.Number())) }
+func readFloat(r inmemory.ImageReader) float32 { return math.Float32frombits(uint32(r.Number())) }
 
 // bytesOf returns the memory of a row.
 func bytesOf(row []int8) []byte {

@@ -3,7 +3,7 @@ package vector
 import (
 	"slices"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // MaxDimensions is the maximum of Config.Dimensions.
@@ -156,7 +156,7 @@ func (x *Index) MemoryBytes() uint64 {
 	}
 	r := x.root
 	pages := uint64(len(r.pages)) * pageBytes(x.config.size())
-	return heapsize.For[root]() + r.places.bytes() + r.bytes + pages + heapsize.Of(uint64(4*len(r.origin)))
+	return inmemory.HeapSizeFor[root]() + r.places.bytes() + r.bytes + pages + inmemory.HeapSize(uint64(4*len(r.origin)))
 }
 
 // Same reports whether both are the same version. Two versions with equal contents may be different ones.

@@ -3,7 +3,7 @@ package vector
 import (
 	"slices"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // maxMembers is the number of vectors at which a partition is split; one with fewer than minMembers is given up when a
@@ -90,5 +90,5 @@ func (p *partition) remove(i, size int) {
 // memory returns the heap memory of a partition with n members.
 func memory(n, size int) uint64 {
 	blocks, rows := uint64((n+slots-1)/slots), uint64((n+group-1)/group)
-	return heapsize.For[partition]() + heapsize.Of(8*blocks) + blocks*blockBytes(size) + rows*groupBytes(size)
+	return inmemory.HeapSizeFor[partition]() + inmemory.HeapSize(8*blocks) + blocks*blockBytes(size) + rows*groupBytes(size)
 }

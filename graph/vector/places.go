@@ -2,7 +2,7 @@ package vector
 
 import (
 	"github.com/hivellm/nexus/graph/internal/btree"
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // places maps entities to the numbers of their partitions. It stores runs of near ids, which take a third of the memory of a
@@ -158,5 +158,5 @@ func (p *places) Len() uint64 { return p.size }
 
 // bytes returns the memory of the places.
 func (p *places) bytes() uint64 {
-	return btree.Bytes(&p.runs, nil) + btree.Len(&p.runs)*heapsize.For[run]() + p.highBytes
+	return btree.Bytes(&p.runs, nil) + btree.Len(&p.runs)*inmemory.HeapSizeFor[run]() + p.highBytes
 }

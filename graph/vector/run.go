@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 const (
@@ -85,5 +85,5 @@ func (r *run) highBytes() uint64 {
 	if r.high == nil {
 		return 0
 	}
-	return heapsize.For[[maxRun]uint16]()
+	return inmemory.HeapSizeFor[[maxRun]uint16]()
 }

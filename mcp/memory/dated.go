@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/mcp/memory/internal/dates"
 )
 
 const (
@@ -113,7 +112,7 @@ func (s *datedSearch) spans(x *sources, field string, span Span) (list []Span) {
 		if year <= 1 || !before.open() && year >= before.To.Year() {
 			return list
 		}
-		list = append(list, Span{span.From.AddDate(year-dates.AnyYear, 0, 0), span.To.AddDate(year-dates.AnyYear, 0, 0)})
+		list = append(list, Span{span.From.AddDate(year-anyYear, 0, 0), span.To.AddDate(year-anyYear, 0, 0)})
 		before.To = time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC)
 	}
 }

@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/hivellm/nexus/mcp/memory/internal/dates"
 )
 
 // date is a time that a question names.
@@ -22,7 +20,7 @@ type date struct {
 
 // findDate returns the first date in a question, and the question without it. The date is nil if there is none.
 func findDate(question string, now time.Time) (*date, string) {
-	found, rest := dates.Find(question, now, maxTerms)
+	found, rest := findQuestionDate(question, now, maxTerms)
 	if found == nil {
 		return nil, question
 	}
@@ -44,7 +42,7 @@ const (
 func (d *date) covers(s *statement) float32 {
 	comparable := func(t time.Time) time.Time {
 		if d.yearly && !t.IsZero() {
-			return t.AddDate(dates.AnyYear-t.Year(), 0, 0)
+			return t.AddDate(anyYear-t.Year(), 0, 0)
 		}
 		return t
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/migration"
-	"github.com/hivellm/nexus/graph/cypher/script"
+	"github.com/hivellm/nexus/graph/cypher/parse"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -36,7 +36,7 @@ func (in *input) readScript(text io.Reader, sink Sink) error {
 	reader := &scriptReader{input: in, translator: translator{indexes: map[string]bool{}}, sink: sink}
 	marks := watchScript(text)
 	var transactions Transactions
-	statements := script.NewReader(marks)
+	statements := parse.NewScriptReader(marks)
 	statements.SetPace(func() error { return in.plan.memory.checkpoint(0) })
 	for {
 		s, err := statements.Next()
@@ -66,7 +66,7 @@ func (in *input) readScript(text io.Reader, sink Sink) error {
 	}
 }
 
-func (r *scriptReader) statement(s script.Statement, part TransactionPart) error {
+func (r *scriptReader) statement(s parse.ScriptStatement, part TransactionPart) error {
 	r.begins = r.begins || part.BeginsStep
 	if err := s.CheckUse(); err != nil || s.Text == "" {
 		return err

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/hivellm/nexus/graph/cypher/script"
+	"github.com/hivellm/nexus/graph/cypher/parse"
 )
 
 // A transaction of a script is one step, so that it is written wholly or not at all. These are its bounds, within those of a step.
@@ -76,7 +76,7 @@ type TransactionPart struct {
 
 // Add takes the next statement or command, and removes the words of neo4j-shell from it. It returns an error if steps cannot do what
 // the script says.
-func (t *Transactions) Add(s *script.Statement) (part TransactionPart, err error) {
+func (t *Transactions) Add(s *parse.ScriptStatement) (part TransactionPart, err error) {
 	if s.Command {
 		return part, t.command(strings.TrimPrefix(s.Text, ":"), s)
 	}
@@ -106,7 +106,7 @@ func (t *Transactions) Add(s *script.Statement) (part TransactionPart, err error
 	return part, nil
 }
 
-func (t *Transactions) command(name string, s *script.Statement) error {
+func (t *Transactions) command(name string, s *parse.ScriptStatement) error {
 	switch name = strings.ToLower(name); {
 	case name == "begin" && t.line == 0:
 		*t = Transactions{line: s.Line, boundary: true}

@@ -14,7 +14,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
 	"github.com/hivellm/nexus/graph/cypher/migration"
-	"github.com/hivellm/nexus/graph/cypher/script"
+	"github.com/hivellm/nexus/graph/cypher/parse"
 )
 
 // Query is a statement with what it runs with.
@@ -72,7 +72,7 @@ func (s *Session) Batch(ctx context.Context, in io.Reader) (Outcome, error) {
 }
 
 // Execute runs one statement or command of a script that the caller reads itself. Leave must follow the last one.
-func (s *Session) Execute(ctx context.Context, statement script.Statement) error {
+func (s *Session) Execute(ctx context.Context, statement parse.ScriptStatement) error {
 	err := s.do(ctx, statement)
 	if err != nil {
 		s.spoil()
@@ -103,7 +103,7 @@ var errNoRate = errors.New("the tenant's rate stays used up")
 func (s *Session) script(ctx context.Context, in io.Reader, name string) error {
 	s.reading = append(s.reading, name)
 	defer func() { s.reading = s.reading[:len(s.reading)-1] }()
-	statements, before := script.NewReader(input.NewReader(in)), s.outcome.Failed
+	statements, before := parse.NewScriptReader(input.NewReader(in)), s.outcome.Failed
 	defer func() {
 		if !s.FailAtEnd && s.outcome.Failed > before {
 			fmt.Fprintf(s.Notes, "note: %s has stopped at its first error; --fail-at-end would run the rest\n", name)
@@ -139,7 +139,7 @@ func (s *Session) fail(err error) {
 	s.Report(err)
 }
 
-func (s *Session) do(ctx context.Context, statement script.Statement) error {
+func (s *Session) do(ctx context.Context, statement parse.ScriptStatement) error {
 	continues := s.unterminated
 	if s.unterminated = statement.Unterminated; statement.Command {
 		return s.command(ctx, statement.Text)

@@ -13,7 +13,7 @@ import (
 	"github.com/reeflective/readline"
 	"golang.org/x/term"
 
-	"github.com/hivellm/nexus/graph/cypher/script"
+	"github.com/hivellm/nexus/graph/cypher/parse"
 )
 
 // Terminal are the settings of an interactive session.
@@ -120,8 +120,8 @@ func (s *Session) prompt() string {
 	return prompt + "# "
 }
 
-func split(text string) (statements []script.Statement, finished bool) {
-	var splitter script.Splitter
+func split(text string) (statements []parse.ScriptStatement, finished bool) {
+	var splitter parse.Splitter
 	for line := range strings.SplitSeq(text, "\n") {
 		statements = append(statements, splitter.Add(line)...)
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/schemagraph"
 	"github.com/hivellm/nexus/graph/describe"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -100,7 +99,7 @@ func metaGraph(c *fn.Context, args []value.Value, yield func([]value.Value) erro
 	if err != nil {
 		return err
 	}
-	return schemagraph.Yield(c, s, func(p describe.Pattern) *value.Map {
+	return fn.YieldSchemaGraph(c, s, func(p describe.Pattern) *value.Map {
 		typ, _ := c.Graph.Type(p.Type)
 		from, _ := c.Graph.Label(p.From)
 		to, _ := c.Graph.Label(p.To)

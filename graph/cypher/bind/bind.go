@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/checkpoints"
 )
 
 type binder struct {
@@ -15,7 +14,7 @@ type binder struct {
 	procedures fn.Procedures
 	parameters []string
 	firstAt    map[string]int
-	work       checkpoints.Counter
+	work       Checkpoints
 	// collect receives the aggregates of the projection being bound; nil where none are allowed.
 	collect *[]Aggregate
 	// grouping is the projection whose aggregating items or sort keys are being bound; nil outside of them.
@@ -69,7 +68,7 @@ const symbolBytes = 320
 
 // Paced is Bind with a checkpoint, which may be nil. That is told the memory of the symbols so far, and its error ends the work.
 func Paced(tree *ast.Query, procedures fn.Procedures, pace func(bytes int64) error, given ...string) (_ *Query, err error) {
-	defer checkpoints.Catch(&err)
+	defer CatchStop(&err)
 	b := &binder{
 		text: tree.Text, procedures: procedures, firstAt: map[string]int{},
 		query: &Query{

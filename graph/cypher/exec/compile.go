@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
-	"github.com/hivellm/nexus/graph/cypher/internal/checkpoints"
 	"github.com/hivellm/nexus/graph/cypher/internal/dataflow"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 )
@@ -16,7 +15,7 @@ type compiler struct {
 	query   *bind.Query
 	plan    *plan.Plan
 	program *program
-	work    checkpoints.Counter
+	work    bind.Checkpoints
 	// computations counts the expressions so far that are more than a value.
 	computations int
 	// names maps names to their indexes in the program's tables.
@@ -44,7 +43,7 @@ type nameOf struct {
 }
 
 func compile(q *bind.Query, p *plan.Plan, pace func() error) *program {
-	c := &compiler{work: checkpoints.Counter{Pace: pace}, query: q, plan: p, names: map[nameOf]int{}, program: &program{
+	c := &compiler{work: bind.Checkpoints{Pace: pace}, query: q, plan: p, names: map[nameOf]int{}, program: &program{
 		text: q.Text, columns: q.Columns, writes: q.Writes, deletes: q.Deletes, params: q.Parameters, paramAt: q.ParameterAt, plan: p,
 	}}
 	auditPlan(p)

@@ -12,7 +12,6 @@ import (
 
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
-	"github.com/hivellm/nexus/graph/cypher/internal/csv"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -64,15 +63,15 @@ func (o *loadCSV) push(r *run) error {
 		return err
 	}
 	name := fileName(address.Str())
-	err = o.read(r, csv.NewReader(text, o.clause.Terminator, r.Charge), name)
-	if wrong, ok := errors.AsType[*csv.Error](err); ok {
+	err = o.read(r, newCSVReader(text, o.clause.Terminator, r.Charge), name)
+	if wrong, ok := errors.AsType[*csvError](err); ok {
 		failed := fail(o.clause.URL, ast.SemanticError, "InvalidCSV", "cannot read %s, %s", name, wrong)
 		return ast.WithCondition(failed, ast.NewCondition(ast.ConditionFileFailed))
 	}
 	return err
 }
 
-func (o *loadCSV) read(r *run, records *csv.Reader, name string) error {
+func (o *loadCSV) read(r *run, records *csvReader, name string) error {
 	var columns *header
 	base := r.built
 	for number := int64(1); ; number++ {
@@ -94,7 +93,7 @@ func (o *loadCSV) read(r *run, records *csv.Reader, name string) error {
 				return err
 			}
 			if problem := columns.loses(fields); problem != "" {
-				return &csv.Error{Line: records.Line(), Problem: problem}
+				return &csvError{Line: records.Line(), Problem: problem}
 			}
 			r.row[o.clause.Out.Slot] = columns.row(fields)
 		default:

@@ -9,7 +9,6 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/bind"
-	"github.com/hivellm/nexus/graph/cypher/internal/checkpoints"
 	"github.com/hivellm/nexus/graph/cypher/plan"
 )
 
@@ -57,7 +56,7 @@ type lastProgram struct {
 // receives the basis of the run, and heldBytes is the memory of the run around it. What the planner reads does not affect the result,
 // so it is not part of a transaction's read set.
 func (p *Plans) program(ctx context.Context, q *bind.Query, g *graph.Graph, basis plan.Basis, in *Inputs, used *plan.Basis, heldBytes int64) (_ *program, err error) {
-	defer checkpoints.Catch(&err)
+	defer bind.CatchStop(&err)
 	pace := planning{ctx, in.Pacer, heldBytes}
 	g = g.Untracked()
 	basis.Settings = nil

@@ -11,7 +11,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/hivellm/nexus/graph/cypher/parse"
-	"github.com/hivellm/nexus/graph/cypher/script"
 )
 
 // Bounds of a list. With them, any record fits into graph.MaxStateBytes.
@@ -51,7 +50,7 @@ func Memory(text string) (kept, passing int64) {
 	for line := range strings.Lines(text) {
 		longest = max(longest, len(line))
 	}
-	return int64(len(text) + statementBytes*(1+strings.Count(text, ";"))), int64(lineCopies * min(longest, script.MaxBytes))
+	return int64(len(text) + statementBytes*(1+strings.Count(text, ";"))), int64(lineCopies * min(longest, parse.MaxScriptStatementBytes))
 }
 
 // tokensPerStep is how many tokens are hashed between two checkpoints.
@@ -68,7 +67,7 @@ func ReadPaced(name string, in io.Reader, pace func() error) (s Script, err erro
 	if s.Directives, in, err = readDirectives(in); err != nil {
 		return s, err
 	}
-	reader := script.NewReader(in)
+	reader := parse.NewScriptReader(in)
 	reader.SetPace(pace)
 	hashed := 0
 	tokens := sha256.New()

@@ -7,7 +7,6 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
-	"github.com/hivellm/nexus/graph/cypher/internal/checkpoints"
 )
 
 type planner struct {
@@ -30,7 +29,7 @@ type planner struct {
 	priced int
 	// references counts the variables of each slot; nil until it is needed.
 	references map[int]int
-	work       checkpoints.Counter
+	work       bind.Checkpoints
 }
 
 // Make plans a bound query, except for schema commands, with the statistics and indexes of a graph.
@@ -43,11 +42,11 @@ func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
 	return MakePaced(q, g, basis, nil)
 }
 
-// MakePaced is MakeFrom with a checkpoint, which may be nil. The caller must defer checkpoints.Catch.
+// MakePaced is MakeFrom with a checkpoint, which may be nil. The caller must defer bind.CatchStop.
 func MakePaced(q *bind.Query, g *graph.Graph, basis Basis, pace func() error) *Plan {
-	stats, rules := &statistics{graph: g, given: basis.Facts, work: checkpoints.Counter{Pace: pace}}, basis.Rules
+	stats, rules := &statistics{graph: g, given: basis.Facts, work: bind.Checkpoints{Pace: pace}}, basis.Rules
 	p := &planner{
-		work: checkpoints.Counter{Pace: pace}, query: q, stats: stats, rules: rules, settings: basis.Settings,
+		work: bind.Checkpoints{Pace: pace}, query: q, stats: stats, rules: rules, settings: basis.Settings,
 		nested: nestedCounts{on: basis.refinements().has(RuleCountNested) && !q.Writes}, refinements: basis.refinements(),
 		present: map[property]bool{}, weights: map[*bind.Project][]Weight{}, estimates: cardinality{query: q, stats: stats},
 		plan: &Plan{Query: q, Rules: rules, Patterns: map[ast.Expr]Pipeline{}, Subqueries: map[*ast.Subquery]*Union{}},

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher/internal/checkpoints"
+	"github.com/hivellm/nexus/graph/cypher/bind"
 )
 
 // statistics is everything that the planner knows about a graph. It records every fact it reads, so that a plan is
@@ -14,7 +14,7 @@ import (
 type statistics struct {
 	graph *graph.Graph
 	facts []fact
-	work  checkpoints.Counter
+	work  bind.Checkpoints
 	// places has the positions of the facts after the first fewFacts.
 	places map[factKey]int
 	// given are the facts of a Basis. exact leaves numbers as they are, for display.

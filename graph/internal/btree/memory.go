@@ -3,7 +3,7 @@ package btree
 import (
 	"cmp"
 
-	"github.com/hivellm/nexus/graph/internal/heapsize"
+	"github.com/hivellm/nexus/graph/internal/inmemory"
 )
 
 // fill is the assumed number of entries in a node: appending fills nodes, random inserts fill about two thirds.
@@ -28,8 +28,8 @@ func Bytes[K cmp.Ordered, V any](t *Tree[K, V], keyBytes func(K) uint64) uint64 
 
 // BytesOf returns the memory of the nodes of a tree with at least one entry.
 func BytesOf[K cmp.Ordered, V any](entries uint64) uint64 {
-	leaf := heapsize.For[node[K, V]]()
+	leaf := inmemory.HeapSizeFor[node[K, V]]()
 	leaves := (entries + fill - 1) / fill
 	inner := (leaves - 1 + fill - 1) / fill
-	return leaves*leaf + inner*(leaf+heapsize.For[[fan]*node[K, V]]())
+	return leaves*leaf + inner*(leaf+inmemory.HeapSizeFor[[fan]*node[K, V]]())
 }

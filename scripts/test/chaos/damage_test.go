@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/fsm/fsmtest"
+	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -51,7 +51,7 @@ func checkDamage(t *testing.T, c *cluster.Cluster) {
 		if err := damaged.Stop(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if err := fsmtest.ChangeProperty(filepath.Join(damaged.Dir, "machine"), id, 0, originalText, corruptText); err != nil {
+		if err := apitest.ChangeProperty(filepath.Join(damaged.Dir, "machine"), id, 0, originalText, corruptText); err != nil {
 			t.Fatal(err)
 		}
 		// With an image of the database, the node answers correctly, and only its scrub finds the damage (fsm tests that).

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/fsm/fsmtest"
+	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -60,7 +60,7 @@ func TestMigrate(t *testing.T) {
 	}))
 	must(t, standalone.Stop(ctx))
 	id := tenancy.IDFromNumber(1)
-	if err := fsmtest.ChangeProperty(filepath.Join(standalone.Dir, "machine"), id, 0, originalText, corruptText); err != nil {
+	if err := apitest.ChangeProperty(filepath.Join(standalone.Dir, "machine"), id, 0, originalText, corruptText); err != nil {
 		t.Fatal(err)
 	}
 	other := tenant(t, ctx, c, "never")

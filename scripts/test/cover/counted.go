@@ -14,7 +14,7 @@ var counted = []string{"api", "fsm", "hivehub", "mcp", "tenancy"}
 
 // excluded holds the subtrees that decide nothing about callers and tenants.
 var excluded = []string{
-	"api/apitest", "fsm/fsmtest", // test helpers
+	"api/apitest", "api/apitest", // test helpers
 	"api/client", "api/types", // the client library
 	"api/packstream", "api/tagged", "api/transfer", "api/rest/openapi", // data formats
 	"mcp/advice", "mcp/embedding", "mcp/memory", // what tools do within one database

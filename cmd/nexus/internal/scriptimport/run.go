@@ -14,7 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/shell"
-	"github.com/hivellm/nexus/graph/cypher/script"
+	"github.com/hivellm/nexus/graph/cypher/parse"
 )
 
 // Import is one run of scripts. Set the exported fields, then call Run once.
@@ -59,7 +59,7 @@ func (i *Import) Run(ctx context.Context, paths []string) error {
 	named := i.Session.Files
 	for _, path := range paths {
 		i.Session.Files = named.Script(path)
-		err := i.Scripts.each(path, func(s script.Statement) error {
+		err := i.Scripts.each(path, func(s parse.ScriptStatement) error {
 			i.Place = fmt.Sprintf("%s, line %d", path, s.Line)
 			return i.next(ctx, s)
 		})
@@ -82,7 +82,7 @@ func (i *Import) stop(ctx context.Context) error {
 	return i.Journal.save()
 }
 
-func (i *Import) next(ctx context.Context, s script.Statement) error {
+func (i *Import) next(ctx context.Context, s parse.ScriptStatement) error {
 	i.count++
 	fmt.Fprintf(i.texts, "%d:%s", len(s.Text), s.Text)
 	sum, j := hex.EncodeToString(i.texts.Sum(nil)), i.Journal
@@ -111,7 +111,7 @@ func (i *Import) next(ctx context.Context, s script.Statement) error {
 }
 
 // execute runs a statement. Before one that commits, the journal says on disk that it may have.
-func (i *Import) execute(ctx context.Context, s script.Statement) error {
+func (i *Import) execute(ctx context.Context, s parse.ScriptStatement) error {
 	if commits := commandName(s) == ":commit" || !s.Command && !i.Session.InTransaction(); !commits {
 		return i.Session.Execute(ctx, s)
 	}

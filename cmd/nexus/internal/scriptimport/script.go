@@ -16,7 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
 	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/graph/cypher/script"
+	"github.com/hivellm/nexus/graph/cypher/parse"
 )
 
 // headBytes is how much of a file must hold its first statement for the file to be recognised as a script.
@@ -34,7 +34,7 @@ func (f Files) IsScript(path string, declared bool) (found bool) {
 	if ending := filepath.Ext(strings.TrimSuffix(strings.ToLower(path), ".gz")); declared || slices.Contains([]string{".cypher", ".cql", ".cyp"}, ending) {
 		return true
 	}
-	_ = f.eachWithin(path, headBytes, func(s script.Statement) error { // the import of the file reports that it cannot be read
+	_ = f.eachWithin(path, headBytes, func(s parse.ScriptStatement) error { // the import of the file reports that it cannot be read
 		_, mistake := check(s)
 		found = mistake == ""
 		return errStop
@@ -46,11 +46,11 @@ func (f Files) IsScript(path string, declared bool) (found bool) {
 var errStop = errors.New("stop")
 
 // each calls visit for the statements of a script.
-func (f Files) each(path string, visit func(script.Statement) error) error {
+func (f Files) each(path string, visit func(parse.ScriptStatement) error) error {
 	return f.eachWithin(path, math.MaxInt64, visit)
 }
 
-func (f Files) eachWithin(path string, bytes int64, visit func(script.Statement) error) error {
+func (f Files) eachWithin(path string, bytes int64, visit func(parse.ScriptStatement) error) error {
 	file, err := os.Open(path)
 	if err != nil {
 		return err
@@ -67,7 +67,7 @@ func (f Files) eachWithin(path string, bytes int64, visit func(script.Statement)
 	if err != nil {
 		return fmt.Errorf("read %s: %w", path, err)
 	}
-	for statements := script.NewReader(content); ; {
+	for statements := parse.NewScriptReader(content); ; {
 		statement, err := statements.Next()
 		switch {
 		case err == io.EOF:
@@ -81,14 +81,14 @@ func (f Files) eachWithin(path string, bytes int64, visit func(script.Statement)
 	}
 }
 
-func commandName(s script.Statement) string {
+func commandName(s parse.ScriptStatement) string {
 	if !s.Command {
 		return ""
 	}
 	return strings.ToLower(strings.Fields(s.Text)[0])
 }
 
-func isParam(s script.Statement) bool {
+func isParam(s parse.ScriptStatement) bool {
 	return commandName(s) == ":param" || commandName(s) == ":params"
 }
 
@@ -103,7 +103,7 @@ var dataStatement = regexp.MustCompile(`^(?i:CREATE\s*[(/]|MERGE|MATCH|UNWIND)`)
 
 // leavesTarget reports whether a statement creates or drops a database, or names another one than the import's in USE. A name
 // in a parameter is left to the cluster.
-func leavesTarget(s script.Statement, isTarget IsTarget) (bool, error) {
+func leavesTarget(s parse.ScriptStatement, isTarget IsTarget) (bool, error) {
 	if s.Command || dataStatement.MatchString(s.Text) {
 		return false, nil
 	}
@@ -125,7 +125,7 @@ func leavesTarget(s script.Statement, isTarget IsTarget) (bool, error) {
 // NeedsSession reports whether a script has a statement that no step of an import can hold. One that cannot be read has none.
 func (f Files) NeedsSession(path string, isTarget IsTarget) bool {
 	var transactions source.Transactions
-	return errStop == f.each(path, func(s script.Statement) error {
+	return errStop == f.each(path, func(s parse.ScriptStatement) error {
 		if _, err := transactions.Add(&s); err != nil {
 			return errStop
 		}
@@ -161,7 +161,7 @@ type Checked struct {
 func (f Files) Check(paths []string, isTarget IsTarget) (c Checked, err error) {
 	for _, path := range paths {
 		inTransaction := false
-		err := f.each(path, func(s script.Statement) error {
+		err := f.each(path, func(s parse.ScriptStatement) error {
 			if err := cmp.Or(s.CheckUse(), s.CheckTransactionWord()); err != nil {
 				return fmt.Errorf("%s, %w", path, err)
 			}
@@ -203,7 +203,7 @@ func (f Files) Check(paths []string, isTarget IsTarget) (c Checked, err error) {
 }
 
 // check returns what is wrong with a statement, or "".
-func check(s script.Statement) (line int, mistake string) {
+func check(s parse.ScriptStatement) (line int, mistake string) {
 	if s.Command {
 		if isParam(s) || slices.Contains([]string{":begin", ":commit", ":rollback"}, commandName(s)) {
 			return 0, ""

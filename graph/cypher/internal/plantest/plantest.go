@@ -3,7 +3,7 @@
 // file imports it for this effect.
 package plantest
 
-import "github.com/hivellm/nexus/graph/cypher/internal/audit"
+import "github.com/hivellm/nexus/graph/cypher/internal/dataflow"
 
 // The limits of the plan "free" in tenancy/plans.toml, which graph/cypher must not import.
 const (
@@ -12,7 +12,7 @@ const (
 )
 
 func init() {
-	audit.Active = &audit.Settings{
+	dataflow.Audit = &dataflow.AuditSettings{
 		MaxRows: maxRows, MaxMemoryBytes: maxMemoryBytes,
 		Report: func(query, problem string) { panic(problem + " in the query: " + query[:min(len(query), 300)]) },
 	}

@@ -1,11 +1,4 @@
-// Package literals turns the values in a query's text into parameters, so that texts which differ only in them share their plans.
-//
-// It takes only numbers and strings that are compared with a property or stored in one. The binder and the planner treat a
-// parameter there as they treat a literal. Elsewhere they may read the value, as after LIMIT, in a list or in a regular expression,
-// or the text, as in the name of a column and in an ORDER BY that repeats one.
-//
-// Invariant: a template holds none of the values that were taken.
-package literals
+package parse
 
 import (
 	"slices"
@@ -16,6 +9,14 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
+// This file turns the values in a query's text into parameters, so that texts which differ only in them share their plans.
+//
+// It takes only numbers and strings that are compared with a property or stored in one. The binder and the planner treat a
+// parameter there as they treat a literal. Elsewhere they may read the value, as after LIMIT, in a list or in a regular expression,
+// or the text, as in the name of a column and in an ORDER BY that repeats one.
+//
+// Invariant: a template holds none of the values that were taken.
+
 const (
 	// prefix begins the names of the parameters. A query that has such a name itself is left alone.
 	prefix = " literal "
@@ -23,8 +24,8 @@ const (
 	maxTaken = 256
 )
 
-// Taken is the values that were taken from a text. It is immutable.
-type Taken struct {
+// TakenLiterals is the values that were taken from a text. It is immutable.
+type TakenLiterals struct {
 	values *value.Map
 	places []place
 }
@@ -37,8 +38,8 @@ type place struct {
 	templateLength int
 }
 
-// Take returns the template of a query and its values, or nil if there are none to take.
-func Take(tree *ast.Query) (template string, taken *Taken) {
+// TakeLiterals returns the template of a query and its values, or nil if there are none to take.
+func TakeLiterals(tree *ast.Query) (template string, taken *TakenLiterals) {
 	if _, regular := tree.Statement.(*ast.RegularQuery); !regular || tree.Mode != ast.ModeRun {
 		return "", nil
 	}
@@ -60,15 +61,15 @@ func Take(tree *ast.Query) (template string, taken *Taken) {
 		end, p.templateEnd, p.templateLength = p.End, text.Len(), len(parameter)
 	}
 	text.WriteString(tree.Text[end:])
-	return text.String(), &Taken{f.values.Map(), f.places}
+	return text.String(), &TakenLiterals{f.values.Map(), f.places}
 }
 
-// IsName reports whether a parameter of a template stands for a value that was taken.
-func IsName(name string) bool { return strings.HasPrefix(name, prefix) }
+// IsLiteralName reports whether a parameter of a template stands for a value that was taken.
+func IsLiteralName(name string) bool { return strings.HasPrefix(name, prefix) }
 
 func hasOwnName(tree *ast.Query) (has bool) {
 	ast.Walk(tree, func(n ast.Node) bool {
-		if p, ok := n.(*ast.Parameter); ok && IsName(p.Name) {
+		if p, ok := n.(*ast.Parameter); ok && IsLiteralName(p.Name) {
 			has = true
 		}
 		return !has
@@ -77,7 +78,7 @@ func hasOwnName(tree *ast.Query) (has bool) {
 }
 
 // Beside returns the parameters for a run of the template: the values, and those of the given ones that have one of the names.
-func (t *Taken) Beside(given *value.Map, names []string) *value.Map {
+func (t *TakenLiterals) Beside(given *value.Map, names []string) *value.Map {
 	if len(names) == 0 {
 		return t.values
 	}
@@ -94,7 +95,7 @@ func (t *Taken) Beside(given *value.Map, names []string) *value.Map {
 }
 
 // Offset returns the offset in the text that corresponds to one in the template.
-func (t *Taken) Offset(inTemplate int) int {
+func (t *TakenLiterals) Offset(inTemplate int) int {
 	for _, p := range slices.Backward(t.places) {
 		switch {
 		case inTemplate >= p.templateEnd:

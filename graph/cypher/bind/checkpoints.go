@@ -1,14 +1,15 @@
-// Package checkpoints lets the binder, the planner and the compiler share the processor and stop, although most of their functions
+package bind
+
+// This file lets the binder, the planner and the compiler share the processor and stop, although most of their functions
 // return no error. Even a query of a few KiB can keep them busy for a second.
 //
-// Invariant: a function that passes a Counter down recovers its stop, with a deferred Catch.
-package checkpoints
+// Invariant: a function that passes a Checkpoints down recovers its stop, with a deferred CatchStop.
 
 // stride is how many steps lie between two checkpoints. The first step is one, since time counts from there.
 const stride = 128
 
-// Counter counts the steps of one goroutine's work. The zero value never stops it.
-type Counter struct {
+// Checkpoints counts the steps of one goroutine's work. The zero value never stops it.
+type Checkpoints struct {
 	// Pace is the checkpoint. It may wait, and returns an error if the work must stop.
 	Pace  func() error
 	steps int
@@ -17,8 +18,8 @@ type Counter struct {
 // stop is the value with which Step panics.
 type stop struct{ cause error }
 
-// Step counts a step. If a checkpoint says so, it unwinds the stack up to Catch.
-func (c *Counter) Step() {
+// Step counts a step. If a checkpoint says so, it unwinds the stack up to CatchStop.
+func (c *Checkpoints) Step() {
 	if c.steps++; c.steps%stride != 1 || c.Pace == nil {
 		return
 	}
@@ -27,8 +28,8 @@ func (c *Counter) Step() {
 	}
 }
 
-// Catch stores the error of a checkpoint that has stopped the work. It must be deferred directly.
-func Catch(err *error) {
+// CatchStop stores the error of a checkpoint that has stopped the work. It must be deferred directly.
+func CatchStop(err *error) {
 	switch thrown := recover().(type) {
 	case nil:
 	case stop:

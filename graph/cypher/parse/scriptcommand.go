@@ -1,4 +1,4 @@
-package script
+package parse
 
 import (
 	"regexp"
@@ -60,6 +60,6 @@ func (c *openCommand) add(line string) (ended bool) {
 	return ended || c.depth <= 0
 }
 
-func (c *openCommand) statement() Statement {
-	return Statement{Text: strings.TrimRight(c.text.String(), "; \t\r\n"), Line: c.line, Column: 1, Command: true}
+func (c *openCommand) statement() ScriptStatement {
+	return ScriptStatement{Text: strings.TrimRight(c.text.String(), "; \t\r\n"), Line: c.line, Column: 1, Command: true}
 }

@@ -1,6 +1,4 @@
-// Package fsmtest lets tests delay a node's state machine or corrupt its store. No product code
-// imports it.
-package fsmtest
+package apitest
 
 import (
 	"sync"
@@ -10,15 +8,18 @@ import (
 	"github.com/hivellm/nexus/fsm"
 )
 
-// Gate pauses a node's state machine: while it is held, the log is replicated but no entry is applied.
-type Gate struct {
+// The code in slowmachine*.go lets tests delay a node's state machine or corrupt its store. No product code
+// imports it.
+
+// ApplyGate pauses a node's state machine: while it is held, the log is replicated but no entry is applied.
+type ApplyGate struct {
 	mu      sync.Mutex
 	held    chan struct{} // guarded by mu; not nil while held
 	waiting int           // guarded by mu: number of batches blocked by the gate
 }
 
 // Hold closes the gate until release is called.
-func (g *Gate) Hold() (release func()) {
+func (g *ApplyGate) Hold() (release func()) {
 	held := make(chan struct{})
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -34,13 +35,13 @@ func (g *Gate) Hold() (release func()) {
 }
 
 // Waiting reports whether the gate is blocking a batch of entries.
-func (g *Gate) Waiting() bool {
+func (g *ApplyGate) Waiting() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.waiting > 0
 }
 
-func (g *Gate) pass() {
+func (g *ApplyGate) pass() {
 	g.mu.Lock()
 	held := g.held
 	if held == nil {
@@ -55,20 +56,20 @@ func (g *Gate) pass() {
 	g.mu.Unlock()
 }
 
-// Machine wraps a state machine so that Raft's calls of Apply wait at a Gate.
-type Machine struct {
+// GatedMachine wraps a state machine so that Raft's calls of Apply wait at a ApplyGate.
+type GatedMachine struct {
 	*fsm.Machine
-	Gate *Gate
+	Gate *ApplyGate
 }
 
 // Apply implements hraft.FSM.
-func (m *Machine) Apply(entry *hraft.Log) any {
+func (m *GatedMachine) Apply(entry *hraft.Log) any {
 	m.Gate.pass()
 	return m.Machine.Apply(entry)
 }
 
 // ApplyBatch implements hraft.BatchingFSM.
-func (m *Machine) ApplyBatch(entries []*hraft.Log) []any {
+func (m *GatedMachine) ApplyBatch(entries []*hraft.Log) []any {
 	m.Gate.pass()
 	return m.Machine.ApplyBatch(entries)
 }

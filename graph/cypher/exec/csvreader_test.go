@@ -1,4 +1,4 @@
-package csv
+package exec
 
 import (
 	"errors"
@@ -12,7 +12,7 @@ import (
 )
 
 func readAll(in io.Reader) (records [][]value.Value, err error) {
-	for r := NewReader(in, ',', func(int64) error { return nil }); ; {
+	for r := newCSVReader(in, ',', func(int64) error { return nil }); ; {
 		fields, err := r.Next()
 		if err != nil {
 			return records, err
@@ -28,7 +28,7 @@ func FuzzReader(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		records, err := readAll(iotest.OneByteReader(strings.NewReader(text)))
-		if err != io.EOF && !errors.As(err, new(*Error)) {
+		if err != io.EOF && !errors.As(err, new(*csvError)) {
 			t.Fatalf("got the error %v", err)
 		}
 		var again strings.Builder

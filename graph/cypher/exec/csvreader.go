@@ -1,15 +1,4 @@
-// Package csv reads the dialect of LOAD CSV, which is Neo4j's.
-//
-// A record ends at \n, \r or \r\n; empty lines are skipped. A field that begins with a double quote ends at the next one,
-// and may hold terminators and line ends; in it, "" and \" stand for a quote and \\ for a backslash. Elsewhere quotes and
-// backslashes are text. Nothing is trimmed. An empty field is null, unless it has quotes. The text is UTF-8 without a byte
-// order mark.
-//
-// Imports use api/transfer/sheet, which holds whole lines, trims cells, has no backslash escapes and continues after a bad row.
-// This reader streams, and charges each field before allocating it.
-//
-// The package must not depend on where the bytes come from.
-package csv
+package exec
 
 import (
 	"bufio"
@@ -20,10 +9,22 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
+// This file reads the dialect of LOAD CSV, which is Neo4j's.
+//
+// A record ends at \n, \r or \r\n; empty lines are skipped. A field that begins with a double quote ends at the next one,
+// and may hold terminators and line ends; in it, "" and \" stand for a quote and \\ for a backslash. Elsewhere quotes and
+// backslashes are text. Nothing is trimmed. An empty field is null, unless it has quotes. The text is UTF-8 without a byte
+// order mark.
+//
+// Imports use api/transfer/sheet, which holds whole lines, trims cells, has no backslash escapes and continues after a bad row.
+// This reader streams, and charges each field before allocating it.
+//
+// This code must not depend on where the bytes come from.
+
 // Bounds of a record.
 const (
-	MaxRecordBytes = 16 << 20
-	MaxFields      = 16384
+	maxCSVRecordBytes = 16 << 20
+	MaxFields         = 16384
 )
 
 const (
@@ -33,18 +34,18 @@ const (
 	fieldBytes = 64
 )
 
-// Error is a mistake in the file.
-type Error struct {
+// csvError is a mistake in the file.
+type csvError struct {
 	// Line counts the lines of the file from 1.
 	Line    int
 	Problem string
 }
 
-// Error implements error.
-func (e *Error) Error() string { return fmt.Sprintf("line %d: %s", e.Line, e.Problem) }
+// csvError implements error.
+func (e *csvError) Error() string { return fmt.Sprintf("line %d: %s", e.Line, e.Problem) }
 
-// Reader reads records.
-type Reader struct {
+// csvReader reads records.
+type csvReader struct {
 	in         *bufio.Reader
 	terminator string
 	charge     func(bytes int64) error
@@ -56,17 +57,17 @@ type Reader struct {
 	record      []value.Value
 }
 
-// NewReader returns a reader. It calls charge before it allocates memory for a record, and with 0 during long work.
-func NewReader(in io.Reader, terminator rune, charge func(bytes int64) error) *Reader {
-	return &Reader{in: bufio.NewReaderSize(&sticky{in: in}, bufferBytes), terminator: string(terminator), charge: charge, line: 1}
+// newCSVReader returns a reader. It calls charge before it allocates memory for a record, and with 0 during long work.
+func newCSVReader(in io.Reader, terminator rune, charge func(bytes int64) error) *csvReader {
+	return &csvReader{in: bufio.NewReaderSize(&sticky{in: in}, bufferBytes), terminator: string(terminator), charge: charge, line: 1}
 }
 
 // Line returns the line on which the last record began.
-func (r *Reader) Line() int { return r.began }
+func (r *csvReader) Line() int { return r.began }
 
 // Next returns the fields of the next record, each a string or null, or io.EOF. The slice is valid until the next call. Other
 // errors are an *Error, or come from the input or from charge.
-func (r *Reader) Next() ([]value.Value, error) {
+func (r *csvReader) Next() ([]value.Value, error) {
 	if err := r.skipEmptyLines(); err != nil {
 		return nil, err
 	}
@@ -76,7 +77,7 @@ func (r *Reader) Next() ([]value.Value, error) {
 	r.began, r.size, r.record = r.line, 0, r.record[:0]
 	for more := true; more; {
 		if len(r.record) == MaxFields {
-			return nil, &Error{r.began, fmt.Sprintf("the row has more than %d fields", MaxFields)}
+			return nil, &csvError{r.began, fmt.Sprintf("the row has more than %d fields", MaxFields)}
 		}
 		r.field = r.field[:0]
 		quoted := r.skip(`"`)
@@ -96,7 +97,7 @@ func (r *Reader) Next() ([]value.Value, error) {
 	return r.record, nil
 }
 
-func (r *Reader) skipEmptyLines() error {
+func (r *csvReader) skipEmptyLines() error {
 	for skipped := 1; ; skipped++ {
 		next, err := r.in.Peek(1)
 		if err != nil || next[0] != '\n' && next[0] != '\r' {
@@ -111,7 +112,7 @@ func (r *Reader) skipEmptyLines() error {
 	}
 }
 
-func (r *Reader) readByte() (byte, error) {
+func (r *csvReader) readByte() (byte, error) {
 	c, err := r.in.ReadByte()
 	if c == '\r' || c == '\n' && !r.afterReturn {
 		r.line++
@@ -121,7 +122,7 @@ func (r *Reader) readByte() (byte, error) {
 }
 
 // skip passes over a text without line ends, if it comes next. The next read reports an error of the input.
-func (r *Reader) skip(text string) bool {
+func (r *csvReader) skip(text string) bool {
 	if next, _ := r.in.Peek(len(text)); string(next) != text {
 		return false
 	}
@@ -131,7 +132,7 @@ func (r *Reader) skip(text string) bool {
 }
 
 // readPlain reads up to the end of a field, and reports whether the record has another one.
-func (r *Reader) readPlain() (more bool, err error) {
+func (r *csvReader) readPlain() (more bool, err error) {
 	for {
 		if err := r.addUntil(r.terminator[0], r.terminator[0]); err != nil {
 			return false, err
@@ -152,7 +153,7 @@ func (r *Reader) readPlain() (more bool, err error) {
 }
 
 // readQuoted is readPlain after an opening quote.
-func (r *Reader) readQuoted() (more bool, err error) {
+func (r *csvReader) readQuoted() (more bool, err error) {
 	for opened := r.line; ; {
 		if err := r.addUntil('"', '\\'); err != nil {
 			return false, err
@@ -160,7 +161,7 @@ func (r *Reader) readQuoted() (more bool, err error) {
 		c, err := r.readByte()
 		switch {
 		case err == io.EOF:
-			return false, &Error{opened, `a quote is never closed. Inside quotes, \" is a quote and does not close them`}
+			return false, &csvError{opened, `a quote is never closed. Inside quotes, \" is a quote and does not close them`}
 		case err != nil:
 			return false, err
 		case c == '\\' && r.skip(`"`):
@@ -176,16 +177,16 @@ func (r *Reader) readQuoted() (more bool, err error) {
 	}
 }
 
-func (r *Reader) afterQuote() (more bool, err error) {
+func (r *csvReader) afterQuote() (more bool, err error) {
 	length, line := len(r.field), r.line
 	if more, err = r.readPlain(); err == nil && len(r.field) > length {
-		err = &Error{line, `text follows a closing quote. Write a quote inside quotes as "", and check FIELDTERMINATOR`}
+		err = &csvError{line, `text follows a closing quote. Write a quote inside quotes as "", and check FIELDTERMINATOR`}
 	}
 	return more, err
 }
 
 // addUntil adds the buffered bytes before the next line end, or one of two others.
-func (r *Reader) addUntil(a, b byte) error {
+func (r *csvReader) addUntil(a, b byte) error {
 	buffered, _ := r.in.Peek(r.in.Buffered())
 	n := 0
 	for _, c := range buffered {
@@ -200,9 +201,9 @@ func (r *Reader) addUntil(a, b byte) error {
 	return err
 }
 
-func (r *Reader) add(text ...byte) error {
-	if r.size += len(text); r.size > MaxRecordBytes {
-		return &Error{r.began, fmt.Sprintf("the row has more than %d MiB: a closing quote may be missing", MaxRecordBytes>>20)}
+func (r *csvReader) add(text ...byte) error {
+	if r.size += len(text); r.size > maxCSVRecordBytes {
+		return &csvError{r.began, fmt.Sprintf("the row has more than %d MiB: a closing quote may be missing", maxCSVRecordBytes>>20)}
 	}
 	if needed := len(r.field) + len(text); needed > cap(r.field) {
 		size := max(256, needed, 2*cap(r.field))
@@ -216,9 +217,9 @@ func (r *Reader) add(text ...byte) error {
 }
 
 // endField gives each field a string of its own, since a property would otherwise keep the whole record in memory.
-func (r *Reader) endField(quoted bool) error {
+func (r *csvReader) endField(quoted bool) error {
 	if !utf8.Valid(r.field) {
-		return &Error{r.began, fmt.Sprintf("field %d is not UTF-8: save the file as UTF-8", len(r.record)+1)}
+		return &csvError{r.began, fmt.Sprintf("field %d is not UTF-8: save the file as UTF-8", len(r.record)+1)}
 	}
 	if err := r.charge(int64(fieldBytes + len(r.field))); err != nil {
 		return err

@@ -1,4 +1,4 @@
-package script
+package parse
 
 import (
 	"bufio"
@@ -8,18 +8,26 @@ import (
 	"regexp"
 	"strings"
 	"unicode/utf8"
-
-	"github.com/hivellm/nexus/graph/cypher/parse"
 )
 
-// MaxBytes bounds a line and a statement that a Reader reads.
-const MaxBytes = 32 << 20
+// The code in script*.go reads the statements of a Cypher script from a stream.
+//
+//	Splitter   takes line after line, as a shell gets them, and tells whether the text is unfinished
+//	ScriptReader     pulls statement after statement from a file
+//
+// A statement ends at a semicolon outside strings, backticks and comments, as the parser's own lexer sees them. A line that
+// begins with a colon between two statements is a command for the program that reads, such as :begin.
+//
+// It never judges a statement: what is wrong in one is for the parser to say.
 
-// ErrTooLong says that a line or a statement has more than MaxBytes.
-var ErrTooLong = fmt.Errorf("a line or a statement has more than %d MiB: a quote or a semicolon may be missing", MaxBytes>>20)
+// MaxScriptStatementBytes bounds a line and a statement that a ScriptReader reads.
+const MaxScriptStatementBytes = 32 << 20
 
-// Statement is a statement without its semicolon, or a command with its colon.
-type Statement struct {
+// ErrStatementTooLong says that a line or a statement has more than MaxScriptStatementBytes.
+var ErrStatementTooLong = fmt.Errorf("a line or a statement has more than %d MiB: a quote or a semicolon may be missing", MaxScriptStatementBytes>>20)
+
+// ScriptStatement is a statement without its semicolon, or a command with its colon.
+type ScriptStatement struct {
 	Text string
 	// Line and Column are where it begins, from 1.
 	Line, Column int
@@ -30,14 +38,14 @@ type Statement struct {
 
 // Splitter splits a script that arrives line by line. The zero value is ready for use.
 type Splitter struct {
-	statements parse.Statements
+	statements Statements
 	line       int
-	began      Statement    // the position of the open statement
-	command    *openCommand // nil unless one is open
+	began      ScriptStatement // the position of the open statement
+	command    *openCommand    // nil unless one is open
 }
 
 // Add takes a line without its end, and returns what it completes.
-func (s *Splitter) Add(line string) (ended []Statement) {
+func (s *Splitter) Add(line string) (ended []ScriptStatement) {
 	s.line++
 	if text := strings.TrimSpace(line); !s.Unfinished() && strings.HasPrefix(text, ":") {
 		switch {
@@ -46,15 +54,15 @@ func (s *Splitter) Add(line string) (ended []Statement) {
 		case paramPrefix.MatchString(text):
 			s.command, line = &openCommand{line: s.line}, text
 		default:
-			return []Statement{{Text: strings.TrimRight(text, "; \t"), Line: s.line, Column: 1, Command: true, Unterminated: unterminatedQuery.MatchString(text)}}
+			return []ScriptStatement{{Text: strings.TrimRight(text, "; \t"), Line: s.line, Column: 1, Command: true, Unterminated: unterminatedQuery.MatchString(text)}}
 		}
 	}
 	if command := s.command; command != nil {
-		if s.began = (Statement{Line: command.line}); !command.add(line) {
+		if s.began = (ScriptStatement{Line: command.line}); !command.add(line) {
 			return nil
 		}
 		s.command = nil
-		return []Statement{command.statement()}
+		return []ScriptStatement{command.statement()}
 	}
 	open := s.statements.Open()
 	continues, rest, column := open != "" && open != "/*", line+"\n", 1
@@ -64,13 +72,13 @@ func (s *Splitter) Add(line string) (ended []Statement) {
 		} else {
 			at := max(0, strings.Index(rest, text))
 			column, rest = column+utf8.RuneCountInString(rest[:at]), rest[at:]
-			s.began = Statement{Line: s.line, Column: column}
+			s.began = ScriptStatement{Line: s.line, Column: column}
 		}
 		column, rest = column+utf8.RuneCountInString(text), strings.TrimPrefix(rest, text)
 	}
 	for _, text := range s.statements.Add(rest) {
 		locate(text)
-		ended = append(ended, Statement{Text: text, Line: s.began.Line, Column: s.began.Column})
+		ended = append(ended, ScriptStatement{Text: text, Line: s.began.Line, Column: s.began.Column})
 	}
 	locate(s.statements.Open())
 	return ended
@@ -90,21 +98,21 @@ func (s *Splitter) openBytes() int {
 func (s *Splitter) Within() byte { return s.statements.Within() }
 
 // Flush returns the unfinished statement, if there is one, and forgets it.
-func (s *Splitter) Flush() (Statement, bool) {
+func (s *Splitter) Flush() (ScriptStatement, bool) {
 	if command := s.command; command != nil {
 		s.command = nil
 		return command.statement(), true
 	}
 	open := strings.TrimSpace(s.statements.Open())
-	s.statements = parse.Statements{Proceed: s.statements.Proceed}
-	return Statement{Text: open, Line: s.began.Line, Column: s.began.Column}, open != ""
+	s.statements = Statements{Proceed: s.statements.Proceed}
+	return ScriptStatement{Text: open, Line: s.began.Line, Column: s.began.Column}, open != ""
 }
 
-// Reader reads the statements of a script in UTF-8.
-type Reader struct {
+// ScriptReader reads the statements of a script in UTF-8.
+type ScriptReader struct {
 	lines    *bufio.Scanner
 	splitter Splitter
-	ended    []Statement
+	ended    []ScriptStatement
 	// unix is true if the first line ends without a carriage return.
 	unix bool
 	// pace is nil unless SetPace was called, and stopped is its error.
@@ -112,21 +120,21 @@ type Reader struct {
 	stopped error
 }
 
-// NewReader returns a reader that holds one line and one statement at a time.
-func NewReader(r io.Reader) *Reader {
+// NewScriptReader returns a reader that holds one line and one statement at a time.
+func NewScriptReader(r io.Reader) *ScriptReader {
 	lines := bufio.NewScanner(r)
-	lines.Buffer(make([]byte, 0, 64<<10), MaxBytes)
-	reader := &Reader{lines: lines}
+	lines.Buffer(make([]byte, 0, 64<<10), MaxScriptStatementBytes)
+	reader := &ScriptReader{lines: lines}
 	lines.Split(reader.scanLine)
 	return reader
 }
 
 // SetPace sets a checkpoint that the reader calls for each line, and regularly within a long one. Next returns its error.
-func (r *Reader) SetPace(pace func() error) {
+func (r *ScriptReader) SetPace(pace func() error) {
 	r.pace, r.splitter.statements.Proceed = pace, r.proceed
 }
 
-func (r *Reader) proceed() bool {
+func (r *ScriptReader) proceed() bool {
 	if r.pace != nil && r.stopped == nil {
 		r.stopped = r.pace()
 	}
@@ -134,7 +142,7 @@ func (r *Reader) proceed() bool {
 }
 
 // scanLine is bufio.ScanLines, except that a quoted name keeps a carriage return if the script's lines do not end with one.
-func (r *Reader) scanLine(data []byte, atEOF bool) (advance int, line []byte, err error) {
+func (r *ScriptReader) scanLine(data []byte, atEOF bool) (advance int, line []byte, err error) {
 	advance, line, err = bufio.ScanLines(data, atEOF && r.lines.Err() == nil) // a line that an error has cut off must not run
 	switch crlf := advance == len(line)+2; {
 	case r.splitter.line == 0:
@@ -146,24 +154,24 @@ func (r *Reader) scanLine(data []byte, atEOF bool) (advance int, line []byte, er
 }
 
 // endsInName reports whether a line that begins within something, as by Splitter.Within, ends between backticks.
-func (r *Reader) endsInName(within byte, line []byte) bool {
-	trial := parse.Statements{Proceed: r.proceed}
+func (r *ScriptReader) endsInName(within byte, line []byte) bool {
+	trial := Statements{Proceed: r.proceed}
 	trial.Add(map[byte]string{'`': "`", '"': `"`, '\'': "'", '*': "/* "}[within] + string(line) + "\n")
 	return trial.Within() == '`'
 }
 
 // Next returns the next statement, or io.EOF. The last one needs no semicolon, unless the stream broke off with an error.
-func (r *Reader) Next() (Statement, error) {
+func (r *ScriptReader) Next() (ScriptStatement, error) {
 	for len(r.ended) == 0 {
 		if !r.lines.Scan() {
 			return r.last()
 		}
 		if r.ended = r.splitter.Add(r.lines.Text()); !r.proceed() {
 			r.ended = nil
-			return Statement{}, r.stopped
+			return ScriptStatement{}, r.stopped
 		}
-		if r.splitter.openBytes() > MaxBytes {
-			return Statement{}, fmt.Errorf("line %d: %w", r.splitter.began.Line, ErrTooLong)
+		if r.splitter.openBytes() > MaxScriptStatementBytes {
+			return ScriptStatement{}, fmt.Errorf("line %d: %w", r.splitter.began.Line, ErrStatementTooLong)
 		}
 	}
 	next := r.ended[0]
@@ -171,16 +179,16 @@ func (r *Reader) Next() (Statement, error) {
 	return next, nil
 }
 
-func (r *Reader) last() (Statement, error) {
+func (r *ScriptReader) last() (ScriptStatement, error) {
 	if err := r.lines.Err(); errors.Is(err, bufio.ErrTooLong) {
-		return Statement{}, fmt.Errorf("line %d: %w", r.splitter.line+1, ErrTooLong)
+		return ScriptStatement{}, fmt.Errorf("line %d: %w", r.splitter.line+1, ErrStatementTooLong)
 	} else if err != nil {
-		return Statement{}, err
+		return ScriptStatement{}, err
 	}
 	if last, found := r.splitter.Flush(); found {
 		return last, nil
 	}
-	return Statement{}, io.EOF
+	return ScriptStatement{}, io.EOF
 }
 
 // gap matches spaces and comments, and graphName what USE can name.
@@ -193,7 +201,7 @@ const (
 var bareUse = regexp.MustCompile(`^(?i)USE\b` + gap + `(?:DATABASE\b` + gap + `)?` + graphName + gap + `$`)
 
 // CheckUse returns an error for USE without a query. It must end a script: the next statements are meant for another database.
-func (s Statement) CheckUse() error {
+func (s ScriptStatement) CheckUse() error {
 	if bareUse.MatchString(s.Text) {
 		return fmt.Errorf("line %d: USE without a query is not supported: begin each statement with it, or import into that database", s.Line)
 	}
@@ -205,7 +213,7 @@ var transactionWord = regexp.MustCompile(`^(?i)(?:BEGIN|COMMIT|ROLLBACK|START\s+
 
 // CheckTransactionWord returns an error for a statement that begins or ends a transaction without a colon. It must end a script:
 // the statements around it are meant to be written together.
-func (s Statement) CheckTransactionWord() error {
+func (s ScriptStatement) CheckTransactionWord() error {
 	if word := transactionWord.FindString(s.Text); word != "" {
 		return fmt.Errorf("line %d: %s is not Cypher: write :begin, :commit or :rollback on a line of its own", s.Line, word)
 	}

@@ -1,4 +1,4 @@
-package script
+package parse
 
 import (
 	"fmt"
@@ -15,7 +15,7 @@ func TestReader_AutoAndParametersOfSeveralLines(t *testing.T) {
 		":param a => [1;\nRETURN 1":                      "{:param a => [1 1 1 true}{RETURN 1 2 1 false}",
 		":param a => it's\n:params {":                    "{:param a => it's 1 1 true}{:params { 2 1 true}",
 	} {
-		got, r := "", NewReader(strings.NewReader(text))
+		got, r := "", NewScriptReader(strings.NewReader(text))
 		for s, err := r.Next(); err == nil; s, err = r.Next() {
 			got += fmt.Sprintf("{%s %d %d %t}", s.Text, s.Line, s.Column, s.Command)
 		}

@@ -1,4 +1,4 @@
-package fsmtest
+package apitest
 
 import (
 	"github.com/hivellm/nexus/graph/store/storetest"

@@ -1,5 +1,4 @@
-// Package dates finds the time that an English question names.
-package dates
+package memory
 
 import (
 	"regexp"
@@ -9,17 +8,19 @@ import (
 	"time"
 )
 
+// This file finds the time that an English question names.
+
 // The names of months and days, in lower case.
 var (
-	Months   = strings.Fields("january february march april may june july august september october november december")
-	Weekdays = strings.Fields("sunday monday tuesday wednesday thursday friday saturday")
+	monthNames = strings.Fields("january february march april may june july august september october november december")
+	Weekdays   = strings.Fields("sunday monday tuesday wednesday thursday friday saturday")
 )
 
 // forms are the ways in which English questions name a time, the longer ones first. The groups are named after what they hold.
 var forms = func() (compiled []*regexp.Regexp) {
 	parts := strings.NewReplacer(
 		"YEAR", `(?P<year>(?:19|20)\d\d)`, "DAY", `(?P<day>[0-3]?\d)(?:st|nd|rd|th)?`,
-		"MONTH", `(?P<month>`+strings.Join(Months, "|")+`|jan|feb|mar|apr|jun|jul|aug|sept?|oct|nov|dec)`,
+		"MONTH", `(?P<month>`+strings.Join(monthNames, "|")+`|jan|feb|mar|apr|jun|jul|aug|sept?|oct|nov|dec)`,
 	)
 	for _, form := range []string{
 		`YEAR-(?P<month>[01]\d)(?:-(?P<day>[0-3]\d))?`,
@@ -29,7 +30,7 @@ var forms = func() (compiled []*regexp.Regexp) {
 		`(?P<unit>today|yesterday|tomorrow)`,
 		`(?P<which>last|this|next) (?P<unit>week|month|year|` + strings.Join(Weekdays, "|") + `)(?: (?:of|before|after))?`,
 		`(?P<count>\d{1,3}) (?P<unit>day|week|month|year)s? ago`,
-		`(?:in|during|since) (?P<month>` + strings.Join(Months, "|") + `)`,
+		`(?:in|during|since) (?P<month>` + strings.Join(monthNames, "|") + `)`,
 		`YEAR`,
 	} {
 		compiled = append(compiled, regexp.MustCompile(`(?i)\b`+parts.Replace(form)+`\b`))
@@ -37,8 +38,8 @@ var forms = func() (compiled []*regexp.Regexp) {
 	return compiled
 }()
 
-// Date is a time that a question names.
-type Date struct {
+// questionDate is a time that a question names.
+type questionDate struct {
 	// To is the first moment after it.
 	From, To time.Time
 	// Yearly means that no year was named: the span stands for that month or day of every year.
@@ -49,18 +50,18 @@ type Date struct {
 	Text string
 }
 
-// AnyYear is the year of a yearly date. It has a 29 February.
-const AnyYear = 2000
+// anyYear is the year of a yearly date. It has a 29 February.
+const anyYear = 2000
 
-// Find returns the first date in a question, and the question without it. The date is nil if there is none. It tries each form
+// findQuestionDate returns the first date in a question, and the question without it. The date is nil if there is none. It tries each form
 // in up to maxMatches places.
-func Find(question string, now time.Time, maxMatches int) (*Date, string) {
+func findQuestionDate(question string, now time.Time, maxMatches int) (*questionDate, string) {
 	for _, form := range forms {
 		for _, at := range form.FindAllStringSubmatchIndex(question, maxMatches) {
 			part := func(name string) string {
 				return strings.ToLower(string(form.ExpandString(nil, "${"+name+"}", question, at)))
 			}
-			d := &Date{Text: question[at[0]:at[1]]}
+			d := &questionDate{Text: question[at[0]:at[1]]}
 			if part("unit") != "" && d.setRelative(part("which"), part("count"), part("unit"), now) ||
 				part("unit") == "" && d.setAbsolute(part("year"), part("month"), part("day")) {
 				return d, question[:at[0]] + " " + question[at[1]:]
@@ -70,15 +71,15 @@ func Find(question string, now time.Time, maxMatches int) (*Date, string) {
 	return nil, question
 }
 
-func (d *Date) setAbsolute(yearText, monthText, dayText string) (valid bool) {
+func (d *questionDate) setAbsolute(yearText, monthText, dayText string) (valid bool) {
 	year, _ := strconv.Atoi(yearText)
 	day, _ := strconv.Atoi(dayText)
 	month, err := strconv.Atoi(monthText)
 	if err != nil {
-		month = 1 + slices.IndexFunc(Months, func(name string) bool { return strings.HasPrefix(name, monthText) })
+		month = 1 + slices.IndexFunc(monthNames, func(name string) bool { return strings.HasPrefix(name, monthText) })
 	}
 	if d.Yearly = yearText == ""; d.Yearly {
-		year = AnyYear
+		year = anyYear
 	}
 	d.From = time.Date(year, time.Month(month), max(day, 1), 0, 0, 0, 0, time.UTC)
 	switch {
@@ -92,7 +93,7 @@ func (d *Date) setAbsolute(yearText, monthText, dayText string) (valid bool) {
 	return int(d.From.Month()) == month && (dayText == "" || d.From.Day() == day)
 }
 
-func (d *Date) setRelative(which, count, unit string, now time.Time) (valid bool) {
+func (d *questionDate) setRelative(which, count, unit string, now time.Time) (valid bool) {
 	if len(strings.Fields(d.Text)) > 2 && count == "" { // "the last week of May" does not count from now
 		return false
 	}

@@ -1,4 +1,4 @@
-package script
+package parse
 
 import (
 	"errors"
@@ -10,12 +10,12 @@ import (
 )
 
 func TestReader_SplitsAndNumbers(t *testing.T) {
-	r := NewReader(strings.NewReader(":begin\r\n/* a;\n */ RETURN ';'; MATCH (`a;`\n:A) // ;\nRETURN 1;;\n:commit;\nRETURN 2"))
-	want := []Statement{
+	r := NewScriptReader(strings.NewReader(":begin\r\n/* a;\n */ RETURN ';'; MATCH (`a;`\n:A) // ;\nRETURN 1;;\n:commit;\nRETURN 2"))
+	want := []ScriptStatement{
 		{":begin", 1, 1, true, false}, {"RETURN ';'", 3, 5, false, false}, {"MATCH (`a;`\n:A) // ;\nRETURN 1", 3, 17, false, false},
 		{":commit", 6, 1, true, false}, {"RETURN 2", 7, 1, false, false},
 	}
-	var got []Statement
+	var got []ScriptStatement
 	for s, err := r.Next(); err == nil; s, err = r.Next() {
 		got = append(got, s)
 	}
@@ -25,7 +25,7 @@ func TestReader_SplitsAndNumbers(t *testing.T) {
 }
 
 func TestReader_KeepsBackWhatWasCutOff(t *testing.T) {
-	r := NewReader(io.MultiReader(strings.NewReader("MATCH (n) DELETE n"), iotest.ErrReader(io.ErrUnexpectedEOF)))
+	r := NewScriptReader(io.MultiReader(strings.NewReader("MATCH (n) DELETE n"), iotest.ErrReader(io.ErrUnexpectedEOF)))
 	if s, err := r.Next(); !errors.Is(err, io.ErrUnexpectedEOF) {
 		t.Fatalf("got %+v, %v", s, err)
 	}
@@ -47,7 +47,7 @@ func TestStatement_UseNeedsAQuery(t *testing.T) {
 		"USE shop CREATE ();": false, "USE `shop`CREATE();": false, "USE shop /* a */ CREATE () /* b */;": false,
 		"USE shop // a\nFINISH;": false, "USE graph.byName('shop')CREATE();": false, "USE database CREATE();": false, "USER;": false,
 	} {
-		s, err := NewReader(strings.NewReader(text)).Next()
+		s, err := NewScriptReader(strings.NewReader(text)).Next()
 		if err != nil {
 			t.Fatalf("%q: %v", text, err)
 		}
@@ -60,7 +60,7 @@ func TestStatement_UseNeedsAQuery(t *testing.T) {
 func TestReader_KeepsCarriageReturnsOfNamesUnlessAllLinesHaveThem(t *testing.T) {
 	const text = "RETURN '`\r\n' AS `a\r\n\r\nb`\r\nLIMIT 1"
 	for first, want := range map[string]string{"\n": "RETURN '`\n' AS `a\r\n\r\nb`\nLIMIT 1", "\r\n": strings.ReplaceAll(text, "\r", "")} {
-		if s, err := NewReader(strings.NewReader(first + text)).Next(); err != nil || s.Text != want {
+		if s, err := NewScriptReader(strings.NewReader(first + text)).Next(); err != nil || s.Text != want {
 			t.Errorf("after %q: got %q (%v), want %q", first, s.Text, err, want)
 		}
 	}

@@ -1,22 +1,22 @@
-// Package schemagraph builds the small graph that describes a real one, for db.schema.visualization and apoc.meta.graph.
-package schemagraph
+package fn
 
 import (
 	"slices"
 	"strings"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/describe"
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// Counts gives the properties of a relationship. With it, the nodes have the property count.
-type Counts func(describe.Pattern) *value.Map
+// This file builds the small graph that describes a real one, for db.schema.visualization and apoc.meta.graph.
 
-// Yield yields a node for each label and a relationship for each pattern, and makes their graph that of the context. Their ids
+// SchemaGraphCounts gives the properties of a relationship. With it, the nodes have the property count.
+type SchemaGraphCounts func(describe.Pattern) *value.Map
+
+// YieldSchemaGraph yields a node for each label and a relationship for each pattern, and makes their graph that of the context. Their ids
 // are above all of the real graph. counts may be nil.
-func Yield(c *fn.Context, found *describe.Description, counts Counts, yield func([]value.Value) error) error {
+func YieldSchemaGraph(c *Context, found *describe.Description, counts SchemaGraphCounts, yield func([]value.Value) error) error {
 	permitted := c.CheckSchemaAccess() == nil
 	meta := c.Graph.Meta()
 	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})

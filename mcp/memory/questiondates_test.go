@@ -1,4 +1,4 @@
-package dates
+package memory
 
 import (
 	"strings"
@@ -28,7 +28,7 @@ func TestFindDate(t *testing.T) {
 		"on 31 June":                       "",
 	} {
 		got := ""
-		if d, rest := Find(question, wednesday, 10); d != nil {
+		if d, rest := findQuestionDate(question, wednesday, 10); d != nil {
 			got = strings.Join(strings.Fields(d.From.Format(time.DateOnly)+" "+d.To.Format(time.DateOnly)+" "+rest), " ")
 		}
 		if got != want {
