@@ -9,7 +9,7 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/logstore"
 )
 
 // observedRestore calls a function when the restored state is visible, before the library deletes the log.
@@ -82,7 +82,7 @@ func TestStart_DropsALogThatTheSnapshotContradicts(t *testing.T) {
 	t.Parallel()
 	for snapshotTerm, wantLast := range map[uint64]uint64{1: 3, 2: 0} {
 		node := newCluster(t, 1).nodes[0]
-		store, err := disk.Open(node.config.DataDir, func(string) {})
+		store, err := logstore.Open(node.config.DataDir, func(string) {})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -90,7 +90,7 @@ func TestStart_DropsALogThatTheSnapshotContradicts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := errors.Join(sink.Close(), store.SetUint64([]byte(disk.TermKey), 2),
+		if err := errors.Join(sink.Close(), store.SetUint64([]byte(logstore.TermKey), 2),
 			store.StoreLogs([]*hraft.Log{{Index: 1, Term: 1}, {Index: 2, Term: 1}, {Index: 3, Term: 1}}), store.Close()); err != nil {
 			t.Fatal(err)
 		}

@@ -3,7 +3,7 @@ package raft
 import (
 	"fmt"
 
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/logstore"
 )
 
 // ownerKey is the key in raft.db of the id of the node that owns the log.
@@ -11,7 +11,7 @@ const ownerKey = "nexus/owner"
 
 // claimLog records that the node owns the log, and rejects the log of another node. Under a second id, the votes and
 // acknowledgements in it would count twice.
-func claimLog(store *disk.Log, nodeID, dataDir string) error {
+func claimLog(store *logstore.Log, nodeID, dataDir string) error {
 	owner, err := store.Get([]byte(ownerKey))
 	switch {
 	case err == nil && string(owner) == nodeID:

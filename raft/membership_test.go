@@ -9,7 +9,7 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/membership"
 	"github.com/hivellm/nexus/raft/protocol"
 	"github.com/hivellm/nexus/raft/survey"
@@ -181,7 +181,7 @@ func TestOpen_RefusesForeignAndIncompleteLogs(t *testing.T) {
 	other.config.DataDir = node.config.DataDir
 	refused("holds the log of node node-1", other.config, other.machine)
 
-	store, err := disk.Open(node.config.DataDir, func(string) {})
+	store, err := logstore.Open(node.config.DataDir, func(string) {})
 	if err != nil {
 		t.Fatal(err)
 	}

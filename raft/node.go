@@ -10,10 +10,10 @@ import (
 	"github.com/hashicorp/go-hclog"
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/engine"
 	"github.com/hivellm/nexus/raft/internal/maintenance"
 	"github.com/hivellm/nexus/raft/leadership"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/membership"
 	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/proposer"
@@ -28,7 +28,7 @@ type Node struct {
 	created  time.Time
 	config   Config
 	machine  Machine
-	store    *disk.Log
+	store    *logstore.Log
 	life     *protocol.Lifetime
 	promises *round.Promises               // given by reads, honoured by engine
 	progress *retention.ReplicationTracker // fed by the transport and by monitor
@@ -62,7 +62,7 @@ func Open(ctx context.Context, config Config, machine Machine) (*Node, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	store, err := disk.OpenThrough(config.Files, config.DataDir, config.Watchdog, config.Knobs)
+	store, err := logstore.OpenThrough(config.Files, config.DataDir, config.Watchdog, config.Knobs)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func Open(ctx context.Context, config Config, machine Machine) (*Node, error) {
 }
 
 // open starts a node with an open log, so that tests can pass one on a slow disk.
-func open(config Config, machine Machine, store *disk.Log) (*Node, error) {
+func open(config Config, machine Machine, store *logstore.Log) (*Node, error) {
 	n := newNode(config, machine, store)
 	if err := n.start(); err != nil {
 		return nil, errors.Join(err, n.Close())

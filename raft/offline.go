@@ -8,8 +8,8 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/engine"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/membership"
 	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/peer"
@@ -27,12 +27,12 @@ type StoppedLog struct {
 	// Members are those of the last configuration, with ID and Peer.
 	Members []network.Contact
 
-	store *disk.Log
+	store *logstore.Log
 }
 
 // OpenStopped opens the log in a data directory.
 func OpenStopped(dataDir string, snapshots hraft.SnapshotStore) (*StoppedLog, error) {
-	store, err := disk.OpenStopped(dataDir)
+	store, err := logstore.OpenStopped(dataDir)
 	if err != nil {
 		return nil, err
 	}
@@ -44,7 +44,7 @@ func OpenStopped(dataDir string, snapshots hraft.SnapshotStore) (*StoppedLog, er
 }
 
 func (l *StoppedLog) read(snapshots hraft.SnapshotStore) (err error) {
-	if l.CurrentTerm, err = l.store.GetUint64([]byte(disk.TermKey)); err != nil {
+	if l.CurrentTerm, err = l.store.GetUint64([]byte(logstore.TermKey)); err != nil {
 		return fmt.Errorf("read the current term: %w", err)
 	}
 	if l.First, err = l.store.FirstIndex(); err != nil {
@@ -122,9 +122,9 @@ func Seed(dataDir string, machine Machine, snapshots hraft.SnapshotStore, term u
 	if err := sink.Close(); err != nil {
 		return err
 	}
-	store, err := disk.Open(dataDir, func(string) {})
+	store, err := logstore.Open(dataDir, func(string) {})
 	if err != nil {
 		return err
 	}
-	return errors.Join(store.SetUint64([]byte(disk.TermKey), term), store.Close())
+	return errors.Join(store.SetUint64([]byte(logstore.TermKey), term), store.Close())
 }

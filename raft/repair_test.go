@@ -12,16 +12,16 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
 // damage flips a byte of every copy of a text in a node's log.
 func (n *testNode) damage(t *testing.T, text string) {
 	t.Helper()
-	paths, _ := filepath.Glob(filepath.Join(n.config.DataDir, disk.SegmentsName, "*.wal"))
+	paths, _ := filepath.Glob(filepath.Join(n.config.DataDir, logstore.SegmentsName, "*.wal"))
 	found := 0
-	for _, path := range append(paths, filepath.Join(n.config.DataDir, disk.FileName)) {
+	for _, path := range append(paths, filepath.Join(n.config.DataDir, logstore.FileName)) {
 		found += damageFile(t, path, text)
 	}
 	if found == 0 {
@@ -114,10 +114,10 @@ func TestLog_AsksAStartingNodeAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	term := held.Term
-	if entry, silent := asking.repairer.Ask(testContext(t), disk.Damage{Index: outcome.Index, Term: term + 1}, addresses); entry != nil || !slices.Equal(silent, addresses[:1]) {
+	if entry, silent := asking.repairer.Ask(testContext(t), logstore.Damage{Index: outcome.Index, Term: term + 1}, addresses); entry != nil || !slices.Equal(silent, addresses[:1]) {
 		t.Fatalf("asked for an entry of another term: got %v, to ask again %v; want none, and %v", entry, silent, addresses[:1])
 	}
-	if entry, _ := asking.repairer.Ask(testContext(t), disk.Damage{Index: outcome.Index, Term: term}, addresses); entry == nil || entry.Index != outcome.Index {
+	if entry, _ := asking.repairer.Ask(testContext(t), logstore.Damage{Index: outcome.Index, Term: term}, addresses); entry == nil || entry.Index != outcome.Index {
 		t.Fatalf("got entry %v, want entry %d", entry, outcome.Index)
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/logstore"
 )
 
 // slowStore is a log store that accepts no entries while a test holds it. The node still answers heartbeats and calls.
@@ -60,7 +60,7 @@ func startSlow(t *testing.T) (c *harness, leader, slow *testNode, release func()
 			t.Fatal(err)
 		}
 		stores[node] = &slowStore{InmemStore: hraft.NewInmemStore()}
-		started, err := open(config, node.machine, disk.Watch(stores[node], time.Hour, node.config.Fatal))
+		started, err := open(config, node.machine, logstore.Watch(stores[node], time.Hour, node.config.Fatal))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -3,10 +3,10 @@ package raft
 import (
 	"time"
 
-	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/engine"
 	"github.com/hivellm/nexus/raft/internal/maintenance"
 	"github.com/hivellm/nexus/raft/leadership"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/membership"
 	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/protocol"
@@ -17,7 +17,7 @@ import (
 )
 
 // newNode creates the components of a node, each from those before it. It opens no port and starts no goroutine.
-func newNode(c Config, machine Machine, store *disk.Log) *Node {
+func newNode(c Config, machine Machine, store *logstore.Log) *Node {
 	n := &Node{
 		config: c, machine: machine, store: store, life: protocol.NewLifetime(), promises: round.NewPromises(), progress: new(retention.ReplicationTracker),
 		created: time.Now(),

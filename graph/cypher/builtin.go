@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher/apoc"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/gds"
+	"github.com/hivellm/nexus/graph/cypher/procedures/apoc"
+	"github.com/hivellm/nexus/graph/cypher/procedures/gds"
 	"github.com/hivellm/nexus/graph/value"
 )
 

@@ -3,7 +3,7 @@ package cypher
 import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/expiry"
+	"github.com/hivellm/nexus/graph/cypher/procedures/expiry"
 	"github.com/hivellm/nexus/graph/value"
 )
 

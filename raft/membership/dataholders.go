@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/engine"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/protocol"
 	"github.com/hivellm/nexus/raft/survey"
 )
@@ -19,7 +19,7 @@ const dataHolderKey = "nexus/seen/"
 type DataHolders struct {
 	config  Config
 	life    *protocol.Lifetime
-	store   *disk.Log
+	store   *logstore.Log
 	engine  *engine.Engine
 	monitor *survey.Monitor
 
@@ -28,7 +28,7 @@ type DataHolders struct {
 }
 
 // NewDataHolders returns the records in store. The caller must call Refresh periodically.
-func NewDataHolders(config Config, life *protocol.Lifetime, store *disk.Log, engine *engine.Engine, monitor *survey.Monitor) *DataHolders {
+func NewDataHolders(config Config, life *protocol.Lifetime, store *logstore.Log, engine *engine.Engine, monitor *survey.Monitor) *DataHolders {
 	return &DataHolders{config: config, life: life, store: store, engine: engine, monitor: monitor, known: map[string]bool{}}
 }
 

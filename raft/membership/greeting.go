@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/engine"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/protocol"
@@ -54,7 +54,7 @@ type Greeter struct {
 	config  GreeterConfig
 	life    *protocol.Lifetime
 	machine GreeterMachine
-	store   *disk.Log
+	store   *logstore.Log
 	engine  *engine.Engine
 	peers   *network.Network
 
@@ -64,7 +64,7 @@ type Greeter struct {
 }
 
 // NewGreeter returns a greeter. The caller must call Start and then, on a node with a peer port, run Run.
-func NewGreeter(config GreeterConfig, life *protocol.Lifetime, machine GreeterMachine, store *disk.Log, engine *engine.Engine, peers *network.Network) *Greeter {
+func NewGreeter(config GreeterConfig, life *protocol.Lifetime, machine GreeterMachine, store *logstore.Log, engine *engine.Engine, peers *network.Network) *Greeter {
 	return &Greeter{config: config, life: life, machine: machine, store: store, engine: engine, peers: peers}
 }
 

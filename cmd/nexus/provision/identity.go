@@ -8,8 +8,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/files"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -39,7 +39,7 @@ func Atomically(dir string, fill func() error) error {
 
 // HasLog reports whether a node has run in a data directory.
 func HasLog(dir string) bool {
-	_, err := os.Stat(filepath.Join(dir, disk.FileName))
+	_, err := os.Stat(filepath.Join(dir, logstore.FileName))
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
@@ -72,7 +72,7 @@ func discard(dir string) error {
 			return err
 		}
 	}
-	for _, name := range []string{FolderMachine, FolderSpending, disk.SegmentsName, disk.FileName, FileNodeID} {
+	for _, name := range []string{FolderMachine, FolderSpending, logstore.SegmentsName, logstore.FileName, FileNodeID} {
 		if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
 			return err
 		}

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -78,7 +78,7 @@ func TestMakeSecrets_OverwritesNothing(t *testing.T) {
 func TestOwnID_LivesAndDiesWithTheData(t *testing.T) {
 	dir := t.TempDir()
 	first, err := OwnID(dir)
-	succeeds(t, err, writeNew(filepath.Join(dir, disk.FileName), nil), writeNew(filepath.Join(dir, "notes"), nil))
+	succeeds(t, err, writeNew(filepath.Join(dir, logstore.FileName), nil), writeNew(filepath.Join(dir, "notes"), nil))
 	if again, err := OwnID(dir); err != nil || again != first || !HasLog(dir) {
 		t.Fatalf("after a restart: got %q, %v; want %q and the log", again, err, first)
 	}
@@ -92,7 +92,7 @@ func TestOwnID_LivesAndDiesWithTheData(t *testing.T) {
 		t.Fatalf("after a failure: got %q, %v, %v; want a new id, no log, and the other files", second, err, lost)
 	}
 
-	succeeds(t, Atomically(dir, func() error { return writeNew(filepath.Join(dir, disk.FileName), nil) }))
+	succeeds(t, Atomically(dir, func() error { return writeNew(filepath.Join(dir, logstore.FileName), nil) }))
 	if again, err := OwnID(dir); err != nil || again != second || !HasLog(dir) {
 		t.Fatalf("after a success: got %q, %v; want %q and the log", again, err, second)
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/internal/supervise"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/network"
 )
 
@@ -96,7 +96,7 @@ func FinishRecovery(dir string) error {
 // exchange moves the old state to kept, and then the new one from staged. The old log moves last, so that it tells how far an
 // earlier attempt came.
 func exchange(dir, staged, kept string) error {
-	state := []string{provision.FolderMachine, provision.FolderSpending, disk.SegmentsName, disk.FileName}
+	state := []string{provision.FolderMachine, provision.FolderSpending, logstore.SegmentsName, logstore.FileName}
 	move := func(from, to string) error {
 		for _, name := range state {
 			if err := provision.Move(filepath.Join(from, name), filepath.Join(to, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -105,7 +105,7 @@ func exchange(dir, staged, kept string) error {
 		}
 		return nil
 	}
-	if _, missing := os.Stat(filepath.Join(kept, disk.FileName)); missing != nil {
+	if _, missing := os.Stat(filepath.Join(kept, logstore.FileName)); missing != nil {
 		if err := os.MkdirAll(kept, 0o700); err != nil {
 			return err
 		}

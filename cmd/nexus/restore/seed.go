@@ -17,7 +17,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/network"
 )
 
@@ -104,7 +104,7 @@ func moveContent(from, to string) error {
 	if err != nil {
 		return err
 	}
-	if at := slices.IndexFunc(files, func(file fs.DirEntry) bool { return file.Name() == disk.FileName }); at >= 0 {
+	if at := slices.IndexFunc(files, func(file fs.DirEntry) bool { return file.Name() == logstore.FileName }); at >= 0 {
 		files = slices.Concat(files[:at], files[at+1:], files[at:at+1]) // it says that the directory has a node, so it comes last
 	}
 	for k, file := range files {

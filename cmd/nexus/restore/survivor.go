@@ -15,7 +15,7 @@ import (
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft"
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/logstore"
 )
 
 // Survivor is the folder of a node that does not run. It is locked until Close.
@@ -57,7 +57,7 @@ func (s *Survivor) open(options fsm.StoreOptions) (err error) {
 	if err := FinishRecovery(s.Dir); err != nil {
 		return err
 	}
-	if _, missing := os.Stat(filepath.Join(s.Dir, disk.FileName)); missing != nil {
+	if _, missing := os.Stat(filepath.Join(s.Dir, logstore.FileName)); missing != nil {
 		return fmt.Errorf("%s holds no data: no node has run on it", s.Dir)
 	}
 	if s.machine, err = fsm.OpenOffline(fsm.Config{Dir: filepath.Join(s.Dir, provision.FolderMachine), Store: options}); err != nil {

@@ -3,8 +3,8 @@ package bind
 import (
 	"slices"
 
-	"github.com/hivellm/nexus/graph/cypher/apoc"
 	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/graph/cypher/procedures/apoc"
 )
 
 // collects puts collect() around the arguments of a function that aggregates values of each row.

@@ -3,8 +3,8 @@ package bind
 import (
 	"strings"
 
-	"github.com/hivellm/nexus/graph/cypher/apoc"
-	"github.com/hivellm/nexus/graph/cypher/internal/gds"
+	"github.com/hivellm/nexus/graph/cypher/procedures/apoc"
+	"github.com/hivellm/nexus/graph/cypher/procedures/gds"
 )
 
 // refused holds the functions and procedures of Neo4j that are refused by name, with what to do instead. A name that ends in a dot

@@ -4,7 +4,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/roles"
+	"github.com/hivellm/nexus/graph/cypher/procedures/roles"
 )
 
 const earlyRoles = "roles need feature level 24: once all nodes run this release, `nexus upgrade finalize` raises it"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/graph/cypher/apoc"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/gds"
+	"github.com/hivellm/nexus/graph/cypher/procedures/apoc"
+	"github.com/hivellm/nexus/graph/cypher/procedures/gds"
 )
 
 // Lookup finds a scalar function by name, in any case.

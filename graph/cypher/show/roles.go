@@ -4,7 +4,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/cypher/internal/roles"
+	"github.com/hivellm/nexus/graph/cypher/procedures/roles"
 	"github.com/hivellm/nexus/graph/value"
 )
 

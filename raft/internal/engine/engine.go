@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/protocol"
 	"github.com/hivellm/nexus/raft/retention"
@@ -40,7 +40,7 @@ type Config struct {
 type Engine struct {
 	config   Config
 	machine  Machine
-	store    *disk.Log
+	store    *logstore.Log
 	promises *round.Promises
 	connect  func(hclog.Logger) *network.Transport // set by Start; nil without a peer port
 
@@ -72,7 +72,7 @@ type instance struct {
 const signalBuffer = 16
 
 // New returns an engine that is not started yet.
-func New(config Config, machine Machine, store *disk.Log, promises *round.Promises) *Engine {
+func New(config Config, machine Machine, store *logstore.Log, promises *round.Promises) *Engine {
 	return &Engine{
 		config: config, machine: machine, store: store, promises: promises,
 		notify: make(chan bool, signalBuffer), rebuild: make(chan string, 1), latencies: newLatencies(),
@@ -131,7 +131,7 @@ func (e *Engine) newInstance() (*instance, error) {
 	if !e.Started() {
 		e.config.Holds.Opened(first, last, fullSegmentBytes(e.config.DataDir))
 	}
-	started := &instance{log: retainedLog{timedLog{disk.NewCache(e.store), e.latencies.sync}, e}}
+	started := &instance{log: retainedLog{timedLog{logstore.NewCache(e.store), e.latencies.sync}, e}}
 	var carrier hraft.Transport
 	if e.connect == nil {
 		_, carrier = hraft.NewInmemTransport(hraft.ServerAddress(e.config.NodeID))
@@ -225,7 +225,7 @@ type promisedStore struct {
 
 // SetUint64 implements hraft.StableStore.
 func (s promisedStore) SetUint64(key []byte, value uint64) error {
-	if string(key) == disk.TermKey {
+	if string(key) == logstore.TermKey {
 		s.promises.Enter(value)
 	}
 	return s.StableStore.SetUint64(key, value)

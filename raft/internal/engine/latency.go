@@ -6,7 +6,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/logstore"
 )
 
 // latencies holds the histograms of the two waits of a write: the commit, and within it the sync of the local log.
@@ -29,7 +29,7 @@ func (e *Engine) Latencies() []prometheus.Metric {
 
 // timedLog measures appends.
 type timedLog struct {
-	*disk.Cache
+	*logstore.Cache
 	seconds prometheus.Observer
 }
 

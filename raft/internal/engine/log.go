@@ -6,7 +6,7 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/logstore"
 )
 
 // checkNoGap returns an error if entries are missing between the machine's index and the start of the log. They cannot be
@@ -44,7 +44,7 @@ func (e *Engine) continueFromSnapshot(first, last uint64) error {
 
 // Superseded reports whether a log that ends at last is inconsistent with a snapshot. Either it ends before the snapshot, so that
 // the next entry would leave a gap, or its entry at the snapshot's index has another term, so that its tail was never committed.
-func Superseded(store *disk.Log, last uint64, snapshot *hraft.SnapshotMeta) bool {
+func Superseded(store *logstore.Log, last uint64, snapshot *hraft.SnapshotMeta) bool {
 	if last < snapshot.Index {
 		return last != 0
 	}
@@ -53,7 +53,7 @@ func Superseded(store *disk.Log, last uint64, snapshot *hraft.SnapshotMeta) bool
 }
 
 // StoredServers returns the last readable configuration in the log or the snapshots. It needs no running instance.
-func StoredServers(store *disk.Log, snapshots hraft.SnapshotStore) (servers []hraft.Server) {
+func StoredServers(store *logstore.Log, snapshots hraft.SnapshotStore) (servers []hraft.Server) {
 	if list, err := snapshots.List(); err == nil && len(list) > 0 {
 		servers = list[0].Configuration.Servers
 	}

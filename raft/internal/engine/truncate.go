@@ -6,7 +6,7 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/disk"
+	"github.com/hivellm/nexus/raft/logstore"
 )
 
 // The library truncates the log only right after a snapshot, by a number of trailing entries. That number cannot protect an index
@@ -72,7 +72,7 @@ func (e *Engine) LacksSnapshotEntry() bool {
 // fullSegmentBytes returns the size of the log's segments but the last, which is allocated ahead. It is an estimate, so errors do
 // not matter.
 func fullSegmentBytes(dataDir string) (sizeBytes int64) {
-	files, _ := os.ReadDir(filepath.Join(dataDir, disk.SegmentsName))
+	files, _ := os.ReadDir(filepath.Join(dataDir, logstore.SegmentsName))
 	var last int64
 	for _, file := range files {
 		if info, err := file.Info(); err == nil && filepath.Ext(file.Name()) == ".wal" {

@@ -10,8 +10,8 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/engine"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/protocol"
 	"github.com/hivellm/nexus/raft/reserve"
 	"github.com/hivellm/nexus/raft/retention"
@@ -52,14 +52,14 @@ type CompactorConfig struct {
 type Compactor struct {
 	config CompactorConfig
 	life   *protocol.Lifetime
-	store  *disk.Log
+	store  *logstore.Log
 	engine *engine.Engine
 
 	requested atomic.Bool // take a snapshot regardless of the size of the log
 }
 
 // NewCompactor returns a compactor. Only a Schedule makes it work by itself.
-func NewCompactor(config CompactorConfig, life *protocol.Lifetime, store *disk.Log, engine *engine.Engine) *Compactor {
+func NewCompactor(config CompactorConfig, life *protocol.Lifetime, store *logstore.Log, engine *engine.Engine) *Compactor {
 	return &Compactor{config: config, life: life, store: store, engine: engine}
 }
 

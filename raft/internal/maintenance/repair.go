@@ -10,8 +10,8 @@ import (
 
 	hraft "github.com/hashicorp/raft"
 
-	"github.com/hivellm/nexus/raft/disk"
 	"github.com/hivellm/nexus/raft/internal/engine"
+	"github.com/hivellm/nexus/raft/logstore"
 	"github.com/hivellm/nexus/raft/network"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/protocol"
@@ -51,13 +51,13 @@ type Repairer struct {
 	config  RepairerConfig
 	life    *protocol.Lifetime
 	machine RepairerMachine
-	store   *disk.Log
+	store   *logstore.Log
 	engine  *engine.Engine
 	peers   *network.Network
 }
 
 // NewRepairer returns a repairer. The caller must register ServeEntry.
-func NewRepairer(config RepairerConfig, life *protocol.Lifetime, machine RepairerMachine, store *disk.Log, engine *engine.Engine, peers *network.Network) *Repairer {
+func NewRepairer(config RepairerConfig, life *protocol.Lifetime, machine RepairerMachine, store *logstore.Log, engine *engine.Engine, peers *network.Network) *Repairer {
 	return &Repairer{config: config, life: life, machine: machine, store: store, engine: engine, peers: peers}
 }
 
@@ -95,7 +95,7 @@ func (r *Repairer) RepairLog() error {
 }
 
 // Fetch returns an intact copy of a damaged entry from another node.
-func (r *Repairer) Fetch(damage disk.Damage) (*hraft.Log, error) {
+func (r *Repairer) Fetch(damage logstore.Damage) (*hraft.Log, error) {
 	r.config.Logger.Warn("damaged entry in the raft log", "index", damage.Index, "term", damage.Term)
 	noCopy := fmt.Errorf("entry %d of the raft log in %s is damaged and no other node has a copy: remove this node "+
 		"(nexus cluster remove %s) and let a new node join (nexus cluster init --add)", damage.Index, r.config.DataDir, r.config.NodeID)
@@ -139,7 +139,7 @@ func (r *Repairer) candidates() []string {
 
 // Ask requests an entry from each address in turn. If none has it, silent lists those that gave no definite answer: a node that is
 // starting does not serve the method yet.
-func (r *Repairer) Ask(ctx context.Context, damage disk.Damage, addresses []string) (entry *hraft.Log, silent []string) {
+func (r *Repairer) Ask(ctx context.Context, damage logstore.Damage, addresses []string) (entry *hraft.Log, silent []string) {
 	request := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, damage.Index), damage.Term)
 	for _, address := range addresses {
 		asking, cancel := context.WithTimeout(ctx, entryTimeout)
@@ -147,7 +147,7 @@ func (r *Repairer) Ask(ctx context.Context, damage disk.Damage, addresses []stri
 		cancel()
 		found := new(hraft.Log)
 		switch {
-		case err == nil && disk.Decode(answer, found) == nil && found.Index == damage.Index && found.Term == damage.Term:
+		case err == nil && logstore.Decode(answer, found) == nil && found.Index == damage.Index && found.Term == damage.Term:
 			return found, nil
 		case err != nil && peer.CodeOf(err) != protocol.CodeNoEntry:
 			silent = append(silent, address)
@@ -166,5 +166,5 @@ func (r *Repairer) ServeEntry(_ context.Context, _ string, request []byte) ([]by
 	if err != nil || entry.Term != term {
 		return nil, peer.Refuse(protocol.CodeNoEntry, "node %s has no intact entry %d of term %d", r.config.NodeID, index, term)
 	}
-	return disk.Encode(entry)
+	return logstore.Encode(entry)
 }

@@ -46,8 +46,8 @@ var Table = []Threshold{
 	{"api/query/statement/parse.go", "longQueryBytes", 64, "parsing is scheduled like a query"},
 
 	// Files and caches.
-	{"raft/disk/segments.go", "segmentBytes", 64 << 10, "the log begins another segment"},
-	{"raft/disk/cache.go", "maxCachedEntries", 4, "entries are read from the disk"},
+	{"raft/logstore/segments.go", "segmentBytes", 64 << 10, "the log begins another segment"},
+	{"raft/logstore/cache.go", "maxCachedEntries", 4, "entries are read from the disk"},
 	{"api/query/statement/prepare.go", "planCacheBytes", 256 << 10, "prepared queries are evicted"},
 	{"fsm/cachestep.go", "blocksPerFlush", 2, "journals are flushed while an image is written"},
 	{"graph/image.go", "imageBufferBytes", 256, "an image is written and read in pieces"},

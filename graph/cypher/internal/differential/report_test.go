@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/graph/cypher/apoc"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/parse"
 	"github.com/hivellm/nexus/graph/cypher/plan"
+	"github.com/hivellm/nexus/graph/cypher/procedures/apoc"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 

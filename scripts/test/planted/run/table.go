@@ -34,9 +34,9 @@ var table = []row{
 	// A lease is counted from the answer, not from the question. Trigger: an answer that is long on its way.
 	{"lease-from-answer", "R3", "./raft/round", "TestLease_EndsBeforeAVoterLeavesTheTerm"},
 	// A damaged last append is dropped like a torn one. Trigger: a flipped byte in an acknowledged entry.
-	{"damage-taken-for-torn", "R28", "./raft/disk", "TestSegments_AFlippedByteIsDetectedOrHarmless"},
+	{"damage-taken-for-torn", "R28", "./raft/logstore", "TestSegments_AFlippedByteIsDetectedOrHarmless"},
 	// Raft-wal goes on after a truncation that failed. Trigger: a full disk, the same truncation again, a restart.
-	{"truncation-not-undone", "R28", "./raft/disk", "TestSegments_ATruncationIsRepeatedAfterAFullDisk"},
+	{"truncation-not-undone", "R28", "./raft/logstore", "TestSegments_ATruncationIsRepeatedAfterAFullDisk"},
 	// The log counts as committed up to the machine's index. Trigger: the archive reads while a former leader installs a snapshot.
 	{"applied-taken-for-committed", "R24", "./raft", "TestEntries_AreOnlyCommittedOnes"},
 	// The read index is what the leader's machine applied. Trigger: slow apply on the leader, a follower has shown more.

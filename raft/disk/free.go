@@ -1,8 +1,0 @@
-package disk
-
-import "github.com/hivellm/nexus/raft/files"
-
-// Space returns how many bytes a process may still write to the disk of a directory, and that plus what is in use.
-func Space(directory string) (freeBytes, totalBytes uint64, err error) {
-	return files.System{}.Space(directory)
-}

@@ -1,5 +1,0 @@
-package disk
-
-import "github.com/hivellm/nexus/scripts/test/scratch"
-
-func init() { scratch.Prepare() }

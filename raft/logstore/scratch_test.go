@@ -1,0 +1,5 @@
+package logstore
+
+import "github.com/hivellm/nexus/scripts/test/scratch"
+
+func init() { scratch.Prepare() }
