@@ -10,7 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/cmd/nexus/config"
-	"github.com/hivellm/nexus/cmd/nexus/nodetest"
+	"github.com/hivellm/nexus/cmd/nexus/node"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -53,17 +53,17 @@ func (n *Node) loadSettings() (*config.Config, error) {
 }
 
 // environment returns the host of one run of the node. faults has the errors that the node logs.
-func (n *Node) environment(faults *Logged) nodetest.Environment {
+func (n *Node) environment(faults *Logged) node.Environment {
 	o, links := n.cluster.options, n.cluster.Links
-	env := nodetest.Environment{
+	env := node.Environment{
 		Listen: o.Network.listen(), Dial: links.dial(n.Name),
 		Now:   func() time.Time { return time.Now().Add(time.Duration(n.Ahead.Load())) },
 		Files: n.files(), Store: n.Store,
 		Processors: func() int { return runtime.GOMAXPROCS(0) }, LimitMemory: func(uint64, *slog.Logger) {},
 		MaxFiles: func() uint64 { return o.MaxFiles },
-		Hangups:  n.hangups, Reloading: nodetest.Reloading{Load: n.loadSettings, Level: new(slog.LevelVar)},
+		Hangups:  n.hangups, Reloading: node.Reloading{Load: n.loadSettings, Level: new(slog.LevelVar)},
 		Exit: func(code int) { panic(fmt.Sprintf("%s exits with %d:\n%s", n.Name, code, faults)) },
-		Overrides: nodetest.Overrides{
+		Overrides: node.Overrides{
 			Raft: n.overrideRaft, Service: n.overrideService, Bolt: o.Bolt, RPC: o.RPC, MCP: o.MCP,
 			Applier: func(m *fsm.Machine) raft.Machine { return &GatedMachine{Machine: m, Gate: n.Gate} },
 		},

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/hivellm/nexus/cmd/nexus/nodetest"
+	"github.com/hivellm/nexus/cmd/nexus/node"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft/reserve"
@@ -20,7 +20,7 @@ import (
 
 // Node is one node of a test cluster. Each start replaces its components; Service is nil while it is stopped.
 type Node struct {
-	nodetest.Components
+	node.Components
 	// Name identifies the node in Links.
 	Name string
 	// Dir is the data directory, with nexus.toml.
@@ -44,7 +44,7 @@ type Node struct {
 	peerAddress string
 	freeBytes   atomic.Uint64
 	hangups     chan os.Signal
-	running     *nodetest.Node
+	running     *node.Node
 }
 
 func newNode(t testing.TB, c *Cluster) *Node {
@@ -82,7 +82,7 @@ func (n *Node) Reopen() {
 	if also := n.cluster.options.Logger; also != nil {
 		logger = slog.New(slog.NewMultiHandler(logger.Handler(), also.Handler()))
 	}
-	running, err := nodetest.Start(context.Background(), settings, nodetest.Release{Version: "test"}, logger, n.environment(faults))
+	running, err := node.Start(context.Background(), settings, node.Release{Version: "test"}, logger, n.environment(faults))
 	n.running = must(n.t, running, err)
 	n.Components = running.Components()
 }

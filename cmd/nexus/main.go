@@ -1,5 +1,5 @@
 package main
 
-import "github.com/hivellm/nexus/cmd/nexus/internal/cli"
+import "github.com/hivellm/nexus/cmd/nexus/cli"
 
 func main() { cli.Main() }

@@ -5,9 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
-	"github.com/hivellm/nexus/cmd/nexus/load/paired"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/bench/batches"
 	"github.com/hivellm/nexus/scripts/bench/report"
 )
@@ -31,11 +30,11 @@ func measureBatches(ctx context.Context, o options, r *report.Report) (err error
 		sides = append(sides, batchSide{side: side{system: falkorSynced}, dialect: batches.FalkorDB})
 	}
 	for i, b := range sides {
-		if sides[i].server, err = s.server(ctx, b.system, workload.Data{Fill: batches.Graph(b.dialect, batches.Passages)}); err != nil {
+		if sides[i].server, err = s.server(ctx, b.system, bench.Data{Fill: batches.Graph(b.dialect, batches.Passages)}); err != nil {
 			return fmt.Errorf("%s: %w", b.system, err)
 		}
 	}
-	var writes, all paired.Series
+	var writes, all load.Series
 	for _, shape := range chosen {
 		ms, err := compareBatch(ctx, shape, sides, 0, o.runs)
 		if err != nil {
@@ -61,7 +60,7 @@ func measureBatches(ctx context.Context, o options, r *report.Report) (err error
 // compareBatch returns each side's milliseconds for a call, as the median of alternating rounds whose answers are equal.
 // first is the number of the first round, which decides its keys.
 func compareBatch(ctx context.Context, shape batches.Shape, sides []batchSide, first, rounds int) (medians []float64, err error) {
-	times, answers := make([]paired.Series, len(sides)), make([]string, len(sides))
+	times, answers := make([]load.Series, len(sides)), make([]string, len(sides))
 	for round := range rounds {
 		for i, b := range sides {
 			var ms float64

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
 	"github.com/hivellm/nexus/scripts/bench/report"
 )
 
@@ -46,7 +46,7 @@ func TestMiddleHalf_DropsDisturbedPairs(t *testing.T) {
 func TestContests_CanBeChosenAndHaveWorkloads(t *testing.T) {
 	for _, table := range [][]contest{peerContests, searchContests, growthContests} {
 		for _, c := range table {
-			if chosen, err := choose(table, c.name); err != nil || len(chosen) != 1 || !slices.Contains(workload.Names(), c.workload) {
+			if chosen, err := choose(table, c.name); err != nil || len(chosen) != 1 || !slices.Contains(bench.WorkloadNames(), c.workload) {
 				t.Errorf("%s chooses %v, %v, want one contest with a known workload", c, chosen, err)
 			}
 		}

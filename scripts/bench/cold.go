@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/hivellm/nexus/cmd/nexus/load/paired"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/bench/report"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
@@ -50,17 +50,17 @@ func measureColdTexts(ctx context.Context, o options, r *report.Report, words in
 		}
 		sides = append(sides, n)
 	}
-	var plain paired.Series
+	var plain load.Series
 	for _, q := range []struct{ name, text string }{
 		{"plain read", "MATCH (d:Document {id: 7}) RETURN count(d) * 5"},
 		{"vector search", fmt.Sprintf("CALL db.index.vector.queryNodes('near', 5, [i IN range(1, %d) | sin(i)]) YIELD node RETURN count(node)", dimensions)},
 		{"full-text search", "CALL db.index.fulltext.queryNodes('words', 'w7', {limit: 5}) YIELD node RETURN count(node)"},
 	} {
-		rounds, err := paired.Run(o.runs, sides, func(n *nexus) (float64, error) { return n.firstAnswer(ctx, q.text) })
+		rounds, err := load.RunPaired(o.runs, sides, func(n *nexus) (float64, error) { return n.firstAnswer(ctx, q.text) })
 		if err != nil {
 			return err
 		}
-		own, earlier := paired.Series(rounds[0]), paired.Series(rounds[1])
+		own, earlier := load.Series(rounds[0]), load.Series(rounds[1])
 		if plain == nil {
 			plain = own
 			ratio := own.Over(earlier).Spread().Median

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/hivellm/nexus/cmd/nexus/load/paired"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/bench/report"
 )
 
@@ -24,7 +24,7 @@ type outcome struct {
 	own, other *entrant
 	// figure is the median rate of the own side, or its memory.
 	figure string
-	ratio  paired.Spread
+	ratio  load.Spread
 }
 
 func outcomeOf(c contest, own, other *entrant) outcome {
@@ -88,7 +88,7 @@ func compare(ctx context.Context, o options, r *report.Report, table []contest, 
 // hold measures the sides of a contest that take part. Writes and searches get new servers.
 func (s *stage) hold(ctx context.Context, c contest) (entrants []*entrant, err error) {
 	s.size, s.candidates = c.size, c.candidates
-	w, err := workload.New(c.workload, s.size)
+	w, err := bench.NewWorkload(c.workload, s.size)
 	if err == nil && (w.Writes() || w.Data.Index != nil || w.Data.Name != s.data) {
 		err = s.clear()
 	}
@@ -110,7 +110,7 @@ func (s *stage) hold(ctx context.Context, c contest) (entrants []*entrant, err e
 		entrants = append(entrants, e)
 	}
 	// What a server does after its last answer counts as its processor time, and does not disturb the next side.
-	rounds, err := paired.Run(s.runs, entrants, func(e *entrant) (sample, error) { return e.run(ctx, s.span, awaitQuiet) })
+	rounds, err := load.RunPaired(s.runs, entrants, func(e *entrant) (sample, error) { return e.run(ctx, s.span, awaitQuiet) })
 	for i := range rounds {
 		entrants[i].rounds = rounds[i]
 		err = errors.Join(err, entrants[i].examine(ctx, s.options, c.name, s.span))
@@ -121,8 +121,8 @@ func (s *stage) hold(ctx context.Context, c contest) (entrants []*entrant, err e
 // prepare verifies a side's answers and warms it up.
 func (s *stage) prepare(ctx context.Context, c contest, e *entrant) (err error) {
 	switch e.recall, err = e.crowd.Verify(ctx); {
-	case errors.Is(err, workload.ErrWrong) && e.side == empty:
-	case errors.Is(err, workload.ErrWrong) && c.excuses(e.side):
+	case errors.Is(err, bench.ErrWrong) && e.side == empty:
+	case errors.Is(err, bench.ErrWrong) && c.excuses(e.side):
 		s.report.Results.Note("%s returns a wrong %s.", e.side, c.what)
 	case err != nil:
 		return err

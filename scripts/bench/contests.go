@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
@@ -99,7 +99,7 @@ type contest struct {
 	// pairs are shown in the manual, extra ones are not.
 	pairs, extra []pair
 	// size has 0 where the default applies. candidates is FalkorDB's efRuntime.
-	size       workload.Size
+	size       bench.Size
 	candidates int
 }
 
@@ -192,7 +192,7 @@ func creates(clients int, pairs ...pair) contest {
 
 func vectors(name string, documents, dimensions, candidates int) contest {
 	c := rate(name, "searches by a vector", "vectors", 4, pair{singleBolt, falkor, 2})
-	c.size, c.candidates = workload.Size{Documents: documents, Dimensions: dimensions}, candidates
+	c.size, c.candidates = bench.Size{Documents: documents, Dimensions: dimensions}, candidates
 	return c
 }
 
@@ -209,7 +209,7 @@ func (c contest) String() string { return c.name }
 
 // with returns the contest with the sizes and pairs that the options ask for.
 func (c contest) with(o options) contest {
-	usual := workload.DefaultSize()
+	usual := bench.DefaultSize()
 	c.size.People = cmp.Or(o.size.People, usual.People)
 	c.size.Documents = cmp.Or(o.size.Documents, c.size.Documents, usual.Documents)
 	c.size.Dimensions = cmp.Or(o.size.Dimensions, c.size.Dimensions, usual.Dimensions)

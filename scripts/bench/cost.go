@@ -12,9 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
-	"github.com/hivellm/nexus/cmd/nexus/load/paired"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/bench/report"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/tenancy"
@@ -70,7 +69,7 @@ func measureCost(ctx context.Context, o options, r *report.Report) (err error) {
 	}
 	defer func() { err = errors.Join(err, release()) }()
 	s := newStage(o, r)
-	s.size = workload.DefaultSize()
+	s.size = bench.DefaultSize()
 	s.size.People = cmp.Or(o.size.People, costPeople)
 	for _, p := range chosen {
 		if err := errors.Join(p.measure(ctx, s), s.clear()); err != nil {
@@ -128,14 +127,14 @@ func middleHalf(without, with []sample) overhead {
 
 // reportCost adds a row that shows a figure of both sides. target bounds the figure's increase in percent; 0 is none.
 func reportCost(r *report.Report, what string, target float64, figure func(sample) float64, runs ...overhead) {
-	without := paired.SeriesOf(runs, func(p overhead) float64 { return figure(p.without) })
-	with := paired.SeriesOf(runs, func(p overhead) float64 { return figure(p.with) })
+	without := load.SeriesOf(runs, func(p overhead) float64 { return figure(p.without) })
+	with := load.SeriesOf(runs, func(p overhead) float64 { return figure(p.with) })
 	processor := "–"
 	if runs[0].with.server > 0 {
-		processor = report.Percent(paired.SeriesOf(runs, overhead.moreProcessor).Spread())
+		processor = report.Percent(load.SeriesOf(runs, overhead.moreProcessor).Spread())
 	}
 	r.Results.Row(costColumns, what, report.Time(without.Spread().Median), report.Time(with.Spread().Median),
-		report.Percent(paired.SeriesOf(runs, overhead.moreTime).Spread()), processor)
+		report.Percent(load.SeriesOf(runs, overhead.moreTime).Spread()), processor)
 	if more := 100 * (with.Over(without).Spread().Median - 1); target > 0 {
 		r.Target(what, fmt.Sprintf("%.1f %%", more), fmt.Sprintf("< %g %%", target), more < target)
 	}
@@ -148,7 +147,7 @@ func requestTime(s sample) float64 { return s.time * costClients }
 func served(what string, target float64, without, with side, workloads ...string) func(context.Context, *stage) error {
 	return func(ctx context.Context, s *stage) error {
 		for _, name := range workloads {
-			w, err := workload.New(name, s.size)
+			w, err := bench.NewWorkload(name, s.size)
 			if err != nil {
 				return err
 			}
@@ -177,7 +176,7 @@ func alternate(ctx context.Context, o options, name string, enter func(i int) (*
 		}
 	}
 	for range o.runs {
-		samples, err := paired.Run(max(1, int(o.span/timeSlice)), both, func(e *entrant) (sample, error) { return e.run(ctx, timeSlice, serverUsage) })
+		samples, err := load.RunPaired(max(1, int(o.span/timeSlice)), both, func(e *entrant) (sample, error) { return e.run(ctx, timeSlice, serverUsage) })
 		if err != nil {
 			return nil, err
 		}
@@ -233,7 +232,7 @@ func measureBusyTenant(ctx context.Context, s *stage) error {
 
 // swapLimits gives each of two tenants limits for half of the time, as even equal tenants differ by up to a percent.
 func (s *stage) swapLimits(ctx context.Context, o options, name string) (overhead, error) {
-	w, err := workload.New(name, s.size)
+	w, err := bench.NewWorkload(name, s.size)
 	if err != nil {
 		return overhead{}, err
 	}
@@ -264,7 +263,7 @@ const (
 
 // measureStream measures how many rows a node sends over Bolt for each second of its processor time.
 func measureStream(ctx context.Context, s *stage) error {
-	server, err := s.server(ctx, oneNode, workload.Data{})
+	server, err := s.server(ctx, oneNode, bench.Data{})
 	if err != nil {
 		return err
 	}
@@ -277,13 +276,13 @@ func measureStream(ctx context.Context, s *stage) error {
 	if err != nil {
 		return err
 	}
-	rates, err := paired.Run(s.runs, []*load.Target{{Conn: conn, Request: request}}, func(t *load.Target) (float64, error) {
+	rates, err := load.RunPaired(s.runs, []*load.Target{{Conn: conn, Request: request}}, func(t *load.Target) (float64, error) {
 		before := serverUsage(server)
 		result, err := load.Run(ctx, []*load.Target{t}, &load.Numbers{}, 0)
 		return float64(streamedRows*result.Latencies.Count()) / serverUsage(server).since(before).Seconds(), err
 	})
 	if err == nil {
-		s.report.Results.Note("Rows of ten columns over Bolt, for each second of the node's processor time: %s.", report.Range(paired.Series(rates[0]).Spread()))
+		s.report.Results.Note("Rows of ten columns over Bolt, for each second of the node's processor time: %s.", report.Range(load.Series(rates[0]).Spread()))
 	}
 	return err
 }

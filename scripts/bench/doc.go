@@ -16,7 +16,7 @@
 //	failures, tck             checks.go, which reads the figures of tests
 //
 // The suites share stage.go and nexus.go, which start and fill servers; measure.go, which measures one side;
-// cmd/nexus/load/paired, which alternates the sides and has the statistics; and package report.
+// cmd/nexus/bench/load, which alternates the sides and has the statistics; and package report.
 //
 // Invariants: answers are verified before they are timed; a flag that no chosen suite uses is an error; only a suite
 // that has succeeded changes a page.

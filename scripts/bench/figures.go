@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/bench/report"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )

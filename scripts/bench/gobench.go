@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/load/paired"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/bench/report"
 )
 
@@ -19,7 +19,7 @@ var benchLine = regexp.MustCompile(`(?m)^Benchmark(\S+?)(?:-\d+)?\s+\d+\s+(.+)$`
 
 // benchmark runs a Go benchmark of a package several times, and returns a series for each of the wanted results, which
 // are written like "Prefix/load ns/op". Each run includes all sub-benchmarks, so that they alternate.
-func (o options) benchmark(ctx context.Context, directory, name string, wanted ...string) ([]paired.Series, error) {
+func (o options) benchmark(ctx context.Context, directory, name string, wanted ...string) ([]load.Series, error) {
 	temporary, err := os.MkdirTemp("", "nexus-bench-")
 	if err != nil {
 		return nil, err
@@ -29,7 +29,7 @@ func (o options) benchmark(ctx context.Context, directory, name string, wanted .
 	if _, err := output(ctx, directory, nil, "go", "test", "-c", "-o", program); err != nil {
 		return nil, err
 	}
-	series := make([]paired.Series, len(wanted))
+	series := make([]load.Series, len(wanted))
 	for range o.runs {
 		out, err := output(ctx, directory, nil, program, "-test.run=^$", "-test.bench", pattern, "-test.benchtime", o.span.String(), "-test.benchmem")
 		if err != nil {
@@ -59,7 +59,7 @@ func benchResults(out string) map[string]string {
 }
 
 // reportTimes adds a row for the nanoseconds of an operation in each run.
-func reportTimes(r *report.Report, what string, target float64, without, with paired.Series) {
+func reportTimes(r *report.Report, what string, target float64, without, with load.Series) {
 	runs := make([]overhead, len(with))
 	for i := range runs {
 		runs[i] = overhead{sample{time: without[i]}, sample{time: with[i]}}
@@ -67,7 +67,7 @@ func reportTimes(r *report.Report, what string, target float64, without, with pa
 	reportCost(r, what, target, sample.elapsed, runs...)
 }
 
-func minus(a, b paired.Series) (difference paired.Series) {
+func minus(a, b load.Series) (difference load.Series) {
 	for i := range a {
 		difference = append(difference, a[i]-b[i])
 	}

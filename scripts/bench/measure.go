@@ -6,9 +6,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
-	"github.com/hivellm/nexus/cmd/nexus/load/paired"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
@@ -16,7 +15,7 @@ import (
 type entrant struct {
 	side   side
 	server server
-	crowd  *workload.Crowd
+	crowd  *bench.Crowd
 	each   int // operations in a request
 
 	recall    float64       // the share of right answers
@@ -41,12 +40,12 @@ func (s sample) serverTime() float64 { return s.server }
 func (s sample) clientTime() float64 { return s.client }
 func (s sample) memory() float64     { return s.privateMiB }
 
-func (e *entrant) series(figure func(sample) float64) paired.Series {
-	return paired.SeriesOf(e.rounds, figure)
+func (e *entrant) series(figure func(sample) float64) load.Series {
+	return load.SeriesOf(e.rounds, figure)
 }
 
 // connect connects clients to a server that holds the workload's data. The caller must close the crowd.
-func connect(ctx context.Context, server server, side side, w *workload.Workload, clients int) (*entrant, error) {
+func connect(ctx context.Context, server server, side side, w *bench.Workload, clients int) (*entrant, error) {
 	dial, err := server.dialer(ctx, side)
 	if err != nil {
 		return nil, err

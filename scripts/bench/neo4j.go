@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/load/paired"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/bench/batches"
 	"github.com/hivellm/nexus/scripts/bench/report"
 )
@@ -29,12 +29,12 @@ func measureNeo4j(ctx context.Context, o options, r *report.Report) (err error) 
 	defer func() { err = errors.Join(err, s.clear()) }()
 	sides := []batchSide{{side: singleBolt}, {side: side{system: neo4jServer}, dialect: batches.Neo4j}}
 	for i, b := range sides {
-		data := workload.Data{Fill: slices.Concat(batches.Graph(b.dialect, batches.Passages), batches.Readers(batches.ReaderCount))}
+		data := bench.Data{Fill: slices.Concat(batches.Graph(b.dialect, batches.Passages), batches.Readers(batches.ReaderCount))}
 		if sides[i].server, err = s.server(ctx, b.system, data); err != nil {
 			return fmt.Errorf("%s: %w", b.system, err)
 		}
 	}
-	var ratios paired.Series
+	var ratios load.Series
 	for _, shape := range chosen {
 		rounds, rests, err := warmJava(ctx, shape, sides)
 		if err != nil {

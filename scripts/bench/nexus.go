@@ -14,9 +14,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/hivellm/nexus/cmd/nexus/bench"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/cmd/nexus/load"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -80,7 +80,7 @@ func (n *nexus) Load(ctx context.Context, statements []load.Statement) error {
 		return err
 	}
 	defer conn.Close()
-	if err := workload.Send(ctx, conn, statements); err != nil {
+	if err := bench.Send(ctx, conn, statements); err != nil {
 		return err
 	}
 	return n.agree(ctx)

@@ -11,14 +11,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
 )
 
 // options are the flags. A number that is 0 was not given, and a suite or workload has its default.
 type options struct {
 	span, limit                    time.Duration
 	runs, candidates, tenants      int
-	size                           workload.Size
+	size                           bench.Size
 	scale                          float64
 	only, profile, binary, plans   string
 	alone, reads                   bool

@@ -8,7 +8,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/hivellm/nexus/cmd/nexus/load/paired"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/bench/report"
 	"github.com/hivellm/nexus/scripts/bench/service"
 	"github.com/hivellm/nexus/scripts/test/cluster"
@@ -46,14 +46,14 @@ func measureService(ctx context.Context, o options, r *report.Report) (err error
 		sides = append(sides, s)
 	}
 	span := serviceSpans * o.span
-	rounds, err := paired.Run(1+o.runs, sides, func(s *shops) (*serviceRound, error) { return s.run(ctx, span) })
+	rounds, err := load.RunPaired(1+o.runs, sides, func(s *shops) (*serviceRound, error) { return s.run(ctx, span) })
 	if err != nil {
 		return err
 	}
-	var times []paired.Series
+	var times []load.Series
 	for i := range rounds {
 		rounds[i] = rounds[i][1:] // the first one warms up
-		times = append(times, paired.SeriesOf(rounds[i], (*serviceRound).timePerRequest))
+		times = append(times, load.SeriesOf(rounds[i], (*serviceRound).timePerRequest))
 		fmt.Fprintf(os.Stderr, "nanoseconds a request, by round: %.0f\n", times[i])
 	}
 	for i, name := range []string{"this", "`" + cluster.NeighbourCommit()[:8] + "`"}[:len(sides)] {
@@ -75,7 +75,7 @@ func count(holds bool) int {
 	return 0
 }
 
-func reportService(r *report.Report, release string, rounds []*serviceRound, ratio paired.Spread) {
+func reportService(r *report.Report, release string, rounds []*serviceRound, ratio load.Spread) {
 	var all serviceRound
 	for _, round := range rounds {
 		all.add(round)

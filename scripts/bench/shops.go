@@ -14,7 +14,7 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v6/neo4j/config"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/bench/report"
 	"github.com/hivellm/nexus/scripts/bench/service"
 	"github.com/hivellm/nexus/scripts/test/cluster"

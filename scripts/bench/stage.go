@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/bench/peer"
 	"github.com/hivellm/nexus/scripts/bench/report"
 )
@@ -67,7 +67,7 @@ func (s *stage) takesPart(system system) bool {
 }
 
 // enter connects the clients of a side to its server. The caller must close the crowd.
-func (s *stage) enter(ctx context.Context, w *workload.Workload, side side, clients int) (*entrant, error) {
+func (s *stage) enter(ctx context.Context, w *bench.Workload, side side, clients int) (*entrant, error) {
 	w, err := s.workloadOf(side, w)
 	if err != nil {
 		return nil, err
@@ -88,14 +88,14 @@ func (s *stage) enter(ctx context.Context, w *workload.Workload, side side, clie
 }
 
 // workloadOf returns what a side does in a contest of w.
-func (s *stage) workloadOf(side side, w *workload.Workload) (*workload.Workload, error) {
+func (s *stage) workloadOf(side side, w *bench.Workload) (*bench.Workload, error) {
 	size := s.size
 	if side.system == grownNode {
 		size.People *= growth
 	} else if side.instead == "" {
 		return w, nil
 	}
-	own, err := workload.New(cmp.Or(side.instead, w.Name), size)
+	own, err := bench.NewWorkload(cmp.Or(side.instead, w.Name), size)
 	if err == nil && side.instead != "" {
 		own.Data = w.Data
 	}
@@ -103,7 +103,7 @@ func (s *stage) workloadOf(side side, w *workload.Workload) (*workload.Workload,
 }
 
 // server returns a system that holds the data, and starts it if need be.
-func (s *stage) server(ctx context.Context, system system, data workload.Data) (server, error) {
+func (s *stage) server(ctx context.Context, system system, data bench.Data) (server, error) {
 	if running, ok := s.servers[system]; ok {
 		return running, nil
 	}

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/hivellm/nexus/cmd/nexus/benchtest"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/scripts/bench/report"
@@ -23,16 +23,16 @@ type population struct {
 	hub bool
 	// idle is the number of idle tenants for each active one.
 	idle   int
-	access benchtest.Access
+	access bench.Access
 }
 
 type populations []population
 
 var (
-	adminTenants = populations{{plan: "pro", access: benchtest.Uniform}, {plan: "pro", access: benchtest.Zipf}}
+	adminTenants = populations{{plan: "pro", access: bench.Uniform}, {plan: "pro", access: bench.Zipf}}
 	hubTenants   = populations{
-		{plan: "free", hub: true, access: benchtest.Uniform},
-		{plan: "pro", hub: true, idle: 9, access: benchtest.Uniform},
+		{plan: "free", hub: true, access: bench.Uniform},
+		{plan: "pro", hub: true, idle: 9, access: bench.Uniform},
 	}
 )
 
@@ -59,7 +59,7 @@ func (all populations) measure(ctx context.Context, o options, r *report.Report)
 	return nil
 }
 
-func (p population) run(ctx context.Context, o options) (_ []benchtest.Result, err error) {
+func (p population) run(ctx context.Context, o options) (_ []bench.TenantResult, err error) {
 	n, err := startNexus(ctx, o, cluster.Options{Hub: p.hub})
 	if err != nil {
 		return nil, err
@@ -69,15 +69,15 @@ func (p population) run(ctx context.Context, o options) (_ []benchtest.Result, e
 	if err != nil {
 		return nil, err
 	}
-	if p.access == benchtest.Zipf {
+	if p.access == bench.Zipf {
 		change := map[string]any{"limits": map[string]int{"requests_per_second": zipfRate, "burst": 2 * zipfRate}}
 		if _, err := operator.Do(ctx, http.MethodPatch, "/admin/plans/"+p.plan, change); err != nil {
 			return nil, err
 		}
 	}
-	run := benchtest.Options{
-		GroupSpec: benchtest.GroupSpec{Plan: p.plan, Tenants: (1 + p.idle) * o.tenants, Active: o.tenants, Local: true},
-		Keep:      true, Workloads: benchtest.Workloads(), Accesses: []benchtest.Access{p.access}, Span: o.span, Rounds: o.runs,
+	run := bench.TenantOptions{
+		GroupSpec: bench.GroupSpec{Plan: p.plan, Tenants: (1 + p.idle) * o.tenants, Active: o.tenants, Local: true},
+		Keep:      true, Workloads: bench.TenantWorkloads(), Accesses: []bench.Access{p.access}, Span: o.span, Rounds: o.runs,
 		Note: func(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) },
 	}
 	if hub := n.cluster.Hub; hub != nil {
@@ -89,18 +89,18 @@ func (p population) run(ctx context.Context, o options) (_ []benchtest.Result, e
 			return nil, err
 		}
 	}
-	return benchtest.Run(ctx, operator, run)
+	return bench.RunTenants(ctx, operator, run)
 }
 
-func reportTenants(r *report.Report, reads, creates benchtest.Result) {
+func reportTenants(r *report.Report, reads, creates bench.TenantResult) {
 	access := "in turn"
-	if reads.Access == benchtest.Zipf {
+	if reads.Access == bench.Zipf {
 		access = "Zipf"
 	}
 	readRatio, createRatio := report.Number(reads.Ratio), report.Number(creates.Ratio)
 	r.Results.Row(tenantColumns, report.Count(reads.Tenants), report.Count(reads.Active), "`"+reads.Plan+"`", access,
 		report.Number(reads.PerSecond), readRatio, report.Number(creates.PerSecond), createRatio)
-	if reads.Access != benchtest.Zipf {
+	if reads.Access != bench.Zipf {
 		r.Headline(report.Count(reads.Tenants)+" tenants with limits, in rotation",
 			fmt.Sprintf("reads %s ×, creates %s × one tenant without limits", readRatio, createRatio), report.Speed(reads.Ratio, creates.Ratio))
 	}

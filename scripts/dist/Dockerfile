@@ -6,7 +6,7 @@ RUN go mod download
 COPY . .
 ARG TARGETARCH
 ARG VERSION
-ARG CLI=github.com/hivellm/nexus/cmd/nexus/internal/cli
+ARG CLI=github.com/hivellm/nexus/cmd/nexus/cli
 ARG REVISION
 RUN CGO_ENABLED=0 GOARCH="$TARGETARCH" go build -trimpath -buildvcs=false \
       -ldflags="-s -w -X $CLI.linkedVersion=$VERSION -X $CLI.linkedRevision=$REVISION" -o /image/usr/bin/nexus ./cmd/nexus \

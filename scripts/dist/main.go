@@ -168,4 +168,4 @@ func run(environment []string, program string, arguments ...string) (string, err
 }
 
 // cliPackage has the variables that the linker sets.
-const cliPackage = "github.com/hivellm/nexus/cmd/nexus/internal/cli"
+const cliPackage = "github.com/hivellm/nexus/cmd/nexus/cli"

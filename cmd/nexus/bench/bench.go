@@ -10,16 +10,14 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/cmd/nexus/load"
-	"github.com/hivellm/nexus/cmd/nexus/load/paired"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
 )
 
 // Options say what is measured.
 type Options struct {
 	Workloads []string
-	Size      workload.Size
+	Size      Size
 	// Bolt has the host:port of nodes. Without any, only HTTP is measured.
 	Bolt []string
 	// Span is the duration of each of the Runs.
@@ -65,7 +63,7 @@ func Run(ctx context.Context, cluster *client.Client, o Options) (results []Resu
 	d := &database{cluster: cluster, note: o.Note}
 	defer func() { err = errors.Join(err, d.drop(ctx)) }()
 	for _, name := range o.Workloads {
-		w, err := workload.New(name, o.Size)
+		w, err := NewWorkload(name, o.Size)
 		if err != nil {
 			return results, err
 		}
@@ -110,7 +108,7 @@ func (o Options) doors(endpoints []load.Endpoint) []door {
 	return []door{http, bolt}
 }
 
-func (o Options) measure(ctx context.Context, d *database, w *workload.Workload, door door) (Result, error) {
+func (o Options) measure(ctx context.Context, d *database, w *Workload, door door) (Result, error) {
 	r := Result{Workload: w.Name, Protocol: door.protocol, Clients: cmp.Or(o.Clients, w.Clients)}
 	if err := d.prepare(ctx, w); err != nil {
 		return r, err
@@ -131,7 +129,7 @@ func (o Options) measure(ctx context.Context, d *database, w *workload.Workload,
 		return r, err
 	}
 	var latencies load.Histogram
-	rates, err := paired.Run(o.Runs, []*workload.Crowd{crowd}, func(c *workload.Crowd) (float64, error) {
+	rates, err := load.RunPaired(o.Runs, []*Crowd{crowd}, func(c *Crowd) (float64, error) {
 		run, err := c.Run(ctx, o.Span)
 		latencies.Merge(&run.Latencies)
 		return run.PerSecond() * float64(w.Each), err
@@ -139,7 +137,7 @@ func (o Options) measure(ctx context.Context, d *database, w *workload.Workload,
 	if err != nil {
 		return r, err
 	}
-	r.SlowestRun, r.PerSecond, r.FastestRun = paired.Series(rates[0]).Spread().Rounded(1)
+	r.SlowestRun, r.PerSecond, r.FastestRun = load.Series(rates[0]).Spread().Rounded(1)
 	r.P50Ms, r.P99Ms, r.MaxMs = ms(latencies.Quantile(0.5)), ms(latencies.Quantile(0.99)), ms(latencies.Max())
 	return r, nil
 }

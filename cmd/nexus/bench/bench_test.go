@@ -11,11 +11,10 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/config"
-	"github.com/hivellm/nexus/cmd/nexus/load"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -36,7 +35,7 @@ func serve(t *testing.T) (*client.Client, Options) {
 	_, key := c.Tenant(t, "acme")
 	cluster, err := client.New(client.Options{Addresses: []string{"https://" + n.HTTPAddress}, Key: tenancy.NewSecret(key), CAFile: authority})
 	must(t, err)
-	return cluster, Options{Workloads: workload.Names(), Size: workload.Size{People: 100, Documents: 100, Dimensions: 8},
+	return cluster, Options{Workloads: WorkloadNames(), Size: Size{People: 100, Documents: 100, Dimensions: 8},
 		Bolt: []string{n.BoltAddress}, Span: time.Nanosecond, Runs: 1, Clients: 1, Local: true, Note: t.Logf}
 }
 
@@ -88,13 +87,13 @@ func TestMeasure_RefusesWrongAnswers(t *testing.T) {
 		{"create", "CREATE (:Item", "CREATE (:Lost"},
 		{"vectors", "node.n", "node.n + 1"},
 	} {
-		w, err := workload.New(c.workload, o.Size)
+		w, err := NewWorkload(c.workload, o.Size)
 		must(t, err)
 		_, err = o.measure(t.Context(), d, w, door{"http", func(e load.Endpoint) (load.Conn, error) {
 			conn, err := e.DialHTTP()
 			return misled{conn, c.from, c.to}, err
 		}, endpoints})
-		if !errors.Is(err, workload.ErrWrong) {
+		if !errors.Is(err, ErrWrong) {
 			t.Errorf("%s with %q for %q: got %v, want a wrong answer", c.workload, c.to, c.from, err)
 		}
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
 )
 
 const (
@@ -32,7 +31,7 @@ type database struct {
 }
 
 // prepare sees to it that the database holds the data of a workload and nothing else, on every node.
-func (d *database) prepare(ctx context.Context, w *workload.Workload) error {
+func (d *database) prepare(ctx context.Context, w *Workload) error {
 	if d.holds != "" && d.holds == w.Data.Name {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 )
 
 // Endpoints returns the client's addresses with its key and the authorities that it trusts, for connections under load.

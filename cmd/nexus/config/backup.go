@@ -3,8 +3,8 @@ package config
 import (
 	"strings"
 
-	"github.com/hivellm/nexus/cmd/nexus/internal/autobackup"
-	"github.com/hivellm/nexus/cmd/nexus/internal/storage"
+	"github.com/hivellm/nexus/cmd/nexus/backup/autobackup"
+	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 )
 
 // backupTarget sets backup.target, a path or an s3:// URL.

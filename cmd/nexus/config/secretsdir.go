@@ -8,8 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/hivellm/nexus/cmd/nexus/internal/statefulset"
 )
 
 // hostPattern matches a DNS name, whose first label may be a wildcard.
@@ -52,7 +50,7 @@ func (c *Config) checkSecretsDir(where string) error {
 	c.Gossip.KeyFile = cmp.Or(c.Gossip.KeyFile, filepath.Join(cluster.SecretsDir, "gossip.key"))
 	cluster.SecretFile = cmp.Or(cluster.SecretFile, filepath.Join(cluster.SecretsDir, "cluster.secret"))
 	inSecrets := func(path string) bool { return filepath.Dir(path) == filepath.Clean(cluster.SecretsDir) }
-	_, isPod := statefulset.Ordinal(cluster.StatefulSet, c.PeerAddress())
+	_, isPod := PodOrdinal(cluster.StatefulSet, c.PeerAddress())
 	switch {
 	case cluster.TokenFile != "":
 		return &Error{where, "cluster.secrets_dir and cluster.token_file cannot be combined"}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/cmd/nexus/internal/localpath"
+	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/mcp/embedding"
 	"github.com/hivellm/nexus/tenancy"
@@ -225,7 +225,7 @@ func text(of func(*Config) *string) func(*Config, string) error {
 // path refuses URLs, and resolves relative paths of a configuration file against the file's folder.
 func path(of func(*Config) *string) func(*Config, string) error {
 	return func(c *Config, text string) error {
-		if err := localpath.Check(text); err != nil {
+		if err := input.CheckLocalPath(text); err != nil {
 			return err
 		}
 		if text != "" && !filepath.IsAbs(text) {

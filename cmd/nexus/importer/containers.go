@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/transfer/source"
-	"github.com/hivellm/nexus/cmd/nexus/internal/tablefile"
+	"github.com/hivellm/nexus/cmd/nexus/importer/tablefile"
 )
 
 // The first bytes of the formats that need random access.

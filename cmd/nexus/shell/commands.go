@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/cmd/nexus/internal/localpath"
 )
 
 // command is a line that begins with a colon.
@@ -127,7 +127,7 @@ func (s *Session) source(ctx context.Context, name string) error {
 	if slices.Contains(s.reading, name) || len(s.reading) == maxScripts {
 		return fmt.Errorf("%s includes itself, or files include each other more than %d deep", name, maxScripts)
 	}
-	if err := localpath.Check(name); err != nil {
+	if err := input.CheckLocalPath(name); err != nil {
 		return err
 	}
 	file, err := s.Files.OpenScript(name)

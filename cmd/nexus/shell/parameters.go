@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/answer"
-	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
+	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
@@ -94,7 +94,7 @@ func (s *Session) evaluateHere(ctx context.Context, text string) []byte {
 		return nil
 	}
 	var row lastRow
-	if _, err := cypher.Read(ctx, query, graph.Empty(), localfiles.Options(query, s.Parameters.Values), &row); err != nil {
+	if _, err := cypher.Read(ctx, query, graph.Empty(), client.LocalFileOptions(query, s.Parameters.Values), &row); err != nil {
 		return nil
 	}
 	return row

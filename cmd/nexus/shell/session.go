@@ -12,7 +12,6 @@ import (
 	"github.com/hivellm/nexus/api/input"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
-	"github.com/hivellm/nexus/cmd/nexus/internal/localfiles"
 	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/graph/cypher/parse"
 )
@@ -24,8 +23,8 @@ type Query struct {
 	Database   string                     `json:"database,omitempty"`
 	// Files says which local files its LOAD CSV may read. Computed names the parameters whose values come from the cluster, and
 	// so must not choose a file.
-	Files    localfiles.Scope `json:"-"`
-	Computed []string         `json:"-"`
+	Files    client.LocalFileScope `json:"-"`
+	Computed []string              `json:"-"`
 }
 
 // Session is the state of a shell. Set the exported fields, then call Batch or Interact once.
@@ -42,7 +41,7 @@ type Session struct {
 	// FailAtEnd lets a script go on after an error. Otherwise its first error ends it.
 	FailAtEnd bool
 	// Files says which local files LOAD CSV may read, and Name is that of the script of Batch; "" for standard input.
-	Files localfiles.Scope
+	Files client.LocalFileScope
 	Name  string
 	// Parameters are sent with each statement.
 	Parameters Parameters

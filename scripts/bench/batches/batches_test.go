@@ -12,7 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 )
 
 func TestShapes_FindTheirDataUnderAPlan(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 )
 
 // Dialect is the Cypher of an engine.
@@ -27,7 +27,7 @@ const (
 	racks                 = 40
 )
 
-type row = workload.Row
+type row = bench.Row
 
 // falkorSpellings are applied in their order. Its users store embeddings as vectors of 32 bits, and it gets indexes for constraints.
 var falkorSpellings = []struct {

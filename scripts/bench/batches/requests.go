@@ -3,7 +3,7 @@ package batches
 import (
 	"fmt"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 )
 
 // ReaderCount is the usual number of readers. Each follows five others.

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"os"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/raft/tcp"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )

@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
@@ -129,9 +129,9 @@ func Literal(v any) string {
 		return "[" + join(v, func(x float32) string { return strconv.FormatFloat(float64(x), 'f', -1, 32) }) + "]"
 	case []any:
 		return "[" + join(v, Literal) + "]"
-	case []workload.Row:
-		return "[" + join(v, func(row workload.Row) string { return Literal(row) }) + "]"
-	case workload.Row:
+	case []bench.Row:
+		return "[" + join(v, func(row bench.Row) string { return Literal(row) }) + "]"
+	case bench.Row:
 		return "{" + join(slices.Sorted(maps.Keys(v)), func(key string) string { return key + ":" + Literal(v[key]) }) + "}"
 	}
 	return fmt.Sprint(v)

@@ -8,7 +8,7 @@ import (
 	"net"
 	"slices"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 )
 
 // postgresConn is a load.Conn that speaks version 3 of PostgreSQL's protocol.

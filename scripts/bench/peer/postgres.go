@@ -13,8 +13,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
@@ -68,7 +68,7 @@ func StartPostgres(ctx context.Context, programs string, standbys int) (*Server,
 		}
 		s.Dial = func(int) (load.Conn, error) { return dialPostgres(addresses[0], password) }
 		s.settle = func(ctx context.Context, conn load.Conn) error {
-			return workload.Send(ctx, conn, []load.Statement{{Name: "vacuum"}})
+			return bench.Send(ctx, conn, []load.Statement{{Name: "vacuum"}})
 		}
 		if _, err := s.await(ctx, 0, load.Statement{Name: "standbys"}); err != nil {
 			return err
@@ -136,9 +136,9 @@ func sqlOf(s load.Statement) (text string, parameters []string, err error) {
 	if id, numbered := s.Parameters["id"]; numbered {
 		return sql.text, []string{Literal(id)}, nil
 	}
-	rows, _ := s.Parameters["rows"].([]workload.Row)
+	rows, _ := s.Parameters["rows"].([]bench.Row)
 	for _, column := range sql.columns {
-		parameters = append(parameters, "{"+join(rows, func(row workload.Row) string { return Literal(row[column]) })+"}")
+		parameters = append(parameters, "{"+join(rows, func(row bench.Row) string { return Literal(row[column]) })+"}")
 	}
 	return sql.text, parameters, nil
 }

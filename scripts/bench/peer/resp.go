@@ -6,7 +6,7 @@ import (
 	"net"
 	"strconv"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 )
 
 // bufferBytes is the buffer of a connection, and bounds one value of an answer.

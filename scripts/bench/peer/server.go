@@ -13,8 +13,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/load"
-	"github.com/hivellm/nexus/cmd/nexus/workload"
+	"github.com/hivellm/nexus/cmd/nexus/bench"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 
@@ -73,7 +73,7 @@ func (s *Server) Load(ctx context.Context, statements []load.Statement) error {
 		return err
 	}
 	defer conn.Close()
-	if err := workload.Send(ctx, conn, statements); err != nil {
+	if err := bench.Send(ctx, conn, statements); err != nil {
 		return err
 	}
 	return s.settle(ctx, conn)

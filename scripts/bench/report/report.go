@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hivellm/nexus/cmd/nexus/load/paired"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 )
 
 // Report is the outcome of one suite. It is not safe for concurrent use.
@@ -148,12 +148,12 @@ func Time(nanoseconds float64) string {
 }
 
 // Range writes a median with its range.
-func Range(s paired.Spread) string {
+func Range(s load.Spread) string {
 	return fmt.Sprintf("%s (%s – %s)", Number(s.Median), Number(s.Min), Number(s.Max))
 }
 
 // Percent writes a median percentage with its range.
-func Percent(s paired.Spread) string {
+func Percent(s load.Spread) string {
 	return fmt.Sprintf("%.1f %% (%.1f – %.1f)", s.Median, s.Min, s.Max)
 }
 

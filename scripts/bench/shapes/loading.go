@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/load/paired"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/scripts/bench/report"
 	"github.com/hivellm/nexus/scripts/test/cluster"
@@ -72,7 +72,7 @@ func (l loading) measure(ctx context.Context, restarts int) error {
 	l.out.Results.Row(importColumns, report.Count(nodes), report.Count(relationships),
 		report.Time(float64(own)), report.Number(float64(nodes+relationships)/own.Seconds()), peer, ratio)
 	for _, source := range []string{"its image", "its records"} {
-		var times, memory paired.Series
+		var times, memory load.Series
 		for range restarts {
 			took, bytes, err := l.restart(ctx, source == "its image")
 			if err != nil {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/load/paired"
+	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/bench/report"
 )
 
@@ -52,7 +52,7 @@ func (all results) ratio(name string) (ratio float64, differing []string) {
 
 // report adds the table and its summary. A shape that Nexus did not answer is an error, as the summary would hide it.
 func (all results) report(out *report.Report) (err error) {
-	var ratios paired.Series
+	var ratios load.Series
 	for _, s := range shapes {
 		ours, measured := all[[2]string{s.name, nexusName}]
 		if !measured {

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	bench "github.com/hivellm/nexus/cmd/nexus/load"
+	bench "github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 )
 

@@ -11,7 +11,7 @@ import (
 )
 
 // knowThePast has the product's files, by prefix, that may name old releases and levels: the state machine and the readers of stored formats.
-var knowThePast = []string{"fsm/", "api/backup/", "cmd/nexus/restore/", "raft/logstore/", "tenancy/accountcodec.go"}
+var knowThePast = []string{"fsm/", "api/backup/", "cmd/nexus/backup/restore/", "raft/logstore/", "tenancy/accountcodec.go"}
 
 var (
 	oldRelease    = regexp.MustCompile(`(?:^|[^\d.])0\.(?:1|14|21|22)\.0(?:$|[^\d.]|\.\D|\.$)|\b(?:a90bc24|6e0b9c8|c4860037|85245b78|3b0cca88)`)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/refusal"
-	"github.com/hivellm/nexus/cmd/nexus/restore"
+	"github.com/hivellm/nexus/cmd/nexus/backup/restore"
 )
 
 // copyOf returns a copy of the data directory of a cell's only node.

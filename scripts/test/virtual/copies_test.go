@@ -9,7 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/cmd/nexus/migrate"
+	"github.com/hivellm/nexus/cmd/nexus/backup/restore"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -30,7 +30,7 @@ type pieceTarget struct {
 	put func(*restores.ImportPiece) (restores.ImportState, error)
 }
 
-func (p pieceTarget) Send(_ context.Context, encoded []byte) (_ migrate.State, err error) {
+func (p pieceTarget) Send(_ context.Context, encoded []byte) (_ restore.CopyState, err error) {
 	var piece *restores.ImportPiece
 	var state restores.ImportState
 	if encoded != nil {
@@ -39,7 +39,7 @@ func (p pieceTarget) Send(_ context.Context, encoded []byte) (_ migrate.State, e
 	for i := 0; i < 2 && err == nil; i++ {
 		state, err = p.put(piece)
 	}
-	return migrate.State{Digest: state.Digest.String()}, err
+	return restore.CopyState{Digest: state.Digest.String()}, err
 }
 
 func succeeded[T any](result T, err error) T {
@@ -84,7 +84,7 @@ func TestCopies_HaveTheDigestAndTheNextIDsOfTheirSource(t *testing.T) {
 				}
 			}
 			imported, _ := s.tenantIn(home, fmt.Sprint("imported", seed), "home")
-			succeeded(migrate.Database(ctx, source, pieceTarget{func(piece *restores.ImportPiece) (restores.ImportState, error) {
+			succeeded(restore.CopyDatabase(ctx, source, pieceTarget{func(piece *restores.ImportPiece) (restores.ImportState, error) {
 				return n.Service.Components().Restores.Import(ctx, home.Operator(t, n), restores.Import{Tenant: imported.ID, Database: "default", Piece: piece})
 			}}, func(_, _ uint64) {}))
 			compare("import", n, imported.ID)
@@ -94,7 +94,7 @@ func TestCopies_HaveTheDigestAndTheNextIDsOfTheirSource(t *testing.T) {
 				{Name: "default", Digest: meta.Digest, Size: command.Size{Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes}},
 			}}))
 			id := restores.ID{Tenant: replaced.ID, Set: prepared.Set.ID}
-			succeeded(migrate.Database(ctx, source, pieceTarget{func(piece *restores.ImportPiece) (restores.ImportState, error) {
+			succeeded(restore.CopyDatabase(ctx, source, pieceTarget{func(piece *restores.ImportPiece) (restores.ImportState, error) {
 				return n.Service.Components().Restores.Fill(ctx, home.Operator(t, n), restores.Piece{Restore: id, Database: "default", Piece: piece})
 			}}, func(_, _ uint64) {}))
 			succeeded(n.Service.Components().Restores.Swap(ctx, home.Operator(t, n), restores.Swap{Restore: id, Keep: time.Hour}))

@@ -10,14 +10,14 @@ import (
 
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/cmd/nexus/clitest"
+	"github.com/hivellm/nexus/cmd/nexus/cli"
 )
 
 // restoreBeside restores a backup into a new directory, and returns that.
 func restoreBeside(t *testing.T, backup string, flags ...string) string {
 	t.Helper()
 	dir, notes := filepath.Join(t.TempDir(), "beside"), &bytes.Buffer{}
-	if clitest.Run(t.Context(), append([]string{"backup", "restore", backup, "--data", dir}, flags...), strings.NewReader(""), notes, notes) != 0 {
+	if cli.Run(t.Context(), append([]string{"backup", "restore", backup, "--data", dir}, flags...), strings.NewReader(""), notes, notes) != 0 {
 		t.Fatal(notes)
 	}
 	return dir

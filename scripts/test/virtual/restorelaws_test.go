@@ -18,7 +18,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/cmd/nexus/clitest"
+	"github.com/hivellm/nexus/cmd/nexus/cli"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/tcp"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -56,7 +56,7 @@ func (c commandLine) run(exit int, arguments ...string) (out []byte, notes strin
 	defer server.Close()
 	ctx := tcp.WithDialer(t.Context(), func(ctx context.Context, _, _ string) (net.Conn, error) { return network.Dial(ctx, "", address) })
 	var stdout, stderr bytes.Buffer
-	if got := clitest.Run(ctx, append(arguments, "--addr", "http://"+address, "--key-file", keyFile), strings.NewReader(""), &stdout, &stderr); got != exit && exit != anyExit {
+	if got := cli.Run(ctx, append(arguments, "--addr", "http://"+address, "--key-file", keyFile), strings.NewReader(""), &stdout, &stderr); got != exit && exit != anyExit {
 		t.Fatalf("%v: got exit code %d, want %d: %s%s", arguments, got, exit, &stderr, &stdout)
 	}
 	return stdout.Bytes(), stderr.String()

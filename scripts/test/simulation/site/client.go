@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/clitest"
+	"github.com/hivellm/nexus/cmd/nexus/cli"
 	"github.com/hivellm/nexus/raft/tcp"
 )
 
@@ -119,14 +119,14 @@ func (s *Site) Run(c Command) Result {
 		}
 	})
 	var out, notes bytes.Buffer
-	exit := clitest.Run(tcp.WithDialer(ctx, dial), c.Arguments, strings.NewReader(c.Input), &out, &notes)
+	exit := cli.Run(tcp.WithDialer(ctx, dial), c.Arguments, strings.NewReader(c.Input), &out, &notes)
 	return Result{exit, out.Bytes(), notes.String()}
 }
 
 // Complete returns the lines that "nexus" offers a shell for the last of some arguments.
 func Complete(arguments []string) string {
 	var out bytes.Buffer
-	clitest.Run(context.Background(), append([]string{"__completeNoDesc"}, arguments...), strings.NewReader(""), &out, io.Discard)
+	cli.Run(context.Background(), append([]string{"__completeNoDesc"}, arguments...), strings.NewReader(""), &out, io.Discard)
 	return out.String()
 }
 

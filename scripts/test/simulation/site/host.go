@@ -21,7 +21,7 @@ import (
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/cmd/nexus/config"
-	"github.com/hivellm/nexus/cmd/nexus/nodetest"
+	"github.com/hivellm/nexus/cmd/nexus/node"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -60,7 +60,7 @@ type Host struct {
 	space space
 	hang  atomic.Pointer[timedHang]
 
-	node   *nodetest.Node     // guarded by site.switching; nil while stopped
+	node   *node.Node         // guarded by site.switching; nil while stopped
 	cancel context.CancelFunc // guarded by site.switching
 	disk   *disk              // guarded by site.switching
 	target string             // guarded by site.switching; its backup.target
@@ -120,7 +120,7 @@ func (h *Host) Start() error {
 	logger := slog.New(slog.NewMultiHandler(h.site.log, slog.NewTextHandler(errorLog, &slog.HandlerOptions{Level: slog.LevelError})))
 	ctx, cancel := context.WithCancel(context.Background())
 	h.cancel = cancel
-	if h.node, err = nodetest.Start(ctx, settings, nodetest.Release{Version: "test"}, logger.With("host", h.Name), env); err != nil {
+	if h.node, err = node.Start(ctx, settings, node.Release{Version: "test"}, logger.With("host", h.Name), env); err != nil {
 		h.release()
 		if env.Gossip != nil {
 			_ = env.Gossip.Shutdown()
@@ -144,15 +144,15 @@ func (h *Host) loadSettings() (*config.Config, error) {
 	return c, err
 }
 
-func (h *Host) environment(errorLog fmt.Stringer) nodetest.Environment {
-	return nodetest.Environment{
+func (h *Host) environment(errorLog fmt.Stringer) node.Environment {
+	return node.Environment{
 		Listen: h.listen, Dial: h.dial, Hub: &http.Transport{DialContext: h.dial},
 		Now:        func() time.Time { return time.Now().Add(time.Duration(h.ahead.Load())) },
 		Files:      files.System{}.With(h.disk.intercept).With(h.limitSpace).With(h.delayCall),
 		Store:      fsm.StoreOptions{CacheBytes: 1 << 20, MemTableBytes: 256 << 10},
 		Processors: func() int { return 2 }, LimitMemory: func(uint64, *slog.Logger) {},
 		Exit: func(code int) { panic(fmt.Sprintf("%s exits with %d: %s", h.Name, code, errorLog)) },
-		Overrides: nodetest.Overrides{
+		Overrides: node.Overrides{
 			Audit: func(c *audit.Config) { c.MaxBytes = AuditBytes },
 			Machine: func(c *fsm.Config) {
 				c.Cache.MinBytes, c.MemoryBudgetBytes = 4<<10, cmp.Or(h.Scale.BudgetBytes, c.MemoryBudgetBytes)

@@ -1,0 +1,121 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/hivellm/nexus/api/backup"
+	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
+	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
+)
+
+// Listed is a backup in a folder. What neither its name nor its header tells is zero.
+type Listed struct {
+	Path string
+	// Kind is "scheduled", "full", "incremental" or "export".
+	Kind      string
+	Bytes     int64
+	ClusterID string
+	Index     uint64
+	// Time is the moment of the backup, and Until the newest one that the folder's archive is known to carry it to.
+	Time, Until time.Time
+	// Note is why something is not known, or is wrong.
+	Note string
+
+	epoch uint32
+}
+
+// List returns the backups of a folder, the newest first.
+func (v Vault) List(path string) ([]Listed, error) {
+	if !storage.IsURL(path) {
+		if _, err := os.Stat(path); err != nil {
+			return nil, err
+		}
+	}
+	if !IsFolder(path) {
+		return nil, fmt.Errorf("%s names one backup: name its directory, or use \"nexus backup verify\"", path)
+	}
+	f, err := v.folder(path)
+	if err != nil {
+		return nil, err
+	}
+	files, err := f.backups()
+	if err != nil {
+		return nil, err
+	}
+	var list []Listed
+	archives := map[catalog.History]archiveExtent{}
+	for _, file := range files {
+		b := f.describe(file)
+		if b.ClusterID != "" && b.Kind != "export" {
+			history := catalog.History{ClusterID: b.ClusterID, Epoch: b.epoch}
+			if _, read := archives[history]; !read {
+				if archives[history], err = f.extentOf(history); err != nil {
+					return nil, err
+				}
+			}
+			archives[history].extend(&b)
+		}
+		if err := context.Cause(f.ctx); err != nil {
+			return nil, err
+		}
+		list = append(list, b)
+	}
+	return list, nil
+}
+
+func (f folder) describe(file storage.Entry) Listed {
+	l := Listed{Path: f.store.Path(file.Name), Bytes: file.Size}
+	if b, scheduled := catalog.ParseBackup(file.Name); scheduled && file.Size > 0 {
+		l.Kind, l.ClusterID, l.epoch, l.Index, l.Time, l.Until = "scheduled", b.ClusterID, b.Epoch, b.Index, b.Time, b.Time
+		return l
+	}
+	err := f.readFile(file.Name, func(r *backup.Reader) error {
+		h := r.Header
+		l.Kind, l.ClusterID, l.epoch, l.Index, l.Time, l.Until = "full", h.ClusterID, h.Epoch, h.Index, h.Time, h.Time
+		if h.Tenant != "" {
+			l.Kind = "export"
+		} else if h.Base != "" {
+			l.Kind = "incremental"
+		}
+		return nil
+	})
+	if err == nil {
+		return l
+	}
+	made, kind, _ := strings.Cut(strings.TrimSuffix(file.Name, suffix), "-")
+	l.Time, _ = time.Parse(catalog.NameTime, made) // zero if somebody else has named it
+	if kind == "full" || kind == "incremental" {
+		l.Kind = kind
+	}
+	if l.Note = strings.TrimPrefix(err.Error(), "backup "+l.Path+": "); errors.Is(err, errEncrypted) {
+		l.Note = "encrypted"
+	}
+	return l
+}
+
+// archiveExtent is what a target has of a history's log.
+type archiveExtent struct {
+	head    catalog.Head
+	listing catalog.Listing
+}
+
+func (f folder) extentOf(history catalog.History) (e archiveExtent, err error) {
+	log := catalog.Log{Store: f.store, History: history}
+	if e.head, err = log.Head(f.ctx); err == nil {
+		e.listing, err = log.List(f.ctx, 0)
+	}
+	return e, err
+}
+
+func (e archiveExtent) extend(b *Listed) {
+	if last, _ := e.listing.Reach(b.Index); last < e.head.Index {
+		b.Note = fmt.Sprintf("the archive lacks entry %d", last+1)
+	} else if e.head.Time.After(b.Time) {
+		b.Until = e.head.Time
+	}
+}
